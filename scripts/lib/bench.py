@@ -159,7 +159,7 @@ def measure_loss(percent, minutes, bound, options):
             found = disturb(cluster, options.loss_seconds, lambda: cluster.lose_everywhere(percent))
             changes, longest = changes + found[0], max(longest, found[2])
             cluster.heal()
-            cluster.wait_all_agree()
+            cluster.settle()
         verdict_of(cluster)
     name = f"loss of {percent} %, {minutes} x {options.loss_seconds} s, {options.timing}: takeovers"
     return [Row(name, changes, "", bound, {"longest_silence_ms": longest})]

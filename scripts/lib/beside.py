@@ -43,7 +43,7 @@ def small_cluster(lab, timing, program):
     cluster.probe_us = PROBE_US
     cluster.start_all()
     cluster.wait_up_on_best("web", "alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     return cluster
 
 

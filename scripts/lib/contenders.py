@@ -11,7 +11,7 @@ import contextlib
 import os
 import signal
 
-from measure import VIP, verdict_of, wait_all_vote
+from measure import VIP, verdict_of
 
 from lab import Cluster, LabError, Role, boottime, paths
 from lab.daemon import start_of
@@ -338,7 +338,7 @@ class Failoverd:
         self.cluster.end_daemon(name, signal.SIGTERM)
 
     def wait_ready(self):
-        wait_all_vote(self.cluster)
+        self.cluster.settle()
         self.cluster.wait_up("web")
 
     def verify(self):

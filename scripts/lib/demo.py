@@ -141,7 +141,7 @@ class WebShow(Show):
     def boot_again(self):
         title("alpha gets its power back")
         self.cluster.power_on("alpha")
-        self.cluster.wait_all_agree()
+        self.cluster.settle()
         tell("It is a member again; the role stays where it is.")
         self.picture(4)
 

@@ -9,7 +9,7 @@ what is left is compared with what the client lost in the same time before, with
 import contextlib
 import statistics
 
-from measure import VIP, Row, wait_all_vote
+from measure import VIP, Row
 
 from lab import SHORTEST_MS, Cluster, Lab, LabError, Role, boottime, paths
 
@@ -48,7 +48,7 @@ def complain(cluster):
 
 def back_home(cluster):
     """Everybody is well and votes, and the role is up: its owner."""
-    wait_all_vote(cluster)
+    cluster.settle()
     owner = cluster.wait_up("web")
     cluster.probe("web").wait_owner(owner)
     return owner

@@ -35,7 +35,7 @@ def many_cluster(lab, roles, timing="lan", witnesses=0, nodes=NODES, program=pat
     )
     cluster.start_all()
     cluster.wait_for(lambda: len(owned(cluster)) == roles, "all roles are up", 60)
-    cluster.wait_all_agree()
+    cluster.settle()
     return cluster
 
 
@@ -128,12 +128,7 @@ def outage_once(cluster, roles, meanwhile=None):
     )
     outage = max(ups(cluster, since)) - since
     cluster.power_on(busiest)
-    cluster.wait_all_agree()
-    cluster.wait_for(
-        lambda: not any(cluster.status(name).is_abstaining for name in cluster.members),
-        "everyone votes again",
-        60,
-    )
+    cluster.settle()
     return outage * 1000, datagrams
 
 

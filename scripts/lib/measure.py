@@ -93,14 +93,6 @@ def new_cluster(lab, timing, nodes=2, witnesses=1, probe_us=1000, **wishes):
     return cluster.boot()
 
 
-def wait_all_vote(cluster):
-    cluster.wait_all_agree()
-    cluster.wait_for(
-        lambda: not any(cluster.status(name).is_abstaining for name in cluster.members),
-        "everyone votes again",
-    )
-
-
 class Stopwatch:
     """Types a command on a member, again and again, and times it from before the program starts
     until it has ended. It begins at once; `runs` None: until `stop`."""
@@ -181,5 +173,5 @@ def power_off_once(cluster):
     prober.wait_owner(taker)
     outage = next(o["ms"] for o in prober.outages(since) if o["after"] == taker)
     cluster.power_on(owner)
-    wait_all_vote(cluster)
+    cluster.settle()
     return outage

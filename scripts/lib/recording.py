@@ -42,7 +42,7 @@ def switch(cluster, words):
         )
         cluster.must(name, "reload")
         member.daemon.wait_both(other_than=(worker,))
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.pass_time(SETTLE_SECONDS)
 
 

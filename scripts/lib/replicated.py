@@ -63,8 +63,7 @@ def redis_cluster(lab, program, drivers):
     for name in cluster.nodes:
         cluster.inside(name, ["mount", "-t", "tmpfs", "none", data])
     cluster.start_all()
-    cluster.wait_admitted()
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.must("alpha", "seed", "web", "alpha", "--wait")
     cluster.probe("web").wait_owner("alpha")
     return cluster

@@ -14,7 +14,7 @@ import struct
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from measure import PROBE_US, VIP, Row, median_and_worst, new_cluster, verdict_of, wait_all_vote
+from measure import PROBE_US, VIP, Row, median_and_worst, new_cluster, verdict_of
 
 from lab import NO_GATE, WAIT, Cluster, Lab, LabError, Role, boottime
 
@@ -149,7 +149,7 @@ class Failures:
         self.outages_ms.append(outage["ms"])
         self.waits_ms.append((outage["end"] - self.heartbeats.last(owner)) * 1000)
         cluster.power_on(owner)
-        wait_all_vote(cluster)
+        cluster.settle()
 
     def spread(self, runs):
         with self.heartbeats.socket:

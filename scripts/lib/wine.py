@@ -42,7 +42,7 @@ class Pair(WindowsNodes, Cluster):
     def service_of(self, name):
         return "actor", ACTOR, "service"
 
-    def settle(self):
+    def wait_started(self):
         self.wait_log("alpha", "a: up", timeout=PATIENCE)
         self.wait_log("beta", "b: up", timeout=PATIENCE)
         self.pass_time(2)  # the last of the start
@@ -84,7 +84,7 @@ def notice_death(cluster):
     noticed = next(when for when, text in member.daemon.lines if when >= since and text == line)
     cluster.power_off("alpha")
     cluster.power_on("alpha")
-    cluster.settle()
+    cluster.wait_started()
     return 1000 * (noticed - since)
 
 
@@ -98,7 +98,7 @@ def measure_windows(options):
     with Lab() as lab:
         cluster = Pair(lab, timing="lan", roles=ROLES)
         cluster.start(*cluster.members)
-        cluster.settle()
+        cluster.wait_started()
         rows = measure_idle(cluster, options.seconds)
         deaths = [notice_death(cluster) for _ in range(options.runs or 5)]
     return rows + median_and_worst("death of a service noticed under wine", deaths, "ms", worst=100)

@@ -153,7 +153,7 @@ class Driver:
         """In words, what went wrong in the first round in which something did."""
         with Remote(self.cluster) as self._remote:
             self.cluster.start_all()
-            self.cluster.wait_admitted()
+            self.cluster.settle()
             for steps in [[], *self.plan.rounds]:
                 if found := self.play(steps):
                     break

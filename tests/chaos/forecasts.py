@@ -239,7 +239,7 @@ class Trials:
             shares.add_witness(self.cluster, shares.Directory(None, directory / "store").section)
         self.cluster.give_disk(plan.small_disk, DISK_KIB)
         self.cluster.start_all()
-        self.cluster.wait_admitted()
+        self.cluster.settle()
 
     def places(self):
         return {

@@ -17,7 +17,7 @@ from .faults import Faults
 from .host import LabError, boottime
 from .network import Switch
 from .observe import PERIOD_US, Prober, RESPONDER_PORT, Watch
-from .status import ask
+from .status import ask, why_unsettled
 
 NODE_NAMES = (
     "alpha",
@@ -40,7 +40,7 @@ NODE_NAMES = (
 CLIENT_INDEX = 200
 IDLE_INDEX = 201
 #: Long enough for anything that should happen at once, on a busy machine.
-WAIT = 15
+WAIT = 30
 #: Why a test is skipped that relies on it.
 NO_GATE = "this host can have no packet gate"
 
@@ -311,7 +311,7 @@ class Cluster(Faults, base.Cluster):
         for file, text in texts.items():
             file.write_text(base.without_roles(text))
         self.start(*self.members)
-        self.wait_admitted()
+        self.settle()
         for name in self.members:
             self.end_daemon(name, signal.SIGTERM)
         for file, text in texts.items():
@@ -322,29 +322,13 @@ class Cluster(Faults, base.Cluster):
         """Starts all daemons and waits until every role is up on its best node; a prober for each
         address."""
         self.start_all()
-        self.wait_admitted()
+        self.settle()
         for role in self.roles:
             self.wait_up_on_best(role.name, (role.nodes or self.nodes)[0])
             if role.vip:
                 self.probe(role.name).wait_owner(self.owner(role.name), WAIT)
-        # One that started last would refuse a move for some milliseconds more.
-        self.wait_for(
-            lambda: not any(self.status(name).is_abstaining for name in self.nodes),
-            "all nodes may vote",
-        )
-        self.wait_all_agree()
+        self.settle()
         return self
-
-    def wait_admitted(self, timeout=2 * WAIT):
-        """A member that has lost its state, or is new, has its vote a promise later."""
-
-        def is_admitted(name):
-            status = self.status(name)
-            return (
-                status and not status.json["relearning"] and not status.json["file_voters_differ"]
-            )
-
-        self.wait_for(lambda: all(map(is_admitted, self.running())), "all are admitted", timeout)
 
     def wait_up_on_best(self, role, best):
         """Moves it there if that one was late; the owner refuses until it may vote."""
@@ -462,25 +446,17 @@ class Cluster(Faults, base.Cluster):
             timeout,
         )
 
-    def wait_all_agree(self, timeout=WAIT):
-        """Until every running member sees every other one and the same owners, at the same epochs:
-        a member that has missed a release and a new acquisition still names the right owner."""
+    def settle(self, *names, timeout=2 * WAIT):
+        """Waits until these members, or all running members, have settled: see why_unsettled."""
 
-        def owners(status):
-            return [
-                status.owner(r.name) and (status.owner(r.name), status.epoch(r.name))
-                for r in self.roles
-            ]
+        def reasons():
+            return why_unsettled({name: self.status(name) for name in names or self.running()})
 
-        def agree():
-            running = self.running()
-            seen = [self.status(name) for name in running]
-            return None not in seen and all(
-                s.has_quorum and set(running) <= s.heard() and owners(s) == owners(seen[0])
-                for s in seen
-            )
-
-        self.wait_for(agree, "all members agree", timeout)
+        self.wait_for(
+            lambda: not reasons(),
+            lambda: "the cluster settles, but " + "; ".join(reasons()),
+            timeout,
+        )
 
     def wait_voters(self, *names, timeout=2 * WAIT):
         """Until these are the voters for every running member, and all that run may vote."""

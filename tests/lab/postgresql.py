@@ -148,8 +148,7 @@ class PostgresCluster(Cluster):
     def boot(self):
         """Starts all daemons, and waits until they vote. The role stays down until `seed`."""
         self.start_all()
-        self.wait_admitted()
-        self.wait_all_agree()
+        self.settle()
         return self
 
     def seed(self, node="alpha"):

@@ -111,7 +111,7 @@ def test_a_flush_by_a_network_manager_is_survived(make):
     cluster.members["alpha"].host.ip("addr flush dev eth0", f"addr add {alpha.ipv4}/24 dev eth0")
     cluster.wait_for(lambda: stands_again(cluster, role, since), "the address stands again")
     cluster.probe("web").wait_owner()
-    cluster.wait_all_agree()
+    cluster.settle()
 
 
 def test_a_cut_of_one_of_two_paths_moves_nothing_and_is_shown(make, calm):
@@ -188,7 +188,7 @@ def test_whatever_becomes_of_interfaces_and_their_names_only_one_machine_answers
         other = "beta" if owner == "alpha" else "alpha"
         # Where it is not handed over by itself, somebody has it moved.
         if number % 3 != 0:
-            cluster.wait_all_agree()
+            cluster.settle()
             if cluster.wait_up("web") == owner:
                 cluster.command(owner, "move", "web", other, "--wait")
         cluster.wait_up("web", other)
@@ -196,7 +196,7 @@ def test_whatever_becomes_of_interfaces_and_their_names_only_one_machine_answers
         shown = cluster.inside(owner, ["ip", "addr"])
         assert f" {vip.split('/')[0]}/" not in shown, f"round {number}: {shown}"
         undo()
-        cluster.wait_all_agree()
+        cluster.settle()
     assert prober.duals() == []
 
 
@@ -209,7 +209,7 @@ def test_a_daemon_that_starts_after_a_rename_leaves_no_address_behind(make):
     cluster.members["alpha"].host.ip("link set eth0 name lan0")
     cluster.start("alpha")
     cluster.wait_up("web", "beta")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert "10.77.0.100" not in cluster.inside("alpha", ["ip", "addr"])
 
 
@@ -219,7 +219,7 @@ def test_the_host_keeps_its_own_source_whatever_order_addresses_come_in(make):
     alpha = cluster.switch.ports["alpha"][0]
     host = cluster.members["alpha"].host
     host.ip(f"addr del {alpha.ipv4}/24 dev eth0", f"addr add {alpha.ipv4}/24 dev eth0")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert f"src {alpha.ipv4} " in cluster.inside("alpha", ["ip", "route", "get", "10.77.0.12"])
     if cluster.owner("web") == "alpha":
         cluster.must("alpha", "move", "web", "beta", "--wait")
@@ -240,7 +240,7 @@ def test_a_move_leaves_the_host_its_own_address_where_kernel_settings_are_read_o
         "the address of the role is the first",
     )
     host.ip(f"addr add {own}/24 dev eth0")
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.command("alpha", "move", "web", "beta", "--wait")
     cluster.wait_up("web", "beta", seen_by="beta")
     assert f" {own}/24 " in cluster.inside("alpha", ["ip", "addr"])

@@ -43,7 +43,7 @@ def test_the_guard_removes_every_address_of_a_worker_that_hangs(make):
         prober.wait_owner("beta")
     assert standing(cluster, role) == [["beta"]] * 3
     daemon.cont_worker()
-    cluster.wait_all_agree()
+    cluster.settle()
 
 
 def test_a_killed_worker_leaves_all_addresses_to_the_next(make):
@@ -54,7 +54,7 @@ def test_a_killed_worker_leaves_all_addresses_to_the_next(make):
     since = boottime()
     daemon.kill_worker()
     daemon.wait_both(other_than=[worker])
-    cluster.wait_all_agree()
+    cluster.settle()
     assert [prober.changes(since) for prober in probers] == [[]] * 3
     for address in role.addresses:
         name, start, end = cluster.watch.intervals(address)[-1]

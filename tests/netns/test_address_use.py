@@ -14,7 +14,7 @@ def start(cluster):
     cluster.start_all()
     for role in cluster.roles:
         cluster.wait_up_on_best(role.name, "alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
 
 
 def in_use(cluster, name):

@@ -220,7 +220,7 @@ def test_an_owner_that_is_cut_off_unmounts_before_it_is_back(make, tmp_path):
     cluster.wait_up("web", "beta", seen_by="beta", timeout=PATIENCE)
     cluster.wait_for(lambda: where(cluster, shows) == ["beta"], "alpha has unmounted", PATIENCE)
     cluster.heal()
-    cluster.wait_all_agree(PATIENCE)
+    cluster.settle(timeout=PATIENCE)
     assert "the result of status is unknown" not in cluster.log("alpha")
 
 

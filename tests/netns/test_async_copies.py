@@ -55,8 +55,7 @@ class Store:
 
     def seed(self):
         self.cluster.start_all()
-        self.cluster.wait_admitted()
-        self.cluster.wait_all_agree()
+        self.cluster.settle()
         self.cluster.must("alpha", "seed", ROLE, "alpha", "--wait")
         self.wait_in_sync()
         assert self.put("alpha", 0)
@@ -419,7 +418,7 @@ def test_files_that_the_only_available_directory_has_lost_are_kept_and_reported(
     store = Directory(make).seed()
     stop_and_delete(store, "beta", 1)
     store.cluster.start("beta")
-    store.cluster.wait_all_agree()
+    store.cluster.settle()
     store.cluster.must("w1", "start", ROLE)
     store.cluster.wait_up(ROLE, "beta", timeout=PATIENCE)
     store.cluster.start("alpha")

@@ -79,6 +79,6 @@ def test_a_blocked_owner_that_is_cut_off_loses_its_leases(scene, locked):
     since = boottime()
     scene.lock.close()
     locked.heal()
-    locked.wait_all_agree()
+    locked.settle()
     assert not locked.said_anywhere("the worker was", since)
     assert ownership(locked, "web", "alpha")[0] == "beta"

@@ -27,7 +27,7 @@ def test_one_command_moves_a_pair_and_what_is_in_its_way(shop):
     shop.must("w1", "move", "db", "beta", "--wait")
     shop.wait_up("web", "beta")
     shop.wait_up("test", "alpha")
-    shop.wait_all_agree()
+    shop.settle()
 
 
 def test_what_may_not_share_the_last_node_stays_down_and_says_why(shop):
@@ -51,7 +51,7 @@ def test_a_drained_node_hands_a_pair_over_together(make):
     )
     pair.start_all()
     node = pair.wait_up("web")
-    pair.wait_all_agree()
+    pair.settle()
     assert "stays" not in pair.must("w1", "drain", node, "--dry-run")
     pair.must("w1", "drain", node)
     assert pair.wait_up("web", after=node) == pair.wait_up("db", after=node)

@@ -25,7 +25,7 @@ def test_sigterm_hands_the_roles_over(make):
     longest = max((outage["ms"] for outage in prober.outages(since)), default=0)
     assert longest < cluster.promise * 1000, "without waiting for the promise"
     cluster.start("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.owner("web") == "beta"
 
 
@@ -48,7 +48,7 @@ def test_a_killed_daemon_that_comes_back_within_the_lease_goes_on(make, calm):
     with calm(cluster, seconds=2 * cluster.promise):
         cluster.end_daemon("alpha", signal.SIGKILL)
         cluster.start("alpha")
-        cluster.wait_all_agree()
+        cluster.settle()
     assert cluster.status("alpha").process("app") == before
 
 
@@ -58,7 +58,7 @@ def test_a_killed_bystander_and_a_killed_witness_come_back_unnoticed(make, calm)
         with calm(cluster, seconds=2 * cluster.promise):
             cluster.end_daemon(name, signal.SIGKILL)
             cluster.start(name)
-        cluster.wait_all_agree()
+        cluster.settle()
 
 
 @pytest.mark.ci
@@ -71,7 +71,7 @@ def test_the_whole_cluster_comes_back_after_a_power_cut(make):
     for name in list(cluster.members):
         cluster.power_on(name)
     owner = cluster.wait_up("web")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.status(owner).epoch("web") > epoch, "an epoch is never used twice"
 
 

@@ -174,7 +174,7 @@ def test_a_failed_agent_leaves_the_role_where_it_was(plugs):
 
     lab.cluster.heal()  # and the owner itself says that it has let go
     lab.cluster.wait_up("web")
-    lab.cluster.wait_all_agree()
+    lab.cluster.settle()
 
 
 def test_status_shows_an_agent_that_failed_during_maintenance(plugs):
@@ -222,7 +222,7 @@ def test_who_is_heard_again_is_not_switched_off(plugs):
     lab.cluster.heal()
     lab.cluster.wait_log("beta", "alpha need not be fenced any more", after=healed)
     lab.cluster.wait_up("web")
-    lab.cluster.wait_all_agree()
+    lab.cluster.settle()
 
 
 def test_only_the_side_with_a_majority_asks(plugs):

@@ -61,7 +61,7 @@ def test_an_owner_that_is_taken_out_of_nodes_hands_over(make, tmp_path):
     )
     take_over(cluster, "beta", "gamma")
     cluster.wait_up("web", after="alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.said_anywhere("may run on two nodes", since) == []
     assert cluster.said_anywhere("rebooting this host") == []
     assert cluster.end_daemon("alpha", 15) == 0
@@ -84,7 +84,7 @@ def test_a_role_that_is_taken_out_of_the_file_ends_in_order(make, tmp_path):
     cluster.wait_for(lambda: not cluster.watch.standing(mail.address), "its address is gone")
     assert set(said(file)[with_it:]) <= {"started", "stopped"}
     cluster.wait_up("web")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.said_anywhere("may run on two nodes", since) == []
     for name in ("alpha", "beta"):
         assert [role["name"] for role in cluster.status(name).json["roles"]] == ["web"]
@@ -157,5 +157,5 @@ def test_a_role_with_a_new_name_is_never_up_twice(make):
     assert list(cluster.watch.standing(cluster.roles[0].address)) == ["alpha"]
     take_over(cluster, "alpha", "w1")
     cluster.wait_up("site")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.watch.overlaps(cluster.roles[0].address) == []

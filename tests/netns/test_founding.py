@@ -104,7 +104,7 @@ def test_a_reinstalled_majority_joins_the_survivor_and_a_stop_holds(make):
 
     assert own_nothing(cluster, "alpha", "w1")
     reload(cluster, "beta")
-    cluster.wait_admitted()
+    cluster.settle()
     assert not cluster.watch.standing(ADDRESS)
     cluster.must("alpha", "start", "web")
     cluster.wait_up("web")
@@ -125,7 +125,7 @@ def test_status_says_that_a_reinstalled_node_needs_the_voter_that_an_edit_remove
     cluster.write_configuration()
     cluster.power_on("w1")
     reload(cluster, *cluster.nodes)
-    cluster.wait_admitted()
+    cluster.settle()
     cluster.wait_up("web")
 
 
@@ -164,7 +164,7 @@ def test_a_member_that_starts_late_is_a_voter_from_the_beginning(make):
     cluster.start("alpha", "beta")
     assert own_nothing(cluster, "alpha", "beta")
     cluster.start("w1")
-    cluster.wait_admitted()
+    cluster.settle()
     assert cluster.status("w1").json["generation"]["number"] == 0
 
 
@@ -188,7 +188,7 @@ def test_two_clusters_of_one_name_never_merge(make):
     shutil.rmtree(cluster.members["beta"].directory / "state")
     cluster.start("beta")
     cluster.wait_voters("alpha", "beta", "w1")
-    cluster.wait_admitted()
+    cluster.settle()
     assert cluster_id(cluster, "beta") == cluster_id(cluster, "alpha")
 
 
@@ -223,7 +223,7 @@ def test_join_makes_a_state_count_as_lost_where_nothing_shows_a_restore(make):
 
     assert own_nothing(cluster, "beta", "w1")
     cluster.power_on("alpha")
-    cluster.wait_admitted()
+    cluster.settle()
     cluster.wait_up("web")
 
 

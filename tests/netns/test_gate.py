@@ -44,7 +44,7 @@ def test_a_node_without_guard_and_worker_is_silent_from_its_lease_end_on(make, h
         assert left <= since + cluster.promise + 0.5
     if how == "stop_both":
         daemon.cont_both()
-        cluster.wait_all_agree()
+        cluster.settle()
         assert cluster.watch.standing(address) == ["beta"]
         assert cluster.owner("web") == "beta"
 
@@ -59,7 +59,7 @@ def test_a_killed_daemon_leaves_no_address_and_no_process_behind_when_it_comes_b
     daemon.kill_both()
     cluster.wait_up("web", "beta", seen_by="beta")
     cluster.start("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.watch.standing("10.77.0.100") == ["beta"]
     assert "sleep" not in cluster.alive("alpha")
 

@@ -68,7 +68,7 @@ class Site:
         group.take(self.daemon.wait_both())
         cluster.start("beta", "w1")
         cluster.wait_up_on_best("job", "alpha")
-        cluster.wait_all_agree()
+        cluster.settle()
         if not cluster.rely_on_gate():
             pytest.skip(NO_GATE)
         self.wait_write("alpha", 0)
@@ -101,7 +101,7 @@ def test_what_is_written_after_the_lease_end_never_arrives(make):
     end = site.lose_alpha()
     assert site.last_write("alpha") < end
     site.daemon.cont_both()
-    site.cluster.wait_all_agree()
+    site.cluster.settle()
     site.wait_write("beta", boottime() + RETRANSMISSIONS_S)
     assert site.last_write("alpha") < end
 
@@ -116,7 +116,7 @@ def test_what_a_partition_held_back_does_not_arrive_when_the_role_returns(make):
     site.wait_write("beta", cut)
     cluster.heal()
     cluster.inside("alpha", ["ip", "route", "del", "blackhole", site.address])
-    cluster.wait_all_agree()
+    cluster.settle()
     back = boottime()
     cluster.wait_up_on_best("job", "alpha")
     site.wait_write("alpha", boottime() + 2 * RETRANSMISSIONS_S)

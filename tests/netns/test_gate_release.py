@@ -44,10 +44,10 @@ def test_an_owner_that_is_lost_is_silent_before_the_short_promise_ends(make):
     lose("beta", alpha.stop_both)
     assert cluster.watch.standing("10.77.0.100") == ["alpha", "beta"], "the gate alone did it"
     alpha.cont_both()
-    cluster.wait_all_agree()
+    cluster.settle()
     lose("alpha", lambda: cluster.isolate("beta"))
     cluster.heal()
-    cluster.wait_all_agree()
+    cluster.settle()
     lose("beta", alpha.kill_both)
     assert prober.changes() == ["alpha", "beta", "alpha", "beta"]
 

@@ -46,7 +46,7 @@ def unharmed(cluster, tmp_path):
     prober, before, since = cluster.probe("web"), cluster.status(owner), boottime()
     count = starts(tmp_path)
     yield owner
-    cluster.wait_all_agree()
+    cluster.settle()
     now = cluster.status(owner)
     assert (now.owner("web"), now.epoch("web")) == (owner, before.epoch("web"))
     assert now.process("app") == before.process("app"), "the process was adopted"
@@ -88,14 +88,14 @@ def test_an_owner_of_many_addresses_keeps_them_when_its_worker_is_killed(make):
     cluster.start_all()  # without probers: so many would take the whole machine
     for role in roles:
         cluster.wait_up_on_best(role.name, "alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     daemon, before = cluster.members["alpha"].daemon, cluster.status("alpha")
     _, worker = daemon.wait_both()
     # One to announce them, and one to ask for those that had no owner yet.
     assert 1 <= len(packet_sockets(worker)) <= 2
     daemon.kill_worker()
     daemon.wait_both(other_than=[worker])
-    cluster.wait_all_agree()
+    cluster.settle()
     now = cluster.status("alpha")
     for role in roles:
         assert (now.owner(role.name), now.epoch(role.name)) == ("alpha", before.epoch(role.name))
@@ -172,7 +172,7 @@ def test_a_worker_that_dies_five_times_hands_its_roles_over(make):
     assert len(daemon.said("5 times within 60 s: handing all roles over")) == 1
     assert daemon.worker is None, "it waits"
     daemon.wait_both()
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.owner("web") == "beta"
     assert "the daemon on alpha kept crashing" in cluster.must("beta", "why", "web")
 
@@ -401,7 +401,7 @@ def test_a_worker_that_hangs_loses_its_role_at_the_end_of_the_lease(make, tmp_pa
 
     since = boottime()
     daemon.cont_worker()
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.pass_time(2 * cluster.promise)
     assert cluster.owner("web") == "beta"
     assert cluster.probe("web").changes(since) == [], "it did not announce the address"
@@ -427,7 +427,7 @@ def test_a_worker_that_hangs_for_good_is_killed_and_started_again(fast):
     daemon.deaths_caused += 1
     daemon.stop_worker()
     assert daemon.wait_both(20, other_than=[worker])[0] == guard
-    fast.wait_all_agree()
+    fast.settle()
     assert fast.owner("web") == "beta"
 
 
@@ -443,7 +443,7 @@ def test_an_isolated_owner_whose_worker_hangs_lets_go_before_another_takes(fast)
     assert_left_in_time(fast, "alpha", stopped, end)
     daemon.cont_worker()
     fast.heal()
-    fast.wait_all_agree()
+    fast.settle()
     assert fast.owner("web") == "beta"
 
 

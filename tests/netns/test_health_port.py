@@ -141,7 +141,7 @@ def test_the_kernel_of_a_frozen_owner_completes_no_handshake(make):
     group.take(daemon.wait_both())
     cluster.start("beta", "w1")
     cluster.wait_up_on_best("web", "alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     if not cluster.rely_on_gate():
         pytest.skip(NO_GATE)
     balancer = Balancer(cluster)

@@ -60,7 +60,7 @@ def test_a_hook_that_hangs_does_not_delay_the_end_of_a_lease(make, tmp_path):
     cluster.isolate("alpha")
     cluster.wait_up("web", "beta", seen_by="beta")
     cluster.heal()
-    cluster.wait_all_agree()
+    cluster.settle()
     assert hangs(cluster, "alpha") and "may still run" not in cluster.log("alpha")
 
 

@@ -36,7 +36,7 @@ def test_a_blackout_of_less_than_the_lease_moves_nothing(make, calm):
         cluster.pass_time(0.6 * cluster.lease)
         cluster.switch.plug("alpha")
         cluster.thaw("alpha")
-        cluster.wait_all_agree()
+        cluster.settle()
 
 
 @pytest.mark.parametrize("timing", ["fast", "lan"])
@@ -53,7 +53,7 @@ def test_a_blackout_of_longer_than_the_lease_is_a_takeover(make, timing):
     cluster.switch.plug("alpha")
     cluster.pass_time(2 * cluster.heartbeat)
     cluster.thaw("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.owner("web") == "beta"
     assert cluster.watch.standing("10.77.0.100") == ["beta"]
 
@@ -70,7 +70,7 @@ def test_a_frozen_owner_is_silent_and_releases_when_it_thaws(make, timing, secon
     prober.wait_owner("beta")
     cluster.pass_time(seconds - cluster.promise)
     cluster.thaw("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.owner("web") == "beta"
     assert prober.changes() == ["alpha", "beta"]
     assert cluster.watch.standing("10.77.0.100") == ["beta"]
@@ -96,7 +96,7 @@ def test_an_owner_in_want_never_shares_its_role(make, what):
         cluster.command("w1", "drain", "--keep-roles", "alpha", "--timeout", "1s")
         cluster.pass_time(WANT_S)
     cluster.wait_for(lambda: cluster.command("w1", "resume", "alpha")[0] == 0, "it is well", 60)
-    cluster.wait_all_agree()
+    cluster.settle()
     taken = cluster.probe("web").changes(since)
     explained = cluster.said_anywhere("lease expired at epoch", since)
     assert len(explained) >= len(taken), "it is explained"

@@ -154,11 +154,11 @@ def test_heartbeats_of_an_earlier_life_change_nothing(attacked, calm):
     tape = record(cluster, "beta", 2)
     cluster.power_off("beta")
     cluster.power_on("beta")
-    cluster.wait_all_agree()
+    cluster.settle()
     before = {name: cluster.status(name).refused("replay") for name in ("alpha", "w1")}
     with calm(cluster, seconds=1):
         play(attacker, tape)
     for name, count in before.items():
         assert cluster.status(name).refused("replay") > count
         wait_told(cluster, name, "beta", "replay")
-    cluster.wait_all_agree()
+    cluster.settle()

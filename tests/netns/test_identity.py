@@ -37,7 +37,7 @@ def test_keys_are_changed_one_member_after_the_other(make, calm):
             directory = cluster.members[name].directory
             (directory / "node.key.new").rename(directory / "node.key")
             take_over_settings(cluster, name)
-        cluster.wait_all_agree()
+        cluster.settle()
         cluster.write_configuration(keys={name: [fresh[name]] for name in everybody})
         take_over_settings(cluster, "alpha", "w1")
         cluster.wait_for(
@@ -51,7 +51,7 @@ def test_keys_are_changed_one_member_after_the_other(make, calm):
     (directory / "node.key.new").rename(directory / "node.key")
     with calm(cluster, seconds=cluster.promise):
         take_over_settings(cluster, "beta")
-        cluster.wait_all_agree()
+        cluster.settle()
 
 
 def refused(cluster, name):
@@ -75,7 +75,7 @@ def test_a_copy_of_a_member_takes_nothing_from_the_owner(make):
     assert cluster.watch.standing("10.77.0.100") == ["alpha"]
     assert cluster.probe("web").changes() == ["alpha"]
     cluster.switch.unplug("copy")
-    cluster.wait_all_agree(NEIGHBOUR_S)
+    cluster.settle(timeout=NEIGHBOUR_S)
     assert cluster.owner("web") == "alpha"
 
 
@@ -92,7 +92,7 @@ def test_a_copy_of_the_owner_never_makes_two(make):
     )
     cluster.pass_time(3 * cluster.promise)
     cluster.switch.unplug("copy")
-    cluster.wait_all_agree(NEIGHBOUR_S)
+    cluster.settle(timeout=NEIGHBOUR_S)
     cluster.probe("web").wait_owner(cluster.wait_up("web"))
 
 

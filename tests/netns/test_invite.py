@@ -59,7 +59,7 @@ def test_all_members_hear_an_invited_node_and_its_key_is_retired_with_it(cluster
     assert program.wait_end(PATIENCE) == 0 and "scp" not in program.text(), program.text()
     assert len({file_of(cluster, name).read_text() for name in cluster.members}) == 1
     assert "gamma" not in {name for name, _ in cluster.remote.calls}, "it needs no login"
-    cluster.wait_all_agree()
+    cluster.settle()
 
     cluster.end_daemon("gamma")
     file_of(cluster, "gamma").unlink()

@@ -33,7 +33,7 @@ def rotate(cluster):
 def test_a_key_is_replaced_in_three_steps_and_no_role_moves(make, calm):
     cluster = make(nodes=2, timing="lan", roles=[Role("web", VIP)]).boot()
     cluster.wait_up("web", "alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.probe("web").wait_owner("alpha")
     (old,) = keys(cluster, "alpha")
     with calm(cluster, seconds=3):
@@ -57,7 +57,7 @@ def test_a_key_is_replaced_in_three_steps_and_no_role_moves(make, calm):
         copy_and_reload(cluster, "beta")
         code, text = rotate(cluster)
         assert code == 0 and "Step 3 of 3" in text, text
-        cluster.wait_all_agree()
+        cluster.settle()
     assert not list(cluster.members["alpha"].directory.glob("*.key.*"))
 
 
@@ -121,13 +121,13 @@ def test_one_command_replaces_a_key_and_continues_after_each_interruption(cluste
         assert code == 1 and step in text and "Repeat this command" in text, text
         assert len(files(cluster)) == 2
         with calm(cluster, seconds=2):
-            cluster.wait_all_agree()
+            cluster.settle()
 
     code, text = rotate_everywhere(cluster)
     assert code == 0 and "Step 3 of 3" in text, text
     assert len(files(cluster)) == 1 and old not in files(cluster).pop()
     assert list(secrets(cluster)) == ["node.key"] and secrets(cluster) != secret
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.status("beta").epoch("web") == epoch
 
 

@@ -211,7 +211,7 @@ def test_roles_keep_apart_and_within_the_capacity_of_a_node(make):
         "big and shy are on different nodes",
     )
     cluster.wait_up("spare")
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.power_off("alpha")
     cluster.wait_for(
         lambda: (
@@ -257,7 +257,7 @@ def test_roles_return_at_their_time_and_one_outlasts_the_majority(make):
     cluster.start_all()
     for name in ("now", "later", "held"):
         cluster.wait_up(name)
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.wait_for(lambda: cluster.status("beta").is_ready("now", "beta"), "beta is ready")
     cluster.must("alpha", "drain", "alpha")
     for name in ("now", "later", "held"):

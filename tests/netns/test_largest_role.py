@@ -82,7 +82,7 @@ def test_all_addresses_are_moved_and_taken_over(make, role):
     cluster = boot(make, role)
     cluster.must("w1", "move", "gw", "beta", "--wait")
     wait_all_on(cluster, "beta")
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.power_off("beta")
     wait_all_on(cluster, "alpha")
     cluster.wait_up("gw", "alpha")
@@ -96,7 +96,7 @@ def test_a_killed_worker_leaves_all_addresses_to_the_next(make):
     since = boottime()
     daemon.kill_worker()
     daemon.wait_both(other_than=[worker])
-    cluster.wait_all_agree()
+    cluster.settle()
     assert_untouched(cluster, addresses(gateway()), since)
     cluster.must("w1", "stop", "gw")
     wait_all_on(cluster)
@@ -109,7 +109,7 @@ def test_the_guard_removes_all_addresses_of_a_worker_that_hangs(make):
     wait_all_on(cluster, "beta")
     assert_never_twice(cluster)
     daemon.cont_worker()
-    cluster.wait_all_agree()
+    cluster.settle()
 
 
 def test_the_gate_silences_the_last_address(make):
@@ -133,10 +133,10 @@ def test_a_reload_adds_or_removes_the_last_address_and_touches_no_other(make):
     since = boottime()
     reload(cluster, gateway())
     wait_all_on(cluster, "alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     reload(cluster, gateway(last=20))
     cluster.wait_for(lambda: cluster.watch.standing(last) == [], "it is gone")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert_untouched(cluster, others, since)
 
 

@@ -28,4 +28,4 @@ def test_half_of_all_datagrams_lost_for_30_seconds_never_makes_two_owners(make):
     prober.wait_owner(owner)
 
     assert len(changes) <= 1
-    cluster.wait_all_agree()
+    cluster.settle()

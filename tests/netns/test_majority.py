@@ -83,7 +83,7 @@ def test_a_replicated_role_keeps_its_name_and_survives_a_reboot_of_the_last_node
     cluster = make(timing="lan", witnesses=0, roles=[role])
     add_witness(cluster, Directory(cluster, tmp_path / "share").section)
     cluster.start_all()
-    cluster.wait_admitted()
+    cluster.settle()
     cluster.wait_for(
         lambda: all(
             cluster.status("alpha").copy("db", node)["driver_state"] for node in cluster.nodes

@@ -46,7 +46,7 @@ def test_a_memory_that_cannot_be_right_is_not_believed(make, harm):
     # Everything an earlier life left is brought down before the first word, which frees the votes.
     cluster.wait_log("alpha", "its earlier promises are unknown")
     owner = cluster.wait_up("web", timeout=20)
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.status(owner).epoch("web") > epoch, "no epoch is used twice"
     left = [i for i in cluster.watch.intervals("10.77.0.100") if i[0] == "alpha"][0]
     assert left[2] < float("inf"), "the address was removed first"

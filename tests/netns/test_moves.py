@@ -27,7 +27,7 @@ def quiet(web):
     web.must("alpha", "start", "web")
     if web.wait_up("web") != "alpha":
         web.must("alpha", "move", "web", "alpha", "--wait")
-    web.wait_all_agree()
+    web.settle()
     web.probe("web").wait_owner("alpha")
     return web
 
@@ -139,7 +139,7 @@ def test_of_two_moves_at_once_one_wins_and_the_other_is_told(make):
         assert winners, results
         for target in losers:
             assert "".join(results[target][1:]).strip(), "a refusal says why"
-        cluster.wait_all_agree()
+        cluster.settle()
         # Moves take milliseconds: the second may have been accepted after the first was done, and
         # then both counted.
         assert cluster.owner("web") in winners, results
@@ -162,7 +162,7 @@ def test_a_stop_survives_the_restart_of_every_daemon(make):
     for name in cluster.members:
         cluster.end_daemon(name)
     cluster.start_all()
-    cluster.wait_all_agree()
+    cluster.settle()
 
     end = boottime() + 4 * cluster.promise
     cluster.wait_for(lambda: boottime() > end or cluster.probe("web").changes(since), "the end", 30)

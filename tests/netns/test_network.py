@@ -26,7 +26,7 @@ def test_an_isolated_bystander_that_heals_moves_nothing(make, calm):
         cluster.wait_for(lambda: "beta" not in cluster.status("alpha").heard(), "beta is missed")
         cluster.pass_time(3 * cluster.promise)
         cluster.heal()
-        cluster.wait_all_agree()
+        cluster.settle()
 
 
 REFUSED = f"chain out {{ type filter hook output priority 0;\nudp dport {PORT} drop\n}}"
@@ -39,7 +39,7 @@ def test_a_firewall_that_refuses_shortly_moves_nothing(make, calm):
         firewall(cluster, "alpha", REFUSED)
         cluster.pass_time(cluster.lease / 2)
         firewall(cluster, "alpha", "")
-    cluster.wait_all_agree()
+    cluster.settle()
 
 
 def test_a_firewall_that_goes_on_refusing_is_an_isolation(make):
@@ -51,7 +51,7 @@ def test_a_firewall_that_goes_on_refusing_is_an_isolation(make):
     alpha, beta = cluster.watch.intervals("10.77.0.100")
     assert alpha[2] < beta[1]
     firewall(cluster, "alpha", "")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.owner("web") == "beta"
 
 
@@ -174,7 +174,7 @@ def test_an_ipv6_address_is_usable_although_its_old_owner_still_has_it(make):
     text = cluster.inside("beta", ["ip", "-6", "addr", "show", "dev", "eth0"])
     assert "tentative" not in text and "dadfailed" not in text
     daemon.cont_both()
-    cluster.wait_all_agree()
+    cluster.settle()
 
 
 def test_an_owner_that_nobody_hears_on_the_network_of_its_address_hands_over(make):

@@ -33,7 +33,7 @@ def test_a_raised_lease_carries_a_role_through_an_outage(cluster):
     cluster.pass_time(2 * cluster.promise)
     cluster.heal()
     set_lease("1s")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert (role()["owner"], role()["phase"], role()["epoch"]) == ("alpha", "up", epoch)
 
 

@@ -28,7 +28,7 @@ exit 1
             timing="lan", networks=2, settings={"notify_user": "root"}, roles=[role]
         )
         self.cluster.start_all()
-        self.cluster.wait_admitted()
+        self.cluster.settle()
         self.cluster.wait_up_on_best("web", "alpha")
         self.cluster.wait_for(
             lambda: self.told("alpha")[-1:] == ["owner"] and self.told("beta")[-1:] == ["standby"],

@@ -45,18 +45,7 @@ def boot(make, *roles, **capacities):
     cluster.start_all()
     for each in roles:
         cluster.wait_up(each.name, each.nodes[0])
-    cluster.wait_voters(A, B, C)
-    cluster.wait_for(
-        lambda: (
-            not any(
-                member["abstaining"] or member["relearning"]
-                for name in cluster.nodes
-                for member in cluster.status(name).json["members"]
-            )
-        ),
-        "all know that all may vote",
-    )
-    cluster.wait_all_agree()
+    cluster.settle()
     return cluster
 
 

@@ -111,7 +111,7 @@ def test_a_member_that_is_down_gets_the_file_later(cluster):
     assert file_of(cluster, "w1") == after and file_of(cluster, "beta") == before
 
     cluster.power_on("beta")
-    cluster.wait_all_agree()
+    cluster.settle()
     last = after.replace("2222", "3333")
     (cluster.members["alpha"].directory / "failoverd.ini").write_text(last)
     code, text = cluster.remote.config("alpha", "push")

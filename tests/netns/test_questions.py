@@ -118,7 +118,7 @@ def test_a_command_right_after_a_start_waits_for_the_other_members(asked, words)
         asked.start("gamma")
         asked.wait_for(lambda: asked.status("gamma"), "gamma answers")
         asked.must("gamma", *words)
-    asked.wait_all_agree()
+    asked.settle()
 
 
 def test_links_that_work_in_one_direction_are_found(asked):
@@ -138,7 +138,7 @@ def test_links_that_work_in_one_direction_are_found(asked):
     assert "w1: it is heard, but does not hear this member" in found(document, "problems")
     asked.switch.plug("gamma", 1)
     asked.heal()
-    asked.wait_all_agree()
+    asked.settle()
 
 
 def test_what_the_cluster_survives_is_told_before_and_after_a_failure(asked):
@@ -158,7 +158,7 @@ def test_what_the_cluster_survives_is_told_before_and_after_a_failure(asked):
     code, out, _ = asked.command("alpha", "quorum")
     assert code == 6 and "the loss of one more loses quorum" in out
     asked.power_on("gamma")
-    asked.wait_all_agree()
+    asked.settle()
 
 
 def test_the_journals_of_all_members_become_one(asked):
@@ -232,7 +232,7 @@ def test_the_largest_cluster_answers_also_without_five_members(make):
     """The members that are gone do not keep the others from answering, from the first moment on."""
     cluster = make(nodes=5, witnesses=11, timing="lan", roles=[Role("web", VIP)])
     cluster.boot()
-    cluster.wait_all_agree()
+    cluster.settle()
     code, document = check_all(cluster, "w1")
     assert len(document["members"]) == 16 and all(member["ok"] for member in document["members"])
     gone = ["epsilon", "w8", "w9", "w10", "w11"]

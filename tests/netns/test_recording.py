@@ -87,7 +87,7 @@ def test_a_clock_that_is_set_looks_like_no_violation(make, ahead_s):
     cluster.end_daemon("beta", signal.SIGTERM)
     cluster.set_wall_clock("beta", 0)
     cluster.start("beta")
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.must("w1", "move", "web", "beta", "--wait")
     cluster.end_daemon("beta", signal.SIGTERM)
     files = files_of(cluster, "alpha", "beta", "w1")
@@ -114,7 +114,7 @@ def test_a_recording_that_ends_early_looks_like_no_violation(make, tmp_path):
     early = shutil.copy(*files_of(cluster, "alpha"), tmp_path / "alpha")
     cluster.set_wall_clock("beta", 0)
     cluster.start("beta")
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.must("w1", "move", "web", "beta", "--wait")
     cluster.end_daemon("beta", signal.SIGTERM)
 
@@ -139,7 +139,7 @@ def test_an_audit_compares_what_was_decided_in_full(make):
     """The changed program decides as much as it should, and at the right times."""
     cluster = make(roles=[Role("web", VIP)]).boot()
     cluster.give_key_to_thief("w1", "notes")
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.end_daemon("w1", signal.SIGTERM)
 
     code, text = run("replay", "--audit", *files_of(cluster, "alpha", "beta", "w1"))
@@ -151,7 +151,7 @@ def test_a_damaged_recording_replays_from_the_next_image_on(make):
     cluster = make(roles=[Role("web", VIP)]).boot()
     cluster.end_daemon("alpha", signal.SIGTERM)
     cluster.start("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.end_daemon("alpha", signal.SIGTERM)
     (file,) = files_of(cluster, "alpha")
     before = run("replay", file)[1]
@@ -221,7 +221,7 @@ def test_an_incident_becomes_a_scenario(make, tmp_path):
     cluster.isolate("beta")
     cluster.wait_up("web", "alpha", seen_by="alpha")
     cluster.heal()
-    cluster.wait_all_agree()
+    cluster.settle()
     # A member that loses its power loses what it has not written yet.
     cluster.wait_for(
         lambda: run("replay", *files_of(cluster, "alpha"))[1].count("beta is reachable") == 2,
@@ -230,7 +230,7 @@ def test_an_incident_becomes_a_scenario(make, tmp_path):
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta")
     cluster.power_on("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     for member in "alpha", "w1", "beta":  # which writes down their last moments
         cluster.end_daemon(member, signal.SIGTERM)
 

@@ -170,7 +170,7 @@ def test_a_reload_does_not_cut_this_member_off(make):
     cluster.wait_for(lambda: not cluster.status("beta").has_quorum, "nobody is heard any more")
     file.write_text(before)
     cluster.must("beta", "reload")  # the way back cuts nobody off
-    cluster.wait_all_agree()
+    cluster.settle()
 
 
 def test_a_member_that_hears_nobody_keeps_its_name_and_that_of_its_cluster(make):
@@ -198,11 +198,11 @@ def test_a_member_leaves_the_file_once_it_neither_votes_nor_owns(make):
         return cluster.command("beta", "reload", "--dry-run")
 
     cluster.wait_up_on_best("web", "gamma")
-    cluster.wait_all_agree()
+    cluster.settle()
     code, _, text = without("gamma")
     assert code == 1 and "`failoverd drain gamma`" in text, text
     cluster.wait_up_on_best("web", "alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert without("gamma")[0] == 0
     assert without("gamma", "w1")[0] == 1
     cluster.end_daemon("w1", signal.SIGTERM)
@@ -230,11 +230,5 @@ def test_a_name_is_changed_as_the_cookbook_says(make, edit, anew):
     cluster.start_all()
     cluster.probe("web").wait_owner(cluster.wait_up("web"))
 
-    def all_vote():
-        seen = [cluster.status(name) for name in cluster.members]
-        return all(
-            status and status.json["quorum"]["voters_heard"] == 3 and not status.is_abstaining
-            for status in seen
-        )
-
-    cluster.wait_for(all_vote, "all three vote")
+    cluster.settle(*cluster.members)
+    assert len(cluster.status("alpha").voters) == 3

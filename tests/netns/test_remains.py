@@ -236,7 +236,7 @@ def boot_without_room(scene, *roles):
     ]
     cluster = scene.cluster = scene.make(timing="lan", roles=[*roles, *others])
     cluster.start_all()
-    cluster.wait_admitted()
+    cluster.settle()
     cluster.wait_up(roles[0].name, "alpha")
     return cluster, cluster.members["alpha"].directory / "run"
 

@@ -39,7 +39,7 @@ def test_an_isolated_primary_is_demoted_and_its_successor_waits_for_min_copies(m
         return (tmp_path / f"{node}.mode").read_text().split()
 
     cluster.start_all()
-    cluster.wait_admitted()
+    cluster.settle()
     cluster.wait_for(lambda: cluster.status("w1").copy("db", "alpha")["driver_state"], "a status")
     cluster.must("w1", "seed", "db", "alpha")
     assert wait_in_sync(cluster, "db", cluster.nodes, 30) == "alpha"
@@ -73,7 +73,7 @@ def test_no_loss_is_offered_while_a_store_shows_that_the_primary_runs(make, tmp_
     )
     add_witness(cluster, Directory(None, tmp_path / "share").section)
     cluster.start_all()
-    cluster.wait_admitted()
+    cluster.settle()
     cluster.wait_for(lambda: cluster.status("beta").copy("db", "alpha")["driver_state"], "a status")
     cluster.must("beta", "seed", "db", "alpha")
     assert wait_in_sync(cluster, "db", cluster.nodes, 30) == "alpha"

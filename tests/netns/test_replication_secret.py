@@ -280,8 +280,7 @@ def test_a_replica_says_that_it_waits_for_the_secret_and_asks_until_it_has_it(ma
         }\n}""",
     )
     cluster.start_all()
-    cluster.wait_admitted()
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.must("alpha", "seed", asynchronous.ROLE, "alpha")
     cluster.wait_for(
         lambda: "for the replication secret" in cluster.command("w1", "status")[1],

@@ -268,7 +268,7 @@ def test_a_stale_survivor_is_not_promoted_when_most_voters_have_lost_their_state
         shutil.rmtree(cluster.disk("alpha"))
     for name in cluster.members:
         cluster.power_on(name)
-    cluster.wait_admitted()
+    cluster.settle()
 
     assert cluster.holds_for(3 * cluster.promise, lambda: cluster.owner(ROLE, "beta") is None)
     wait_problem(cluster, "because too many voters lost their state", *cluster.members)
@@ -286,7 +286,7 @@ def test_a_role_continues_from_its_data_when_all_states_are_lost(cluster):
     reinstall(cluster, "w1", "alpha")
     for name in cluster.members:
         cluster.power_on(name)
-    cluster.wait_admitted()
+    cluster.settle()
     code, out, err = cluster.command("alpha", "seed", ROLE, "alpha")
     assert code != 0 and "beta has data of db" in out + err
     wait_problem(cluster, "`failoverd seed db beta` continues from it", *cluster.members)
@@ -301,7 +301,7 @@ def test_a_stopped_role_that_could_not_start_after_a_recovery_is_a_risk(cluster)
     reinstall(cluster, "alpha", "w1")
     for name in ("alpha", "w1"):
         cluster.power_on(name)
-    cluster.wait_admitted()
+    cluster.settle()
 
     cluster.wait_for(
         lambda: (
@@ -334,6 +334,6 @@ def test_one_reinstalled_node_needs_no_operator_although_the_store_is_late(make,
 
     store.bring_back()
 
-    cluster.wait_admitted()
+    cluster.settle()
     assert "too many voters" not in problems(cluster, "alpha")
     assert cluster.wait_in_sync() == "alpha" and cluster.count() == 100

@@ -58,7 +58,7 @@ def roll(cluster, order, text):
         # Files differ for longer than any lease of before, and the role is up all the same.
         cluster.pass_time(2 * cluster.promise)
         prober.wait_owner(cluster.wait_up("web"))
-    cluster.wait_all_agree()
+    cluster.settle()
     for name in order:
         assert "nothing changes\n" in cluster.must(name, "reload", "--dry-run"), name
     command = re.search(r"command = (.*)", text)[1]

@@ -39,7 +39,7 @@ def test_an_emptied_run_directory_is_noticed_and_made_again(make, tmp_path, who)
         cluster.wait_up("web", after="alpha")
         prober.wait_owner("beta")
     cluster.wait_for(lambda: cluster.status(who), f"{who} answers again")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert {path.name for path in run.iterdir()} >= {"memory", "control.sock", "lock"}
     words = pathlib.Path(file).read_text().split()
     assert words == (["started", "stopped", "started"] if who == "alpha" else ["started"]), words

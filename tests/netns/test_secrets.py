@@ -96,5 +96,5 @@ def test_a_new_digest_key_restarts_nothing(make):
         member.places["config"].write_text(cluster.configuration.replace("a" * 32, "b" * 32))
         done = member.command("reload", *member.options("config", "key", "run-dir"))
         assert done.returncode == 0, done
-        cluster.wait_all_agree()
+        cluster.settle()
     assert cluster.status("alpha").json["resources"][0]["pid"] == pid

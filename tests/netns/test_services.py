@@ -315,7 +315,7 @@ def test_a_service_follows_an_address_that_another_system_moves(make):
     cluster.members["beta"].host.ip("address add 10.77.0.51/24 dev eth0")
     cluster.start_all()
     cluster.wait_up("ssis", "beta")
-    cluster.wait_all_agree()
+    cluster.settle()
     code, _, error = cluster.command("w1", "move", "ssis", "alpha")
     assert code != 0 and "alpha cannot acquire ssis" in error, error
 

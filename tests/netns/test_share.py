@@ -46,7 +46,7 @@ def test_a_node_without_power_is_replaced_with_the_vote_of_the_share(share):
     share.cluster.wait_up("web", "beta")
     share.prober.wait_owner("beta", after=lost)
     share.cluster.power_on("alpha")
-    share.cluster.wait_all_agree()
+    share.cluster.settle()
 
 
 def test_of_two_nodes_that_do_not_hear_each_other_one_owns_the_role(share, calm):
@@ -54,7 +54,7 @@ def test_of_two_nodes_that_do_not_hear_each_other_one_owns_the_role(share, calm)
     with calm(share.cluster, seconds=8):
         share.cluster.isolate("beta")
     share.cluster.heal()
-    share.cluster.wait_all_agree()
+    share.cluster.settle()
 
 
 def test_status_tells_whose_vote_the_share_holds_and_when_it_has_lost_it(directory):
@@ -140,7 +140,7 @@ def test_an_owner_that_reaches_nobody_is_replaced(directory):
     assert directory.cluster.owner("web", "alpha") != "alpha"
     directory.signal(signal.SIGCONT, "alpha")
     directory.cluster.heal()
-    directory.cluster.wait_all_agree()
+    directory.cluster.settle()
 
 
 def test_a_dead_share_moves_nothing_and_is_told(share, calm):

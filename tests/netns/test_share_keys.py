@@ -65,7 +65,7 @@ def let_owner_write_last(cluster, owner):
     cluster.isolate("beta")
     cluster.wait_log(owner, NEEDED, since)
     cluster.heal()
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.must(owner, "stop", "web")
     for name in cluster.nodes:
         wait_holder(cluster, name, None)
@@ -167,7 +167,7 @@ def test_check_tells_that_the_share_has_no_vote(share):
     share.store.back_up()
     share.make_needed()
     cluster.heal()
-    cluster.wait_all_agree()
+    cluster.settle()
     assert "no vote" not in cluster.command("alpha", "check")[1]
     share.store.restore()
     cluster.wait_log("alpha", "share has lost votes")

@@ -105,7 +105,7 @@ def test_a_voter_without_its_state_says_so_and_abstains(make, calm, harm, word):
         cluster.wait_for(lambda: cluster.status("w1"), "w1 is there")
         assert cluster.status("w1").is_abstaining
         cluster.wait_log("w1", word)
-    cluster.wait_admitted()
+    cluster.settle()
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta")
 
@@ -119,21 +119,21 @@ def test_an_old_copy_of_the_state_gives_no_vote_twice(make):
     for _ in range(3):  # lives and epochs that the copy knows nothing of
         cluster.power_off("w1")
         cluster.power_on("w1")
-        cluster.wait_all_agree()
+        cluster.settle()
         owner = cluster.wait_up("web")
         cluster.power_off(owner)
         cluster.wait_up("web", after=owner)
         cluster.power_on(owner)
-        cluster.wait_all_agree()
+        cluster.settle()
     owner = cluster.wait_up("web")
     epoch = cluster.status(owner).epoch("web")
     cluster.power_off("w1")
     lose(state)
     shutil.copytree(copy, state, dirs_exist_ok=True)
     cluster.power_on("w1")
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.wait_log("w1", "w1 has a vote")
-    cluster.wait_admitted()
+    cluster.settle()
     cluster.power_off(owner)
     taker = cluster.wait_up("web", after=owner)
     assert cluster.status(taker).epoch("web") > epoch, "an epoch is never used twice"
@@ -184,7 +184,7 @@ def test_members_start_and_take_commands_on_full_disks(make):
     for name in cluster.members:
         cluster.start(name)
     owner = cluster.wait_up("web")
-    cluster.wait_all_agree()
+    cluster.settle()
 
     cluster.must(owner, "reload")
     cluster.must(owner, "drain", owner)
@@ -204,11 +204,11 @@ def test_a_state_without_slots_is_used_on_a_full_disk_and_converted_later(make):
     cluster.inside("beta", [sys.executable, "-c", REMOVE_SLOTS, state])
     cluster.fill_disk("beta")
     cluster.start("beta")
-    cluster.wait_all_agree()
+    cluster.settle()
     cluster.must("beta", "drain", "beta")
     cluster.end_daemon("beta")
     cluster.start("beta")
-    cluster.wait_all_agree()
+    cluster.settle()
     status = cluster.status("beta").json
     assert status["paused"] and status["state_error"] is None
     assert "restored" not in cluster.log("beta")

@@ -31,7 +31,7 @@ def steal(robbed):
     yield begin
     for name in stolen:
         robbed.take_key_back(name)
-    robbed.wait_all_agree()
+    robbed.settle()
 
 
 def told(cluster, line, since):

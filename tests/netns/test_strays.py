@@ -87,7 +87,7 @@ def test_a_whole_network_on_lo_is_named_as_what_cuts_the_node_off(make):
     out = cluster.command("beta", "check")[1]
     assert "reaches no other host in 10.77.0.0/24" in out, out
     beta.ip(f"addr del {VIP} dev lo")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.owner("web") == "alpha"
 
 

@@ -45,7 +45,7 @@ def test_the_powered_off_owner_comes_back_as_a_bystander(make):
     prober.wait_owner("beta")
 
     cluster.power_on("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
 
     assert cluster.owner("web") == "beta"
     assert prober.changes() == ["alpha", "beta"]
@@ -75,7 +75,7 @@ def test_an_isolated_owner_lets_go_before_another_takes(make):
     assert alpha[2] < beta[1], "the address left alpha before it came to beta"
 
     cluster.heal()
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.owner("web") == "beta"
     assert prober.changes() == ["alpha", "beta"]
 
@@ -88,7 +88,7 @@ def test_an_unplugged_owner_lets_go_and_the_address_is_taken(make):
     cluster.wait_up("web", "beta", seen_by="beta")
     prober.wait_owner("beta")
     cluster.switch.plug("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
 
     assert cluster.owner("web") == "beta"
 
@@ -103,7 +103,7 @@ def test_a_one_way_link_is_no_link(make, direction):
     cluster.wait_up("web", "beta", seen_by="beta")
     cluster.probe("web").wait_owner("beta")
     cluster.heal()
-    cluster.wait_all_agree()
+    cluster.settle()
 
     assert cluster.owner("web") == "beta"
 
@@ -177,7 +177,7 @@ def test_a_lost_carrier_moves_the_role_at_once_when_another_path_is_left(make):
     taken = [o["ms"] for o in prober.outages() if o["after"] == "beta"]
     assert max(taken, default=0) <= worst_ms(cluster)
     cluster.switch.carrier("alpha", True, network=0)
-    cluster.wait_all_agree()
+    cluster.settle()
     assert cluster.owner("web") == "beta"
 
 
@@ -210,4 +210,4 @@ def test_the_takeover_of_a_frozen_bystander_changes_nothing(make, calm):
         daemon.stop_both()
     with calm(cluster, seconds=3 * cluster.promise):
         daemon.cont_both()
-    cluster.wait_all_agree()
+    cluster.settle()

@@ -18,8 +18,6 @@ while :; do sleep 0.05; done
 """
 #: What the busiest machine needs to notice, vote and start.
 SLACK_S = 2.0
-#: Longer than the promise of `wan`, with what a busy machine needs.
-ABSTENTION_S = 60
 
 
 def role_that_counts(file):
@@ -50,7 +48,7 @@ def test_a_new_timing_is_rolled_out_without_a_restart(make, tmp_path, calm, befo
             # A promise and a half of `lan`: whatever cannot be renewed has run out.
             cluster.pass_time(4)
             assert starts(file) == began, file.read_text()
-        cluster.wait_all_agree()
+        cluster.settle()
     assert cluster.owner("web") == "alpha"
 
 
@@ -68,12 +66,6 @@ def test_members_with_different_timings_have_one_owner_and_keep_it(make, tmp_pat
         cluster.timing = timing
         cluster.write_configuration(name)
     cluster.boot()
-    # Who starts with `wan` votes for nobody for longer than the first owner took to be there.
-    cluster.wait_for(
-        lambda: not any(cluster.status(name).is_abstaining for name in cluster.nodes),
-        "everybody votes",
-        ABSTENTION_S,
-    )
     prober = cluster.probe("web")
     first = cluster.owner("web")
     prober.wait_owner(first)

@@ -102,7 +102,7 @@ def test_check_names_the_uplink_and_a_reload_adds_it_without_touching_the_addres
     cluster.write_configuration()
     for name in cluster.members:
         cluster.must(name, "reload")
-    cluster.wait_all_agree()
+    cluster.settle()
     assert advice not in cluster.checked("alpha")
     assert cluster.watch.intervals("10.77.0.100") == stays
     cluster.switch.carrier("alpha", False, network=0)

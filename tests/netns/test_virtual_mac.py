@@ -85,7 +85,7 @@ def test_the_guard_removes_the_station_of_a_worker_that_hangs(make):
     cluster.probe("web").wait_owner("beta")
     assert stations(cluster) == {"alpha": [], "beta": [mac]}
     daemon.cont_worker()
-    cluster.wait_all_agree()
+    cluster.settle()
 
 
 def test_a_killed_worker_leaves_the_station_to_the_next(make, calm):
@@ -145,7 +145,7 @@ def test_a_reload_gives_and_takes_the_station_without_a_move(make):
         cluster.write_configuration()
         for name in cluster.members:
             cluster.must(name, "reload")
-        cluster.wait_all_agree()
+        cluster.settle()
         prober.wait_owner("alpha")
         assert stations(cluster)["alpha"] == expected
         assert len(cluster.watch.standing("10.77.0.100")) == 1

@@ -135,7 +135,7 @@ class Steps:
         cluster.start(*start)
         was_owner = self.kill(min(len(voters), len(self.voters)) >= 3)
         cluster.wait_voters(*voters)
-        cluster.wait_all_agree()
+        cluster.settle()
         self.voters = voters
         self.client.account("takeover" if was_owner else None)
         for name in cluster.running():
@@ -218,7 +218,7 @@ def test_two_nodes_get_a_share_as_third_vote_and_give_it_up(make, calm, tmp_path
     cluster.write_configuration("alpha")
     cluster.power_on("alpha")
     cluster.wait_voters("alpha", "beta", "share")
-    cluster.wait_all_agree()
+    cluster.settle()
     with calm(cluster, seconds=0):
         for name, member in cluster.members.items():
             (member.directory / "failoverd.ini").write_text(alone)

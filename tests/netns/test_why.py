@@ -79,7 +79,7 @@ def test_every_cause_is_told(make, tmp_path):
     cluster.wait_log("beta", "alpha is unreachable", since)
     tell(cluster, "alpha", "web", "beta fell silent, and has not been heard since")
     cluster.heal()
-    cluster.wait_all_agree()
+    cluster.settle()
     for member in "alpha", "beta":
         tell(cluster, member, "web", "beta was cut off from the other members")
     show(cluster, "beta", "web", r"last votes: alpha .*, w1 ")
@@ -90,7 +90,7 @@ def test_every_cause_is_told(make, tmp_path):
     cluster.wait_up("web", "beta", seen_by="beta")
     cluster.wait_log("alpha", "does not hear this member", since)
     cluster.heal()
-    cluster.wait_all_agree()
+    cluster.settle()
     tell(cluster, "alpha", "web", "the network of alpha worked one way only")
     capture(cluster, "one-way-cut", "web")
 
@@ -120,7 +120,7 @@ def test_every_cause_is_told(make, tmp_path):
     cluster.end_daemon("alpha")
     cluster.wait_up("api", "beta")
     cluster.start("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     for member in "alpha", "beta":
         tell(cluster, member, "api", "the daemon on alpha was killed or crashed")
     capture(cluster, "daemon-crash", "api")
@@ -142,7 +142,7 @@ def test_every_cause_is_told(make, tmp_path):
     tell(cluster, "alpha", "web", "the daemon on alpha was shut down")
     tell(cluster, "beta", "web", "the daemon on alpha was shut down")
     cluster.start("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
 
     cluster.power_off("beta")
     cluster.wait_up("web", "alpha")
@@ -155,7 +155,7 @@ def test_a_lost_carrier_is_told(make):
     cluster.switch.carrier("alpha", False)
     cluster.wait_up("web", "beta", seen_by="beta")
     cluster.switch.carrier("alpha", True)
-    cluster.wait_all_agree()
+    cluster.settle()
     tell(cluster, "alpha", "web", "alpha cannot run it: interface eth0 is down or has no carrier")
     capture(cluster, "carrier-lost", "web")
 
@@ -167,7 +167,7 @@ def test_a_host_that_stood_still_is_told(make):
     cluster.freeze("alpha")
     cluster.wait_up("web", "beta", seen_by="beta")
     cluster.thaw("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     for member in "alpha", "beta":
         tell(cluster, member, "web", "alpha was frozen: this process was not scheduled for ")
 
@@ -179,7 +179,7 @@ def test_a_timing_that_is_too_short_is_told(make):
     cluster.switch.throttle("alpha", 6)
     cluster.wait_up("web", "beta", seen_by="beta", timeout=60)
     cluster.switch.throttle("alpha", None)
-    cluster.wait_all_agree()
+    cluster.settle()
     for member in "alpha", "beta":
         tell(cluster, member, "web", "the timing is too short: votes reached alpha too late")
     show(cluster, "alpha", "web", r"last votes: .* \d+ ms ago \(took \d{4} ms\)")
@@ -225,7 +225,7 @@ def test_a_reset_host_is_told(make, tmp_path, fault, bootstatus, cause):
     cluster.inside("alpha", ["mount", "--bind", boot, "/proc/sys/kernel/random/boot_id"])
     fake_watchdog(cluster, "alpha", tmp_path / "devices", bootstatus)
     cluster.start("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
     for member in "alpha", "beta":
         tell(cluster, member, "web", cause)
     capture(cluster, fault, "web")
@@ -339,7 +339,7 @@ def test_a_thawed_node_does_not_call_a_role_down_that_is_up_elsewhere(make):
     cluster.wait_for(lambda: "was frozen" in why(cluster, "alpha", "web"), "alpha has noticed")
     assert why(cluster, "alpha", "web").startswith("web has no owner that alpha knows of: ")
     cluster.heal()
-    cluster.wait_all_agree()
+    cluster.settle()
 
     assert story(cluster, "web").startswith("web went from alpha to beta: alpha was frozen: ")
 
@@ -354,7 +354,7 @@ def test_the_history_of_all_shows_what_an_operator_cares_about(make):
     cluster.power_off("beta")
     cluster.wait_up("web", "alpha", seen_by="alpha")
     cluster.power_on("beta")
-    cluster.wait_all_agree()
+    cluster.settle()
 
     def events(*words):
         lines = cluster.must("w1", "history", "--all", "--json", *words).splitlines()
@@ -410,7 +410,7 @@ def test_an_outage_keeps_its_length_when_the_frozen_owner_thaws(make):
     show(cluster, "beta", "web", " was down for ")
     before = length(cluster.must("beta", "why", "web"))
     cluster.thaw("alpha")
-    cluster.wait_all_agree()
+    cluster.settle()
 
     text = story(cluster, "web")
     assert "alpha was frozen" in text, text

@@ -114,7 +114,7 @@ def test_at_rest_a_heartbeat_of_many_roles_is_one_small_datagram(make, known):
     cluster.write_configuration(*cluster.nodes)
     capture = Capture(cluster, "alpha")
     cluster.start_all()
-    cluster.wait_admitted()
+    cluster.settle()
     cluster.wait_for(
         lambda: all(map(cluster.status("beta").is_active, (role.name for role in roles))),
         "all roles are up",
@@ -167,6 +167,6 @@ def test_a_member_that_lost_its_disk_gets_whole_pages(make):
     cluster.wait_for(
         lambda: cluster.status("alpha").member("w1")["incarnation"] > before, "w1 is heard again"
     )
-    cluster.wait_admitted()
+    cluster.settle()
     wait_sizes(cluster, capture, ("alpha", "w1"), is_renewal)
     assert cluster.probe("web").changes() == ["alpha"]

@@ -172,14 +172,10 @@ def web(shared):
     for name in shared.members:
         if shared.status(name) is None:
             shared.systemctl(name, "start", UNIT)
-    shared.wait_all_agree()
-    shared.wait_for(
-        lambda: not any(shared.status(name).is_abstaining for name in shared.members),
-        "every member votes",
-    )
+    shared.settle()
     shared.bring("web", "alpha")
     shared.probe("web").wait_owner("alpha")
-    shared.wait_all_agree()
+    shared.settle()
     return shared
 
 

@@ -74,22 +74,10 @@ class Members(UnitCluster):
         ).split()[-1]
 
     def agree(self, *names):
-        """Until these vote with each other and see one owner; its name."""
-
-        def look():
-            seen = [self.status(name) for name in names]
-            return None not in seen and all(
-                status.has_quorum
-                and set(names) <= status.heard()
-                and status.may_vote
-                and status.owner("web") is not None
-                and status.is_active("web")
-                and status.owner("web") == seen[0].owner("web")
-                for status in seen
-            )
-
-        self.wait_for(look, f"{names} agree", PATIENCE)
-        return self.status(names[0]).owner("web")
+        """Waits until the role is up and these members have settled, and returns the owner."""
+        self.wait_up("web", timeout=PATIENCE, seen_by=names[0])
+        self.settle(*names, timeout=PATIENCE)
+        return self.wait_up("web", timeout=PATIENCE, seen_by=names[0])
 
 
 @pytest.fixture

@@ -32,11 +32,7 @@ def test_root_keeps_owners_and_modes_with_the_drop_in(equipped):
                 >/etc/systemd/system/failoverd.service.d/directory.conf
             systemctl daemon-reload
             systemctl restart failoverd""")
-        cluster.wait_for(
-            lambda: all(cluster.status(name).may_vote for name in cluster.members),
-            "all members vote",
-            PATIENCE,
-        )
+        cluster.settle(timeout=PATIENCE)
         cluster.shell("alpha", EXAMPLES.block("seed uploads"))
         wait_in_sync(cluster, "uploads", cluster.nodes, PATIENCE)
         assert (

@@ -96,11 +96,7 @@ mknod /dev/disk/by-label/files b {number}""",
 def seed(cluster):
     """With what the services had before the roles were added."""
     cluster.shell("alpha", "echo picture >/srv/uploads/old; chown www-data: /srv/uploads/old")
-    cluster.wait_for(
-        lambda: all(cluster.status(name).may_vote for name in cluster.members),
-        "all members vote",
-        PATIENCE,
-    )
+    cluster.settle(timeout=PATIENCE)
     cluster.shell("alpha", EXAMPLES.block("seed cache") + EXAMPLES.block("seed uploads"))
 
 

@@ -17,5 +17,5 @@ def test_a_frozen_owner_and_the_one_that_takes_over_never_answer_both(web, secon
         web.containers["alpha"].thaw()
     changes = web.probe("web").changes(since)
     assert changes == ([] if seconds < web.lease else ["beta"])
-    web.wait_all_agree(30)
+    web.settle()
     print(f"silence {max((o['ms'] for o in web.probe('web').outages(since)), default=0):.0f} ms")

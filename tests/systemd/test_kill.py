@@ -23,7 +23,7 @@ class Watched:
 
 
 def assert_unnoticed(web, before, since, limit_ms):
-    web.wait_all_agree()
+    web.settle()
     status = web.status("alpha")
     outages = web.probe("web").outages(since)
     print(f"longest silence {max((o['ms'] for o in outages), default=0):.1f} ms")
@@ -69,7 +69,7 @@ def test_sigstop_for_10_s_never_makes_two_owners(web, which):
         f"{max((o['ms'] for o in web.probe('web').outages(since)), default=0):.0f} ms, then "
         f"{web.probe('web').changes(since)}"
     )
-    web.wait_all_agree(30)
+    web.settle()
     assert web.owner("web") is not None
 
 

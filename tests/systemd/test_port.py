@@ -26,7 +26,7 @@ def test_the_port_of_a_stopped_daemon_is_reserved(web):
     assert "in use" not in web.command("beta", "check")[1]
     assert web.holds_for(2, lambda: web.show("beta", "ActiveState") == "inactive")
     web.systemctl("beta", "start", UNIT)
-    web.wait_all_agree()
+    web.settle()
     sockets = web.containers["beta"].must("ss", "-Hlun", "src", web.switch.ports["beta"][0].ipv4)
     assert len(sockets.splitlines()) == len(web.members), "each peer still has its own queue"
 

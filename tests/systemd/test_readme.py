@@ -96,21 +96,10 @@ def file_of(cluster, name):
 
 
 def agree(cluster, *names):
-    """Until these see the same owner, and each may vote and so own; its name."""
-
-    def look():
-        seen = [cluster.status(name) for name in names]
-        return None not in seen and all(
-            set(names) <= status.heard()
-            and status.owner("web") is not None
-            and status.owner("web") == seen[0].owner("web")
-            and status.is_active("web")
-            and status.may_vote
-            for status in seen
-        )
-
-    cluster.wait_for(look, f"{names} agree", PATIENCE)
-    return cluster.status(names[0]).owner("web")
+    """Waits until the role is up and these members have settled, and returns the owner."""
+    cluster.wait_up("web", timeout=PATIENCE, seen_by=names[0])
+    cluster.settle(*names, timeout=PATIENCE)
+    return cluster.wait_up("web", timeout=PATIENCE, seen_by=names[0])
 
 
 def stands_on(cluster):

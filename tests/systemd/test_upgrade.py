@@ -21,7 +21,7 @@ def test_an_upgrade_is_not_noticed(web):
     web.systemctl("alpha", "reload", UNIT)
     assert web.guard("alpha") == guard, "the main process goes on with the new program"
     assert web.worker("alpha") not in (0, worker)
-    web.wait_all_agree()
+    web.settle()
     status = web.status("alpha")
     outages = [outage["ms"] for outage in web.probe("web").outages(since)]
     print(f"longest silence {max(outages, default=0):.1f} ms")

@@ -88,16 +88,7 @@ class GuestCluster(Cluster):
         self.start(*self.members)
         with ThreadPoolExecutor() as pool:
             list(pool.map(lambda name: self._set_up(name, script), self.nodes))
-        self.wait_for(
-            lambda: all(
-                (status := self.status(name))
-                and status.may_vote
-                and status.heard() >= set(self.others(name))
-                for name in self.members
-            ),
-            "all vote",
-            PATIENCE,
-        )
+        self.settle(*self.members, timeout=PATIENCE)
 
     def command(self, name, *words, timeout=PATIENCE - 10):
         if name not in self.guests:

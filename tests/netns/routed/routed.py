@@ -86,7 +86,7 @@ class Site:
     def boot(self):
         """The owner, and the other node."""
         self.cluster.start_all()
-        self.cluster.wait_admitted()
+        self.cluster.settle()
         owner = self.cluster.wait_up("web", timeout=PATIENCE)
         self.wait_served(owner)
         return owner, next(name for name in self.cluster.nodes if name != owner)
@@ -97,8 +97,7 @@ class Site:
         self.cluster.start(name)
 
     def move(self, name):
-        self.cluster.wait_admitted()
-        self.cluster.wait_all_agree()
+        self.cluster.settle()
         self.cluster.wait_for(
             lambda: self.cluster.status(name).is_ready("web", name), f"{name} is ready", PATIENCE
         )

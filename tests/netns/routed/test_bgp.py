@@ -162,7 +162,7 @@ def test_clients_follow_a_move_and_a_power_cut(site):
     since = boottime()
     site.power_on(second)
     wait_for_sessions(site, second)
-    cluster.wait_all_agree()
+    cluster.settle()
     assert site.changes(since) == [] and site.paths() == len(ADDRESSES)
     site.wait_served(second, site.move(second), f"{site.user}, move back")
 
@@ -196,7 +196,7 @@ def test_the_new_owner_wins_over_a_routing_daemon_that_outlives_failoverd(site):
         assert site.paths() == 2 * len(ADDRESSES), "the old owner still announces"
         cluster.start(owner)
         wait_for_one_path_each(site)
-        cluster.wait_admitted()
+        cluster.settle()
         cluster.wait_for(lambda name=owner: cluster.status(name).is_ready("web", name), "ready")
 
 

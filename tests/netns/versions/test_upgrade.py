@@ -60,7 +60,7 @@ def test_an_upgrade_in_place_and_the_way_back_move_nothing(cluster, earlier):
                 lambda: cluster.status(name) and cluster.status(name).json["incarnation"] != life,
                 f"another daemon of {name}",
             )
-            cluster.wait_all_agree()
+            cluster.settle()
             assert has_read_state(cluster, name, moment)
             assert cluster.status("alpha").process("app") == app
     assert cluster.probe("web").changes(since) == []
@@ -75,7 +75,7 @@ def test_members_are_restarted_with_the_other_version(cluster, earlier):
         for name in ORDER:
             moment = boottime()
             cluster.restart_with(name, program)
-            cluster.wait_all_agree()
+            cluster.settle()
             assert has_read_state(cluster, name, moment)
             assert cluster.wait_up("web") == ("beta" if name == "alpha" else "alpha")
         cluster.wait_for(lambda: cluster.status("beta").is_ready("web", "alpha"), "alpha is ready")
@@ -88,7 +88,7 @@ def test_a_lost_owner_is_followed_across_versions(cluster, upgraded):
     """Fault 57: the owner dies in the middle of an upgrade."""
     for name in upgraded:
         cluster.restart_with(name, paths.FAILOVERD)
-        cluster.wait_all_agree()
+        cluster.settle()
     cluster.wait_up_on_best("web", "alpha")
     lost = cluster.power_off("alpha")
     cluster.probe("web").wait_owner("beta", after=lost)

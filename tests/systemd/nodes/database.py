@@ -171,12 +171,7 @@ class DatabaseCluster(DatabaseMachines):
         self.start(*self.members)
         for name in self.nodes:
             self.containers[name].wait_booted()
-        self.wait_for(
-            lambda: all(self.status(name).may_vote for name in self.members),
-            "all vote",
-            BOOT_TIMEOUT,
-        )
-        self.wait_all_agree()
+        self.settle(timeout=BOOT_TIMEOUT)
         return self
 
     def seed(self, **writers):
