@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Manual pages; `mandoc -Tlint` of each is a test of the tidy suite.
+# The manuals. If lowdown is installed, man pages are built from them.
 manuals = files(
   'failoverd-comparison.7.md',
   'failoverd-compatibility.7.md',
@@ -25,3 +25,17 @@ manuals = files(
   'failoverd.8.md',
   'failoverd.ini.5.md',
 )
+
+man_pages = []
+lowdown = find_program('lowdown', required: false, native: true)
+if host_machine.system() != 'windows' # failoverd.msi has the manuals as HTML
+  summary('man pages', lowdown.found(), bool_yn: true)
+  render = [find_program('python3', native: true), files('render.py')]
+  foreach manual : lowdown.found() ? manuals : []
+    page = import('fs').stem(manual)
+    man_pages += custom_target(page, input: manual, output: page, capture: true,
+      command: [render, 'man', meson.project_version(), '@INPUT@'],
+      install: true, install_tag: 'man',
+      install_dir: get_option('mandir') / 'man' + page.split('.')[-1])
+  endforeach
+endif

@@ -29,7 +29,7 @@ endif
 python3 = find_program('python3')
 keys = executable('keys', 'keys.c', include_directories: root, dependencies: config)
 test('manual', python3,
-  args: [files('test_manual.py'), keys, meson.project_source_root() / 'man' / 'failoverd.ini.5'],
+  args: [files('test_manual.py'), keys, meson.project_source_root() / 'man' / 'failoverd.ini.5.md'],
   suite: 'golden')
 test('roles', python3,
   args: [files('test_roles.py'), examples, meson.project_source_root() / 'man'], suite: 'golden')

@@ -124,6 +124,6 @@ foreach name : proto_tests
     env: in_one_process, suite: ['unit', 'pure'], timeout: 120, protocol: 'exitcode')
 endforeach
 test('vectors', executable('test_proto_vectors', 'test_vectors.c',
-    c_args: '-DMANUAL="@0@"'.format(meson.project_source_root() / 'man/failoverd-protocol.7'),
+    c_args: '-DMANUAL="@0@"'.format(meson.project_source_root() / 'man/failoverd-protocol.7.md'),
     include_directories: root, dependencies: [proto, check]),
   env: in_one_process, suite: ['unit', 'pure'], protocol: 'exitcode')
