@@ -38,7 +38,8 @@ def anchors(text):
 def lowdown(text, *options):
     """Leaves out the diagrams, and turns off the syntax that GitHub does not have."""
     text = CODE_BLOCK.sub(lambda block: "" if block[1] == "mermaid" else block[0], text)
-    unused = [f"--parse-no-{name}" for name in ("autolink", "deflists", "metadata", "super")]
+    syntax = ("autolink", "deflists", "intraemph", "metadata", "super")
+    unused = [f"--parse-no-{name}" for name in syntax]
     command = ["lowdown", "--out-no-smarty", *unused, *options]
     return subprocess.check_output(command, input=text, encoding="utf-8")
 
@@ -48,7 +49,7 @@ def indent_entries(roff):
     _, *parts = re.split(r"^(\.S[HS])\s(.*)\n(?:\.[LP]P\n)?", roff, flags=re.M)
     for macro, heading, body in zip(parts[::3], parts[1::3], parts[2::3]):
         if heading.startswith("ENTRY "):
-            yield f".PP\n\\fB{heading.removeprefix('ENTRY ')}\\fR\n.RS 4\n{body}.RE\n"
+            yield f".TP 4\n\\fB{heading.removeprefix('ENTRY ')}\\fR\n.RS 4\n{body}.RE\n"
         else:
             yield f"{macro} {heading}\n{body}"
 

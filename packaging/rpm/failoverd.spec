@@ -10,6 +10,7 @@ Source0:        %{name}-%{version}.tar.gz
 
 BuildRequires:  gcc
 BuildRequires:  clang
+BuildRequires:  lowdown
 BuildRequires:  meson >= 0.64
 BuildRequires:  python3
 BuildRequires:  systemd-rpm-macros

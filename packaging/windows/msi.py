@@ -9,6 +9,7 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
 import time
 import uuid
@@ -73,7 +74,7 @@ def contents(options):
     """The source of each file, by its path below Program Files."""
     scripts, examples = ROOT / "scripts/windows", ROOT / "examples/windows"
     found = {PROGRAMS / program.name: program for program in options.programs}
-    found |= {PROGRAMS / "manuals" / f"{page.name}.html": page for page in options.manuals}
+    found |= {PROGRAMS / "manuals" / f"{page.stem}.html": page for page in options.manuals}
     found |= {PROGRAMS / "examples" / path: examples / path for path in files_below(examples)}
     found |= {
         (MODULE.parent if path.parts[0] == MODULE.name else PROGRAMS) / path: scripts / path
@@ -93,11 +94,8 @@ def contents(options):
     return found
 
 
-def as_html(page):
-    text = output(
-        "mandoc", "-Thtml", "-Ios=failoverd", "-Oman=%N.%S.html,style=manual.css,toc", page
-    )
-    return re.sub(rb'(<a class="Xr")\s+href="(?!failoverd)[^"]*"', rb"\1", text)
+def as_html(options, page):
+    return output(sys.executable, ROOT / "man/render.py", "html", options.version, page)
 
 
 def sign(options, path):
@@ -124,7 +122,7 @@ def stage(options, source, target):
     if target.suffix in (".exe", ".dll"):
         output(options.strip, "-o", target, source)
     else:
-        text = as_html(source) if source in options.manuals else source.read_bytes()
+        text = as_html(options, source) if source in options.manuals else source.read_bytes()
         target.write_bytes(re.sub(rb"\r?\n", b"\r\n", text))  # for Notepad before 2018
     if target.suffix in SIGNED:
         sign(options, target)

@@ -5,7 +5,7 @@
 
 packages_build=(gcc libc6-dev meson ninja-build pkg-config libuv1-dev libsodium-dev libinih-dev
 	libmnl-dev libcjson-dev libsystemd-dev libcurl4-openssl-dev libssl-dev libmicrohttpd-dev
-	check)
+	lowdown check)
 packages_gate=(clang libbpf-dev) # optional for the program; whatever is built here has the gate
 packages_lab=(python3 python3-jsonschema iproute2 nftables procps)
 packages_runners=(python3-pytest python3-pytest-xdist mandoc binutils git)
@@ -13,14 +13,13 @@ packages_runners=(python3-pytest python3-pytest-xdist mandoc binutils git)
 packages_test=(strace tmux haproxy openipmi ipmitool
 	resource-agents kmod curl openssl fish zsh bind9 bind9-dnsutils
 	krb5-kdc krb5-admin-server prometheus etcd-server etcd-client)
-packages_windows=(gcc-mingw-w64-x86-64 dpkg-dev wixl msitools mandoc osslsigncode openssl)
+packages_windows=(gcc-mingw-w64-x86-64 dpkg-dev wixl msitools lowdown osslsigncode openssl)
 # Programs for Windows run where the processor is theirs.
 [ "$(uname -m)" != x86_64 ] || packages_windows+=(wine wine64)
 packages_containers=(mmdebstrap systemd-container dpkg-dev)
 packages_writers=(python3-psycopg2 postgresql-client)
 # The version of systemd decides what the unit may use.
-packages_packages=(dpkg-dev rpm xz-utils python3 git systemd gcc-mingw-w64-x86-64 wixl msitools
-	mandoc)
+packages_packages=(dpkg-dev rpm xz-utils python3 git systemd gcc-mingw-w64-x86-64 wixl msitools)
 packages_machines=(qemu-system-x86 cpio)
 packages_stores=("${packages_machines[@]}" busybox-static nfs-ganesha nfs-ganesha-vfs
 	samba python3-fusepy)

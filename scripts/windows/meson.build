@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # failoverd.msi, where the tools for it are there.
 has_msi = has_web
-foreach tool : ['wixl', 'msibuild', 'mandoc']
+foreach tool : ['wixl', 'msibuild', 'lowdown']
   has_msi = has_msi and find_program(tool, required: false, native: true).found()
 endforeach
 summary('failoverd.msi', has_msi, bool_yn: true)
@@ -14,7 +14,7 @@ if has_msi
     '--strip', find_program('strip').full_path(), '--actions', msi_actions,
     '--programs', failoverd_exe, tools_exe, web_exe, stand_in, '--manuals', manuals]
   custom_target('msi', output: 'failoverd.msi', depfile: 'failoverd.msi.d', build_by_default: true,
-    depend_files: '../../packaging/windows/failoverd.wxs',
+    depend_files: ['../../packaging/windows/failoverd.wxs', '../../man/render.py'],
     command: [find_program('python3', native: true), msi_words, '--output', '@OUTPUT@',
       '--depfile', '@DEPFILE@', '--sign', get_option('sign')])
 endif
