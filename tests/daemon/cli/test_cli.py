@@ -11,6 +11,7 @@ import subprocess
 import pytest
 
 from lab.loopback import background
+from lab.manual import Manual
 from typed import BINARY, DONE, NOT_RUNNING, REFUSED, USAGE, failoverd
 
 
@@ -63,26 +64,20 @@ def commands():
 
 
 def test_every_command_and_each_of_its_options_is_in_the_manual():
-    text = (pathlib.Path(__file__).parents[3] / "man" / "failoverd.8").read_text()
-    synopsis, rest = text.split(".Sh DESCRIPTION", 1)
-    described = rest.split(".Sh COMMANDS", 1)[1].split(".Sh OPTIONS", 1)[0]
-    common = {"config", "key", "state-dir", "run-dir", "timeout"}  # SYNOPSIS leaves them out
-    assert common <= set(re.findall(r"^\.It Fl -([\w-]+)", rest.split(".Sh OPTIONS")[1], re.M))
+    manual = Manual("failoverd.8")
+    common = {"config", "key", "state-dir", "run-dir", "timeout"}  # the usage lines leave them out
+    assert common <= {term.split()[0][2:] for term in manual.section("OPTIONS").terms()}
     assert len(commands()) > 10
     helps = "".join(
         failoverd("help", name).out for name in [*commands(), "internal", "version", "help"]
     )
     for usage in helps.split("usage: failoverd ")[1:]:
         name = re.match(r"[a-z][a-z-]*( [a-z][a-z-]*)?", usage)[0]
-        entry = [
-            part
-            for part in synopsis.split(".Nm\n")
-            if re.match(r"\.Cm (?:[\w -]+ \| )*" + name + r"( \||\n)", part)
-        ]
-        assert len(entry) == 1, f"{name} is in SYNOPSIS once"
-        assert re.search(r"^\.It Cm (?:[\w -]+ \| )*" + name + r"\b", described, re.M), name
+        printed = manual.section("COMMANDS").section(f"`{name}`").blocks()[0]
+        assert printed.startswith(f"failoverd {name}")
+        assert name.startswith("internal") or name in manual.section("SYNOPSIS").code()
         options = set(re.findall(r"^  --([\w-]+)", usage, re.M))
-        assert options - common == set(re.findall(r"Fl -([\w-]+)", entry[0])), name
+        assert options - common == set(re.findall(r"--([\w-]+)", printed)), name
 
 
 def test_an_option_means_the_same_in_every_command():
