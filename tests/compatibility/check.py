@@ -22,6 +22,9 @@ import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
+sys.path.insert(0, str(HERE.parent))
+from lab.manual import Manual, Section  # noqa: E402
+
 #: Not for users, but another release runs them: over ssh, or from a record in the run directory.
 INTERNAL = {"receive", "switch", "discard", "unit", "dns"}
 #: The ledger is an image of memory, written on a 64-bit little-endian host.
@@ -57,14 +60,10 @@ def folded(lines):
     ]
 
 
-def marked(text, macro):
-    """The words that a manual marks with this macro. Alone on their line, some are commands."""
-    text = re.sub(r"^\.Cm (status|history|why)( Fl .*| ,)?$", "", text, flags=re.M)
-    return [
-        word
-        for line in re.findall(rf"^\.(?:It )?{macro} (.*)", text, re.M)
-        for word in re.findall(r"[\w-]{2,}", re.split(r" (?:Ns|Fl|Ar|No) ", line)[0])
-    ]
+def variables(section):
+    """The environment variables that a section names. A final NAME is a placeholder."""
+    words = [word for word in section.code() if re.fullmatch(r"[A-Z_]+[A-Z]", word)]
+    return [re.sub(r"(?<=_)NAME$", "", word) for word in words]
 
 
 def schema_facts(path, schema):
@@ -149,11 +148,23 @@ class Facts:
                 continue
             yield from (f"{path.name}: {line}" for line in edit(done.stdout.splitlines()))
 
-    def manual(self, page, start, end=r"\.S[hs] "):
-        """The part from which a new release takes its words. Later they may be anywhere on the
-        page, so that editing it breaks nothing."""
-        text = (ROOT / "man" / page).read_text(encoding="utf-8")
-        return re.search(rf"^{start}(.*?)^{end}", text, re.S | re.M)[1] if self.is_new else text
+    def manual(self, page, *headings):
+        """The sections from which a new release takes its words. Later they may be in any section
+        of the page, so that editing it breaks nothing."""
+        manual = Manual(page)
+        if not self.is_new:
+            return manual
+        # Headings in code are keys or verbs. Any other heading begins a new subject.
+        texts = [re.split(r"\n### (?!`)", manual.section(name).text)[0] for name in headings]
+        return Section(page, "".join(texts))
+
+    def words(self, section):
+        """The lower-case words that a section sets as code. A new release takes only those in lists
+        and headings, because the other text also mentions commands and keys."""
+        if self.is_new:
+            lines = re.findall(r"^(?:- |  |#+ ).*\n", section.text, re.M)
+            section = Section(section.name, "".join(lines))
+        return [word for word in section.code() if re.fullmatch(r"[a-z][\w-]+", word)]
 
     def offered(self, what, words):
         """Words of a manual that the program contains, too."""
@@ -176,10 +187,11 @@ class Facts:
         return self.describe("config", "configurations/*.ini")
 
     def journal(self):
-        text = self.manual("failoverd-status.5", r"\.Sh JOURNAL")
-        yield from self.offered("field", marked(text, "Ic"))
-        yield from self.offered("value", marked(text, "Cm"))
-        yield from self.offered("event", re.findall(r"^\.It ([\w-]+) Ta ", text, re.M))
+        text = self.manual("failoverd-status.5", "JOURNAL")
+        values = [word for word in self.words(text) if not self.is_new or word not in text.terms()]
+        yield from self.offered("field", text.terms())
+        yield from self.offered("value", values)
+        yield from self.offered("event", [row[0] for row in text.rows()])
         yield from self.describe("journal", "state/journal.jsonl", edit=folded)
 
     def ledger(self):
@@ -200,15 +212,19 @@ class Facts:
 
     def scripts(self):
         for caller, *place in (
-            ("resource", "failoverd.ini.5", r"(?=\.It Ev FAILOVERD_ROLE ,)", r"\.El"),
-            ("notify", "failoverd-notify.7", r"\.Sh NOTIFICATIONS"),
-            ("notify_state", "failoverd-notify.7", r"\.Ss States of a node"),
-            ("hook", "failoverd-notify.7", r"\.Ss Hooks"),
-            ("driver", "failoverd-driver.7", r"\.Sh VERBS", r"\.Sh TRYING"),
+            (
+                "resource",
+                "failoverd.ini.5",
+                "Keys of types process, script, ocf, follow, probe and replicated",
+            ),
+            ("notify", "failoverd-notify.7", "NOTIFICATIONS"),
+            ("notify_state", "failoverd-notify.7", "States of a node"),
+            ("hook", "failoverd-notify.7", "Hooks"),
+            ("driver", "failoverd-driver.7", "VERBS", "STATUS", "ENVIRONMENT"),
         ):
             text = self.manual(*place)
-            yield from self.offered(f"{caller} has the variable", marked(text, "Ev"))
-            yield from self.offered(f"{caller} has the word", marked(text, "Cm"))
+            yield from self.offered(f"{caller} has the variable", variables(text))
+            yield from self.offered(f"{caller} has the word", self.words(text))
 
     def state(self):
         yield from self.describe("key", "keys/*")
@@ -218,8 +234,8 @@ class Facts:
     def status(self):
         schema = (ROOT / "daemon/observe/status/status.schema.json").read_text(encoding="utf-8")
         yield from schema_facts("status", json.loads(schema))
-        text = self.manual("failoverd-status.5", r"\.Sh CHECK DOCUMENT")
-        yield from self.offered("check has", marked(text, "Va"))
+        text = self.manual("failoverd-status.5", "CHECK DOCUMENT")
+        yield from self.offered("check has", self.words(text))
 
     def wire(self):
         yield from self.describe(
@@ -227,7 +243,7 @@ class Facts:
         )
         yield from self.describe("pages", "wire/pages", edit=folded)
         # tests/proto/test_vectors.c compares these with the code.
-        vectors = self.manual("failoverd-protocol.7", r"\.Ss Test vectors")
+        vectors = self.manual("failoverd-protocol.7", "Test vectors").text
         for name, digits in re.findall(
             r"^(\w+(?: key)?) +([\da-f]{16,}(?:\n +[\da-f]+)*)$", vectors, re.M
         ):

@@ -31,8 +31,7 @@ keys = executable('keys', 'keys.c', include_directories: root, dependencies: con
 test('manual', python3,
   args: [files('test_manual.py'), keys, meson.project_source_root() / 'man' / 'failoverd.ini.5.md'],
   suite: 'golden')
-test('roles', python3,
-  args: [files('test_roles.py'), examples, meson.project_source_root() / 'man'], suite: 'golden')
+test('roles', python3, args: [files('test_roles.py'), examples], suite: 'golden')
 test('sentences', python3, args: [files('test_sentences.py'), meson.project_source_root()],
   suite: 'golden')
 metadata = executable('metadata', 'metadata.c', include_directories: root, dependencies: config)

@@ -3,7 +3,7 @@
 """The roles and fence agents that manual pages have for copying are valid with the members of
 failoverd.ini(5), and nothing in them is to be warned of.
 
-usage: test_roles.py TEST_EXAMPLES MAN
+usage: test_roles.py TEST_EXAMPLES
 """
 
 import pathlib
@@ -11,6 +11,10 @@ import re
 import subprocess
 import sys
 import tempfile
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+from lab.manual import Manual  # noqa: E402
 
 PAGES = ("failoverd-cookbook.7", "failoverd-examples.7")
 GAMMA = "[node gamma]\naddress = 10.0.0.14, 192.168.9.14\nvotes = 0\nkey = "
@@ -29,14 +33,9 @@ command = /usr/bin/app
 """
 
 
-def blocks(page):
-    text = page.read_text(encoding="utf-8")
-    return re.findall(r"^\.Bd -literal.*\n((?:.*\n)*?)\.Ed$", text, re.M)
-
-
-def members(directory):
+def members():
     """The cluster, its nodes and its witness."""
-    found = [text for text in blocks(directory / "failoverd.ini.5") if text.startswith("[cluster]")]
+    found = [text for text in Manual("failoverd.ini.5").blocks() if text.startswith("[cluster]")]
     head = found[0].split("[role ")[0]
     return head.replace("[cluster]\n", f"[cluster]\n{DIGEST_KEY}\n", 1) + f"{GAMMA}{KEY}\n\n"
 
@@ -52,16 +51,13 @@ def complete(text):
     return text
 
 
-def main(test, directory):
-    directory = pathlib.Path(directory)
+def main(test):
     with tempfile.TemporaryDirectory() as made:
         for page in PAGES:
-            found = [
-                text for text in blocks(directory / page) if re.match(r"\[(role|fence) ", text)
-            ]
+            found = [text for text in Manual(page).blocks() if re.match(r"\[(role|fence) ", text)]
             for number, text in enumerate(found):
                 file = pathlib.Path(made, f"{page}-{number}.ini")
-                file.write_text(members(directory) + complete(text), encoding="utf-8")
+                file.write_text(members() + complete(text), encoding="utf-8")
         return subprocess.run([test, made], check=False).returncode
 
 

@@ -8,6 +8,7 @@ import tempfile
 from pathlib import Path
 
 import pytest
+from lab.manual import Manual
 from loopback import give
 from postgresql_hosts import BUILD, DEBIAN, programs_of
 from verbs import DRIVERS, ROOT, as_user
@@ -52,7 +53,7 @@ def passes(top, user, driver, parameters, write, read):
 
 
 def test_a_directory(top):
-    assert " directory /tmp/trial path=%d\n" in (ROOT / "man/failoverd-driver.7").read_text()
+    assert " directory /tmp/trial path=%d\n" in Manual("failoverd-driver.7").text
     assert "passes as an asynchronous driver" in passes(
         top,
         "nobody",

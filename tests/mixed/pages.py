@@ -3,7 +3,7 @@
 
 import re
 
-from lab import paths
+from lab.manual import Manual
 
 NODES = ("alpha", "beta")
 PROMPT = re.compile(r"^(\w+)> ([^#\n]*?) *(?:# (.*))?$", re.M)
@@ -18,13 +18,8 @@ def sections(text):
 
 class Page:
     def __init__(self, name):
-        text = (paths.ROOT / f"man/failoverd-{name}.7").read_text().replace("\\e", "\\")
-        _, *parts = re.split(r"^\.S[hs] (.*)\n", text, flags=re.M)
-        #: The literal blocks below each heading.
-        self.blocks = {
-            heading: re.findall(r"^\.Bd -literal.*\n((?:.*\n)*?)\.Ed$", body, re.M)
-            for heading, body in zip(parts[::2], parts[1::2])
-        }
+        #: The code blocks below each heading.
+        self.blocks = {part.name: part.blocks() for part in Manual(f"failoverd-{name}.7").parts()}
 
     def commands(self, heading):
         """(host, command, comment), in the order in which they are typed."""

@@ -13,6 +13,7 @@ import pytest
 from conftest import OPEN_CLUSTERS
 from guide_site import Site
 from lab import Lab, paths
+from lab.manual import manuals
 from pages import NODES, Page, sections
 from products import POOL, Product
 
@@ -300,9 +301,9 @@ def test_a_guide_works_as_printed(guide, run):
         assert step is Run.sabotage or run.violations() == []
 
 
-@pytest.mark.parametrize("file", sorted(paths.ROOT.glob("man/*-guide-*.7")), ids=lambda f: f.stem)
-def test_every_block_of_a_guide_is_used(file):
-    name = file.stem.removeprefix("failoverd-")
+@pytest.mark.parametrize("manual", [manual.name for manual in manuals("*-guide-*.7")])
+def test_every_block_of_a_guide_is_used(manual):
+    name = manual.removeprefix("failoverd-").removesuffix(".7")
     used = {
         word for page, steps in GUIDES.values() if page == name for step in steps for word in step
     }

@@ -4,7 +4,8 @@
 import re
 import shutil
 
-from lab import Lab, paths
+from lab import Lab
+from lab.manual import Manual
 from lab.network import Switch
 
 from windows import BUILD, Windows
@@ -36,9 +37,8 @@ def succeed(*programs):
 
 
 def test_three_commands_a_host_make_a_healthy_cluster():
-    manual = (paths.ROOT / "man/failoverd-windows.7").read_text()
-    section = manual.split(".Sh INSTALLATION")[1].split("\n.Ss ")[0]
-    install, init, join, status = re.findall(r"^\.Dl (.*)", section, re.M)
+    section = Manual("failoverd-windows.7").section("INSTALLATION", subsections=False)
+    install, init, join, status = map(str.strip, section.blocks())
     with Lab() as lab:
         switch = Switch(lab)
         consoles = [

@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from lab import Role, paths
+from lab import Role
+from lab.manual import Manual
 
 AGENTS = Path("/usr/lib/ocf/resource.d/heartbeat")
 
@@ -257,8 +258,8 @@ def disk(tmp_path):
 
 def tutorial_resource(name):
     """As failoverd-tutorial(7) has it."""
-    text = (paths.ROOT / "man" / "failoverd-tutorial.7").read_text()
-    found = re.search(rf"\[resource {name}\]\n(.*?)\.Ed\n", text, re.S).group(1)
+    head = f"[resource {name}]\n"
+    found = Manual("failoverd-tutorial.7").block(head).partition(head)[2]
     return dict(re.split(r"\s*=\s*", line, maxsplit=1) for line in found.splitlines())
 
 

@@ -2,14 +2,13 @@
 """The key `track`: an address on a bridge, which keeps its carrier without its uplink."""
 
 import re
-from pathlib import Path
 
 import pytest
 
 from lab import Role, boottime
+from lab.manual import Manual
 
 VIP = "10.77.0.100/24"
-MANUAL = Path(__file__).resolve().parents[2] / "man/failoverd-network.7"
 
 
 def bridged(make, **keys):
@@ -33,7 +32,7 @@ def bridged(make, **keys):
 @pytest.mark.ci
 @pytest.mark.keys(resource="track")
 def test_a_bridge_whose_uplink_is_pulled_gives_the_role_away(make):
-    recipe = MANUAL.read_text().partition(".Ss Bridges and bonds")[2].partition(".Ed")[0]
+    recipe = Manual("failoverd-network.7").section("Bridges and bonds").blocks()[0]
     cluster = bridged(make, **dict(re.findall(r"^(track) = (.*)", recipe, re.M))).boot()
     reason = "tracked interface eth0 is down or has no carrier"
     cluster.switch.carrier("alpha", False, network=0)

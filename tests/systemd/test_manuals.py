@@ -11,7 +11,8 @@ import sys
 import pytest
 
 from lab import claims, paths
-from nodes import PATIENCE, UNIT, Manual
+from lab.manual import manuals
+from nodes import PATIENCE, UNIT
 from nodes.services import ADDRESSES
 from test_examples import connect_disk, disk, start_name_server  # noqa: F401
 
@@ -54,10 +55,10 @@ def examples():
         )
     ]
     texts += [
-        (path.name, text)
-        for path in sorted(paths.ROOT.glob("man/*.[578]"))
-        if not re.match("failoverd-(examples|guide-)", path.name)  # these are run
-        for text in Manual(path.name).blocks()
+        (manual.name, text)
+        for manual in manuals()
+        if not re.match("failoverd-(examples|guide-)", manual.name)  # these are run
+        for text in manual.blocks()
         if not re.search("bgp-role|aws-vpc-move-ip", text)
     ]  # in tests/netns/routed
     texts += [(path.name, path.read_text()) for path in paths.ROOT.glob("examples/linux/*.ini")]

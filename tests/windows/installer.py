@@ -138,7 +138,7 @@ def build(command):
     for name, options in {
         "first": [],
         "signed": ["--sign", "-certs", WORK / "certificate", "-key", WORK / "key"],
-        "newer": ["--version", NEWER, "--manuals", ROOT / "man/failoverd.8"],
+        "newer": ["--version", NEWER, "--manuals", ROOT / "man/failoverd.8.md"],
         "again": [],
     }.items():
         output(sys.executable, *command, "--output", WORK / f"{name}.msi", *options)
@@ -195,9 +195,9 @@ def files_are_there(version):
     for script in (path.relative_to(scripts) for path in scripts.rglob("*.ps*")):
         place = MODULE.parent if script.parts[0] == MODULE.name else PROGRAMS
         assert (place / script).read_text() == (scripts / script).read_text()
-    for page in ROOT.glob("man/*.[1-9]"):
-        text = (PROGRAMS / "manuals" / f"{page.name}.html").read_text()
-        for link in re.findall(r'href="([^"#:]+)"', text):
+    for page in ROOT.glob("man/*.[1-9].md"):
+        text = (PROGRAMS / "manuals" / f"{page.stem}.html").read_text()
+        for link in re.findall(r'href="([^"#:]+)["#]', text):
             assert (PROGRAMS / "manuals" / link).exists(), (page, link)
     for program in PROGRAMS.glob("*.exe"):
         image = program.read_bytes()

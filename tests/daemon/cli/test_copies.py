@@ -16,15 +16,16 @@ from test_replicated import Pair
 
 from lab import paths
 from lab.loopback import BINARY, DEGRADED, DONE, PATIENCE, REFUSED, UNHEALTHY, USAGE, Member, until
+from lab.manual import Manual
 
 SCHEMA = json.loads((paths.ROOT / "daemon/observe/status/status.schema.json").read_text())
-MANUAL = (paths.ROOT / "man/failoverd-replication.7").read_text()
+MANUAL = Manual("failoverd-replication.7")
 WAITS = r"web waits for alpha, which has the newest data; beta is stale since [\d :-]+ UTC"
 
 
 def example(text):
     """A command of the manual."""
-    assert f"failoverd {text}\n" in MANUAL
+    assert f"failoverd {text}\n" in MANUAL.text
     return shlex.split(text.replace(" db ", " web "))
 
 

@@ -20,6 +20,7 @@ import sys
 import pytest
 
 from lab.loopback import DONE, REFUSED, USAGE, until
+from lab.manual import Manual
 from typed import failoverd
 
 ROOT = pathlib.Path(__file__).parents[3]
@@ -290,12 +291,9 @@ def test_the_manual_lists_every_event():
             words += pair
         words += re.findall(r'\[CHANGE_\w+\] = {"([\w-]+)"', text)
     words += ["command-done", "command-refused", "command-failed"]
-    manual = (ROOT / "man" / "failoverd-status.5").read_text()
-    section = manual.split(".Sh JOURNAL\n")[1].split(".Sh ")[0]
+    rows = Manual("failoverd-status.5").section("JOURNAL").rows()
     # A debugging aid, which is not recorded.
-    assert sorted(re.findall(r"^\.It ([\w-]+) Ta ", section, re.M)) == sorted(
-        set(words) - {"epochs-reserved"}
-    )
+    assert sorted(row[0] for row in rows) == sorted(set(words) - {"epochs-reserved"})
 
 
 if __name__ == "__main__" and sys.argv[1:] == ["--update"]:

@@ -4,7 +4,6 @@ is what the daemon runs. And what `check` says of probes."""
 
 import contextlib
 import os
-import pathlib
 import re
 import signal
 import socket
@@ -16,6 +15,7 @@ import time
 import pytest
 
 from lab.loopback import USER, free_port, until
+from lab.manual import Manual
 from typed import DONE, REFUSED, USAGE, Host, failoverd
 
 
@@ -307,12 +307,9 @@ def test_check_names_the_line_of_a_probe_that_cannot_be_meant(host):
     assert f":{line}: error: probe: '127.0.0.1' has no port" in result.text, result.text
 
 
-TUTORIAL = pathlib.Path(__file__).parents[3] / "man" / "failoverd-tutorial.7"
-
-
 def test_the_example_of_the_tutorial_is_up_when_it_answers_and_restarted_when_it_hangs(cluster):
     """As it stands there, but for the port and the pace."""
-    example = re.search(r"(\[resource docs\]\n.*?)\.Ed\n", TUTORIAL.read_text(), re.S).group(1)
+    example = Manual("failoverd-tutorial.7").block("[resource docs]")
     text = cluster.config.read_text().replace("resources = app", "resources = docs")
     text = text[: text.index("[resource app]")] + example.replace("8080", str(free_port()))
     cluster.config.write_text(f"{text}{USER}probe_interval = 500ms\n")

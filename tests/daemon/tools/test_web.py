@@ -20,10 +20,10 @@ from test_everywhere import Farm
 from test_replicated import Pair
 from lab import paths
 from lab.loopback import DONE, USER, free_port, until
+from lab.manual import Manual
 
 WEB = str(paths.BUILD / "daemon/tools/web/failoverd-web")
 ROOT = pathlib.Path(__file__).parents[3]
-MANUAL = ROOT / "man/failoverd-web.8"
 EXAMPLES = ROOT / "examples/monitoring"
 MARKUP = '<img src=x onerror=alert(1)>"&'
 OPEN = "application/openmetrics-text"
@@ -112,8 +112,7 @@ def test_metrics_are_clean_and_in_the_manual(webs):
     )
     assert (status, lint.returncode, lint.stdout + lint.stderr) == (200, 0, "")
     names = set(re.findall(r"^# TYPE (\S+)", text, re.M))
-    told = set(re.findall(r"^\.It Va (.*)$", MANUAL.read_text(encoding="utf-8"), re.M))
-    assert names == {name for item in told for name in item.split(" , ")}
+    assert names == set(Manual("failoverd-web.8").section("METRICS").terms())
 
 
 @pytest.mark.parametrize(

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from lab import Role, paths
+from lab.manual import Manual
 from lab.programs import equip, unpack
 
 pytestmark = pytest.mark.skipif(
@@ -46,11 +47,7 @@ def shell(host, script):
 
 
 def recipe(words):
-    manual = (paths.ROOT / "man/failoverd-windows.7").read_text()
-    (block,) = (
-        text for text in re.findall(r"^\.Bd .*\n((?:.*\n)*?)\.Ed$", manual, re.M) if words in text
-    )
-    return block.replace("\\e", "\\")
+    return Manual("failoverd-windows.7").block(words)
 
 
 def named(name, keytab):
