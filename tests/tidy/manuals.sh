@@ -1,21 +1,25 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Every manual page in a directory is clean under mandoc's lint, and has examples. Skipped without
-# mandoc.
+# Checks that built man pages pass mandoc's lint, and have a summary for whatis and examples:
+# `manuals.sh PAGE...`.
+[ $# -gt 0 ] || { echo "skipped: no lowdown"; exit 77; }
 command -v mandoc >/dev/null || { echo "skipped: no mandoc"; exit 77; }
 status=0
-for page in "$1"/*.[1-9]; do
-	mandoc -T lint -W warning "$page" || status=1
-	# An item or a heading that begins with the name of a macro is not printed as it is written.
-	if grep -nE '^\.(It|Sh|Ss|Sx) (No|An|Ad|At|In|Po|So|Do) ' "$page"; then
-		echo "$page: write \\&No, \\&An, ... at the start of an item or heading"
+for page in "$@"; do
+	# The pages have the version in place of a date.
+	if mandoc -T lint -W warning "$page" 2>&1 | grep -v 'missing date'; then
+		status=1
+	fi
+	name=$(basename "${page%.*}")
+	if ! sed -n '/^\.SH NAME$/{n;s/\\-/-/g;p;}' "$page" | grep -q "^$name - ."; then
+		echo "$page: the section NAME does not begin with '$name - '"
 		status=1
 	fi
 	case $page in
 	*-cookbook.7 | *-examples.7 | *-guide-*.7 | *-tutorial.7) ;; # they are nothing else
 	*-comparison.7) ;;
 	*)
-		if ! grep -qx '.Sh EXAMPLES' "$page"; then
+		if ! grep -qx '.SH EXAMPLES' "$page"; then
 			echo "$page: no section EXAMPLES"
 			status=1
 		fi

@@ -25,7 +25,7 @@ test('variables', python, args: [files('symbols.py'), config_lib, daemon_lib, to
 if is_hardened
   test('hardening', python, args: [files('hardening.py'), failoverd_exe], suite: 'tidy')
 endif
-test('manuals', find_program('manuals.sh'), args: meson.project_source_root() / 'man',
-  suite: 'tidy')
+test('manuals', find_program('manuals.sh'), args: man_pages, suite: 'tidy')
+test('links', python, args: [files('links.py'), meson.project_source_root()], suite: 'tidy')
 test('teeth', python, args: files('test_tidy.py'), suite: 'tidy',
   env: {'CC': ' '.join(cc.cmd_array())})

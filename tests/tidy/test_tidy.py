@@ -16,6 +16,7 @@ sys.path[:0] = [str(HERE), str(HERE.parent / "mutants")]
 import cycles  # noqa: E402
 import faults  # noqa: E402
 import keys  # noqa: E402
+import links  # noqa: E402
 import mutant  # noqa: E402
 import parts  # noqa: E402
 import rows  # noqa: E402
@@ -341,20 +342,57 @@ MUTANTS = {
 
 class Windows(unittest.TestCase):
     def test_text_about_windows_without_a_mark_is_reported(self):
-        mark, note = ".Pq not verified .\n", ".Em Not verified :\nthe rest.\n"
+        mark, note = "(not verified).\n", "*Not verified*:\nthe rest.\n"
         for name, text, count in (
             ("a.5", "On Windows it waits.\n", 1),
             ("a.5", f"On Windows it waits\n{mark}", 0),
-            ("a.5", f"On Windows it waits.\n.Pp\nIt ends\n{mark}", 1),
+            ("a.5", f"On Windows it waits.\n\nIt ends\n{mark}", 1),
             ("a.5", f"On Windows it waits\n{mark}IIS does not.\n", 1),
             ("a.5", "It is as in a Windows cluster.\n", 0),
-            ("a.5", ".Ss With Windows nodes\nIt waits.\n", 1),
-            ("failoverd-guide-a.7", f"It waits.\n.Ss B\nIt ends.\n{note}", 0),
-            ("failoverd-guide-a.7", f"{note}.Ss B\nIt ends.\n", 1),
-            ("failoverd-guide-a.7", ".Em Not verified :\nthe path.\n", 1),
+            ("a.5", "\n### With Windows nodes\nIt waits.\n", 1),
+            ("failoverd-guide-a.7", f"It waits.\n\n### B\nIt ends.\n{note}", 0),
+            ("failoverd-guide-a.7", f"{note}\n### B\nIt ends.\n", 1),
+            ("failoverd-guide-a.7", "*Not verified*:\nthe path.\n", 1),
         ):
             with self.subTest(text):
-                self.assertEqual(len(list(windows.unmarked(name, ".Sh A\n" + text))), count)
+                self.assertEqual(len(list(windows.unmarked(name, "## A\n" + text))), count)
+
+
+class Links(unittest.TestCase):
+    TREE = {
+        "man/README.md": "[failoverd(8)](failoverd.8.md)\n",
+        "man/meson.build": "'failoverd.8.md'\n",
+        "man/failoverd.8.md": "# failoverd(8)\n## SEE ALSO\n### `a b`\n### A b\n```\n# c\n```\n",
+    }
+
+    def violations(self, files):
+        with plant(self.TREE | files) as root:
+            return list(links.violations(pathlib.Path(root)))
+
+    def test_working_links_and_code_are_accepted(self):
+        text = "# A\n[a](#a) [b](man/) [`c`](man/failoverd.8.md#a-b-1) [d](https://example.org)\n"
+        code = "`[a](b)`\n```\nfailoverd(8)\n```\n"
+        self.assertEqual(self.violations({"a.md": text + code}), [])
+
+    def test_a_dead_or_missing_link_is_reported_at_its_line(self):
+        for text, expected in {
+            "[a\nb](b.md)": "there is no file b.md",
+            "![a](b.png)": "there is no file b.png",
+            "[`a`](#b)": "there is no heading #b",
+            "[a](man/failoverd.8.md#c)": "there is no heading man/failoverd.8.md#c",
+            "[failoverd(8)](a.md)": "failoverd(8) links to a.md",
+            "See failoverd.ini(5).": "failoverd.ini(5) is not a link",
+            "SEE ALSO in [failoverd(8)](man/failoverd.8.md)": "SEE ALSO is not a link",
+        }.items():
+            with self.subTest(text):
+                found = self.violations({"a.md": f"```\n```\n{text}\n"})
+                self.assertEqual(found, [f"a.md:3: {expected}"])
+
+    def test_a_manual_that_is_not_listed_is_reported(self):
+        self.assertEqual(
+            self.violations({"man/a.7.md": ""}),
+            ["man/README.md does not list a.7.md", "man/meson.build does not list a.7.md"],
+        )
 
 
 class Mutants(unittest.TestCase):
