@@ -74,11 +74,14 @@ def as_man(text, version):
     body = ENTRY.sub("### ENTRY ", LINK.sub(r"\1", body))
     roff = lowdown(re.sub(r"^#(#+ )", r"\1", body, flags=re.M), "-tman")
     roff = re.sub(r"^\.TS$.*?^\.TE$", plain_table, roff, flags=re.M | re.S)
+    # Keep the space between list items, because many of them are whole paragraphs.
+    roff = re.sub(r"^\.if [nt] \\\n\.sp -.*\n", "", roff, flags=re.M)
     # A terminal has only one typeface, so code is bold.
     roff = re.sub(r"\\f(C|\(C[RBI]|\[C[RBI]*\])", r"\\fB", roff)
     # Commands can be copied only if their hyphens and quotes stay ASCII.
     roff = re.sub(r"(?<!\\)-", r"\\-", roff).replace("'", r"\(aq")
-    roff = re.sub(r"^\.EX$.*?^\.EE$", r".RS 4\n\g<0>\n.RE", roff, flags=re.M | re.S)
+    # Indent the examples. groff turns hyphenation on again after each of them.
+    roff = re.sub(r"^\.EX$.*?^\.EE$", r".RS 4\n\g<0>\n.RE\n.nh", roff, flags=re.M | re.S)
     title = f'.TH {name.upper()} {section} "" "failoverd {version}" "failoverd manual"'
     return f"'\\\" t\n{title}\n.nh\n.ad l\n" + "".join(indent_entries(roff))
 
