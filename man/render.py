@@ -5,10 +5,12 @@
 usage: render.py man|html VERSION PAGE
 
 The manuals are written for GitHub. This script adapts their links, diagrams and headings to the
-other two formats, and prints the result.
+other two formats, adds the fields of the status schema to failoverd-status(5), and prints the
+result.
 """
 
 import collections
+import json
 import re
 import subprocess
 import sys
@@ -18,6 +20,8 @@ CODE_BLOCK = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.M | re.S)
 LINK = re.compile(r"\[((?:[^][]|\[[^][]*\])+)\]\(([^\s)]+)\)")
 #: The heading of a command or key. lowdown knows only two levels of headings in man pages.
 ENTRY = re.compile(r"^(?:#### |### (?=`))", re.M)
+STATUS_SCHEMA = Path(__file__).resolve().parents[1] / "daemon/observe/status/status.schema.json"
+STATUS_FIELDS = "<!-- The installed manual lists the fields of the schema here. -->"
 HTML_HEAD = """<!DOCTYPE html>
 <html lang="en">
 <meta charset="utf-8">
@@ -33,6 +37,39 @@ def anchors(text):
         name = re.sub(r"[^\w -]", "", LINK.sub(r"\1", heading).lower()).replace(" ", "-")
         yield f"{name}-{seen[name]}" if seen[name] else name
         seen[name] += 1
+
+
+def field_type(field):
+    """Returns the types or the values that the schema allows for a field, in words."""
+    if "const" in field:
+        return str(field["const"])
+    if "items" in field:
+        return f"array of {field['items']['type']}s"
+    if "enum" in field:
+        words = [f"`{value}`" if value else "null" for value in field["enum"]]
+    else:
+        words = [field["type"]] if isinstance(field["type"], str) else field["type"]
+    *others, last = sorted(words, key=lambda word: word == "null")
+    return f"{', '.join(others)} or {last}" if others else last
+
+
+def field_lists(schema, path=""):
+    """Yields Markdown that lists the fields of an object, and then those of its inner objects."""
+    if "items" in schema:
+        yield from field_lists(schema["items"], f"{path}[]")
+    elif "properties" in schema:
+        yield f"### Fields of {path.lstrip('.') or 'the document'}"
+        for name, field in schema["properties"].items():
+            yield f"- `{name}` ({field_type(field)}): {field['description']}"
+        for name, field in schema["properties"].items():
+            yield from field_lists(field, f"{path}.{name}")
+
+
+def with_status_fields(text):
+    if STATUS_FIELDS not in text:
+        return text
+    schema = json.loads(STATUS_SCHEMA.read_text(encoding="utf-8"))
+    return text.replace(STATUS_FIELDS, "\n\n".join(field_lists(schema)))
 
 
 def lowdown(text, *options):
@@ -105,7 +142,8 @@ def as_html(text, version):
 
 def main(output_format, version, page):
     convert = {"man": as_man, "html": as_html}[output_format]
-    sys.stdout.buffer.write(convert(Path(page).read_text(encoding="utf-8"), version).encode())
+    text = with_status_fields(Path(page).read_text(encoding="utf-8"))
+    sys.stdout.buffer.write(convert(text, version).encode())
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The status document: everything that a member knows, as JSON. failoverd-status(5) describes it,
- * and status.schema.json is its schema.
+ * The status document: everything that a member knows, as JSON. status.schema.json describes each
+ * field.
  */
 #pragma once
 

@@ -6,14 +6,13 @@ Addresses and faults of the network are for the namespaces.
 
 import contextlib
 import json
-import pathlib
 import re
 import subprocess
 
 import pytest
 
 from lab.loopback import BINARY, DONE, PATIENCE, REFUSED, UNHEALTHY, background, runs, until
-
+from lab.status import VALIDATOR
 
 # --- status
 
@@ -61,74 +60,24 @@ def test_a_standby_and_a_witness_show_the_resources_of_the_owner(cluster):
     assert "as it reports" not in cluster.alpha.ask("status", "web").stdout
 
 
+def differing_fields(value, schema, path="status"):
+    """Yields the fields that only the document has, and those that only its schema has."""
+    if isinstance(value, list):
+        for item in value:
+            yield from differing_fields(item, schema["items"], f"{path}[]")
+    elif isinstance(value, dict) and "additionalProperties" not in schema:
+        fields = schema["properties"]
+        yield from (f"{path}.{name}" for name in value.keys() ^ fields.keys())
+        for name in value.keys() & fields.keys():
+            yield from differing_fields(value[name], fields[name], f"{path}.{name}")
+
+
 def test_status_has_exactly_the_documented_members(cluster):
     cluster.start().owned()
-    manual = pathlib.Path(__file__).parents[3] / "man" / "failoverd-status.5"
-    section = re.search(r"^\.Sh STATUS DOCUMENT\n(.*?)^\.Sh ", manual.read_text(), re.M | re.S)
-    documented = set(re.findall(r"^\.It Va (\w+)", section[1], re.M))
-    found = set()
-
-    def collect(value):
-        if isinstance(value, dict):
-            for name, inner in value.items():
-                found.add(name)
-                if name != "refused":  # its members are words, not names
-                    collect(inner)
-        elif isinstance(value, list):
-            for inner in value:
-                collect(inner)
-
-    collect(cluster.alpha.status())
-    # Parts of what is null here: "kernel" of a role without addresses, "fencing" of a member
-    # without agents, "witness" of a host, "maintenance" while failover is on, "change" of voters at
-    # rest, "replication" of a role without data; "instances" and "matches" where there are none.
-    elsewhere = {
-        "gate",
-        "gate_error",
-        "dropped",
-        "lifetime",
-        "running",
-        "last",
-        "off",
-        "took_ms",
-        "text",
-        "left_ms",
-        "by",
-        "note",
-        "seconds_ago",
-        "longest_ms",
-        "agrees",
-        "days_left",
-        "path",
-        "health",
-        "why",
-        "answered_ms",
-        "took_99_ms",
-        "needed_by",
-        "holders",
-        "release",
-        "accepted",
-        "needed",
-        "failing",
-        "fallback",
-        "seeded",
-        "async",
-        "in_sync",
-        "min_copies",
-        "max_lag_ms",
-        "writes_wait",
-        "outage",
-        "copies",
-        "driver_state",
-        "position",
-        "lag_ms",
-        "lag_bytes",
-        "stale_since",
-        "room_for_roles",
-        "instances",
-        "kept_aside",
-    }
-    assert found | elsewhere == documented | elsewhere
+    status = cluster.alpha.status()
+    VALIDATOR.validate(status)
+    # The role has no instances, because none of its resources runs on every node.
+    assert set(differing_fields(status, VALIDATOR.schema)) == {"status.roles[].instances"}
 
 
 def test_status_for_people_names_members_and_roles(cluster):
