@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The table of keys. A new key needs a field in config.h (in proto/base/setup.h if the protocol
- * reads it), a row here, and an item in failoverd.ini(5). If only some resource types have it, name
+ * reads it), a row here, and an entry in the manuals. If only some resource types have it, name
  * it in their rows of resource_type.c.
  */
 #include "config/schema.h"

@@ -212,11 +212,7 @@ class Facts:
 
     def scripts(self):
         for caller, *place in (
-            (
-                "resource",
-                "failoverd.ini.5",
-                "Keys of types process, script, ocf, follow, probe and replicated",
-            ),
+            ("resource", "failoverd.ini.5", "COMMAND ENVIRONMENT"),
             ("notify", "failoverd-notify.7", "NOTIFICATIONS"),
             ("notify_state", "failoverd-notify.7", "States of a node"),
             ("hook", "failoverd-notify.7", "Hooks"),

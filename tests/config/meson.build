@@ -29,8 +29,10 @@ endif
 python3 = find_program('python3')
 keys = executable('keys', 'keys.c', include_directories: root, dependencies: config)
 test('manual', python3,
-  args: [files('test_manual.py'), keys, meson.project_source_root() / 'man' / 'failoverd.ini.5.md'],
-  suite: 'golden')
+  args: [files('test_manual.py'), keys, meson.project_source_root() / 'man'], suite: 'golden')
+test('manual examples', python3,
+  args: [files('test_manual_examples.py'), examples, meson.project_source_root() / 'man'],
+  suite: 'golden', timeout: 300)
 test('roles', python3, args: [files('test_roles.py'), examples], suite: 'golden')
 test('sentences', python3, args: [files('test_sentences.py'), meson.project_source_root()],
   suite: 'golden')

@@ -1,72 +1,79 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The manual and the schema name the same keys, with the same types, bounds and defaults.
+"""The manuals document each key of the schema once, with its type, range, default and an example.
 
-usage: test_manual.py KEYS MANUAL
+usage: test_manual.py KEYS MAN
 
-KEYS is the program that prints the schema. In the manual a key is an item `.It Ic KEY` whose next
-line is `.Pq FACTS`, below a heading that names its sections in brackets or the types of resource
-it is for. Exits 1 when something differs.
+KEYS is the program that prints the schema. An entry is a heading with the key, followed by a
+paragraph that begins with "Value:". The sentence "These keys belong in ..." names the sections or
+resource types of the entries below it, and "This key belongs in ..." overrides it for one entry.
 """
 
+import collections
+import pathlib
 import re
 import subprocess
 import sys
 
+ENTRY = re.compile(r"^### `([\w.]+)`\n\n(.*?)(?=^##|\Z)", re.M | re.S)
+SCOPE = re.compile(r"^(?:These keys belong|This key belongs) in ([^.]*)", re.M)
+
 
 def schema_keys(program):
+    """Yields each (section, type, key) with the paragraph that its entry must begin with."""
     rows = subprocess.run([program], check=True, capture_output=True, text=True).stdout
     for row in rows.splitlines():
         sections, types, key, facts = row.split("\t")
+        facts = re.sub("; default:?", ". Default:", facts).replace("; required", ". Required")
         for section in sections.split(","):
             for kind in types.split(","):
-                yield (section, kind, key), facts
+                yield (section, kind, key), f"Value: {facts}."
+
+
+def places(scope):
+    """Returns the (section, type) pairs that a sentence names."""
+    sections = [(section, "-") for section in re.findall(r"`\[(\w+)", scope)]
+    return sections + [("resource", kind) for kind in re.findall(r"`(\w+)`", scope)]
 
 
 def manual_keys(page):
-    """Every documented key, and every key item without its facts."""
-    sections, types, lines = [], ["-"], page.read().splitlines()
-    for number, line in enumerate(lines):
-        if line.startswith(".Sh "):
-            sections = []
-        if line.startswith(".Ss Section"):
-            sections, types = re.findall(r"\[(\w+)", line), ["-"]
-        elif line.startswith(".Ss Keys of type"):
-            sections = ["resource"]
-            types = re.findall(r"\w+", re.sub(r"^\.Ss Keys of types?| and ", " ", line))
-        item = re.match(r"\.It Ic ([\w.]+)$", line)
-        if item is None or not sections:
+    """Yields each (section, type, key) of a page with the text of its entry."""
+    for part in page.read_text(encoding="utf-8").split("\n## "):
+        if common := SCOPE.search(part):
+            for key, text in ENTRY.findall(part):
+                for place in places((SCOPE.search(text) or common)[1]):
+                    yield (*place, key), text
+
+
+def entry_problems(key, text, expected):
+    facts = " ".join(text.split("\n\n")[0].split())
+    if facts != expected:
+        yield f"the manual says '{facts}', the schema '{expected}'"
+    setting = rf"^{key.removesuffix('.NAME')}(\.\w+)? += "
+    if not re.search(setting, text.split("\nLimits:")[0].partition("```ini")[2], re.M):
+        yield "the entry needs an example that sets the key, before its limits"
+
+
+def problems(expected, found):
+    counts = collections.Counter(name for name, _ in found)
+    for name in expected:
+        if counts[name] != 1:
+            yield f"{name}: the manuals have {counts[name]} entries for this key"
+    for name, text in found:
+        if name not in expected:
+            yield f"{name}: the schema does not have this key"
             continue
-        facts = re.match(r"\.Pq (.*)", lines[number + 1])
-        for section in sections:
-            for kind in types:
-                yield (section, kind, item.group(1)), facts.group(1) if facts else "no facts"
-
-
-def main():
-    program, manual = sys.argv[1:]
-    expected = dict(schema_keys(program))
-    with open(manual, encoding="utf-8") as page:
-        found = list(manual_keys(page))
-    wrong = [
-        f"{name}: documented twice"
-        for name in {name for name, _ in found}
-        if [other for other, _ in found].count(name) > 1
-    ]
-    found = dict(found)
-    wrong += [f"{name}: not in the manual" for name in expected.keys() - found.keys()]
-    wrong += [f"{name}: not in the schema" for name in found.keys() - expected.keys()]
-    wrong += [
-        f"{name}: the manual says '{found[name]}', the schema '{expected[name]}'"
-        for name in expected.keys() & found.keys()
-        if found[name] != expected[name]
-    ]
-    for line in sorted(wrong):
-        print(f"{manual}: {line}")
+        for problem in entry_problems(name[2], text, expected[name]):
+            yield f"{name}: {problem}"
     if not expected:
-        print(f"{program}: printed no keys")
-    return 1 if wrong or not expected else 0
+        yield "the schema has no keys"
+
+
+def main(program, directory):
+    pages = sorted(pathlib.Path(directory).glob("*.5.md"))
+    found = [entry for page in pages for entry in manual_keys(page)]
+    return "\n".join(problems(dict(schema_keys(program)), found)) or 0
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(*sys.argv[1:]))

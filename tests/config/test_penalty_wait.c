@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How far apart two nodes may notice the same change, as failoverd.ini(5) computes it.
+ * How far apart two nodes may notice the same change, as failoverd-probes(5) computes it.
  */
 #include <check.h>
 #include <stdio.h>

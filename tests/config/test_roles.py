@@ -35,8 +35,7 @@ command = /usr/bin/app
 
 def members():
     """The cluster, its nodes and its witness."""
-    found = [text for text in Manual("failoverd.ini.5").blocks() if text.startswith("[cluster]")]
-    head = found[0].split("[role ")[0]
+    head = Manual("failoverd.ini.5").section("EXAMPLES").block("[cluster]").split("[role ")[0]
     return head.replace("[cluster]\n", f"[cluster]\n{DIGEST_KEY}\n", 1) + f"{GAMMA}{KEY}\n\n"
 
 

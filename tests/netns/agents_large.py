@@ -37,7 +37,7 @@ TABLES = {
                 "outfile": "/mnt/it.conf",
                 "includesfile": "/mnt/all.conf",
             },
-            # smbd misses a stop within the second of the start: see failoverd.ini(5).
+            # smbd misses a stop within a second of its start: see failoverd-resource-ocf(5).
             "until [ $(date +%s) -gt $(stat -c %Y /mnt/all.conf) ]; do sleep 0.1; done\n"
             "smbclient -N //127.0.0.1/it -c ls",
             """

@@ -15,5 +15,5 @@ int64_t constraints_wait(const struct world *world);
 bool constraints_bar(const struct world *world, uint8_t role, uint8_t host);
 /* How often roles were started so far, on all hosts together. */
 unsigned constraints_starts(const struct world *world);
-/* Checks the bound of failoverd.ini(5) on the starts since there were `before`. */
+/* Checks the bound of failoverd-placement(7) on the starts since there were `before`. */
 bool constraints_check_moves(struct world *world, unsigned before);

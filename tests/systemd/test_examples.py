@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The examples of failoverd-examples(7) and failoverd.ini(5), and the proxy of the cookbook, set up
-as they stand there, on hosts that fail. Into each unit comes a beacon: no two copies ever run at
-once, of any service."""
+"""The examples of failoverd-examples(7) and failoverd-resource-follow(5), and the proxy of the
+cookbook, set up as they stand there, on hosts that fail. Into each unit comes a beacon: no two
+copies ever run at once, of any service."""
 
 import re
 import shutil
@@ -13,7 +13,7 @@ import pytest
 from lab import boottime, paths
 from nodes import BEACON, PATIENCE, Manual
 
-EXAMPLES, CONFIGURATION = Manual("failoverd-examples.7"), Manual("failoverd.ini.5")
+EXAMPLES, FOLLOW = Manual("failoverd-examples.7"), Manual("failoverd-resource-follow.5")
 COOKBOOK = Manual("failoverd-cookbook.7")
 #: The unit of each role that is on alpha before each test.
 UNITS = {"web": "nginx", "files": "nfs-ganesha"}
@@ -123,7 +123,7 @@ def shared_examples(equipped, disk):
         )
         cluster.add(
             "".join(EXAMPLES.block(f"[role {role}]") for role in (*ROLES, "orders"))
-            + CONFIGURATION.block("[role ssis]")
+            + FOLLOW.block("[role ssis]")
             + COOKBOOK.block("[role proxy]")
         )
         seed(cluster)
@@ -276,7 +276,7 @@ def test_a_shared_service_keeps_running_when_its_other_role_is_taken_over(exampl
 
 
 def test_a_service_follows_the_address_of_another_cluster(examples):
-    address = re.search(r"address = (\S+)", CONFIGURATION.block("[role ssis]")).group(1)
+    address = re.search(r"address = (\S+)", FOLLOW.block("[role ssis]")).group(1)
     unit = "ssis-scaleout-master"
     for name, other in (("beta", "alpha"), ("alpha", "beta")):
         examples.containers[other].run("ip", "addr", "del", address, "dev", "eth0")

@@ -42,8 +42,19 @@ cp /usr/share/failoverd/drop-ins/ocf.conf /etc/systemd/system/failoverd.service.
 useradd ledger
 mkdir -p /srv/data /srv/failoverd-witness
 cp -a /dev/disk/by-label/files /dev/disk/by-label/data
+echo "tmpfs /srv/share tmpfs noauto" >>/etc/fstab
 """
 KEY = 'key "failover" { algorithm hmac-sha256; secret "ZmFpbG92ZXIgdGVzdCBrZXk="; };\n'
+
+
+def blocks(manual):
+    """Leaves out the examples of single keys, values and probes in the configuration reference.
+    They are incomplete, and tests/config/test_manual_examples.py passes them to the parser."""
+    if not manual.name.endswith(".5"):
+        return manual.blocks()
+    entry = re.compile(r"`.*`|[a-z]+|Commands")
+    parts = [part for part in manual.parts() if not entry.fullmatch(part.name)]
+    return [text for part in parts for text in part.blocks()]
 
 
 def examples():
@@ -58,7 +69,7 @@ def examples():
         (manual.name, text)
         for manual in manuals()
         if not re.match("failoverd-(examples|guide-)", manual.name)  # these are run
-        for text in manual.blocks()
+        for text in blocks(manual)
         if not re.search("bgp-role|aws-vpc-move-ip", text)
     ]  # in tests/netns/routed
     texts += [(path.name, path.read_text()) for path in paths.ROOT.glob("examples/linux/*.ini")]
@@ -99,8 +110,9 @@ def complete(cluster, sections):
         elif kind == "witness":
             default((kind, name), id="257afb59dce79182a76727252eb69a11")
     if not names("role"):
+        role = next((dict(whole["match", name])["role"] for name in names("match")), "web")
         default(
-            ("role", "web"), nodes="alpha, beta", resources=", ".join(names("resource")) or "app"
+            ("role", role), nodes="alpha, beta", resources=", ".join(names("resource")) or "app"
         )
     for role in names("role"):
         for name in dict(whole["role", role])["resources"].split(", "):

@@ -19,7 +19,8 @@ for page in "$@"; do
 	*-cookbook.7 | *-examples.7 | *-guide-*.7 | *-tutorial.7) ;; # they are nothing else
 	*-comparison.7) ;;
 	*)
-		if ! grep -qx '.SH EXAMPLES' "$page"; then
+		# Under KEYS, config/test_manual.py requires an example in every entry.
+		if ! grep -qx -e '.SH EXAMPLES' -e '.SH KEYS' "$page"; then
 			echo "$page: no section EXAMPLES"
 			status=1
 		fi

@@ -45,8 +45,9 @@ MENTION = re.compile(
     r"(?<!For\s)\bWindows\b(?!\s+(cluster|Server\s+Failover))|PowerShell|IIS|\.exe\b"
 )
 MARK = re.compile(r"\((?:tested\s+under\s+wine|not\s+verified)[^)]*\)")
-#: The parentheses below a key belong to the next paragraph, and a code block to the previous one.
-PARAGRAPH_BREAK = re.compile(r"(?<!\))\n\n(?! *```)|^ *(?:[-|]|\d+\.) ", re.M)
+#: The value of a key belongs to the next paragraph, and a code block to the previous one.
+VALUE = re.compile(r"^(Value: .*?)\n\n", re.M | re.S)
+PARAGRAPH_BREAK = re.compile(r"\n\n(?! *```)|^ *(?:[-|]|\d+\.) ", re.M)
 
 
 def unmarked(name, page):
@@ -65,7 +66,7 @@ def unmarked(name, page):
                         "'the rest' or 'all of'"
                     )
                 continue
-            for paragraph in PARAGRAPH_BREAK.split(text):
+            for paragraph in PARAGRAPH_BREAK.split(VALUE.sub(r"\1\n", text)):
                 found = MENTION.search(MARK.split(paragraph)[-1])
                 if found:
                     yield (

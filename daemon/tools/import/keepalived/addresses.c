@@ -13,7 +13,7 @@
 
 static const char NO_ROOM[] = "Left out, as the role or the file has no room for more resources";
 static const char INVALID[] =
-    "Left out, as this is no address that a role can have: see 'address' in failoverd.ini(5)";
+    "Left out, as this is no address that a role can have: see failoverd-resource-vip(5)";
 static const char TAKEN[] = "Left out, as an earlier line has this address";
 static const char NOT_EVERYWHERE[] =
     "The files of the hosts differ in this. Here all nodes do as the first file says";

@@ -153,7 +153,7 @@ static const struct advice options[] = {
     {"label", "The address has no label here: change scripts that look for it"},
     {"brd", "The address has no broadcast address of its own here"},
     {"broadcast", "The address has no broadcast address of its own here"},
-    {"scope", "The scope of an address cannot be chosen: see 'address' in failoverd.ini(5)"},
+    {"scope", "The scope of an address cannot be chosen: see failoverd-resource-vip(5)"},
     {"peer",
      "An address cannot have a peer here: add a route to it with a resource of type script"},
     {"no_track", "A missing address is always added again; a missing route never is"},

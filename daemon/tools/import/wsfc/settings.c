@@ -72,7 +72,7 @@ static const struct known table[] = {
     {"Network Name", "Name", EVERY, NULL},
     {"Network Name", "DnsName", EVERY, NULL},
     {"Network Name", "DnsSuffix", EVERY, NULL},
-    {"Network Name", "HostRecordTTL", "1200", "see ttl of type dns in failoverd.ini(5)"},
+    {"Network Name", "HostRecordTTL", "1200", "see ttl in failoverd-resource-dns(5)"},
     {"Network Name", "RegisterAllProvidersIP", "0", NULL},
     {"Network Name", "PublishPTRRecords", "0", NULL},
     {"Network Name", "Aliases", "", "give each a DNS record and an SPN"},
