@@ -10,6 +10,10 @@ import time
 
 import driver
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from driver import Facts
+
 REPORT = "kept"
 #: The ends of names: for the last writes of an asynchronous primary, which any takeover loses, and
 #: for files that the primary has deleted all at once.
@@ -18,20 +22,20 @@ TAKEOVER, DELETED = "-takeover", "-deleted"
 MAX_TAKEOVERS = 5
 
 
-def name(parent, is_foreign):
+def name(parent: str, is_foreign: bool) -> str:
     """A path under `parent` that is not in use."""
     seconds, rest = divmod(time.time_ns(), 10**9)
     when = time.strftime("%Y%m%dT%H%M%S", time.gmtime(seconds))
     return f"{parent}/aside/{'foreign' if is_foreign else 'diverged'}-{when}.{rest // 1000:06}Z"
 
 
-def name_for(parent, data_id):
+def name_for(parent: str, data_id: "str | None") -> str:
     """A path for an asynchronous copy with this id, which a rebuild is about to replace."""
     is_expected = bool(data_id) and not is_unexpected(data_id)
     return name(parent, data_id != driver.variable("DATA_ID")) + TAKEOVER * is_expected
 
 
-def copies(parent, kind):
+def copies(parent: str, kind: str) -> list[str]:
     """The paths whose names end with `kind`, the oldest first."""
     try:
         names = sorted(os.listdir(f"{parent}/aside"))
@@ -40,7 +44,7 @@ def copies(parent, kind):
     return [f"{parent}/aside/{each}" for each in names if each.endswith(kind)]
 
 
-def prune(parent, kind, count):
+def prune(parent: str, kind: str, count: int) -> None:
     """Deletes all but the newest `count` copies of a kind."""
     import shutil
 
@@ -52,38 +56,38 @@ def prune(parent, kind, count):
         shutil.rmtree(path)
 
 
-def is_unexpected(data_id):
+def is_unexpected(data_id: "str | None") -> bool:
     """Whether an asynchronous copy with this id may have more than the writes that any takeover
     loses. Data without an id has never been the role's."""
     return bool(data_id) and (data_id != driver.variable("DATA_ID") or not driver.may_rewind())
 
 
-def report(parent, cause=""):
+def report(parent: str, cause: str = "") -> None:
     """Notes durably that acknowledged writes may be among what is kept aside. `cause` names the
     copy for which the report is made."""
     driver.write(os.path.join(parent, REPORT), cause)
 
 
-def report_cause(parent):
+def report_cause(parent: str) -> "str | None":
     """None if there is no report."""
     return driver.read(os.path.join(parent, REPORT))
 
 
-def is_reported(parent):
+def is_reported(parent: str) -> bool:
     return os.path.exists(os.path.join(parent, REPORT))
 
 
-def withdraw_report(parent):
+def withdraw_report(parent: str) -> None:
     driver.remove(os.path.join(parent, REPORT))
 
 
-def clear(parent):
+def clear(parent: str) -> None:
     """The verb `clear`. It deletes only copies that the daemon has allowed to be rewound."""
     prune(parent, TAKEOVER, 1)
     withdraw_report(parent)
 
 
-def status(parent):
+def status(parent: str) -> "Facts":
     """The key `kept` of a status."""
     has_too_many = len(copies(parent, TAKEOVER)) > MAX_TAKEOVERS
     return {"kept": "yes"} if has_too_many or is_reported(parent) else {}

@@ -22,17 +22,17 @@ EC_PUBLIC_KEY, P_256, ECDSA_WITH_SHA256 = "2a8648ce3d0201", "2a8648ce3d030107", 
 BUFFER_BYTES = 512
 
 
-def der(tag, *parts):
+def der(tag: int, *parts: bytes) -> bytes:
     content = b"".join(parts)
     length = len(content).to_bytes(1 if len(content) < 256 else 2, "big")
     return bytes([tag] if len(content) < 128 else [tag, 128 + len(length)]) + length + content
 
 
-def oid(content):
+def oid(content: str) -> bytes:
     return der(OID, bytes.fromhex(content))
 
 
-def pem(label, data):
+def pem(label: str, data: bytes) -> str:
     lines = b"".join(binascii.b2a_base64(data[at : at + 48]) for at in range(0, len(data), 48))
     return f"-----BEGIN {label}-----\n{lines.decode()}-----END {label}-----\n"
 
@@ -40,29 +40,31 @@ def pem(label, data):
 class Key:
     """A private key in libcrypto. Its memory is left to the end of the verb."""
 
-    def __init__(self, algorithm, private):
+    def __init__(self, algorithm: bytes, private: bytes) -> None:
         self.library = ctypes.CDLL(getattr(_hashlib, "__file__", None))
         self.pkcs8 = der(SEQUENCE, der(INTEGER, b"\0"), algorithm, der(OCTET_STRING, private))
         self.handle = self._new(
             "d2i_AutoPrivateKey", None, byref(c_char_p(self.pkcs8)), c_long(len(self.pkcs8))
         )
 
-    def _call(self, name, *arguments, returns=ctypes.c_int):
+    def _call(
+        self, name: str, *arguments: object, returns: "type[ctypes.c_int | c_void_p]" = ctypes.c_int
+    ) -> int:
         function = self.library[name]
         function.restype = returns
         if (result := function(*arguments) or 0) <= 0:
             raise Failure(f"cannot make a certificate: {name} of libcrypto has failed")
         return result
 
-    def _new(self, name, *arguments):
+    def _new(self, name: str, *arguments: object) -> c_void_p:
         return c_void_p(self._call(name, *arguments, returns=c_void_p))
 
-    def public(self):
+    def public(self) -> bytes:
         buffer = ctypes.create_string_buffer(BUFFER_BYTES)
         length = self._call("i2d_PUBKEY", self.handle, byref(ctypes.cast(buffer, c_void_p)))
-        return buffer[:length]
+        return buffer.raw[:length]
 
-    def sign(self, message, digest):
+    def sign(self, message: bytes, digest: "str | None") -> bytes:
         buffer, length = ctypes.create_string_buffer(BUFFER_BYTES), c_size_t(BUFFER_BYTES)
         context = self._new("EVP_MD_CTX_new")
         self._call(
@@ -71,10 +73,10 @@ class Key:
         self._call(
             "EVP_DigestSign", context, buffer, byref(length), message, c_size_t(len(message))
         )
-        return buffer[: length.value]
+        return buffer.raw[: length.value]
 
 
-def self_signed(key, algorithm, digest):
+def self_signed(key: Key, algorithm: bytes, digest: "str | None") -> str:
     """The key and a certificate that is valid at any time, as the text of one PEM file."""
     name = der(SEQUENCE, der(SET, der(SEQUENCE, oid(COMMON_NAME), der(UTF8_STRING, b"failoverd"))))
     validity = der(
@@ -96,13 +98,13 @@ def self_signed(key, algorithm, digest):
     return pem("CERTIFICATE", signed) + pem("PRIVATE KEY", key.pkcs8)
 
 
-def ed25519(private):
+def ed25519(private: bytes) -> str:
     """A PEM file for this key of 32 bytes. The same key always gives the same certificate."""
     algorithm = der(SEQUENCE, oid(ED25519))
     return self_signed(Key(algorithm, der(OCTET_STRING, private)), algorithm, None)
 
 
-def ecdsa(private):
+def ecdsa(private: bytes) -> str:
     """A PEM file for this key of 32 bytes. Unlike Ed25519, ECDSA allows channel binding."""
     key = Key(
         der(SEQUENCE, oid(EC_PUBLIC_KEY), oid(P_256)),

@@ -3,11 +3,20 @@
 
 failoverd-driver(7) is the contract. A driver begins with `#!/usr/bin/python3 -ES` and imports
 little, because its start is part of every takeover: `re`, `subprocess` and `socket` each cost as
-much as the interpreter.
+much as the interpreter. So does `typing`. Each module therefore defines its own TYPE_CHECKING,
+which mypy takes as true, and quotes the annotations that Python 3.9 could not evaluate.
 """
 
 import os
 import sys
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+    from typing import NoReturn, overload
+
+    #: The keys and values of a status.
+    Facts = dict[str, object]
 
 TLS_IS_OFF = "replicas do not authenticate the primary: remove param.tls"
 
@@ -16,36 +25,44 @@ class Failure(Exception):
     """Why a verb cannot be done, and what to do about it."""
 
 
-def variable(name):
+def variable(name: str) -> str:
     """FAILOVERD_<name>, or an empty string."""
     return os.environ.get("FAILOVERD_" + name, "")
 
 
-def param(name, default=None):
+if TYPE_CHECKING:
+
+    @overload
+    def param(name: str) -> "str | None": ...
+    @overload
+    def param(name: str, default: str) -> str: ...
+
+
+def param(name: str, default: "str | None" = None) -> "str | None":
     return variable("PARAM_" + name) or variable("PARAM_" + name.upper()) or default
 
 
-def wants_tls():
+def wants_tls() -> bool:
     """Only the exact word turns TLS off, so that a mistake leaves it on."""
     return param("tls") != "no" or bool(param("ca"))
 
 
-def nodes():
+def nodes() -> dict[str, list[str]]:
     """The addresses of each node of the role, by name."""
     pairs = (word.partition("=") for word in variable("NODES").split())
     return {name: addresses.split(",") for name, _, addresses in pairs}
 
 
-def wait_for():
+def wait_for() -> list[str]:
     return [name for name in variable("WAIT_FOR").split(",") if name]
 
 
-def may_rewind():
+def may_rewind() -> bool:
     """Whether the daemon has proved that the primary has all acknowledged writes of this copy."""
     return variable("MAY_REWIND") == "yes"
 
 
-def hmac_sha256(key, message):
+def hmac_sha256(key: bytes, message: bytes) -> bytes:
     """RFC 2104. The module `hmac` would load and set up OpenSSL in every verb of a takeover."""
     try:
         sha256 = __import__("_sha2" if sys.version_info >= (3, 12) else "_sha256").sha256
@@ -56,14 +73,14 @@ def hmac_sha256(key, message):
     return sha256(bytes(byte ^ 0x5C for byte in block) + inner).digest()
 
 
-def derived_secret(purpose):
+def derived_secret(purpose: str) -> str:
     """64 hexadecimal digits that need no quoting, and do not give FAILOVERD_SECRET away."""
     if not variable("SECRET"):
         raise Failure("FAILOVERD_SECRET is empty: see failoverd-driver(7)")
     return hmac_sha256(os.fsencode(variable("SECRET")), purpose.encode()).hex()
 
 
-def check_writable(directory):
+def check_writable(directory: str) -> None:
     """Without naming it: the daemon hides the values of parameters in all that it shows."""
     if os.statvfs(directory).f_flag & os.ST_RDONLY:
         raise Failure("the directory is read-only: add it to ReadWritePaths= of failoverd.service")
@@ -71,7 +88,15 @@ def check_writable(directory):
         raise Failure(f"user {os.geteuid()} cannot write to the directory: set `user` to its owner")
 
 
-def read(path, default=None):
+if TYPE_CHECKING:
+
+    @overload
+    def read(path: str) -> "str | None": ...
+    @overload
+    def read(path: str, default: str) -> str: ...
+
+
+def read(path: str, default: "str | None" = None) -> "str | None":
     """The text of a file, or `default` if there is none."""
     try:
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
@@ -80,7 +105,7 @@ def read(path, default=None):
         return default
 
 
-def sync(path):
+def sync(path: "str | bytes") -> None:
     """Puts a file, or the names in a directory, on disk."""
     descriptor = os.open(path, os.O_RDONLY)
     try:
@@ -89,7 +114,7 @@ def sync(path):
         os.close(descriptor)
 
 
-def write(path, text, mode=0o600):
+def write(path: str, text: str, mode: int = 0o600) -> bool:
     """Replaces a file, durably and at once. Returns whether it was different."""
     if read(path) == text:
         return False
@@ -114,7 +139,7 @@ def write(path, text, mode=0o600):
     return True
 
 
-def remove(path):
+def remove(path: str) -> None:
     """Removes a file durably, if it is there."""
     try:
         os.unlink(path)
@@ -123,7 +148,7 @@ def remove(path):
     sync(os.path.dirname(path))
 
 
-def say(text):
+def say(text: object) -> None:
     """A line for people. It also shows that `rebuild` is alive."""
     print(" ".join(str(text).split()), file=sys.stderr, flush=True)
 
@@ -131,32 +156,32 @@ def say(text):
 class Heartbeat:
     """Says `text` every second while a block runs, which has to notice by itself if it is stuck."""
 
-    def __init__(self, text):
+    def __init__(self, text: str) -> None:
         import threading
 
         self.text, self.is_over = text, threading.Event()
         self.thread = threading.Thread(target=self._beat)
 
-    def _beat(self):
+    def _beat(self) -> None:
         while not self.is_over.wait(1):
             say(self.text)
 
-    def __enter__(self):
+    def __enter__(self) -> None:
         self.thread.start()
 
-    def __exit__(self, *_):
+    def __exit__(self, *_: object) -> None:
         self.is_over.set()
         self.thread.join()
 
 
-def main(verbs, status):
+def main(verbs: "Mapping[str, Callable[[], object]]", status: "Callable[[], Facts]") -> "NoReturn":
     """Runs the verb of the command line, prints the status, and exits.
 
     `verbs` has a function for each verb but `status`. `status` returns a dictionary, of which
     values that are None are left out. Any of them may raise Failure or OSError. After a failure
     no status is printed: the daemon asks for it.
     """
-    verb = sys.argv[1] if len(sys.argv) == 2 else None
+    verb = sys.argv[1] if len(sys.argv) == 2 else ""
     if verb != "status" and verb not in verbs:
         say(f"usage: {sys.argv[0]} {'|'.join(['status', *verbs])}; see failoverd-driver(7)")
         sys.exit(2)

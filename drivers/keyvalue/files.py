@@ -10,6 +10,12 @@ import os
 import aside
 import driver
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from .settings import Settings
+
 OWN = "failoverd"
 #: Says that the snapshot only carries the data to the next start, as persistence is off.
 TRANSIENT = f"{OWN}/transient"
@@ -24,14 +30,14 @@ MAX_STRING = 16 << 20
 FUNCTION, MODULE, AUXILIARY, END = 245, 247, 250, 255
 
 
-def library(data_id):
+def library(data_id: str) -> str:
     return (
         f"{SHEBANG}{data_id}\nredis.register_function{{function_name='{LIBRARY}id', "
         f"callback=function() return '{data_id}' end, flags={{'no-writes'}}}}"
     )
 
 
-def expand(packed, wanted):
+def expand(packed: bytes, wanted: int) -> bytes:
     """At least the first `wanted` bytes of a string that is compressed with LZF."""
     plain, at = bytearray(), 0
     while at < len(packed) and len(plain) < wanted:
@@ -53,15 +59,16 @@ def expand(packed, wanted):
 class Head:
     """What a snapshot says before its keys. One that cannot be read is data without an id."""
 
-    def __init__(self, path):
-        self.id, self.position, self.is_empty = None, 0, False
+    def __init__(self, path: str) -> None:
+        self.id: "str | None" = None
+        self.position, self.is_empty = 0, False
         with open(path, "rb") as self.file:
             try:
                 self._read()
             except (IndexError, ValueError):
                 pass
 
-    def _read(self):
+    def _read(self) -> None:
         if not self.file.read(9).startswith((b"REDIS", b"VALKEY")):
             return
         has_functions = False
@@ -77,7 +84,7 @@ class Head:
                 self.position = int(value) if name == "repl-offset" else self.position
         self.is_empty = code == END and not has_functions
 
-    def _length(self):
+    def _length(self) -> int:
         """A negative one stands for an encoding."""
         first = self.file.read(1)[0]
         kind, rest = first >> 6, first & 63
@@ -85,12 +92,12 @@ class Head:
             return int.from_bytes(self.file.read(8 if rest else 4), "big")
         return rest << 8 | self.file.read(1)[0] if kind == 1 else -1 - rest if kind else rest
 
-    def _bytes(self, count):
+    def _bytes(self, count: int) -> bytes:
         if not 0 <= count <= MAX_STRING:
             raise ValueError
         return self.file.read(count)
 
-    def _string(self):
+    def _string(self) -> str:
         """Only its beginning is certain to be there."""
         length = self._length()
         if -3 <= length < 0:
@@ -100,7 +107,7 @@ class Head:
         packed, _ = self._length(), self._length()
         return expand(self._bytes(packed), 64).decode("latin-1")
 
-    def _skip_module(self):
+    def _skip_module(self) -> None:
         self._length()
         while kind := self._length():
             if kind in (3, 4):
@@ -110,7 +117,7 @@ class Head:
 
 
 class Files:
-    def __init__(self, settings):
+    def __init__(self, settings: "Settings") -> None:
         self.settings = settings
         self.snapshot = settings.get("dbfilename", "dump.rdb")
         self.log_directory = settings.get("appenddirname", "appendonlydir")
@@ -124,13 +131,13 @@ class Files:
         #: See position.py.
         self.position_note = f"{self.log_directory}/failoverd-position"
 
-    def log(self):
+    def log(self) -> list[str]:
         """The append-only files that a start would load, the base first."""
         if self._has_twins() or (self.is_outdated() and self._has_newer_snapshot()):
             return []
         return self._log()
 
-    def is_outdated(self):
+    def is_outdated(self) -> bool:
         """Whether the server has taken writes without keeping these files up to date.
 
         They can be of any age, and no durable position tells the daemon so. A replica, for one,
@@ -147,7 +154,7 @@ class Files:
             and not self._has_twins()
         )
 
-    def note_outdated(self, is_log_off=lambda: False):
+    def note_outdated(self, is_log_off: "Callable[[], bool]" = lambda: False) -> None:
         """Records it if the log is outdated: the pending log is gone once its rewrite fails.
 
         `is_log_off` asks the server whether it writes to no log at all.
@@ -158,20 +165,20 @@ class Files:
         if os.path.exists(self.pending_log) or is_log_off():
             driver.write(self.outdated_manifest, manifest)
 
-    def _has_twins(self):
+    def _has_twins(self) -> bool:
         return driver.read(TWINS) == self._stamp()
 
-    def snapshot_version(self):
+    def snapshot_version(self) -> "tuple[int, int] | bool":
         """Changes with each save, even within a tick of the clock."""
         facts = os.path.exists(self.snapshot) and os.stat(self.snapshot)
         return facts and (facts.st_ino, facts.st_mtime_ns)
 
-    def _has_newer_snapshot(self):
+    def _has_newer_snapshot(self) -> bool:
         return os.path.exists(self.snapshot) and all(
             os.path.getmtime(name) <= os.path.getmtime(self.snapshot) for name in self._log()
         )
 
-    def _log(self):
+    def _log(self) -> list[str]:
         if not self.settings.appends:
             return []
         manifest = driver.read(self.manifest)
@@ -187,7 +194,7 @@ class Files:
             if entry.get("type") == kind
         ]
 
-    def ignored_log(self, former):
+    def ignored_log(self, former: "str | None") -> "str | None":
         """The manifest of a log from earlier settings, which a start would not load.
 
         `former` is the manifest that the settings named at the last start. If that is unknown, any
@@ -204,7 +211,7 @@ class Files:
             (path for path in glob.glob("*/*.manifest") if "/temp-" not in path), default=None
         )
 
-    def head(self):
+    def head(self) -> "Head | None":
         """Of the data that a start would load; None if there is none."""
         first, *rest = self.log() or [self.snapshot]
         if not os.path.exists(first):
@@ -216,21 +223,21 @@ class Files:
             head.position = 0
         return head
 
-    def _stamp(self):
+    def _stamp(self) -> str:
         facts = map(os.stat, filter(os.path.exists, [self.snapshot, *self._log()]))
         return " ".join(f"{each.st_size}@{each.st_mtime_ns}" for each in facts)
 
-    def note_twins(self):
+    def note_twins(self) -> None:
         if self._log():
             driver.write(TWINS, self._stamp())
 
-    def note_dirty(self):
+    def note_dirty(self) -> None:
         if self.settings.appends or not self.settings.persists:
             driver.write(DIRTY, "")
         else:
             driver.remove(DIRTY)
 
-    def set_aside(self):
+    def set_aside(self) -> None:
         """Leaves no data. What a start would load goes last."""
         driver.remove(TWINS)
         names = [self.snapshot, self.log_name, self.log_directory]
@@ -239,9 +246,9 @@ class Files:
             os.unlink(self.snapshot)
         elif names:
             head = self.head()
-            place = aside.name_for(OWN, head and head.id)
+            place = aside.name_for(OWN, head.id if head else None)
             os.makedirs(OWN, 0o700, exist_ok=True)
-            if aside.is_unexpected(head and head.id):
+            if aside.is_unexpected(head.id if head else None):
                 aside.report(OWN)
             os.makedirs(place)
             for name in names:

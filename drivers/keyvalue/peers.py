@@ -10,27 +10,36 @@ from . import tls
 from .resp import Connection
 from .server import PEER, peer_password
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from .position import History
+    from .resp import Info
+    from .settings import Settings
+
+    #: The product, and its major and minor version.
+    Version = tuple[str, tuple[int, ...]]
+
 TICKET = "failoverd:"
 #: The tickets that primaries have shown during this run, which its status need not ask for again.
 confirmed_tickets = set()
 
 
-def new_ticket(data_id, base, *histories):
+def new_ticket(data_id: str, base: int, *histories: "History | None") -> str:
     """It tells replicas the id of the data, the base of its positions, and up to which offset the
     primary shares each of these histories."""
     ends = ",".join(f"{name}={end}" for name, end in filter(None, histories))
     return f"{TICKET}{data_id}:{ends}:{base}:{os.urandom(8).hex()}"
 
 
-def ticket_id(ticket):
+def ticket_id(ticket: str) -> str:
     return ticket.split(":")[1]
 
 
-def node_at(address):
+def node_at(address: str) -> "str | None":
     return next((name for name, own in driver.nodes().items() if address in own), None)
 
 
-def replicas(info):
+def replicas(info: "Info") -> dict[str, int]:
     """What each node that receives from a primary has confirmed."""
     entries = [
         dict(field.split("=", 1) for field in value.split(","))
@@ -38,13 +47,13 @@ def replicas(info):
         if key.startswith("slave") and key[5:].isdecimal()
     ]
     return {
-        node_at(entry["ip"]): int(entry["offset"])
+        node: int(entry["offset"])
         for entry in entries
-        if entry["state"] == "online" and node_at(entry["ip"])
+        if entry["state"] == "online" and (node := node_at(entry["ip"]))
     }
 
 
-def foreign_sessions(link):
+def foreign_sessions(link: Connection) -> list[str]:
     """The ids of the clients that have logged in with a secret, but not from a node's address."""
     clients = [
         dict(field.partition("=")[::2] for field in line.split())
@@ -58,7 +67,7 @@ def foreign_sessions(link):
     ]
 
 
-def reach(settings, node, timeout):
+def reach(settings: "Settings", node: str, timeout: float) -> tuple[str, Connection]:
     """An address of the node, and a connection to its server."""
     reason, port = "it is not a node of the role", settings.replication_port()
     for address in driver.nodes().get(node, []):
@@ -67,11 +76,11 @@ def reach(settings, node, timeout):
             link.call("AUTH", PEER, peer_password())
             return address, link
         except (OSError, Failure) as error:
-            reason = error
+            reason = str(error)
     raise Failure(f"cannot log in to the server on {node}, port {port}: {reason}")
 
 
-def version(info):
+def version(info: "Info") -> "Version":
     product = "valkey" if "valkey_version" in info else "redis"
     return product, tuple(map(int, info[f"{product}_version"].split(".")[:2]))
 
@@ -79,7 +88,7 @@ def version(info):
 class Primary:
     """The server of a node, if it was promoted with the right data."""
 
-    def __init__(self, settings, node, timeout=2):
+    def __init__(self, settings: "Settings", node: str, timeout: float = 2) -> None:
         self.node = node
         self.address, link = reach(settings, node, timeout)
         tickets = [name for name in link.call("ACL", "USERS") if name.startswith(TICKET)]
@@ -93,21 +102,21 @@ class Primary:
             raise Failure(f"the server on {node} has other data: nothing is copied from it")
         confirmed_tickets.add(self.ticket)
 
-    def base(self):
+    def base(self) -> int:
         return int(self.ticket.split(":")[3])
 
-    def contains(self, history):
+    def contains(self, history: "History") -> bool:
         ends = dict(each.split("=") for each in self.ticket.split(":")[2].split(","))
         ends[self.info["master_replid"]] = self.info["master_repl_offset"]
         return history[1] <= int(ends.get(history[0], -1))
 
-    def check_version(self, own):
+    def check_version(self, own: "Version") -> None:
         """A replica empties itself before it finds that it cannot read the primary's snapshot."""
         theirs = version(self.info)
         # Valkey began as Redis 7.2.
         readable = own[1] if own[0] == theirs[0] else (7, 2) if own[0] == "valkey" else (0, 0)
         if theirs[1] > readable:
             raise Failure(
-                "%s has %s %d.%d, whose data %s %d.%d cannot read: install the same here"
+                "%s has %s %s.%s, whose data %s %s.%s cannot read: install the same here"
                 % (self.node, theirs[0], *theirs[1], own[0], *own[1])
             )

@@ -6,6 +6,17 @@ import io
 
 from driver import Failure
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from _ssl import _SSLContext
+    from typing import Any, Union
+
+    Command = tuple[Union[str, int], ...]
+    #: An answer is text, a number, None or a list of answers, depending on the command.
+    Answer = Any
+    #: The fields of the answer to INFO.
+    Info = dict[str, str]
+
 MAX_BYTES, MAX_DEPTH = 1 << 20, 8
 
 
@@ -14,27 +25,27 @@ class Refusal(Failure):
 
 
 class Input(io.RawIOBase):
-    def __init__(self, socket):
-        self.readinto = socket.recv_into
+    def __init__(self, socket: _socket.socket) -> None:
+        self.readinto = socket.recv_into  # type: ignore[method-assign]
 
-    def readable(self):
+    def readable(self) -> bool:
         return True
 
 
 class TlsSocket(_socket.socket):
     """What a Connection needs of ssl.SSLSocket, whose import would delay every planned move."""
 
-    def shake_hands(self, context):
+    def shake_hands(self, context: "_SSLContext") -> None:
         # Otherwise the first command waits until the end of the handshake is acknowledged.
         self.setsockopt(_socket.IPPROTO_TCP, _socket.TCP_NODELAY, 1)
-        self.session = context._wrap_socket(self, False)
+        self.session = context._wrap_socket(self, False)  # type: ignore[attr-defined]
         self.session.do_handshake()
 
-    def sendall(self, data):
+    def sendall(self, data: bytes) -> None:  # type: ignore[override]
         while data:
             data = data[self.session.write(data) :]
 
-    def recv_into(self, buffer):
+    def recv_into(self, buffer: memoryview) -> int:  # type: ignore[override]
         import _ssl
 
         try:
@@ -46,23 +57,27 @@ class TlsSocket(_socket.socket):
 class Connection:
     """To the path of a socket, or to (address, port). Each step may take `timeout` seconds."""
 
-    def __init__(self, place, timeout, tls=None):
+    def __init__(
+        self, place: "str | tuple[str, int]", timeout: float, tls: "_SSLContext | None" = None
+    ) -> None:
         family = _socket.AF_UNIX
+        address: "str | tuple[object, ...]" = place
         if not isinstance(place, str):
-            family, *_, place = _socket.getaddrinfo(place[0].encode(), place[1])[0]
-            place = (place[0].encode(), *place[1:])
+            family, *_, found = _socket.getaddrinfo(place[0].encode(), place[1])[0]
+            address = (str(found[0]).encode(), *found[1:])
         self.socket = (TlsSocket if tls else _socket.socket)(family)
         self.socket.settimeout(timeout)
-        self.socket.connect(place)
+        self.socket.connect(address)
         if tls:
+            assert isinstance(self.socket, TlsSocket)
             self.socket.shake_hands(tls)
         self.input = io.BufferedReader(Input(self.socket))
         self.left = 0
 
-    def close(self):
+    def close(self) -> None:
         self.socket.close()
 
-    def send(self, *commands):
+    def send(self, *commands: "Command") -> None:
         """In one piece, so that the server gets all or none if the driver is killed."""
         parts = []
         for command in commands:
@@ -70,7 +85,7 @@ class Connection:
             parts += [b"*%d\r\n" % len(words), *(b"$%d\r\n%s\r\n" % (len(w), w) for w in words)]
         self.socket.sendall(b"".join(parts))
 
-    def batch(self, *commands):
+    def batch(self, *commands: "Command") -> "list[Answer]":
         """The answers to these commands. Raises the first refusal, after all have run."""
         self.send(*commands)
         self.left = MAX_BYTES
@@ -83,20 +98,20 @@ class Connection:
                 raise answer
         return answers
 
-    def call(self, *command):
+    def call(self, *command: "str | int") -> "Answer":
         return self.batch(command)[0]
 
-    def info(self):
+    def info(self) -> "Info":
         lines = self.call("INFO", "server", "persistence", "replication").splitlines()
         return dict(line.split(":", 1) for line in lines if ":" in line)
 
-    def _take(self, data):
+    def _take(self, data: bytes) -> str:
         self.left -= len(data)
         if not data.endswith(b"\r\n"):
             raise ConnectionError("the server closed the connection")
         return data[:-2].decode(errors="replace")
 
-    def _answer(self, depth):
+    def _answer(self, depth: int) -> "Answer":
         line = self._take(self.input.readline(self.left))
         kind, rest = line[:1], line[1:]
         if kind in ("+", "-"):

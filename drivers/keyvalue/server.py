@@ -16,6 +16,18 @@ from . import position, tls
 from .files import DIRTY, OWN
 from .resp import Connection
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+    from subprocess import Popen
+    from typing import Literal, TypeVar
+
+    from .files import Files
+    from .resp import Command, Info
+    from .settings import Settings
+
+    T = TypeVar("T")
+
 RECORD, OUTPUT, SOCKET, ACL_FILE = (f"{OWN}/{name}" for name in ("run", "log", "socket", "acl"))
 #: The driver's own user, and the one with which it looks at other nodes.
 ADMIN, PEER = "failoverd", "failoverd-peer"
@@ -24,7 +36,7 @@ NOBODY = ("127.0.0.1", 0)
 ANSWER_S = 5
 
 
-def wait(condition):
+def wait(condition: "Callable[[], T | Literal[False] | None]") -> "T":
     """Without a limit: the daemon has one for each verb."""
     pause = 0.002
     while not (result := condition()):
@@ -33,15 +45,15 @@ def wait(condition):
     return result
 
 
-def peer_password():
+def peer_password() -> str:
     return driver.derived_secret("redis")
 
 
-def peer_user():
+def peer_user() -> tuple[str, ...]:
     return (PEER, "reset", "on", ">" + peer_password(), "+info", "+acl|users")
 
 
-def quote(word):
+def quote(word: "str | int") -> str:
     return (
         '"'
         + "".join(
@@ -53,10 +65,10 @@ def quote(word):
 
 
 class Server:
-    def __init__(self, settings, files):
+    def __init__(self, settings: "Settings", files: "Files") -> None:
         self.settings, self.files = settings, files
 
-    def runs(self):
+    def runs(self) -> bool:
         try:
             with open(RECORD, "rb") as record:
                 fcntl.flock(record, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -66,11 +78,11 @@ class Server:
             return True
         return False
 
-    def record(self):
+    def record(self) -> dict[str, str]:
         """Of the last start; empty before the first. A power failure may cut its last line."""
         return dict(line.partition("=")[::2] for line in driver.read(RECORD, "").splitlines())
 
-    def connect(self, timeout=ANSWER_S):
+    def connect(self, timeout: float = ANSWER_S) -> Connection:
         if not (record := self.record()):
             raise Failure("the server does not run")
         try:
@@ -80,7 +92,7 @@ class Server:
             raise Failure(f"the server runs, but does not answer: {error}") from None
         return link
 
-    def _users(self, password):
+    def _users(self, password: str) -> list[tuple[str, ...]]:
         users = [("user", ADMIN, "on", ">" + password, "~*", "&*", "+@all"), ("user", *peer_user())]
         theirs = self.settings.get("aclfile")
         if not theirs:
@@ -89,7 +101,7 @@ class Server:
         driver.write(ACL_FILE, "\n".join([driver.read(theirs, ""), *map(" ".join, users), ""]))
         return [("aclfile", os.path.abspath(ACL_FILE))]
 
-    def _overrides(self, is_private):
+    def _overrides(self, is_private: bool) -> "Iterator[Command]":
         settings = self.settings
         yield from (
             ("dir", settings.directory),
@@ -120,7 +132,7 @@ class Server:
             yield "bind", *settings.bind, *("-" + address for address in unbound)
             yield "protected-mode", "yes"
 
-    def launch(self, is_private=False):
+    def launch(self, is_private: bool = False) -> Connection:
         """Starts a replica of nobody, which may still be loading. No client can reach a private
         server."""
         import subprocess
@@ -162,7 +174,7 @@ class Server:
                 )
         return wait(lambda: self._greet(child, is_private))
 
-    def _greet(self, child, is_private):
+    def _greet(self, child: "Popen[bytes]", is_private: bool) -> "Connection | None":
         if child.poll() is not None:
             raise self.ended(is_private)
         try:
@@ -170,7 +182,7 @@ class Server:
         except Failure:
             return None
 
-    def ended(self, is_private=False, how="has ended"):
+    def ended(self, is_private: bool = False, how: str = "has ended") -> Failure:
         """A failure with the last words of the server."""
         log = not is_private and self.settings.get("logfile") or OUTPUT
         log = OUTPUT if os.path.getsize(OUTPUT) else log
@@ -184,14 +196,14 @@ class Server:
             f"{self.settings.program} {how}: {'; '.join(lines)} (see {os.path.abspath(log)})"
         )
 
-    def wait_info(self, link, condition):
+    def wait_info(self, link: Connection, condition: "Callable[[Info], bool]") -> "Info":
         try:
             return wait(lambda: condition(info := link.info()) and info)
         except ConnectionError:
             wait(lambda: not self.runs())
-            raise self.ended(self.record()["private"]) from None
+            raise self.ended(bool(self.record()["private"])) from None
 
-    def shut_down(self, link, *how):
+    def shut_down(self, link: Connection, *how: str) -> bool:
         """Returns whether a SAVE took effect: a server that is killed answers just the same."""
         link.socket.settimeout(None)
         before = self.files.snapshot_version()
@@ -209,12 +221,12 @@ class Server:
             driver.remove(DIRTY)
         return has_saved
 
-    def save_and_end(self, link):
+    def save_and_end(self, link: Connection) -> None:
         """For a private server, whose work is lost without the snapshot."""
         if not self.shut_down(link, "SAVE"):
             raise self.ended(is_private=True, how="has ended without saving")
 
-    def kill(self):
+    def kill(self) -> None:
         if self.runs():
             os.killpg(int(self.record()["pid"]), 9)
             wait(lambda: not self.runs())

@@ -8,6 +8,11 @@ from driver import Failure
 
 from . import tls
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from typing import overload
+
 MAX_INCLUDE_DEPTH = 8
 #: The default distance of param.tls_port from the port for clients, as for a cluster's bus.
 TLS_PORT_OFFSET = 10000
@@ -26,7 +31,7 @@ NEEDED_COMMANDS = {
 }
 
 
-def split(line):
+def split(line: str) -> list[str]:
     if "'" not in line and "\\" not in line:
         return [
             word
@@ -41,7 +46,7 @@ def split(line):
         return line.split()  # the server says what is wrong with it
 
 
-def directives(path, depth=MAX_INCLUDE_DEPTH):
+def directives(path: str, depth: int = MAX_INCLUDE_DEPTH) -> "Iterator[tuple[str, list[str]]]":
     """The words of each line, also of the files that are included."""
     text = driver.read(path)
     if text is None or depth == 0:
@@ -63,7 +68,7 @@ def directives(path, depth=MAX_INCLUDE_DEPTH):
 
 
 class Settings:
-    def __init__(self, product):
+    def __init__(self, product: str) -> None:
         self.product = product
         usual = f"/etc/{product}/{product}.conf"
         older = f"/etc/{product}.conf"
@@ -89,10 +94,17 @@ class Settings:
         self.persists = self.appends or self.get("save", "by default") != ""
         self.bind = self.last.get("bind", ["*", "-::*"])
 
-    def get(self, name, default=None):
-        return (self.last.get(name) or [default])[0]
+    if TYPE_CHECKING:
 
-    def replication_port(self):
+        @overload
+        def get(self, name: str) -> "str | None": ...
+        @overload
+        def get(self, name: str, default: str) -> str: ...
+
+    def get(self, name: str, default: "str | None" = None) -> "str | None":
+        return values[0] if (values := self.last.get(name)) else default
+
+    def replication_port(self) -> int:
         if self.tls != tls.DERIVED:
             return self.port
         port = driver.param("tls_port", str(self.port + TLS_PORT_OFFSET))
@@ -100,7 +112,7 @@ class Settings:
             raise Failure(f"replicas cannot connect to port {port}: set param.tls_port")
         return int(port)
 
-    def unbound(self):
+    def unbound(self) -> list[str]:
         """The addresses of this node at which the server would not listen."""
         bound = {address.lstrip("-") for address in self.bind}
         return [
@@ -109,16 +121,18 @@ class Settings:
             if not bound & {address, *(("::*", "::") if ":" in address else ("*", "0.0.0.0"))}
         ]
 
-    def has_password(self):
+    def has_password(self) -> bool:
         acl_file = self.get("aclfile")
         rules = [
             values
             for name, values in (directives(acl_file) if acl_file else self.lines)
             if name == "user" and values[:1] == ["default"]
         ]
-        return "nopass" not in rules[-1] if rules else not acl_file and self.get("requirepass")
+        return (
+            "nopass" not in rules[-1] if rules else not acl_file and bool(self.get("requirepass"))
+        )
 
-    def check(self):
+    def check(self) -> None:
         """Raises what keeps a server with these settings from being a copy."""
         self.replication_port()
         tls.check(self)

@@ -14,6 +14,13 @@ from driver import Failure
 
 from .files import OWN
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from _ssl import _SSLContext
+
+    from .resp import Connection
+    from .settings import Settings
+
 #: Where the certificates for the replication come from.
 DERIVED, CONFIGURED, NONE = "derived", "configured", "none"
 NEEDS_TLS_REPLICATION = "`tls-port` needs `tls-replication yes`, or the primary is not verified"
@@ -21,21 +28,21 @@ PREFIX = "tls-"
 FILE_SETTINGS = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
 
 
-def mode(settings):
+def mode(settings: "Settings") -> str:
     if settings.get("tls-replication") == "yes" or driver.param("ca"):
         return CONFIGURED
     # A server has only one certificate, so the driver cannot add its own to that for clients.
     return DERIVED if driver.wants_tls() and settings.get("tls-port", "0") == "0" else NONE
 
 
-def authority(settings):
+def authority(settings: "Settings") -> "tuple[str | None, str | None]":
     """The file and the directory of the authorities for the administrator's certificates."""
     if driver.param("ca"):
         return driver.param("ca"), None
     return settings.get("tls-ca-cert-file"), settings.get("tls-ca-cert-dir")
 
 
-def check(settings):
+def check(settings: "Settings") -> None:
     """Raises Failure if the replication lacks the TLS that the administrator expects."""
     if settings.tls == NONE and driver.wants_tls():
         raise Failure(NEEDS_TLS_REPLICATION)
@@ -47,18 +54,18 @@ def check(settings):
         )
 
 
-def derived_pem():
+def derived_pem() -> str:
     import certificate
 
     return certificate.ed25519(bytes.fromhex(driver.derived_secret("redis key")))
 
 
-def derived_path():
+def derived_path() -> str:
     """The name changes with the secret, so the server's settings show which one is in force."""
     return f"{OWN}/{PREFIX}{driver.derived_secret('redis key file')[:16]}.pem"
 
 
-def store_derived():
+def store_derived() -> list[tuple[str, str]]:
     """Replaces the file of any earlier secret. Returns the settings that name the new one."""
     path = derived_path()
     driver.write(path, derived_pem())
@@ -68,7 +75,7 @@ def store_derived():
     return [(name, path) for name in FILE_SETTINGS]
 
 
-def server_settings(settings):
+def server_settings(settings: "Settings") -> list[tuple[str, str]]:
     """The settings with which a server is started, except for its ports."""
     required = [("tls-replication", "yes"), ("tls-ca-cert-dir", "")]
     if settings.tls == DERIVED:
@@ -80,17 +87,17 @@ def server_settings(settings):
             ("tls-auth-clients", "yes"),
             ("tls-protocols", "TLSv1.3"),
         ]
-    return [*required, ("tls-ca-cert-file", driver.param("ca"))] if driver.param("ca") else []
+    return [*required, ("tls-ca-cert-file", driver.param("ca", ""))] if driver.param("ca") else []
 
 
-def renew(link):
+def renew(link: "Connection") -> None:
     """Gives a running server the certificate of a new secret. Its connections stay."""
     for path in link.call("CONFIG", "GET", "tls-cert-file")[1:]:
         if path.startswith(f"{OWN}/{PREFIX}") and path != derived_path():
             link.call("CONFIG", "SET", *(word for pair in store_derived() for word in pair))
 
 
-def context(settings):
+def context(settings: "Settings") -> "_SSLContext | None":
     """For the driver's own connections to the port of the replication; None without TLS. As in
     the server's connections to a primary, the issuer counts and the name does not."""
     check(settings)
@@ -109,7 +116,7 @@ def context(settings):
     prefix = "tls-client" if settings.get("tls-client-cert-file") else "tls"
     made.load_verify_locations(*authority(settings))
     made.load_cert_chain(
-        settings.get(f"{prefix}-cert-file"),
+        settings.get(f"{prefix}-cert-file", ""),
         settings.get(f"{prefix}-key-file"),
         settings.get(f"{prefix}-key-file-pass", ""),
     )

@@ -15,6 +15,17 @@ from .resp import Connection, Refusal
 from .server import NOBODY, PEER, Server, peer_password, peer_user, wait
 from .settings import Settings
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from driver import Facts
+
+    from .files import Head
+    from .peers import Version
+    from .position import History
+    from .resp import Info
+
 #: Values of `masteruser`, besides a replica's ticket. The primary's own ticket follows PROMOTED.
 DIVERGED, PROMOTED = "diverged", "promoted-"
 #: How long a planned move waits for a replica that makes no progress.
@@ -29,28 +40,28 @@ NO_PERSISTENCE = "persistence is off: the data is lost if all its servers stop"
 OUTDATED = "its files are outdated: the server ended with data that it had not saved"
 
 
-def purpose(link):
+def purpose(link: Connection) -> str:
     return link.call("CONFIG", "GET", "masteruser")[1]
 
 
-def marks(link):
+def marks(link: Connection) -> list[str]:
     return [entry[1] for entry in link.call("FUNCTION", "LIST", "LIBRARYNAME", LIBRARY + "*")]
 
 
-def history(info):
+def history(info: "Info") -> "History":
     """The replication id, and the offset in its stream."""
     return info["master_replid"], int(info["master_repl_offset"])
 
 
-def is_loaded(info):
+def is_loaded(info: "Info") -> bool:
     return info["loading"] == "0"
 
 
-def has_no_rewrite(info):
+def has_no_rewrite(info: "Info") -> bool:
     return info["aof_rewrite_in_progress"] == info["aof_rewrite_scheduled"] == "0"
 
 
-def cannot_begin_log(info):
+def cannot_begin_log(info: "Info") -> bool:
     """Only the first rewrite of a log stays scheduled after a failure."""
     return (
         info["aof_rewrite_scheduled"] == "1"
@@ -59,7 +70,7 @@ def cannot_begin_log(info):
     )
 
 
-def is_log_current(info):
+def is_log_current(info: "Info") -> bool:
     return (
         info["aof_enabled"] == "1"
         and info["aof_last_write_status"] == "ok"
@@ -67,11 +78,11 @@ def is_log_current(info):
     )
 
 
-def follow_nobody(link, why=""):
+def follow_nobody(link: Connection, why: str = "") -> None:
     link.batch(("REPLICAOF", *NOBODY), ("CONFIG", "SET", "masteruser", why))
 
 
-def request_confirmations(link):
+def request_confirmations(link: Connection) -> "int | None":
     """Makes the replicas confirm at once, which is quicker than a TLS connection to each.
 
     Returns an offset after which the stream has a GETACK, or None. WAIT sends one only after a
@@ -93,7 +104,7 @@ def request_confirmations(link):
     return answers[2][1]
 
 
-def renew_secret(link):
+def renew_secret(link: Connection) -> None:
     """Puts a changed secret in force, and ends the sessions of hosts that are no nodes of the role.
     `masterauth` is set last, on a primary too, because it shows that the rest is done."""
     if link.call("CONFIG", "GET", "masterauth")[1] == peer_password():
@@ -105,7 +116,7 @@ def renew_secret(link):
 
 
 class Copy:
-    def __init__(self, product):
+    def __init__(self, product: str) -> None:
         self.settings = Settings(product)
         if not os.path.isdir(self.settings.directory):
             raise Failure(f"the directory {self.settings.directory} is missing")
@@ -115,13 +126,13 @@ class Copy:
 
     # --- What there is
 
-    def data_id(self, link):
+    def data_id(self, link: Connection) -> "str | None":
         try:
             return next((name[len(LIBRARY) :] for name in marks(link)), None)
         except Refusal:  # it is loading, or serves no stale data
             return self.server.record()["id"] or None
 
-    def stranger(self, as_peer=False):
+    def stranger(self, as_peer: bool = False) -> "Connection | None":
         """A connection to a server on our port that the driver has not started. With `as_peer` it
         is made as to another node, so that the server is authenticated."""
         port = self.settings.replication_port() if as_peer else self.settings.port
@@ -132,20 +143,22 @@ class Copy:
         ]:
             address = {"*": "127.0.0.1", "::*": "::1"}.get(address, address)
             try:
-                return Connection((address, port), 2, uses_tls and tls.context(self.settings))
+                context = tls.context(self.settings) if uses_tls else None
+                return Connection((address, port), 2, context)
             except (OSError, Failure):
                 continue
         return None
 
-    def log_in(self, stranger):
+    def log_in(self, stranger: "Connection | None") -> Connection:
+        assert stranger, "the other server has ended since it was found"
         if password := self.settings.get("requirepass"):
             stranger.call("AUTH", password)
         return stranger
 
-    def has_orphan(self):
+    def has_orphan(self) -> bool:
         """Whether the stranger is the driver's own server, whose files somebody has removed."""
         try:
-            return (
+            return bool(
                 self.stranger()
                 and (link := self.stranger(as_peer=True))
                 and link.call("AUTH", PEER, peer_password())
@@ -153,7 +166,7 @@ class Copy:
         except (OSError, Failure):
             return False
 
-    def end_orphan(self):
+    def end_orphan(self) -> None:
         try:
             self.server.shut_down(self.log_in(self.stranger()), "SAVE")
         except Failure:
@@ -163,12 +176,12 @@ class Copy:
             ) from None
         wait(lambda: not self.stranger())
 
-    def advice(self):
+    def advice(self) -> str:
         product = self.settings.product
         unit = f"{product}-server" if os.path.exists("/etc/debian_version") else product
         return f"another server has port {self.settings.port}: run `systemctl disable --now {unit}`"
 
-    def check(self):
+    def check(self) -> None:
         """Raises what keeps the server from being started."""
         if self.stranger():
             raise Failure(self.advice())
@@ -180,7 +193,7 @@ class Copy:
             )
         driver.check_writable(self.settings.directory)
 
-    def stopped_status(self, head):
+    def stopped_status(self, head: "Head | None") -> "Facts":
         if head and self.files.is_outdated():  # without an id it is rebuilt, and never promoted
             return {"state": "stopped", "detail": OUTDATED}
         return {
@@ -190,7 +203,7 @@ class Copy:
             "detail": None if self.settings.persists else NO_PERSISTENCE,
         }
 
-    def status(self):
+    def status(self) -> "Facts":
         if self.server.runs():
             return self.running_status()
         head = self.files.head()
@@ -208,13 +221,14 @@ class Copy:
             return {**facts, "state": "primary" if is_primary else "broken", "detail": failure}
         return facts
 
-    def stranger_writes(self):
+    def stranger_writes(self) -> bool:
         try:
-            return (link := self.stranger()) and self.log_in(link).info()["role"] == "master"
+            link = self.stranger()
+            return link is not None and self.log_in(link).info()["role"] == "master"
         except (OSError, Failure):
             return True
 
-    def running_status(self):
+    def running_status(self) -> "Facts":
         link = self.server.connect()
         info, user = link.info(), purpose(link)
         is_primary = info["role"] == "master"
@@ -223,7 +237,7 @@ class Copy:
         if user.startswith(PROMOTED) and driver.variable("SECRET"):
             self.offer(link, info, user[len(PROMOTED) :])
         base = position.base()
-        facts = {
+        facts: Facts = {
             "id": self.data_id(link),
             "position": base + history(info)[1],
             "durable": self.durable(info, base),
@@ -239,7 +253,10 @@ class Copy:
                 tls.renew(link)
             except (OSError, Refusal) as error:
                 facts["detail"] = f"cannot put the new secret in force: {error}"
-        facts.update({"ready": "no"} if facts["detail"] else {"detail": self.warning()})
+        if facts["detail"]:
+            facts["ready"] = "no"
+        else:
+            facts["detail"] = self.warning()
         if is_primary:
             return {
                 "state": "primary",
@@ -254,7 +271,7 @@ class Copy:
             "follows": self.follows(info, user),
         }
 
-    def was_log_turned_off(self, info):
+    def was_log_turned_off(self, info: "Info") -> bool:
         """By a client. The driver itself leaves it off only until the data first changes."""
         return (
             self.settings.appends
@@ -263,23 +280,23 @@ class Copy:
             and not self.server.record()["private"]
         )
 
-    def note_outdated(self, link):
+    def note_outdated(self, link: Connection) -> None:
         self.files.note_outdated(
             lambda: cannot_begin_log(info := link.info()) or self.was_log_turned_off(info)
         )
 
-    def durable(self, info, base):
+    def durable(self, info: "Info", base: int) -> "int | None":
         if not self.settings.persists:
             return None
         if not self.settings.appends:
-            return (head := self.files.head()) and base + head.position
+            return base + head.position if (head := self.files.head()) else None
         reached = base + history(info)[1]
         # The other verbs are part of a takeover, which must not wait for the disk.
         if sys.argv[1] == "status" and is_log_current(info):
             position.note(self.files, reached)
         return min(reached, position.noted(self.files))
 
-    def trouble(self, info):
+    def trouble(self, info: "Info") -> "str | Failure | None":
         if cannot_begin_log(info) or "err" in (
             info["rdb_last_bgsave_status"],
             info["aof_last_write_status"],
@@ -288,17 +305,18 @@ class Copy:
         if self.was_log_turned_off(info):
             return "the append-only file is off: run `CONFIG SET appendonly yes`"
         try:
-            return tls.check(self.settings)
+            tls.check(self.settings)
         except Failure as failure:
             return failure
+        return None
 
-    def warning(self):
+    def warning(self) -> "str | None":
         """A risk that the administrator has chosen. The copy is ready in spite of it."""
         if self.settings.tls == tls.NONE:
             return driver.TLS_IS_OFF
         return None if self.settings.persists else NO_PERSISTENCE
 
-    def follows(self, info, ticket):
+    def follows(self, info: "Info", ticket: str) -> "str | None":
         """A ticket ends with the promotion for which it was made. The node is asked about that only
         while it is the primary, because a takeover would wait for the TLS handshake."""
         node = peers.node_at(info["master_host"]) if ticket.startswith(peers.TICKET) else None
@@ -313,7 +331,7 @@ class Copy:
                 pass
         return node
 
-    def offer(self, link, info, ticket):
+    def offer(self, link: Connection, info: "Info", ticket: str) -> None:
         """Makes sure that replicas can copy from a promoted server, and only while it is primary.
 
         `status` repeats it, because any client can undo it: FUNCTION FLUSH, ACL LOAD, REPLICAOF.
@@ -348,11 +366,11 @@ class Copy:
 
     # --- Starting and stopping
 
-    def launch_private(self):
+    def launch_private(self) -> Connection:
         self.check()
         return self.server.launch(is_private=True)
 
-    def start(self):
+    def start(self) -> None:
         if self.server.runs() and not self.server.record()["private"]:
             self.demote()
             return
@@ -363,10 +381,10 @@ class Copy:
         link, end = self.server.launch(), time.monotonic() + 1
         self.server.wait_info(link, lambda info: is_loaded(info) or time.monotonic() > end)
 
-    def rewrite_failure(self):
+    def rewrite_failure(self) -> Failure:
         return Failure(f"cannot write to {self.settings.directory}: is the disk full?")
 
-    def is_logging(self, link):
+    def is_logging(self, link: Connection) -> bool:
         """Whether a write would go to a file that the next start loads.
 
         A log that was just turned on, as it also is by a full resynchronization, counts only after
@@ -384,7 +402,7 @@ class Copy:
             raise self.rewrite_failure()
         return False
 
-    def settle(self, link):
+    def settle(self, link: Connection) -> None:
         """Before the data first changes: turns to the persistence that is configured."""
         if self.settings.appends:
             link.call("CONFIG", "SET", "appendonly", "yes")
@@ -395,11 +413,11 @@ class Copy:
             driver.remove(TRANSIENT)
         self.files.note_dirty()
 
-    def note_transient(self):
+    def note_transient(self) -> None:
         if not self.settings.persists and not os.path.exists(self.files.snapshot):
             driver.write(TRANSIENT, "")
 
-    def halt(self, saves=False):
+    def halt(self, saves: bool = False) -> None:
         if not self.server.runs():
             if self.has_orphan():
                 self.end_orphan()
@@ -417,7 +435,7 @@ class Copy:
             if has_saved and info["aof_last_write_status"] == "ok":
                 self.files.note_twins()
 
-    def create(self):
+    def create(self) -> None:
         if self.server.runs():
             self.note_transient()
         self.halt(saves=True)
@@ -447,7 +465,7 @@ class Copy:
 
     # --- Replicas
 
-    def receive(self, link, primary):
+    def receive(self, link: Connection, primary: peers.Primary) -> None:
         position.set_base(primary.base())
         tls.renew(link)
         link.batch(
@@ -456,7 +474,7 @@ class Copy:
             ("REPLICAOF", primary.address, self.settings.replication_port()),
         )
 
-    def follow(self):
+    def follow(self) -> None:
         link, node = self.server.connect(), driver.variable("PRIMARY")
         info, user = link.info(), purpose(link)
         if info["role"] == "master":
@@ -474,7 +492,7 @@ class Copy:
             self.settle(link)
         self.receive(link, primary)
 
-    def own_version(self):
+    def own_version(self) -> "Version":
         import subprocess
 
         text = subprocess.run(
@@ -483,7 +501,7 @@ class Copy:
         product = "redis" if text.startswith("Redis") else "valkey"
         return peers.version({f"{product}_version": text.partition("v=")[2] or "0.0"})
 
-    def rebuild(self):
+    def rebuild(self) -> None:
         primary = peers.Primary(self.settings, driver.variable("PRIMARY"))
         primary.check_version(self.own_version())
         with driver.Heartbeat(f"copying from {primary.node}"):
@@ -500,7 +518,7 @@ class Copy:
             finally:
                 self.server.kill()
 
-    def wait_copy(self, link):
+    def wait_copy(self, link: Connection) -> None:
         """The server would try for ever."""
         last, attempts = time.monotonic(), 0
         was_busy = False
@@ -514,7 +532,7 @@ class Copy:
 
     # --- The primary
 
-    def promote(self):
+    def promote(self) -> None:
         link = self.server.connect()
         data_id = driver.variable("DATA_ID")
         if purpose(link).startswith(PROMOTED) and link.info()["role"] == "master":
@@ -524,7 +542,7 @@ class Copy:
         if self.data_id(link) != data_id:
             raise Failure(f"the server does not have the data {data_id}: it is not promoted")
         self.settle(link)
-        period = self.settings.get("repl-ping-replica-period", 10)
+        period = self.settings.get("repl-ping-replica-period", "10")
         ticket = peers.new_ticket(data_id, position.base(), history(info), position.ancestor(info))
         # The status that follows every verb does the rest.
         link.batch(
@@ -532,7 +550,7 @@ class Copy:
             ("REPLICAOF", "NO", "ONE"),
         )
 
-    def drain(self, link):
+    def drain(self, link: Connection) -> None:
         """Holds writes back, and waits until the replicas have the rest."""
         # A ping is part of the stream: it would put this copy ahead of the next primary.
         link.call("CONFIG", "SET", "repl-ping-replica-period", 2**31 - 1)
@@ -549,10 +567,10 @@ class Copy:
             except (OSError, Failure) as error:
                 driver.say(f"{node} may lack the last writes: {error}")
 
-    def wait_offset(self, replica, end):
-        first_seen = {}
+    def wait_offset(self, replica: Connection, end: int) -> None:
+        first_seen: dict[int, float] = {}
 
-        def has_arrived():
+        def has_arrived() -> bool:
             offset = int(replica.info()["master_repl_offset"])
             if time.monotonic() > first_seen.setdefault(offset, time.monotonic()) + STALLED_S:
                 raise Failure("it receives nothing")
@@ -560,7 +578,7 @@ class Copy:
 
         wait(has_arrived)
 
-    def demote(self):
+    def demote(self) -> None:
         if not self.server.runs():
             if self.stranger_writes():
                 self.demote_stranger()
@@ -588,22 +606,22 @@ class Copy:
             driver.say(f"killing the server: {error}")
             self.server.kill()
 
-    def demote_stranger(self):
+    def demote_stranger(self) -> None:
         try:
             self.log_in(self.stranger()).call("REPLICAOF", *NOBODY)
         except (OSError, Failure):
             raise Failure(self.advice()) from None
 
 
-def main(product):
-    def status():
+def main(product: str) -> None:
+    def status() -> "Facts":
         try:
             copy = Copy(product)
         except (Failure, PermissionError) as failure:
             return {"state": "broken", "mode": "async", "detail": failure}
         return {**copy.status(), **aside.status(OWN), "mode": "async"}
 
-    def verb(method):
+    def verb(method: "Callable[[Copy], None]") -> "Callable[[], None]":
         return lambda: method(Copy(product))
 
     driver.main(

@@ -18,22 +18,28 @@ from . import inventory, mark, programs, replica
 from .mark import CONTROL, MARK, NONE, PEERS, Mark
 from .watch import Watch
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable
+
+    from driver import Facts
+
 RETRY_S = 1
 #: How long `demote` waits for a replica, beyond three times its last pass.
 PATIENCE_S = 5
 
 
-def milliseconds():
+def milliseconds() -> int:
     return time.clock_gettime_ns(time.CLOCK_BOOTTIME) // 10**6
 
 
-def is_disk_full():
+def is_disk_full() -> bool:
     """A file system that reports no size is never full. Root may use the reserved blocks."""
     disk = os.statvfs(".")
     return disk.f_blocks > 0 and (disk.f_bavail if os.geteuid() else disk.f_bfree) == 0
 
 
-def listening(path):
+def listening(path: str) -> socket.socket:
     with contextlib.suppress(FileNotFoundError):
         os.unlink(path)
     listener = socket.socket(socket.AF_UNIX)
@@ -43,13 +49,19 @@ def listening(path):
     return listener
 
 
-async def end(*tasks):
+async def end(*tasks: "asyncio.Task[None] | None") -> None:
     for task in filter(None, tasks):
         task.cancel()
     await asyncio.gather(*filter(None, tasks), return_exceptions=True)
 
 
-def adopt(variables):
+def current_task() -> asyncio.Task[None]:
+    task = asyncio.current_task()
+    assert task
+    return task
+
+
+def adopt(variables: dict[str, str]) -> None:
     """Takes over the variables of a verb. One that runs without the daemon, and so without the
     secret, passes only its reason."""
     if not variables.get("FAILOVERD_SECRET"):
@@ -63,44 +75,53 @@ def adopt(variables):
 class Follower:
     """A replica, as the primary sees it."""
 
-    def __init__(self):
-        self.task = asyncio.current_task()
-        self.confirmed, self.pass_s = None, 0
+    def __init__(self) -> None:
+        self.task = current_task()
+        self.confirmed: "int | None" = None
+        self.pass_s: float = 0
 
 
 class Term:
     """One promotion."""
 
-    def __init__(self, before):
+    def __init__(self, before: Mark) -> None:
         self.name = os.urandom(8).hex()
         self.former = f"{NONE if before.is_dirty else before.term} {before.position}"
         self.origin = milliseconds() - before.position - 1
-        self.last = None
+        self.last: "int | None" = None
         self.is_over = asyncio.Event()
-        self.followers, self.tasks = {}, set()
+        self.followers: dict[str, Follower] = {}
+        self.tasks: set[asyncio.Task[None]] = set()
 
-    def position(self):
+    def position(self) -> int:
         return self.last or milliseconds() - self.origin
 
-    def close(self):
+    def close(self) -> None:
         """The last position is above any that a pass under way has."""
         self.last = self.last or self.position() + 1
         self.is_over.set()
 
 
 class Agent:
-    def __init__(self):
-        self.path, self.mark = os.getcwd(), mark.read()
+    def __init__(self) -> None:
+        self.path, found = os.getcwd(), mark.read()
+        assert found  # the verb `start` has checked the mark
+        self.mark = found
         self.position = self.durable = self.mark.position
         self.control, self.peers = listening(CONTROL), listening(PEERS)
         self.inode = os.stat(CONTROL).st_ino
-        self.term = self.follows = self.puller = self.tunnel = self.tunnel_made = None
-        self.trouble, self.is_diverged = None, False
-        self.connections = set()
+        self.term: "Term | None" = None
+        self.follows: "str | None" = None
+        self.puller: "asyncio.Task[None] | None" = None
+        self.tunnel: "asyncio.Task[None] | None" = None
+        self.tunnel_made: "tuple[str, str] | None" = None
+        self.trouble: "str | None" = None
+        self.is_diverged = False
+        self.connections: set[asyncio.Task[None]] = set()
         self.watch = Watch()
         programs.offer_files(NONE)
 
-    def check_place(self):
+    def check_place(self) -> None:
         """Ends the agent and its children if the directory was replaced, restored or emptied."""
         with contextlib.suppress(OSError):
             if (
@@ -112,7 +133,7 @@ class Agent:
                 return
         os._exit(0)
 
-    def present(self):
+    def present(self) -> Mark:
         """The mark, with the passes that changed nothing and so were not stored."""
         return Mark(
             self.mark.id,
@@ -121,7 +142,7 @@ class Agent:
             self.mark.is_dirty or self.watch.has_changed,
         )
 
-    async def store(self, term, position, is_dirty):
+    async def store(self, term: str, position: int, is_dirty: bool) -> None:
         self.check_place()
         new = Mark(self.mark.id, term, position, is_dirty)
         new.overwrite()
@@ -129,7 +150,7 @@ class Agent:
         await asyncio.to_thread(driver.sync, MARK)
         self.durable = position
 
-    async def run(self):
+    async def run(self) -> None:
         self.watch.begin(self.mark)
         await asyncio.start_unix_server(self.obey, sock=self.control)
         accepting = asyncio.create_task(self.accept())
@@ -137,10 +158,10 @@ class Agent:
             self.check_place()
             await asyncio.sleep(RETRY_S)
 
-    async def open_tunnel(self):
+    async def open_tunnel(self) -> None:
         """Anew if it has ended, or the addresses or the secret have changed."""
         wanted = programs.server_settings(), programs.key()
-        if wanted != self.tunnel_made or self.tunnel.done():
+        if wanted != self.tunnel_made or not self.tunnel or self.tunnel.done():
             await end(self.tunnel)
             self.tunnel_made = None
             programs.own_addresses(programs.port())
@@ -148,13 +169,13 @@ class Agent:
 
     # --- The verbs
 
-    async def obey(self, reader, writer):
+    async def obey(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         """A request is a verb and the driver's variables. The answer is a status, or a failure."""
         verb, *variables = os.fsdecode(await reader.read()).split("\0")
         self.check_place()
         try:
             adopt(dict(variable.split("=", 1) for variable in variables))
-            verbs = {
+            verbs: dict[str, Callable[[], Awaitable[None]]] = {
                 "follow": self.follow,
                 "promote": self.promote,
                 "demote": self.demote,
@@ -172,8 +193,8 @@ class Agent:
         )
         writer.close()
 
-    async def status(self):
-        detail = self.trouble
+    async def status(self) -> "Facts":
+        detail: "str | Failure | None" = self.trouble
         try:
             await self.open_tunnel()
         except Failure as failure:
@@ -203,7 +224,7 @@ class Agent:
             **{f"replica.{node}": each.confirmed for node, each in self.term.followers.items()},
         }
 
-    async def follow(self, node=None):
+    async def follow(self, node: "str | None" = None) -> None:
         node = driver.variable("PRIMARY") if node is None else node
         if self.term and node:
             raise Failure("the copy is the primary: it follows nobody until it is demoted")
@@ -212,7 +233,7 @@ class Agent:
             self.follows, self.trouble = node or None, None
             self.puller = asyncio.create_task(self.pull(node)) if node else None
 
-    async def promote(self):
+    async def promote(self) -> None:
         if self.mark.id != driver.variable("DATA_ID"):
             raise Failure(f"the directory does not have the data {driver.variable('DATA_ID')}")
         if self.term and not self.term.last:
@@ -225,9 +246,10 @@ class Agent:
         await self.store(term.name, term.position(), is_dirty=True)
         self.term, self.is_diverged = term, False
 
-    async def demote(self):
+    async def demote(self) -> None:
         if term := self.term:
             term.close()
+            assert term.last is not None
             self.position = term.last
             if driver.variable("REASON") != "lease-over":
                 await self.store(term.name, term.last, is_dirty=False)
@@ -240,19 +262,19 @@ class Agent:
             await self.retire()
             self.watch.begin(self.mark)
 
-    async def stop(self):
+    async def stop(self) -> None:
         """Prepares the agent for being killed."""
         await self.demote()
         await self.watch.is_listed.wait()
 
-    async def retire(self):
+    async def retire(self) -> None:
         term, self.term = self.term, None
         await end(*(term.tasks if term else ()))
         await self.follow("")
 
     # --- As a replica
 
-    async def pull(self, node):
+    async def pull(self, node: str) -> None:
         while True:
             try:
                 async with replica.source_at(node, self.mark.id) as source:
@@ -265,7 +287,7 @@ class Agent:
                 self.trouble = " ".join(str(error).split())
             await asyncio.sleep(RETRY_S)
 
-    async def receive(self, source):
+    async def receive(self, source: replica.Source) -> None:
         self.watch.end()
         try:
             driver.remove(inventory.FILE)
@@ -274,7 +296,7 @@ class Agent:
         finally:
             self.watch.begin(self.mark)
 
-    async def make_pass(self, source):
+    async def make_pass(self, source: replica.Source) -> None:
         position = await source.next_pass()
         self.check_place()
         has_changed = await replica.fetch(source)
@@ -285,14 +307,14 @@ class Agent:
 
     # --- As the primary
 
-    async def accept(self):
+    async def accept(self) -> None:
         while True:
             connection, _ = await asyncio.get_running_loop().sock_accept(self.peers)
             task = asyncio.create_task(self.serve(connection))
             self.connections.add(task)
             task.add_done_callback(self.connections.discard)
 
-    async def serve(self, connection):
+    async def serve(self, connection: socket.socket) -> None:
         """A connection that stunnel has authenticated: from an agent, or from its rsync."""
         with connection, contextlib.suppress(Failure, OSError, ValueError):
             connection.settimeout(replica.ANSWER_S)
@@ -303,8 +325,8 @@ class Agent:
             is_rsync = await asyncio.to_thread(connection.recv, 1, socket.MSG_PEEK) == b"@"
             self.check_place()
             if term := self.term:
-                term.tasks.add(asyncio.current_task())
-                asyncio.current_task().add_done_callback(term.tasks.discard)
+                term.tasks.add(current_task())
+                current_task().add_done_callback(term.tasks.discard)
             if not is_rsync:
                 reader, writer = await asyncio.open_unix_connection(sock=connection)
                 with contextlib.closing(writer):
@@ -312,7 +334,9 @@ class Agent:
             elif term:
                 await programs.send_files(connection)
 
-    async def greet(self, term, reader, writer):
+    async def greet(
+        self, term: "Term | None", reader: asyncio.StreamReader, writer: asyncio.StreamWriter
+    ) -> None:
         node, data_id = await replica.expect(reader, "hello", 2, replica.ANSWER_S)
         if not term or data_id != self.mark.id or node not in driver.nodes():
             writer.write(
@@ -333,7 +357,13 @@ class Agent:
             if term.followers[node] is follower:
                 del term.followers[node]
 
-    async def lead(self, term, follower, reader, writer):
+    async def lead(
+        self,
+        term: Term,
+        follower: Follower,
+        reader: asyncio.StreamReader,
+        writer: asyncio.StreamWriter,
+    ) -> None:
         while not term.last or follower.confirmed != term.last:
             self.check_place()
             began = time.monotonic()
@@ -346,7 +376,7 @@ class Agent:
                 await asyncio.wait_for(term.is_over.wait(), replica.interval())
 
 
-def launch():
+def launch() -> None:
     """Returns when the agent's socket takes requests."""
     programs.find("rsync"), programs.find("setpriv"), programs.stunnel(), programs.key()
     replica.interval()

@@ -14,12 +14,21 @@ import driver
 
 from .mark import IGNORED, OWN, has_files
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from .mark import Mark
+
+    #: The number of entries in a copy, and their digest.
+    Inventory = tuple[int, str]
+
 FILE = f"{OWN}/inventory"
 EMPTIED = "all its files were deleted while it was not the primary"
 CHANGED = "its files were changed while it was not the primary"
 
 
-def describe(directory, device):
+def describe(directory: str, device: int) -> "Iterator[tuple[str, int, int] | tuple[str]]":
     """One tuple for each entry, with only the facts that `tar` and `cp -a` preserve."""
     with contextlib.suppress(OSError):  # what cannot be read counts as missing
         for name in sorted(os.listdir(directory)):
@@ -32,7 +41,7 @@ def describe(directory, device):
                 yield from describe(path, device)
 
 
-def take():
+def take() -> "Inventory":
     """The number of entries and their digest. It blocks while it reads all directories."""
     import hashlib
 
@@ -43,18 +52,18 @@ def take():
     return count, digest.hexdigest()
 
 
-def store(mark, inventory):
+def store(mark: "Mark", inventory: "Inventory") -> None:
     """The file is valid only with this mark, which ends it. So a torn write is ignored, and a
     promotion need not remove it. A full disk is no error."""
     with contextlib.suppress(OSError), open(FILE, "w", encoding="ascii") as file:
         file.write(f"{inventory[0]} {inventory[1]} {mark.text()}")
 
 
-def read(mark):
+def read(mark: "Mark") -> "Inventory | None":
     """The inventory that was stored with this mark, or None."""
     words = driver.read(FILE, "").split(" ", 2)
     return (int(words[0]), words[1]) if words[2:] == [mark.text()] else None
 
 
-def was_emptied(inventory):
+def was_emptied(inventory: "Inventory | None") -> bool:
     return bool(inventory and inventory[0]) and not has_files()

@@ -17,30 +17,32 @@ LENGTH = 80
 class Mark:
     """A term names one promotion. `is_dirty`: there may be changes beyond `position`."""
 
-    def __init__(self, data_id, term=NONE, position=0, is_dirty=False):
+    def __init__(
+        self, data_id: str, term: str = NONE, position: int = 0, is_dirty: bool = False
+    ) -> None:
         self.id, self.term, self.position, self.is_dirty = data_id, term, position, is_dirty
 
-    def text(self):
+    def text(self) -> str:
         return f"{self.id} {self.term} {self.position} {self.is_dirty:d}".ljust(LENGTH - 1) + "\n"
 
-    def create(self):
+    def create(self) -> None:
         os.makedirs(OWN, 0o700, exist_ok=True)
         driver.write(MARK, self.text())
         driver.sync(".")
 
-    def overwrite(self):
+    def overwrite(self) -> None:
         """Within one sector, so it is atomic and works on a full disk. It is not yet durable."""
         with open(MARK, "r+", encoding="ascii") as file:
             file.write(self.text())
 
 
-def read():
+def read() -> "Mark | None":
     words = driver.read(MARK, "").split()
     if len(words) != 4 or not words[2].isdecimal():
         return None
     return Mark(words[0], words[1], int(words[2]), words[3] != "0")
 
 
-def has_files():
+def has_files() -> bool:
     with os.scandir() as entries:
         return any(entry.name not in IGNORED for entry in entries)

@@ -16,6 +16,13 @@ from driver import Failure
 
 from .mark import OWN, PEERS, TEMPORARY
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import AsyncIterator, Iterator
+    from typing import Any
+
+    from .replica import Source
+
 DEFAULT_PORT = "7873"
 SETTINGS = f"{OWN}/rsyncd.conf"
 STALLED_S = 60
@@ -25,24 +32,24 @@ UNLESS_ORPHANED = 'test "$PPID" = "$0" && exec "$@"'
 VANISHED = 24  # rsync's exit code: the next pass sees what became of these files
 
 
-def port():
+def port() -> int:
     text = driver.param("port", DEFAULT_PORT)
     if not text.isdecimal() or not 0 < int(text) < 65536:
         raise Failure("param.port has to be a number from 1 to 65535")
     return int(text)
 
 
-def find(*names):
+def find(*names: str) -> str:
     if path := next(filter(None, map(shutil.which, names)), None):
         return path
     raise Failure(f"{names[0]} is missing: install it")
 
 
-def stunnel():
+def stunnel() -> str:
     return find("stunnel", "stunnel4")
 
 
-def memory_file(stack, text):
+def memory_file(stack: contextlib.ExitStack, text: str) -> int:
     file = stack.enter_context(open(os.memfd_create("settings"), "w+", encoding="utf-8"))
     os.fchmod(file.fileno(), 0o600)
     file.write(text)
@@ -50,11 +57,11 @@ def memory_file(stack, text):
     return file.fileno()
 
 
-def key():
+def key() -> str:
     return driver.derived_secret("directory " + driver.variable("RESOURCE"))
 
 
-def tunnel(stack, settings):
+def tunnel(stack: contextlib.ExitStack, settings: str) -> tuple[list[str], list[int]]:
     """The command for stunnel, and the descriptors that it needs."""
     secrets = memory_file(stack, f"failoverd:{key()}\n")
     # The version counts: in TLS 1.2 the cipher suite makes the key the only way to authenticate.
@@ -72,19 +79,19 @@ TIMEOUTclose = 0
     return [stunnel(), "-fd", str(text)], [secrets, text]
 
 
-def paths_to(node):
+def paths_to(node: str) -> list[tuple[str, str]]:
     """For each network, the address of this node and that of the other."""
     if node not in driver.nodes():
         raise Failure(f"{node} is not a node of the role")
     return list(zip(driver.nodes()[driver.variable("NODE")], driver.nodes()[node]))
 
 
-def client_settings(path):
+def client_settings(path: tuple[str, str]) -> str:
     """The source is set because the kernel may prefer an address that the primary refuses."""
     return f"client = yes\nlocal = {path[0]}\nconnect = {path[1]}:{port()}\n"
 
 
-def is_from_node(connection):
+def is_from_node(connection: socket.socket) -> bool:
     """Reads the line of the PROXY protocol with which our own stunnel begins a connection, and
     nothing more. Returns whether the client has the address of a node of the role. It blocks."""
     line = b""
@@ -98,7 +105,7 @@ def is_from_node(connection):
     )
 
 
-def can_bind(address, number):
+def can_bind(address: str, number: int) -> bool:
     with socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET) as trial:
         trial.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         try:
@@ -113,14 +120,14 @@ def can_bind(address, number):
     return True
 
 
-def own_addresses(number=0):
+def own_addresses(number: int = 0) -> list[str]:
     """Those that this node has now."""
     return [
         address for address in driver.nodes()[driver.variable("NODE")] if can_bind(address, number)
     ]
 
 
-def server_settings():
+def server_settings() -> str:
     return "foreground = quiet\n" + "".join(
         f"[{index}]\naccept = {address}:{port()}\nconnect = /proc/self/cwd/{PEERS}\n"
         "protocol = proxy\n"
@@ -129,7 +136,9 @@ def server_settings():
 
 
 @contextlib.asynccontextmanager
-async def running(command, descriptors, **options):
+async def running(
+    command: list[str], descriptors: list[int], **options: "Any"
+) -> "AsyncIterator[asyncio.subprocess.Process]":
     """The program and its children end with the block, and also if this process is killed."""
     child = await asyncio.create_subprocess_exec(
         find("setpriv"),
@@ -154,14 +163,16 @@ async def running(command, descriptors, **options):
         await child.wait()
 
 
-async def listen():
+async def listen() -> None:
     with contextlib.ExitStack() as stack:
         async with running(*tunnel(stack, server_settings())) as child:
             await child.wait()
 
 
 @contextlib.asynccontextmanager
-async def connected(path):
+async def connected(
+    path: tuple[str, str],
+) -> "AsyncIterator[tuple[asyncio.StreamReader, asyncio.StreamWriter]]":
     """A reader and a writer for the agent at the end of that path."""
     with contextlib.ExitStack() as stack:
         ours, theirs = map(stack.enter_context, socket.socketpair())
@@ -172,7 +183,7 @@ async def connected(path):
                 yield reader, writer
 
 
-def offer_files(term):
+def offer_files(term: str) -> None:
     """A replica has to name the term, so it gets the files of no later one."""
     user = "uid = 0\ngid = 0\n" if os.getuid() == 0 else ""
     # Not truncated first: a promotion needs no room on the disk.
@@ -189,14 +200,14 @@ timeout = {STALLED_S}
         file.truncate()
 
 
-async def send_files(connection):
+async def send_files(connection: socket.socket) -> None:
     async with running(
         [find("rsync"), "--daemon", f"--config={os.path.abspath(SETTINGS)}"], [], stdin=connection
     ) as child:
         await child.wait()
 
 
-def pass_options(replaced, suffix, is_thorough):
+def pass_options(replaced: str, suffix: str, is_thorough: bool) -> "Iterator[str]":
     yield from (
         "--recursive",
         "--links",
@@ -227,27 +238,29 @@ def pass_options(replaced, suffix, is_thorough):
         yield "--checksum"
 
 
-async def changed_directories(output):
+async def changed_directories(output: asyncio.StreamReader) -> set[bytes]:
     changed = set()
     async for line in output:
         changed.add(os.path.dirname(line[12:].rstrip(b"\n").rstrip(b"/")) or b".")
     return changed
 
 
-async def first_line(output):
+async def first_line(output: asyncio.StreamReader) -> str:
     lines = [await output.readline()]
     while await output.read(4096):
         pass
     return lines[0].decode(errors="replace").strip()
 
 
-def sync_all(directories):
+def sync_all(directories: set[bytes]) -> None:
     for path in directories:
         with contextlib.suppress(FileNotFoundError, NotADirectoryError):
             driver.sync(path)
 
 
-async def fetch_files(source, replaced, suffix="", is_thorough=False):
+async def fetch_files(
+    source: "Source", replaced: str, suffix: str = "", is_thorough: bool = False
+) -> bool:
     """One pass, which is on disk afterwards. Returns whether it changed anything.
 
     What it replaces or deletes goes to the directory `replaced`.
@@ -265,6 +278,7 @@ async def fetch_files(source, replaced, suffix="", is_thorough=False):
             stdout=PIPE,
             stderr=PIPE,
         ) as child:
+            assert child.stdout and child.stderr
             changed, error, code = await asyncio.gather(
                 changed_directories(child.stdout), first_line(child.stderr), child.wait()
             )

@@ -19,6 +19,10 @@ from driver import Failure
 from . import programs
 from .mark import NONE, OWN, TEMPORARY, Mark, has_files
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import AsyncIterator, Callable
+
 ANSWER_S, MAX_DELETIONS = 10, 10
 REPLACED = f"{TEMPORARY}/replaced"
 
@@ -27,14 +31,16 @@ class NoAnswer(Failure):
     """The other node may still answer on another network."""
 
 
-def interval():
+def interval() -> float:
     text = driver.param("interval", "1")
     if not text.replace(".", "", 1).isdecimal() or not 0.1 <= float(text) <= 3600:
         raise Failure("param.interval has to be a number of seconds, 0.1 to 3600")
     return float(text)
 
 
-async def expect(reader, word, count, timeout):
+async def expect(
+    reader: asyncio.StreamReader, word: str, count: int, timeout: "float | None"
+) -> list[str]:
     """The rest of a line that begins with `word`."""
     try:
         line = await asyncio.wait_for(reader.readline(), timeout)
@@ -51,30 +57,36 @@ async def expect(reader, word, count, timeout):
 class Source:
     """The primary, as a replica sees it."""
 
-    def __init__(self, node, path, reader, writer):
+    def __init__(
+        self,
+        node: str,
+        path: tuple[str, str],
+        reader: asyncio.StreamReader,
+        writer: asyncio.StreamWriter,
+    ) -> None:
         self.node, self.path, self.reader, self.writer = node, path, reader, writer
         self.term, self.former, self.end = NONE, NONE, 0
 
-    async def expect(self, word, count, timeout):
+    async def expect(self, word: str, count: int, timeout: "float | None") -> list[str]:
         try:
             return await expect(self.reader, word, count, timeout)
         except Failure as failure:
             raise type(failure)(f"nothing is copied from {self.node}: {failure}") from None
 
-    def contains(self, mark):
+    def contains(self, mark: Mark) -> bool:
         is_former = mark.term == self.former != NONE and mark.position <= self.end
         return not mark.is_dirty and (mark.term == self.term or is_former)
 
-    async def next_pass(self):
+    async def next_pass(self) -> int:
         """Its position."""
         return int(*await self.expect("pass", 1, interval() + ANSWER_S))
 
-    def confirm(self, position, has_changed):
+    def confirm(self, position: int, has_changed: bool) -> None:
         self.writer.write(f"have {position} {has_changed:d}\n".encode())
 
 
 @contextlib.asynccontextmanager
-async def source_at(node, data_id):
+async def source_at(node: str, data_id: str) -> "AsyncIterator[Source]":
     """Tries the networks in turn, until the primary answers on one."""
     paths = programs.paths_to(node)
     for path in paths:
@@ -92,7 +104,7 @@ async def source_at(node, data_id):
             return
 
 
-async def fetch(source):
+async def fetch(source: Source) -> bool:
     """An ordinary pass. Returns whether it changed anything."""
     has_changed = await programs.fetch_files(source, REPLACED)
     # That all files have gone at once is more likely an accident than a wish.
@@ -102,7 +114,9 @@ async def fetch(source):
     return has_changed
 
 
-async def rebuild(node, data_id, former, stop):
+async def rebuild(
+    node: str, data_id: str, former: "Mark | None", stop: "Callable[[], None]"
+) -> None:
     """`former` is the mark that the directory has; `stop` ends the agent."""
     async with source_at(node, data_id) as source:
         stop()
@@ -111,7 +125,8 @@ async def rebuild(node, data_id, former, stop):
         if former and former.id == NONE:
             partial = Mark(NONE, former.term, former.position + 1)
         else:
-            partial = Mark(NONE, os.path.basename(aside.name_for(OWN, former and former.id)))
+            name = aside.name_for(OWN, former.id if former else None)
+            partial = Mark(NONE, os.path.basename(name))
         # The report comes first, because a later attempt no longer knows the former id.
         if (
             former

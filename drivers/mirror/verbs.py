@@ -12,10 +12,14 @@ from driver import Failure
 from . import inventory, mark
 from .mark import CONTROL, NONE, OWN, Mark
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
 URGENT_S, ANSWER_S = 0.5, 5
 
 
-def enter():
+def enter() -> None:
     path = driver.param("path", "")
     if not os.path.isabs(path):
         raise Failure("set param.path to the absolute path of the directory")
@@ -31,7 +35,7 @@ def enter():
         raise Failure("others than root can write to the directory: set `user` to its owner")
 
 
-def connect(timeout):
+def connect(timeout: "float | None") -> "_socket.socket | None":
     """None if no agent runs."""
     link = _socket.socket(_socket.AF_UNIX)
     link.settimeout(timeout)
@@ -42,7 +46,7 @@ def connect(timeout):
     return link
 
 
-def ask(verb, timeout=None):
+def ask(verb: str, timeout: "float | None" = None) -> "dict[str, str] | None":
     """The status after the verb; None if no agent runs, or it has ended rather than answer."""
     if not (link := connect(timeout)):
         return None
@@ -61,7 +65,7 @@ def ask(verb, timeout=None):
     return facts or None
 
 
-def kill():
+def kill() -> None:
     if not (link := connect(ANSWER_S)):
         return
     import select
@@ -77,7 +81,7 @@ def kill():
     select.select([handle], [], [])
 
 
-def status():
+def status() -> "Mapping[str, object]":
     try:
         enter()
         driver.check_writable(os.getcwd())
@@ -101,24 +105,24 @@ def status():
     return {"state": "stopped" if not found and mark.has_files() else "empty"}
 
 
-def order(verb):
+def order(verb: str) -> None:
     if not ask(verb):
         raise Failure("the copy is not started")
 
 
-def demote(verb="demote"):
+def demote(verb: str = "demote") -> None:
     try:
         ask(verb, URGENT_S if driver.variable("REASON") == "lease-over" else None)
     except (TimeoutError, Failure):
         kill()
 
 
-def stop():
+def stop() -> None:
     demote("stop")
     kill()
 
 
-def start():
+def start() -> None:
     if ask("demote"):
         return
     driver.check_writable(os.getcwd())
@@ -130,14 +134,14 @@ def start():
     agent.launch()
 
 
-def create():
+def create() -> None:
     driver.check_writable(os.getcwd())
     stop()
     driver.remove(inventory.FILE)
     Mark(driver.variable("DATA_ID")).create()
 
 
-def rebuild():
+def rebuild() -> None:
     import asyncio
 
     from . import replica
@@ -148,9 +152,13 @@ def rebuild():
         asyncio.run(replica.rebuild(node, driver.variable("DATA_ID"), mark.read(), kill))
 
 
-def main():
-    def inside(function, *arguments):
-        return lambda: (enter(), function(*arguments))
+def main() -> None:
+    def inside(function: "Callable[..., object]", *arguments: str) -> "Callable[[], None]":
+        def verb() -> None:
+            enter()
+            function(*arguments)
+
+        return verb
 
     driver.main(
         {

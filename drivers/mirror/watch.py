@@ -7,35 +7,42 @@ from driver import Failure
 
 from . import inventory, replica
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from .inventory import Inventory
+    from .mark import Mark
+
 #: A promotion compares at most so many entries, which takes a few milliseconds. A larger copy
 #: relies on the last comparison in the background.
 MAX_AT_PROMOTION = 500
 
 
 class Watch:
-    def __init__(self):
-        self.expected = self.task = self.is_listed = None
+    def __init__(self) -> None:
+        self.expected: "Inventory | None" = None
+        self.task: "asyncio.Task[None] | None" = None
+        self.is_listed: asyncio.Event  # `begin` creates it, because Python 3.9 binds it to a loop
         self.has_changed = self.has_refused = False
 
-    def resume(self, mark):
+    def resume(self, mark: "Mark") -> None:
         """Compares the files with the inventory of an earlier agent. It blocks."""
         self.expected = inventory.read(mark)
         self.has_changed = bool(self.expected) and inventory.take() != self.expected
 
-    def begin(self, mark):
+    def begin(self, mark: "Mark") -> None:
         """Starts to watch a copy with this mark, unless it is watched already."""
         if not self.task:
             self.is_listed = asyncio.Event()
             self.task = asyncio.create_task(self._run(mark))
 
-    def end(self):
+    def end(self) -> None:
         """Forgets the inventory, because the files may change from now on."""
         if self.task:
             self.task.cancel()
         self.expected = self.task = None
         self.has_changed = self.has_refused = False
 
-    def check(self):
+    def check(self) -> None:
         """Refuses the first promotion of a changed copy, so that the daemon tries the others.
         `ready=no` is not enough for that while the role has no owner."""
         if self.expected and self.expected[0] <= MAX_AT_PROMOTION and not self.has_changed:
@@ -44,7 +51,7 @@ class Watch:
             self.has_refused = True
             raise Failure(inventory.CHANGED)
 
-    async def _run(self, mark):
+    async def _run(self, mark: "Mark") -> None:
         if not self.expected:
             self.expected = await asyncio.to_thread(inventory.take)
             inventory.store(mark, self.expected)

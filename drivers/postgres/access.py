@@ -13,30 +13,36 @@ from postgres import layout
 from postgres.layout import ROLE
 from postgres.server import signal
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from postgres.server import Server
+
 BEGIN = "# Begin of the lines that failoverd maintains.\n"
 END = "# End of the lines that failoverd maintains.\n"
 #: Without these, the administrator's lines for all users would admit the role.
 REJECT = f"local all,replication {ROLE} reject\nhost all,replication {ROLE} all reject\n"
 
 
-def secret_digest():
+def secret_digest() -> str:
     return driver.derived_secret("postgresql password") + "\n"
 
 
-def has_present_secret(server):
+def has_present_secret(server: "Server") -> bool:
     return driver.read(server.file(layout.SECRET_DIGEST)) == secret_digest()
 
 
-def addresses():
+def addresses() -> list[str]:
     return [address.partition("%")[0] for own in driver.nodes().values() for address in own]
 
 
-def line_for(address):
+def line_for(address: str) -> str:
     mask = "/128" if ":" in address else "/32" if address.replace(".", "").isdigit() else ""
     return f"host replication,postgres {ROLE} {address}{mask} scram-sha-256\n"
 
 
-def write(path, lines):
+def write(path: str, lines: str) -> bool:
     """Puts the lines first, because the first match decides. Returns whether they are new."""
     path = os.path.realpath(path)
     text = driver.read(path, "")
@@ -45,16 +51,16 @@ def write(path, lines):
     return driver.write(path, BEGIN + lines + END + text, os.stat(path).st_mode & 0o777)
 
 
-def put_in_force(server, lines):
+def put_in_force(server: "Server", lines: str) -> None:
     if write(server.sql.value("SHOW hba_file"), lines):
         server.signal(signal.SIGHUP)
 
 
-def admit_nodes(server):
+def admit_nodes(server: "Server") -> None:
     put_in_force(server, "".join(map(line_for, addresses())))
 
 
-def end_sessions(server, but=()):
+def end_sessions(server: "Server", but: "Collection[str]" = ()) -> None:
     """Ends the sessions of the role, except those from the addresses in `but`."""
     for pid, address in server.sql.query(
         f"SELECT pid, host(client_addr) FROM pg_stat_activity WHERE usename = '{ROLE}'"
@@ -63,7 +69,7 @@ def end_sessions(server, but=()):
             server.sql.query(f"SELECT pg_terminate_backend({pid})")
 
 
-def restrict_stopped_replica(server):
+def restrict_stopped_replica(server: "Server") -> None:
     if has_present_secret(server):
         return
     try:
@@ -72,7 +78,7 @@ def restrict_stopped_replica(server):
         pass  # the next status tries again with the server's own path, and reports a failure
 
 
-def restrict_running_replica(server):
+def restrict_running_replica(server: "Server") -> None:
     """Also rejects the role after a change of the nodes that has left the secret as it was."""
     if not (has_present_secret(server) and server.has_password()):
         put_in_force(server, REJECT)

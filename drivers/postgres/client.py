@@ -9,6 +9,14 @@ from ctypes import c_char_p, c_int, c_void_p
 
 from driver import Failure, param
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Collection
+    from typing import Any
+
+    #: A field is text, or None for NULL. Only the query tells whether it can be NULL.
+    Field = Any
+
 LIBRARY = "libpq.so.5"
 #: The result and the arguments of each function, without PQ.
 FUNCTIONS = {
@@ -57,7 +65,7 @@ class NotOpen(Failure):
     """The server is starting or stopping."""
 
 
-def load():
+def load() -> ctypes.CDLL:
     """The library that came with the server's programs, or that of the system."""
     own = f"{param('bin')}/../lib/{LIBRARY}"
     library = ctypes.CDLL(own if param("bin") and os.path.exists(own) else LIBRARY)
@@ -67,12 +75,12 @@ def load():
     return library
 
 
-def version():
+def version() -> int:
     """The major version of libpq."""
     return load().PQlibVersion() // 10000
 
 
-def strings(words):
+def strings(words: "Collection[str]") -> "ctypes.Array[c_char_p]":
     return (c_char_p * (len(words) + 1))(*map(os.fsencode, words), None)
 
 
@@ -82,7 +90,7 @@ class Connection:
 
     handle = None
 
-    def __init__(self, who, seconds, reach, **place):
+    def __init__(self, who: str, seconds: "float | None", reach: float, **place: str) -> None:
         self.pq, self.who, self.seconds = load(), who, seconds
         place = {**SESSION, **place}
         self.handle = self.pq.PQconnectStartParams(strings(place), strings(place.values()), 0)
@@ -102,11 +110,11 @@ class Connection:
                 raise self.refusal(place["user"])
         self.pq.PQsetErrorVerbosity(self.handle, ERRORS_TERSE)
 
-    def error(self, text=None):
+    def error(self, text: "bytes | None" = None) -> str:
         text = text or self.pq.PQerrorMessage(self.handle)
         return f"{self.who}: " + text.decode(errors="replace").partition("\n")[0]
 
-    def refusal(self, user):
+    def refusal(self, user: str) -> Failure:
         if self.pq.PQconnectionNeedsPassword(self.handle):
             return Failure(
                 f"{self.who} asks {user} for a password: "
@@ -114,29 +122,30 @@ class Connection:
             )
         return (NotOpen if CANNOT_CONNECT_NOW in self.error() else Failure)(self.error())
 
-    def is_ready(self, seconds, event=select.POLLIN):
+    def is_ready(self, seconds: "float | None", event: int = select.POLLIN) -> bool:
         poll = select.poll()
         poll.register(self.pq.PQsocket(self.handle), event)
         return bool(poll.poll(seconds and seconds * 1000))
 
-    def wait(self, event):
+    def wait(self, event: int) -> None:
         if not self.is_ready(self.seconds, event):
             raise Failure(f"{self.who} does not answer")
 
-    def submit(self, statements):
+    def submit(self, statements: str) -> None:
         if not self.pq.PQsendQuery(self.handle, os.fsencode(statements)):
             raise Failure(self.error())
 
-    def next_result(self):
+    def next_result(self) -> "int | None":
         while self.pq.PQisBusy(self.handle):
             self.wait(select.POLLIN)
             if not self.pq.PQconsumeInput(self.handle):
                 raise Failure(self.error())
         return self.pq.PQgetResult(self.handle)
 
-    def rows(self):
+    def rows(self) -> "list[list[Field]]":
         """Of the statements that were submitted, as text. NULL is None."""
-        pq, rows, error = self.pq, [], None
+        rows: list[list[Field]] = []
+        pq, error = self.pq, None
         while result := self.next_result():
             error = error or pq.PQresultErrorMessage(result)
             rows += (
@@ -153,21 +162,21 @@ class Connection:
             raise Failure(self.error(error))
         return rows
 
-    def query(self, statements):
+    def query(self, statements: str) -> "list[list[Field]]":
         self.submit(statements)
         return self.rows()
 
-    def row(self, statement):
+    def row(self, statement: str) -> "list[Field]":
         return self.query(statement)[0]
 
-    def value(self, statement):
+    def value(self, statement: str) -> "Field":
         rows = self.query(statement)
         return rows[0][0] if rows else None
 
-    def holds(self, condition):
+    def holds(self, condition: str) -> bool:
         return self.value("SELECT " + condition) == "t"
 
-    def verifier(self, user, password):
+    def verifier(self, user: str, password: str) -> str:
         """What the server stores in place of the password."""
         verifier = self.pq.PQencryptPasswordConn(
             self.handle, os.fsencode(password), user.encode(), b"scram-sha-256"
@@ -176,6 +185,6 @@ class Connection:
             raise Failure(self.error())
         return verifier.decode()
 
-    def __del__(self):
+    def __del__(self) -> None:
         if self.handle:
             self.pq.PQfinish(self.handle)

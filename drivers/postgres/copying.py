@@ -17,19 +17,25 @@ from driver import Failure, say
 from postgres import layout, replica, status, timelines
 from postgres.server import SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, environment
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from postgres.server import Server
+
 NEW, WHOLE, OLD = "new", "whole", "old"
 #: Seconds.
 SHUTDOWN, NO_PROGRESS = 600, 20
 SENDERS_LEAST = 10
 
 
-def data_id():
+def data_id() -> str:
     if not driver.variable("DATA_ID"):
         raise Failure("FAILOVERD_DATA_ID is not set")
     return driver.variable("DATA_ID")
 
 
-def begin(server):
+def begin(server: "Server") -> int:
     """Refuses a place where data cannot be exchanged, and clears up after a run that was killed.
     Returns a lock, which programs that outlive this one keep."""
     if os.path.ismount(server.data):
@@ -51,7 +57,7 @@ def begin(server):
     return lock
 
 
-def discard(data):
+def discard(data: str) -> None:
     if os.path.islink(data + "/pg_wal"):
         shutil.rmtree(os.path.realpath(data + "/pg_wal"), ignore_errors=True)
     if os.path.exists(data):
@@ -59,24 +65,24 @@ def discard(data):
             shutil.rmtree(data)
 
 
-def move(source, target):
+def move(source: str, target: str) -> None:
     os.rename(source, target)
     for path in (source, target):
         driver.sync(os.path.dirname(path))
 
 
-def unused(stem):
+def unused(stem: str) -> str:
     """A name with the time in it."""
     name = f"{stem}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
     return next(name + "+" * n for n in range(100) if not os.path.lexists(name + "+" * n))
 
 
-def put_in_place(server):
+def put_in_place(server: "Server") -> None:
     driver.remove(server.beside(layout.REWINDING))
     move(server.beside(WHOLE), server.data)
 
 
-def exchange(server, keep):
+def exchange(server: "Server", keep: bool) -> None:
     move(server.beside(NEW), server.beside(WHOLE))
     if keep and layout.entries(server.data):
         place = unused(server.data + ".kept")
@@ -88,7 +94,7 @@ def exchange(server, keep):
     discard(server.beside(OLD))
 
 
-def take_over(server):
+def take_over(server: "Server") -> None:
     """From the distribution, which is not to start the server again."""
     start_conf = os.path.dirname(server.config) + "/start.conf"
     if text := driver.read(start_conf):
@@ -101,7 +107,7 @@ def take_over(server):
     server.remove_locks()
 
 
-def initialize(server):
+def initialize(server: "Server") -> None:
     server.output_of(
         "initdb",
         "-D",
@@ -116,7 +122,7 @@ def initialize(server):
     exchange(server, keep=True)
 
 
-def for_replication(server):
+def for_replication(server: "Server") -> dict[str, str]:
     """The settings that rule replication out, with values that do not."""
     settings = server.settings()
     changes = {
@@ -129,7 +135,7 @@ def for_replication(server):
     return changes
 
 
-def create(server):
+def create(server: "Server") -> None:
     mark = data_id()
     begin(server)
     if server.has_tablespaces():
@@ -152,10 +158,11 @@ def create(server):
     driver.write(server.file(layout.ID), mark + "\n")
 
 
-def run(server, lock, program, *arguments):
+def run(server: "Server", lock: int, program: str, *arguments: str) -> tuple[bool, list[str]]:
     """Passes on what it prints, but no line twice: one that hangs must fall silent. Returns whether
     it has succeeded, and the lines that are no report of progress."""
-    lines, last = [], None
+    lines: list[str] = []
+    last = None
     with subprocess.Popen(
         [server.program(program), "--progress", *arguments],
         text=True,
@@ -166,6 +173,7 @@ def run(server, lock, program, *arguments):
         pass_fds=[lock],
         env={**environment(), "LC_ALL": "C"},
     ) as child:
+        assert child.stdout
         for line in child.stdout:
             if line != last:
                 say(last := line)
@@ -174,7 +182,7 @@ def run(server, lock, program, *arguments):
     return child.returncode == 0, lines
 
 
-def sync_tree(top):
+def sync_tree(top: str) -> None:
     """As pg_basebackup would, but not in silence."""
     reported = time.monotonic()
     for directory, _, names in os.walk(top, followlinks=True):
@@ -185,7 +193,7 @@ def sync_tree(top):
                 say(f"writing {path} to disk")
 
 
-def copy(server, primary, lock, keep):
+def copy(server: "Server", primary: timelines.Primary, lock: int, keep: bool) -> None:
     if primary.sql.holds(
         "EXISTS (SELECT FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%')"
     ):
@@ -227,12 +235,12 @@ def copy(server, primary, lock, keep):
     exchange(server, keep)
 
 
-def recover(server, has_recovered):
+def recover(server: "Server", has_recovered: "Callable[[], bool]") -> None:
     """Runs the server until then, or until it no longer gets on, and shuts it down."""
     seen, since = None, time.monotonic()
     is_alone = not server.settings().get("primary_conninfo")
 
-    def is_over():
+    def is_over() -> bool:
         nonlocal seen, since
         # Its title ends with the segment.
         segment = server.of_startup("cmdline").strip("\0 ")[-24:] or seen
@@ -249,11 +257,11 @@ def recover(server, has_recovered):
         server.stop(SHUTDOWN)
 
 
-def replayed_position(server):
+def replayed_position(server: "Server") -> int:
     """Also leaves the server shut down cleanly, as pg_rewind needs it."""
-    position = []
+    position: list[str] = []
 
-    def has_replayed():
+    def has_replayed() -> bool:
         position[:] = server.sql.row(f"SELECT {status.IS_IDLE}, {status.REPLAYED}")
         return position[0] == "t"
 
@@ -264,7 +272,7 @@ def replayed_position(server):
     return int(position[1])
 
 
-def rewind(server, primary, lock):
+def rewind(server: "Server", primary: timelines.Primary, lock: int) -> None:
     """Raises Failure if a new copy is needed."""
     both, are_same = primary.shared()
     if not are_same:
@@ -302,7 +310,7 @@ def rewind(server, primary, lock):
     driver.remove(server.beside(layout.REWINDING))
 
 
-def has_own_commits(server, primary):
+def has_own_commits(server: "Server", primary: timelines.Primary) -> bool:
     """Whether the copy may have a commit that the primary lacks. Any doubt counts as one."""
     both, are_same = primary.shared()
     if not are_same or both[-1] != timelines.own(server)[-1]:
@@ -332,18 +340,18 @@ def has_own_commits(server, primary):
         return True
 
 
-def must_keep(server, primary):
+def must_keep(server: "Server", primary: timelines.Primary) -> bool:
     """The daemon's proof is about the copy that it has watched, not about one that was put back."""
     if not server.is_whole() or primary.mismatch() or server.has(layout.WAS_KEPT):
         return True
     return not driver.may_rewind() and has_own_commits(server, primary)
 
 
-def clear(server):
+def clear(server: "Server") -> None:
     aside.clear(server.beside())
 
 
-def rebuild(server):
+def rebuild(server: "Server") -> None:
     primary = timelines.Primary(server, driver.variable("PRIMARY"), SHUTDOWN)
     if primary.data_id != data_id():
         raise Failure(f"the data on {primary.node} does not have the id {data_id()}")

@@ -47,14 +47,14 @@ SLOT_LIMIT_LEAST = 64 << 20
 FOLLOW_NOBODY = {"primary_conninfo": "", "primary_slot_name": ""}
 
 
-def entries(directory):
+def entries(directory: str) -> list[str]:
     try:
         return [f"{directory}/{name}" for name in sorted(os.listdir(directory))]
     except (FileNotFoundError, NotADirectoryError):
         return []
 
 
-def assignment(line):
+def assignment(line: str) -> tuple[str, str]:
     """The name and value in a line of a configuration file. The name of a comment is empty."""
     line = line.strip()
     if not line or line[0] == "#":
@@ -68,12 +68,12 @@ def assignment(line):
     return name.lower(), value
 
 
-def setting_line(name, value):
+def setting_line(name: str, value: str) -> str:
     quoted = value.replace("\\", "\\\\").replace("'", "''").replace("\n", "\\n")
     return f"{name} = '{quoted}'"
 
 
-def read_settings(path, depth=0, is_strict=False):
+def read_settings(path: str, depth: int = 0, is_strict: bool = False) -> dict[str, str]:
     """Skips an included file that cannot be read, unless `is_strict`: the server still runs."""
     try:
         settings, text = {}, driver.read(path, "")
@@ -92,7 +92,7 @@ def read_settings(path, depth=0, is_strict=False):
     return settings
 
 
-def debian_clusters():
+def debian_clusters() -> list[str]:
     """The configuration file of each cluster that pg_lsclusters would list."""
     files = (
         cluster + "/postgresql.conf" for version in entries(DEBIAN) for cluster in entries(version)
@@ -100,7 +100,7 @@ def debian_clusters():
     return [file for file in files if os.access(file, os.R_OK)]
 
 
-def data_of(config):
+def data_of(config: str) -> str:
     """The default holds only if no unreadable file can have named another directory."""
     data = read_settings(config).get("data_directory") or read_settings(config, is_strict=True).get(
         "data_directory"
@@ -108,7 +108,7 @@ def data_of(config):
     return os.path.realpath(data or os.path.dirname(config))
 
 
-def discover():
+def discover() -> tuple[str, str]:
     """The data directory and the main configuration file."""
     data, config = param("data"), param("config")
     if not all(os.path.isabs(path) for path in (data, config) if path):
@@ -138,51 +138,51 @@ class Layout:
 
     _found = None
 
-    def found(self):
+    def found(self) -> tuple[str, str]:
         self._found = self._found or discover()
         return self._found
 
     @property
-    def data(self):
+    def data(self) -> str:
         return self.found()[0]
 
     @property
-    def config(self):
+    def config(self) -> str:
         return self.found()[1]
 
-    def file(self, name):
+    def file(self, name: str) -> str:
         return f"{self.data}/{name}"
 
-    def has(self, name):
+    def has(self, name: str) -> bool:
         return os.path.exists(self.file(name))
 
-    def beside(self, name=""):
+    def beside(self, name: str = "") -> str:
         return f"{self.data}.failoverd/{name}"
 
-    def data_id(self):
+    def data_id(self) -> "str | None":
         return driver.read(self.file(ID), "").strip() or None
 
-    def is_promoting(self):
+    def is_promoting(self) -> bool:
         """From before the server is asked until the replicas can follow. It cannot be called
         back."""
         return os.path.exists(self.beside(PROMOTING))
 
-    def has_tablespaces(self):
+    def has_tablespaces(self) -> bool:
         return any(map(os.path.islink, entries(self.file("pg_tblspc"))))
 
-    def is_whole(self):
+    def is_whole(self) -> bool:
         return (
             self.has("PG_VERSION")
             and self.has("global/pg_control")
             and not os.path.exists(self.beside(REWINDING))
         )
 
-    def debian_name(self):
+    def debian_name(self) -> "list[str] | None":
         """The version and name of the cluster, if it is one of Debian's."""
         parts = os.path.relpath(self.config, DEBIAN).split("/")
         return parts[:2] if len(parts) == 3 and parts[0] != ".." else None
 
-    def program(self, name):
+    def program(self, name: str) -> str:
         if param("bin"):
             return f"{param('bin')}/{name}"
         version = (self.debian_name() or [driver.read(self.file("PG_VERSION"), "").strip()])[0]
@@ -196,7 +196,7 @@ class Layout:
                 return f"{place}/{name}"
         raise Failure(f"PostgreSQL {version} is not installed in a usual place: set param.bin")
 
-    def log(self):
+    def log(self) -> str:
         debian = self.debian_name()
         return param("log") or (
             debian
@@ -204,20 +204,20 @@ class Layout:
             or self.beside("server.log")
         )
 
-    def settings(self):
+    def settings(self) -> dict[str, str]:
         """As the files have them."""
         return {**read_settings(self.config), **read_settings(self.file("postgresql.auto.conf"))}
 
-    def slot_limit(self):
+    def slot_limit(self) -> str:
         space = os.statvfs(self.file("pg_wal"))
         half = max(space.f_bavail * space.f_frsize // 2, SLOT_LIMIT_LEAST)
         return param("slot_limit", f"{half >> 20}MB")
 
-    def required(self):
+    def required(self) -> dict[str, str]:
         required = {**REQUIRED, "listen_addresses": param("listen", "*")}
-        return {**required, "port": param("port")} if param("port") else required
+        return {**required, "port": param("port", "")} if param("port") else required
 
-    def configure(self, changes, data=None):
+    def configure(self, changes: dict[str, str], data: "str | None" = None) -> None:
         """Puts settings into postgresql.auto.conf, which overrides all other files."""
         path, own_port = (
             f"{data or self.data}/{name}" for name in ("postgresql.auto.conf", OWN_PORT)
@@ -236,7 +236,7 @@ class Layout:
         if not param("port"):
             driver.remove(own_port)
 
-    def password_file(self):
+    def password_file(self) -> str:
         """Its text. It names the nodes too, so that one comparison shows a change of either."""
         secret = driver.variable("SECRET")
         if not secret or "\n" in secret:
@@ -244,14 +244,14 @@ class Layout:
         escaped = secret.replace("\\", "\\\\").replace(":", "\\:")
         return f"# {driver.variable('NODES')}\n*:*:*:{ROLE}:{escaped}\n"
 
-    def has_password(self):
+    def has_password(self) -> bool:
         return driver.read(self.beside(PASSWORD)) == self.password_file()
 
-    def store_password(self):
+    def store_password(self) -> None:
         os.makedirs(self.beside(), 0o700, exist_ok=True)
         driver.write(self.beside(PASSWORD), self.password_file())
 
-    def keep_replica(self):
+    def keep_replica(self) -> None:
         """Sees to it that the next start of a stopped server is that of a replica."""
         if not self.has(SIGNAL):
             if not self.is_promoting():

@@ -11,6 +11,10 @@ import os
 import driver
 from postgres import layout
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from postgres.server import Server
+
 MARK = "# disabled by failoverd: "
 NOTE = "# failoverd has disabled "
 #: The most lines that one verb disables.
@@ -25,7 +29,7 @@ ORPHANED = """
         WHERE lower(f.name) = lower(s.name) AND f.sourcefile = s.sourcefile)"""
 
 
-def describe(server):
+def describe(server: "Server") -> "str | None":
     """What the administrator has to correct, or None."""
     for path, number, error in server.sql.query(FIRST):
         return f"{os.path.basename(path or server.config)}:{number or 1}: {error}; reloads fail"
@@ -34,15 +38,17 @@ def describe(server):
     return None
 
 
-def rewrite(path, text):
+def rewrite(path: str, text: str) -> None:
     driver.write(os.path.realpath(path), text, os.stat(path).st_mode & 0o777)
 
 
-def append(server, lines):
-    rewrite(server.config, "\n".join([driver.read(server.config).removesuffix("\n"), *lines, ""]))
+def append(server: "Server", lines: list[str]) -> None:
+    text = driver.read(server.config)
+    assert text is not None
+    rewrite(server.config, "\n".join([text.removesuffix("\n"), *lines, ""]))
 
 
-def disable_line(server, path, number):
+def disable_line(server: "Server", path: str, number: int) -> None:
     lines = driver.read(path, "").split("\n")
     if lines[-1]:  # the server miscounts an error in a last line without an end, so ask it again
         rewrite(path, "\n".join([*lines, ""]))
@@ -59,7 +65,7 @@ def disable_line(server, path, number):
         driver.say(f"disabled line {number} of {path}, which blocked a reload")
 
 
-def disable(server):
+def disable(server: "Server") -> bool:
     """Returns whether there was a mistake. Raises OSError if a file cannot be replaced."""
     if not server.sql.query(FIRST):
         return False

@@ -10,6 +10,11 @@ from postgres import access, layout, status, timelines
 from postgres.layout import ROLE
 from postgres.server import ANSWER, until
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from postgres.client import Connection
+    from postgres.server import Server
+
 #: What pg_rewind calls.
 FUNCTIONS = (
     "pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "
@@ -25,11 +30,11 @@ TOUCH = f"COMMENT ON ROLE {ROLE} IS 'maintained by failoverd'"
 CATCH_UP = 0.5  # seconds
 
 
-def new_tag():
+def new_tag() -> str:
     return os.urandom(4).hex()
 
 
-def keep_slots(server, tag):
+def keep_slots(server: "Server", tag: str) -> None:
     """One for each other node, which takes over what an earlier promotion has kept for it."""
     usable = [
         name
@@ -55,7 +60,7 @@ def keep_slots(server, tag):
         timelines.drop_slots(server.sql, but=[stem + tag for stem in stems])
 
 
-def keep_role(server, verifier):
+def keep_role(server: "Server", verifier: "str | None") -> None:
     """Each promotion sets the password: the secret may have changed while this was a replica."""
     exists = server.sql.holds(f"to_regrole('{ROLE}') IS NOT NULL")
     if exists and not server.is_promoting() and access.has_present_secret(server):
@@ -70,7 +75,7 @@ def keep_role(server, verifier):
     driver.write(server.file(layout.SECRET_DIGEST), access.secret_digest())
 
 
-def admit_replicas(server, verifier=None):
+def admit_replicas(server: "Server", verifier: "str | None" = None) -> None:
     """All that a replica needs of a primary, and that keeps the next start safe."""
     driver.write(server.file(layout.SIGNAL), "")
     tags, timeline = timelines.read_tags(server), timelines.newest(server)
@@ -92,7 +97,7 @@ def admit_replicas(server, verifier=None):
         driver.remove(path)
 
 
-def as_primary(server):
+def as_primary(server: "Server") -> dict[str, str]:
     return {
         **layout.FOLLOW_NOBODY,
         "max_slot_wal_keep_size": server.slot_limit(),
@@ -100,7 +105,7 @@ def as_primary(server):
     }
 
 
-def has_promoted(server):
+def has_promoted(server: "Server") -> bool:
     """A query that holds up the replay would do so for max_standby_streaming_delay."""
     is_replica, is_held_up = server.sql.row("""
         SELECT pg_is_in_recovery(), EXISTS (
@@ -115,7 +120,7 @@ def has_promoted(server):
     return is_replica == "f"
 
 
-def promote(server):
+def promote(server: "Server") -> None:
     is_replica, names = server.sql.row(
         "SELECT pg_is_in_recovery(), current_setting('synchronous_standby_names')"
     )
@@ -141,7 +146,7 @@ def promote(server):
     admit_replicas(server, verifier)
 
 
-def mark_waiting(server, is_waiting):
+def mark_waiting(server: "Server", is_waiting: bool) -> None:
     """Notes that commits are known to wait. That ends with the server, so it needs no fsync."""
     path = server.beside(layout.WAITING)
     if is_waiting:
@@ -150,7 +155,7 @@ def mark_waiting(server, is_waiting):
         os.unlink(path)
 
 
-def is_seen_waiting(server, probe, pid):
+def is_seen_waiting(server: "Server", probe: "Connection", pid: str) -> bool:
     """Commits once, and watches."""
     probe.submit(TOUCH)
     end = time.monotonic() + ANSWER
@@ -161,7 +166,7 @@ def is_seen_waiting(server, probe, pid):
     return False
 
 
-def wait_for(server):
+def wait_for(server: "Server") -> None:
     """A new value is in force when the senders and the checkpointer have read it. The senders have
     been signalled once the postmaster accepts the next connection, and read it before they pass on
     more WAL. The checkpointer can take seconds; it only matters when nobody was waited for."""
@@ -185,7 +190,7 @@ def wait_for(server):
     mark_waiting(server, True)
 
 
-def checkpoint(server):
+def checkpoint(server: "Server") -> None:
     """Begins a new segment too: a replica that connects receives the last one from its start."""
     sql = server.connect(None)
     if not sql.holds("pg_is_in_recovery()"):

@@ -8,12 +8,17 @@ from driver import Failure
 from postgres import access, layout, status
 from postgres.server import send, signal, until
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from postgres.server import Server
+    from postgres.timelines import Primary
+
 AS_REPLICA = {**layout.FOLLOW_NOBODY, "synchronous_standby_names": layout.NOBODY}
 #: Seconds after which a verb leaves the waiting to the daemon.
 REPLAY, CONNECT = 2, 1
 
 
-def prepare(server):
+def prepare(server: "Server") -> None:
     """Of a stopped server."""
     server.remove_locks()
     server.keep_replica()
@@ -23,14 +28,14 @@ def prepare(server):
     server.configure({**AS_REPLICA, "max_slot_wal_keep_size": server.slot_limit()})
 
 
-def is_running_replica(server):
+def is_running_replica(server: "Server") -> bool:
     try:
         return server.sql.holds("pg_is_in_recovery()") and not server.is_promoting()
     except Failure:
         return False
 
 
-def start(server):
+def start(server: "Server") -> None:
     if not server.is_whole():
         raise Failure(f"{server.data} has no data, or only part of a copy")
     if is_running_replica(server):
@@ -45,7 +50,7 @@ def start(server):
         until(lambda: server.sql.holds(status.HAS_REPLAYED), REPLAY)
 
 
-def disconnect(server):
+def disconnect(server: "Server") -> None:
     if server.sql.holds(
         "current_setting('primary_conninfo') <> '' OR current_setting("
         f"'synchronous_standby_names') <> '{layout.NOBODY}'"
@@ -55,7 +60,7 @@ def disconnect(server):
         raise Failure("the WAL receiver does not end")
 
 
-def obstacle(server, primary):
+def obstacle(server: "Server", primary: "Primary") -> "str | None":
     if not primary.obstacle(
         int(server.sql.value("SELECT " + status.RECEIVED))
     ) and server.sql.holds(status.HAS_REPLAYED):
@@ -67,7 +72,7 @@ def obstacle(server, primary):
     return primary.obstacle(int(server.sql.value("SELECT " + status.REPLAYED)))
 
 
-def wake_startup(server):
+def wake_startup(server: "Server") -> None:
     """It looks for new timelines, which it would else do only after a failed connection."""
     pid = server.sql.value(
         "SELECT pid FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'"
@@ -76,7 +81,7 @@ def wake_startup(server):
         send(int(pid), signal.SIGHUP)
 
 
-def follow(server):
+def follow(server: "Server") -> None:
     from postgres import timelines
 
     node = driver.variable("PRIMARY")

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The processes of the server on this node. pg_ctl is not used: it looks only every 100 ms."""
 
-import _signal as signal  # `signal` takes 5 ms to import
 import os
 import sys
 import time
@@ -9,6 +8,19 @@ import time
 import driver
 from driver import Failure, param
 from postgres import layout, mistakes, tls
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    import signal as signal
+    from collections.abc import Callable
+    from typing import Union
+
+    from postgres.client import Connection
+
+    #: Additional settings for the command line of the server.
+    Overrides = Union[dict[str, str], tuple[()]]
+else:
+    import _signal as signal  # `signal` takes 5 ms to import
 
 # Values of the state in pg_control.
 SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY = 1, 2, 4, 5
@@ -30,7 +42,7 @@ AT_LEAST = {
 }
 
 
-def until(condition, seconds=float("inf")):
+def until(condition: "Callable[[], object]", seconds: float = float("inf")) -> object:
     """The first true result, or the last. Looks often at first, and then ever less."""
     begin = time.monotonic()
     while not (result := condition()) and (waited := time.monotonic() - begin) < seconds:
@@ -38,18 +50,18 @@ def until(condition, seconds=float("inf")):
     return result
 
 
-def send(pid, number):
+def send(pid: int, number: int) -> None:
     try:
         os.kill(pid, number)
     except ProcessLookupError:
         pass
 
 
-def literal(text):
+def literal(text: str) -> str:
     return "'" + text.replace("'", "''") + "'"
 
 
-def can_compile():
+def can_compile() -> bool:
     """Whether the sandbox lets the just-in-time compiler work."""
     import mmap
 
@@ -60,11 +72,11 @@ def can_compile():
     return True
 
 
-def environment():
+def environment() -> dict[str, str]:
     return {name: value for name, value in os.environ.items() if name != "FAILOVERD_SECRET"}
 
 
-def unit_of(pid):
+def unit_of(pid: int) -> "str | None":
     """The control group of the distribution's unit, if that has started the process."""
     group = driver.read(f"/proc/{pid}/cgroup", "").rpartition("::")[2].strip()
     return "/sys/fs/cgroup" + group if os.path.basename(group).startswith("postgresql") else None
@@ -73,12 +85,12 @@ def unit_of(pid):
 class Server(layout.Layout):
     _connection = None
 
-    def lock_file(self):
+    def lock_file(self) -> list[str]:
         """The lines of postmaster.pid: process, data, time, port, socket, address, key, state."""
         lines = [line.strip() for line in driver.read(self.file("postmaster.pid"), "").split("\n")]
         return lines + [""] * (8 - len(lines))
 
-    def owns(self, pid):
+    def owns(self, pid: "int | str") -> bool:
         """Whether it is a process of this server. Each works in the data directory."""
         try:
             place = os.stat(f"/proc/{pid}/cwd")
@@ -94,7 +106,7 @@ class Server(layout.Layout):
         except OSError:
             return False
 
-    def is_hidden(self, pid):
+    def is_hidden(self, pid: "int | str") -> bool:
         """Whether it is a server of this user that cannot be examined, as with another group."""
         try:
             os.stat(f"/proc/{pid}/cwd")
@@ -109,23 +121,23 @@ class Server(layout.Layout):
             pass
         return False
 
-    def postmaster(self):
+    def postmaster(self) -> "int | None":
         pid = self.lock_file()[0]
         return int(pid) if pid.isdigit() and (self.owns(pid) or self.is_hidden(pid)) else None
 
-    def processes(self):
+    def processes(self) -> set[int]:
         """Also those that have outlived their postmaster."""
         found = {int(name) for name in os.listdir("/proc") if name.isdigit() and self.owns(name)}
-        return found | {self.postmaster()} - {None}
+        return found | {pid} if (pid := self.postmaster()) is not None else found
 
-    def of_startup(self, name):
+    def of_startup(self, name: str) -> str:
         """A file in /proc of the process that replays the WAL. It is empty if there is none."""
         for pid in self.processes():
             if ": startup" in driver.read(f"/proc/{pid}/cmdline", ""):
                 return driver.read(f"/proc/{pid}/{name}", "")
         return ""
 
-    def control(self):
+    def control(self) -> "tuple[int | None, int | None]":
         """The system identifier and the state from pg_control. All versions begin alike."""
         try:
             with open(self.file("global/pg_control"), "rb") as file:
@@ -137,7 +149,7 @@ class Server(layout.Layout):
             int.from_bytes(head[16:], sys.byteorder),
         )
 
-    def port(self):
+    def port(self) -> str:
         return (
             param("port")
             or self.postmaster()
@@ -145,7 +157,7 @@ class Server(layout.Layout):
             or self.settings().get("port", "5432")
         )
 
-    def connect(self, seconds=ANSWER, **keywords):
+    def connect(self, seconds: "float | None" = ANSWER, **keywords: str) -> "Connection":
         if not self.postmaster():
             raise Failure(f"no server runs in {self.data}")
         port, directory, _, _, state = self.lock_file()[3:8]
@@ -162,19 +174,19 @@ class Server(layout.Layout):
         )
 
     @property
-    def sql(self):
+    def sql(self) -> "Connection":
         self._connection = self._connection or self.connect()
         return self._connection
 
-    def hang_up(self):
+    def hang_up(self) -> None:
         self._connection = None
 
-    def signal(self, number):
+    def signal(self, number: int) -> None:
         if not (pid := self.postmaster()):
             raise Failure(f"no server runs in {self.data}")
         send(pid, number)
 
-    def reload(self, changes):
+    def reload(self, changes: dict[str, str]) -> None:
         """Changes settings. On return the postmaster has them; its children may be behind."""
         self.configure(changes)
         self.signal(signal.SIGHUP)
@@ -193,7 +205,7 @@ class Server(layout.Layout):
                 + (mistakes.describe(self) or "see its command line")
             )
 
-    def output_of(self, program, *arguments):
+    def output_of(self, program: str, *arguments: str) -> str:
         import subprocess
 
         done = subprocess.run(
@@ -209,7 +221,7 @@ class Server(layout.Layout):
             raise Failure(f"{program} failed: {done.stderr[-400:]}")
         return done.stdout
 
-    def arguments(self, more=()):
+    def arguments(self, more: "Overrides" = ()) -> list[str]:
         settings = {
             "config_file": self.config,
             **self.required(),
@@ -224,7 +236,7 @@ class Server(layout.Layout):
             *(f"--{name}={value}" for name, value in {**settings, **dict(more)}.items()),
         ]
 
-    def too_low(self):
+    def too_low(self) -> dict[str, str]:
         """The settings that are lower than the data needs, with the values that it needs."""
         needed = {}
         for line in self.output_of("pg_controldata", self.data).splitlines():
@@ -235,7 +247,7 @@ class Server(layout.Layout):
                 needed[AT_LEAST[name]] = value.strip()
         return needed
 
-    def launch(self, has_started, more=()):
+    def launch(self, has_started: "Callable[[], object]", more: "Overrides" = ()) -> None:
         """Starts the server, and waits until `has_started` or it has ended."""
         tls.provide(self)
         try:
@@ -245,7 +257,7 @@ class Server(layout.Layout):
                 raise
             self.spawn(has_started, {**dict(more), **needed})
 
-    def spawn(self, has_started, more):
+    def spawn(self, has_started: "Callable[[], object]", more: "Overrides") -> None:
         program = self.program("postgres")
         log = os.open(self.log(), os.O_RDWR | os.O_APPEND | os.O_CREAT, 0o640)
         begin = os.fstat(log).st_size
@@ -264,7 +276,7 @@ class Server(layout.Layout):
 
         client.load()  # while the server starts
 
-        def is_up():
+        def is_up() -> object:
             if os.waitpid(pid, os.WNOHANG)[0]:
                 lines = os.pread(log, 65536, begin).decode(errors="replace").splitlines()
                 grave = [line for line in lines if "FATAL:" in line or "PANIC:" in line]
@@ -275,14 +287,14 @@ class Server(layout.Layout):
 
         until(is_up)
 
-    def is_ready(self):
+    def is_ready(self) -> bool:
         return self.lock_file()[7] == "ready"
 
-    def shut_down(self, pid, patience):
+    def shut_down(self, pid: int, patience: float) -> None:
         """A fast shutdown: commits that wait lose their connection, and replicas get the rest of
         the WAL. A silent replica would hold it up for wal_sender_timeout."""
 
-        def has_ended():
+        def has_ended() -> bool:
             return self.postmaster() != pid
 
         send(pid, signal.SIGINT)
@@ -293,14 +305,14 @@ class Server(layout.Layout):
             )
             until(has_ended, LAST_WAL)
 
-    def kill(self):
+    def kill(self) -> bool:
         """Whether nothing was left to be killed."""
         processes = self.processes()
         for pid in processes:
             send(pid, signal.SIGKILL)
         return not processes
 
-    def stop(self, patience=SHUTDOWN_CHECKPOINT):
+    def stop(self, patience: float = SHUTDOWN_CHECKPOINT) -> None:
         """Ends every process, if need be by force. Without patience that is the first choice."""
         self.hang_up()
         pid = self.postmaster()
@@ -316,7 +328,7 @@ class Server(layout.Layout):
             # systemd now runs the unit's ExecStop=, which would stop the next server.
             until(lambda: not os.path.exists(unit), ANSWER)
 
-    def remove_locks(self):
+    def remove_locks(self) -> None:
         """Of a server that was killed. The next would refuse to start if the process id is in use
         again."""
         pid, _, _, port, directory = self.lock_file()[:5]
@@ -325,7 +337,7 @@ class Server(layout.Layout):
             os.unlink(socket_lock)
         driver.remove(self.file("postmaster.pid"))
 
-    def demote(self):
+    def demote(self) -> None:
         self.stop(0 if driver.variable("REASON") == "lease-over" else SHUTDOWN_CHECKPOINT)
         if self.data_id():
             self.keep_replica()

@@ -9,6 +9,11 @@ from driver import Failure
 from postgres import access, layout, mistakes, tls
 from postgres.server import IN_ARCHIVE_RECOVERY, IN_CRASH_RECOVERY, signal, until
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from driver import Facts
+    from postgres.server import Server
+
 #: The startup process has found no more WAL, and waits before it looks again.
 IS_IDLE = """EXISTS (SELECT FROM pg_stat_get_activity(NULL)
                      WHERE wait_event = 'RecoveryRetrieveRetryInterval')"""
@@ -22,18 +27,18 @@ STUCK = 0.5  # seconds
 INIT_FILE_BYTES = 1 << 20
 
 
-def standby_names(nodes):
+def standby_names(nodes: list[str]) -> str:
     """The value of synchronous_standby_names that waits for all of them."""
     quoted = ", ".join(f'"{node}"' for node in nodes)
     return f"FIRST {len(nodes)} ({quoted})" if nodes else ""
 
 
-def followed(conninfo):
+def followed(conninfo: str) -> "str | None":
     hosts = set(conninfo.partition(" ")[0].removeprefix("host=").split(","))
     return next((node for node, own in driver.nodes().items() if set(own) == hosts), None)
 
 
-def unsafe_setting(server):
+def unsafe_setting(server: "Server") -> "str | None":
     """ALTER SYSTEM can override these only in a server that somebody else has started."""
     if '"--synchronous_commit=on"' in driver.read(server.file("postmaster.opts"), ""):
         return None
@@ -43,18 +48,18 @@ def unsafe_setting(server):
             AND setting NOT IN ('on', 'remote_apply')""")
 
 
-def blocked_settings(server):
+def blocked_settings(server: "Server") -> "Facts":
     """`promote`, `follow` and `wait-for` all depend on a reload."""
     detail = server.data_id() and mistakes.describe(server)
     return {"ready": "no", "detail": detail} if detail else {}
 
 
-def is_managed(server):
+def is_managed(server: "Server") -> bool:
     """Whether the access of the replicas is the driver's to keep."""
-    return server.data_id() and driver.variable("SECRET") and driver.nodes()
+    return bool(server.data_id() and driver.variable("SECRET") and driver.nodes())
 
 
-def renew_access(server):
+def renew_access(server: "Server") -> "str | None":
     """No verb tells a primary of a new node or secret, or completes a promotion that was killed.
     Returns what went wrong."""
     if not is_managed(server) or not (server.has(layout.SIGNAL) or server.is_promoting()):
@@ -71,7 +76,7 @@ def renew_access(server):
     return None
 
 
-def renew_access_of_replica(server):
+def renew_access_of_replica(server: "Server") -> "Facts":
     """A replica serves its data too. Returns the keys of a status for what went wrong."""
     try:
         if is_managed(server):
@@ -81,13 +86,14 @@ def renew_access_of_replica(server):
     return {}
 
 
-def awaited(server, names):
+def awaited(server: "Server", names: str) -> "tuple[list[str], str | None]":
     """The nodes for which commits are known to wait, and what is wrong. While commits may wait for
     others, the list is this node: that is never what the daemon wants, so it runs `wait-for`."""
     nodes = names.split('"')[1::2]
     if not server.data_id():
         return [], None
     filed = layout.read_settings(server.file("postgresql.auto.conf"))
+    problem: "str | None"
     if not server.has(layout.SIGNAL):
         problem = "it was made writable by hand"
     elif (
@@ -102,7 +108,7 @@ def awaited(server, names):
     return [driver.variable("NODE")] if problem else nodes, problem
 
 
-def of_primary(server):
+def of_primary(server: "Server") -> "Facts":
     detail = renew_access(server)
     names, position, page = server.sql.row("""
         SELECT current_setting('synchronous_standby_names'), pg_current_wal_flush_lsn() - '0/0',
@@ -125,7 +131,7 @@ def of_primary(server):
     return {**facts, "detail": problem or detail, **blocked_settings(server)}
 
 
-def why_not_streaming(server, node, slot, position):
+def why_not_streaming(server: "Server", node: str, slot: str, position: int) -> "Facts":
     """Only the primary knows. Without `follows`, the daemon runs `follow` again."""
     from postgres.timelines import Primary
 
@@ -142,20 +148,20 @@ def why_not_streaming(server, node, slot, position):
     return {"detail": f"it does not receive from {node} yet; see {server.log()}"}
 
 
-def no_space_message(path, needed):
+def no_space_message(path: str, needed: int) -> "str | None":
     """The message if the file system of `path` has fewer bytes free, or None."""
     space = os.statvfs(path)
     return f"{path}: No space left on device" if space.f_bavail * space.f_frsize < needed else None
 
 
-def wal_space_facts(server):
+def wal_space_facts(server: "Server") -> "Facts":
     """A receiver that cannot make its next segment says so only in the server's log."""
     size = server.sql.value("SELECT pg_size_bytes(current_setting('wal_segment_size'))")
     detail = no_space_message(server.file("pg_wal"), int(size))
     return {"detail": detail} if detail else {}
 
 
-def of_replica(server):
+def of_replica(server: "Server") -> "Facts":
     if server.is_promoting():
         raise Failure("the server may be about to become the primary")
     # An idle startup process wakes once a second, for a moment.
@@ -190,7 +196,7 @@ def of_replica(server):
     return {**facts, **blocked_settings(server)}
 
 
-def is_recovering(server):
+def is_recovering(server: "Server") -> bool:
     """Whether a server that cannot be asked is sure to accept no writes."""
     return (
         server.has(layout.SIGNAL)
@@ -202,17 +208,17 @@ def is_recovering(server):
     )
 
 
-def is_stuck(server):
+def is_stuck(server: "Server") -> bool:
     """Whether it has replayed all that it has, and still accepts no connections: as while a
     transaction with very many subtransactions is open in its WAL."""
 
-    def is_open_or_busy():
+    def is_open_or_busy() -> bool:
         return server.is_ready() or "poll" not in server.of_startup("wchan")
 
     return not until(is_open_or_busy, STUCK)
 
 
-def renew_tls(server):
+def renew_tls(server: "Server") -> "str | None":
     """Follows a change of `ssl` by the administrator. Returns a warning, or None."""
     if not is_managed(server):
         return None
@@ -224,7 +230,7 @@ def renew_tls(server):
     return None if driver.wants_tls() else driver.TLS_IS_OFF
 
 
-def of_running(server):
+def of_running(server: "Server") -> "Facts":
     from postgres.client import NotOpen
 
     try:
@@ -245,7 +251,7 @@ def of_running(server):
     return {**facts, "detail": facts.get("detail") or warning}
 
 
-def status(server):
+def status(server: "Server") -> "Facts":
     is_running = server.postmaster()
     if not is_running and server.processes() and not is_recovering(server):
         raise Failure(f"processes of a server still run in {server.data}, without its postmaster")

@@ -13,23 +13,29 @@ from driver import Failure
 from postgres import client, layout, tls
 from postgres.server import until
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from postgres.server import Server
+
 SLOT_PREFIX = "failoverd_"
 #: Seconds. `status` must not wait long for a lost primary. Other verbs must also succeed with a
 #: busy one, and the daemon ends them when there is a new owner.
 REACH, ANSWER, LOGIN = 0.25, 2, 20
 
 
-def history_name(timeline):
+def history_name(timeline: int) -> str:
     return f"pg_wal/{timeline:08X}.history"
 
 
-def newest(server):
+def newest(server: "Server") -> int:
     """The newest timeline that the copy knows, which is the one that it replays up to."""
     names = os.listdir(server.file("pg_wal"))
     return max((int(name[:8], 16) for name in names if name[8:] == ".history"), default=1)
 
 
-def parse_history(text):
+def parse_history(text: str) -> dict[int, int]:
     """The position at which each earlier timeline was left."""
     ends = {}
     for words in map(str.split, text.splitlines()):
@@ -39,24 +45,24 @@ def parse_history(text):
     return ends
 
 
-def ancestry(server):
+def ancestry(server: "Server") -> list[int]:
     timeline = newest(server)
     return [*parse_history(driver.read(server.file(history_name(timeline)), "")), timeline]
 
 
-def parse_tags(text):
+def parse_tags(text: str) -> dict[int, str]:
     return {int(timeline): tag for timeline, tag in map(str.split, text.splitlines())}
 
 
-def read_tags(server):
+def read_tags(server: "Server") -> dict[int, str]:
     return parse_tags(driver.read(server.file(layout.TAGS), ""))
 
 
-def write_tags(server, tags):
+def write_tags(server: "Server", tags: dict[int, str]) -> None:
     driver.write(server.file(layout.TAGS), "".join(f"{n} {tags[n]}\n" for n in sorted(tags)))
 
 
-def own(server):
+def own(server: "Server") -> list[int]:
     """The ancestry without timelines of which a receiver has fetched only the history. It does so
     before it finds that its slot is gone."""
     timelines = ancestry(server)
@@ -73,7 +79,7 @@ def own(server):
     return timelines
 
 
-def slot_stem(node):
+def slot_stem(node: str) -> str:
     """A slot's name has at most 63 characters, and fewer kinds of them than that of a node."""
     plain = "".join(letter if letter.isalnum() else "_" for letter in node.lower())[:32]
     if plain != node:
@@ -83,7 +89,7 @@ def slot_stem(node):
     return f"{SLOT_PREFIX}{plain}_"
 
 
-def drop_slots(sql, but=()):
+def drop_slots(sql: client.Connection, but: "Collection[str]" = ()) -> None:
     """Drops the driver's slots, in use or not. A receiver whose sender has ended may take its slot
     again at once, but after a second loss it pauses."""
     others = (
@@ -91,7 +97,7 @@ def drop_slots(sql, but=()):
         f"AND slot_type = 'physical' AND slot_name <> ALL ('{{{','.join(but)}}}')"
     )
 
-    def are_gone():
+    def are_gone() -> bool:
         if not sql.query(f"SELECT pg_terminate_backend(active_pid) {others}"):
             return True
         sql.query(
@@ -104,7 +110,7 @@ def drop_slots(sql, but=()):
         raise Failure("a replica keeps using a slot of an earlier primary")
 
 
-def quoted(value):
+def quoted(value: str) -> str:
     """As a value in a connection string."""
     return "'" + value.replace("\\", "\\\\").replace("'", "\\'") + "'"
 
@@ -112,7 +118,7 @@ def quoted(value):
 class Primary:
     """What the server on another node says of itself, asked as the role for replication."""
 
-    def __init__(self, server, node, seconds=ANSWER):
+    def __init__(self, server: "Server", node: str, seconds: float = ANSWER) -> None:
         self.server, self.node, self.port = server, node, server.port()
         self.sql = self.connect(seconds)
         if self.sql.holds("pg_is_in_recovery()"):
@@ -135,7 +141,7 @@ class Primary:
             raise Failure(f"PostgreSQL on {node} was not promoted by failoverd")
         self.slot = slot_stem(driver.variable("NODE")) + self.tags[self.timeline]
 
-    def connect(self, seconds):
+    def connect(self, seconds: float) -> client.Connection:
         """Also leaves the node's addresses in `addresses`, first the one that has answered."""
         addresses = driver.nodes().get(self.node)
         if not addresses:
@@ -157,7 +163,7 @@ class Primary:
                 last = failure
         raise last
 
-    def read(self, *names):
+    def read(self, *names: str) -> list[str]:
         """Files in its data directory. One that is missing is empty."""
         calls = (
             f"encode(pg_read_binary_file('{name}', 0, 1000000, true), 'hex')" for name in names
@@ -167,7 +173,7 @@ class Primary:
             for text in self.sql.row("SELECT " + ", ".join(calls))
         ]
 
-    def conninfo(self):
+    def conninfo(self) -> str:
         """For the WAL receiver, pg_basebackup and pg_rewind."""
         options = {
             "passfile": self.server.beside(layout.PASSWORD),
@@ -179,21 +185,21 @@ class Primary:
             + " ".join(f"{name}={quoted(value)}" for name, value in options.items())
         )
 
-    def receiver_settings(self):
+    def receiver_settings(self) -> dict[str, str]:
         return {
             "primary_slot_name": self.slot,
             "primary_conninfo": f"{self.conninfo()} application_name={driver.variable('NODE')} "
             "options='-c wal_sender_timeout=10s -c tcp_user_timeout=10s'",
         }
 
-    def slot_state(self):
+    def slot_state(self) -> "str | None":
         """'active', 'idle', 'lost', or None."""
         return self.sql.value(f"""
             SELECT CASE WHEN wal_status = 'lost' THEN 'lost' WHEN active THEN 'active'
                 ELSE 'idle' END
             FROM pg_replication_slots WHERE slot_name = '{self.slot}'""")
 
-    def claim_slot(self, anew=False):
+    def claim_slot(self, anew: bool = False) -> None:
         """Makes the slot usable. A connection that this node has lost may still hold it."""
         state = self.slot_state()
         if state == "active":
@@ -206,7 +212,7 @@ class Primary:
         if state in (None, "lost") or anew:
             self.sql.query(f"SELECT pg_create_physical_replication_slot('{self.slot}', true)")
 
-    def mismatch(self):
+    def mismatch(self) -> "str | None":
         """Why the copy has nothing in common with the primary's data, if so."""
         version = driver.read(self.server.file("PG_VERSION"), "").strip()
         if version != self.version:
@@ -217,25 +223,25 @@ class Primary:
             return "it was made writable by hand"
         return None
 
-    def shared(self):
+    def shared(self) -> tuple[list[int], bool]:
         """The timelines of the copy whose numbers the primary has too, and whether all of these
         are really the same."""
         tags = read_tags(self.server)
         both = [n for n in own(self.server) if n in self.ends or n == self.timeline]
         return both, bool(both) and all(tags.get(n) == self.tags.get(n) for n in both)
 
-    def agrees_after(self, timeline):
+    def agrees_after(self, timeline: int) -> bool:
         """Whether the later histories that the copy has are those of the primary."""
         for name in map(history_name, range(timeline + 1, newest(self.server) + 1)):
             if driver.read(self.server.file(name)) not in (None, *self.read(name)):
                 return False
         return True
 
-    def end_of(self, timeline):
+    def end_of(self, timeline: int) -> int:
         """Up to where the primary's WAL is that of a timeline in its history."""
         return min([end for n, end in self.ends.items() if n >= timeline] + [self.position])
 
-    def obstacle(self, position):
+    def obstacle(self, position: int) -> "str | None":
         """Why the copy cannot follow from this position, if so."""
         if reason := self.mismatch():
             return reason
@@ -248,7 +254,7 @@ class Primary:
             return f"{self.node} no longer has the WAL that it needs"
         return None
 
-    def begin_segment(self, old, position):
+    def begin_segment(self, old: int, position: int) -> None:
         """The first segment of a timeline repeats the last of the one before. The receiver would
         write a file of zeros, slowly, and then fill it: if the primary were lost in between, that
         file would hide WAL that the copy has."""
@@ -265,7 +271,7 @@ class Primary:
         driver.sync(temporary)
         os.rename(temporary, self.server.file(f"pg_wal/{self.timeline:08X}{name}"))
 
-    def teach(self, replayed):
+    def teach(self, replayed: int) -> None:
         """Gives the copy the tags, and the histories: that saves the receiver a connection."""
         known = own(self.server)[-1]
         write_tags(self.server, self.tags)

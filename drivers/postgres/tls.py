@@ -12,6 +12,10 @@ import driver
 from driver import param
 from postgres import layout
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from postgres.server import Server
+
 #: In the data directory, so that a backup has the file that its settings name.
 CERTIFICATE = "failoverd.pem"
 OWN_SETTINGS = {"ssl": "on", "ssl_cert_file": CERTIFICATE, "ssl_key_file": CERTIFICATE}
@@ -20,7 +24,7 @@ NO_FILE = "/dev/null/none"
 REQUIRE_AUTH_SINCE = 16
 
 
-def client_options(version):
+def client_options(version: int) -> dict[str, str]:
     """The keywords for every connection to the primary, for libpq of this major version."""
     if not driver.wants_tls():
         scram = {"require_auth": "scram-sha-256"} if version >= REQUIRE_AUTH_SINCE else {}
@@ -33,18 +37,18 @@ def client_options(version):
     }
 
 
-def is_on(value):
+def is_on(value: str) -> bool:
     return value.lower().startswith(("on", "t", "y", "1"))
 
 
-def is_set_by_options():
+def is_set_by_options() -> bool:
     return any(
         word == "-l" or word.startswith(("ssl=", "-cssl=", "--ssl="))
         for word in param("options", "").split()
     )
 
 
-def keep_certificate(server):
+def keep_certificate(server: "Server") -> None:
     if not server.has(CERTIFICATE):
         from postgres import client
 
@@ -57,7 +61,7 @@ def keep_certificate(server):
         os.chmod(server.file(CERTIFICATE), 0o600)
 
 
-def provide(server):
+def provide(server: "Server") -> bool:
     """Configures the driver's certificate for as long as the administrator's settings have `ssl`
     off. Returns whether the settings have changed."""
     path = server.file("postgresql.auto.conf")
@@ -75,7 +79,7 @@ def provide(server):
     return driver.write(path, "\n".join([*others, *own, ""]))
 
 
-def may_need_change(server):
+def may_need_change(server: "Server") -> bool:
     """Whether a running server has no certificate of the administrator in force."""
     return server.sql.holds(
         f"current_setting('ssl') = 'off' OR current_setting('ssl_cert_file') = '{CERTIFICATE}'"
