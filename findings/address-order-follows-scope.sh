@@ -9,7 +9,7 @@
 set -eu
 
 if [ "${1:-}" != inside ]; then
-	command -v ip >/dev/null && command -v hostname >/dev/null ||
+	{ command -v ip && command -v hostname; } >/dev/null ||
 		apt-get install -y -qq iproute2=6.1.0-3 hostname=3.23+nmu1 >/dev/null
 	exec unshare --net "$0" inside
 fi

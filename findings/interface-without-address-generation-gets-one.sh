@@ -7,7 +7,7 @@
 set -eu
 
 if [ "${1:-}" != inside ]; then
-	command -v ip >/dev/null && command -v radvd >/dev/null ||
+	{ command -v ip && command -v radvd; } >/dev/null ||
 		apt-get install -y -qq iproute2=6.1.0-3 radvd=1:2.19-1+b1 >/dev/null
 	exec unshare --net "$0" inside
 fi

@@ -9,7 +9,7 @@
 set -eu
 
 if [ "${1:-}" != inside ]; then
-	command -v ip >/dev/null && command -v python3 >/dev/null ||
+	{ command -v ip && command -v python3; } >/dev/null ||
 		apt-get install -y -qq iproute2=6.1.0-3 'python3=3.11.2-*' >/dev/null
 	exec unshare --net "$0" inside
 fi

@@ -10,7 +10,7 @@
 set -eu
 
 if [ "${1:-}" != inside ]; then
-	command -v ip >/dev/null && command -v nft >/dev/null && command -v python3 >/dev/null ||
+	{ command -v ip && command -v nft && command -v python3; } >/dev/null ||
 		apt-get install -y -qq iproute2=6.1.0-3 \
 			'nftables=1.0.6-*' 'python3=3.11.2-*' >/dev/null
 	exec unshare --net "$0" inside

@@ -29,6 +29,6 @@ ask stop
 ask monitor
 TXT
 # In a network of its own, so that no port of this host is blocked.
-agent=$agent work=$work unshare -n sh "$work/try" | tee "$work/said"
+env agent="$agent" work="$work" unshare -n sh "$work/try" | tee "$work/said"
 [ "$(tr '\n' ';' <"$work/said")" = "start: exit code 0, rules: 1;monitor: exit code 0, rules: 1;\
 stop: exit code 0, rules: 1;monitor: exit code 7, rules: 1;" ]

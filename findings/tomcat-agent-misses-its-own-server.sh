@@ -7,7 +7,7 @@
 set -eu
 
 agent=/usr/lib/ocf/resource.d/heartbeat/tomcat
-[ -x "$agent" ] && command -v wget python3 >/dev/null ||
+{ [ -x "$agent" ] && command -v wget python3; } >/dev/null ||
 	apt-get install -y -qq --no-install-recommends resource-agents=1:4.12.0-2 wget python3
 work=$(mktemp -d)
 trap 'kill "$(cat "$work"/*/catalina.pid)"; rm -rf "$work"' EXIT
