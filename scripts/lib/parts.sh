@@ -51,9 +51,8 @@ packages_of() {
 	[ "$set" != quick ] || return 0
 	case $1 in
 	unit-pure | golden | scenario | sim | fuzz | sanitizers-pure | gate_silence | tidy) ;;
-	search | powershell | contracts) ;;
+	search | powershell | contracts | lint) ;;
 	mutants-generated) list=(clang python3-clang) ;;
-	lint) list=("${packages_linters[@]}") ;;
 	model) list=(spin) ;;
 	windows*) list=("${packages_windows[@]}") ;;
 	systemd* | services | soak)
@@ -200,8 +199,8 @@ part_sanitizers() {
 
 # The set release runs the other tests of the program without sanitizers, and long runs all with.
 part_sanitizers-program() {
-	local -A markers=([ci]=ci [release]=ci)
-	sanitized pytest_part "${directory_of[$part]}" -m "${markers[$set]:-}" \
+	local -A sanitized_in=([ci]=ci [release]=ci)
+	sanitized pytest_part "${directory_of[$part]}" -m "${sanitized_in[$set]:-}" \
 		--numprocesses $((processors + 1))
 }
 

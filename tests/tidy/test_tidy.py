@@ -48,6 +48,7 @@ PLANTED = {
         HEAD + "#pragma once\n" + "int a(void);\n" * 396,
         "daemon/a.h:401: lengths",
     ),
+    "a long Python file": ("a.py", f"# {tidy.SPDX}\n" * 801, "a.py:801: lengths"),
     "a long test": ("tests/world/a.c", HEAD + "int a;\n" * 797, "tests/world/a.c:801: lengths"),
     "blanks at a line end": ("proto/a.c", HEAD + "int a; \n", "proto/a.c:5: whitespace"),
     "no newline at the end": ("proto/a.c", HEAD + "int a;", "proto/a.c:5: whitespace"),

@@ -101,6 +101,7 @@ class Source:
         self.text = (root / path).read_text(encoding="utf-8")
         self.lines = self.text.split("\n")
         self.is_c = path.endswith((".c", ".h"))
+        self.is_python = path.endswith(".py")
         self.code = blanked(self.text).split("\n") if self.is_c else self.lines
         self.in_tests = path.startswith("tests/")
 
@@ -125,11 +126,14 @@ def opening(source):
 
 
 def lengths(source):
-    """Lines of at most 100 columns, files of at most so many lines."""
+    """Lines of at most 100 columns, files of at most so many lines. ruff checks the lines of
+    Python files."""
     limit = 400 if source.path.endswith(".h") else 800
     count = len(source.lines) - 1
     if count > limit:
         yield limit + 1, f"{count} lines, at most {limit}"
+    if source.is_python:
+        return
     for number, line in enumerate(source.lines, 1):
         columns = len(line.expandtabs(TAB))
         if columns > COLUMNS:
@@ -137,7 +141,9 @@ def lengths(source):
 
 
 def whitespace(source):
-    """No blanks at line ends, one newline at the end of the file."""
+    """No blanks at line ends, one newline at the end of the file. ruff checks Python files."""
+    if source.is_python:
+        return
     for number, line in enumerate(source.lines, 1):
         if line != line.rstrip():
             yield number, "blanks at the end of the line"
