@@ -3,6 +3,7 @@
 when the code does; `violations` tells of each row that no longer means anything.
 """
 
+import ast
 import pathlib
 from collections.abc import Iterable, Iterator
 
@@ -28,7 +29,13 @@ def mutated(root: pathlib.Path, mutant: Mutant) -> str:
             f"{path.relative_to(root)} has its text {text.count(mutant.old)} times, "
             f"not once:\n{mutant.old}"
         )
-    return text.replace(mutant.old, mutant.new)
+    text = text.replace(mutant.old, mutant.new)
+    if mutant.file.startswith("drivers/"):
+        try:
+            ast.parse(text)
+        except SyntaxError as error:  # any test would seem to catch such a mutant
+            raise Stale(f"{mutant.file} gets a syntax error: {error.msg}") from None
+    return text
 
 
 def find_test(root: pathlib.Path, killer: str) -> pathlib.Path | None:

@@ -66,7 +66,7 @@ DRIVERS = [
     Mutant(
         "postgresql-driver-believes-any",
         "drivers/postgres/timelines.py",
-        "**tls.client_options(client.version())",
+        "**tls.client_options(client.version()),",
         "",
         "the driver authenticates the primary",
         FALSE_POSTGRESQL,
@@ -74,7 +74,7 @@ DRIVERS = [
     Mutant(
         "postgresql-receiver-believes-any",
         "drivers/postgres/timelines.py",
-        "**tls.client_options(int(self.version))",
+        "**tls.client_options(int(self.version)),",
         "",
         "the programs of PostgreSQL authenticate the primary",
         FALSE_POSTGRESQL,

@@ -331,6 +331,7 @@ MUTANTS = {
     "a rule that is there": ({}, None),
     "a rule that moved": ({"old": "c < d"}, "m: proto/a.c has its text 0 times"),
     "a text that stands twice": ({"old": "if"}, "m: proto/a.c has its text 2 times"),
+    "invalid Python": ({"file": "drivers/a", "new": ""}, "m: drivers/a gets a syntax error"),
     "a file that was renamed": ({"file": "proto/b.c"}, "m: proto/b.c does not exist"),
     "a test that was renamed": ({"killers": ("proto/a", "proto/b")}, "m: there is no test proto/b"),
     "a story that was renamed": ({"killers": ("scenario/b",)}, "m: there is no test scenario/b"),
@@ -399,6 +400,7 @@ class Links(unittest.TestCase):
 class Mutants(unittest.TestCase):
     def test_a_row_that_refers_to_nothing_is_reported(self):
         tree = {
+            "drivers/a": "c = a < b\n",
             "proto/a.c": "if (a < b)\n\tif (b)\n",
             "tests/proto/test_a.c": "",
             "tests/scenario/a.txt": "",
