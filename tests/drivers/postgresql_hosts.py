@@ -22,6 +22,8 @@ PLACES = ("/etc/postgresql", "/var/lib/postgresql", "/var/log/postgresql", "/run
 AS_POSTGRES = ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"]
 #: Where a host sees the drivers and the programs from conda-forge: the tree may be private.
 DRIVERS, CONDA = "/mnt/drivers", "/mnt/conda"
+#: Tar archives of new installations, by host name and version.
+ARCHIVES = {}
 
 
 def programs_of(version):
@@ -144,6 +146,16 @@ class Host(Namespace, Copy):
                 "shared_buffers = 2MB\nmax_connections = 20\nmin_wal_size = 2MB\n"
                 "unix_socket_directories = '/run/postgresql'\n"
             )
+
+    def install_cached(self):
+        """Like install(), but runs initdb only once for each name and version. Hosts with different
+        names keep different system identifiers."""
+        tar, key = [*self.enter, "tar", "--absolute-names"], (self.name, self.version)
+        if key in ARCHIVES:
+            subprocess.run([*tar, "--extract"], input=ARCHIVES[key], check=True)
+        else:
+            self.install()
+            ARCHIVES[key] = subprocess.check_output([*tar, "--create", *PLACES])
 
     def start_by_hand(self):
         if self.version == DEBIAN:

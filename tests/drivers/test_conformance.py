@@ -11,6 +11,7 @@ import pytest
 from lab.manual import Manual
 from loopback import give
 from postgresql_hosts import BUILD, DEBIAN, programs_of
+from lab.drivers import install_drivers
 from verbs import DRIVERS, ROOT, as_user
 
 
@@ -20,7 +21,7 @@ def make_top():
     if not (BUILD / "daemon/failoverd-tools").exists():
         pytest.skip("failoverd is not built")
     top = Path(tempfile.mkdtemp(prefix="failoverd-"))
-    shutil.copytree(DRIVERS, top / "drivers")
+    install_drivers(DRIVERS, top)
     for name in "failoverd", "failoverd-tools":
         shutil.copy(BUILD / "daemon" / name, top)
     yield top

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The driver for PostgreSQL, with real servers."""
 
-import compileall
 import os
 import shutil
 import signal
@@ -22,14 +21,6 @@ only_debian = pytest.mark.parametrize("version", [DEBIAN])
 REWOUND = "pg_rewind: Done!"
 
 
-@pytest.fixture(name="drivers", scope="module")
-def install_drivers(tmp_path_factory):
-    place = shutil.copytree(verbs.DRIVERS, tmp_path_factory.mktemp("postgresql") / "drivers")
-    compileall.compile_dir(place, quiet=1)
-    subprocess.run(["chmod", "-R", "a+rX", place], check=True)
-    return place
-
-
 @pytest.fixture(name="host")
 def make_hosts(version, drivers):
     switch, hosts = Namespace(), []
@@ -41,7 +32,7 @@ def make_hosts(version, drivers):
         hosts.append(Host(name, version, switch, drivers))
         # Debian's configuration is not part of a copy.
         if version == DEBIAN or name == "alpha":
-            hosts[-1].install()
+            hosts[-1].install_cached()
         if version == DEBIAN and name != "alpha":
             hosts[-1].shell(f"mv {hosts[-1].data} /var/lib/postgresql/fresh")
         return hosts[-1]

@@ -15,7 +15,6 @@ from postgresql_hosts import DEBIAN
 from test_postgresql import (  # noqa: F401 (fixtures and marks)
     diverge,
     every_version,
-    install_drivers,
     make_hosts,
     make_primary,
     make_synchronous_replica,

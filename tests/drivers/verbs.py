@@ -39,8 +39,11 @@ def as_user(name):
 class Copy:
     """The driver on one node. Keywords are variables, without FAILOVERD_."""
 
+    #: The directory of the drivers. conftest.py replaces it with a compiled copy.
+    drivers = DRIVERS
+
     def __init__(self, driver, user=None, prefix=(), **variables):
-        self.command = [*prefix, str(DRIVERS / driver)]
+        self.command = [*prefix, str(self.drivers / driver)]
         self.user = user
         self.variables = variables
         self.output = ""

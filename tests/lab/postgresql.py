@@ -12,12 +12,11 @@ a power cut with all that was written, synced or not. The cluster suits campaign
 for the faults that kill single processes.
 """
 
-import compileall
-import shutil
 from pathlib import Path
 
 from . import paths
 from .cluster import CLIENT_INDEX, Cluster, Role
+from .drivers import install_drivers
 from .ledger import TRUST, Ledger
 from .status import wait_in_sync
 
@@ -54,10 +53,7 @@ class PostgresCluster(Cluster):
 
     def __init__(self, lab, keys=None, timing="lan", drivers=paths.DRIVERS, **wishes):
         self.version = installed_version()
-        # The user postgres may be unable to read the source tree.
-        lab.directory.chmod(0o755)
-        drivers = shutil.copytree(drivers, lab.directory / "drivers")
-        compileall.compile_dir(drivers, quiet=1)
+        drivers = install_drivers(drivers, lab.directory)
         self.resource = {
             "type": "replicated",
             "driver": drivers / "postgresql",
