@@ -256,7 +256,7 @@ part_program() { run_directory --numprocesses $((2 * processors)); }
 part_witness() { run_directory; }
 
 # Each test has machines of its own, and waits for them most of the time.
-part_netns() { run_marked "not alone" --numprocesses $((2 * processors)); }
+part_netns() { run_marked "not alone" --numprocesses $((5 * processors)); }
 part_netns-alone() { run_marked alone; }
 
 # Collecting the tests makes the system for the containers, which takes a minute.

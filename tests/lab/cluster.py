@@ -14,7 +14,7 @@ import subprocess
 from . import base, paths, recordings
 from .daemon import Daemon
 from .faults import Faults
-from .host import LabError, boottime
+from .host import WAIT, LabError, boottime
 from .network import Switch
 from .observe import PERIOD_US, Prober, RESPONDER_PORT, Watch
 from .status import ask, why_unsettled
@@ -39,8 +39,6 @@ NODE_NAMES = (
 )
 CLIENT_INDEX = 200
 IDLE_INDEX = 201
-#: Long enough for anything that should happen at once, on a busy machine.
-WAIT = 30
 #: Why a test is skipped that relies on it.
 NO_GATE = "this host can have no packet gate"
 
@@ -139,7 +137,7 @@ class Cluster(Faults, base.Cluster):
         nodes=2,
         witnesses=1,
         networks=1,
-        timing="fast",
+        timing="lan",
         roles=(),
         settings=None,
         sections=None,
@@ -512,6 +510,30 @@ class Cluster(Faults, base.Cluster):
 
     def wait_log(self, name, text, after=0.0, timeout=WAIT):
         return self.members[name].daemon.program.wait_line(text, timeout, after)
+
+    # what clients see
+
+    def assert_uninterrupted(self, role, since, loss=None):
+        """Checks that one node has answered all the time. Queries may have been lost for `loss`
+        seconds, or by default for one heartbeat interval."""
+        prober = self.probe(role)
+        prober.wait_owner()
+        assert prober.changes(since) == [], prober.changes(since)
+        assert prober.longest_loss(since) <= (loss or self.heartbeat), prober.losses(since)
+        assert prober.longest_outage(since) < self.promise, prober.outages(since)
+
+    def assert_handed_over(self, role, since):
+        """Checks that no new owner has waited for a lease to expire. scripts/bench measures how
+        long a handover takes."""
+        prober = self.probe(role)
+        assert prober.longest_outage(since) < self.lease / 2, prober.outages(since)
+
+    def assert_taken_over(self, role, since, owner, successor):
+        """Checks that the role has changed its owner once, and that the successor has waited for
+        only one promise. scripts/bench measures how long a takeover takes."""
+        outages = [o for o in self.probe(role).outages(since) if o["before"] != o["after"]]
+        assert [(o["before"], o["after"]) for o in outages] == [(owner, successor)], outages
+        assert outages[0]["ms"] / 1000 < self.promise + self.lease / 2, outages
 
     # verdict
 

@@ -11,7 +11,7 @@ import signal
 import subprocess
 
 from . import paths
-from .host import LabError, boottime
+from .host import WAIT, LabError, boottime
 
 #: In the environment of every worker.
 WORKER_MARK = b"\0FAILOVERD_GUARD="
@@ -92,7 +92,7 @@ class Daemon:
     def is_running(self):
         return self.program.is_running() or bool(self.all())
 
-    def wait_both(self, timeout=10, other_than=()):
+    def wait_both(self, timeout=WAIT, other_than=()):
         """Until guard and worker run, neither of them one of those: (guard, worker)."""
 
         def find():
@@ -144,7 +144,7 @@ class Daemon:
             self._send(signal.SIGKILL, *left)
             return all(map(has_ended, killed)) and not self._own()
 
-        self.news.wait_for(is_over, 10, f"{self.name}: guard and worker are gone")
+        self.news.wait_for(is_over, WAIT, f"{self.name}: guard and worker are gone")
         return moment
 
     def stop_worker(self):
@@ -177,7 +177,7 @@ class Daemon:
                 pass
         return moment
 
-    def end(self, number, timeout=10):
+    def end(self, number, timeout=WAIT):
         """Ends guard and worker by the signal; the exit code of what was started."""
         self.is_expected_to_end = True
         if number == signal.SIGKILL:

@@ -22,6 +22,8 @@ from . import paths
 
 #: How long to wait for a word before looking again at what has no word (status, /proc).
 LOOK_AGAIN = 0.05
+#: The deadline for an event, in seconds. Only a failing test waits this long.
+WAIT = 30
 
 
 class LabError(Exception):
@@ -134,7 +136,7 @@ class Program:
         )
         return self.exit_code
 
-    def stop(self, number=signal.SIGTERM, timeout=10):
+    def stop(self, number=signal.SIGTERM, timeout=WAIT):
         """Ends it by the signal and returns its exit code."""
         self.is_expected_to_end = True
         if self.is_running():
@@ -148,13 +150,13 @@ class Program:
         found = [json.loads(text) for _, text in self.lines if text.startswith("{")]
         return [event for event in found if not kinds or event["event"] in kinds]
 
-    def wait_event(self, kind, timeout=10, after=0.0):
+    def wait_event(self, kind, timeout=WAIT, after=0.0):
         def find():
             return next((e for e in self.events(kind) if e["t"] >= after), None)
 
         return self.news.wait_for(find, timeout, f"{self.host.name}: {self.name}: event {kind}")
 
-    def wait_line(self, text, timeout=10, after=0.0):
+    def wait_line(self, text, timeout=WAIT, after=0.0):
         """The first line since `after` that contains the text."""
 
         def find():

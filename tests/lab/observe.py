@@ -7,21 +7,24 @@ Turns what the tools (prober.c, watcher.c) say into answers. Changes nothing.
 import math
 
 from . import paths
-from .host import boottime
+from .host import WAIT, boottime
 
 RESPONDER_PORT = 7999
 #: How often a prober asks, unless it is told.
 PERIOD_US = 1000
 #: Shorter silences are not told of then (tally.h).
 SHORTEST_MS = 2.5
+#: The period for tests with leases of seconds. At PERIOD_US a prober costs more processor time than
+#: its whole cluster. A longer period would leave silences whose end is not reported (tally.c).
+SLOW_PERIOD_US = 8000
 
 
 class Prober:
-    """A client in its own machine that asks one address every millisecond, or more often."""
+    """A client in its own machine that asks one address at regular intervals."""
 
     def __init__(self, host, address, switch, interface="eth0", period_us=PERIOD_US):
         self.address = address.split("/")[0]
-        self._switch = switch
+        self._switch, self._period_us = switch, period_us
         self.program = host.start(
             f"prober of {self.address}",
             [paths.tool("prober"), self.address, RESPONDER_PORT, interface, period_us],
@@ -35,7 +38,7 @@ class Prober:
             return None
         return next(e["node"] for e in reversed(events) if e["event"] == "owner")
 
-    def wait_owner(self, name=None, timeout=10, after=0.0):
+    def wait_owner(self, name=None, timeout=WAIT, after=0.0):
         """Until `name` (None: anybody) answers; the event if the owner changed."""
 
         def find():
@@ -66,6 +69,15 @@ class Prober:
             if e["t"] >= after
         ]
         return [row for row in rows if row["count"] > 0]
+
+    def longest_outage(self, after=0.0):
+        """Returns the longest time without an answer, in seconds."""
+        return max((outage["ms"] for outage in self.outages(after)), default=0) / 1000
+
+    def longest_loss(self, after=0.0):
+        """Returns the longest time in which queries were lost, in seconds. Unlike longest_outage,
+        it leaves out pauses of the test machine."""
+        return max((row["count"] for row in self.losses(after)), default=0) * self._period_us / 1e6
 
     def changes(self, after=0.0):
         """Names of the nodes which began to answer since then."""

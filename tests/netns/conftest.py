@@ -23,9 +23,8 @@ from lab import (
     verdict,
     why_impossible,
 )
+from lab.observe import SLOW_PERIOD_US  # noqa: E402
 
-#: A silence that the load of the test machine itself may cause, although the address stood.
-CALM_MS = 500
 #: The directories whose tests run servers that store data, and so get a real disk.
 ON_DISK = ("stores", "heavy")
 OPEN_CLUSTERS = []
@@ -59,6 +58,8 @@ class Maker:
             pytest.skip(reason)
         self._labs.append(Lab(self._is_in_memory))
         cluster = kind(self._labs[-1], **wishes)
+        if cluster.lease >= 1:
+            cluster.probe_us = SLOW_PERIOD_US
         OPEN_CLUSTERS.append(cluster)
         return cluster
 
@@ -91,7 +92,7 @@ def calm():
     its owner or its epoch, and every address stands and answers all the time."""
 
     @contextlib.contextmanager
-    def check(cluster, seconds, silence_ms=CALM_MS):
+    def check(cluster, seconds, loss=None):
         roles = [role.name for role in cluster.roles]
         witness = cluster.status(cluster.owner(roles[0]))
         before = {role: (witness.owner(role), witness.epoch(role)) for role in roles}
@@ -107,11 +108,9 @@ def calm():
         now = cluster.status(before[roles[0]][0])
         assert {role: (now.owner(role), now.epoch(role)) for role in roles} == before
         for role in cluster.roles:
-            prober = cluster.probers[role.name]
             stood = cluster.watch.intervals(role.address)[-1]
             assert stood[1] < since and math.isinf(stood[2]), "the address stood all the time"
-            assert [o for o in prober.outages(since) if o["ms"] > silence_ms] == [], role.name
-            assert prober.owner is not None
+            cluster.assert_uninterrupted(role.name, since, loss)
 
     return check
 

@@ -34,9 +34,11 @@ def test_all_addresses_of_a_lost_owner_are_taken_over(make):
     assert standing(cluster, role) == [["beta"]] * 3
 
 
+@pytest.mark.alone
 def test_the_guard_removes_every_address_of_a_worker_that_hangs(make):
     """Fault 3: the worker stands still for longer than the lease."""
-    cluster, role, probers = boot(make)
+    # With a longer lease the address would have a lifetime, and the kernel would remove it too.
+    cluster, role, probers = boot(make, timing="fast")
     daemon = cluster.members["alpha"].daemon
     daemon.stop_worker()
     for prober in probers:

@@ -2,6 +2,8 @@
 """Whether the address of a role is free: its nodes find out while it has no owner, and the answer
 keeps nobody from acquiring it."""
 
+import pytest
+
 from lab import Role
 
 VIP = "10.77.0.100/24"
@@ -68,6 +70,7 @@ def test_a_stranger_with_the_address_of_a_stopped_role_is_named_and_prevents_no_
     wait_warnings([expected[0]])
 
 
+@pytest.mark.alone
 def test_a_former_owner_that_still_answers_is_named_and_prevents_no_takeover(make):
     """Fault 28: the owner is frozen, and without a packet gate its address answers on."""
     # With this timing addresses have no lifetime either.

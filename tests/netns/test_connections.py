@@ -354,8 +354,9 @@ def test_the_same_firewall_on_the_new_owner_does_not(make):
     all_told(*clients)
 
 
+@pytest.mark.alone
 def test_ten_thousand_clients_are_told_and_no_lease_ends(make):
-    cluster = boot(make, tickle=True)
+    cluster = boot(make, tickle=True, timing="fast")
     client = hold(cluster.client, VIP, 10_000)
     since = boottime()
     cluster.must("w1", "move", "web", "beta", "--wait")
@@ -371,7 +372,7 @@ def test_ten_thousand_clients_are_told_and_no_lease_ends(make):
 @pytest.mark.alone
 def test_resets_and_tickles_leave_a_single_processor_to_the_lease(make):
     """The threads that do both have the real-time priority of the loop, and slices of 100 ms."""
-    cluster = boot(make, tickle=True, settings={"lease": "80ms"})
+    cluster = boot(make, tickle=True, timing="fast", settings={"lease": "80ms"})
     processors = sorted(os.sched_getaffinity(0))
     for name, processor in zip(cluster.nodes, (processors[0], processors[-1])):
         for thread in os.listdir(f"/proc/{cluster.members[name].daemon.worker}/task"):

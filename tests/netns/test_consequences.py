@@ -40,7 +40,6 @@ def test_an_optional_address_without_carrier_neither_moves_nor_bars_its_role(mak
     assert "runs without it" not in cluster.command("beta", "status")[1]
 
 
-@pytest.mark.ci
 def test_with_probe_lease_a_planned_move_lets_a_slow_stop_finish(make, tmp_path):
     """The lease lasts 2 s. The second resource is still up and waits while the first one stops."""
     services = Services(tmp_path)

@@ -21,9 +21,7 @@ def test_sigterm_hands_the_roles_over(make):
     cluster.wait_up("web", "beta")
     prober.wait_owner("beta")
 
-    # A handover may be too short for the prober to tell of it.
-    longest = max((outage["ms"] for outage in prober.outages(since)), default=0)
-    assert longest < cluster.promise * 1000, "without waiting for the promise"
+    cluster.assert_handed_over("web", since)
     cluster.start("alpha")
     cluster.settle()
     assert cluster.owner("web") == "beta"
@@ -97,7 +95,7 @@ def test_check_accepts_what_the_daemons_run_with(make):
         [paths.FAILOVERD, "check", *member.options("config", "key", "state-dir", "run-dir")]
     )
     assert code == 0, text
-    assert "255" in text or "0.26" in text or "ms" in text, "it prints the worst-case failover time"
+    assert "2.751 s" in text, "it prints the worst-case failover time"
 
 
 def test_a_second_daemon_on_the_same_directories_refuses_to_run(make, calm):

@@ -3,14 +3,12 @@
 
 import subprocess
 
-import pytest
 
 from lab import paths
 
 LIMIT_S = 180
 
 
-@pytest.mark.ci
 def test_the_demo_ends_by_itself_without_a_terminal():
     done = subprocess.run(
         ["timeout", str(LIMIT_S), paths.ROOT / "scripts/demo"],

@@ -83,11 +83,12 @@ def plugs(make, tmp_path):
 def test_a_machine_that_stands_still_is_switched_off_before_another_answers(plugs):
     """Nothing on it releases anything, and its kernel goes on answering for the address: without
     fencing both would answer once the promise is over."""
-    lab = plugs(settings={"gate": "off"})
+    # An address has no lifetime if lease and release add up to less than 2 seconds.
+    lab = plugs(settings={"gate": "off", "lease": "1800ms", "release": "150ms"})
     frozen = lab.cluster.freeze("alpha")
     lab.wait_asked("alpha")
     assert lab.cluster.holds_for(2, lambda: lab.cluster.owner("web", "beta") is None)
-    assert lab.prober.owner == "alpha"
+    lab.prober.wait_owner("alpha")
 
     off = lab.pull("alpha")
     lab.cluster.wait_up("web", "beta")

@@ -187,7 +187,6 @@ def test_a_service_whose_daemon_was_stopped_is_stopped_when_it_goes_on(ledger):
     ledger.assert_released_when_down()
 
 
-@pytest.mark.ci
 def test_a_stop_that_takes_longer_than_release_is_waited_for_in_a_partition(ledger):
     """Fault 6: the owner is cut off, and its stop takes longer than the others wait."""
     cluster = ledger.cluster

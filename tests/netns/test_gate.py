@@ -19,9 +19,11 @@ def knock(cluster, name, address):
 
 
 @pytest.mark.parametrize("vip", [VIP, "fd77::64/64"])
-@pytest.mark.parametrize("timing", ["fast", "lan"])
+@pytest.mark.parametrize(
+    "timing",
+    [pytest.param("fast", marks=pytest.mark.alone), pytest.param("lan", marks=pytest.mark.ci)],
+)
 @pytest.mark.parametrize("how", ["kill_both", "stop_both"])
-@pytest.mark.ci
 def test_a_node_without_guard_and_worker_is_silent_from_its_lease_end_on(make, how, timing, vip):
     """Faults 2 and 3: guard and worker of the owner are killed or stopped together."""
     cluster = make(timing=timing, roles=[Role("web", vip)]).boot()

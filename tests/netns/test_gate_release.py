@@ -11,12 +11,14 @@ from lab import NO_GATE, Role, boottime, paths, recordings
 
 VIP = "10.77.0.100/24"
 #: So long that nothing but the short promise explains a takeover within it.
-RELEASE_S = 2
+RELEASE_S = 4
 
 
-def boot(make):
+def boot(make, timing="lan"):
     cluster = make(
-        settings={"release": f"{RELEASE_S}s"}, roles=[Role("web", VIP, release_mode="gate")]
+        timing=timing,
+        settings={"release": f"{RELEASE_S}s"},
+        roles=[Role("web", VIP, release_mode="gate")],
     ).boot()
     if not cluster.rely_on_gate():
         pytest.skip(NO_GATE)
@@ -27,9 +29,10 @@ def promised_s(cluster):
     return cluster.status("w1").role("web")["vote"]["promised_ms"] / 1000
 
 
+@pytest.mark.alone
 def test_an_owner_that_is_lost_is_silent_before_the_short_promise_ends(make):
     """Faults 2, 3 and 6: the owner is stopped, cut off and killed, with a role behind its gate."""
-    cluster = boot(make)
+    cluster = boot(make, "fast")  # the address has no lifetime, so only the gate silences it
     prober = cluster.probe("web")
     assert cluster.status("alpha").role("web")["kernel"]["release"] == "gate"
 

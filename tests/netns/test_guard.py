@@ -14,19 +14,12 @@ from lab import LabError, Role, boottime
 VIP = "10.77.0.100/24"
 #: Each start leaves a line in a file: so one that nobody should have made shows.
 APP = {"type": "process", "command": "/bin/sh -c 'echo $$ >>{log}; exec sleep 1000'"}
-#: A client's silence that the load of the test machine may cause; scripts/bench has the real bound.
-CALM_MS = 300
 
 
 @pytest.fixture
 def cluster(make, tmp_path):
     """A role of an address and a process, up on alpha; a busy test machine costs it no lease."""
     return make(timing="lan", roles=[role_with_process(tmp_path)]).boot()
-
-
-@pytest.fixture
-def fast(make, tmp_path):
-    return make(timing="fast", roles=[role_with_process(tmp_path)]).boot()
 
 
 def role_with_process(tmp_path):
@@ -43,7 +36,7 @@ def unharmed(cluster, tmp_path):
     """The owner, the epoch, the address and the process are the same before and after, and all the
     time between."""
     owner = cluster.owner("web")
-    prober, before, since = cluster.probe("web"), cluster.status(owner), boottime()
+    before, since = cluster.status(owner), boottime()
     count = starts(tmp_path)
     yield owner
     cluster.settle()
@@ -53,20 +46,20 @@ def unharmed(cluster, tmp_path):
     assert starts(tmp_path) == count, "nothing was started again"
     stood = cluster.watch.intervals("10.77.0.100")[-1]
     assert stood[0] == owner and stood[1] < since and math.isinf(stood[2]), "it stood all the time"
-    assert prober.changes(since) == []
-    assert [o for o in prober.outages(since) if o["ms"] > CALM_MS] == []
+    cluster.assert_uninterrupted("web", since)
 
 
 @pytest.mark.smoke
 def test_a_killed_worker_of_the_owner_is_not_noticed(cluster, tmp_path):
     """Faults 33 and 65: the worker alone is killed."""
     daemon = cluster.members["alpha"].daemon
-    for _ in range(3):
-        with unharmed(cluster, tmp_path):
+    with unharmed(cluster, tmp_path):
+        for _ in range(3):
             guard, worker = daemon.wait_both()
             daemon.kill_worker()
             assert daemon.wait_both(other_than=[worker])[0] == guard
-            cluster.pass_time(2 * cluster.promise)
+            cluster.settle()
+        cluster.pass_time(2 * cluster.promise)
 
 
 def packet_sockets(pid):
@@ -139,7 +132,7 @@ def test_a_new_program_takes_over_unnoticed(cluster, tmp_path):
         with unharmed(cluster, tmp_path):
             cluster.upgrade(name)
             assert daemon.wait_both(other_than=[worker])[0] == guard
-            cluster.pass_time(2 * cluster.promise)
+            cluster.pass_time(cluster.promise)
 
 
 def test_killed_workers_of_bystander_and_witness_move_nothing(cluster, tmp_path):
@@ -216,8 +209,9 @@ def role_with_script(tmp_path):
     )
 
 
-@pytest.mark.ci
-@pytest.mark.parametrize("lacks", ["disk", "configuration", "key"])
+@pytest.mark.parametrize(
+    "lacks", ["disk", pytest.param("configuration", marks=pytest.mark.ci), "key"]
+)
 def test_a_script_is_stopped_although_no_worker_can_start(make, tmp_path, lacks):
     cluster = make(timing="lan", roles=[role_with_script(tmp_path)])
     cluster.give_disk("alpha")
@@ -388,7 +382,7 @@ def test_a_second_signal_ends_a_cleanup_that_hangs_and_names_what_is_left(make, 
     assert daemon.program.wait_end(10) == 1
 
 
-@pytest.mark.parametrize("timing", ["fast", "lan"])
+@pytest.mark.parametrize("timing", [pytest.param("fast", marks=pytest.mark.alone), "lan"])
 def test_a_worker_that_hangs_loses_its_role_at_the_end_of_the_lease(make, tmp_path, timing):
     """Fault 3: the worker stands still for longer than the lease."""
     cluster = make(timing=timing, roles=[role_with_process(tmp_path)]).boot()
@@ -420,31 +414,31 @@ def test_a_worker_that_hangs_shortly_moves_nothing(cluster, tmp_path):
     assert cluster.status("alpha").longest_pause_ms > 0.3 * cluster.lease * 1000
 
 
-def test_a_worker_that_hangs_for_good_is_killed_and_started_again(fast):
+def test_a_worker_that_hangs_for_good_is_killed_and_started_again(cluster):
     """Fault 3: the worker never goes on."""
-    daemon = fast.members["alpha"].daemon
+    daemon = cluster.members["alpha"].daemon
     guard, worker = daemon.wait_both()
     daemon.deaths_caused += 1
     daemon.stop_worker()
-    assert daemon.wait_both(20, other_than=[worker])[0] == guard
-    fast.settle()
-    assert fast.owner("web") == "beta"
+    assert daemon.wait_both(other_than=[worker])[0] == guard
+    cluster.settle()
+    assert cluster.owner("web") == "beta"
 
 
 @pytest.mark.smoke
-def test_an_isolated_owner_whose_worker_hangs_lets_go_before_another_takes(fast):
+def test_an_isolated_owner_whose_worker_hangs_lets_go_before_another_takes(cluster):
     """Faults 3 and 6: nobody hears the owner, and its worker stands still."""
-    daemon = fast.members["alpha"].daemon
-    fast.isolate("alpha")
+    daemon = cluster.members["alpha"].daemon
+    cluster.isolate("alpha")
     stopped = daemon.stop_worker()
     end = daemon.lease_end()
-    fast.wait_up("web", "beta", seen_by="beta")
-    fast.probe("web").wait_owner("beta")
-    assert_left_in_time(fast, "alpha", stopped, end)
+    cluster.wait_up("web", "beta", seen_by="beta")
+    cluster.probe("web").wait_owner("beta")
+    assert_left_in_time(cluster, "alpha", stopped, end)
     daemon.cont_worker()
-    fast.heal()
-    fast.settle()
-    assert fast.owner("web") == "beta"
+    cluster.heal()
+    cluster.settle()
+    assert cluster.owner("web") == "beta"
 
 
 def assert_left_in_time(cluster, name, stopped, lease_end):

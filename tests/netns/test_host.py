@@ -30,7 +30,7 @@ def test_a_wall_clock_that_jumps_moves_nothing(make, calm, jumps):
 def test_a_blackout_of_less_than_the_lease_moves_nothing(make, calm):
     """Fault 31: a live migration; the host is still and its network cut for a moment."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
-    with calm(cluster, seconds=cluster.promise, silence_ms=cluster.lease * 1000):
+    with calm(cluster, seconds=cluster.promise, loss=cluster.lease):
         cluster.freeze("alpha")
         cluster.switch.unplug("alpha")
         cluster.pass_time(0.6 * cluster.lease)
@@ -39,8 +39,10 @@ def test_a_blackout_of_less_than_the_lease_moves_nothing(make, calm):
         cluster.settle()
 
 
-@pytest.mark.parametrize("timing", ["fast", "lan"])
-@pytest.mark.ci
+@pytest.mark.parametrize(
+    "timing",
+    [pytest.param("fast", marks=pytest.mark.alone), pytest.param("lan", marks=pytest.mark.ci)],
+)
 def test_a_blackout_of_longer_than_the_lease_is_a_takeover(make, timing):
     """Faults 28 and 31: the host is still, its network cut, and both go on after the takeover."""
     cluster = make(timing=timing, roles=[Role("web", VIP)]).boot()
@@ -58,7 +60,9 @@ def test_a_blackout_of_longer_than_the_lease_is_a_takeover(make, timing):
     assert cluster.watch.standing("10.77.0.100") == ["beta"]
 
 
-@pytest.mark.parametrize("timing, seconds", [("fast", 2), ("lan", 8)])
+@pytest.mark.parametrize(
+    "timing, seconds", [pytest.param("fast", 2, marks=pytest.mark.alone), ("lan", 8)]
+)
 def test_a_frozen_owner_is_silent_and_releases_when_it_thaws(make, timing, seconds):
     """Fault 28: every process of the owner is still; its kernel and its network are not."""
     cluster = make(timing=timing, roles=[Role("web", VIP)]).boot()

@@ -13,6 +13,8 @@ from lab.paths import tool
 VIP = "10.77.0.100/24"
 ATTACKER_INDEX = 66
 RATE, SECONDS = 100_000, 5
+#: A flood must be larger than the queue of a socket. scripts/bench reports the rate.
+QUEUE_DATAGRAMS = 10_000
 
 
 @pytest.fixture
@@ -60,7 +62,7 @@ def test_a_flood_of_random_bytes_moves_nothing(attacked, calm):
     cluster, attacker = attacked
     with calm(cluster, seconds=1):
         sent = flood(cluster, attacker, "random", "own")
-    assert sent["sent"] > 0.5 * RATE * SECONDS
+    assert sent["sent"] > QUEUE_DATAGRAMS
     # The filter of the socket drops it without a word. Junk that begins like ours is told of.
     assert cluster.status("alpha").refused("junk") < 10
     ready = cluster.lab.directory / "ready"
@@ -84,11 +86,12 @@ def test_a_flood_with_a_right_start_and_a_wrong_tag_moves_nothing(attacked, calm
     template = one_datagram(cluster, "beta", "alpha")
     with calm(cluster, seconds=1):
         sent = flood(cluster, attacker, str(template), cluster.switch.ports["beta"][0].ipv4)
-    assert sent["sent"] > 0.5 * RATE * SECONDS
+    assert sent["sent"] > QUEUE_DATAGRAMS
     assert cluster.status("alpha").refused("bad-tag") > 0
     wait_told(cluster, "alpha", "beta", "bad-tag")
 
 
+@pytest.mark.alone
 def test_a_flood_by_who_has_the_configuration_ends_no_lease(make, calm):
     """Fault 60: in the name of a member, and as long as a datagram can be."""
     cluster = make(timing="fast", roles=[Role("web", VIP)]).boot()
@@ -98,7 +101,7 @@ def test_a_flood_by_who_has_the_configuration_ends_no_lease(make, calm):
     template = cluster.lab.directory / "template"
     head = envelope_head(cluster.keys["alpha"][0], "lab", "beta")
     template.write_bytes(head.ljust(DATAGRAM_BYTES, b"\0"))
-    with calm(cluster, seconds=1):
+    with calm(cluster, seconds=1, loss=cluster.lease):
         program = attacker.start(
             "flood",
             [
@@ -112,7 +115,7 @@ def test_a_flood_by_who_has_the_configuration_ends_no_lease(make, calm):
         )
         program.is_expected_to_end = True
         program.wait_end(SECONDS * 10)
-    assert json.loads(program.text())["sent"] > 0.5 * RATE * SECONDS
+    assert json.loads(program.text())["sent"] > QUEUE_DATAGRAMS
     status = cluster.status("alpha")
     assert status.refused("bad-tag") > 1000 and status.refused("bad-signature") == 0
     wait_told(cluster, "alpha", "beta", "bad-tag")

@@ -79,7 +79,6 @@ def test_a_copy_of_a_member_takes_nothing_from_the_owner(make):
     assert cluster.owner("web") == "alpha"
 
 
-@pytest.mark.ci
 def test_a_copy_of_the_owner_never_makes_two(make):
     """Fault 61: the same of the owner: its copy knows of no claim, and says so for both."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()

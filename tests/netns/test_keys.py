@@ -128,7 +128,6 @@ def test_a_node_that_starts_waits_for_the_preferred_one(make):
     cluster.wait_up("web", "alpha")
 
 
-@pytest.mark.ci
 @pytest.mark.keys(cluster="watchdog watchdog_device watchdog_timeout escalate clock_warn")
 def test_the_layers_and_the_clock_of_a_host_are_reported(make):
     """A real watchdog is in tests/vm."""
@@ -336,7 +335,6 @@ def test_a_resource_that_is_not_critical_fails_alone(make):
     assert cluster.owner("web") == "alpha" and cluster.status("alpha").restarts("last-app") == 0
 
 
-@pytest.mark.ci
 @pytest.mark.keys(
     resource="start stop reload status status_interval status_timeout status_fall "
     "restart_dependents"

@@ -10,8 +10,6 @@ import pytest
 from lab import Role, boottime, paths
 
 VIP = "10.77.0.100/24"
-#: Planned moves take a few milliseconds on an idle machine: scripts/bench has the real bound.
-MOVE_MS = 250
 
 
 @pytest.fixture(scope="module")
@@ -32,10 +30,6 @@ def quiet(web):
     return web
 
 
-def assert_short(outages):
-    assert [o["ms"] for o in outages if o["ms"] > MOVE_MS] == []
-
-
 def test_planned_moves_back_and_forth_are_short(quiet):
     """Fault 49: a planned move."""
     prober = quiet.probe("web")
@@ -45,7 +39,7 @@ def test_planned_moves_back_and_forth_are_short(quiet):
         quiet.must("w1", "move", "web", target, "--wait")
         prober.wait_owner(target)
     assert prober.changes(since) == ["beta", "alpha"] * 5
-    assert_short(prober.outages(since))
+    quiet.assert_handed_over("web", since)
 
 
 @pytest.mark.smoke
@@ -195,12 +189,11 @@ def test_an_ipv6_address_moves_and_is_taken_over(make):
     for target in ("beta", "alpha", "beta", "alpha"):
         cluster.must("alpha", "move", "web", target, "--wait")
         prober.wait_owner(target)
-    assert_short(prober.outages(since))
+    cluster.assert_handed_over("web", since)
 
-    cluster.power_off("alpha")
+    lost = cluster.power_off("alpha")
     prober.wait_owner("beta")
-    taken = prober.outages()[-1]
-    assert taken["ms"] <= cluster.promise * 1000 + MOVE_MS
+    cluster.assert_taken_over("web", lost, "alpha", "beta")
 
 
 def test_moves_of_one_role_do_not_touch_another(make):
@@ -215,7 +208,7 @@ def test_moves_of_one_role_do_not_touch_another(make):
         cluster.must("w1", "move", "left", target, "--wait")
         cluster.probe("left").wait_owner(target)
     assert cluster.probe("right").changes(since) == []
-    assert_short(cluster.probe("right").outages(since))
+    cluster.assert_uninterrupted("right", since)
 
 
 def test_a_rehearsal_measures_what_a_client_sees(make):

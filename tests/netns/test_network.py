@@ -48,7 +48,8 @@ def test_a_firewall_that_goes_on_refusing_is_an_isolation(make):
     firewall(cluster, "alpha", REFUSED)
     cluster.wait_up("web", "beta", seen_by="beta")
     cluster.probe("web").wait_owner("beta")
-    alpha, beta = cluster.watch.intervals("10.77.0.100")
+    # The lifetime of the address can run out just before the lease, and alpha then restores it.
+    *_, alpha, beta = cluster.watch.intervals("10.77.0.100")
     assert alpha[2] < beta[1]
     firewall(cluster, "alpha", "")
     cluster.settle()

@@ -5,7 +5,6 @@ import pytest
 
 from lab import Role, boottime
 
-pytestmark = pytest.mark.ci
 TIMING = {"heartbeat": "100ms", "lease": "1s", "release": "500ms"}
 
 

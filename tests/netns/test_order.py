@@ -20,7 +20,6 @@ def services(tmp_path):
     return Services(tmp_path)
 
 
-@pytest.mark.ci
 @pytest.mark.skipif(not FILESYSTEM.exists(), reason="resource-agents is not installed")
 def test_no_row_is_written_beneath_the_mount_point_when_monitor_is_late(make, services, tmp_path):
     disk, mount, late = tmp_path / "disk", tmp_path / "mount", tmp_path / "late"

@@ -67,7 +67,7 @@ def test_the_survivor_takes_over_once_the_owner_is_off_and_goes_on_after_its_reb
         lambda: cluster.command("beta", "status")[1],
     )
     out = cluster.command("beta", "check")[1]
-    assert "within 25.275 s" in out and "fence alpha" in out, out
+    assert "within 27.751 s" in out and "fence alpha" in out, out
     code, out, _ = cluster.command("beta", "quorum")
     assert code == 0 and "fences it and continues alone" in out and "web: beta" in out, out
     off = cluster.power_off("alpha")

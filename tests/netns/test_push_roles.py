@@ -50,13 +50,7 @@ def assert_up_without_failures(cluster):
     )
 
 
-@pytest.mark.parametrize(
-    "mistake",
-    [
-        pytest.param(name, marks=pytest.mark.ci) if name == "exits later" else name
-        for name in MISTAKES
-    ],
-)
+@pytest.mark.parametrize("mistake", MISTAKES)
 def test_a_mistyped_resource_is_named_and_all_members_go_back(cluster, mistake):
     before = file_of(cluster, "alpha")
     cluster.roles[0].resources["app"], error = MISTAKES[mistake]

@@ -213,6 +213,7 @@ def wait_output(cluster, name, words, pattern):
     cluster.wait_for(lambda: re.search(pattern, output()), output)
 
 
+@pytest.mark.alone
 def test_a_flood_of_questions_delays_no_takeover(make):
     """Fault 71: a member with a stolen key asks for as much as it can."""
     cluster = make(nodes=3, timing="fast", roles=[Role("web", VIP, nodes=["alpha", "beta"])]).boot()

@@ -69,7 +69,6 @@ def new_worker(cluster, node):
     daemon.wait_both(other_than=(worker,))
 
 
-@pytest.mark.ci
 @pytest.mark.keys(resource="probe_weight")
 def test_the_role_goes_to_the_best_node_and_stays_up_when_the_probe_fails_everywhere(
     make, tmp_path

@@ -328,7 +328,6 @@ def test_two_nodes_that_each_lack_another_file_do_not_wait_for_each_other(make, 
     lose_as_forecast(cluster, "alpha", "beta")
 
 
-@pytest.mark.ci
 @pytest.mark.keys(resource="standby")
 def test_a_node_whose_standby_command_fails_gets_no_role(make, tmp_path):
     act = tmp_path / "act"

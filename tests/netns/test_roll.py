@@ -102,7 +102,7 @@ def test_a_roll_takes_one_member_after_the_other_without_an_outage(make, tmp_pat
     assert code == 0, text
     assert roll.seen() == ["beta", "gamma", "alpha"]
     roll.assert_over()
-    assert all(outage["ms"] < 1000 for outage in cluster.probe("web").outages(since))
+    cluster.assert_handed_over("web", since)
 
 
 def test_a_roll_that_was_killed_continues_where_it_was(roll):

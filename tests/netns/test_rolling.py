@@ -11,15 +11,11 @@ from lab import Role, boottime, paths
 
 VIP = "10.77.0.100/24"
 APP = {"app": {"type": "process", "command": "/usr/bin/sleep 1111"}}
-#: Of a move on the busiest machine.
-OUTAGE_MS = 2000
-#: A shorter silence is the test machine's own, if the address stood meanwhile.
-CALM_MS = 500
 
 #: The class and the edit.
 ROLLED = [
     ("SAME", ("[cluster]", "[cluster]\nclock_warn = 9s")),
-    ("TIMING", ("[cluster]", "[cluster]\nlease = 400ms")),
+    ("TIMING", ("[cluster]", "[cluster]\nlease = 2400ms")),
     ("DEFINITION", ("[resource app]", "[resource app]\nstop_timeout = 6s")),
     ("DEFINITION | IDENTITY", ("sleep 1111", "sleep 2222")),
     ("VOTERS", ("[node beta]", "[node beta]\nvotes = 0")),
@@ -56,7 +52,7 @@ def roll(cluster, order, text):
         give(cluster, name, text)
         cluster.must(name, "reload")
         # Files differ for longer than any lease of before, and the role is up all the same.
-        cluster.pass_time(2 * cluster.promise)
+        cluster.pass_time(cluster.promise)
         prober.wait_owner(cluster.wait_up("web"))
     cluster.settle()
     for name in order:
@@ -65,12 +61,11 @@ def roll(cluster, order, text):
     cluster.wait_for(lambda: command in runs(cluster, cluster.wait_up("web")), f"{command} runs")
     stays = cluster.watch.intervals(cluster.roles[0].address)
     assert len([start for _, start, _ in stays if start >= since]) <= 1, (order, stays)
-    outages = [outage["ms"] for outage in prober.outages(since) if outage["ms"] > CALM_MS]
-    assert len(outages) <= 1 and sum(outages) <= OUTAGE_MS, (order, outages)
+    cluster.assert_handed_over("web", since)
 
 
 def web_cluster(make):
-    return make(timing="fast", roles=[Role("web", VIP, resources=APP)]).boot()
+    return make(roles=[Role("web", VIP, resources=APP)]).boot()
 
 
 @pytest.mark.parametrize("edit", [row[1] for row in ROLLED], ids=[row[0] for row in ROLLED])

@@ -168,7 +168,6 @@ def router(request, make_shared):
     return Router(make_shared, mac=request.param)
 
 
-@pytest.mark.ci
 def test_programs_and_the_kernel_take_the_hosts_own_address(router):
     router.assert_own_comes_first()
     assert python(router.host, SOURCE, CLIENT6) == OWN6
@@ -256,7 +255,9 @@ def test_an_interface_without_an_address_of_its_own_uses_that_of_the_role(router
     assert python(router.host, SOURCE, INNER) == GATEWAY
 
 
-@pytest.mark.parametrize("timing, prefix", [("lan", 24), ("fast", 32)])
+@pytest.mark.parametrize(
+    "timing, prefix", [("lan", 24), pytest.param("fast", 32, marks=pytest.mark.alone)]
+)
 def test_the_hosts_own_address_is_first_again_when_it_returns(make, timing, prefix):
     """Fault 35: a DHCP client replaces it. A route goes if its source does, however briefly."""
     router = Router(make, timing)

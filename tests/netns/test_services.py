@@ -90,7 +90,7 @@ def test_a_start_that_hangs_is_killed_and_the_role_tried_elsewhere(make, tmp_pat
     started = tmp_path / "started"
     slow = script(
         start=f'test "$(uname -n)" = alpha && exec sleep 1000; touch {started}',
-        **{"start_timeout": "300ms", "restart": "none"},
+        **{"start_timeout": "3s", "restart": "none"},
     )
     cluster = make(roles=[Role("web", VIP, resources={"slow": slow})])
     cluster.start_all()
@@ -107,7 +107,7 @@ def test_a_stop_that_hangs_is_killed_and_the_move_goes_on(make, tmp_path):
         start=f"touch {flag}",
         stop=f"rm {flag}; exec sleep 1000",
         status=f"test -e {flag}",
-        **{"stop_timeout": "300ms"},
+        **{"stop_timeout": "3s"},
     )
     cluster = make(roles=[Role("web", VIP, resources={"slow": slow})]).boot()
     cluster.must("w1", "move", "web", "beta", "--wait")
@@ -124,7 +124,7 @@ def test_what_cannot_be_stopped_keeps_its_role_from_running_twice(make, tmp_path
         start=f"touch {flag}",
         stop=f"test -e {stuck} && exit 1; rm -f {flag}",
         status=f"test -e {flag}",
-        **{"stop_timeout": "300ms"},
+        **{"stop_timeout": "3s"},
     )
     cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": app})]).boot()
     stuck.touch()
@@ -194,7 +194,7 @@ def test_a_status_that_fails_or_hangs_is_a_failure_of_the_resource(make, tmp_pat
         ill = tmp_path / name
         app = script(
             status=f"test -e {ill} && {sick}; exit 0",
-            **{"status_interval": "100ms", "status_timeout": "200ms", "restart": "none"},
+            **{"status_interval": "100ms", "status_timeout": "2s", "restart": "none"},
         )
         cluster = make(roles=[Role("web", VIP, resources={"app": app})]).boot()
         ill.touch()

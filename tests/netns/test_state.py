@@ -61,8 +61,7 @@ def test_an_owner_that_cannot_write_keeps_its_role_and_says_so(make, calm, break
     assert reason not in cluster.command("alpha", "status")[1]
 
 
-@pytest.mark.parametrize("break_disk", [failing, read_only])
-@pytest.mark.ci
+@pytest.mark.parametrize("break_disk", [pytest.param(failing, marks=pytest.mark.ci), read_only])
 def test_a_voter_that_cannot_write_gives_no_vote_it_could_forget(make, break_disk):
     """Fault 25: the disk of a voter fails or is read-only when it starts."""
     cluster = cluster_with_disk(make, "w1")

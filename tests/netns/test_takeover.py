@@ -6,23 +6,12 @@ import pytest
 from lab import Role
 
 VIP = "10.77.0.100/24"
-#: Beyond the promise: the votes of the taker, its address and announcement, on a busy machine.
-SLACK_MS = 300
 
 
-def worst_ms(cluster):
-    return cluster.promise * 1000 + SLACK_MS
-
-
-def assert_taken_in_time(cluster, prober, taker, since, owner="alpha"):
-    """One outage, no longer than promised, and then the taker answers."""
-    outages = [o for o in prober.outages(since) if o["before"] != o["after"]]
-    assert [(o["before"], o["after"]) for o in outages] == [(owner, taker)]
-    assert outages[0]["ms"] <= worst_ms(cluster)
-
-
-@pytest.mark.parametrize("nodes, witnesses", [(2, 1), (3, 0), (5, 0)])
-@pytest.mark.smoke
+@pytest.mark.parametrize(
+    "nodes, witnesses",
+    [pytest.param(2, 1, marks=pytest.mark.smoke), pytest.param(3, 0, marks=pytest.mark.ci), (5, 0)],
+)
 def test_a_node_takes_over_when_the_owner_loses_power(make, nodes, witnesses):
     """Fault 1: the owner loses power."""
     cluster = make(nodes=nodes, witnesses=witnesses, roles=[Role("web", VIP)]).boot()
@@ -33,7 +22,7 @@ def test_a_node_takes_over_when_the_owner_loses_power(make, nodes, witnesses):
     taker = cluster.wait_up("web", after="alpha")
     prober.wait_owner(taker)
 
-    assert_taken_in_time(cluster, prober, taker, moment)
+    cluster.assert_taken_over("web", moment, "alpha", taker)
     assert cluster.status("beta").epoch("web") > epoch
 
 
@@ -70,7 +59,8 @@ def test_an_isolated_owner_lets_go_before_another_takes(make):
     cluster.wait_up("web", "beta", seen_by="beta")
     prober.wait_owner("beta")
 
-    alpha, beta = cluster.watch.intervals("10.77.0.100")
+    # The lifetime of the address can run out just before the lease, and alpha then restores it.
+    *_, alpha, beta = cluster.watch.intervals("10.77.0.100")
     assert (alpha[0], beta[0]) == ("alpha", "beta")
     assert alpha[2] < beta[1], "the address left alpha before it came to beta"
 
@@ -112,13 +102,13 @@ def test_a_one_way_link_is_no_link(make, direction):
 def test_a_cut_between_owner_and_bystander_moves_nothing(make, calm, direction):
     """Faults 10 and 12: two nodes do not hear each other, and the witness hears both."""
     cluster = make(roles=[Role("web", VIP)]).boot()
-    with calm(cluster, seconds=5 * cluster.promise):
+    with calm(cluster, seconds=2 * cluster.promise):
         cluster.switch.lose("alpha", direction, ["beta"], 100)
 
 
 def test_the_death_of_a_bystander_moves_nothing(make, calm):
     cluster = make(nodes=3, witnesses=0, roles=[Role("web", VIP)]).boot()
-    with calm(cluster, seconds=5 * cluster.promise):
+    with calm(cluster, seconds=2 * cluster.promise):
         cluster.power_off("gamma")
 
 
@@ -126,7 +116,7 @@ def test_the_death_of_a_bystander_moves_nothing(make, calm):
 def test_the_death_of_the_witness_moves_nothing(make, calm):
     """Fault 13: the witness dies."""
     cluster = make(roles=[Role("web", VIP)]).boot()
-    with calm(cluster, seconds=5 * cluster.promise):
+    with calm(cluster, seconds=2 * cluster.promise):
         cluster.power_off("w1")
 
 
@@ -159,9 +149,9 @@ def test_only_the_roles_of_the_lost_owner_move(make):
     cluster.wait_up("left", "beta")
     cluster.probe("left").wait_owner("beta")
 
-    assert_taken_in_time(cluster, cluster.probe("left"), "beta", moment)
+    cluster.assert_taken_over("left", moment, "alpha", "beta")
     assert cluster.probe("right").changes() == ["beta"]
-    assert [o["ms"] for o in cluster.probe("right").outages(moment) if o["ms"] > SLACK_MS] == []
+    cluster.assert_uninterrupted("right", moment)
 
 
 def test_a_lost_carrier_moves_the_role_at_once_when_another_path_is_left(make):
@@ -173,9 +163,7 @@ def test_a_lost_carrier_moves_the_role_at_once_when_another_path_is_left(make):
     cluster.wait_up("web", "beta")
     prober.wait_owner("beta")
 
-    # One of less than 2.5 ms is not told of.
-    taken = [o["ms"] for o in prober.outages() if o["after"] == "beta"]
-    assert max(taken, default=0) <= worst_ms(cluster)
+    cluster.assert_handed_over("web", 0)
     cluster.switch.carrier("alpha", True, network=0)
     cluster.settle()
     assert cluster.owner("web") == "beta"

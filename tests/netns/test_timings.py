@@ -32,6 +32,7 @@ def starts(file):
     return pathlib.Path(file).read_text().split().count("started") if file.exists() else 0
 
 
+@pytest.mark.alone
 @pytest.mark.parametrize("before, after", [("lan", "fast"), ("fast", "lan")])
 def test_a_new_timing_is_rolled_out_without_a_restart(make, tmp_path, calm, before, after):
     """Fault 55: the owner reads the new timing first, and the others much later."""
@@ -52,6 +53,7 @@ def test_a_new_timing_is_rolled_out_without_a_restart(make, tmp_path, calm, befo
     assert cluster.owner("web") == "alpha"
 
 
+@pytest.mark.alone
 @pytest.mark.parametrize(
     "timings",
     [("fast", "lan", "wan"), ("lan", "fast", "fast"), ("lan", "fast", "wan", "fast", "lan")],

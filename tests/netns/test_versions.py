@@ -42,4 +42,4 @@ def test_a_member_far_ahead_owns_a_role_only_where_no_other_can(make):
     cluster.restart_with("w1", paths.tool("distant"))
     cluster.wait_up("web", "beta")
     wait_risk(cluster, "alpha runs failoverd")
-    assert all(outage["ms"] < 1000 for outage in cluster.probe("web").outages(since))
+    cluster.assert_handed_over("web", since)

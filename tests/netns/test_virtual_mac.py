@@ -76,9 +76,11 @@ def test_a_planned_move_removes_the_station_before_another_comes(make):
     assert said.strip() == "0"
 
 
+@pytest.mark.alone
 def test_the_guard_removes_the_station_of_a_worker_that_hangs(make):
     """Fault 3: the worker stands still for longer than the lease."""
-    cluster = boot(make)
+    # With a longer lease the address would have a lifetime, and the kernel would remove it too.
+    cluster = boot(make, timing="fast")
     mac = known_as(cluster, VIPS[0])
     daemon = cluster.members["alpha"].daemon
     daemon.stop_worker()

@@ -80,7 +80,7 @@ class Client:
             self.lost[change].append(sum(loss["count"] for loss in losses))
             # The time that `check` prints for a failed owner.
             wait_s = cluster.promise + cluster.heartbeat if change == "takeover" else 0
-            assert self.lost[change][-1] <= wait_s * 1000 + MOVE_MS
+            assert self.prober.longest_loss(self.since) <= wait_s + MOVE_MS / 1000
         self.seen, self.since = now, max([self.since, *(loss["t"] + 1e-6 for loss in losses)])
 
     def figures(self):

@@ -132,7 +132,6 @@ def test_at_rest_a_heartbeat_of_many_roles_is_one_small_datagram(make, known):
     assert cluster.said_anywhere("lease expired", since) == []
 
 
-@pytest.mark.ci
 def test_a_member_that_cannot_send_gets_whole_pages(make):
     """It could not say that it has restarted, and no longer has the statement."""
     cluster = make(timing="lan", roles=[Role("web", f"{ADDRESS}/24")]).boot()

@@ -14,6 +14,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from lab import Lab, LabError, Role, boottime, claims, verdict  # noqa: E402
 from lab import why_impossible as why_no_machine  # noqa: E402
+from lab.observe import SLOW_PERIOD_US  # noqa: E402
 from nodes import (
     UNIT,
     DatabaseCluster,
@@ -133,6 +134,7 @@ def shared(product):
             settings={"group": "operators"},
             roles=[Role("web", VIP, resources=APP)],
         )
+        cluster.probe_us = SLOW_PERIOD_US
         yield cluster.boot()
 
 

@@ -8,10 +8,6 @@ import pytest
 from lab import boottime
 from nodes import UNIT
 
-#: A silence that the load of the test machine itself may cause. While there is no worker the
-#: lifetime of an address runs on, so one that is long in coming back may have to add it again.
-CALM_MS = {"worker": 50, "guard": 1000, "guard+worker": 1000}
-
 
 class Watched:
     """What must be the same afterwards."""
@@ -22,13 +18,10 @@ class Watched:
         self.service = status.process("app")
 
 
-def assert_unnoticed(web, before, since, limit_ms):
+def assert_unnoticed(web, before, since, loss):
     web.settle()
     status = web.status("alpha")
-    outages = web.probe("web").outages(since)
-    print(f"longest silence {max((o['ms'] for o in outages), default=0):.1f} ms")
-    assert web.probe("web").changes(since) == []
-    assert [o for o in outages if o["ms"] > limit_ms] == []
+    web.assert_uninterrupted("web", since, loss)
     assert status.owner("web") == before.owner
     assert status.epoch("web") == before.epoch
     assert status.process("app") == before.service
@@ -50,7 +43,8 @@ def test_sigkill_is_not_noticed(web, which):
     web.signal("alpha", signal.SIGKILL, *killed)
     web.wait_for(lambda: web.worker("alpha") not in old | {0}, "a new worker")
     web.wait_for(lambda: web.status("alpha") is not None, "it answers")
-    assert_unnoticed(web, before, since, CALM_MS[which])
+    # While systemd restarts the unit, the lifetime of the address can run out before the lease.
+    assert_unnoticed(web, before, since, None if which == "worker" else web.lease / 2)
     assert web.guard("alpha") not in killed
     assert web.show("alpha", "ActiveState") == "active"
 

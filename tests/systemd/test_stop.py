@@ -6,13 +6,6 @@ import pytest
 from lab import boottime
 from nodes import UNIT
 
-#: Of a hand-over on a busy machine; an idle one needs a few milliseconds.
-MOVE_MS = 250
-
-
-def longest(web, since):
-    return max((outage["ms"] for outage in web.probe("web").outages(since)), default=0)
-
 
 @pytest.mark.ci
 def test_systemctl_stop_hands_over_like_a_move(web):
@@ -20,14 +13,9 @@ def test_systemctl_stop_hands_over_like_a_move(web):
     since = boottime()
     web.must("alpha", "move", "web", "beta", "--wait")
     web.probe("web").wait_owner("beta", after=since)
-    moved = longest(web, since)
-
-    since = boottime()
     web.systemctl("beta", "stop", UNIT)
     web.probe("web").wait_owner("alpha", after=since)
-    stopped = longest(web, since)
-    print(f"silence: move {moved:.1f} ms, stop {stopped:.1f} ms")
-    assert moved < MOVE_MS and stopped < MOVE_MS
+    web.assert_handed_over("web", since)
     assert web.show("beta", "Result") == "success"
     assert web.processes("beta") == []
 
@@ -54,6 +42,5 @@ def test_a_reboot_hands_over_while_the_network_is_up(web):
     since = boottime()
     web.reboot("alpha")
     web.probe("web").wait_owner("beta", after=since)
-    print(f"silence: {longest(web, since):.1f} ms")
-    assert longest(web, since) < MOVE_MS
+    web.assert_handed_over("web", since)
     web.wait_active("alpha")

@@ -4,9 +4,6 @@
 from lab import boottime
 from nodes import PROGRAM, UNIT
 
-#: A silence that the load of the test machine itself may cause: scripts/bench has the real bound.
-CALM_MS = 50
-
 
 def test_an_upgrade_is_not_noticed(web):
     """Faults 57 and 65: the program is replaced."""
@@ -23,11 +20,8 @@ def test_an_upgrade_is_not_noticed(web):
     assert web.worker("alpha") not in (0, worker)
     web.settle()
     status = web.status("alpha")
-    outages = [outage["ms"] for outage in web.probe("web").outages(since)]
-    print(f"longest silence {max(outages, default=0):.1f} ms")
     assert (status.owner("web"), status.epoch("web"), status.process("app")) == before
-    assert web.probe("web").changes(since) == []
-    assert [ms for ms in outages if ms > CALM_MS] == []
+    web.assert_uninterrupted("web", since)
 
 
 def test_a_program_that_cannot_read_the_configuration_does_not_take_over(web):

@@ -117,7 +117,7 @@ class Frr(Site):
 @pytest.fixture(params=[Bird, Frr], ids=["bird", "frr"])
 def site(request, make):
     role = printed("bgp-role session").replace("= bird", f"= {request.param.user}")
-    cluster = make(roles=[PrintedRole(role)])
+    cluster = make(timing="fast", roles=[PrintedRole(role)])
     site = request.param(cluster, unpack("routing-programs", ("bird2 frr",)), ADDRESSES)
     site.daemons = {}
     shell(site.router, ACCOUNTS)

@@ -9,10 +9,6 @@ import pytest
 from lab import Role, boottime, paths
 
 VIP = "10.77.0.100/24"
-#: Planned moves take a few milliseconds on an idle machine.
-MOVE_MS = 500
-#: The promise of these timings is 255 ms.
-TAKEOVER_MS = 1000
 ORDER = ["w1", "beta", "alpha"]
 
 
@@ -25,10 +21,6 @@ def cluster(make, earlier):
     for member in cluster.members.values():
         member.install(earlier)
     return cluster.boot()
-
-
-def long_outages(cluster, since):
-    return [o for o in cluster.probe("web").outages(since) if o["ms"] > MOVE_MS]
 
 
 def reinstall(member, program):
@@ -65,7 +57,7 @@ def test_an_upgrade_in_place_and_the_way_back_move_nothing(cluster, earlier):
             assert cluster.status("alpha").process("app") == app
     assert cluster.probe("web").changes(since) == []
     assert cluster.said_anywhere("has a different configuration") == []
-    assert long_outages(cluster, since) == []
+    cluster.assert_handed_over("web", since)
 
 
 def test_members_are_restarted_with_the_other_version(cluster, earlier):
@@ -80,7 +72,7 @@ def test_members_are_restarted_with_the_other_version(cluster, earlier):
             assert cluster.wait_up("web") == ("beta" if name == "alpha" else "alpha")
         cluster.wait_for(lambda: cluster.status("beta").is_ready("web", "alpha"), "alpha is ready")
         cluster.must("w1", "move", "web", "alpha", "--wait")
-    assert long_outages(cluster, since) == []
+    cluster.assert_handed_over("web", since)
 
 
 @pytest.mark.parametrize("upgraded", [["beta"], ["alpha"], ["w1", "beta"], ["w1", "alpha"]])
@@ -92,4 +84,4 @@ def test_a_lost_owner_is_followed_across_versions(cluster, upgraded):
     cluster.wait_up_on_best("web", "alpha")
     lost = cluster.power_off("alpha")
     cluster.probe("web").wait_owner("beta", after=lost)
-    assert all(outage["ms"] < TAKEOVER_MS for outage in cluster.probe("web").outages(lost))
+    assert cluster.probe("web").longest_outage(lost) < cluster.promise + cluster.lease / 2
