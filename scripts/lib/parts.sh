@@ -19,7 +19,8 @@ waiting_release=(services netns mixed drivers systemd windows chaos versions uni
 alone_release=(sanitizers sanitizers-program mutants gate_silence netns-alone)
 
 computing_long=(search sim mutants-generated contracts model unit-pure)
-alone_long=(unit sanitizers-program chaos services vm stores agents fresh soak)
+alone_long=(unit sanitizers-program chaos netns netns-alone drivers services vm stores agents
+	fresh soak)
 
 computing_named=("${computing_release[@]}" model)
 waiting_named=("${waiting_release[@]}")
@@ -256,7 +257,15 @@ part_program() { run_directory --numprocesses $((2 * processors)); }
 part_witness() { run_directory; }
 
 # Each test has machines of its own, and waits for them most of the time.
-part_netns() { run_marked "not alone" --numprocesses $((5 * processors)); }
+part_netns() {
+	local -A marks=([quick]=smoke [ci]="smoke|ci")
+	local -a others=()
+	# Each process would spend seconds on compiling the files that have no test of this set.
+	[ -z "${marks[$set]:-}" ] ||
+		mapfile -t others < <(grep -LE "mark\.(${marks[$set]})" tests/netns/test_*.py)
+	run_marked "not alone" --numprocesses $((5 * processors)) "${others[@]/#/--ignore=}"
+}
+
 part_netns-alone() { run_marked alone; }
 
 # Collecting the tests makes the system for the containers, which takes a minute.
@@ -273,12 +282,16 @@ part_systemd-image() {
 
 # Here tests share machines, and conftest.py says which.
 part_systemd() {
-	if [ "$set" = ci ]; then run_directory; else run_marked "not own_machines"; fi
+	if [ "$set" = ci ]; then
+		run_directory --numprocesses 2
+	else
+		run_marked "not own_machines"
+	fi
 }
 
 part_services() {
 	[ "$set" != long ] || local -x FAILOVERD_CAMPAIGN_FAULTS=100
-	run_marked own_machines
+	run_marked own_machines --numprocesses $((processors + 1))
 }
 
 # Its log has a line for each minute.
@@ -288,11 +301,13 @@ part_mixed() { build_windows && run_directory; }
 
 part_chaos() {
 	local -A seeds=([ci]=1 [long]=200)
+	# Of the first seeds, this one has the shortest plan.
+	[ "$set" != ci ] || local -x FAILOVERD_CHAOS_FIRST=${FAILOVERD_CHAOS_FIRST:-4}
 	FAILOVERD_CHAOS_SEEDS=${FAILOVERD_CHAOS_SEEDS:-${seeds[$set]:-10}} \
 		run_directory --numprocesses $((2 * processors))
 }
 
-part_drivers() { run_directory --numprocesses "$processors"; }
+part_drivers() { run_directory --numprocesses $((processors + 1)); }
 
 # They build the earlier version by themselves.
 part_versions() { run_directory; }

@@ -11,6 +11,7 @@ import subprocess
 import oracle
 from lab import LabError, Role, boottime, paths
 from lab.remote import Remote
+from lab.status import why_unsettled
 
 SERVICE = paths.BUILD / "tests" / "chaos" / "service"
 #: Seconds in which a healed cluster comes to rest; only a failing run waits that long.
@@ -355,10 +356,8 @@ class Driver:
         for name in [] if found else self.plan.members:
             code, out, _ = self.cluster.command(name, "status")
             found += [] if code in HEALTHY else [f"status at {name} exits {code}:\n{out}"]
-            # Or the next fault would leave no majority.
-            status = self.cluster.status(name)
-            found += [f"{name} abstains"] if status and status.json["abstaining"] else []
-        return found
+        members = self.plan.members
+        return found or why_unsettled({name: self.cluster.status(name) for name in members})
 
     def _is_calm(self):
         def count():

@@ -16,6 +16,7 @@ FIRST = int(os.environ.get("FAILOVERD_CHAOS_FIRST", "1"))
 SEEDS = range(FIRST, FIRST + int(os.environ.get("FAILOVERD_CHAOS_SEEDS", "4")))
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("seed", SEEDS)
 def test_one_copy_runs_and_stops_in_order_whatever_happens(place, make, seed):
     driver = Driver(make, Plan(seed), place)

@@ -63,6 +63,7 @@ def make_driver(place, make):
     return driver
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("words", PLANTED)
 def test_a_planted_fault_is_found(driver, words):
     db = next(copy for copy in driver.note("look") if copy.name == "db")
@@ -80,6 +81,7 @@ def test_a_copy_that_no_file_has_is_found(driver):
     assert driver.unrest() == ["left over: disk,alpha,t0"]
 
 
+@pytest.mark.ci
 def test_a_worker_that_ends_is_found(driver):
     daemon = driver.cluster.members["w1"].daemon
     daemon.kill_worker()
@@ -88,6 +90,7 @@ def test_a_worker_that_ends_is_found(driver):
     daemon.deaths_caused += 1
 
 
+@pytest.mark.ci
 def test_a_seed_gives_the_same_plan_each_time():
     assert Plan(7).rounds == Plan(7).rounds != Plan(8).rounds
 
@@ -142,6 +145,7 @@ def test_a_forecast_that_does_not_come_true_is_found(place, make, monkeypatch, w
     assert words in "\n".join(trials.compare(trial, before, said))
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "line, is_partial, after, words",
     [
@@ -158,5 +162,6 @@ def test_a_forecast_may_be_vague_only_in_a_partial_partition(line, is_partial, a
     assert words in str(forecasts.judge(said, before, {"web": after}, is_partial))
 
 
+@pytest.mark.ci
 def test_a_command_that_succeeds_before_a_role_is_up_is_found():
     assert forecasts.judge_command([], {"web": "alpha"}, 0, {"web": None})

@@ -13,10 +13,11 @@ from postgresql_hosts import DEBIAN, ID, SECRET, Host, Namespace, nodes, program
 from verbs import until
 
 pytestmark = pytest.mark.skipif(os.getuid() != 0, reason="needs root")
+V16, V17, V18 = (pytest.param(version, marks=pytest.mark.long) for version in ("16", "17", "18"))
 every_version = pytest.mark.parametrize(
-    "version", [pytest.param(DEBIAN, marks=pytest.mark.ci), "16", "17", "18"]
+    "version", [pytest.param(DEBIAN, marks=pytest.mark.ci), V16, V17, "18"]
 )
-both_ends = pytest.mark.parametrize("version", [DEBIAN, "18"])
+both_ends = pytest.mark.parametrize("version", [DEBIAN, V18])
 only_debian = pytest.mark.parametrize("version", [DEBIAN])
 REWOUND = "pg_rewind: Done!"
 
@@ -115,7 +116,6 @@ def test_moves_and_a_failure(alpha, beta):
     assert beta.sql("SELECT count(*) FROM pg_roles WHERE rolsuper") == "1"
 
 
-@pytest.mark.ci
 @only_debian
 def test_two_fresh_hosts_of_debian_need_no_parameters(host):
     alpha, beta = host("alpha"), host("beta")

@@ -158,7 +158,11 @@ class Writer(threading.Thread):
 @pytest.mark.parametrize(
     "product, persistence",
     [
-        pytest.param(product, persistence, marks=[pytest.mark.ci] * (product == "redis"))
+        pytest.param(
+            product,
+            persistence,
+            marks=[pytest.mark.ci] * ((product, persistence) == ("redis", "log")),
+        )
         for product in PROGRAMS
         for persistence in PERSISTENCE
     ],
@@ -278,12 +282,7 @@ def test_the_first_write_after_a_full_resynchronization_survives_a_crash(make, p
 
 
 @pytest.mark.parametrize(
-    "product, load",
-    [
-        pytest.param("redis", "disabled", marks=pytest.mark.ci),
-        ("redis", "swapdb"),
-        ("valkey", "swapdb"),
-    ],
+    "product, load", [("redis", "disabled"), ("redis", "swapdb"), ("valkey", "swapdb")]
 )
 @pytest.mark.parametrize("rewrite", ["runs", "failed"])
 def test_a_log_from_before_a_full_resynchronization_is_no_copy(make, product, load, rewrite):

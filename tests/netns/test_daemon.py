@@ -41,9 +41,12 @@ def test_sigterm_without_another_node_releases_everything(make):
 def test_a_killed_daemon_that_comes_back_within_the_lease_goes_on(make, calm):
     """Fault 2: guard and worker of the owner are killed together, and started again at once."""
     app = {"type": "process", "command": "/bin/sleep 1000"}
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": app})]).boot()
+    lease = 6  # seconds, in which even a busy machine restarts the daemon
+    cluster = make(
+        settings={"lease": f"{lease}s"}, roles=[Role("web", VIP, resources={"app": app})]
+    ).boot()
     before = cluster.status("alpha").process("app")
-    with calm(cluster, seconds=2 * cluster.promise):
+    with calm(cluster, seconds=lease + cluster.release):
         cluster.end_daemon("alpha", signal.SIGKILL)
         cluster.start("alpha")
         cluster.settle()

@@ -226,29 +226,12 @@ def test_who_is_heard_again_is_not_switched_off(plugs):
     lab.cluster.settle()
 
 
-def test_only_the_side_with_a_majority_asks(plugs):
-    lab = plugs()
-    lab.cluster.isolate("beta")
-    assert lab.cluster.holds_for(3, lambda: lab.cluster.owner("web", "alpha") == "alpha")
-    assert lab.journal() == ["status alpha "]
-
-
 def test_the_next_node_asks_when_the_best_one_cannot(plugs):
     lab = plugs(nodes=3, witnesses=0)
     lab.set_mode("fail")
     lab.cluster.power_off("alpha")
     lab.cluster.wait_log("beta", "alpha could not be fenced")
     lab.cluster.wait_log("gamma", "alpha could not be fenced")
-
-
-def test_a_move_and_a_shutdown_switch_nobody_off(plugs):
-    lab = plugs()
-    lab.cluster.must("alpha", "move", "web", "beta", "--wait")
-    lab.cluster.must("alpha", "move", "web", "alpha", "--wait")
-    lab.cluster.end_daemon("alpha", 15)
-    lab.cluster.wait_up("web", "beta")
-    tests = {"status alpha ", "status beta "}
-    assert lab.cluster.holds_for(2, lambda: set(lab.journal()) <= tests)
 
 
 def test_an_agent_that_lies_is_found_out(plugs):

@@ -64,9 +64,9 @@ def reached(request, capsys):
 @pytest.mark.parametrize(
     "sources, target",
     [
-        pytest.param(("beta",), "alpha", id="one"),
+        pytest.param(("beta",), "alpha", id="one", marks=pytest.mark.long),
         pytest.param(("beta", "w1"), "alpha", id="all"),
-        pytest.param(("alpha", "beta"), "w1", id="all-at-the-witness"),
+        pytest.param(("alpha", "beta"), "w1", id="all-at-the-witness", marks=pytest.mark.long),
     ],
 )
 @pytest.mark.parametrize("attacked", ["lan", "fast"], indirect=True)

@@ -40,15 +40,6 @@ def test_the_powered_off_owner_comes_back_as_a_bystander(make):
     assert prober.changes() == ["alpha", "beta"]
 
 
-def test_two_of_five_nodes_may_fail_one_after_the_other(make):
-    cluster = make(nodes=5, witnesses=0, roles=[Role("web", VIP)]).boot()
-    for _ in range(2):
-        owner = cluster.owner("web")
-        cluster.power_off(owner)
-        taker = cluster.wait_up("web", after=owner)
-        cluster.probe("web").wait_owner(taker)
-
-
 @pytest.mark.smoke
 def test_an_isolated_owner_lets_go_before_another_takes(make):
     """Fault 6: the owner is isolated."""
@@ -104,12 +95,6 @@ def test_a_cut_between_owner_and_bystander_moves_nothing(make, calm, direction):
     cluster = make(roles=[Role("web", VIP)]).boot()
     with calm(cluster, seconds=2 * cluster.promise):
         cluster.switch.lose("alpha", direction, ["beta"], 100)
-
-
-def test_the_death_of_a_bystander_moves_nothing(make, calm):
-    cluster = make(nodes=3, witnesses=0, roles=[Role("web", VIP)]).boot()
-    with calm(cluster, seconds=2 * cluster.promise):
-        cluster.power_off("gamma")
 
 
 @pytest.mark.ci

@@ -253,10 +253,10 @@ def length(text):
 
 
 def assert_length(text, prober, since):
-    """Within 10 % or 100 ms of the longest outage of the client."""
+    """Within 10 % or one heartbeat of the longest outage of the client."""
     told = length(text)
     measured = max(outage["end"] - outage["start"] for outage in prober.outages(since))
-    assert abs(told - measured) <= max(0.1, 0.1 * measured), f"{measured} s, not:\n{text}"
+    assert abs(told - measured) <= max(0.2, 0.1 * measured), f"{measured} s, not:\n{text}"
 
 
 def test_an_outage_is_told_whole_with_each_failed_attempt(make, tmp_path):

@@ -15,7 +15,7 @@ from lab.campaign import Campaign, wishes
 from nodes.database import ADDRESS, ROLE
 
 
-@pytest.mark.parametrize("witness", ["host", "directory"])
+@pytest.mark.parametrize("witness", ["host", pytest.param("directory", marks=pytest.mark.long)])
 def test_no_acknowledged_commit_is_lost_in_random_faults(database, witness):
     """Faults 28, 73 and 74: the plan is random."""
     cluster = database(witness=witness).boot().seed()

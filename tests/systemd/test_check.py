@@ -476,7 +476,6 @@ def test_check_asks_in_a_sandbox_that_a_drop_in_has_emptied(web):
     assert "in the sandbox of the unit" in out, out + err
 
 
-@pytest.mark.ci
 def test_status_says_what_check_finds_later(web):
     """Somebody enables on beta what alpha runs for the role; nobody types `check`."""
     shell, place = web.containers["beta"], "/etc/systemd/system/late.service"

@@ -287,7 +287,6 @@ def slow_role(cluster, **units):
     ).text(cluster.nodes)
 
 
-@pytest.mark.ci
 @pytest.mark.parametrize(
     "edit", [{"client": "app"}, {"renamed": "db", "client": "app"}], ids=["removed", "renamed"]
 )

@@ -218,7 +218,6 @@ def test_with_fencing_services_of_a_frozen_host_never_run_twice(fenced, ending):
     assert {unit: fenced.meetings(unit, since) for unit in UNITS} == {unit: [] for unit in UNITS}
 
 
-@pytest.mark.ci
 def test_services_move_and_never_run_twice(services):
     """Fault 49: units of systemd."""
     for unit in UNITS:
@@ -232,8 +231,10 @@ def test_a_service_is_stopped_and_started_by_command(services):
     services.must("beta", "start", "plain")
 
 
-@pytest.mark.parametrize("which", ["worker", "guard", "guard+worker"])
-@pytest.mark.ci
+# Without a guard, the result depends on how fast systemd restarts the unit.
+@pytest.mark.parametrize(
+    "which", [pytest.param("worker", marks=pytest.mark.ci), "guard", "guard+worker"]
+)
 def test_services_do_not_notice_that_the_daemon_is_killed(services, which):
     """Fault 33: guard, daemon or both."""
     since = boottime()

@@ -76,7 +76,6 @@ def all_say(cluster, kind, words):
         )
 
 
-@pytest.mark.ci
 def test_a_unit_that_is_started_on_a_standby_is_stopped_within_a_second(cluster):
     # An inactive unit is unloaded, and its times are forgotten, unless another one refers to it.
     cluster.containers["beta"].must("systemd-run", "--property=After=app.service", "sleep", "1000")
@@ -95,7 +94,6 @@ def test_a_unit_that_is_started_on_a_standby_is_stopped_within_a_second(cluster)
     all_say(cluster, "warnings", "app: ran on beta, which did not own its role: stopped")
 
 
-@pytest.mark.ci
 def test_a_file_system_that_is_mounted_on_a_standby_is_unmounted(cluster):
     cluster.containers["beta"].must("sh", "-c", "mkdir -p /srv/data; mount -t tmpfs x /srv/data")
     cluster.wait_for(lambda: not is_mounted(cluster, "beta"), "it is unmounted", PATIENCE)
@@ -109,7 +107,6 @@ def test_the_start_of_a_unit_on_a_standby_is_not_cancelled(cluster):
     wait_stopped(cluster, "db")
 
 
-@pytest.mark.ci
 def test_a_package_can_restart_its_unit_on_a_drained_node_until_that_is_resumed(cluster):
     cluster.must("alpha", "drain", "beta")
     try:
