@@ -102,7 +102,9 @@ def plain_table(table):
         layout[widest] = "lx"
         for row in body:
             row[widest] = f"T{{\n\\&{row[widest]}\nT}}"
-    lines = [".PP", ".TS", "b ".join(layout) + "b", " ".join(layout) + ".", "\t".join(head), "_"]
+    # groff paginates even on a terminal, and warns about rows at a page break. Reserve room.
+    start = f".PP\n.if n .ne {4 * len(rows)}\n.TS"
+    lines = [start, "b ".join(layout) + "b", " ".join(layout) + ".", "\t".join(head), "_"]
     return "\n".join([*lines, *map("\t".join, body), ".TE"])
 
 
@@ -113,6 +115,8 @@ def as_man(text, version):
     roff = re.sub(r"^\.TS$.*?^\.TE$", plain_table, roff, flags=re.M | re.S)
     # Keep the space between list items, because many of them are whole paragraphs.
     roff = re.sub(r"^\.if [nt] \\\n\.sp -.*\n", "", roff, flags=re.M)
+    # Indent all list items alike, including the paragraphs that follow an example in an item.
+    roff = re.sub(r'^\.IP(?: "(\S*) *".*)?$', r'.IP "\1" 4', roff, flags=re.M)
     # A terminal has only one typeface, so code is bold.
     roff = re.sub(r"\\f(C|\(C[RBI]|\[C[RBI]*\])", r"\\fB", roff)
     # Commands can be copied only if their hyphens and quotes stay ASCII.
