@@ -202,7 +202,7 @@ part_sanitizers() {
 part_sanitizers-program() {
 	local -A sanitized_in=([ci]=ci [release]=ci)
 	sanitized pytest_part "${directory_of[$part]}" -m "${sanitized_in[$set]:-}" \
-		--numprocesses $((processors + 1))
+		--dist loadgroup --numprocesses $((2 * processors))
 }
 
 # --- Windows
@@ -253,7 +253,7 @@ run_marked() {
 
 run_directory() { run_marked "" "$@"; }
 
-part_program() { run_directory --numprocesses $((2 * processors)); }
+part_program() { run_directory --dist loadgroup --numprocesses $((2 * processors)); }
 part_witness() { run_directory; }
 
 # Each test has machines of its own, and waits for them most of the time.

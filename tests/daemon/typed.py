@@ -4,7 +4,7 @@
 import subprocess
 
 from lab import paths
-from lab.loopback import USER
+from lab.loopback import PATIENCE, USER
 
 BINARY = str(paths.FAILOVERD)
 DONE, REFUSED, USAGE, UNHEALTHY, NOT_RUNNING, CONFIG = range(6)
@@ -22,7 +22,7 @@ def failoverd(*words, **options):
             [BINARY, *map(str, words)],
             capture_output=True,
             text=True,
-            timeout=20,
+            timeout=PATIENCE,
             check=False,
             **options,
         )

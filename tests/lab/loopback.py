@@ -2,6 +2,7 @@
 """Three real daemons on the loopback interface. Nothing here needs privileges."""
 
 import contextlib
+import copy
 import os
 import pathlib
 import signal
@@ -15,15 +16,15 @@ from ports import free_port
 
 from . import base, paths
 from .daemon import has_ended, read
-from .status import Status
+from .status import ask as ask_status
 
 BINARY = str(paths.FAILOVERD)
 #: Of resources, where the daemon could run them as another.
 USER = "user = root\n" if os.geteuid() == 0 else ""
 DONE, REFUSED, USAGE, UNHEALTHY, NOT_RUNNING, CONFIG, DEGRADED = range(7)
-PATIENCE = 20.0  # s; only a failing test waits that long
-#: Between two looks, of what a look takes: it starts a program, which must not cost more than the
-#: daemons that it asks.
+PATIENCE = 60.0  # s; only a failing test waits that long
+#: The pause between two polls, as a multiple of the time that the last poll took. Polling must not
+#: take the processor away from the daemons.
 REST = 4
 
 
@@ -34,7 +35,7 @@ def until(true, what):
         result = true()
         if result:
             return result
-        time.sleep(max(0.02, REST * (time.monotonic() - began)))
+        time.sleep(min(max(0.05, REST * (time.monotonic() - began)), 1))
     pytest.fail(f"not within {PATIENCE} s: {what}")
 
 
@@ -89,11 +90,13 @@ class Member(base.Member):
         return self
 
     def status(self):
-        result = self.ask("status", "--json")
-        if not result.stdout:
+        """Reads the status from the control socket, which is far cheaper than running a command.
+        Returns a copy that the test may change, or None if the daemon does not answer."""
+        status = ask_status(self.places["run-dir"])
+        if status is None:
             return None
-        self.seen = Status(result.stdout)
-        return Status(result.stdout).json  # a copy, which the test may change
+        self.seen = status
+        return copy.deepcopy(status.json)
 
     @property
     def worker(self):

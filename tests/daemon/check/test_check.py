@@ -16,6 +16,7 @@ def make_host(tmp_path):
     return Host(tmp_path)
 
 
+@pytest.mark.ci
 def test_check_of_a_good_host_tells_who_it_is_and_the_worst_failover_time(host):
     result = host.check()
     assert result.code == DONE, result.text
@@ -44,6 +45,7 @@ def test_the_last_line_counts_the_rows_and_is_good_english(host):
         assert lines[-1] == f"0 missing, {count} {'warning' if count == 1 else 'warnings'}"
 
 
+@pytest.mark.ci
 def test_a_name_cannot_steer_the_terminal(host):
     directory = host.path / "a\x1b[2Jb"
     directory.mkdir()
@@ -87,6 +89,7 @@ def test_check_finds_a_program_that_cannot_be_run(host):
     assert "\n1 missing, " in result.out
 
 
+@pytest.mark.ci
 def test_text_json_and_html_have_the_same_rows(host):
     host.write(host.good() + "directory = /no/<such>%s\n")
     text, document, page = (
@@ -110,6 +113,7 @@ def test_check_finds_a_directory_that_is_none(host):
     assert result.code == REFUSED and "MISSING  app directory: /etc/passwd: " in result.out
 
 
+@pytest.mark.ci
 def test_check_finds_a_key_of_another_certificate(host):
     for name in ("app", "other"):
         subprocess.run(
@@ -200,6 +204,7 @@ def test_check_runs_a_probe_once_and_judges_its_failure(host, script, row):
     assert result.code == (REFUSED if row.startswith("MISSING") else DONE)
 
 
+@pytest.mark.ci
 def test_check_runs_the_command_of_a_match(host):
     host.write(host.good() + f"\n[match out]\nrole = web\n{USER}command = /bin/false\n")
     assert "warning  match out: the command exited with status 1" in host.check().out
@@ -223,6 +228,7 @@ def test_a_program_of_several_commands_is_told_once(host, text):
     assert "\n1 missing, " in result.out, result.text
 
 
+@pytest.mark.ci
 def test_check_looks_at_the_logs_of_every_command(host):
     with_resource(
         host,
@@ -290,6 +296,7 @@ def test_a_broken_configuration_is_told_with_its_line_and_refused(host, command,
     assert not (host.path / "run").exists() and not (host.path / "state").exists()
 
 
+@pytest.mark.ci
 def test_all_mistakes_are_told_at_once(host):
     text = host.good()
     for old, new, _ in (BROKEN[0], BROKEN[3], BROKEN[12]):
@@ -381,6 +388,7 @@ def fenced(host, agent):
     return secret
 
 
+@pytest.mark.ci
 def test_check_looks_at_the_agents_that_this_node_would_use(host):
     fenced(host, "/bin/true")
     result = host.check()
@@ -501,6 +509,7 @@ def test_check_notices_a_directory_it_cannot_use(host):
     assert result.code == REFUSED and "not a directory" in result.err
 
 
+@pytest.mark.ci
 def test_check_notices_state_that_cannot_be_used(host):
     (host.path / "state").mkdir()
     (host.path / "state" / "state").write_bytes(b"failover garbage")

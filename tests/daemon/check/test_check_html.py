@@ -98,6 +98,7 @@ def make_daemon(tmp_path):
     listener.close()
 
 
+@pytest.mark.ci
 def test_the_page_is_whole_and_markup_stays_text(run_dir):
     result = failoverd("check", "--all", "--html", "--run-dir", run_dir)
     assert (result.code, result.err) == (REFUSED, "")

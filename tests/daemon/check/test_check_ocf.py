@@ -30,6 +30,7 @@ def check(host, agent, *lines):
     return host.check()
 
 
+@pytest.mark.ci
 def test_an_agent_with_what_it_needs_is_fine(host):
     result = check(host, "ocf:heartbeat:Dummy", f"param.state = {host.path}/state")
     assert result.code == DONE, result.text
@@ -44,6 +45,7 @@ def test_an_agent_that_is_missing_is_named_with_its_package(host):
     assert "it is in the package resource-agents" in result.out
 
 
+@pytest.mark.ci
 def test_parameters_that_are_unknown_or_missing_are_named(host):
     result = check(
         host,

@@ -45,6 +45,7 @@ def test_help_lists_every_command_on_stdout(words):
     assert "`failoverd help COMMAND`" in result.out and "`failoverd version`" in result.out
 
 
+@pytest.mark.ci
 def test_the_list_of_commands_is_short_grouped_and_fits_a_terminal():
     text = failoverd("help").out
     assert len(commands()) <= 35 and "internal" not in text
@@ -63,6 +64,7 @@ def commands():
     ]
 
 
+@pytest.mark.ci
 def test_every_command_and_each_of_its_options_is_in_the_manual():
     manual = Manual("failoverd.8")
     common = {"config", "key", "state-dir", "run-dir", "timeout"}  # the usage lines leave them out
@@ -174,6 +176,7 @@ def test_a_wrong_command_line_is_told_and_exits_with_usage(words, says):
     assert result.code == USAGE and says in result.err and not result.out
 
 
+@pytest.mark.ci
 def test_options_may_stand_anywhere_and_end_with_two_dashes(tmp_path):
     result = failoverd("move", "--wait", "a", f"--run-dir={tmp_path}", "b", "--timeout", "1s")
     assert result.code == NOT_RUNNING
@@ -270,6 +273,7 @@ def test_one_who_watches_hears_of_each_failure_once(listener, tmp_path):
 # --- keygen
 
 
+@pytest.mark.ci
 def test_keygen_writes_a_private_file_and_prints_the_public_key(tmp_path):
     key = tmp_path / "key"
     result = failoverd("keygen", "--out", key, umask=0)
@@ -342,6 +346,7 @@ def test_a_command_runs_with_closed_standard_descriptors(tmp_path, closed):
     assert key.stat().st_size > 0
 
 
+@pytest.mark.ci
 def test_a_windows_cluster_is_read_from_a_file_or_standard_input(tmp_path):
     source = pathlib.Path(__file__).parents[2] / "import" / "wsfc" / "generic-service.json"
     expected = source.with_suffix(".ini").read_text()

@@ -37,6 +37,7 @@ def config(tmp_path):
     return str(file)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "words, expected",
     [

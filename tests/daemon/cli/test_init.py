@@ -46,6 +46,7 @@ def invite(tmp_path):
         process.communicate()
 
 
+@pytest.mark.ci
 def test_three_hosts_get_one_file(invite, tmp_path):
     first = files(tmp_path / "alpha")
     process, (one, two) = invite(
@@ -96,6 +97,7 @@ def test_three_hosts_get_one_file(invite, tmp_path):
     assert again.code == REFUSED and "already exists" in again.err
 
 
+@pytest.mark.ci
 def test_a_cluster_grows_by_a_node_without_a_vote(invite, tmp_path):
     first = files(tmp_path / "alpha")
     assert failoverd("init", *first, *FIRST, "--members", "1").code == DONE

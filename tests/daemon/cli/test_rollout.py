@@ -67,6 +67,7 @@ def test_the_file_of_a_witness_never_reaches_a_node(hosts, pushes):
     ]
 
 
+@pytest.mark.ci
 def test_an_edit_is_undone_from_the_copy_of_this_host_or_not_at_all(hosts):
     for member in hosts.beta, hosts.w1:
         file_of(member).write_text(hosts.configuration + MARK)
@@ -231,6 +232,7 @@ def test_a_push_goes_back_if_a_resource_that_runs_everywhere_fails_on_a_standby(
     hosts.all_ready()
 
 
+@pytest.mark.ci
 def test_a_mistake_in_a_resource_that_runs_everywhere_does_not_reach_the_owner(hosts):
     good = with_proxy(hosts)
     file_of(hosts.alpha).write_text(good)

@@ -53,6 +53,7 @@ def is_chosen(terminal, name):
     return re.search(r"\033\[(0;)?7m(\033\[\d+m)*" + name, terminal.shown("-e"))
 
 
+@pytest.mark.ci
 def test_it_follows_a_move_without_a_key(cluster, terminal):
     until_shown(terminal, "overview")
     assert cluster.w1.ask("move", "web", "beta", "--wait").returncode == DONE
@@ -61,6 +62,7 @@ def test_it_follows_a_move_without_a_key(cluster, terminal):
     until(lambda: re.search(r"^web +alpha +up", terminal.shown(), re.M), "web is back")
 
 
+@pytest.mark.ci
 def test_keys_choose_open_and_sort(terminal):
     assert is_chosen(terminal, "web")
     terminal.press("Down")

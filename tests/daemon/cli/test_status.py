@@ -215,6 +215,7 @@ def test_what_is_wrong_stands_before_everything_else(cluster):
     ]
 
 
+@pytest.mark.ci
 def test_a_dead_node_is_listed_above_its_consequences(cluster):
     add_roles(cluster, 4)
     cluster.config.write_text(
@@ -240,6 +241,7 @@ def test_the_tables_of_a_role_have_room_for_its_longest_resource(cluster):
     assert cluster.beta.ask("status", "web").stdout.count(f"{'RESOURCE':{len(name)}} TYPE") == 2
 
 
+@pytest.mark.ci
 def test_status_of_a_role_shows_its_nodes_and_resources(cluster):
     cluster.start().owned("alpha")
     text = cluster.alpha.ask("status", "web").stdout
@@ -285,6 +287,7 @@ def test_status_says_that_a_role_is_down_because_it_follows_a_stopped_one(cluste
     )
 
 
+@pytest.mark.ci
 def test_status_of_a_member_shows_its_paths(cluster):
     cluster.start().owned("alpha")
     text = cluster.alpha.ask("status", "beta").stdout

@@ -17,6 +17,7 @@ from lab.status import VALIDATOR
 # --- status
 
 
+@pytest.mark.ci
 def test_status_of_a_healthy_cluster_is_the_same_on_all_and_exits_0(cluster):
     cluster.start().owned("alpha")
     for member in cluster.members:
@@ -72,6 +73,7 @@ def differing_fields(value, schema, path="status"):
             yield from differing_fields(value[name], fields[name], f"{path}.{name}")
 
 
+@pytest.mark.ci
 def test_status_has_exactly_the_documented_members(cluster):
     cluster.start().owned()
     status = cluster.alpha.status()
@@ -80,6 +82,7 @@ def test_status_has_exactly_the_documented_members(cluster):
     assert set(differing_fields(status, VALIDATOR.schema)) == {"status.roles[].instances"}
 
 
+@pytest.mark.ci
 def test_status_for_people_names_members_and_roles(cluster):
     cluster.start().owned("alpha")
     text = cluster.alpha.ask("status").stdout
@@ -101,6 +104,7 @@ def test_a_member_alone_is_not_healthy_and_says_why(cluster):
     assert [m["state"] for m in status["members"]] == ["self", "never-heard", "never-heard"]
 
 
+@pytest.mark.ci
 def test_watching_prints_one_document_a_line(cluster):
     cluster.start().owned()
     command = [BINARY, "status", "--json", "--watch", "--run-dir", cluster.alpha.path / "run"]
@@ -112,6 +116,7 @@ def test_watching_prints_one_document_a_line(cluster):
 # --- commands
 
 
+@pytest.mark.ci
 def test_the_overview_says_the_same_as_one_made_of_the_whole_document(cluster):
     cluster.start().owned("alpha")
     until(lambda: cluster.alpha.ask("status").returncode == DONE, "alpha is healthy")
@@ -127,6 +132,7 @@ def test_the_overview_says_the_same_as_one_made_of_the_whole_document(cluster):
     assert without_ages[0] == without_ages[1]
 
 
+@pytest.mark.ci
 def test_a_move_is_told_phase_by_phase_and_ends_on_its_target(cluster):
     cluster.start().owned("alpha")
     result = cluster.w1.ask("move", "web", "beta", "--wait")
@@ -417,6 +423,7 @@ def test_a_command_that_nobody_can_answer_times_out(cluster):
 # --- the control socket
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "text, says",
     [
@@ -444,6 +451,7 @@ def test_a_line_that_never_ends_is_no_answer_and_no_harm(cluster):
     assert alpha.status()["self"] == "alpha"
 
 
+@pytest.mark.ci
 def test_several_questions_on_one_connection_are_all_answered(cluster):
     alpha = cluster.alpha.start().ready()
     lines = alpha.say(b'{"verb":"version"}\n{"verb":"status"}\n{"verb":"version"}\n')

@@ -251,6 +251,7 @@ def test_readers_cannot_use_up_the_threads(owner):
         assert b'"ok":true' in client.recv(4096)
 
 
+@pytest.mark.ci
 def test_other_users_find_no_socket_that_they_may_use(owner):
     def search():
         listed = [

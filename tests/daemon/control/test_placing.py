@@ -12,6 +12,7 @@ import pytest
 from lab.loopback import BINARY, DONE, PATIENCE, REFUSED, USER, background, until
 
 
+@pytest.mark.ci
 def test_a_drained_node_gives_up_its_roles_and_gets_them_back(cluster):
     cluster.start().owned("alpha")
     result = cluster.w1.ask("drain", "alpha", "--dry-run")

@@ -6,6 +6,8 @@ import json
 import select
 import socket
 
+import pytest
+
 from lab.loopback import until
 
 WATCH = b'{"verb":"watch"}\n'
@@ -54,6 +56,7 @@ def test_a_client_that_does_not_read_is_dropped_and_delays_nobody(cluster):
     assert len(clocks) > 3 and max(b - a for a, b in zip(clocks, clocks[1:])) < 3000 * REPEATED
 
 
+@pytest.mark.ci
 def test_watchers_leave_room_for_commands(cluster):
     alpha = cluster.alpha.start().ready()
     several = [watching(alpha) for _ in range(9)]

@@ -4,6 +4,8 @@
 import os
 import signal
 
+import pytest
+
 from lab.loopback import DONE, REFUSED, runs, until
 
 
@@ -34,6 +36,7 @@ def test_cleanup_is_refused_while_a_daemon_runs(cluster):
     assert runs(pid)
 
 
+@pytest.mark.ci
 def test_cleanup_ends_what_a_killed_daemon_left(cluster):
     cluster.start().owned("alpha")
     pid = service(cluster.alpha)

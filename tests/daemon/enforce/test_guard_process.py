@@ -210,6 +210,7 @@ def test_sighup_with_a_broken_configuration_changes_nothing(alpha):
 # --- a guard that dies
 
 
+@pytest.mark.ci
 def test_a_worker_whose_guard_dies_starts_another_which_replaces_it(alpha):
     alpha.process.kill()
     alpha.process.wait(PATIENCE)
@@ -237,6 +238,7 @@ def test_after_both_were_killed_it_starts_again(alpha):
     assert alpha.worker != alpha.first and alpha.status()["guard"]["watches"]
 
 
+@pytest.mark.ci
 def test_a_stopped_worker_that_a_guard_left_is_killed_by_the_next(alpha):
     os.kill(alpha.first, signal.SIGSTOP)
     alpha.process.kill()
@@ -378,6 +380,7 @@ def make_manager(tmp_path, monkeypatch):
     manager.socket.close()
 
 
+@pytest.mark.ci
 def test_the_service_manager_hears_ready_watchdog_and_stopping(cluster, manager):
     alpha = cluster.alpha.start()
     before = manager.hear_until("READY=1")

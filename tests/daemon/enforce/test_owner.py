@@ -423,6 +423,7 @@ def forge_record(alpha, **fields):
     (alpha.path / "run/left.process.a").write_text(text)
 
 
+@pytest.mark.ci
 def test_root_kills_real_leftovers_but_not_what_a_forged_record_names(alpha, bystander, left):
     forge_record(alpha, pid=bystander[0], started=bystander[1])
     result = as_root(alpha, "cleanup")

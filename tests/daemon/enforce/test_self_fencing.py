@@ -104,6 +104,7 @@ def test_a_stop_that_takes_long_keeps_the_lease(cluster):
     cluster.owned("beta")
 
 
+@pytest.mark.ci
 def test_why_this_host_was_rebooted_is_told_once_and_shown_from_then_on(cluster):
     state = cluster.alpha.state.parent
     state.mkdir()

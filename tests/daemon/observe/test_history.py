@@ -66,6 +66,7 @@ def told(member, path):
     return text
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("member", MEMBERS)
 def test_the_stories_of_each_member(member, tmp_path):
     assert told(member, tmp_path) == (STORIES / f"{member}.txt").read_text()
@@ -95,6 +96,7 @@ def story_of(fault, path):
     return re.sub(r"^.* UTC$", "DATE", "\n".join(parts), flags=re.M)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("fault", FAULTS)
 def test_the_story_of_each_fault(fault, tmp_path):
     story = story_of(fault, tmp_path)
@@ -205,6 +207,7 @@ def test_without_a_journal_there_is_no_history(tmp_path):
         assert result.code == REFUSED and "there is no journal" in result.err
 
 
+@pytest.mark.ci
 def test_damaged_lines_are_skipped_and_counted(tmp_path):
     lines = (STORIES / "alpha.jsonl").read_text().splitlines()
     lines[3] = lines[3].replace("a", "b")
@@ -277,6 +280,7 @@ def test_local_times_are_understood(tmp_path):
         assert ("Times are in XYZ." in result.out) == is_all
 
 
+@pytest.mark.ci
 def test_the_manual_lists_every_event():
     sources = (ROOT / "proto" / "explain" / "decision.c").read_text()
     words = re.findall(r'\[DECISION_\w+\] = {"([\w-]+)"', sources)

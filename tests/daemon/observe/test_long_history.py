@@ -143,6 +143,7 @@ def age_cluster(shared):
     return shared
 
 
+@pytest.mark.ci
 def test_no_command_is_left_out():
     listed = subprocess.run([BINARY, "help"], capture_output=True, text=True, check=True).stdout
     assert {use.words.split()[0] for use in USES} == {
@@ -153,6 +154,7 @@ def test_no_command_is_left_out():
     }
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("use", USES, ids=lambda use: use.words.split("/")[0].strip())
 def test_a_command_works_after_a_long_history(aged, use, tmp_path):
     if use.ready:

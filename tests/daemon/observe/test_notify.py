@@ -39,6 +39,7 @@ def lines(member, what="told"):
     return path.read_text().splitlines() if path.exists() else []
 
 
+@pytest.mark.ci
 def test_people_hear_of_a_takeover_in_its_order(told):
     told.start().owned("alpha")
     until(lambda: "up web" in lines(told.alpha), "alpha tells that web is up")

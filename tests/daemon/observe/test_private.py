@@ -82,6 +82,7 @@ pin = sesameFence
     )
 
 
+@pytest.mark.ci
 def test_no_private_value_leaves_the_host(cluster, tmp_path):
     cluster.found()
     alpha, w1, text = cluster.alpha, cluster.w1, talkative(cluster, tmp_path)
@@ -169,6 +170,7 @@ def test_a_command_changes_name_and_role_only_under_one_key(cluster, old, new, c
     assert ("could run twice" in done.stderr) == (code == REFUSED)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "key, rest, is_refused",
     [

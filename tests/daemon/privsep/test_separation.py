@@ -141,6 +141,7 @@ def assert_refused(alpha):
     assert not evil.exists()
 
 
+@pytest.mark.ci
 def test_no_thread_of_the_worker_has_these_capabilities_and_each_has_a_filter(alpha):
     for thread in os.listdir(f"/proc/{alpha.worker}/task"):
         status = dict(re.findall(r"(\w+):\t(.*)", of_process(thread, "status")))
@@ -184,6 +185,7 @@ user = daemon
     until(lambda: not runs(child), "it is killed")
 
 
+@pytest.mark.ci
 def test_a_forged_record_or_copy_of_the_configuration_runs_nothing(alpha):
     alpha.kill()
     forge_stop(alpha)

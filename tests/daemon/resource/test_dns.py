@@ -159,6 +159,7 @@ def until_it_leads_to(server, *records):
     until(lambda: server.leads_to() == list(records), f"{NAME} points to {records}")
 
 
+@pytest.mark.ci
 def test_the_name_follows_the_owner(cluster, server):
     server.start()
     add_name(cluster, server)

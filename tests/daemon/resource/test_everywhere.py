@@ -142,6 +142,7 @@ def make_farm(cluster):
 both_kinds = pytest.mark.parametrize("kind", ["process", "script"])
 
 
+@pytest.mark.ci
 @both_kinds
 def test_it_runs_on_every_node_and_no_move_or_drain_touches_it(farm, kind):
     farm.write(kind=kind).start().up()

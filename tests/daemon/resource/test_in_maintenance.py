@@ -4,6 +4,8 @@
 import os
 import signal
 
+import pytest
+
 from lab.loopback import DEGRADED, DONE, REFUSED, runs, until
 
 
@@ -20,6 +22,7 @@ def pid_of_app(member):
     return member.status()["resources"][0]["pid"]
 
 
+@pytest.mark.ci
 def test_every_member_shows_a_maintenance_and_its_end(cluster):
     cluster.start().owned("alpha")
     for name, note in (("web", "new disks"), ("app", "new binary")):

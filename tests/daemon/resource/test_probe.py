@@ -37,6 +37,7 @@ def probe(*words):
     return result.code, result.out.strip()
 
 
+@pytest.mark.ci
 def test_a_port_is_open_or_says_why_not():
     with listening() as port:
         assert probe("tcp", f"127.0.0.1:{port}") == (DONE, "ok")
@@ -48,6 +49,7 @@ def test_a_port_is_open_or_says_why_not():
     assert code == REFUSED and text.startswith("cannot look up no-such-host.invalid: ")
 
 
+@pytest.mark.ci
 def test_a_file_is_there_and_new_enough(tmp_path):
     file = tmp_path / "heartbeat"
     assert probe("file", file) == (REFUSED, "no such file or directory")
@@ -64,6 +66,7 @@ def openssl(*words):
     subprocess.run(["openssl", *words], check=True, capture_output=True)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "kind, convert", [("rsa:2048", ["pkey", "-traditional"]), ("ec", ["ec"]), ("ed25519", ["pkey"])]
 )
@@ -181,6 +184,7 @@ def serving(serve, context=None):
     thread.join()
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "serve,words,expected",
     [
@@ -253,6 +257,7 @@ def make_certificates(tmp_path_factory):
     return make
 
 
+@pytest.mark.ci
 def test_a_certificate_has_a_name_and_an_end(certificates):
     with serving(reply("hello"), certificates(10)) as port:
         place = f"127.0.0.1:{port}"

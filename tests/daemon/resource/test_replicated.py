@@ -264,6 +264,7 @@ def test_a_frozen_worker_is_replaced_and_the_primary_demoted(pair):
     assert runs(server)
 
 
+@pytest.mark.ci
 def test_the_end_of_the_lease_cuts_a_slow_demotion_short(pair):
     pair.start().seed().fault(pair.alpha, "demote", 'test "$FAILOVERD_REASON" = lease-over || hang')
     pair.must(pair.w1, "move", "web", "beta")
@@ -314,6 +315,7 @@ def test_a_primary_that_no_demotion_ends_is_killed_after_the_stop_timeout(pair):
     until(lambda: "resource db: down" in "".join(pair.journal(pair.alpha, "resource-down")), "down")
 
 
+@pytest.mark.ci
 def test_an_operator_clears_a_primary_that_gives_no_status(pair):
     pair.start().seed()
     pair.fault(pair.alpha, "demote", "exit 0")
@@ -401,6 +403,7 @@ def test_a_rebuild_that_has_only_stopped_the_server_is_not_journalled_as_done(pa
     assert len(pair.journal(pair.beta, "rebuilt")) == 1
 
 
+@pytest.mark.ci
 def test_a_rebuild_outlasts_only_a_reload_of_the_primary(pair):
     pair.fault(pair.beta, "rebuild", "hang")
     pair.start().must(pair.w1, "seed", "web", "alpha")

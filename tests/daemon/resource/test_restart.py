@@ -6,6 +6,8 @@ import os
 import signal
 import subprocess
 
+import pytest
+
 from lab.loopback import BINARY, DONE, PATIENCE, REFUSED, USAGE, USER, runs, until
 
 #: Every action is written down. It fails while NAME.fails exists, and waits while NAME.waits does.
@@ -46,6 +48,7 @@ def role(member):
     return member.status()["roles"][0]
 
 
+@pytest.mark.ci
 def test_a_restart_from_any_member_is_in_place_and_in_order(cluster):
     begin(cluster, "data, db, app", "".join(script(cluster, n) for n in ("data", "db", "app")))
     epoch = role(cluster.alpha)["epoch"]

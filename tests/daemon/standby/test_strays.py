@@ -109,6 +109,7 @@ def make_scene(cluster):
             path.unlink()
 
 
+@pytest.mark.ci
 def test_what_runs_on_a_standby_is_stopped_in_reverse_order_and_not_unseen(scene):
     scene.write(db="status_interval.beta = 1h\n", app="status_interval.beta = 1h\n")
     cluster = scene.start()

@@ -58,6 +58,7 @@ def test_what_cannot_be_read_is_named(bundle, tmp_path):
         assert tar.getnames() == ["incident/here/host.txt", "incident/here/recording"]
 
 
+@pytest.mark.ci
 def test_it_has_no_password_and_no_key(bundle, cluster, tmp_path):
     """The file of the cluster is the one that is bundled."""
     text = cluster.config.read_text()

@@ -21,6 +21,7 @@ def lines_of(*words):
     return result.out.splitlines()
 
 
+@pytest.mark.ci
 def test_a_part_is_what_was_told_in_that_time():
     whole = lines_of()
     first, last = whole[len(whole) // 3].split()[0], whole[len(whole) // 2].split()[0]
@@ -54,6 +55,7 @@ def test_a_step_waits_for_enter():
         assert "".join(seen) + replay.stdout.read() == "\n".join(whole) + "\n"
 
 
+@pytest.mark.ci
 def test_an_audit_is_of_everything():
     result = failoverd("replay", "--audit", "--role", "web", *RECORDINGS)
     assert result.code == USAGE and "--audit excludes --role" in result.err

@@ -63,6 +63,7 @@ def is_down_everywhere(cluster, webs, resource):
     assert webs["alpha"].get("/role/web") == (503, f"{resource} is not up on alpha\n")
 
 
+@pytest.mark.ci
 def test_a_process_that_ended_in_a_maintenance_is_not_up(cluster, webs):
     begin(cluster, "app")
     assert cluster.alpha.ask("maintenance", "web").returncode == DONE

@@ -137,6 +137,7 @@ def test_a_scraper_gets_the_format_that_it_prefers(webs, accept, kind):
     assert told.startswith(f"{kind}; version=") and text.endswith("\n# EOF\n") == (kind == OPEN)
 
 
+@pytest.mark.ci
 def test_openmetrics_has_the_same_series(webs, tmp_path):
     """The parser of Prometheus for this format reads a file only if its samples have a time."""
     text = webs[0].metrics(OPEN)[1]
@@ -177,6 +178,7 @@ def test_alerts_fire_when_they_should():
         assert done.returncode == 0, done.stdout + done.stderr
 
 
+@pytest.mark.ci
 def test_metrics_tell_who_owns_what_as_values(webs):
     for web in webs:
         samples = web.samples()
@@ -232,6 +234,7 @@ def test_metrics_have_the_histogram_of_the_status(webs):
     assert float(samples[f"{name}_sum"]) > 0
 
 
+@pytest.mark.ci
 def test_only_the_owner_takes_the_traffic_of_a_role(webs):
     assert [web.get("/role/web") for web in webs] == [(200, "up here\n"), (503, "up on alpha\n")]
     assert webs[0].get("/role/nothing") == (404, "no such role\n")

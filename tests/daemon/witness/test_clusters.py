@@ -82,6 +82,7 @@ def _pair(tmp_path, witness, adopt):
     return lambda name: adopt(Pair(tmp_path, name, witness))
 
 
+@pytest.mark.ci
 def test_two_clusters_get_the_votes_of_one_process(witness, pair):
     red, blue = pair("red"), pair("blue")
     red.join()

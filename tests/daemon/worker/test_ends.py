@@ -96,6 +96,7 @@ def test_a_second_signal_releases_by_force_what_does_not_want_to_stop(cluster):
     until(lambda: "shutting down:" in cluster.beta.log, "beta begins to leave")
 
 
+@pytest.mark.ci
 def test_a_daemon_without_memory_ends_its_leftovers_and_gets_the_role_back_or_another(cluster):
     cluster.start().owned("alpha")
     pid = cluster.alpha.status()["resources"][0]["pid"]

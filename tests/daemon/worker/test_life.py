@@ -9,9 +9,6 @@ import pytest
 
 from lab.loopback import BINARY, runs, until
 
-# A test here sends SIGSEGV, which the address sanitizer would report as a fault of the daemon.
-os.environ["ASAN_OPTIONS"] = os.environ.get("ASAN_OPTIONS", "") + ":handle_segv=0"
-
 
 @pytest.fixture(name="owned")
 def make_owned(cluster):
@@ -34,7 +31,10 @@ def next_worker(member, before):
 
 
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGSEGV])
-def test_the_death_of_a_worker_costs_neither_process_nor_epoch(owned, number):
+def test_the_death_of_a_worker_costs_neither_process_nor_epoch(cluster, number, monkeypatch):
+    # The address sanitizer would report the test's SIGSEGV as a fault of the daemon.
+    monkeypatch.setenv("ASAN_OPTIONS", "handle_segv=0", prepend=":")
+    owned = cluster.start().owned(by="alpha")
     before = web(owned.alpha)
     worker = owned.alpha.worker
     owned.is_sabotaged = number == signal.SIGSEGV
@@ -69,6 +69,7 @@ def test_a_process_that_dies_with_the_worker_is_started_again_in_place(owned):
     assert web(owned.alpha)[2] == "alpha"
 
 
+@pytest.mark.ci
 def test_a_new_program_takes_over_without_a_change(owned):
     before = web(owned.alpha)
     worker = owned.alpha.worker
