@@ -45,7 +45,7 @@ daemon_tests = {
     'store': [],
   },
   'enforce': {
-    'address_lifetime': ['slow'],
+    'address_lifetime': ['slow', 'release'],
     'enforce': ['own'],
     'enforce_again': ['own'],
     'enforce_child': [],
@@ -100,7 +100,7 @@ daemon_tests = {
   'fence': {
     'fence': ['slow'],
     'fence_command': ['slow'],
-    'fence_ipmilan': ['slow'],
+    'fence_ipmilan': ['slow', 'release'],
     'redact': ['slow'],
   },
   'witness': {

@@ -113,6 +113,7 @@ def on_the_owner(shell, running):
     return shell.on(running.alpha)
 
 
+@pytest.mark.ci
 def test_every_cmdlet_has_examples_that_work(ps):
     helps = ps("""Get-Command -Module Failoverd -CommandType Function | ForEach-Object {
         @{ Codes = @((Get-Help $_.Name).examples.example.code) } }""")
@@ -166,6 +167,7 @@ def test_what_if_shows_the_plan_and_gives_no_command(ps):
     assert ps(given) == before
 
 
+@pytest.mark.ci
 def test_errors_are_records_of_the_cmdlet(ps):
     for code, error in {
         "Get-FailoverdRole db": "NotFound,Get-FailoverdRole: cluster local has no role 'db'",
@@ -192,6 +194,7 @@ def test_objects_of_a_remote_session_select(ps):
     ) == ["web"]
 
 
+@pytest.mark.ci
 def test_arguments_arrive_as_they_are(ps, running):
     reason = 'MSSQL$A "b c" \\"d C:\\'
     ps(f"Suspend-FailoverdResource app -Reason '{reason}'")

@@ -70,6 +70,7 @@ def parameters_used(root):
     }
 
 
+@pytest.mark.ci
 def test_export_has_only_the_values_that_are_used(tmp_path):
     script, out, used = tmp_path / "export.ps1", tmp_path / "out.json", parameters_used(ROOT)
     text = Path(ROOT, "scripts/windows/export-wsfc.ps1").read_text()
@@ -84,6 +85,7 @@ def test_export_has_only_the_values_that_are_used(tmp_path):
     assert values["Pin"] and not values["Aliases"]
 
 
+@pytest.mark.ci
 def test_windows_powershell_can_read_every_file(tmp_path):
     files, new = list(ROOT.glob("scripts/**/*.ps*1")), tmp_path / "new.ps1"
     new.write_text("$a ? 1 : 2\n$a ?? 1\na && b\n$IsWindows\nConvertFrom-Json -AsHashtable\n")
@@ -106,6 +108,7 @@ def test_fence_hyperv(tmp_path, values, status, text):
     assert done.returncode == status and text in done.stdout, done
 
 
+@pytest.mark.ci
 def test_the_workflows_are_valid():
     workflows = sorted(ROOT.glob(".github/workflows/*"))
     assert workflows

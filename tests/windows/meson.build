@@ -36,7 +36,7 @@ test('firewall', python, suite: 'unit', is_parallel: false, timeout: 120,
   args: [files('firewall.py'), failoverd_exe, shared_module('fake_firewall', 'fake_firewall.c')])
 if has_msi
   test('installer', python, args: [files('installer.py'), actor, msi_words],
-    suite: 'unit', is_parallel: false, timeout: 480)
+    suite: ['unit', 'release'], is_parallel: false, timeout: 480)
 endif
 test('event_log', python, args: [files('event_log.py'), failoverd_exe, actor],
   suite: 'unit', is_parallel: false, timeout: 240)
@@ -44,18 +44,18 @@ test('roles', python, args: [files('roles.py'), failoverd_exe, actor,
     files('../../examples/windows/ssis-service-own-settings.ini')],
   suite: 'unit', is_parallel: false, timeout: 240)
 test('matches', python, args: [files('matches.py'), failoverd_exe],
-  suite: 'unit', is_parallel: false, timeout: 240)
+  suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 with_fake_lsa = executable('with_fake_lsa', '../../daemon/main.c', 'fake_lsa.c',
   dependencies: daemon)
 test('share', python, args: [files('share.py'), with_fake_lsa],
   suite: 'unit', is_parallel: false, timeout: 240)
 test('accounts', python, args: [files('accounts.py'), with_fake_lsa, actor, failoverd_exe],
-  suite: 'unit', is_parallel: false, timeout: 240)
+  suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('shutdown', python, args: [files('shutdown.py'), failoverd_exe],
-  suite: 'unit', is_parallel: false, timeout: 240)
+  suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('dependencies', python, args: [files('dependencies.py'), failoverd_exe, actor],
-  suite: 'unit', is_parallel: false, timeout: 240)
+  suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 executable('product', 'product.c', link_args: '-lws2_32') # for tests/mixed
-test('examples', python, suite: 'unit', is_parallel: false, timeout: 360,
+test('examples', python, suite: ['unit', 'release'], is_parallel: false, timeout: 360,
   args: [files('examples.py'), failoverd_exe, actor,
     meson.project_source_root() / 'examples/windows'])

@@ -17,6 +17,7 @@ import socket
 import stat
 import subprocess
 import sys
+import tempfile
 import time
 from pathlib import Path
 
@@ -42,8 +43,7 @@ key = {key}
 def run(program, *words, expected=0):
     """What it prints; into a file, for what it starts may keep a pipe open. Any exit code will do
     if None is `expected`."""
-    said = Path(os.environ["WINEPREFIX"]) / "said"
-    with said.open("w") as out:
+    with tempfile.NamedTemporaryFile() as out:
         done = subprocess.run(
             ["wine", program, *words],
             stdin=subprocess.DEVNULL,
@@ -52,7 +52,7 @@ def run(program, *words, expected=0):
             timeout=PATIENCE_S,
             check=False,
         )
-    text = said.read_text()
+        text = Path(out.name).read_text()
     assert expected in (None, done.returncode), f"{words}: {done.returncode}\n{text}"
     return text
 

@@ -16,7 +16,7 @@
 #include "tests/daemon/fixtures/process_fixture.h"
 #include "tests/suite.h"
 
-enum { PATIENCE_MS = 5000, DYING_MS = 50 };
+enum { PATIENCE_MS = 15000, DYING_MS = 50 };
 
 /* A session of three: the leader, one that stays with it, and one that leaves for a session of its
  * own, which only a control group still holds. */

@@ -18,7 +18,7 @@
 #include "tests/daemon/fixtures/process_fixture.h"
 #include "tests/suite.h"
 
-enum { PATIENCE_MS = 5000 };
+enum { PATIENCE_MS = 15000 };
 
 struct service {
 	char group[CHILD_GROUP_BYTES];

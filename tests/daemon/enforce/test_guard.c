@@ -20,7 +20,9 @@
 #include "tests/daemon/fixtures/shared_memory_fixture.h"
 #include "tests/suite.h"
 
-enum { ROLE = 7, PATIENCE_MS = 10000, LATE_MS = 100, EXIT_LOST = 9 };
+enum { ROLE = 7, PATIENCE_MS = 10000, EXIT_LOST = 9 };
+/* A guard that is not woken sleeps for at least LATE_MS beyond the end of the lease. */
+enum { LEASE_MS = 200, LATE_MS = 700 };
 
 /* --- the worker */
 
@@ -49,11 +51,17 @@ static struct shared_memory *map(const char *directory)
 	return memory;
 }
 
-static void add_sleeper(struct shared_memory *memory)
+static struct ledger_entry new_sleeper(void)
 {
 	struct ledger_entry entry = {.kind = LEDGER_CHILD, .role = ROLE, .resource = "db"};
 	entry.child.pid = start_sleeper(&entry.child.started);
-	(void)ledger_add(memory, &entry);
+	return entry;
+}
+
+static void add_sleeper(struct shared_memory *memory)
+{
+	const struct ledger_entry sleeper = new_sleeper();
+	(void)ledger_add(memory, &sleeper);
 }
 
 /* Waits until the guard sleeps for long, adds something under a short lease and does no more.
@@ -61,13 +69,14 @@ static void add_sleeper(struct shared_memory *memory)
 static void hang_with_something_new(const char *directory, struct guard_channel *channel)
 {
 	struct shared_memory *memory = map(directory);
+	const struct ledger_entry sleeper = new_sleeper();
 	while (atomic_load(&memory->guard_looks_at) <
-	       instant_plus(platform_now(), span_ms(5 * LATE_MS)).ns)
+	       instant_plus(platform_now(), span_ms(LEASE_MS + LATE_MS)).ns)
 		(void)poll(NULL, 0, 1);
-	struct instant end = instant_plus(platform_now(), span_ms(LATE_MS));
+	struct instant end = instant_plus(platform_now(), span_ms(LEASE_MS));
 	if (shared_memory_set_lease(memory, ROLE, end, span_ms(0)))
 		guard_channel_wake(channel);
-	add_sleeper(memory);
+	(void)ledger_add(memory, &sleeper);
 	(void)alarm(PATIENCE_MS / 1000);
 	for (;;)
 		(void)pause();

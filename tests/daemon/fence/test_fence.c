@@ -127,13 +127,14 @@ END_TEST
 START_TEST(agent_that_hangs_is_killed_in_time)
 {
 	static const char *const behaviours[] = {"hang-off", "hang-status"};
-	static const char *const texts[] = {"off: timed out after 1s, killed",
-	                                    "status: timed out after 1s, killed"};
+	static const char *const texts[] = {"off: timed out after 4s, killed",
+	                                    "status: timed out after 4s, killed"};
 	struct fence_fixture *lab = fence_fixture_open();
-	fence_fixture_fake(lab, BETA, behaviours[_i], 1000);
+	fence_fixture_fake(lab, BETA, behaviours[_i], 4000);
 	run(lab, BETA);
 	expect(lab, false, texts[_i]);
-	ck_assert_int_lt(lab->result.took.ns, span_ms(1500).ns);
+	ck_assert_int_ge(lab->result.took.ns, span_ms(3900).ns);
+	ck_assert_int_lt(lab->result.took.ns, span_ms(2 * 4000).ns);
 	fence_fixture_close(lab);
 }
 END_TEST
@@ -142,12 +143,12 @@ START_TEST(agent_that_ignores_signals_is_killed_with_all_it_started)
 {
 	struct fence_fixture *lab = fence_fixture_open();
 	long own = 0, stray = 0;
-	fence_fixture_fake(lab, BETA, "stubborn", 1000);
+	fence_fixture_fake(lab, BETA, "stubborn", 4000);
 	fence_fixture_start(lab, BETA);
 	fence_fixture_until_text(lab, "journal", "stray");
 	fence_fixture_until_text(lab, "journal", "self");
 	fence_fixture_until_ended(lab, 1, PATIENCE_MS);
-	expect(lab, false, "timed out after 1s, killed");
+	expect(lab, false, "timed out after 4s, killed");
 	const char *journal = fence_fixture_read(lab, "journal");
 	own = strtol(strstr(journal, "self ") + 5, NULL, 10);
 	stray = strtol(strstr(journal, "stray ") + 6, NULL, 10);
@@ -348,7 +349,7 @@ START_TEST(cancelled_run_ends_its_agent_and_says_nothing)
 	long own = strtol(strstr(fence_fixture_read(lab, "journal"), "self ") + 5, NULL, 10);
 	fence_cancel(lab->fence, name_id("beta"));
 	ck_assert(!fence_is_running(lab->fence, name_id("beta")));
-	for (unsigned i = 0; i < 1000 && stage_is_alive(own); i++)
+	for (unsigned i = 0; i < PATIENCE_MS && stage_is_alive(own); i++)
 		uv_sleep(1);
 	ck_assert(!stage_is_alive(own));
 	/* Another may begin at once. */

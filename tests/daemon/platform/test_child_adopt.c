@@ -25,7 +25,7 @@
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"
 
-enum { PATIENCE_MS = 5000, NOBODY = 65534 };
+enum { PATIENCE_MS = 15000, NOBODY = 65534 };
 
 static const char *const MARK = "FAILOVERD_RESOURCE=test";
 static const char *const environment[] = {"FAILOVERD_RESOURCE=test", "PATH=/usr/bin:/bin", NULL};

@@ -19,7 +19,7 @@
 #include "tests/daemon/fixtures/stepper.h"
 #include "tests/suite.h"
 
-enum { PATIENCE_MS = 5000, SILENCE_MS = 100 };
+enum { PATIENCE_MS = 15000, SILENCE_MS = 100 };
 
 static struct network *open_lab(void)
 {

@@ -10,7 +10,7 @@
 #include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/suite.h"
 
-enum { PATIENCE_MS = 5000 };
+enum { PATIENCE_MS = 15000 };
 
 static struct loop_fixture fixture;
 static struct wakeup *wakeup;

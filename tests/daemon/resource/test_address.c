@@ -406,7 +406,7 @@ int main(void)
 	};
 	const struct suite suite = {
 	    .name = "address",
-	    .seconds = 30,
+	    .seconds = 60,
 	    .is_possible = net_fixture_is_possible,
 	};
 	return suite_run(&suite, tests);

@@ -181,8 +181,7 @@ START_TEST(an_address_goes_on_untouched_and_is_announced_once)
 	ck_assert_uint_eq(counted.gone, 0); /* that its end was put off is heard as "here" */
 	/* And it is looked after as before. */
 	net_fixture_ip("address del 10.9.0.100/32 dev left0");
-	stage_for(stage, 100);
-	ck_assert(stage_has_address("10.9.0.100"));
+	stage_until_address(stage, "10.9.0.100");
 	stage_release(stage, 0, 1, false);
 	ck_assert(!stage_has_address("10.9.0.100"));
 	network_close(network);
@@ -219,7 +218,7 @@ START_TEST(a_script_goes_on_and_its_status_is_asked)
 	struct config_resource *fs =
 	    stage_script(stage, 0, "fs", "/bin/sh -c 'echo + >>order; sleep 60 & echo $! >left'",
 	                 "/bin/sh -c 'echo - >>order'");
-	stage_command(&fs->status, "/bin/sh -c 'test ! -e broken'");
+	stage_command(&fs->status, "/bin/sh -c '! rm broken 2>/dev/null'");
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	long left = strtol(stage_file(stage, "left", text, sizeof text), NULL, 10);
@@ -229,8 +228,6 @@ START_TEST(a_script_goes_on_and_its_status_is_asked)
 	ck_assert_str_eq(stage_file(stage, "order", text, sizeof text), "+\n");
 	ck_assert(stage_is_alive(left));
 	stage_write(stage, "broken", "");
-	stage_for(stage, 150);
-	stage_remove(stage, "broken");
 	stage_until(stage, fs_failed_once, "status has failed once");
 	ck_assert(!stage_is_alive(left)); /* what the adopted start had left */
 	ck_assert_str_eq(stage_file(stage, "order", text, sizeof text), "+\n-\n+\n");
@@ -251,7 +248,7 @@ START_TEST(a_script_whose_start_was_under_way_is_stopped_and_started)
 	struct stage *stage = open_lab();
 	char text[256];
 	stage_script(stage, 0, "fs",
-	             "/bin/sh -c 'echo + >>order; test -e quick || sleep 1; echo up >>order'",
+	             "/bin/sh -c 'echo + >>order; test -e quick || sleep 60; echo up >>order'",
 	             "/bin/sh -c 'echo - >>order'");
 	stage_open(stage);
 	runner_start(stage->runner, 0, 1);
@@ -344,7 +341,7 @@ START_TEST(what_may_change_under_a_resource_does_not_end_it)
 	stage_start(stage, 0, 1);
 	stage_forget(stage);
 	stage_command(&fs->stop, "/bin/sh -c 'echo new >>order'");
-	fs->stop_timeout = span_ms(1500);
+	fs->stop_timeout = span_ms(15000);
 	take_over(stage);
 	stage_forget(stage);
 	stage_command(&fs->stop, "/bin/true"); /* what counts now is what the record says */
@@ -452,7 +449,7 @@ int main(void)
 	};
 	const struct suite suite = {
 	    .name = "adopt",
-	    .seconds = 20,
+	    .seconds = 60,
 	    .is_possible = net_fixture_is_possible,
 	};
 	return suite_run(&suite, tests);

@@ -305,7 +305,7 @@ int main(void)
 	};
 	const struct suite suite = {
 	    .name = "apart",
-	    .seconds = 30,
+	    .seconds = 60,
 	    .is_possible = net_fixture_is_possible,
 	    .loops = {{neighbours_hear_the_station_of_the_address_and_no_other, 2},
 	              {it_has_no_other_address_and_no_route_of_a_router, 2},

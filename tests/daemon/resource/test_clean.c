@@ -300,7 +300,7 @@ int main(void)
 	};
 	const struct suite suite = {
 	    .name = "clean",
-	    .seconds = 20,
+	    .seconds = 60,
 	    .is_possible = net_fixture_is_possible,
 	};
 	return suite_run(&suite, tests);

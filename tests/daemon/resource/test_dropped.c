@@ -81,7 +81,7 @@ int main(void)
 	};
 	const struct suite suite = {
 	    .name = "dropped",
-	    .seconds = 20,
+	    .seconds = 60,
 	    .is_possible = net_fixture_is_possible,
 	};
 	return suite_run(&suite, tests);

@@ -90,5 +90,5 @@ int main(void)
 	    a_node_is_fit_while_it_has_the_address,
 	    a_command_that_hangs_finds_nothing,
 	};
-	return suite_run(&(struct suite){.name = "follow", .seconds = 20}, tests);
+	return suite_run(&(struct suite){.name = "follow", .seconds = 60}, tests);
 }

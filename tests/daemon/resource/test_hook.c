@@ -110,7 +110,7 @@ END_TEST
 
 START_TEST(a_hook_that_hangs_after_the_stop_is_killed_and_the_role_released)
 {
-	struct stage *stage = hooked(1500, "hang-after-stop");
+	struct stage *stage = hooked(3000, "hang-after-stop");
 	stage_start(stage, 0, 1);
 	stage_release(stage, 0, 1, false);
 	ck_assert(stage_logged(stage, "role0: hook after-stop: took longer than"));
@@ -330,5 +330,5 @@ int main(void)
 	    a_disk_that_hangs_delays_a_start_but_does_not_prevent_it,
 	    nothing_is_owed_for_a_start_that_only_waited_for_the_disk,
 	};
-	return suite_run(&(struct suite){.name = "hook", .seconds = 30}, tests);
+	return suite_run(&(struct suite){.name = "hook", .seconds = 60}, tests);
 }

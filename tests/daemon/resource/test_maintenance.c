@@ -171,7 +171,6 @@ START_TEST(a_stop_that_never_ends_is_not_escalated_meanwhile)
 	maintain(stage, 3600 * 1000);
 	runner_release(stage->runner, 0, 1, false, (struct span){0});
 	runner_release(stage->runner, 1, 1, false, (struct span){0});
-	stage_for(stage, 4000); /* it takes longer than stage_until waits */
 	stage_until(stage, are_both_stuck, "both are stuck");
 	ck_assert_uint_eq(stage->roles[0].stuck, 0);
 	stage_close(stage);
@@ -188,5 +187,5 @@ int main(void)
 	    maintenance_of_another_boot_is_over,
 	    a_stop_that_never_ends_is_not_escalated_meanwhile,
 	};
-	return suite_run(&(struct suite){.name = "maintenance", .seconds = 20}, tests);
+	return suite_run(&(struct suite){.name = "maintenance", .seconds = 60}, tests);
 }

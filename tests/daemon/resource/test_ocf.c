@@ -262,12 +262,12 @@ START_TEST(an_agent_that_hangs_or_talks_without_end_is_a_failure_and_leaves_noth
 	              "monitor) [ -e $d/up ] || exit 7; yes | head -c 10000000; sleep 60 ;;\n"
 	              "esac");
 	data->restarts = 0;
-	data->status_timeout = span_ms(500);
+	data->status_timeout = span_ms(2000);
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	stage->now = &stage->roles[0];
 	stage_until(stage, stage_has_failed, "the role fails");
-	ck_assert_str_eq(stage->now->why, "resource data: status took longer than 500ms");
+	ck_assert_str_eq(stage->now->why, "resource data: status took longer than 2s");
 	long pid = strtol(stage_file(stage, "pid", text, sizeof text), NULL, 10);
 	ck_assert(stage_is_alive(pid));
 	stage_release(stage, 0, 1, false);
@@ -483,7 +483,7 @@ int main(void)
 	};
 	const struct suite suite = {
 	    .name = "ocf",
-	    .seconds = 20,
+	    .seconds = 60,
 	    .loops = {{an_exit_status_is_explained, sizeof failures / sizeof *failures}},
 	};
 	return suite_run(&suite, tests);

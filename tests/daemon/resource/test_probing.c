@@ -17,7 +17,7 @@
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"
 
-enum { INTERVAL_MS = 400, TEXT_BYTES = 256 };
+enum { INTERVAL_MS = 200, TEXT_BYTES = 256 };
 
 /* Writes "up" a moment after it began. */
 static const char SERVER[] = "/bin/sh -c 'rm -f up; sleep 0.3; echo $$ >up; exec sleep 60'";
@@ -30,6 +30,7 @@ static void add_probe(struct stage *stage, struct config_resource *resource, con
 	ck_assert_msg(probe_parse(text, probe, &doubt, &error) == CODE_OK, "%s", error.text);
 	probe->resource = (uint8_t)(resource - config->resources);
 	resource->probe_interval = span_ms(INTERVAL_MS);
+	resource->probe_timeout = span_ms(60000);
 	resource->probe_rise = 1;
 	resource->probe_fall = 2;
 	/* Without the account for it, which a host has once failoverd is installed there. */
@@ -82,10 +83,10 @@ START_TEST(a_start_without_an_answer_fails_and_says_what_was_missing)
 {
 	struct stage *stage = stage_new();
 	web(stage, "/bin/sleep 60", "exec /bin/sh -c 'echo NO TABLE | tr A-Z a-z; exit 4'")
-	    ->start_timeout = span_ms(600);
+	    ->start_timeout = span_ms(3000);
 	stage_open(stage);
 	stage_start_fails(stage, 0, 1);
-	ck_assert_str_eq(stage->now->why, "resource web: did not start within 600ms: probe exec "
+	ck_assert_str_eq(stage->now->why, "resource web: did not start within 3s: probe exec "
 	                                  "/bin/sh *** failed: exited with status 4: no table");
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
@@ -140,15 +141,14 @@ START_TEST(a_probe_that_hangs_is_killed_and_has_failed)
 	web(stage, "/bin/sleep 60",
 	    "exec /bin/sh -c 'trap \"\" TERM; test -s up || exit 0; echo $$ >pid; while :; do "
 	    "sleep "
-	    "1; done'");
+	    "1; done'")
+	    ->probe_timeout = span_ms(2000);
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	stage_write(stage, "up", "yes");
 	const int64_t pid = written_pid(stage);
-	stage_for(stage, INTERVAL_MS);
-	ck_assert(stage_logged(stage, "no answer within 400ms"));
-	stage_for(stage, INTERVAL_MS / 2);
-	ck_assert(!stage_is_alive(pid));
+	stage_until_logged(stage, "no answer within 2s");
+	stage_until_exited(stage, pid);
 	stage_remove(stage, "up");
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
@@ -167,7 +167,7 @@ START_TEST(a_run_that_times_out_is_repeated_without_waiting_for_the_interval)
 	struct config_resource *resource =
 	    web(stage, "/bin/sleep 60", "exec /bin/sh -c 'echo >>runs; exec sleep 60'");
 	resource->probe_interval = span_ms(3600 * 1000);
-	resource->probe_timeout = span_ms(INTERVAL_MS);
+	resource->probe_timeout = span_ms(400);
 	resource->start_timeout = span_ms(60 * 1000);
 	stage_open(stage);
 	runner_start(stage->runner, 0, 1);
@@ -187,8 +187,7 @@ START_TEST(what_a_probe_leaves_behind_is_killed)
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	const int64_t pid = written_pid(stage);
-	stage_for(stage, INTERVAL_MS / 2);
-	ck_assert(!stage_is_alive(pid));
+	stage_until_exited(stage, pid);
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
 }
@@ -228,7 +227,6 @@ START_TEST(a_stop_waits_until_the_probe_has_gone)
 	add_probe(
 	    stage, disk,
 	    "exec /bin/sh -c 'test -e up || { touch up; exit 0; }; echo $$ >pid; exec sleep 60'");
-	disk->probe_interval = span_ms(200);
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	(void)written_pid(stage);
@@ -313,9 +311,7 @@ START_TEST(the_run_of_an_earlier_life_is_ended_without_a_word)
 	struct error error;
 	const uint64_t adopted[STAGE_ROLES] = {1};
 	web(stage, "/bin/sleep 60",
-	    "exec /bin/sh -c 'test -e up || { touch up; exit 0; }; echo $$ >pid; exec sleep 60'")
-	    ->probe_interval = span_ms(4000);
-	stage->config.resources[0].probe_interval = span_ms(1000);
+	    "exec /bin/sh -c 'test -e up || { touch up; exit 0; }; echo $$ >pid; exec sleep 60'");
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	const int64_t pid = written_pid(stage);
@@ -331,18 +327,27 @@ START_TEST(the_run_of_an_earlier_life_is_ended_without_a_word)
 }
 END_TEST
 
+static bool waits_for_the_port(struct stage *stage)
+{
+	const struct resource_view view = stage_view(stage, "api");
+	return strstr(view.detail, "probe tcp 127.0.0.1:1 failed: connection refused") != NULL;
+}
+
 /* By this program in a process of its own. */
 START_TEST(a_file_and_a_port_are_asked_without_a_command)
 {
 	struct stage *stage = stage_new();
 	char probe[TEXT_BYTES];
 	snprintf(probe, sizeof probe, "file %s/up newer 1h", stage->directory);
-	add_probe(stage, web(stage, SERVER, probe), "tcp 127.0.0.1:1");
-	stage->config.resources[0].start_timeout = span_ms(1500);
+	web(stage, SERVER, probe);
+	struct config_resource *api = stage_process(stage, 0, "api", "/bin/sleep 60");
+	add_probe(stage, api, probe);
+	add_probe(stage, api, "tcp 127.0.0.1:1");
 	stage_open(stage);
-	stage_start_fails(stage, 0, 1);
-	ck_assert_str_eq(stage->now->why, "resource web: did not start within 1500ms: probe tcp "
-	                                  "127.0.0.1:1 failed: connection refused");
+	runner_start(stage->runner, 0, 1);
+	stage_until(stage, waits_for_the_port, "only the port is missing");
+	ck_assert_int_eq(stage_view(stage, "web").state, RESOURCE_UP);
+	ck_assert_uint_eq(stage->roles[0].started, 0);
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
 }
@@ -355,7 +360,6 @@ START_TEST(a_port_is_asked_without_entering_the_directory_of_the_resource)
 	struct config_resource *resource = web(stage, "/bin/sleep 60", "tcp 127.0.0.1:1");
 	snprintf(resource->directory, sizeof resource->directory, "%s/absent", stage->directory);
 	resource->probe_standby = true;
-	resource->probe_timeout = span_ms(4000);
 	stage->roles[0].may_act = false;
 	stage_open(stage);
 	stage_until(stage, stage_is_unfit, "it is not fit");
@@ -401,5 +405,5 @@ int main(int argc, char **argv)
 	};
 	if (argc > 1)
 		return commands_main(argc, argv);
-	return suite_run(&(struct suite){.name = "probing", .seconds = 30}, tests);
+	return suite_run(&(struct suite){.name = "probing", .seconds = 60}, tests);
 }

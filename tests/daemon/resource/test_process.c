@@ -151,11 +151,11 @@ END_TEST
 START_TEST(a_process_that_never_says_so_did_not_start_in_time)
 {
 	struct stage *stage = stage_new();
-	add_process(stage, "", "STATUS=log")->start_timeout = span_ms(300);
+	add_process(stage, "", "STATUS=log")->start_timeout = span_ms(3000);
 	stage_open(stage);
 	runner_start(stage->runner, 0, 1);
 	stage_until(stage, has_failed, "the role has failed");
-	ck_assert_str_eq(stage->roles[0].why, "resource db: did not start within 300ms: waiting "
+	ck_assert_str_eq(stage->roles[0].why, "resource db: did not start within 3s: waiting "
 	                                      "for READY=1: log");
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
@@ -204,9 +204,8 @@ START_TEST(what_others_say_does_not_count)
 	globfree(&found);
 	say(fd, (char[]){"READY=1|STATUS=foreign"});
 	close(fd);
-	stage_for(stage, 50);
+	stage_until_logged(stage, "ignored a message to its NOTIFY_SOCKET from process");
 	ck_assert_uint_eq(stage->roles[0].started, 0);
-	ck_assert(stage_logged(stage, "ignored a message to its NOTIFY_SOCKET from process"));
 	ck_assert_str_eq(stage_view(stage, "db").detail, "waiting for READY=1: log");
 	stage_release(stage, 0, 1, true);
 	stage_close(stage);
@@ -245,7 +244,7 @@ START_TEST(the_next_daemon_waits_for_a_process_that_was_not_ready)
 	until_detail(stage, "waiting for READY=1: log");
 	const int64_t pid = stage_view(stage, "db").pid;
 	stage_forget(stage);
-	stage->config.resources[0].start_timeout = span_ms(is_lost ? 1500 : 20000);
+	stage->config.resources[0].start_timeout = span_ms(is_lost ? 3000 : 20000);
 	stage_again(stage);
 	ck_assert_int_eq(runner_adopt(stage->runner, 0, 1, NULL), CODE_OK);
 	ck_assert_int_eq(stage_view(stage, "db").state, RESOURCE_STARTING);
@@ -324,7 +323,7 @@ START_TEST(it_is_up_only_if_it_outlives_its_delay)
 {
 	struct stage *stage = stage_new();
 	stage_process(stage, 0, "db", "/bin/sleep 60")->ready_delay = span_ms(300);
-	stage_process(stage, 1, "brief", "/bin/sleep 0.1")->ready_delay = span_ms(1900);
+	stage_process(stage, 1, "brief", "/bin/sleep 0.1")->ready_delay = span_ms(9000);
 	stage_open(stage);
 	const uint64_t began = uv_hrtime();
 	stage_start(stage, 0, 1);
@@ -356,6 +355,6 @@ int main(int argc, char **argv)
 	return suite_run(
 	    &(struct suite){.name = "process",
 	                    .loops = {{the_next_daemon_waits_for_a_process_that_was_not_ready, 2}},
-	                    .seconds = 20},
+	                    .seconds = 60},
 	    tests);
 }

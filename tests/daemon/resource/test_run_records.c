@@ -313,5 +313,5 @@ int main(void)
 	    other_files_of_the_directory_are_left_alone,
 	    a_record_that_is_removed_during_the_scan_is_left_out,
 	};
-	return suite_run(&(struct suite){.name = "leftovers", .seconds = 30}, tests);
+	return suite_run(&(struct suite){.name = "leftovers", .seconds = 60}, tests);
 }

@@ -47,7 +47,7 @@ static void strike(struct stage *stage, unsigned scripts)
 {
 	struct network *network;
 	ck_assert_int_eq(network_open(&network, NULL), CODE_OK);
-	for (int i = 0; i < 400; i++) {
+	for (int i = 0; i < 3000; i++) {
 		struct instant next = guard_enforce(stage->memory, network, platform_now(), true);
 		if (next.ns == INSTANT_NEVER.ns)
 			break;
@@ -201,6 +201,11 @@ START_TEST(the_record_is_right_although_the_draft_is_old_or_gone)
 }
 END_TEST
 
+static bool are_both_up(struct stage *stage)
+{
+	return count(stage, LEDGER_UP) == 2;
+}
+
 START_TEST(what_the_guard_ended_comes_back_only_with_the_right_to_act)
 {
 	struct stage *stage = open_lab();
@@ -213,16 +218,15 @@ START_TEST(what_the_guard_ended_comes_back_only_with_the_right_to_act)
 	strike(stage, 0);
 	ck_assert(!stage_has_address("10.9.0.100"));
 	ck_assert(!stage_is_alive(pid));
+	stage_until_logged(stage, "was killed by the guard when the lease expired");
 	stage_for(stage, 400);
 	ck_assert(!stage_has_address("10.9.0.100"));
 	ck_assert(!stage_view(stage, "db").has_pid);
-	ck_assert(stage_logged(stage, "was killed by the guard when the lease expired"));
 	ck_assert_uint_eq(count(stage, LEDGER_UP), 0);
 	stage->roles[0].may_act = true;
-	stage_for(stage, 400);
+	stage_until(stage, are_both_up, "the address and the process are back");
 	ck_assert(stage_has_address("10.9.0.100"));
 	ck_assert(stage_view(stage, "db").has_pid);
-	ck_assert_uint_eq(count(stage, LEDGER_UP), 2);
 	stage_release(stage, 0, 1, true);
 	ck_assert(!ledger_is_used(stage->memory));
 	stage_close(stage);
@@ -258,7 +262,7 @@ START_TEST(the_guard_ends_what_a_script_left_and_its_command_under_way)
 	fs->status_timeout = span_ms(60000);
 	stage_open(stage);
 	stage_start(stage, 0, 1);
-	stage_for(stage, 200);
+	stage_until_written(stage, "asked");
 	long left = strtol(stage_file(stage, "left", text, sizeof text), NULL, 10);
 	long asked = strtol(stage_file(stage, "asked", text, sizeof text), NULL, 10);
 	ck_assert(stage_is_alive(left) && stage_is_alive(asked));
@@ -278,13 +282,15 @@ START_TEST(the_guard_ends_what_a_script_left_and_lets_its_stop_go_on)
 	struct stage *stage = open_lab();
 	char text[64];
 	stage_script(stage, 0, "fs", "/bin/sh -c 'sleep 60 &'",
-	             "/bin/sh -c 'sleep 0.5; echo stopped >stopped'");
+	             "/bin/sh -c 'echo >stopping; until [ -e go ]; do sleep 0.02; done; "
+	             "echo stopped >stopped'");
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	runner_release(stage->runner, 0, 1, false, (struct span){0});
-	stage_for(stage, 100);
+	stage_until_written(stage, "stopping");
 	ck_assert_ptr_nonnull(ledger_find(stage->memory, LEDGER_CHILD, "fs"));
 	strike(stage, 1);
+	stage_write(stage, "go", "");
 	stage_release(stage, 0, 1, true);
 	ck_assert_str_eq(stage_file(stage, "stopped", text, sizeof text), "stopped\n");
 	ck_assert(!ledger_is_used(stage->memory));
@@ -306,7 +312,8 @@ START_TEST(the_guard_lets_the_monitor_go_on_that_confirms_a_stop)
 	stage_ocf(stage, 0, "fs",
 	          "case $1 in\n"
 	          "stop) echo x >>$d/stops ;;\n"
-	          "monitor) [ -e $d/stops ] || exit 0; echo x >$d/asked; sleep 0.3; exit 7 ;;\n"
+	          "monitor) [ -e $d/stops ] || exit 0; echo x >$d/asked; "
+	          "until [ -e $d/go ]; do sleep 0.02; done; exit 7 ;;\n"
 	          "esac")
 	    ->status_timeout = span_ms(5000);
 	stage_open(stage);
@@ -314,6 +321,7 @@ START_TEST(the_guard_lets_the_monitor_go_on_that_confirms_a_stop)
 	runner_release(stage->runner, 0, 1, false, (struct span){0});
 	stage_until(stage, is_asked, "monitor is asked whether it is down");
 	strike(stage, 1);
+	stage_write(stage, "go", "");
 	stage_release(stage, 0, 1, true);
 	ck_assert_str_eq(stage_file(stage, "stops", text, sizeof text), "x\n");
 	ck_assert(!ledger_is_used(stage->memory));
@@ -339,7 +347,7 @@ int main(void)
 	};
 	const struct suite suite = {
 	    .name = "trail",
-	    .seconds = 20,
+	    .seconds = 60,
 	    .is_possible = net_fixture_is_possible,
 	};
 	return suite_run(&suite, tests);

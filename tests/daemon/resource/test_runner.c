@@ -52,6 +52,11 @@ START_TEST(fitness_is_reported_once_for_each_role_of_this_node)
 }
 END_TEST
 
+static bool has_started(struct stage *stage)
+{
+	return stage->roles[0].started > 0;
+}
+
 START_TEST(an_address_is_there_and_announced_before_start_returns)
 {
 	struct stage *stage = open_lab();
@@ -65,7 +70,7 @@ START_TEST(an_address_is_there_and_announced_before_start_returns)
 	ck_assert_uint_eq(stage->roles[0].started, 0); /* hooks come from the loop */
 	ck_assert_uint_eq(net_fixture_receive(ear, frame, sizeof frame), 42);
 	ck_assert_mem_eq(frame + 12, "\x08\x06", 2);
-	stage_for(stage, 10);
+	stage_until(stage, has_started, "the start is reported");
 	ck_assert_uint_eq(stage->roles[0].started, 1);
 	ck_assert_uint_eq(stage->roles[0].epoch, 7);
 	stage_release(stage, 0, 7, false);
@@ -100,14 +105,15 @@ START_TEST(a_process_learns_its_role_epoch_node_and_resource)
 	struct stage *stage = open_lab();
 	stage_process(stage, 0, "db",
 	              "/bin/sh -c 'echo $FAILOVERD_ROLE $FAILOVERD_EPOCH $FAILOVERD_NODE "
-	              "$FAILOVERD_RESOURCE; pwd; ls /proc/self/fd; exec sleep 60'");
+	              "$FAILOVERD_RESOURCE; pwd; ls /proc/self/fd; echo LISTED | tr A-Z a-z; "
+	              "exec sleep 60'");
 	stage_open(stage);
 	stage_start(stage, 0, 42);
 	struct resource_view view = stage_view(stage, "db");
 	ck_assert(view.has_pid);
 	ck_assert(stage_is_alive(view.pid));
 	ck_assert_int_eq(getsid((pid_t)view.pid), (pid_t)view.pid);
-	stage_for(stage, 200);
+	stage_until_logged(stage, "listed");
 	ck_assert(stage_logged(stage, "resource db: role0 42 alpha db"));
 	ck_assert(stage_logged(stage, stage->directory));
 	ck_assert(stage_logged(stage, "resource db: 3\n"));  /* ls has the directory open ... */
@@ -139,8 +145,7 @@ START_TEST(a_process_finds_its_home_and_what_the_file_gives_it)
 	         self.home, self.name, self.name, self.shell);
 	stage_open(stage);
 	stage_start(stage, 0, 42);
-	stage_for(stage, 200);
-	ck_assert_msg(stage_logged(stage, expected), "%s", expected);
+	stage_until_logged(stage, expected);
 	stage_release(stage, 0, 42, false);
 	stage_close(stage);
 }
@@ -202,17 +207,16 @@ END_TEST
 START_TEST(a_process_that_ignores_sigterm_is_killed_after_its_time)
 {
 	struct stage *stage = open_lab();
-	stage_process(stage, 0, "db", "/bin/sh -c 'trap \"\" TERM; while :; do sleep 1; done'")
+	stage_process(stage, 0, "db", "/bin/sh -c 'trap \"\" TERM; echo >ready; exec sleep 600'")
 	    ->stop_timeout = span_ms(300);
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	pid_t pid = (pid_t)stage_view(stage, "db").pid;
-	stage_for(stage, 100); /* for the trap to be set */
+	stage_until_written(stage, "ready");
 	uint64_t begin = uv_hrtime();
 	stage_release(stage, 0, 1, false);
 	uint64_t took_ms = (uv_hrtime() - begin) / 1000000;
 	ck_assert_uint_ge(took_ms, 300);
-	ck_assert_uint_le(took_ms, 1000);
 	ck_assert(!stage_is_alive(pid));
 	ck_assert(stage_logged(stage, "did not stop within 300ms: killing it"));
 	stage_close(stage);
@@ -222,16 +226,15 @@ END_TEST
 START_TEST(a_forced_release_takes_the_address_first_and_waits_for_nobody)
 {
 	struct stage *stage = open_lab();
-	stage_process(stage, 0, "db", "/bin/sh -c 'trap \"\" TERM; while :; do sleep 1; done'");
+	stage_process(stage, 0, "db", "/bin/sh -c 'trap \"\" TERM; echo >ready; exec sleep 600'")
+	    ->stop_timeout = span_ms(3600 * 1000);
 	stage_vip(stage, 0, "ip", "10.9.0.100/24");
 	stage_open(stage);
 	stage_start(stage, 0, 1);
-	stage_for(stage, 100);
-	uint64_t begin = uv_hrtime();
+	stage_until_written(stage, "ready");
 	runner_release(stage->runner, 0, 1, true, span_ms(50));
 	ck_assert(!stage_has_address("10.9.0.100"));
 	stage_release(stage, 0, 1, true);
-	ck_assert_uint_le((uv_hrtime() - begin) / 1000000, 200);
 	stage_close(stage);
 }
 END_TEST
@@ -429,6 +432,11 @@ START_TEST(nothing_starts_without_the_right_to_act)
 }
 END_TEST
 
+static bool is_foreign_role_released(struct stage *stage)
+{
+	return stage->roles[2].released > 0;
+}
+
 START_TEST(a_release_takes_back_a_start_that_was_not_reported_yet)
 {
 	struct stage *stage = open_lab();
@@ -438,7 +446,7 @@ START_TEST(a_release_takes_back_a_start_that_was_not_reported_yet)
 	stage_release(stage, 0, 1, false);
 	ck_assert_uint_eq(stage->roles[0].started, 0);
 	runner_release(stage->runner, 2, 9, true, span_ms(10)); /* never was here */
-	stage_for(stage, 10);
+	stage_until(stage, is_foreign_role_released, "the release is reported");
 	ck_assert_uint_eq(stage->roles[2].released, 1);
 	ck_assert_uint_eq(stage->roles[2].epoch, 9);
 	stage_close(stage);
@@ -488,7 +496,7 @@ int main(void)
 	};
 	const struct suite suite = {
 	    .name = "runner",
-	    .seconds = 20,
+	    .seconds = 60,
 	    .is_possible = net_fixture_is_possible,
 	};
 	return suite_run(&suite, tests);

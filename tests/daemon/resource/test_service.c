@@ -125,14 +125,14 @@ START_TEST(a_watch_may_go_on_for_as_long_as_it_writes)
 {
 	struct stage *stage = stage_new();
 	struct config_resource *app = add_service(stage, 0, "app");
-	stage_command(&app->watch, "/bin/sh -c 'for i in $(seq 12); do echo; sleep 0.1; done; "
+	stage_command(&app->watch, "/bin/sh -c 'for i in $(seq 32); do echo; sleep 0.1; done; "
 	                           "echo $i >lines; exec sleep 60'");
-	app->watch_timeout = span_ms(1000);
+	app->watch_timeout = span_ms(3000);
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	stage_until(stage, stage_has_failed, "the role fails");
-	ck_assert_str_eq(stage->now->why, "resource app: status took longer than 1s");
-	ck_assert_int_eq(number_in(stage, "lines"), 12);
+	ck_assert_str_eq(stage->now->why, "resource app: status took longer than 3s");
+	ck_assert_int_eq(number_in(stage, "lines"), 32);
 	ck_assert(!stage_logged(stage, "resource app: \n"));
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
@@ -149,5 +149,5 @@ int main(int count, char **words)
 	};
 	if (count == 5 && strcmp(words[3], "await") == 0)
 		return await(words[4]);
-	return suite_run(&(struct suite){.name = "service", .seconds = 20}, tests);
+	return suite_run(&(struct suite){.name = "service", .seconds = 60}, tests);
 }

@@ -70,5 +70,5 @@ int main(void)
 	    a_script_learns_why_it_runs,
 	    a_process_learns_why_it_starts_and_nothing_of_an_owner_nobody_knows,
 	};
-	return suite_run(&(struct suite){.name = "task environment", .seconds = 20}, tests);
+	return suite_run(&(struct suite){.name = "task environment", .seconds = 60}, tests);
 }

@@ -41,6 +41,13 @@ static unsigned count_announcements(int ear)
 	}
 }
 
+/* If the announcements never come, the time limit of Check fails the test. */
+static void await_announcements(struct stage *stage, int ear, unsigned wanted)
+{
+	for (unsigned count = 0; count < wanted; count += count_announcements(ear))
+		stage_for(stage, 10);
+}
+
 START_TEST(an_address_is_announced_in_a_burst_of_five)
 {
 	struct stage *stage = open_lab();
@@ -129,8 +136,7 @@ START_TEST(carrier_that_comes_back_begins_a_new_burst)
 	net_fixture_ip("link set right0 up");
 	int ear = net_fixture_listen("right0");
 	stage_until(stage, stage_is_fit, "carrier is back");
-	stage_for(stage, 200);
-	ck_assert_uint_ge(count_announcements(ear), 2);
+	await_announcements(stage, ear, 3); /* the first burst had at most two left */
 	stage_release(stage, 0, 1, false);
 	close(ear);
 	stage_close(stage);
@@ -218,8 +224,7 @@ START_TEST(a_rival_of_an_ipv6_address_is_counted_while_it_is_here)
 	stage_for(stage, 50);
 	ck_assert_uint_eq(stage_view(stage, "ip").conflict.signs, 0);
 	advertise(&stage->config.resources[0].address);
-	stage_for(stage, 50);
-	ck_assert(stage_logged(stage, "claims fd00:9::100 (seen 1 times)"));
+	stage_until_logged(stage, "claims fd00:9::100 (seen 1 times)");
 	ck_assert_uint_eq(stage_view(stage, "ip").conflict.signs, 1);
 	stage_release(stage, 0, 1, false);
 	advertise(&stage->config.resources[0].address);
@@ -238,8 +243,7 @@ START_TEST(an_address_is_announced_again_when_asked_for)
 	int ear = net_fixture_listen("right0");
 	ck_assert_uint_eq(runner_announce(stage->runner, 0), 1);
 	ck_assert_uint_eq(count_announcements(ear), 1);
-	stage_for(stage, 150);
-	ck_assert_uint_eq(count_announcements(ear), 1); /* a burst */
+	await_announcements(stage, ear, 4); /* the rest of the burst */
 	stage_release(stage, 0, 1, false);
 	ck_assert_uint_eq(runner_announce(stage->runner, 0), 0);
 	close(ear);
@@ -261,7 +265,7 @@ int main(void)
 	};
 	const struct suite suite = {
 	    .name = "vip",
-	    .seconds = 20,
+	    .seconds = 60,
 	    .is_possible = net_fixture_is_possible,
 	    .loops = {{a_rival_counts_for_the_address_that_it_claims_and_no_other, 2}},
 	};

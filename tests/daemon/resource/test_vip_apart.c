@@ -92,7 +92,7 @@ int main(void)
 	};
 	const struct suite suite = {
 	    .name = "vip apart",
-	    .seconds = 30,
+	    .seconds = 60,
 	    .is_possible = net_fixture_is_possible,
 	    .loops = {{what_somebody_does_to_its_interface_is_put_right, 3},
 	              {the_next_worker_removes_what_one_left, 2}},

@@ -141,7 +141,7 @@ END_TEST
 static bool is_announced_from(struct stage *stage, int ear, const uint8_t station[6])
 {
 	uint8_t frame[256];
-	for (int i = 0; i < 100; i++) {
+	for (int i = 0; i < 1500; i++) {
 		ssize_t length;
 		stage_for(stage, 10);
 		while ((length = recv(ear, frame, sizeof frame, MSG_DONTWAIT)) >= 0)

@@ -442,7 +442,7 @@ START_TEST(a_process_may_need_more_time_for_its_first_answer)
 	ck_assert_ptr_nonnull(file);
 	ck_assert_int_eq(fclose(file), 0);
 	while (read_votes(bench, ALPHA) == WITNESS_SILENT)
-		ck_assert_int_lt(++silent, 10);
+		ck_assert_int_lt(++silent, PATIENCE_MS / SHORT_LEASE_MS);
 	ck_assert_int_gt(silent, 0);
 	ck_assert_int_eq(health_of(bench, ALPHA), HEALTH_GOOD);
 	close_bench(bench);
