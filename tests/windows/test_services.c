@@ -21,7 +21,9 @@
 
 #include <sddl.h>
 
-enum { PATIENCE_MS = 20000, DEATH_MS = 100 };
+enum { PATIENCE_MS = 20000 };
+/* Their sum is below the 500 ms after which service_wait would return without any event. */
+enum { KILL_AFTER_MS = 30, DEATH_MS = 450 };
 
 /* The second needs the first, the third never gets ready. */
 static const wchar_t *const titles[] = {L"failoverd$test", L"failoverd test 2",
@@ -266,7 +268,7 @@ END_TEST
 static DWORD WINAPI strike_soon(void *context)
 {
 	struct instant *struck = context;
-	Sleep(200);
+	Sleep(KILL_AFTER_MS);
 	*struck = platform_now();
 	while (!service_strike(UNIT, (struct service_mark){0}))
 		Sleep(1);

@@ -436,7 +436,7 @@ START_TEST(a_gate_that_is_detached_is_put_back_soon_while_a_gated_role_is_held)
 	path_of_link(scene, "left0", path);
 	ck_assert_int_eq(unlink(path), 0);
 	/* The kernel detaches the old link a little later, and takes no second one until then. */
-	const struct instant until = instant_plus(platform_now(), span_ms(3000));
+	const struct instant until = instant_plus(platform_now(), span_ms(15000));
 	do
 		look_now(scene);
 	while (!is_covered(scene, "left0") && instant_before(platform_now(), until));

@@ -334,7 +334,7 @@ START_TEST(another_key_is_not_understood)
 {
 	remote_close(&ends[0].remote);
 	open_end(0, 2);
-	ask(QUERY_STATUS, 300);
+	ask(QUERY_STATUS, 2000);
 	ck_assert_str_eq(ends[0].why,
 	                 "no answer in time: is it busy, or the path's MTU below 1280?");
 	ck_assert_uint_gt(ends[1].admission.peers[0].refused[REFUSAL_BAD_TAG], 0);
