@@ -23,10 +23,12 @@ def pytest_configure(config):
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items):
-    """With `--dist loadgroup`, the tests that share a cluster run in order in one worker."""
+    """With `--dist loadgroup`, the tests that share a cluster run in order in one worker.
+    Such groups take longest, so they start first."""
     for item in items:
         if "shared" in item.fixturenames:
             item.add_marker(pytest.mark.xdist_group(item.path.stem))
+    items.sort(key=lambda item: item.get_closest_marker("xdist_group") is None)
 
 
 @pytest.hookimpl(hookwrapper=True)

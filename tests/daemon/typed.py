@@ -4,10 +4,12 @@
 import subprocess
 
 from lab import paths
-from lab.loopback import PATIENCE, USER
+from lab.loopback import PATIENCE, USER, free_port
 
 BINARY = str(paths.FAILOVERD)
 DONE, REFUSED, USAGE, UNHEALTHY, NOT_RUNNING, CONFIG = range(6)
+#: `check` binds the port, so each worker of xdist needs its own.
+PORT_LINE = f"port = {free_port()}"
 
 
 class Result:
@@ -44,7 +46,7 @@ class Host:
         """No test runs its command: `check` would report that process, for as long as it lives."""
         return f"""[cluster]
 name = ledger
-port = 7399
+{PORT_LINE}
 [node alpha]
 address = 127.0.0.1
 key = {self.public}

@@ -17,11 +17,15 @@ from ports import free_port
 from . import base, paths
 from .daemon import has_ended, read
 from .status import ask as ask_status
+from .status import why_unsettled
 
 BINARY = str(paths.FAILOVERD)
 #: Of resources, where the daemon could run them as another.
 USER = "user = root\n" if os.geteuid() == 0 else ""
 DONE, REFUSED, USAGE, UNHEALTHY, NOT_RUNNING, CONFIG, DEGRADED = range(7)
+#: The lease outlasts the restart of a sanitized worker on a busy machine.
+LEASE_MS = 4000
+LEASE_LINE = f"lease = {LEASE_MS}ms"
 PATIENCE = 60.0  # s; only a failing test waits that long
 #: The pause between two polls, as a multiple of the time that the last poll took. Polling must not
 #: take the processor away from the daemons.
@@ -158,7 +162,7 @@ class Cluster(base.Cluster):
 name = {name}
 port = {free_port()}
 heartbeat = 50ms
-lease = 1500ms
+{LEASE_LINE}
 release = 200ms
 digest_key = {base.DIGEST_KEY}
 {sections}[role web]
@@ -182,12 +186,7 @@ command = /bin/sleep 1000
         self.config.write_text(base.without_roles(configuration))
         for member in self.members:
             member.start()
-        until(
-            lambda: all(
-                (status := member.status()) and not status["relearning"] for member in self.members
-            ),
-            "the cluster is founded",
-        )
+        self.settle()
         for member in self.members:
             member.end()
         self.config.write_text(configuration)
@@ -201,19 +200,17 @@ command = /bin/sleep 1000
             )
         )
 
-    def _all_vote(self):
-        """Whether each member that runs knows that none of them abstains."""
+    def settle(self):
+        """Waits until the running members have settled; see `why_unsettled`."""
         running = [member for member in self.members if member.process is not None]
-        names = {member.name for member in running}
-        return all(
-            (status := member.status())
-            and all(
-                peer["state"] in ("self", "up") and not peer["abstaining"]
-                for peer in status["members"]
-                if peer["name"] in names
-            )
-            for member in running
-        )
+        reasons = []
+
+        def has_settled():
+            reasons[:] = why_unsettled({one.name: one.status() and one.seen for one in running})
+            return not reasons
+
+        until(has_settled, reasons)
+        return self
 
     def owned(self, by=None):
         """After start(), also waits for the slowest member: two are enough to elect an owner, and a
@@ -225,7 +222,7 @@ command = /bin/sleep 1000
 
         until(owner, f"web is up on {by or 'some node'}")
         if self._is_starting:
-            until(self._all_vote, "no member abstains")
+            self.settle()
             self._is_starting = False
         return self
 

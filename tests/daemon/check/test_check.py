@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 from lab.loopback import USER
-from typed import CONFIG, DONE, REFUSED, Host, failoverd
+from typed import PORT_LINE, CONFIG, DONE, REFUSED, Host, failoverd
 
 
 @pytest.fixture(name="host")
@@ -29,7 +29,7 @@ def test_check_of_a_good_host_tells_who_it_is_and_the_worst_failover_time(host):
 
 def test_check_of_a_short_lease_says_what_it_takes(host):
     assert " latency: " not in host.check().out
-    host.write(host.good().replace("port = 7399", "port = 7399\ntiming = ultra"))
+    host.write(host.good().replace(PORT_LINE, f"{PORT_LINE}\ntiming = ultra"))
     result = host.check()
     assert result.code == DONE, result.text
     assert "the lease of 36ms is short" in result.text
@@ -39,7 +39,7 @@ def test_check_of_a_short_lease_says_what_it_takes(host):
 
 def test_the_last_line_counts_the_rows_and_is_good_english(host):
     for more in ("", "\nwatchdog = auto\nwatchdog_device = /nowhere/dog"):
-        host.write(host.good().replace("port = 7399", "port = 7399" + more))
+        host.write(host.good().replace(PORT_LINE, PORT_LINE + more))
         lines = host.check().out.splitlines()
         count = sum(line.startswith("warning ") for line in lines)
         assert lines[-1] == f"0 missing, {count} {'warning' if count == 1 else 'warnings'}"
@@ -267,10 +267,10 @@ def test_check_changes_nothing(host):
 BROKEN = [
     ("name = ledger", "nmae = ledger", "nmae"),
     ("name = ledger", "", "name"),
-    ("port = 7399", "port = 99999", "99999"),
-    ("port = 7399", "timing = lam", "lam"),
-    ("port = 7399", "lease = 2", "2"),
-    ("port = 7399", "lease = 300ms", "lease"),
+    ("port = ", "port = 99999\n#", "99999"),
+    ("port = ", "timing = lam\nport = ", "lam"),
+    ("port = ", "lease = 2\nport = ", "2"),
+    ("port = ", "lease = 300ms\nport = ", "lease"),
     ("[cluster]", "[clutser]", "clutser"),
     ("address = 127.0.0.2", "address = 127.0.0.1", "127.0.0.1"),
     ("address = 127.0.0.2", "address = 127.0.0.256", "127.0.0.256"),
@@ -457,8 +457,8 @@ def test_check_notices_a_port_that_is_taken(host):
     import socket
 
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as taken:
-        taken.bind(("127.0.0.1", 0))  # tests beside this one check the usual port
-        host.write(host.good().replace("7399", str(taken.getsockname()[1])))
+        taken.bind(("127.0.0.1", 0))
+        host.write(host.good().replace(PORT_LINE, f"port = {taken.getsockname()[1]}"))
         result = host.check()
     assert result.code == REFUSED and "in use by another process" in result.out
 
@@ -522,8 +522,8 @@ def test_the_user_of_notify_commands_and_hooks_has_one_row_under_its_key(host):
     host.write(
         host.good()
         .replace(
-            "port = 7399",
-            "port = 7399\nnotify = /bin/true\nhook = /bin/true\nnotify_user = no-such-user",
+            PORT_LINE,
+            f"{PORT_LINE}\nnotify = /bin/true\nhook = /bin/true\nnotify_user = no-such-user",
         )
         .replace("resources = app", "resources = app\nnotify = /bin/echo")
     )
@@ -534,7 +534,7 @@ def test_the_user_of_notify_commands_and_hooks_has_one_row_under_its_key(host):
 @pytest.mark.parametrize("key", ["hook", "notify"])
 def test_a_timeout_without_its_command_is_reported(host, key):
     says = f"warning: {key}_timeout has no effect without the key '{key}'"
-    text = host.good().replace("port = 7399", f"port = 7399\n{key}_timeout = 5s")
+    text = host.good().replace(PORT_LINE, f"{PORT_LINE}\n{key}_timeout = 5s")
     host.write(text)
     assert says in host.check().err
     for section in ("[cluster]", "[role web]"):

@@ -45,7 +45,6 @@ def test_help_lists_every_command_on_stdout(words):
     assert "`failoverd help COMMAND`" in result.out and "`failoverd version`" in result.out
 
 
-@pytest.mark.ci
 def test_the_list_of_commands_is_short_grouped_and_fits_a_terminal():
     text = failoverd("help").out
     assert len(commands()) <= 35 and "internal" not in text

@@ -13,6 +13,9 @@ from lab.loopback import until
 from terminal import Terminal
 from typed import BINARY, DONE, REFUSED, USAGE, failoverd
 
+# These tests listen on the default port of one address, so they run one after another.
+pytestmark = pytest.mark.xdist_group("init")
+
 #: Of the first host; no other test uses it.
 ADDRESS = "127.0.73.1"
 FIRST = ["--cluster-name", "ledger", "--name", "alpha", "--address", ADDRESS]

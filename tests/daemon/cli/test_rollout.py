@@ -232,7 +232,6 @@ def test_a_push_goes_back_if_a_resource_that_runs_everywhere_fails_on_a_standby(
     hosts.all_ready()
 
 
-@pytest.mark.ci
 def test_a_mistake_in_a_resource_that_runs_everywhere_does_not_reach_the_owner(hosts):
     good = with_proxy(hosts)
     file_of(hosts.alpha).write_text(good)

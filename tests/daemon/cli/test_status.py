@@ -243,7 +243,7 @@ def test_the_tables_of_a_role_have_room_for_its_longest_resource(cluster):
 
 @pytest.mark.ci
 def test_status_of_a_role_shows_its_nodes_and_resources(cluster):
-    cluster.start().owned("alpha")
+    cluster.start().owned("alpha").all_ready()
     text = cluster.alpha.ask("status", "web").stdout
     for words in [
         "role web: up on alpha",

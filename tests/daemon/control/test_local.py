@@ -11,7 +11,17 @@ import subprocess
 
 import pytest
 
-from lab.loopback import BINARY, DONE, PATIENCE, REFUSED, UNHEALTHY, background, runs, until
+from lab.loopback import (
+    LEASE_MS,
+    BINARY,
+    DONE,
+    PATIENCE,
+    REFUSED,
+    UNHEALTHY,
+    background,
+    runs,
+    until,
+)
 from lab.status import VALIDATOR
 
 # --- status
@@ -39,7 +49,7 @@ def test_status_of_a_healthy_cluster_is_the_same_on_all_and_exits_0(cluster):
     (app,) = alpha["resources"]
     assert (app["name"], app["state"], app["type"]) == ("app", "up", "process")
     assert runs(app["pid"])
-    assert 0 < alpha["roles"][0]["lease_left_ms"] <= 1500
+    assert 0 < alpha["roles"][0]["lease_left_ms"] <= LEASE_MS
     assert cluster.w1.status()["resources"] == []
 
 
@@ -82,7 +92,6 @@ def test_status_has_exactly_the_documented_members(cluster):
     assert set(differing_fields(status, VALIDATOR.schema)) == {"status.roles[].instances"}
 
 
-@pytest.mark.ci
 def test_status_for_people_names_members_and_roles(cluster):
     cluster.start().owned("alpha")
     text = cluster.alpha.ask("status").stdout
@@ -116,7 +125,6 @@ def test_watching_prints_one_document_a_line(cluster):
 # --- commands
 
 
-@pytest.mark.ci
 def test_the_overview_says_the_same_as_one_made_of_the_whole_document(cluster):
     cluster.start().owned("alpha")
     until(lambda: cluster.alpha.ask("status").returncode == DONE, "alpha is healthy")
@@ -423,7 +431,6 @@ def test_a_command_that_nobody_can_answer_times_out(cluster):
 # --- the control socket
 
 
-@pytest.mark.ci
 @pytest.mark.parametrize(
     "text, says",
     [

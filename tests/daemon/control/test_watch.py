@@ -8,11 +8,11 @@ import socket
 
 import pytest
 
-from lab.loopback import until
+from lab.loopback import LEASE_MS, until
 
 WATCH = b'{"verb":"watch"}\n'
 #: Half of the lease of the cluster.
-REPEATED = 0.75
+REPEATED = LEASE_MS / 2000
 
 
 def watching(member):

@@ -11,7 +11,7 @@ import time
 
 import pytest
 
-from lab.loopback import until
+from lab.loopback import LEASE_LINE, until
 
 FREEZER = pathlib.Path("/sys/fs/cgroup/freezer")
 
@@ -21,7 +21,7 @@ def configure(cluster, *lines):
     text = cluster.config.read_text()
     for old, new in (
         ("heartbeat = 50ms", "heartbeat = 200ms"),
-        ("lease = 1500ms", "lease = 2s"),
+        (LEASE_LINE, "lease = 2s"),
         ("release = 200ms", "release = 500ms"),
     ):
         text = text.replace(old, new)
@@ -114,8 +114,8 @@ def test_why_this_host_was_rebooted_is_told_once_and_shown_from_then_on(cluster)
     assert status["escalation"]["means"] == "none"
     assert status["escalation"]["last_why"] == "web: still up here"
     assert any(told in warning for warning in status["warnings"])
-    assert cluster.alpha.log.count(told) == 1
     cluster.alpha.end()
+    assert cluster.alpha.log.count(told) == 1
     status = cluster.alpha.start().ready().status()
     assert status["escalation"]["last_why"] == "web: still up here"
     assert not any(told in warning for warning in status["warnings"])
@@ -141,6 +141,7 @@ def test_a_short_pause_does_not_keep_a_long_one_out_of_the_log(cluster):
             map(int, re.findall(r"not scheduled for (\d+) ms \(the lease", w1.log)), default=0
         )
 
+    cluster.config.write_text(cluster.configuration.replace(LEASE_LINE, "lease = 1500ms"))
     w1 = cluster.start().owned().w1
     for seconds, least_ms in (0.15, 25), (1.3, 600):
         os.kill(w1.worker, signal.SIGSTOP)

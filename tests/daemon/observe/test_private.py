@@ -39,7 +39,7 @@ def talkative(cluster, path):
     agent = script(path / "agent", 'echo "no login with $(grep pin=)"; exit 1')
     (path / "secret").touch(0o600)
     (path / "secret").write_text("sesameFile\n")
-    sleeper = "type = process\ncommand = /bin/sleep 1000\nstart_timeout = 1s\nprobe"
+    sleeper = "type = process\ncommand = /bin/sleep 1000\nstart_timeout = 5s\nprobe"
     resources = {
         "args": f"type = process\ncommand = {blab} -psesameP a:sesameU\n"
         "environment = DB_PASS=sesameEnv",

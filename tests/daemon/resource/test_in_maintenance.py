@@ -57,9 +57,7 @@ def test_a_crash_after_the_role_was_away_is_not_ignored(cluster):
 
 def test_failback_waits_for_a_maintenance_that_outlives_the_worker(cluster):
     cluster.config.write_text(
-        cluster.config.read_text()
-        .replace("resources = app\n", "resources = app\nfailback = 1s\n")
-        .replace("1500ms", "3s")
+        cluster.config.read_text().replace("resources = app\n", "resources = app\nfailback = 1s\n")
     )
     cluster.start().owned("alpha").all_ready()
     cluster.alpha.end()

@@ -64,12 +64,7 @@ class Pair:
             ),
             "both drivers have answered",
         )
-        until(
-            lambda: all(
-                member.status() and member.seen.may_vote for member in self.cluster.members
-            ),
-            "all may vote",
-        )
+        self.cluster.settle()
         return self
 
     def seed(self):

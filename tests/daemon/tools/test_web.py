@@ -19,7 +19,7 @@ from chromium import PROGRAM, browse
 from test_everywhere import Farm
 from test_replicated import Pair
 from lab import paths
-from lab.loopback import DONE, USER, free_port, until
+from lab.loopback import DONE, LEASE_MS, USER, free_port, until
 from lab.manual import Manual
 
 WEB = str(paths.BUILD / "daemon/tools/web/failoverd-web")
@@ -115,6 +115,7 @@ def test_metrics_are_clean_and_in_the_manual(webs):
     assert names == set(Manual("failoverd-web.8").section("METRICS").terms())
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "accept, kind",
     [
@@ -137,7 +138,6 @@ def test_a_scraper_gets_the_format_that_it_prefers(webs, accept, kind):
     assert told.startswith(f"{kind}; version=") and text.endswith("\n# EOF\n") == (kind == OPEN)
 
 
-@pytest.mark.ci
 def test_openmetrics_has_the_same_series(webs, tmp_path):
     """The parser of Prometheus for this format reads a file only if its samples have a time."""
     text = webs[0].metrics(OPEN)[1]
@@ -187,7 +187,7 @@ def test_metrics_tell_who_owns_what_as_values(webs):
         assert samples['failoverd_role_phase{role="web",phase="up"}'] == "1"
         assert samples["failoverd_up"] == samples["failoverd_healthy"] == "1"
     leases = [float(web.samples()['failoverd_role_lease_left_seconds{role="web"}']) for web in webs]
-    assert 0 < leases[0] <= 1.5 and leases[1] == 0
+    assert 0 < leases[0] <= LEASE_MS / 1000 and leases[1] == 0
 
 
 def test_metrics_tell_when_the_store_of_a_passive_witness_is_gone(cluster):

@@ -88,11 +88,7 @@ def test_a_vote_is_written_and_synced_before_it_counts(cluster):
     start_traced(w1)
     alpha.start()
     beta.start()
-    cluster.owned()
-    until(
-        lambda: all(member.status() and member.seen.may_vote for member in cluster.members),
-        "all may vote",
-    )
+    cluster.owned().settle()
     calls = calls_of(w1)
     sent = next(call.began for call in calls if call.kind == "send")
     before_first_page = [call.kind for call in calls if call.ended <= sent]
