@@ -50,6 +50,7 @@ export CK_DEFAULT_TIMEOUT=60
 packages_of() {
 	local -a list=()
 	[ "$set" != quick ] || return 0
+	[ "$set" != ci ] || local -a packages_test=("${packages_test_ci[@]}")
 	case $1 in
 	unit-pure | golden | scenario | sim | fuzz | sanitizers-pure | gate_silence | tidy) ;;
 	search | powershell | contracts | lint) ;;
@@ -201,8 +202,8 @@ part_sanitizers() {
 # The set release runs the other tests of the program without sanitizers, and long runs all with.
 part_sanitizers-program() {
 	local -A sanitized_in=([ci]=ci [release]=ci)
-	sanitized pytest_part "${directory_of[$part]}" -m "${sanitized_in[$set]:-}" \
-		--dist loadgroup --numprocesses $((2 * processors))
+	sanitized pytest_part "${directory_of[$part]}" "${directory_of[witness]}" \
+		-m "${sanitized_in[$set]:-}" --dist loadgroup --numprocesses $((2 * processors))
 }
 
 # --- Windows

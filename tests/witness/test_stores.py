@@ -18,7 +18,7 @@ PROGRAMS = BUILD / "tests" / "daemon"
 LIMIT_S = 100
 VOID_TOKENS = 3
 NO_ETCD = pytest.mark.skipif(not servers.has_etcd(), reason="etcd is not installed")
-KINDS = [pytest.param("etcd", marks=NO_ETCD), "s3"]
+KINDS = [pytest.param("etcd", marks=NO_ETCD), pytest.param("s3", marks=pytest.mark.ci)]
 
 
 @pytest.fixture
@@ -178,6 +178,7 @@ def test_a_refusal_that_changed_nothing_is_no_lost_race(habit, node, password_fi
         run_program("vote_store", "s3", url, password_file)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("bare", ["refuse", "ignore"])
 def test_a_store_that_refuses_every_write_is_not_called_unsafe(bare, node, password_file):
     """Nor does it get a condition in a form that it ignores."""
@@ -314,6 +315,7 @@ def test_etcd_says_why_it_refuses_a_certificate(tmp_path, node, password_file):
         assert "status 400: CommonName of client" in node.init().stderr
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "body, shown",
     [

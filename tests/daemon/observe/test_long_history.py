@@ -18,6 +18,7 @@ from lab.loopback import BINARY, DEGRADED, DONE, PATIENCE, REFUSED, UNHEALTHY, u
 IMPORTS = pathlib.Path(__file__).parents[2] / "import"
 #: Readers of the journal grow their arrays at 256 entries.
 ENTRIES = 300
+ALMOST_FULL = range(232, 257)
 #: `ready`: wait until the role is up on alpha and beta could take it.
 #: `ends_at`: the command waits for others, and is ended when it has printed this.
 Use = collections.namedtuple("Use", "words codes ready ends_at", defaults=((DONE,), True, None))
@@ -124,22 +125,30 @@ def type_at(member, words, output, ends_at):
             command.kill()
 
 
+def journal(member):
+    """Returns the lines that have been written completely."""
+    return (member.path / "state" / "journal.jsonl").read_text().split("\n")[:-1]
+
+
 def entries(member):
-    lines = (member.path / "state" / "journal.jsonl").read_text().splitlines()
-    return sum(json.loads(line).get("role") == "web" for line in lines)
+    return sum(json.loads(line).get("role") == "web" for line in journal(member))
 
 
 @pytest.fixture(name="aged", scope="module")
 def age_cluster(shared):
-    """Moves the role to and fro. `why` is asked at each length of the journal: it adds the commands
-    of other members, so its array may grow while it reads."""
+    """Moves the role back and forth. `why` runs whenever a journal almost fills its array, which
+    then has to grow while `why` adds the entries of other members."""
+    asked = set()
     shared.start().owned().all_ready()
     while entries(shared.beta) < ENTRIES or shared.w1.status()["roles"][0]["owner"] != "alpha":
         shared.all_ready()
         assert shared.alpha.ask("move", "web", "--wait").returncode == DONE
         for node in (shared.beta, shared.w1):
-            done = node.ask("why", "web", "--state-dir", node.path / "state")
-            assert (done.returncode, done.stderr) == (DONE, "")
+            if len(journal(node)) in ALMOST_FULL:
+                done = node.ask("why", "web", "--state-dir", node.path / "state")
+                assert (done.returncode, done.stderr) == (DONE, "")
+                asked.add(node)
+    assert shared.beta in asked
     return shared
 
 
