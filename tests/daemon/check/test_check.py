@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 from lab.loopback import USER
-from typed import PORT_LINE, CONFIG, DONE, REFUSED, Host, failoverd
+from typed import CONFIG, DONE, PORT_LINE, REFUSED, Host, failoverd
 
 
 @pytest.fixture(name="host")
@@ -264,23 +264,10 @@ def test_check_changes_nothing(host):
     assert sorted(path.name for path in host.path.iterdir()) == before
 
 
+#: One mistake within a line and one between sections. tests/config/golden has all the others.
 BROKEN = [
     ("name = ledger", "nmae = ledger", "nmae"),
-    ("name = ledger", "", "name"),
-    ("port = ", "port = 99999\n#", "99999"),
-    ("port = ", "timing = lam\nport = ", "lam"),
-    ("port = ", "lease = 2\nport = ", "2"),
-    ("port = ", "lease = 300ms\nport = ", "lease"),
-    ("[cluster]", "[clutser]", "clutser"),
-    ("address = 127.0.0.2", "address = 127.0.0.1", "127.0.0.1"),
-    ("address = 127.0.0.2", "address = 127.0.0.256", "127.0.0.256"),
     ("nodes = alpha, beta", "nodes = alpha, gamma", "gamma"),
-    ("nodes = alpha, beta", "nodes = alpha, w1", "w1"),
-    ("resources = app", "", "resources"),
-    ("resources = app", "resources = ap", "ap"),
-    ("type = process", "type = proces", "proces"),
-    ("command = /bin/sleep 4321", "command = sleep 1000", "sleep"),
-    ("[role web]", "[role web]\n[role web]", "web"),
 ]
 
 

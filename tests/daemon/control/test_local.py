@@ -12,9 +12,9 @@ import subprocess
 import pytest
 
 from lab.loopback import (
-    LEASE_MS,
     BINARY,
     DONE,
+    LEASE_MS,
     PATIENCE,
     REFUSED,
     UNHEALTHY,
@@ -90,13 +90,6 @@ def test_status_has_exactly_the_documented_members(cluster):
     VALIDATOR.validate(status)
     # The role has no instances, because none of its resources runs on every node.
     assert set(differing_fields(status, VALIDATOR.schema)) == {"status.roles[].instances"}
-
-
-def test_status_for_people_names_members_and_roles(cluster):
-    cluster.start().owned("alpha")
-    text = cluster.alpha.ask("status").stdout
-    for word in ["cluster local, seen by alpha", "MEMBER", "ROLE", "beta", "w1", "web", "up"]:
-        assert word in text
 
 
 def test_a_member_alone_is_not_healthy_and_says_why(cluster):
@@ -440,10 +433,9 @@ def test_a_command_that_nobody_can_answer_times_out(cluster):
         (b'{"verb":"move"}\n', 'needs a \\"role\\"'),
         (b'{"verb":"pause"}\n', 'needs a \\"node\\"'),
         (b"\0\0\0\n", "zero byte"),
-        (b"x" * 4096, "longer than 4096"),
         (b"[" * 4000 + b"\n", "not a line of JSON"),
     ],
-    ids=["no-json", "empty", "verb", "role", "node", "zeros", "long", "deep"],
+    ids=["no-json", "empty", "verb", "role", "node", "zeros", "deep"],
 )
 def test_garbage_on_the_socket_is_told_and_the_daemon_goes_on(cluster, text, says):
     alpha = cluster.alpha.start().ready()

@@ -6,7 +6,7 @@ import signal
 
 import pytest
 
-from lab.loopback import LEASE_LINE, DONE, REFUSED, runs, until
+from lab.loopback import DONE, LEASE_LINE, REFUSED, runs, until
 
 
 def service(member):
