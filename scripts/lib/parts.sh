@@ -203,7 +203,7 @@ part_sanitizers() {
 part_sanitizers-program() {
 	local -A sanitized_in=([ci]=ci [release]=ci)
 	sanitized pytest_part "${directory_of[$part]}" "${directory_of[witness]}" \
-		-m "${sanitized_in[$set]:-}" --dist loadgroup --numprocesses $((2 * processors))
+		-m "${sanitized_in[$set]:-}" --dist loadgroup --numprocesses $((3 * processors))
 }
 
 # --- Windows
@@ -254,7 +254,7 @@ run_marked() {
 
 run_directory() { run_marked "" "$@"; }
 
-part_program() { run_directory --dist loadgroup --numprocesses $((2 * processors)); }
+part_program() { run_directory --dist loadgroup --numprocesses $((3 * processors)); }
 part_witness() { run_directory; }
 
 # Each test has machines of its own, and waits for them most of the time.

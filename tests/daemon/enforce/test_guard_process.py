@@ -316,7 +316,8 @@ def test_guard_and_worker_run_before_ordinary_processes_or_say_why_not(cluster):
     # Of the worker every thread: they wait for each other.
     tasks = f"/proc/{owner.worker}/task"
     until(
-        lambda: len(os.listdir(tasks)) == 5, "loop, renewer, log, state and file watch have threads"
+        lambda: len(os.listdir(tasks)) == 6,
+        "loop, renewer, log, state, file watch and address lifetimes have threads",
     )
     threads = [owner.process.pid, *map(int, os.listdir(tasks))]
     policies = {os.sched_getscheduler(thread) & ~os.SCHED_RESET_ON_FORK for thread in threads}
