@@ -59,10 +59,11 @@ def why_unsettled(statuses):
     """
     if silent := [name for name, status in statuses.items() if status is None]:
         return [f"{name} does not answer" for name in silent]
+    names = [status.json["self"] for status in statuses.values()]
     reasons = [
         f"{name}: {reason}"
         for name, status in statuses.items()
-        for reason in (*_missing_votes(status, statuses), *_pending_changes(status))
+        for reason in (*_missing_votes(status, names), *_pending_changes(status))
     ]
     return reasons + _disagreements(statuses)
 

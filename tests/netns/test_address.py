@@ -82,8 +82,9 @@ def test_who_removes_the_address_all_the_time_fills_neither_log_nor_processor(ma
         [
             "/bin/sh",
             "-c",
-            "end=$(($(date +%s) + 6)); while [ $(date +%s) -lt $end ]; do "
-            "for i in 1 2 3 4 5 6 7 8 9 10; do ip addr del 10.77.0.100/32 dev eth0; done; done "
+            "end=$(($(date +%s) + 6)); count=0; "
+            "while [ $count -le 100 ] || [ $(date +%s) -lt $end ]; do for i in $(seq 10); do "
+            "ip addr del 10.77.0.100/32 dev eth0 && count=$((count + 1)); done; done "
             '2>/dev/null; echo \'{"event": "done", "t": 0}\'',
         ],
     ).wait_event("done", timeout=60)

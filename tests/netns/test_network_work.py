@@ -5,12 +5,10 @@ import pytest
 
 from lab import Role, boottime
 
-TIMING = {"heartbeat": "100ms", "lease": "1s", "release": "500ms"}
-
 
 @pytest.fixture
 def cluster(make):
-    return make(timing="lan", settings=TIMING, roles=[Role("web", "10.77.0.100/24")]).boot()
+    return make(settings={"lease": "2s"}, roles=[Role("web", "10.77.0.100/24")]).boot()
 
 
 def test_a_raised_lease_carries_a_role_through_an_outage(cluster):
@@ -20,7 +18,7 @@ def test_a_raised_lease_carries_a_role_through_an_outage(cluster):
     def set_lease(lease):
         for name, member in cluster.members.items():
             (member.directory / "failoverd.ini").write_text(
-                cluster.configuration.replace("lease = 1s", f"lease = {lease}")
+                cluster.configuration.replace("lease = 2s", f"lease = {lease}")
             )
             cluster.must(name, "reload")
 
@@ -31,7 +29,7 @@ def test_a_raised_lease_carries_a_role_through_an_outage(cluster):
         cluster.isolate(name)
     cluster.pass_time(2 * cluster.promise)
     cluster.heal()
-    set_lease("1s")
+    set_lease("2s")
     cluster.settle()
     assert (role()["owner"], role()["phase"], role()["epoch"]) == ("alpha", "up", epoch)
 

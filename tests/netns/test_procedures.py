@@ -12,7 +12,6 @@ from lab.shares import Directory, Share
 from test_readiness import DEGRADED, cut, set_share, standby, wait_reason, wait_shown
 from test_roll import Roll
 
-TIMING = {"heartbeat": "100ms", "lease": "1s", "release": "500ms", "boot_wait": "1m"}
 A, B, C = "alpha", "beta", "gamma"
 ADDRESSES = {"db": 100, "web": 101, "cache": 102, "test": 103}
 
@@ -39,7 +38,7 @@ def fails_on(node):
 
 def boot(make, *roles, **capacities):
     """Three nodes; each role is up on the first of its own, and every node may vote."""
-    cluster = make(nodes=3, witnesses=0, timing="lan", settings=TIMING, roles=roles)
+    cluster = make(nodes=3, witnesses=0, timing="lan", settings={"boot_wait": "1m"}, roles=roles)
     cluster.capacities = capacities
     cluster.write_configuration()
     cluster.start_all()

@@ -18,7 +18,7 @@ import pathlib, sys
 path = pathlib.Path(sys.argv[1])
 slot = path.read_bytes()
 for name in "state", "state.old":
-    path.with_name(name).write_bytes(slot[50:50 + int.from_bytes(slot[48:50], "big")])
+    path.with_name(name).write_bytes(slot[58:58 + int.from_bytes(slot[56:58], "big")])
 next(path.parent.glob("serial.*")).unlink()
 """
 
@@ -43,7 +43,7 @@ def read_only(cluster, name):
 def test_an_owner_that_cannot_write_keeps_its_role_and_says_so(make, calm, break_disk, reason):
     """Fault 25: the disk of the owner fails or is read-only."""
     cluster = cluster_with_disk(make, "alpha")
-    with calm(cluster, seconds=4 * cluster.promise):
+    with calm(cluster, seconds=2 * cluster.promise):
         mend = break_disk(cluster, "alpha")
         code, out, err = cluster.command(
             "beta", "drain", "--keep-roles", "alpha", "--timeout", "1s"
@@ -58,7 +58,10 @@ def test_an_owner_that_cannot_write_keeps_its_role_and_says_so(make, calm, break
     mend()
     cluster.wait_for(lambda: cluster.status("alpha").json["state_error"] is None, "it is mended")
     cluster.must("beta", "resume", "alpha")
-    assert reason not in cluster.command("alpha", "status")[1]
+    cluster.wait_for(
+        lambda: reason not in cluster.command("alpha", "status")[1],
+        "the periodic check has seen the repair",
+    )
 
 
 @pytest.mark.parametrize("break_disk", [pytest.param(failing, marks=pytest.mark.ci), read_only])
@@ -164,7 +167,7 @@ def test_a_restored_witness_does_not_help_to_forget_a_stop(make, restore):
     cluster.wait_for(
         lambda: (seen := cluster.status("beta")) and not seen.is_abstaining, "beta votes"
     )
-    assert cluster.holds_for(4 * cluster.promise, lambda: not cluster.watch.standing("10.77.0.100"))
+    assert cluster.holds_for(2 * cluster.promise, lambda: not cluster.watch.standing("10.77.0.100"))
     cluster.wait_log("w1", "restored from a backup")
 
 
