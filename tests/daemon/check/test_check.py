@@ -264,10 +264,11 @@ def test_check_changes_nothing(host):
     assert sorted(path.name for path in host.path.iterdir()) == before
 
 
-#: One mistake within a line and one between sections. tests/config/golden has all the others.
+#: A wrong key, value and reference. tests/config/golden has all other mistakes.
 BROKEN = [
     ("name = ledger", "nmae = ledger", "nmae"),
-    ("nodes = alpha, beta", "nodes = alpha, gamma", "gamma"),
+    ("port = ", "timing = lam\nport = ", "lam"),
+    ("resources = app", "resources = ap", "ap"),
 ]
 
 
@@ -286,12 +287,12 @@ def test_a_broken_configuration_is_told_with_its_line_and_refused(host, command,
 @pytest.mark.ci
 def test_all_mistakes_are_told_at_once(host):
     text = host.good()
-    for old, new, _ in (BROKEN[0], BROKEN[3], BROKEN[12]):
+    for old, new, _ in BROKEN:
         text = text.replace(old, new, 1)
     host.write(text)
     result = host.check()
     assert result.code == CONFIG
-    for _, _, says in (BROKEN[0], BROKEN[3], BROKEN[12]):
+    for _, _, says in BROKEN:
         assert says in result.err
 
 
