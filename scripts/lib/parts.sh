@@ -135,7 +135,7 @@ part_contracts() {
 			return
 		fi
 	done
-	[ "$set" != release ] || which=(--short)
+	[ "$set" = long ] || which=(--short)
 	command_part python3 tests/contracts/check.py ${which[@]+"${which[@]}"}
 }
 

@@ -183,7 +183,7 @@ def plant(name: str, proof: str, function: str, clause: str) -> str:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--short", action="store_true", help="as in `scripts/test ci`")
+    parser.add_argument("--short", action="store_true", help="as in `scripts/test release`")
     parser.add_argument("only", nargs="*", metavar="NAME", help="these checks alone")
     options = parser.parse_args()
     proofs = sorted(file.stem for file in HERE.glob("*.c"))
