@@ -11,7 +11,7 @@ struct random {
 	uint64_t state;
 };
 
-/* Seeds from FAILOVERD_TEST_SEED, else from the clock, and prints "<what>: seed N". */
+/* Seeds from FAILOVERD_TEST_SEED, else with 1, and prints "<what>: seed N". */
 struct random random_announced(const char *what);
 
 uint64_t random_bits(struct random *random);

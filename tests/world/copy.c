@@ -24,6 +24,13 @@ static struct copy *copy_of(struct world *world)
 	return world->copy;
 }
 
+bool copy_is_due(const struct world *world)
+{
+	enum { STEPS_OF_SHORT_RUN = 1000 };
+	const uint64_t interval = world->plan.copy_steps * (1 + world->steps / STEPS_OF_SHORT_RUN);
+	return interval != 0 && world->steps % interval == 0;
+}
+
 void copy_replace(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];

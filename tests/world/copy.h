@@ -5,12 +5,16 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct event;
 struct world;
 struct copy;
 
+/* Whether the next step gets a copy. A copy costs as much as hundreds of steps, so the interval
+ * begins at plan.copy_steps and grows with the length of the run. */
+bool copy_is_due(const struct world *world);
 /* Before a step of `host`. A member that cannot be read back violates the run. */
 void copy_replace(struct world *world, uint8_t host);
 void copy_free(struct copy *copy);

@@ -212,7 +212,7 @@ void host_step(struct world *world, uint8_t h, struct event *event)
 	event->behind = clock_behind(&host->clock, world->now);
 	event->minute = (uint16_t)(world->now / span_ms(60 * 1000).ns % (24 * 60));
 	world->steps++;
-	if (world->plan.copy_steps != 0 && world->steps % world->plan.copy_steps == 0)
+	if (copy_is_due(world))
 		copy_replace(world, h);
 	if (event->kind == EVENT_HEARTBEAT && event->as.heartbeat.is_renewal)
 		copy_step_both_ways(world, h, event);
