@@ -73,7 +73,10 @@ static const struct shipped {
 	const char *places[2];
 } shipped[] = {
     {"directory", "", "checksum, interval, path, port", {"path", ""}},
-    {"drbd", "root", "disk, filesystem, minor, network, port, rate, timeout", {"disk", ""}},
+    {"drbd",
+     "root",
+     "disk, filesystem, minor, network, port, rate, snapshots, timeout",
+     {"disk", ""}},
     {"postgresql",
      "postgres",
      "bin, ca, config, data, initdb, listen, log, options, port, slot_limit, superuser, tls",
