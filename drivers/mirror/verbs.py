@@ -90,7 +90,7 @@ def status() -> "Mapping[str, object]":
     try:
         if facts := ask("status", ANSWER_S):
             return facts
-    except TimeoutError:
+    except _socket.timeout:
         raise Failure("the agent of the directory does not answer") from None
     found = mark.read()
     if found and inventory.was_emptied(inventory.read(found)):
@@ -113,7 +113,7 @@ def order(verb: str) -> None:
 def demote(verb: str = "demote") -> None:
     try:
         ask(verb, URGENT_S if driver.variable("REASON") == "lease-over" else None)
-    except (TimeoutError, Failure):
+    except (_socket.timeout, Failure):
         kill()
 
 
