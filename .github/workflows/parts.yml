@@ -52,7 +52,7 @@ jobs:
       options: --privileged --cgroupns=host --init --volume /tmp
     timeout-minutes: ${{ inputs.minutes }}
     steps:
-      # Without git the checkout is no repository, and the linters find no files.
+      # Without git the checkout is no repository.
       - name: Prepare
         run: |
           apt-get update -qq

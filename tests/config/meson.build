@@ -37,5 +37,5 @@ test('roles', python3, args: [files('test_roles.py'), examples], suite: 'golden'
 test('sentences', python3, args: [files('test_sentences.py'), meson.project_source_root()],
   suite: 'golden')
 metadata = executable('metadata', 'metadata.c', include_directories: root, dependencies: config)
-test('agents', python3, args: [files('test_agents.py'), metadata], suite: 'program',
+test('agents', python3, args: [files('test_agents.py'), metadata], suite: ['unit', 'release'],
   timeout: 300, priority: 1)
