@@ -42,7 +42,7 @@ test('event_log', python, args: [files('event_log.py'), failoverd_exe, actor],
   suite: 'unit', is_parallel: false, timeout: 240)
 test('roles', python, args: [files('roles.py'), failoverd_exe, actor,
     files('../../examples/windows/ssis-service-own-settings.ini')],
-  suite: 'unit', is_parallel: false, timeout: 240)
+  suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('matches', python, args: [files('matches.py'), failoverd_exe],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 with_fake_lsa = executable('with_fake_lsa', '../../daemon/main.c', 'fake_lsa.c',

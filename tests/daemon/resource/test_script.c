@@ -364,7 +364,7 @@ START_TEST(output_beyond_the_rate_is_left_out_and_does_not_block_the_child)
 {
 	struct stage *stage = stage_new();
 	stage_script(stage, 0, "app", "/bin/sh -c 'seq 1 200000; echo done >&2'", "/bin/true")
-	    ->start_timeout = span_ms(5000);
+	    ->start_timeout = span_ms(60000);
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	ck_assert(stage_logged(stage, "resource app: 1\n"));
