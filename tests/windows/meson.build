@@ -18,10 +18,14 @@ actor = executable('actor', 'actor.c', '../../daemon/platform/windows/canary.c',
 appcmd = executable('appcmd', 'appcmd.c')
 foreach name : ['access', 'child', 'datagrams', 'dependants', 'dns', 'fence', 'guard', 'host',
     'log_file', 'network', 'registry', 'services']
-  test(name, executable('test_windows_' + name, 'test_' + name + '.c',
-      '../daemon/fixtures/loop_fixture.c', '../daemon/fixtures/place.c',
-      include_directories: root, dependencies: [daemon, check]),
-    depends: actor, suite: 'unit', protocol: 'exitcode', timeout: 120)
+  program = executable('test_windows_' + name, 'test_' + name + '.c',
+    '../daemon/fixtures/loop_fixture.c', '../daemon/fixtures/place.c',
+    include_directories: root, dependencies: [daemon, check])
+  test(name, program, depends: actor, suite: 'unit', protocol: 'exitcode', timeout: 120)
+  if name == 'services'
+    test('services_timing', program, args: 'timing', depends: actor, suite: ['unit', 'release'],
+      is_parallel: false, timeout: 120)
+  endif
 endforeach
 if has_curl
   test('search', python, suite: 'unit', timeout: 120,

@@ -23,7 +23,7 @@
 
 enum { PATIENCE_MS = 20000 };
 /* Their sum is below the 500 ms after which service_wait would return without any event. */
-enum { KILL_AFTER_MS = 30, DEATH_MS = 450 };
+enum { KILL_AFTER_MS = 200, DEATH_MS = 250 };
 
 /* The second needs the first, the third never gets ready. */
 static const wchar_t *const titles[] = {L"failoverd$test", L"failoverd test 2",
@@ -275,7 +275,8 @@ static DWORD WINAPI strike_soon(void *context)
 	return 0;
 }
 
-START_TEST(the_death_of_a_service_is_noticed_at_once)
+/* Returns how long the death of the service went unnoticed. */
+static struct span kill_and_notice(void)
 {
 	struct instant struck;
 	struct service_manager *manager = open_manager(UNIT);
@@ -288,11 +289,22 @@ START_TEST(the_death_of_a_service_is_noticed_at_once)
 	const struct service_view view = look(manager);
 	ck_assert_int_eq(view.state, SERVICE_FAILED);
 	ck_assert(!view.is_ordered);
-	ck_assert_int_lt(noticed.ns, span_ms(DEATH_MS).ns);
 	ck_assert_uint_eq(WaitForSingleObject(thread, PATIENCE_MS), WAIT_OBJECT_0);
 	CloseHandle(thread);
 	until_empty(UNIT);
 	service_manager_close(manager);
+	return noticed;
+}
+
+START_TEST(the_death_of_a_service_is_a_failure)
+{
+	(void)kill_and_notice();
+}
+END_TEST
+
+START_TEST(the_death_of_a_service_is_noticed_at_once)
+{
+	ck_assert_int_lt(kill_and_notice().ns, span_ms(DEATH_MS).ns);
 }
 END_TEST
 
@@ -514,8 +526,11 @@ START_TEST(a_pending_service_has_its_wait_hint_for_each_checkpoint)
 }
 END_TEST
 
-int main(void)
+/* With the argument "timing", runs only the test that depends on the speed of the machine. */
+int main(int argc, char **argv)
 {
+	const bool is_timing = argc == 2 && strcmp(argv[1], "timing") == 0;
+	const TTest *const timing[SUITE_TESTS_MAX] = {the_death_of_a_service_is_noticed_at_once};
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_service_is_started_and_stopped,
 	    what_needs_a_service_is_stopped_before_it,
@@ -532,12 +547,12 @@ int main(void)
 	    a_service_that_only_reports_a_shared_process_is_killed,
 	    a_service_that_stays_pending_is_killed,
 	    a_pending_service_has_its_wait_hint_for_each_checkpoint,
-	    the_death_of_a_service_is_noticed_at_once,
+	    the_death_of_a_service_is_a_failure,
 	};
 	const struct suite suite = {
 	    .name = "services of Windows",
 	    .setup = install,
 	    .teardown = uninstall,
 	};
-	return suite_run(&suite, tests);
+	return suite_run(&suite, is_timing ? timing : tests);
 }
