@@ -163,13 +163,21 @@ static bool is_back(const struct scene *scene, uint8_t p)
 	       instant_reached(scene->now, instant_plus(m->peers[p].link_since, steady));
 }
 
+/* A new host abstains at first. If its vote raised the quorum meanwhile, the cluster would tolerate
+ * one failure less than before (Ongaro 2014, 4.2.1). */
+static bool would_only_raise_quorum(const struct member *m, uint8_t p)
+{
+	return m->voters.count % 2 == 1 &&
+	       (p == m->setup->self ? m->abstaining : m->peers[p].abstaining);
+}
+
 static void add_missing(struct scene *scene, const struct voters *file)
 {
 	for (uint8_t i = 0; i < file->count; i++) {
 		const uint8_t p = member_index(scene->m, file->ids[i]);
 		if (voters_include(scene->m, p))
 			continue;
-		if (!is_back(scene, p))
+		if (!is_back(scene, p) || would_only_raise_quorum(scene->m, p))
 			hinder(scene, HINDRANCE_ABSENT, p);
 		else
 			consider(scene, (struct change){CHANGE_ADD, file->ids[i],

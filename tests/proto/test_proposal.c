@@ -80,6 +80,17 @@ START_TEST(a_voter_that_is_no_member_any_more_is_removed)
 }
 END_TEST
 
+START_TEST(a_member_that_abstains_does_not_raise_the_quorum)
+{
+	struct solo *s = running("ABC", "ABCD", "BCD");
+	ck_assert(desires(s, CHANGE_ADD, D));
+	s->m.peers[D].abstaining = true;
+	ck_assert(set_has(membership_present(&s->m, s->now), D));
+	ck_assert(desires_nothing(s, HINDRANCE_ABSENT, D));
+	free(s);
+}
+END_TEST
+
 START_TEST(a_vote_is_given_back_after_a_steady_minute)
 {
 	enum { NONE, TOO_SOON, ONE_WAY, RELEARNING, FLAWS };
@@ -264,6 +275,7 @@ int main(void)
 	    silence_counts_from_the_end_of_freshness_or_from_a_shutdown,
 	    a_silent_voter_is_dropped_but_not_below_the_least_number_nor_a_passive_one,
 	    a_voter_that_is_no_member_any_more_is_removed,
+	    a_member_that_abstains_does_not_raise_the_quorum,
 	    a_vote_is_given_back_after_a_steady_minute,
 	    a_needed_voter_is_not_added_while_it_would_refuse_the_owner_of_any_role,
 	    the_last_voter_stays_until_its_replacement_is_there,

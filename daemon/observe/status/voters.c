@@ -21,7 +21,7 @@ static const struct {
     [HINDRANCE_NO_QUORUM] = {"no-quorum", "the reachable members are not a majority"},
     [HINDRANCE_UNSETTLED] = {"unsettled", "promises from before the last change have to expire"},
     [HINDRANCE_FILES] = {"files-differ", "has a configuration with different voters"},
-    [HINDRANCE_ABSENT] = {"absent", "gets its vote when it is reachable"},
+    [HINDRANCE_ABSENT] = {"absent", "gets its vote when it is ready and reachable"},
     [HINDRANCE_TOO_FEW] = {"too-few", "the reachable voters would not be a majority afterwards"},
     [HINDRANCE_OPINIONS] = {"opinions", "no majority wants the same change"},
     [HINDRANCE_INCOMPLETE] = {"incomplete", "a voter has lost its state"},

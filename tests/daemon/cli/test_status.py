@@ -192,7 +192,7 @@ def test_an_added_voter_that_does_not_count_yet_is_no_safety(cluster):
         "voters of the configuration count"
     ]
     assert (
-        "the voters differ from the configuration: w1 gets its vote when it is reachable"
+        "the voters differ from the configuration: w1 gets its vote when it is ready and reachable"
         in status["warnings"]
     )
     assert (status["members"][2]["votes"], status["members"][2]["votes_in_file"]) == (False, True)
