@@ -4,9 +4,8 @@
 #   pure     a unit test that waits for no clock and needs nothing of the host
 #   smoke    a simulation that the default set of scripts/test runs
 #   release  a test that is too slow for the set ci, or depends on the speed of the machine
-#   long     a test that runs only in the set long, or with `meson test --setup all`
-add_test_setup('ci', exclude_suites: ['release', 'long'])
-add_test_setup('release', exclude_suites: 'long', is_default: true)
+#   long     a test that runs only in the set long; a plain `meson test` leaves it out
+add_test_setup('short', exclude_suites: 'long', is_default: true)
 add_test_setup('all')
 
 # Each program made with Check begins with suite_run.

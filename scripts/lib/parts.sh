@@ -26,8 +26,7 @@ computing_named=("${computing_release[@]}" model)
 waiting_named=("${waiting_release[@]}")
 alone_named=("${alone_release[@]}" mutants-generated vm stores agents fresh soak)
 
-# How each set chooses among the tests of a part: see tests/meson.build and tests/pytest.ini.
-declare -A setup_of=([quick]=ci [ci]=ci [release]=release [named]=release [long]=all)
+# How each set chooses among the tests of pytest: see tests/pytest.ini.
 declare -A markers_of=([quick]=smoke [ci]="(smoke or ci)" [release]="not long" [named]="not long")
 
 # The suites of meson and the directories of pytest. tests/tidy/parts.py checks that they leave out
@@ -102,7 +101,7 @@ install_for() {
 # The least debug information (-g1) names the lines of a backtrace, and saves a fifth of the time.
 build_native() { CC=gcc build build -Ddebug=false -Dc_args=-g1; }
 
-run_suite() { meson_part build "${setup_of[$set]}" --suite "${suite_of[$part]}" "$@"; }
+run_suite() { meson_part build "$set" --suite "${suite_of[$part]}" "$@"; }
 
 part_unit-pure() { run_suite; }
 part_golden() { run_suite; }
@@ -195,7 +194,7 @@ part_sanitizers-pure() {
 }
 
 part_sanitizers() {
-	sanitized meson_part "${setup_of[$set]}" --suite unit --no-suite pure \
+	sanitized meson_part "$set" --suite unit --no-suite pure \
 		--num-processes $((3 * processors))
 }
 
@@ -230,7 +229,7 @@ under_wine() {
 	# Services that an earlier run has deleted can remain in its prefix, and their names are taken.
 	[ "$part" = windows-pure ] || rm -rf "$windows/wine"
 	if command -v wine >/dev/null; then
-		FAILOVERD_BUILD=$root/build meson_part $windows "${setup_of[$set]}" "$@"
+		FAILOVERD_BUILD=$root/build meson_part $windows "$set" "$@"
 	else
 		skip "wine is not installed"
 	fi

@@ -65,14 +65,18 @@ command_part() {
 	fi
 }
 
-# meson_part BUILD SETUP OPTION...: the tests that the setup and the options choose. The caller may
+# meson_part BUILD SET OPTION...: the tests that the set and the options choose. The caller may
 # set `wrapper`, which comes before meson, and `reports`, a directory in which each file is a
 # failure.
 meson_part() {
-	local result=$1/meson-logs/$part-$2.json
+	local result=$1/meson-logs/$part-all.json
+	# A setup cannot do this, because --suite overrides its exclusions.
+	local -a excluded=()
+	[ "$2" = long ] || excluded+=(--no-suite long)
+	[[ $2 != quick && $2 != ci ]] || excluded+=(--no-suite release)
 	rm -f "$result"
-	${wrapper[@]+"${wrapper[@]}"} meson test -C "$1" --setup "$2" --no-rebuild --print-errorlogs \
-		--timeout-multiplier 5 --logbase "$part" "${@:3}" >>"$log" 2>&1
+	${wrapper[@]+"${wrapper[@]}"} meson test -C "$1" --setup all --no-rebuild --print-errorlogs \
+		--timeout-multiplier 5 --logbase "$part" "${excluded[@]}" "${@:3}" >>"$log" 2>&1
 	tally $? meson "$result" ${reports:+reports "$reports"}
 }
 

@@ -118,6 +118,10 @@ proto_fixtures = static_library('proto_fixtures',
   files('bodies.c', 'cluster.c', 'pages.c', 'puppets.c', 'random.c', 'replicated.c', 'sealed.c',
     'solo.c', 'witnessed.c'),
   include_directories: root, dependencies: [proto, check])
+# The quick Windows build of ci leaves these out. It compares whole simulations with Linux instead.
+if meson.is_cross_build() and get_option('optimization') == '0'
+  subdir_done()
+endif
 foreach name : proto_tests
   test(name, executable('test_proto_' + name, 'test_' + name + '.c',
       include_directories: root, link_with: proto_fixtures, dependencies: [proto, check]),

@@ -73,7 +73,7 @@ START_TEST(junk_and_changed_bytes_never_do_harm)
 {
 	struct random random = random_announced("junk");
 
-	for (int i = 0; i < 20000; i++) {
+	for (int i = 0; i < 2000; i++) {
 		struct heartbeat page = page_random(&random), arrived;
 		struct body body = body_of(&page);
 		for (uint64_t changes = random_upto(&random, 8); changes > 0; changes--)

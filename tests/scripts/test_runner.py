@@ -30,12 +30,13 @@ def run_part(tmp_path, command):
 
 def test_a_failure_a_crash_and_an_unnoticed_report_of_a_sanitizer_all_count(tmp_path):
     (tmp_path / "reports").mkdir()
-    text = "project('failoverd')\nadd_test_setup('ci')\n"
+    text = "project('failoverd')\nadd_test_setup('all')\n"
     for command in "exit 1", "kill -KILL $$", "echo use-after-free >../reports/1":
-        text += f"test('same', find_program('sh'), args: ['-c', '{command}'])\n"
+        text += f"test('same', find_program('sh'), args: ['-c', '{command}'], suite: 'unit')\n"
+    text += "test('slow', find_program('false'), suite: ['unit', 'release'])\n"
     (tmp_path / "meson.build").write_text(text)
     subprocess.run(["meson", "setup", "build"], cwd=tmp_path, check=True, capture_output=True)
-    said = run_part(tmp_path, "reports=reports meson_part build ci")
+    said = run_part(tmp_path, "reports=reports meson_part build ci --suite unit")
     assert "a sanitizer reported" in said and said.endswith("\n1 passed, 3 failed\n")
 
 
