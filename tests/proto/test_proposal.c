@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/voters/membership.h"
 #include "proto/voters/proposal.h"
 #include "tests/proto/solo.h"
 #include "tests/suite.h"
