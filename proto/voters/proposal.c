@@ -164,10 +164,11 @@ static bool is_back(const struct scene *scene, uint8_t p)
 }
 
 /* A new host abstains at first. If its vote raised the quorum meanwhile, the cluster would tolerate
- * one failure less than before (Ongaro 2014, 4.2.1). */
+ * one failure less than before (Ongaro 2014, 4.2.1). A passive witness cannot be waited for,
+ * because it stops abstaining only once it is a voter. */
 static bool would_only_raise_quorum(const struct member *m, uint8_t p)
 {
-	return m->voters.count % 2 == 1 &&
+	return m->voters.count % 2 == 1 && !m->setup->members[p].is_passive &&
 	       (p == m->setup->self ? m->abstaining : m->peers[p].abstaining);
 }
 
