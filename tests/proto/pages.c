@@ -414,6 +414,13 @@ static bool disarm_equal(const struct disarm_report *a, const struct disarm_repo
 	       strcmp(a->reason, b->reason) == 0;
 }
 
+static bool same_readiness(struct readiness_report a, struct readiness_report b)
+{
+	return a.lacks == b.lacks && a.disk_fails == b.disk_fails &&
+	       a.cannot_vote == b.cannot_vote && a.witness_refuses == b.witness_refuses &&
+	       a.may_go_alone == b.may_go_alone && a.lacks_guard == b.lacks_guard;
+}
+
 static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 {
 	return a->cluster == b->cluster && a->sender == b->sender &&
@@ -426,8 +433,7 @@ static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 	       a->cluster_id == b->cluster_id && a->state_id == b->state_id &&
 	       a->pause_counter == b->pause_counter && a->abstaining == b->abstaining &&
 	       a->leaving == b->leaving && a->stray == b->stray &&
-	       a->unsure_epoch == b->unsure_epoch &&
-	       memcmp(&a->readiness, &b->readiness, sizeof a->readiness) == 0 &&
+	       a->unsure_epoch == b->unsure_epoch && same_readiness(a->readiness, b->readiness) &&
 	       a->has_requests == b->has_requests && a->echo_count == b->echo_count &&
 	       a->request_count == b->request_count && a->answer_count == b->answer_count &&
 	       a->role_count == b->role_count && a->fenced_count == b->fenced_count &&
