@@ -57,6 +57,7 @@ def play(attacker, tape):
         assert code == 0
 
 
+@pytest.mark.alone
 def test_a_flood_of_random_bytes_moves_nothing(attacked, calm):
     """Fault 60: a flood of junk."""
     cluster, attacker = attacked
@@ -80,6 +81,7 @@ def test_a_flood_of_random_bytes_moves_nothing(attacked, calm):
     wait_told(cluster, "alpha", "strangers", "junk")
 
 
+@pytest.mark.alone
 def test_a_flood_with_a_right_start_and_a_wrong_tag_moves_nothing(attacked, calm):
     """Fault 60: a flood of junk that looks like ours."""
     cluster, attacker = attacked

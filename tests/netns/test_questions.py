@@ -142,6 +142,7 @@ def test_links_that_work_in_one_direction_are_found(asked):
 
 
 def test_what_the_cluster_survives_is_told_before_and_after_a_failure(asked):
+    asked.wait_for(lambda: asked.command("alpha", "quorum")[0] == 0, "no risk is reported")
     code, out, _ = asked.command("alpha", "quorum")
     assert code == 0 and "quorum survives the loss of any 1\n" in out
     table = asked.must("alpha", "what-if")

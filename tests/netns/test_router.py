@@ -299,6 +299,7 @@ def test_a_new_worker_restores_the_order_that_was_lost_before_it(make):
     router.cluster.wait_for(lambda: router.addresses()[0]["local"] == OWN, "the order")
 
 
+@pytest.mark.alone
 def test_the_order_is_restored_although_the_notification_was_lost(make):
     router = Router(make)
     worker = router.cluster.members["alpha"].daemon.worker

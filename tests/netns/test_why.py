@@ -348,9 +348,11 @@ def test_the_history_of_all_shows_what_an_operator_cares_about(make):
     app = {"type": "process", "command": "/bin/sleep 1000"}
     cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": app})]).boot()
     move(cluster, "web", "beta")
-    since = boottime()
     kill(cluster, "beta", "app")
-    cluster.wait_log("beta", "resource app: up", since)
+    cluster.wait_for(
+        lambda: any(entry["event"] == "restored" for entry in cluster.journal("beta")),
+        "the restart",
+    )
     cluster.power_off("beta")
     cluster.wait_up("web", "alpha", seen_by="alpha")
     cluster.power_on("beta")
