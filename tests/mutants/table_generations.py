@@ -172,7 +172,7 @@ GENERATIONS = [
         "voters_among(m, able, voters)",
         "voters_among(m, scene->present, voters)",
         "no change costs an owner its lease",
-        killers=PAXOS,
+        killers=("proto/proposal",),
     ),
     Mutant(
         "files-may-differ",

@@ -92,6 +92,16 @@ START_TEST(a_member_that_abstains_does_not_raise_the_quorum)
 }
 END_TEST
 
+START_TEST(a_voter_stays_while_the_rest_would_need_one_that_abstains)
+{
+	struct solo *s = running("ABC", "AB", "BC");
+	ck_assert(desires(s, CHANGE_REMOVE, C));
+	s->m.peers[B].abstaining = true;
+	ck_assert(desires_nothing(s, HINDRANCE_TOO_FEW, C));
+	free(s);
+}
+END_TEST
+
 START_TEST(a_vote_is_given_back_after_a_steady_minute)
 {
 	enum { NONE, TOO_SOON, ONE_WAY, RELEARNING, FLAWS };
@@ -277,6 +287,7 @@ int main(void)
 	    a_silent_voter_is_dropped_but_not_below_the_least_number_nor_a_passive_one,
 	    a_voter_that_is_no_member_any_more_is_removed,
 	    a_member_that_abstains_does_not_raise_the_quorum,
+	    a_voter_stays_while_the_rest_would_need_one_that_abstains,
 	    a_vote_is_given_back_after_a_steady_minute,
 	    a_needed_voter_is_not_added_while_it_would_refuse_the_owner_of_any_role,
 	    the_last_voter_stays_until_its_replacement_is_there,
