@@ -3,7 +3,7 @@
 
 Each round plants one cause in a cluster at rest. For every outage of every role until it is at rest
 again, all members must tell the same story, which names that cause, has each start that failed, and
-gives the length within 10 % or RESOLUTION. Nothing else is allowed for.
+gives the length within 10 % or 100 ms. Nothing else is allowed for.
 
 The client is served while all critical resources of a role are up on one node, by the records of
 the resources themselves (service.c).
@@ -32,8 +32,6 @@ ROLES, ROUNDS = 3, 3
 #: interval, and a start takes so long that this is within 10 % where the whole interval counts: for
 #: a script that the tester ends, and for a process that outlasts the quick first probes.
 CHECK_INTERVAL, SLOW_START_MS = "100ms", 1500
-#: In seconds. A daemon notices a change within one check, and another member within a heartbeat.
-RESOLUTION = 0.1 + 0.2
 #: `why` takes a failure within a second of a start for a part of the outage before it.
 STEADY = 1.0
 #: What the first line of `why` says; {node} is where the step was taken, {word} what it names.
@@ -142,7 +140,7 @@ def wrong_length(text, words, outage):
     """In words, what is wrong with the length that follows `words`; None: nothing."""
     told, measured = re.search(rf" {words} ([\d.]+) (ms|s)\b", text), outage.ended - outage.began
     seconds = told and float(told[1]) / (1000 if told[2] == "ms" else 1)
-    if told and abs(seconds - measured) <= max(RESOLUTION, 0.1 * measured):
+    if told and abs(seconds - measured) <= max(0.1, 0.1 * measured):
         return None
     return f"it should say '{words} {measured * 1000:.0f} ms'"
 

@@ -35,7 +35,7 @@ def test_why_tells_what_was_planted_and_measured(place, make, seed):
         ("different stories", [STORY, STORY, STORY + "more"], "resource db: ", OUTAGE),
         ("the cause", [STORY] * 3, "resource app: ", OUTAGE),
         ("failed attempts", [STORY] * 3, "resource db: ", OUTAGE._replace(failures={})),
-        ("2400 ms", [STORY] * 3, "resource db: ", OUTAGE._replace(ended=12.4)),
+        ("2300 ms", [STORY] * 3, "resource db: ", OUTAGE._replace(ended=12.3)),
         ("2200 ms", [STORY.replace("for 2", "for at least 2")] * 3, "resource db: ", OUTAGE),
     ],
     ids=["true", "members", "cause", "attempts", "length", "vague"],
