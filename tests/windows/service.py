@@ -200,7 +200,8 @@ def main(program, web=None):
     try:
         an_end_that_nobody_asked_for_is_a_failure(program, place)
         run(program, "service", "start")
-        assert "healthy" in run(program, "status")
+        # A new member votes only after it has written its state.
+        wait_for(lambda: ": healthy" in run(program, "status", expected=None), "it is healthy")
         assert "alpha of cluster ledger" in (place / "failoverd.log").read_text()
         assert "it is running" in run(program, "service", "uninstall", expected=REFUSED)
         if web is not None:
