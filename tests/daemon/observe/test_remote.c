@@ -200,11 +200,13 @@ static void is_whole(void)
 
 START_TEST(a_document_arrives_whole_and_is_made_once)
 {
+	const struct instant began = platform_now();
+
 	ask(QUERY_STATUS, PATIENCE_MS);
 	ck_assert_uint_eq(ends[1].made, 1);
 	is_whole();
-	/* Both have the same clock. */
-	ck_assert_int_lt(llabs(ends[0].ahead_us), 1000000);
+	/* Both members read the same clock, so the estimate errs by less than the exchange took. */
+	ck_assert_int_le(llabs(ends[0].ahead_us), instant_since(platform_now(), began).ns / 1000);
 }
 END_TEST
 
