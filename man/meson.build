@@ -44,7 +44,8 @@ manuals = files(
 
 man_pages = []
 lowdown = find_program('lowdown', required: false, native: true)
-if host_machine.system() != 'windows' # failoverd.msi has the manuals as HTML
+# failoverd.msi has the manuals as HTML, and nobody installs a build with sanitizers.
+if host_machine.system() != 'windows' and get_option('b_sanitize') == 'none'
   summary('man pages', lowdown.found(), bool_yn: true)
   render = [find_program('python3', native: true), files('render.py')]
   foreach manual : lowdown.found() ? manuals : []

@@ -111,6 +111,8 @@ proto_sources += custom_target('schema', input: 'record/schema.py', output: 'sch
   depfile: 'schema_tables.d',
   command: [find_program('python3'), '@INPUT@', meson.project_source_root(), '@OUTPUT@',
     '@DEPFILE@'])
-proto_lib = static_library('proto', proto_sources, override_options: small,
+# The tests spend most of their time in this library, and more so under the sanitizers.
+proto_options = get_option('b_sanitize') == 'none' ? small : ['optimization=1']
+proto_lib = static_library('proto', proto_sources, override_options: proto_options,
   include_directories: root, dependencies: sodium)
 proto = declare_dependency(link_with: proto_lib, include_directories: root, dependencies: sodium)

@@ -8,8 +8,10 @@
 add_test_setup('short', exclude_suites: 'long', is_default: true)
 add_test_setup('all')
 
-# Each program made with Check begins with suite_run.
+# Each program made with Check begins with suite_run. The tests' own code is not optimized, because
+# the optimizer would spend more time on Check's macros than the tests take to run.
 check = declare_dependency(dependencies: dependency('check'), link_args: '-Wl,--wrap=_mark_point',
+  compile_args: ['-O0', '-U_FORTIFY_SOURCE'],
   link_with: static_library('suite', 'suite.c', include_directories: root,
     dependencies: dependency('check')))
 

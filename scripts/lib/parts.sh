@@ -83,7 +83,7 @@ install_for() {
 	mapfile -t more < <(for name in "$@"; do packages_of "$name"; done | sort -u)
 	need_packages "${packages_build[@]}" "${packages_gate[@]}" "${packages_lab[@]}" \
 		"${packages_runners[@]}" ${more[@]+"${more[@]}"}
-	[[ ! " $* " =~ \ (fuzz|sanitizers) ]] || need_clang_runtime
+	[[ ! " $* " =~ \ (fuzz|sanitizers) ]] || need_sanitizers
 	[[ " ${more[*]:-} " != *" ipmitool "* ]] || need_fence_agent
 	[[ ! " $* " =~ program\  || $set = ci ]] || need_if_offered chromium
 	[[ " $* " != *" contracts "* ]] || need_if_offered frama-c-base why3 cvc4
@@ -143,8 +143,9 @@ part_mutants-generated() { command_part /usr/bin/python3 tests/mutants/generated
 
 # --- clang
 
-# One build for all that clang is needed for. Optimization would take longer than it saves. If the
-# build fails, the part has been reported.
+# One build for all that clang is needed for. Optimization would take longer than it saves, and
+# lld links the large programs several times faster than ld. If the build fails, the part has been
+# reported.
 build_sanitized() {
 	local -a targets=()
 	[ "$set" != ci ] || targets=(meson-test-prereq tests/lab/tools/flood
@@ -153,7 +154,7 @@ build_sanitized() {
 		skip "clang is not installed"
 		return 1
 	fi
-	CC=clang build build-sanitized -Doptimization=0 -Ddebug=false -Dc_args=-g1 \
+	CC=clang CC_LD=lld build build-sanitized -Doptimization=0 -Ddebug=false -Dc_args=-g1 \
 		-Db_sanitize=address,undefined -Db_lundef=false -Dfuzzers=true 2>>"$log" && return
 	fail
 	return 1

@@ -84,7 +84,7 @@ need_packages() {
 		return 0
 	fi
 	for package in "$@"; do
-		is_installed "$package" || missing+=("$package")
+		[[ " ${missing[*]:-} " = *" $package "* ]] || is_installed "$package" || missing+=("$package")
 	done
 	[ ${#missing[@]} -eq 0 ] && return 0
 	say "Missing packages, to be installed with apt-get: ${missing[*]}"
@@ -96,10 +96,11 @@ need_packages() {
 }
 
 # The runtime of clang's sanitizers and fuzzer has the version in its name.
-need_clang_runtime() {
+need_sanitizers() {
 	local version
 	version=$(clang -dumpversion 2>/dev/null | cut -d. -f1)
 	[ -n "$version" ] || return 0
+	need_packages lld
 	need_if_offered "libclang-rt-$version-dev"
 }
 

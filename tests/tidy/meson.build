@@ -16,7 +16,8 @@ test('keys', python, args: [files('keys.py'), keys, meson.project_source_root()]
 test('status fields', python, args: [files('status_fields.py'), meson.project_source_root()],
   suite: 'tidy')
 test('mutants', python, args: [files('../mutants/mutants.py'), '--check'], suite: 'tidy')
-if get_option('b_sanitize') == 'none' # which leaves some tests out
+if get_option('b_sanitize') == 'none' # which leaves out some tests and the man pages
+  test('manuals', find_program('manuals.sh'), args: man_pages, suite: 'tidy')
   test('parts', python,
     args: [files('parts.py'), meson.project_source_root(), meson.project_build_root()],
     suite: 'tidy')
@@ -27,7 +28,6 @@ test('variables', python, args: [files('symbols.py'), config_lib, daemon_lib, to
 if is_hardened
   test('hardening', python, args: [files('hardening.py'), failoverd_exe], suite: 'tidy')
 endif
-test('manuals', find_program('manuals.sh'), args: man_pages, suite: 'tidy')
 test('links', python, args: [files('links.py'), meson.project_source_root()], suite: 'tidy')
 test('teeth', python, args: files('test_tidy.py'), suite: 'tidy',
   env: {'CC': ' '.join(cc.cmd_array())})

@@ -19,8 +19,7 @@ appcmd = executable('appcmd', 'appcmd.c')
 foreach name : ['access', 'child', 'datagrams', 'dependants', 'dns', 'fence', 'guard', 'host',
     'log_file', 'network', 'registry', 'services']
   program = executable('test_windows_' + name, 'test_' + name + '.c',
-    '../daemon/fixtures/loop_fixture.c', '../daemon/fixtures/place.c',
-    include_directories: root, dependencies: [daemon, check])
+    include_directories: root, link_with: daemon_fixtures, dependencies: [daemon, check])
   test(name, program, depends: actor, suite: 'unit', protocol: 'exitcode', timeout: 120)
   if name == 'services'
     test('services_timing', program, args: 'timing', depends: actor, suite: ['unit', 'release'],
