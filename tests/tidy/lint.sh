@@ -16,5 +16,5 @@ if ! has_linter "$2"; then
 	exit 77
 fi
 run_on "$@" && exit 0
-[[ $* != *format* ]] || echo "Run scripts/format to correct the formatting."
+[[ $2 != clang-format && ${3:-} != format ]] || echo "Run scripts/format to correct the formatting."
 exit 1
