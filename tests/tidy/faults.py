@@ -6,6 +6,7 @@ A test says which faults it shows in its title: a scenario in its first line, a 
 its docstring, one in C in the comment above it ("Fault 12: ...", "Faults 8 and 9: ..."). Each entry
 of the list ends with these tests. Every test that is named there has to exist and to say that
 number, and every fault needs a test, or a note on why there is none; --rewrite lists the tests.
+Each row of the table of attacks has to name a test that exists.
 """
 
 import re
@@ -16,6 +17,7 @@ FAULTS = 77
 LIST = "tests/FAULTS.md"
 ENTRY = re.compile(r"^### (\d+)\. .*?(?=^#|\Z)", re.M | re.DOTALL)
 NAMED = re.compile(r"^- `([^`]+)`\n", re.M)
+ATTACK = re.compile(r"^\|.*\|(.*)\|$(?!\n\| *-)", re.M)
 TITLE = r"Faults? (\d[\d, and]*):"
 PYTHON = re.compile(r"^def (test_\w+)\([^()]*\):\n\s+\"\"\"" + TITLE, re.MULTILINE)
 C = re.compile(r"^/\* " + TITLE + r"(?:(?!\*/).)*\*/\nSTART_TEST\((\w+)\)", re.M | re.DOTALL)
@@ -49,8 +51,21 @@ def collect(root):
     return shown
 
 
+def untested_attacks(root):
+    for cell in ATTACK.findall((root / LIST).read_text()):
+        test = cell.strip(" `")
+        if test in ("---", "the same"):
+            continue
+        path, _, name = test.partition("::")
+        file = root / "tests" / path
+        text = file.read_text() if file.is_file() else ""
+        if f"\ndef {name}(" not in text and f"\nSTART_TEST({name})" not in text:
+            yield f"an attack names the test '{test}', which does not exist"
+
+
 def violations(root):
     """What is wrong with the list of the tree `root`."""
+    yield from untested_attacks(root)
     shown = collect(root)
     listed = []
     for entry in ENTRY.finditer((root / LIST).read_text()):

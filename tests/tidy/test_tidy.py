@@ -307,6 +307,13 @@ class Faults(unittest.TestCase):
                     self.assertEqual(len(found), 1, found)
                     self.assertTrue(found[0].startswith(expected), found[0])
 
+    def test_an_attack_without_a_test_is_reported(self):
+        for cell, count in {"`a.py::b`": 0, "`a.py::c`": 1, "`c.py::b`": 1, "": 1}.items():
+            table = f"| who | test |\n| --- | --- |\n| a | {cell} |\n| b | the same |\n"
+            tree = {faults.LIST: table + ENTRIES, "tests/a.py": "\ndef b():\n"}
+            with self.subTest(cell), plant(tree) as root:
+                self.assertEqual(len(list(faults.violations(pathlib.Path(root)))), count)
+
 
 class Writers(unittest.TestCase):
     def test_a_write_from_another_file_is_reported(self):
