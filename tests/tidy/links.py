@@ -21,6 +21,8 @@ HEADING = re.compile(r"^#+ .*", re.M)
 MANUAL = re.compile(r"\b(failoverd[\w.-]*)\((\d)\)")
 #: A section of a manual, as in "QUORUM in [failoverd-safety(7)](...)".
 SECTION = re.compile(r"\b[A-Z]{3,}(?:\s+[A-Z]+)*(?=\"?\s+in\s+\[failoverd)")
+#: Links with a title, by reference or in HTML. Neither this check nor render.py follows them.
+OTHER_LINK = re.compile(r"\]\([^\s)]*\s|^\[[^]]+\]: |<(?:a|img)\s", re.M)
 #: This file is installed without the others, so it cannot link to them.
 STANDALONE = "packaging/static/README.md"
 
@@ -42,6 +44,8 @@ def headings(path):
 
 
 def dead_links(path, text):
+    for link in OTHER_LINK.finditer(text):
+        yield link.start(), "write this link as [text](address)"
     for link in LINK.finditer(text):
         label, address = link.groups()
         if re.match(r"\w+:", address):
@@ -51,7 +55,7 @@ def dead_links(path, text):
         manual = MANUAL.fullmatch(label)
         if not target.exists():
             yield link.start(), f"there is no file {file}"
-        elif anchor and anchor not in headings(target):
+        elif anchor and (target.is_dir() or anchor not in headings(target)):
             yield link.start(), f"there is no heading {address}"
         elif manual and target.name != manual.expand(r"\1.\2.md"):
             yield link.start(), f"{label} links to {address}"
