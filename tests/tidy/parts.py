@@ -33,17 +33,24 @@ def files_run_by(tests, targets):
     }
 
 
+def suites_of(test):
+    return {suite.partition(":")[2] for suite in test["suite"]}
+
+
+def directory_of(name):
+    """pytest descends into the folders of tests/daemon; those of the other parts are parts."""
+    return "tests/daemon" if name.parts[1] == "daemon" else name.parent.as_posix()
+
+
 def violations(root, selected, tests, targets):
     """`selected`: the suites and directories of the parts."""
     for test in tests:
-        if not {suite.partition(":")[2] for suite in test["suite"]} & selected:
+        if not suites_of(test) & selected:
             yield f"no part runs the test {test['name']} of {' '.join(test['suite'])}"
     known = files_run_by(tests, targets)
     for file in sorted(file for pattern in FILES for file in (root / "tests").glob(pattern)):
         name = file.relative_to(root)
-        # pytest descends into the folders of tests/daemon; those of the other parts are parts.
-        directory = "tests/daemon" if name.parts[1] == "daemon" else name.parent.as_posix()
-        if file in known or file.suffix == ".py" and directory in selected:
+        if file in known or file.suffix == ".py" and directory_of(name) in selected:
             continue
         if OPTIONAL.match(name.as_posix()) and re.search(
             rf"'({file.stem.removeprefix('test_')}|{file.name})'",
@@ -53,20 +60,31 @@ def violations(root, selected, tests, targets):
         yield f"{name}: no part runs it; add it to meson.build or to scripts/lib/parts.sh"
 
 
+def stranded(root, selected, tests):
+    """Yields the long tests that no set runs. `selected` has the parts of the set long."""
+    advice = "but the set long does not run its part"
+    for test in tests:
+        if "long" in suites_of(test) and not suites_of(test) & selected:
+            yield f"{test['name']}: it is marked as long, {advice}"
+    for file in sorted(root.glob("tests/**/test_*.py")):
+        name = file.relative_to(root)
+        if "pytest.mark.long" in file.read_text() and directory_of(name) not in selected:
+            yield f"{name}: it has a long test, {advice}"
+
+
+def selected_by(root, name):
+    """Returns the suites and directories of a set."""
+    listed = subprocess.check_output([root / "scripts/test", name, "--list"], text=True)
+    return {line.split()[1] for line in listed.splitlines()}
+
+
 def main(root, build):
-    listed = "".join(
-        subprocess.run(
-            [root / "scripts/test", name, "--list"], check=True, capture_output=True, text=True
-        ).stdout
-        for name in ("release", "long")
-    )
+    release, long = selected_by(root, "release"), selected_by(root, "long")
     tests, targets = (
         json.loads((build / "meson-info" / f"intro-{what}.json").read_text())
         for what in ("tests", "targets")
     )
-    found = list(
-        violations(root, {line.split()[1] for line in listed.splitlines()}, tests, targets)
-    )
+    found = [*violations(root, release | long, tests, targets), *stranded(root, long, tests)]
     print("\n".join([*found, f"{len(tests)} tests of meson, {len(found)} violations"]))
     return 1 if found else 0
 

@@ -468,6 +468,13 @@ class Parts(unittest.TestCase):
             ],
         )
 
+    def test_a_long_test_outside_the_set_long_is_reported(self):
+        mark = "long"  # the check would find the whole decorator in this file
+        tests = [{"name": name, "suite": [f"p:{name}", f"p:{mark}"]} for name in "ab"]
+        with plant({f"tests/{name}/test_c.py": f"@pytest.mark.{mark}\n" for name in "ab"}) as root:
+            found = list(parts.stranded(pathlib.Path(root), {"a", "tests/a"}, tests))
+        self.assertEqual([line.split(":")[0] for line in found], ["b", "tests/b/test_c.py"])
+
 
 # text of a C file, whether the library must be pure, what is reported (None: nothing)
 LIBRARIES = {
