@@ -66,6 +66,11 @@ def lacks_package(name):
     )
 
 
+def lacks_micromamba():
+    """Continuous integration has no excuse, because it would pass without any linter."""
+    return shutil.which("micromamba") is None and os.environ.get("CI") != "true"
+
+
 def lacks_freezer():
     return not os.access("/sys/fs/cgroup/freezer/cgroup.procs", os.W_OK)
 
@@ -151,7 +156,7 @@ EXCUSES = [
     (r"address sanitizer", always),
     (r"tests install no services", always),
     (r"wine", lambda: platform.machine() != "x86_64" or lacks_packages()),
-    (r"micromamba", lambda: shutil.which("micromamba") is None),
+    (r"micromamba", lacks_micromamba),
     (r"chromium", lambda: lacks_package("chromium")),
     (r"frama-c", lambda: lacks_package("frama-c-base")),
     (r"not installed", lacks_packages),
