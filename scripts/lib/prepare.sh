@@ -138,6 +138,7 @@ need_conda() {
 # What meson takes where it is there. A build directory remembers what it was configured with.
 optional_dependencies() {
 	printf 'clang %s\n' "$(command -v clang)"
+	printf 'lowdown %s\n' "$(command -v lowdown)"
 	printf 'libbpf %s\n' "$(pkg-config --modversion libbpf 2>/dev/null)"
 	printf 'libcurl %s\n' "$(pkg-config --modversion libcurl 2>/dev/null)"
 	printf 'libmicrohttpd %s\n' "$(pkg-config --modversion libmicrohttpd 2>/dev/null)"

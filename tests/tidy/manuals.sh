@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Checks that built man pages pass mandoc's lint, and have a summary for whatis and examples:
 # `manuals.sh PAGE...`.
-[ $# -gt 0 ] || { echo "skipped: no lowdown"; exit 77; }
-command -v mandoc >/dev/null || { echo "skipped: no mandoc"; exit 77; }
+[ $# -gt 0 ] || { echo "skipped: lowdown is not installed"; exit 77; }
+command -v mandoc >/dev/null || { echo "skipped: mandoc is not installed"; exit 77; }
 status=0
 for page in "$@"; do
 	# The pages have the version in place of a date.
