@@ -117,15 +117,18 @@ def test_a_port_that_is_closed_one_way_is_named_on_both_hosts(hosts):
         assert closed(hosts, "beta", "alpha") not in text, text
 
 
-def test_a_closed_port_is_named_although_there_is_a_quorum(hosts):
+def test_a_closed_port_between_two_of_three_is_named_and_delays_the_first_start(hosts):
     close_udp(hosts, "beta", "w1")
     close_udp(hosts, "w1", "beta")
 
-    ended = begin(hosts, "beta", "w1")
+    ended = begin(hosts, "beta", "w1", options="--timeout 20s")
 
-    assert [code for code, _ in ended.values()] == [0, 0, 0], ended
+    for code, text in ended.values():
+        assert code == NO_QUORUM and "only when all its members reach each other" in text, text
     for name, other in (("beta", "w1"), ("w1", "beta")):
         assert f"does not hear {other}: {closed(hosts, other, name)}" in ended[name][1]
+        hosts.members[name].host.plumb(["nft", "flush", "ruleset"])
+    hosts.settle()
 
 
 def test_a_script_need_not_wait(hosts):

@@ -171,10 +171,11 @@ def hosts(equipped, disk):  # noqa: F811
         yield cluster
 
 
-def found_without_store(hosts):
-    """A first start needs every member, but the stores that the examples name do not exist."""
-    hosts.wait_for(lambda: "beta" in hosts.status("alpha").heard(), "alpha reaches beta")
-    hosts.shell("alpha", "failoverd force-quorum --voters alpha,beta --reason 'no store'")
+def found_with(hosts, members):
+    """A first start needs every member, but some examples name a store or host that is absent."""
+    hosts.wait_for(lambda: set(members) <= hosts.status("alpha").heard(), "alpha reaches them")
+    voters = ",".join(members)
+    hosts.shell("alpha", f"failoverd force-quorum --voters {voters} --others-are-off --reason lab")
 
 
 @pytest.mark.parametrize("sections", list(examples()))
@@ -196,8 +197,8 @@ def test_an_example_runs(hosts, sections):
         members,
     )
     workers = {name: hosts.worker(name) for name in members}
-    if any(kind == "witness" and name not in members for kind, name in whole):
-        found_without_store(hosts)
+    if any(kind in ("node", "witness") and name not in members for kind, name in whole):
+        found_with(hosts, members)
 
     def is_up(role):
         owner = hosts.owner(role, "alpha")

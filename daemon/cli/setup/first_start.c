@@ -202,10 +202,15 @@ static enum exit_code print_result(const struct wait *wait)
 		             heard, total);
 		return EXIT_DONE;
 	}
-	(void)fprintf(stderr,
-	              "failoverd: %s: no quorum yet: %.0f of %.0f voters are reachable. This host "
-	              "is a member and its daemon keeps trying: see `failoverd status`\n",
-	              wait->caller, heard, total);
+	(void)fprintf(stderr, "failoverd: %s: no quorum yet: ", wait->caller);
+	if (json_string(json_get(wait->status, "generation"), "cluster_id", NULL) == NULL)
+		(void)fputs(
+		    "this host has not been admitted, and a new cluster begins only when all "
+		    "its members reach each other",
+		    stderr);
+	else
+		(void)fprintf(stderr, "%.0f of %.0f voters are reachable", heard, total);
+	(void)fputs(". The daemon keeps trying: see `failoverd status`\n", stderr);
 	return EXIT_UNHEALTHY;
 }
 
