@@ -32,10 +32,11 @@ static bool is_late(const cJSON *member, bool disarmed)
 	return turns_is_up(member) && json_is(member, "maintenance") != disarmed;
 }
 
-/* ... and those that cannot. */
+/* ... and those that cannot. Their last report does not count, because it may be outdated. */
 static bool learns_later(const cJSON *member, bool disarmed)
 {
-	return !turns_is_up(member) && json_is(member, "maintenance") != disarmed;
+	(void)disarmed;
+	return !turns_is_up(member);
 }
 
 /* Lists the names; returns how many there are. A passive witness learns of nothing. */

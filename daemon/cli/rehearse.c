@@ -247,6 +247,9 @@ static enum exit_code find_nodes(struct rehearsal *rehearsal)
 	if (result == EXIT_DONE && role == NULL) {
 		refuse(rehearsal->role, "unknown role", "; `failoverd status` lists them");
 		result = EXIT_REFUSED;
+	} else if (result == EXIT_DONE && !json_is(json_get(rehearsal->status, "quorum"), "seen")) {
+		refuse(rehearsal->role, "this member has no quorum", "; see `failoverd status`");
+		result = EXIT_REFUSED;
 	} else if (result == EXIT_DONE && (owner == NULL || !json_equals(role, "phase", "up"))) {
 		refuse(rehearsal->role, "it is not up", "");
 		result = EXIT_REFUSED;

@@ -160,8 +160,9 @@ static enum exit_code explain(struct inquiry *inquiry)
 	if (find_outage(inquiry) && !inquiry->why.is_whole)
 		ask_for_owner(inquiry);
 	if (!find_outage(inquiry))
-		return command_fail(inquiry->options, "the journals have no record of role %s",
-		                    role);
+		return command_fail(inquiry->options, "the journals have no record of role %s%s",
+		                    role,
+		                    inquiry->query.at_ms == INT64_MAX ? "" : " up to that time");
 	print_why(&inquiry->why, role);
 	return EXIT_DONE;
 }

@@ -304,6 +304,11 @@ def test_a_rehearsal_takes_a_role_to_every_node_and_home(cluster):
     assert result.returncode == REFUSED and "beta: not ready: paused" in result.stderr
     result = cluster.w1.ask("rehearse", "wob")
     assert result.returncode == REFUSED and "unknown role" in result.stderr
+    cluster.alpha.kill()
+    cluster.beta.kill()
+    until(lambda: not cluster.w1.status()["quorum"]["seen"], "w1 has no quorum")
+    result = cluster.w1.ask("rehearse", "web")
+    assert result.returncode == REFUSED and "this member has no quorum" in result.stderr
 
 
 def test_an_outage_in_a_rehearsal_lasts_until_the_probes_have_succeeded(cluster):
@@ -358,8 +363,9 @@ def test_a_disarmed_cluster_leaves_its_roles_where_they_are(cluster):
     assert any("no owner: the cluster is in maintenance" in p for p in status["problems"]), status
     text = cluster.beta.ask("status", "web").stdout
     assert "! web is down: it has no owner: the cluster is" in text, text
-    result = cluster.beta.ask("maintenance", "--cluster", "--end")
-    assert result.returncode == DONE and "learn of it later: alpha" in result.stdout, result
+    for words in ["--for", "2h"], ["--end"]:
+        result = cluster.beta.ask("maintenance", "--cluster", *words)
+        assert result.returncode == DONE and "learn of it later: alpha" in result.stdout, result
     cluster.owned("beta")
     result = cluster.beta.ask("maintenance", "--cluster", "--reason", "ö" * 28)
     assert result.returncode == REFUSED and "has 56 bytes, and at most 55" in result.stderr

@@ -269,6 +269,12 @@ def test_a_wrong_time_is_told(time, tmp_path):
         assert result.code == USAGE and f'"{time}" is not a time' in result.err
 
 
+def test_a_time_before_the_first_entry_does_not_deny_the_later_ones(tmp_path):
+    (tmp_path / "journal.jsonl").write_text((STORIES / "alpha.jsonl").read_text())
+    result = failoverd("why", "web", "--at", "2001-01-01", "--state-dir", tmp_path)
+    assert "no record of role web up to that time" in result.err
+
+
 def test_local_times_are_understood(tmp_path):
     (tmp_path / "journal.jsonl").write_text((STORIES / "alpha.jsonl").read_text())
     first = json.loads((STORIES / "alpha.jsonl").read_text().splitlines()[0])["time"]
