@@ -22,8 +22,9 @@ from . import paths
 
 #: How long to wait for a word before looking again at what has no word (status, /proc).
 LOOK_AGAIN = 0.05
-#: The deadline for an event, in seconds. Only a failing test waits this long.
-WAIT = 30
+#: The deadline for an event, in seconds. Only a failing test waits this long. It is shorter than
+#: the default start_timeout and stop_timeout, or their expiry could pass for the awaited event.
+WAIT = 25
 
 
 class LabError(Exception):

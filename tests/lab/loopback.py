@@ -26,7 +26,7 @@ DONE, REFUSED, USAGE, UNHEALTHY, NOT_RUNNING, CONFIG, DEGRADED = range(7)
 #: The lease outlasts the restart of a sanitized worker on a busy machine.
 LEASE_MS = 4000
 LEASE_LINE = f"lease = {LEASE_MS}ms"
-PATIENCE = 60.0  # s; only a failing test waits that long
+PATIENCE = 25.0  # s; host.WAIT says why it is not longer
 #: The pause between two polls, as a multiple of the time that the last poll took. Polling must not
 #: take the processor away from the daemons.
 REST = 4

@@ -261,7 +261,8 @@ def test_a_frozen_worker_is_replaced_and_the_primary_demoted(pair):
 
 @pytest.mark.ci
 def test_the_end_of_the_lease_cuts_a_slow_demotion_short(pair):
-    pair.start().seed().fault(pair.alpha, "demote", 'test "$FAILOVERD_REASON" = lease-over || hang')
+    pair.write("stop_timeout = 1h\n").start().seed()
+    pair.fault(pair.alpha, "demote", 'test "$FAILOVERD_REASON" = lease-over || hang')
     pair.must(pair.w1, "move", "web", "beta")
     slow = pair.hangs(pair.alpha)
     for member in pair.beta, pair.w1:
