@@ -111,9 +111,7 @@ HOST = [
         "bid->claim == CLAIM_SEEKING && has_leftover_of(",
         "bid->claim == CLAIM_NONE && has_leftover_of(",
         "a witness helps to start no role of which it has a leftover",
-        killers=(
-            "netns/test_remains.py::test_a_witness_with_a_leftover_votes_for_every_other_role",
-        ),
+        killers=("proto/retire",),
     ),
     Mutant(
         "renewer-drops-effects",
@@ -129,10 +127,7 @@ HOST = [
         "report->phase == PHASE_STOPPING",
         "report->phase == PHASE_STARTING",
         "the nodes wait for a leftover on a member that cannot own its role",
-        killers=(
-            "netns/test_remains.py::"
-            "test_an_owner_that_becomes_a_witness_is_awaited_until_it_has_stopped",
-        ),
+        killers=("proto/retire",),
     ),
     Mutant(
         "nothing-cleaned-up",

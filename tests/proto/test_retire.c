@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An owner whose configuration was changed so that it may not own its role any more.
+ * A member runs a role that its configuration does not let it own any more.
  */
 #include "proto/member.h"
 
@@ -101,6 +101,66 @@ START_TEST(a_retired_role_goes_to_the_best_node_although_that_is_heard_last)
 }
 END_TEST
 
+/* The witness starts, finds a resource of the role on its host, and cannot stop it. */
+static struct cluster *with_leftover_on_witness(void)
+{
+	struct cluster *c = cluster_settled(false);
+	struct setup_role *role = &c->setups[THIRD].roles[0];
+	struct durable durable;
+
+	role->nodes[role->node_count++] = THIRD;
+	role->retired = true;
+	member_durable(&c->members[THIRD], &durable);
+	c->unproven[THIRD] = c->disk_full[THIRD] = true; /* this defers the first step */
+	cluster_boot(c, THIRD, &durable, NULL);
+	member_find_remains(&c->members[THIRD], 0, 1, c->now);
+	c->disk_full[THIRD] = false;
+	const uint64_t seq = member_durable(&c->members[THIRD], &durable);
+	cluster_step(c, THIRD, (struct event){.kind = EVENT_PERSISTED, .as.write_seq = seq});
+	return c;
+}
+
+static void expect_owner_only_after_the_leftover(struct cluster *c)
+{
+	cluster_run(c, span_ms(20000));
+	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
+	c->unproven[THIRD] = false;
+	cluster_step(c, THIRD, (struct event){.kind = EVENT_RELEASED, .as.resources.epoch = 1});
+	cluster_run(c, span_ms(20000));
+	ck_assert_uint_ne(cluster_owner(c), NO_MEMBER);
+	cluster_free(c);
+}
+
+START_TEST(a_majority_of_nodes_waits_for_a_leftover_on_the_witness)
+{
+	struct cluster *c = with_leftover_on_witness();
+	struct durable durable;
+
+	member_durable(&c->members[ALPHA], &durable);
+	cluster_kill(c, ALPHA);
+	cluster_boot(c, ALPHA, &durable, NULL);
+	expect_owner_only_after_the_leftover(c);
+}
+END_TEST
+
+static void hide_leftover(struct cluster *c, struct heartbeat *page)
+{
+	(void)c;
+	for (uint8_t i = 0; i < page->role_count; i++)
+		page->roles[i].phase = PHASE_DOWN;
+}
+
+START_TEST(a_witness_gives_no_vote_to_a_node_that_is_unaware_of_its_leftover)
+{
+	struct cluster *c = with_leftover_on_witness();
+
+	c->liar = THIRD;
+	c->lie = hide_leftover;
+	cluster_kill(c, ALPHA);
+	expect_owner_only_after_the_leftover(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -108,6 +168,8 @@ int main(void)
 	    a_retired_role_that_nobody_else_can_take_ends_within_a_lease,
 	    a_claim_to_a_role_that_is_not_known_any_more_is_forgotten,
 	    a_retired_role_goes_to_the_best_node_although_that_is_heard_last,
+	    a_majority_of_nodes_waits_for_a_leftover_on_the_witness,
+	    a_witness_gives_no_vote_to_a_node_that_is_unaware_of_its_leftover,
 	};
 	return suite_run(&(struct suite){.name = "retire"}, tests);
 }
