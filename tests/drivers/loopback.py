@@ -92,8 +92,8 @@ class Node(Copy):
             pytest.skip("only root can mount")
         subprocess.run(["mount", "-t", "tmpfs", "-o", options, "none", self.data], check=True)
 
-    def fill_disk(self):
-        with pytest.raises(OSError), open(self.data / "filler", "wb", buffering=0) as file:
+    def fill_disk(self, name="filler"):
+        with pytest.raises(OSError), open(self.data / name, "wb", buffering=0) as file:
             while True:
                 file.write(bytes(4096))
 

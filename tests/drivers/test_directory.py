@@ -269,7 +269,7 @@ def test_a_full_disk_is_named_and_costs_no_data(make):
     beta.complains("No space left")
     assert beta.files() == {"first": "1"} and int(beta.status()["position"]) <= position
     beta.run("follow", PRIMARY="")
-    beta.fill_disk()
+    beta.fill_disk("lost+found")  # any other new file is a change of the idle copy
     assert beta.run("promote")["state"] == "primary"
     assert beta.run("demote")["state"] == "replica"
 

@@ -62,7 +62,8 @@ def test_what_an_agent_mounts_is_mounted_on_the_host_and_outlives_the_daemon(clu
     guard, worker = cluster.guard("alpha"), cluster.worker("alpha")
     cluster.signal("alpha", signal.SIGKILL, guard, worker)
     cluster.wait_for(lambda: cluster.worker("alpha") not in (0, worker), "the daemon runs again")
-    cluster.wait_up("web", "alpha")
+    cluster.wait_up("web", "alpha", seen_by="alpha")
+    cluster.settle()
     assert cluster.status("alpha").restarts("data") == 0
     assert is_mounted(cluster, "alpha")
 
