@@ -18,13 +18,13 @@ waiting_release=(services netns mixed drivers systemd windows chaos versions uni
 	domain routed keepalived powershell)
 alone_release=(sanitizers sanitizers-program mutants gate_silence netns-alone)
 
-computing_long=(search sim mutants-generated contracts model unit-pure)
+computing_long=(packages search sim generated_mutants contracts model unit-pure)
 alone_long=(unit sanitizers-program chaos netns netns-alone drivers services vm stores agents
 	fresh soak)
 
 computing_named=("${computing_release[@]}" model)
 waiting_named=("${waiting_release[@]}")
-alone_named=("${alone_release[@]}" mutants-generated vm stores agents fresh soak)
+alone_named=("${alone_release[@]}" generated_mutants vm stores agents fresh soak)
 
 # How each set chooses among the tests of pytest: see tests/pytest.ini.
 declare -A markers_of=([quick]=smoke [ci]="(smoke or ci)" [release]="not long" [named]="not long")
@@ -53,7 +53,7 @@ packages_of() {
 	case $1 in
 	unit-pure | golden | scenario | sim | fuzz | sanitizers-pure | gate_silence | tidy) ;;
 	search | powershell | contracts | lint) ;;
-	mutants-generated) list=(clang python3-clang) ;;
+	generated_mutants) list=(clang python3-clang) ;;
 	model) list=(spin) ;;
 	windows*) list=("${packages_windows[@]}") ;;
 	systemd* | services | soak)
@@ -139,7 +139,7 @@ part_contracts() {
 }
 
 part_mutants() { command_part python3 tests/mutants/mutants.py; }
-part_mutants-generated() { command_part /usr/bin/python3 tests/mutants/generated.py; }
+part_generated_mutants() { command_part /usr/bin/python3 tests/mutants/generated.py; }
 
 # --- clang
 
@@ -201,7 +201,7 @@ part_sanitizers() {
 
 # The set release runs the other tests of the program without sanitizers, and long runs all with.
 part_sanitizers-program() {
-	local -A sanitized_in=([ci]=ci [release]=ci)
+	local -A sanitized_in=([ci]=ci [release]=ci [named]=ci)
 	sanitized pytest_part "${directory_of[$part]}" "${directory_of[witness]}" \
 		-m "${sanitized_in[$set]:-}" --dist loadgroup --numprocesses $((3 * processors))
 }
@@ -298,7 +298,7 @@ part_services() {
 # Its log has a line for each minute.
 part_soak() { run_directory -s; }
 
-part_mixed() { build_windows && run_directory; }
+part_mixed() { build_windows && run_directory --dist loadgroup --numprocesses "$processors"; }
 
 part_chaos() {
 	local -A seeds=([ci]=1 [long]=200)

@@ -28,9 +28,19 @@ def pytest_configure(config):
     verdict.end_in_order()
 
 
+def is_guide(item):
+    return item.originalname == "test_a_guide_works_as_printed"
+
+
+@pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items):
+    """The tests of a file share machines, and therefore a worker. Each guide has its own machines,
+    and starts first because it waits for minutes."""
+    items.sort(key=lambda item: not is_guide(item))
     reason = why_no_machine() or why_impossible() or why_no_windows()
     for item in items:
+        if not is_guide(item):
+            item.add_marker(pytest.mark.xdist_group(item.path.stem))
         if reason is not None:
             item.add_marker(pytest.mark.skip(reason=reason))
 

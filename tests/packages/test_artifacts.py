@@ -5,6 +5,8 @@ import hashlib
 import json
 import os
 
+import pytest
+
 from conftest import VERSION, run
 
 NAMES = ["failoverd", "failoverd-drivers", "failoverd-web", "failoverd-witness"]
@@ -100,6 +102,7 @@ def test_the_bill_of_the_installer_names_what_is_inside(artifacts):
     assert all("-" in part["versionInfo"] for part in inside.values())
 
 
+@pytest.mark.long
 def test_a_build_elsewhere_gives_the_same_bytes(repository, artifacts, tmp_path):
     """Compiled again in another directory, as a user with other habits: only that shows what a
     compiler writes of them into a program. Without a cache, which might know the first one."""
