@@ -319,8 +319,9 @@ static void lie_of_generations(struct game *g, struct heartbeat *page)
 		(void)change_apply(take_change(g, &said.voters), &said.voters);
 	} else if ((bits & 4) != 0) {
 		its->id = (struct generation_id){its->id.force + leap, bits, 0};
-		its->forcing =
-		    (struct forcing){page->sender, (bits & 8) != 0, m->membership.stored.id, ""};
+		its->forcing = (struct forcing){.maker = page->sender,
+		                                .others_are_off = (bits & 8) != 0,
+		                                .basis = m->membership.stored.id};
 	}
 	its->is_unsettled = (bits & 16) != 0 && !generation_is_first(its->id);
 	its->is_contested = its->is_unsettled && (bits & 64) != 0;

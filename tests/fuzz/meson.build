@@ -34,6 +34,7 @@ if get_option('fuzzers')
       '../../daemon/observe/journal/outage.c',
       '../../daemon/observe/journal/why.c',
       '../../daemon/platform/common.c',
+      '../../daemon/platform/blocking.c',
       '../../daemon/platform/linux/subinterface.c',
       '../../daemon/platform/linux/users.c',
       '../../daemon/platform/linux/address.c',
@@ -64,7 +65,7 @@ if get_option('fuzzers')
       '../../daemon/witness/etcd_answer.c',
       '../../daemon/witness/seal.c'),
     include_directories: root, dependencies: fuzz_dependencies, c_args: sanitized,
-    link_whole: fuzzed_text)
+    link_whole: fuzzed_text, override_options: ['optimization=1'])
   # Calls that a fuzzer takes over.
   wrapped = {
     'config': ['-Wl,--wrap=crypto_core_ed25519_is_valid_point,--wrap=crypto_sign_seed_keypair'],
