@@ -526,10 +526,10 @@ def test_forecasts_count_the_disks_that_must_store_the_set(cluster, failing, los
 
 
 def test_a_driver_gets_a_new_state_id_only_when_the_state_is_lost(pair):
-    driver, seen = pair.root / "driver", pair.file(pair.beta, "states")
+    driver = pair.root / "driver"
     driver.write_text(
         driver.read_text().replace(
-            './example "$1"', 'echo "$FAILOVERD_STATE_ID" >>"$it.states"; ./example "$1"'
+            './example "$1"', 'echo "$FAILOVERD_STATE_ID" >>"$it.states-$PPID"; ./example "$1"'
         )
     )
     pair.cluster.start()
@@ -537,10 +537,10 @@ def test_a_driver_gets_a_new_state_id_only_when_the_state_is_lost(pair):
 
     def id_after_restart(loses_state):
         pair.beta.kill()
-        seen.write_text("")
         if loses_state:
             (pathlib.Path(pair.beta.options("state-dir")[1]) / "state").unlink()
-        pair.beta.start()
-        return until(lambda: seen.read_text().split(), "the driver runs")[0]
+        # A driver that the killed worker has started may still be writing.
+        seen = pair.file(pair.beta, f"states-{pair.beta.start().ready().worker}")
+        return until(lambda: seen.exists() and seen.read_text().split(), "the driver runs")[0]
 
     assert id_after_restart(False) == id_after_restart(False) != id_after_restart(True)
