@@ -46,6 +46,6 @@ def build(directory, commit=COMMIT):
     if archive.returncode != 0:
         raise LabError(archive.stderr.decode())
     run(source, "tar", "-xf", directory / "source.tar")
-    run(source, "meson", "setup", directory / "build", "-Dbuildtype=release", "-Dtests=false")
+    run(source, "meson", "setup", directory / "build", "-Dbuildtype=plain", "-Dtests=false")
     run(source, "ninja", "-C", directory / "build", "daemon/failoverd")
     return directory / "build" / "daemon" / "failoverd"
