@@ -186,6 +186,16 @@ static void give_up_rights(void)
 		_exit(1);
 }
 
+/* The guard retries within milliseconds, except that its rest grows with the length of a round. */
+static bool is_prompt(struct instant began, struct instant next)
+{
+	enum { REST_FACTOR = 4 };
+	const struct instant now = platform_now();
+	const int64_t rest = instant_since(next, now).ns;
+
+	return rest <= span_ms(10).ns || rest <= REST_FACTOR * instant_since(now, began).ns;
+}
+
 START_TEST(an_address_that_cannot_be_removed_is_tried_again)
 {
 	struct lab lab = lab_open();
@@ -199,10 +209,7 @@ START_TEST(an_address_that_cannot_be_removed_is_tried_again)
 		struct instant before = platform_now();
 		struct instant next =
 		    guard_enforce(lab.bench.memory, lab.network, at(LEASE_MS), true);
-		_exit(instant_before(before, next) &&
-		              instant_since(next, platform_now()).ns <= span_ms(10).ns
-		          ? 0
-		          : 2);
+		_exit(instant_before(before, next) && is_prompt(before, next) ? 0 : 2);
 	}
 	ck_assert_int_eq(waitpid(helpless, &status, 0), helpless);
 	ck_assert_int_eq(status, 0);
