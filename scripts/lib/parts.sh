@@ -3,15 +3,15 @@
 # sourced with $root and $logs set. A part is smaller in the sets `quick` and `ci`: see $set.
 # shellcheck shell=bash disable=SC2034,SC2154
 
-# Each set has three stages: parts that compute and parts with real clocks, both several at a time,
+# Each set has three stages: parts that compute and parts with real clocks, both two at a time,
 # and then parts that need the machine for themselves. The longest of each stage are started first.
 # A name with a dash is a piece of the part before the dash.
 computing_quick=(scenario unit-pure sim golden tidy)
 waiting_quick=(netns)
 
 computing_ci=(sanitizers-pure windows-pure systemd-image scenario sim lint unit-pure golden tidy)
-waiting_ci=(netns windows systemd sanitizers drivers chaos powershell)
-alone_ci=(sanitizers-program)
+waiting_ci=(netns systemd windows chaos drivers powershell)
+alone_ci=(sanitizers sanitizers-program)
 
 computing_release=(mutants packages "${computing_ci[@]}" fuzz contracts search)
 # netns keeps the processors busy, so the parts that run beside it are those that need them least.
@@ -26,9 +26,6 @@ alone_long=(unit sanitizers-program chaos netns netns-alone drivers services vm 
 computing_named=("${computing_release[@]}" model)
 waiting_named=("${waiting_release[@]}")
 alone_named=("${alone_release[@]}" generated_mutants vm stores agents fresh soak)
-
-# So many parts with real clocks run at a time, if not two. Those of ci use no short lease.
-declare -A waiting_lanes=([ci]=3)
 
 # How each set chooses among the tests of pytest: see tests/pytest.ini.
 declare -A markers_of=([quick]=smoke [ci]="(smoke or ci)" [release]="not long" [named]="not long")
