@@ -65,6 +65,10 @@ foreach name, options : {
   'backlog': '--seed 3936992176 --sealed',
   # The store of an earlier cluster was counted towards the majority of the one that replaced it.
   'refounded': '--profile replicas --seed 10104',
+  # The checker ignored starts in a new cluster, as outdated by a force that no disk had any more.
+  'forgotten-force': '--profile changing --seed 1084',
+  # The checker took a promotion after the end of its lease, which acknowledged nothing, for a loss.
+  'late-promotion': '--profile replicas --seed 1257',
 }
   test(name, sim, args: options.split(), suite: 'sim', timeout: 600)
 endforeach

@@ -52,10 +52,12 @@ void voters_begin(struct world *world, uint8_t h)
 		forget_commands(world);
 }
 
+/* A force outdates nobody once every host that knew of it has lost its state. */
 bool voters_are_outdated(const struct world *world, uint8_t h)
 {
-	return world->check.voters.is_split &&
-	       world->hosts[h].disk.now.succession.id.force < world->check.voters.stored_force;
+	const uint32_t force = world->hosts[h].disk.now.succession.id.force;
+	return world->check.voters.is_split && force < world->check.voters.stored_force &&
+	       force < voters_newest(world)->succession.id.force;
 }
 
 static void end_split(struct world *world)
