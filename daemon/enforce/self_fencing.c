@@ -124,6 +124,24 @@ void self_fencing_turn(struct self_fencing *self_fencing)
 		atomic_store(&self_fencing->memory->worker_turned_at, platform_now().ns);
 }
 
+struct instant self_fencing_deadline(const struct self_fencing *self_fencing)
+{
+	const struct shared_memory *memory = self_fencing->memory;
+	struct instant next = INSTANT_NEVER;
+
+	if (memory == NULL)
+		return next;
+	const struct instant turned_at = {atomic_load(&memory->worker_turned_at)};
+
+	for (size_t i = 0; i < ROLES_MAX; i++) {
+		const struct instant end = {atomic_load(&memory->roles[i].lease_end)};
+
+		if (instant_before(turned_at, end))
+			next = instant_earlier(next, end);
+	}
+	return next;
+}
+
 void self_fencing_close(struct self_fencing *self_fencing)
 {
 	fallback_close(self_fencing->fallback);

@@ -51,6 +51,9 @@ enum code self_fencing_open(struct self_fencing *self_fencing,
 void self_fencing_update(struct self_fencing *self_fencing);
 /* Shows the guard that the loop is not hung. Call it in every turn. */
 void self_fencing_turn(struct self_fencing *self_fencing);
+/* The next end of a lease in the ledger, at which the guard expects a turn; or INSTANT_NEVER. The
+ * member does not know the lease of a role that an earlier worker had and this one lacks. */
+struct instant self_fencing_deadline(const struct self_fencing *self_fencing);
 /* Whether all required layers cover the role. Checked before each action of a start. */
 bool self_fencing_allow(const struct self_fencing *self_fencing, uint8_t role);
 /* Whether addresses have a lifetime here. */

@@ -448,7 +448,8 @@ static void arm_deadline(uv_prepare_t *prepare)
 	if (daemon->states != NULL && !runner_has_pending(daemon->runner))
 		states_update(daemon->states, daemon->shutdown.stage != LEAVE_NOT);
 	self_fencing_turn(&daemon->self_fencing);
-	struct instant due = member_deadline(&daemon->member);
+	struct instant due = instant_earlier(member_deadline(&daemon->member),
+	                                     self_fencing_deadline(&daemon->self_fencing));
 	if (!instant_before(daemon->rang, due))
 		due = instant_plus(daemon->rang, span_ms(1));
 	wakeup_set(daemon->wakeup, renewer_schedule(daemon->renewer, due));
