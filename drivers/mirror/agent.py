@@ -113,6 +113,8 @@ class Agent:
         self.term: "Term | None" = None
         self.follows: "str | None" = None
         self.puller: "asyncio.Task[None] | None" = None
+        # Before Python 3.12, asyncio.wait_for can lose the cancellation of the puller.
+        self.is_pulling = False
         self.tunnel: "asyncio.Task[None] | None" = None
         self.tunnel_made: "tuple[str, str] | None" = None
         self.trouble: "str | None" = None
@@ -229,7 +231,9 @@ class Agent:
         if self.term and node:
             raise Failure("the copy is the primary: it follows nobody until it is demoted")
         if node != self.follows:
+            self.is_pulling = False
             await end(self.puller)
+            self.is_pulling = True
             self.follows, self.trouble = node or None, None
             self.puller = asyncio.create_task(self.pull(node)) if node else None
 
@@ -275,7 +279,7 @@ class Agent:
     # --- As a replica
 
     async def pull(self, node: str) -> None:
-        while True:
+        while self.is_pulling:
             try:
                 async with replica.source_at(node, self.mark.id) as source:
                     self.is_diverged = not source.contains(self.present())
@@ -291,7 +295,7 @@ class Agent:
         self.watch.end()
         try:
             driver.remove(inventory.FILE)
-            while True:
+            while self.is_pulling:
                 await self.make_pass(source)
         finally:
             self.watch.begin(self.mark)

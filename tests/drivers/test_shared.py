@@ -65,3 +65,36 @@ def test_a_certificate_is_valid_whatever_the_clock_says(tmp_path, algorithm):
             ["openssl", "verify", "-check_ss_sig", "-attime", str(seconds), "-CAfile", file, file],
             check=True,
         )
+
+
+def test_the_directory_agent_stops_receiving_although_a_cancellation_is_lost():
+    """Before Python 3.12, asyncio.wait_for loses one that comes together with its result."""
+    code = """
+import asyncio, contextlib, types
+from mirror import agent, replica
+
+@contextlib.asynccontextmanager
+async def source_at(*_):
+    print("attempt")
+    is_waiting.set()
+    with contextlib.suppress(asyncio.CancelledError):
+        await asyncio.Event().wait()
+    raise driver.Failure("no answer")
+    yield
+
+async def main():
+    global is_waiting
+    is_waiting, replica.source_at, it = asyncio.Event(), source_at, object.__new__(agent.Agent)
+    it.term = it.follows = it.puller = None
+    it.mark = types.SimpleNamespace(id="")
+    await it.follow("alpha")
+    await is_waiting.wait()
+    is_waiting.clear()
+    tasks = map(asyncio.create_task, [it.follow(""), is_waiting.wait()])
+    await asyncio.wait(list(tasks), return_when=asyncio.FIRST_COMPLETED)
+    print(it.follows, flush=True)
+    driver.os._exit(0)
+
+asyncio.run(main())
+"""
+    assert run(code).split() == ["attempt", "None"]
