@@ -194,6 +194,8 @@ def test_an_owner_that_was_not_fenced_leaves_the_file_only_by_force(plugs):
     lab = plugs(nodes=3, witnesses=0)
     cluster = lab.cluster
     lab.set_mode("fail")
+    for name in ("beta", "gamma"):  # only a member whose vote alpha has refuses the reload
+        cluster.wait_log(name, "web: vote granted to alpha")
     cluster.power_off("alpha")
     cluster.wait_log("beta", "alpha could not be fenced")
     cluster.unlisted.add("alpha")

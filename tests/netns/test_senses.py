@@ -18,9 +18,8 @@ link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
 link.bind(("eth0", 0x0806))
 station = link.getsockname()[4]
 address = socket.inet_aton("10.77.0.100")
-for _ in range(2):
-    link.send(b"\\xff" * 6 + station + bytes.fromhex("0806" "0001" "0800" "06" "04" "0001")
-              + station + address + b"\\0" * 6 + address)
+link.send(b"\\xff" * 6 + station + bytes.fromhex("0806" "0001" "0800" "06" "04" "0001")
+          + station + address + b"\\0" * 6 + address)
 print(station.hex(":"))
 """
 
@@ -71,14 +70,16 @@ def test_another_station_that_claims_the_address_is_counted_answered_and_shown(m
     cluster.switch.connect(stranger, STRANGER_INDEX)
     none = {"signs": 0, "station": None, "ago_ms": None}
     assert cluster.status("alpha").resource("web-ip")["conflicts"] == none
-    code, station = stranger.run([sys.executable, "-c", CLAIM])
-    assert code == 0
-    conflicts = cluster.wait_for(
-        lambda: (
-            (c := cluster.status("alpha").resource("web-ip")["conflicts"]) and c["signs"] == 2 and c
-        ),
-        "alpha has noticed both",
-    )
+    for count in 1, 2:  # claims that the daemon reads together count as one
+        code, station = stranger.run([sys.executable, "-c", CLAIM])
+        assert code == 0
+        conflicts = cluster.wait_for(
+            lambda: (
+                (c := cluster.status("alpha").resource("web-ip")["conflicts"])["signs"] == count
+                and c
+            ),
+            "alpha has noticed the claim",
+        )
     assert conflicts["station"] == station.strip()
     assert any(station.strip() in warning for warning in cluster.status("alpha").json["warnings"])
     assert f"web-ip is not free: station {station.strip()}" in cluster.command("alpha", "check")[1]

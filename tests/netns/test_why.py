@@ -134,7 +134,10 @@ def test_every_cause_is_told(make, tmp_path):
     (tmp_path / "deaf-alpha").touch()
     cluster.wait_log("alpha", "api: no owner for", timeout=60)
     tell(cluster, "alpha", "api", "api is down: it failed on alpha: resource job:")
+    for node in cluster.nodes:  # a role that keeps failing never lets the cluster settle
+        (tmp_path / f"deaf-{node}").unlink()
     cluster.must("w1", "resume", "beta")
+    cluster.must("w1", "clear", "api")
 
     move(cluster, "web", "alpha")
     cluster.end_daemon("alpha", signal.SIGTERM)
