@@ -120,6 +120,7 @@ optional_sources = files(
   'replica/copy.c',
   'replica/driver.c',
   'replica/environment.c',
+  'replica/resident.c',
   'replica/secret.c',
   'replica/status.c',
   'run/foreground.c',

@@ -17,8 +17,16 @@ if TYPE_CHECKING:
 
     #: The keys and values of a status.
     Facts = dict[str, object]
+    Verbs = Mapping[str, Callable[[], object]]
 
 TLS_IS_OFF = "replicas do not authenticate the primary: remove param.tls"
+#: What a request to a resident driver may set, and the characters of the values.
+REQUEST_VARIABLES = {
+    "FAILOVERD_" + name
+    for name in "DATA_ID EPOCH MAY_REWIND PRIMARY REASON SECRET STATE_ID WAIT_FOR".split()
+}
+WORD = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_.@+,-"
+REQUEST_LINE_BYTES = 2048
 
 
 class Failure(Exception):
@@ -174,27 +182,19 @@ class Heartbeat:
         self.thread.join()
 
 
-def main(verbs: "Mapping[str, Callable[[], object]]", status: "Callable[[], Facts]") -> "NoReturn":
-    """Runs the verb of the command line, prints the status, and exits.
-
-    `verbs` has a function for each verb but `status`. `status` returns a dictionary, of which
-    values that are None are left out. Any of them may raise Failure or OSError. After a failure
-    no status is printed: the daemon asks for it.
-    """
-    verb = sys.argv[1] if len(sys.argv) == 2 else ""
-    if verb != "status" and verb not in verbs:
-        say(f"usage: {sys.argv[0]} {'|'.join(['status', *verbs])}; see failoverd-driver(7)")
-        sys.exit(2)
+def answer(verb: "Callable[[], object] | None", status: "Callable[[], Facts]") -> int:
+    """Runs a verb, prints the status, and returns the exit status. After a failure no status is
+    printed: the daemon asks for it."""
     try:
-        if verb != "status":
-            verbs[verb]()
+        if verb:
+            verb()
         facts = status()
     except Failure as failure:
         say(failure)
-        sys.exit(1)
+        return 1
     except OSError as error:
         say(f"{error.filename}: {error.strerror}" if error.filename else error)
-        sys.exit(1)
+        return 1
     sys.stdout.write(
         "".join(
             f"{key}={' '.join(str(value).split())}\n"
@@ -202,5 +202,43 @@ def main(verbs: "Mapping[str, Callable[[], object]]", status: "Callable[[], Fact
             if value is not None
         )
     )
+    return 0
+
+
+def serve(verbs: "Verbs", status: "Callable[[], Facts]", refresh: "Callable[[], object]") -> int:
+    """Answers requests until the input ends, or has a line that is not allowed. The worker that
+    writes them must get no more say than it has over the environment of a new process."""
+    print("exit=0", flush=True)
+    while (line := sys.stdin.readline(REQUEST_LINE_BYTES)).endswith("\n"):
+        name, equals, value = line[:-1].partition("=")
+        if equals and name in REQUEST_VARIABLES and not value.strip(WORD):
+            os.environ[name] = value
+        elif not equals and (name == "status" or name in verbs):
+            print(f"verb={name}", flush=True)
+            refresh()
+            print(f"exit={answer(verbs.get(name), status)}", flush=True)
+        else:
+            say("the request is malformed: see failoverd-driver(7)")
+            return 2
+    return 0
+
+
+def main(
+    verbs: "Verbs", status: "Callable[[], Facts]", refresh: "Callable[[], object] | None" = None
+) -> "NoReturn":
+    """Runs the verb of the command line, prints the status, and exits.
+
+    `verbs` has a function for each verb but `status`. `status` returns a dictionary, of which
+    values that are None are left out. Any of them may raise Failure or OSError. A driver that can
+    be resident passes `refresh`, which discards outdated knowledge before each request.
+    """
+    verb = sys.argv[1] if len(sys.argv) == 2 else ""
+    if verb == "serve" and refresh:
+        code = serve(verbs, status, refresh)
+    elif verb == "status" or verb in verbs:
+        code = answer(verbs.get(verb), status)
+    else:
+        say(f"usage: {sys.argv[0]} {'|'.join(['status', *verbs])}; see failoverd-driver(7)")
+        code = 2
     sys.stdout.flush()
-    os._exit(0)  # the interpreter's own ending takes milliseconds
+    os._exit(code)  # the interpreter's own ending takes milliseconds

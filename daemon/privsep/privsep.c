@@ -18,6 +18,7 @@
 #include "daemon/observe/self_check.h"
 #include "daemon/platform/starter.h"
 #include "daemon/privsep/permit.h"
+#include "daemon/replica/resident.h"
 #include "daemon/resource/kinds/script_command.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/probe/probe.h"
@@ -128,12 +129,17 @@ static void issue_unit(struct privsep *privsep, struct resource *resource)
 static void issue_verbs(struct privsep *privsep, struct resource *resource)
 {
 	struct command command;
+	struct task_call call;
 	for (unsigned i = 0; i < COPY_VERBS; i++) {
 		const enum copy_verb verb = (enum copy_verb)i;
 		replicated_command(resource->config, verb_word(verb), &command);
 		issue_action(privsep, resource, &command,
 		             verb == VERB_STOP ? PERMIT_UNTIL_REBOOT : PERMIT_UNTIL_RELOAD);
 	}
+	replicated_command(resource->config, RESIDENT_VERB, &command);
+	script_probe_call(&call, resource, &command, NULL);
+	call.options.listens = true;
+	issue(privsep, &call.options, resource->config->user, PERMIT_UNTIL_RELOAD);
 }
 
 static void issue_probe(struct privsep *privsep, const struct resource *resource,

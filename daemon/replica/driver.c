@@ -1,20 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A verb runs in a slot, and waits until nothing is left there of the one before. So processes that
- * hang in a dead disk do not pile up, and keep neither `demote` nor `status` from running.
+ * hang in a dead disk do not pile up, and keep neither `demote` nor `status` from running. A
+ * resident driver takes the verbs that it can while it is idle.
  */
 #include "daemon/replica/driver.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/command.h"
 #include "config/redact.h"
 #include "config/replicated.h"
 #include "config/text.h"
 #include "config/value.h"
 #include "daemon/base/timer.h"
 #include "daemon/replica/environment.h"
+#include "daemon/replica/resident.h"
 #include "daemon/replica/status.h"
 #include "daemon/resource/leftover.h"
 #include "daemon/resource/tracking.h"
@@ -26,7 +30,13 @@ static const struct span KILL_LIMIT = {1000000000LL};
 
 enum slot_name { FOR_SERVER, FOR_STATUS, FOR_DEMOTE, FOR_THE_REST, SLOTS };
 
-enum stage { STAGE_IDLE, STAGE_WAITING, STAGE_RUNNING, STAGE_ENDING };
+enum stage {
+	STAGE_IDLE,
+	STAGE_WAITING,
+	STAGE_RUNNING,
+	STAGE_DELEGATED, /* the resident driver runs the verb */
+	STAGE_ENDING,
+};
 
 struct slot {
 	struct driver *driver;
@@ -40,14 +50,16 @@ struct driver {
 	struct resource resource; /* for its tasks */
 	struct account account;
 	struct slot slots[SLOTS];
-	struct timer *timer; /* owned */
-	bool is_adopting;    /* the `start` of an earlier worker may still run */
+	struct resident *resident; /* owned */
+	struct timer *timer;       /* owned */
+	bool is_adopting;          /* the `start` of an earlier worker may still run */
 
 	enum stage stage;
 	enum copy_verb verb;
 	struct copy_order order;
 	struct slot *slot;
 	struct status_reader reader;
+	struct output_lines lines;    /* of the resident driver's answer */
 	char kept[OUTPUT_LINE_BYTES]; /* as in the result, but not redacted */
 	struct driver_result result;
 };
@@ -65,6 +77,7 @@ const struct resource_part driver_parts[] = {
     {"query", .has_output = true, .end = clean_quietly},
     {"demote", .has_output = true, .end = clean_quietly},
     {"verb", .has_output = true, .end = clean_quietly},
+    {RESIDENT_RECORD, .has_output = true, .end = clean_quietly},
     {.what = NULL},
 };
 
@@ -98,6 +111,8 @@ static bool is_clean(const struct driver *driver)
 {
 	const bool keeps_server = driver->verb == VERB_START && driver->stage == STAGE_ENDING &&
 	                          driver->slot->task != NULL && task_has_ended(driver->slot->task);
+	if (driver->verb == VERB_STOP && resident_state(driver->resident) != RESIDENT_ABSENT)
+		return false;
 	return keeps_server ||
 	       (driver->slot->task == NULL &&
 	        (driver->verb != VERB_STOP || driver->slots[FOR_SERVER].task == NULL));
@@ -121,6 +136,8 @@ static void kill_slot(struct slot *slot)
 
 static void clean_up(struct driver *driver)
 {
+	if (driver->stage == STAGE_DELEGATED || driver->verb == VERB_STOP)
+		resident_kill(driver->resident);
 	driver->stage = STAGE_ENDING;
 	kill_slot(driver->slot);
 	if (driver->verb == VERB_STOP) {
@@ -138,10 +155,9 @@ static void fail(struct driver *driver, const char *reason)
 	clean_up(driver);
 }
 
-static void take_result(struct driver *driver, const char *problem)
+static void take_result(struct driver *driver, struct task_end end, const char *problem)
 {
 	struct driver_result *result = &driver->result;
-	const struct task_end end = task_end(driver->slot->task);
 	const struct instant asked_at = result->status.asked_at;
 	struct error error;
 	const enum code code = status_reader_end(&driver->reader, &error);
@@ -167,6 +183,7 @@ static void take_result(struct driver *driver, const char *problem)
 }
 
 static void proceed(struct driver *driver);
+static void start_resident(struct driver *driver);
 
 static bool is_running(const struct slot *slot)
 {
@@ -178,7 +195,8 @@ static void on_ended(void *context, const char *problem)
 	struct slot *slot = context;
 	struct driver *driver = slot->driver;
 	if (is_running(slot)) {
-		take_result(driver, problem);
+		take_result(driver, task_end(slot->task), problem);
+		start_resident(driver);
 		if (driver->verb == VERB_START)
 			finish(driver);
 		else
@@ -208,20 +226,33 @@ static void on_output(void *context, const char *bytes, size_t length)
 		timer_set(driver->timer, limit_of(driver));
 }
 
-/* A line with the secret is dropped, even if it was cut off there. */
+/* Such a line is dropped, even if it was cut off within the secret. */
+static bool has_secret(const struct driver *driver, const char *line)
+{
+	char secret[8 + 1];
+	(void)snprintf(secret, sizeof secret, "%.8s", driver->config.peers.secret);
+	return secret[0] != '\0' && strstr(line, secret) != NULL;
+}
+
+/* Sees each line of the verb under way. Returns true if the line is not for the log. */
+static bool take_line(void *context, const char *line)
+{
+	struct driver *driver = context;
+	if (has_secret(driver, line) || status_has_line(line))
+		return true;
+	if (driver->verb != VERB_STATUS && strstr(line, " is kept ") != NULL)
+		(void)snprintf(driver->kept, sizeof driver->kept, "%s", line);
+	return false;
+}
+
 static bool on_line(void *context, const char *line)
 {
 	const struct slot *slot = context;
 	struct driver *driver = slot->driver;
-	char secret[8 + 1];
-	(void)snprintf(secret, sizeof secret, "%.8s", driver->config.peers.secret);
-	if (secret[0] != '\0' && strstr(line, secret) != NULL)
-		return true;
-	if (status_has_line(line))
-		return is_running(slot) || slot != &driver->slots[FOR_SERVER];
-	if (is_running(slot) && driver->verb != VERB_STATUS && strstr(line, " is kept ") != NULL)
-		(void)snprintf(driver->kept, sizeof driver->kept, "%s", line);
-	return false;
+	if (is_running(slot))
+		return take_line(driver, line);
+	return has_secret(driver, line) ||
+	       (status_has_line(line) && slot != &driver->slots[FOR_SERVER]);
 }
 
 static struct task_events events_of(struct slot *slot)
@@ -246,24 +277,129 @@ static void read_secret(struct driver *driver)
 	memcpy(driver->config.peers.secret, driver->options.secret, DRIVER_SECRET_BYTES);
 }
 
+static struct task_options options_for(struct driver *driver, const char *what, const char *verb,
+                                       struct command *command)
+{
+	replicated_command(&driver->config, verb, command);
+	return (struct task_options){.resource = &driver->resource,
+	                             .what = what,
+	                             .event = verb,
+	                             .command = command,
+	                             .user = account_user(&driver->account),
+	                             .add_variables = add_variables,
+	                             .context = driver,
+	                             .is_quiet = driver->verb == VERB_STATUS};
+}
+
+/* --- the resident driver */
+
+/* A secret that the configuration sets is not the one that a request would carry, and
+ * secret_files are read again for each process. */
+static bool sets_own_secrets(const struct config_resource *config)
+{
+	const char *word = config->environment.words;
+	for (uint8_t i = 0; i < config->environment.word_count; i++, word += strlen(word) + 1)
+		if (strncmp(word, DRIVER_SECRET_VARIABLE "=", sizeof DRIVER_SECRET_VARIABLE) == 0)
+			return true;
+	return config->secret_files.word_count > 0;
+}
+
+/* It starts only beside a running copy, and not while a takeover needs the processor. */
+static void start_resident(struct driver *driver)
+{
+	const enum copy_state state = driver->result.status.state;
+	struct command command;
+	if (!driver->result.has_status || !driver->reader.can_reside ||
+	    driver->verb != VERB_STATUS || driver->result.status.data == 0 ||
+	    (state != COPY_REPLICA && state != COPY_PRIMARY) || sets_own_secrets(&driver->config))
+		return;
+	struct task_options options = options_for(driver, RESIDENT_RECORD, RESIDENT_VERB, &command);
+	options.listens = true;
+	resident_start(driver->resident, &options);
+}
+
+/* The end of a lease relies on no process that could have hung since it was last heard. */
+static bool is_forced(const struct driver *driver)
+{
+	return driver->verb == VERB_DEMOTE &&
+	       strcmp(driver->resource.occasion.reason, "lease-over") == 0;
+}
+
+/* The other verbs run servers, which have to be found and killed with their slot. */
+static bool can_delegate(const struct driver *driver)
+{
+	return resident_state(driver->resident) == RESIDENT_IDLE && !is_forced(driver) &&
+	       driver->slot != &driver->slots[FOR_SERVER] && driver->verb != VERB_CREATE &&
+	       driver->verb != VERB_REBUILD && driver->verb != VERB_STOP;
+}
+
+static void show_line(void *context, const char *line, uint64_t left_out)
+{
+	const struct driver *driver = context;
+	(void)left_out;
+	if (driver->verb != VERB_STATUS)
+		log_output(driver->options.site->log, driver->config.name, LEVEL_INFO,
+		           "resource %s: %s", driver->config.name, line);
+}
+
+/* A resident driver that hangs in `status` leaves half of the time to a new process. */
+static bool delegate(struct driver *driver)
+{
+	const struct span limit =
+	    driver->verb == VERB_STATUS ? span_divided(limit_of(driver), 2) : (struct span){0};
+	struct task_environment variables = {0};
+	task_environment_add(&variables, "FAILOVERD_EPOCH=%" PRIu64, driver->order.epoch);
+	task_environment_add(&variables, "FAILOVERD_REASON=%s", driver->resource.occasion.reason);
+	driver_add_order(&variables, &driver->config, &driver->options.site->config->setup,
+	                 &driver->order);
+	output_lines_init(&driver->lines, show_line, driver);
+	driver->lines.take = take_line;
+	return resident_request(driver->resident, verb_word(driver->verb), &variables, limit);
+}
+
+static void on_resident_line(void *context, const char *line)
+{
+	struct driver *driver = context;
+	char whole[OUTPUT_LINE_BYTES + 1];
+	(void)snprintf(whole, sizeof whole, "%s\n", line);
+	output_lines_feed(&driver->lines, whole, strlen(whole), platform_now());
+	status_reader_feed(&driver->reader, whole, strlen(whole));
+}
+
+static void on_resident_answered(void *context, bool has_failed)
+{
+	struct driver *driver = context;
+	assert(driver->stage == STAGE_DELEGATED);
+	output_lines_end(&driver->lines, platform_now());
+	take_result(driver, (struct task_end){.exited = true, .last_line = driver->lines.last},
+	            has_failed ? "gave no reason" : NULL);
+	finish(driver);
+}
+
+/* Every verb is idempotent, so one that got no answer is simply run again. */
+static void on_resident_released(void *context)
+{
+	struct driver *driver = context;
+	if (driver->stage == STAGE_DELEGATED)
+		driver->stage = STAGE_WAITING;
+	proceed(driver);
+}
+
+/* --- running a verb */
+
 static void begin(struct driver *driver)
 {
 	const struct task_events events = events_of(driver->slot);
 	struct error error = driver->account.error;
 	struct command command;
-	const struct task_options options = {.resource = &driver->resource,
-	                                     .what = name_of(driver->slot),
-	                                     .event = verb_word(driver->verb),
-	                                     .command = &command,
-	                                     .user = account_user(&driver->account),
-	                                     .add_variables = add_variables,
-	                                     .context = driver,
-	                                     .is_quiet = driver->verb == VERB_STATUS};
+	const struct task_options options =
+	    options_for(driver, name_of(driver->slot), verb_word(driver->verb), &command);
 	read_secret(driver);
-	replicated_command(&driver->config, options.event, &command);
 	status_reader_begin(&driver->reader, &driver->options.site->config->setup);
 	driver->result.status.asked_at = platform_now();
-	driver->stage = STAGE_RUNNING;
+	driver->stage = can_delegate(driver) && delegate(driver) ? STAGE_DELEGATED : STAGE_RUNNING;
+	if (driver->stage == STAGE_DELEGATED)
+		return;
 	if (error.code != CODE_OK ||
 	    task_start(&driver->slot->task, &options, &events, &error) != CODE_OK)
 		fail(driver, error.text);
@@ -273,7 +409,8 @@ static void proceed(struct driver *driver)
 {
 	if (driver->stage == STAGE_ENDING && is_clean(driver))
 		finish(driver);
-	else if (driver->stage != STAGE_WAITING || driver->is_adopting)
+	else if (driver->stage != STAGE_WAITING || driver->is_adopting ||
+	         resident_state(driver->resident) == RESIDENT_ABANDONED)
 		return;
 	else if (driver->slot->task == NULL)
 		begin(driver);
@@ -313,6 +450,10 @@ void driver_run(struct driver *driver, enum copy_verb verb, const struct copy_or
 	driver->result = (struct driver_result){.status.asked_at = platform_now()};
 	driver->resource.epoch = order->epoch;
 	driver->resource.occasion = occasion;
+	if (occasion.reason == NULL)
+		driver->resource.occasion.reason = "";
+	if (is_forced(driver))
+		resident_kill(driver->resident);
 	timer_set(driver->timer, limit_of(driver));
 	proceed(driver);
 }
@@ -324,6 +465,8 @@ bool driver_cancel(struct driver *driver)
 			fail(driver, "was cancelled");
 		return false;
 	}
+	if (driver->stage == STAGE_DELEGATED)
+		resident_abandon(driver->resident);
 	kill_slot(driver->slot);
 	timer_stop(driver->timer);
 	driver->stage = STAGE_IDLE;
@@ -396,9 +539,13 @@ struct driver *driver_open(const struct driver_options *options)
 		driver->slots[i].driver = driver;
 	account_choose(&driver->account, driver->config.user, options->site->self);
 	driver->timer = timer_open(options->site->loop, on_timer, driver);
-	if (driver->timer != NULL)
+	driver->resident =
+	    resident_open(&driver->resource,
+	                  &(struct resident_events){driver, on_resident_line, on_resident_answered,
+	                                            on_resident_released});
+	if (driver->timer != NULL && driver->resident != NULL)
 		return driver;
-	free(driver);
+	driver_close(driver);
 	return NULL;
 }
 
@@ -412,6 +559,7 @@ void driver_close(struct driver *driver)
 			kill_slot(&driver->slots[i]);
 		task_close(driver->slots[i].task);
 	}
+	resident_close(driver->resident);
 	timer_close(driver->timer);
 	free(driver);
 }

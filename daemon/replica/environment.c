@@ -40,21 +40,26 @@ static void add_id(struct task_environment *environment, const char *variable, u
 	task_environment_add(environment, "%s=%s", variable, text);
 }
 
-void driver_add_variables(struct task_environment *environment,
-                          const struct config_resource *resource, const struct setup *setup,
-                          const struct copy_order *order)
+void driver_add_order(struct task_environment *environment, const struct config_resource *resource,
+                      const struct setup *setup, const struct copy_order *order)
 {
-	const struct copy_order none = {.primary = NO_MEMBER};
-	const char *name = NULL, *value;
-	order = order != NULL ? order : &none;
 	add_id(environment, "FAILOVERD_DATA_ID", order->data);
 	add_id(environment, "FAILOVERD_STATE_ID", order->state_id);
 	task_environment_add(environment, "FAILOVERD_MAY_REWIND=%s",
 	                     order->may_rewind ? "yes" : "no");
 	add_nodes(environment, "FAILOVERD_PRIMARY", setup, member_bit(order->primary));
 	add_nodes(environment, "FAILOVERD_WAIT_FOR", setup, order->wait_for);
-	task_environment_add(environment, "FAILOVERD_NODES=%s", resource->peers.nodes);
 	task_environment_add(environment, DRIVER_SECRET_VARIABLE "=%s", resource->peers.secret);
+}
+
+void driver_add_variables(struct task_environment *environment,
+                          const struct config_resource *resource, const struct setup *setup,
+                          const struct copy_order *order)
+{
+	const struct copy_order none = {.primary = NO_MEMBER};
+	const char *name = NULL, *value;
+	driver_add_order(environment, resource, setup, order != NULL ? order : &none);
+	task_environment_add(environment, "FAILOVERD_NODES=%s", resource->peers.nodes);
 	while (option_next(&resource->parameters, &name, &value))
 		task_environment_add(environment, "FAILOVERD_PARAM_%s=%s", name, value);
 }

@@ -12,3 +12,6 @@
 void driver_add_variables(struct task_environment *environment,
                           const struct config_resource *resource, const struct setup *setup,
                           const struct copy_order *order);
+/* Adds only those of them that can change between two verbs. */
+void driver_add_order(struct task_environment *environment, const struct config_resource *resource,
+                      const struct setup *setup, const struct copy_order *order);

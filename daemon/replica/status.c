@@ -72,6 +72,12 @@ static bool read_kept(struct status_reader *reader, const char *value)
 	return reader->status.has_kept || strcmp(value, "no") == 0;
 }
 
+static bool read_resident(struct status_reader *reader, const char *value)
+{
+	reader->can_reside = strcmp(value, "yes") == 0;
+	return reader->can_reside || strcmp(value, "no") == 0;
+}
+
 static bool read_position(struct status_reader *reader, const char *value)
 {
 	return read_number(value, &reader->status.position);
@@ -120,6 +126,7 @@ static const struct key {
     {"follows", read_follows, "a node"},
     {"waits-for", read_waits_for, "nodes"},
     {"kept", read_kept, "yes or no"},
+    {"resident", read_resident, "yes or no"},
     {"detail", read_detail, "text"},
 };
 

@@ -310,7 +310,7 @@ static enum code spawn(struct task *task, const struct task_options *options, st
 	if (options->ignores_directory)
 		call.options.directory = "";
 	call.options.output_path = task->is_waiting ? NULL : output;
-	call.options.listens = task->is_waiting;
+	call.options.listens = task->is_waiting || options->listens;
 	call.options.limits = options->limits;
 	const struct child_events events = child_events_of(task);
 	return platform_child_start(&task->child, resource->site->loop, &call.options, &events,
@@ -417,6 +417,11 @@ enum code task_adopt(struct task **task, const struct task_options *options,
 	else
 		task_close(made);
 	return code;
+}
+
+bool task_write(struct task *task, const char *text)
+{
+	return platform_child_write(task->child, text, strlen(text));
 }
 
 int64_t task_pid(const struct task *task)

@@ -97,6 +97,8 @@ struct task_options {
 	/* The command does nothing until it reads an empty line, and ends when its input does,
 	 * which is with this daemon at the latest. So it has no record before task_begin. */
 	bool waits;
+	/* The command reads what task_write sends. Its input ends with this daemon. */
+	bool listens;
 };
 
 /* Looks up the user whose rights the resource's commands have, when it is opened: a name service
@@ -114,6 +116,8 @@ bool task_begin(struct task *task, const struct task_events *events);
 enum code task_adopt(struct task **task, const struct task_options *options,
                      const struct leftover *record, const struct task_events *events,
                      struct error *error);
+/* Sends text to a task that listens, as platform_child_write does. */
+bool task_write(struct task *task, const char *text);
 int64_t task_pid(const struct task *task);
 const char *task_group(const struct task *task); /* as in struct child_id */
 bool task_has_ended(const struct task *task);
