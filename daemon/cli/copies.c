@@ -92,6 +92,20 @@ void copies_print(const cJSON *role, const struct paint *paint)
 	}
 }
 
+void copies_warn_of_move(const struct options *options, const char *name)
+{
+	cJSON *status = NULL;
+
+	(void)client_status(options, &status);
+	const cJSON *role = json_named(json_get(status, "roles"), name);
+	const char *owner = json_string(role, "owner", "");
+	const char *detail = json_string(copy_on(role, owner), "detail", NULL);
+
+	if (detail != NULL)
+		(void)printf("warning: %s on %s: %s\n", name, owner, detail);
+	cJSON_Delete(status);
+}
+
 void copies_warn_of_last(const struct options *options, const char *node)
 {
 	cJSON *status = NULL;
@@ -233,10 +247,14 @@ static bool is_complete(const cJSON *role, const char *node)
 }
 
 /* A large copy may take hours. */
+/* A rebuild that has failed is only waiting for its next attempt. */
 static bool is_copying(const cJSON *copy)
 {
-	return json_equals(copy, "state", "rebuilding") ||
-	       json_equals(copy, "state", "catching-up");
+	static const char failure[] = "rebuild failed";
+
+	if (json_equals(copy, "state", "rebuilding"))
+		return strncmp(json_string(copy, "detail", ""), failure, strlen(failure)) != 0;
+	return json_equals(copy, "state", "catching-up");
 }
 
 enum exit_code copies_await(const struct options *options, const char *name, const char *node)

@@ -15,6 +15,8 @@
 void copies_print_overview(const cJSON *status, const struct paint *paint);
 int copies_overview_rows(const cJSON *status);
 void copies_print(const cJSON *role, const struct paint *paint);
+/* Prints the warning of the primary's driver, which says what a move would lose. */
+void copies_warn_of_move(const struct options *options, const char *role);
 /* Prints a line for each role that cannot run without the copy on `node`. */
 void copies_warn_of_last(const struct options *options, const char *node);
 

@@ -199,6 +199,13 @@ static bool is_under_way(const struct move *move)
 	return is;
 }
 
+/* Only a plan for replicated data has that key. */
+static bool has_copies(const struct procedure *procedure)
+{
+	return json_get(json_named(json_get(procedure->plan, "roles"), procedure->role),
+	                "writes_wait") != NULL;
+}
+
 /* Prints the plan if it affects other roles. Only the owner can refuse the move. */
 static enum exit_code announce(struct procedure *procedure, const struct options *options,
                                bool is_quiet)
@@ -208,6 +215,8 @@ static enum exit_code announce(struct procedure *procedure, const struct options
 	if (!is_quiet && procedure_judge(procedure) != PROCEDURE_REFUSED &&
 	    procedure_print(procedure, NULL) > 1)
 		(void)procedure_print(procedure, stdout);
+	if (!is_quiet && has_copies(procedure))
+		copies_warn_of_move(options, procedure->role);
 	return result;
 }
 
@@ -221,13 +230,6 @@ static bool has_lost_target(const struct move *move)
 	if (has)
 		(void)fprintf(stderr, "failoverd: move: %s is unreachable\n", move->target);
 	return has;
-}
-
-/* Only a plan for replicated data has that key. */
-static bool has_copies(const struct procedure *procedure)
-{
-	return json_get(json_named(json_get(procedure->plan, "roles"), procedure->role),
-	                "writes_wait") != NULL;
 }
 
 /* The time for the move itself begins when the target has caught up. */
@@ -417,6 +419,8 @@ static enum exit_code print_plan(struct procedure *procedure, const struct optio
 	if (procedure_print(procedure, stdout) == 0)
 		(void)printf("%s: stays: it is %s\n", procedure->role,
 		             is_possible ? "there already" : "stopped");
+	else if (has_copies(procedure))
+		copies_warn_of_move(options, procedure->role);
 	return is_possible ? EXIT_DONE : EXIT_REFUSED;
 }
 

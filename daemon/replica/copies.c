@@ -56,8 +56,8 @@ static enum code open_driver(struct copies *copies, struct copy *copy,
                              const struct config_resource *config, const char *role,
                              struct error *error)
 {
-	copy->driver = driver_open(&(struct driver_options){&copies->site, config, role,
-	                                                    copy->secret.text, copy_ended, copy});
+	copy->driver = driver_open(&(struct driver_options){
+	    &copies->site, config, role, copy->secret.text, copy_ended, copy_progressed, copy});
 	return copy->driver != NULL ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
 }
 

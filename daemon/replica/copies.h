@@ -74,10 +74,12 @@ struct copy_client {
 	struct resource *resource; /* its occasion is that of `promote` and `demote` */
 	/* Right before `promote`. False: it does not run, and the goal was changed. */
 	bool (*promoting)(struct resource *resource);
-	/* Each status after `promote` or `demote`, when the member has had it. `verb` preceded it,
+	/* Each status while it has a goal, but none before `demote`, when the member has had it. `verb` preceded it,
 	 * and `why` explains a state that is not the goal. */
 	void (*heard)(struct resource *resource, enum copy_verb verb, enum copy_state state,
 	              const char *why);
+	/* `promote` has reported progress. */
+	void (*progressed)(struct resource *resource);
 };
 
 /* `client` is borrowed until GOAL_NONE. False: another one has a goal, and nothing is changed. */
@@ -85,5 +87,7 @@ bool copy_aim(struct copy *copy, const struct copy_client *client, enum copy_goa
 /* The lease is over: a `demote` that takes its time is replaced by one that does not. If that
  * fails, or takes longer than a `limit` other than 0, the server is killed. */
 void copy_hurry(struct copy *copy, struct span limit);
+/* Whether the last status is of a primary that has restarted itself as a replica. */
+bool copy_is_recovering(const struct copy *copy);
 /* The last; all zero: there was none. */
 const struct copy_status *copy_last_status(const struct copy *copy);

@@ -22,6 +22,9 @@ enum {
 	RETRY_FIRST_MS = 25,
 	REBUILD_RETRY_FIRST_MS = 1000,
 	RETRY_LIMIT_MS = 30000,
+	/* Rebuilds that keep failing load the primary for about this fraction of the time. */
+	REBUILD_FRACTION = 50,
+	REBUILD_RETRY_LIMIT_MS = 3600000,
 	/* A verb whose effect lasts this long has worked. */
 	LASTING_MS = 10000,
 	/* However short the release, `demote` gets this long: a killed server may lose data. */
@@ -187,17 +190,30 @@ static struct occasion occasion_of(const struct copy *copy, enum copy_verb verb)
 	                                                   : (struct occasion){"", ""};
 }
 
+/* The limit of the pause grows with what a rebuild has cost, so a cheap failure is soon retried. */
+static struct span next_pause(const struct attempt *last, enum copy_verb verb)
+{
+	const struct span cost = instant_since(last->ended_at, last->began_at);
+	struct span limit = span_times(cost, REBUILD_FRACTION);
+	if (verb != VERB_REBUILD || limit.ns < span_ms(RETRY_LIMIT_MS).ns)
+		return backoff(last->pause, span_ms(RETRY_LIMIT_MS), 1);
+	if (limit.ns > span_ms(REBUILD_RETRY_LIMIT_MS).ns)
+		limit = span_ms(REBUILD_RETRY_LIMIT_MS);
+	return backoff(last->pause.ns > cost.ns ? last->pause : cost, limit, 1);
+}
+
 static void note_attempt(struct copy *copy, enum copy_verb verb, const struct copy_order *order)
 {
 	struct attempt *attempt = &copy->attempts[verb];
 	const struct instant due = verb_due(copy, verb, order);
 	if (due.ns != INSTANT_PAST.ns &&
 	    instant_before(platform_now(), instant_plus(due, span_ms(LASTING_MS))))
-		attempt->pause = backoff(attempt->pause, span_ms(RETRY_LIMIT_MS), 1);
+		attempt->pause = next_pause(attempt, verb);
 	else
 		attempt->pause =
 		    span_ms(verb == VERB_REBUILD ? REBUILD_RETRY_FIRST_MS : RETRY_FIRST_MS);
 	attempt->order = *order;
+	attempt->began_at = platform_now();
 }
 
 static void kill_server(const struct copy *copy)
@@ -394,7 +410,7 @@ static void judge(struct copy *copy, enum copy_verb verb)
 static void tell_client(struct copy *copy, enum copy_verb verb)
 {
 	char why[SENTENCE_BYTES];
-	if (copy->goal != GOAL_PRIMARY && (copy->goal != GOAL_DEMOTE || !copy->has_demoted))
+	if (copy->goal == GOAL_NONE || (copy->goal == GOAL_DEMOTE && !copy->has_demoted))
 		return;
 	describe(copy, why);
 	/* The data is unknown while a new worker has yet to hear of the set. */
@@ -479,6 +495,7 @@ void copy_ended(void *context, const struct driver_result *result)
 		journal(copy, CHANGE_KEPT, result->kept);
 	if (result->has_status) {
 		copy->misses = 0;
+		copy->is_recovering = result->is_recovering;
 		copy->throttles[VERB_STATUS] = (struct log_throttle){0};
 		memcpy(copy->detail, result->detail, DETAIL_BYTES);
 		report(copy, result->status);
@@ -487,6 +504,13 @@ void copy_ended(void *context, const struct driver_result *result)
 		miss(copy, result);
 	}
 	wake(copy);
+}
+
+void copy_progressed(void *context)
+{
+	const struct copy *copy = context;
+	if (copy->verb == VERB_PROMOTE && copy->goal == GOAL_PRIMARY)
+		copy->client->progressed(copy->client->resource);
 }
 
 /* --- the resource */
@@ -524,6 +548,13 @@ void copy_hurry(struct copy *copy, struct span limit)
 		limit = span_ms(HURRY_LEAST_MS);
 	copy->kill_at = instant_earlier(copy->kill_at, instant_plus(platform_now(), limit));
 	wake(copy);
+}
+
+bool copy_is_recovering(const struct copy *copy)
+{
+	const enum copy_state state = copy->status.state;
+	return copy->is_recovering &&
+	       (state == COPY_STARTING || state == COPY_REPLICA || state == COPY_DIVERGED);
 }
 
 const struct copy_status *copy_last_status(const struct copy *copy)

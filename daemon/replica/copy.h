@@ -12,7 +12,7 @@
 /* The last run of a verb. */
 struct attempt {
 	struct copy_order order;
-	struct instant ended_at;
+	struct instant began_at, ended_at;
 	struct span pause; /* from then until it runs again with that order; 0: it never ran */
 };
 
@@ -49,6 +49,7 @@ struct copy {
 	} unreported;
 	unsigned misses; /* runs of `status` in a row that proved nothing */
 	struct copy_status status;
+	bool is_recovering; /* as in the driver_result with that status */
 	struct attempt attempts[COPY_VERBS];
 	struct copy_order seen;    /* the order at the last turn */
 	struct instant stirred_at; /* a verb ended, or the order changed */
@@ -61,6 +62,7 @@ struct copy {
 /* The callbacks of its timer and its drivers. */
 void copy_turn(void *copy);
 void copy_ended(void *copy, const struct driver_result *result);
+void copy_progressed(void *copy);
 /* As copies_update. */
 void copy_check(struct copy *copy);
 /* As copies_receive. */

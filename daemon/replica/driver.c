@@ -166,6 +166,7 @@ static void take_result(struct driver *driver, struct task_end end, const char *
 	result->status = driver->reader.status;
 	result->status.asked_at = asked_at;
 	result->is_unready = driver->reader.is_unready;
+	result->is_recovering = driver->reader.is_recovering;
 	publish(driver, driver->reader.detail, result->detail);
 	if (end.exited)
 		publish(driver, end.last_line, result->reason);
@@ -234,10 +235,21 @@ static bool has_secret(const struct driver *driver, const char *line)
 	return secret[0] != '\0' && strstr(line, secret) != NULL;
 }
 
+/* The work of these verbs grows with the data, so no fixed limit suits them. */
+static bool may_report_progress(enum copy_verb verb)
+{
+	return verb == VERB_CREATE || verb == VERB_PROMOTE || verb == VERB_CHECKPOINT;
+}
+
 /* Sees each line of the verb under way. Returns true if the line is not for the log. */
 static bool take_line(void *context, const char *line)
 {
 	struct driver *driver = context;
+	if (may_report_progress(driver->verb) &&
+	    strncmp(line, "progress=", strlen("progress=")) == 0) {
+		timer_set(driver->timer, limit_of(driver));
+		driver->options.progressed(driver->options.context);
+	}
 	if (has_secret(driver, line) || status_has_line(line))
 		return true;
 	if (driver->verb != VERB_STATUS && strstr(line, " is kept ") != NULL)

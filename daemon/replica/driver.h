@@ -14,6 +14,7 @@ struct driver_result {
 	bool has_failed; /* by its own word, or it was killed */
 	bool has_status;
 	bool is_unready;           /* that status has ready=no */
+	bool is_recovering;        /* that status has recovering=yes */
 	struct copy_status status; /* what was printed, and `asked_at` */
 	char detail[DETAIL_BYTES]; /* of that status */
 	char reason[DETAIL_BYTES]; /* its last line for people, or what else went wrong; or "" */
@@ -27,6 +28,8 @@ struct driver_options {
 	const char *secret; /* DRIVER_SECRET_BYTES, borrowed; it is read again for each verb */
 	/* From the loop. Nothing of the verb runs any more, unless it cannot be killed. */
 	void (*ended)(void *context, const struct driver_result *result);
+	/* The verb has reported progress, and its time limit has begun again. */
+	void (*progressed)(void *context);
 	void *context;
 };
 

@@ -78,6 +78,12 @@ static bool read_resident(struct status_reader *reader, const char *value)
 	return reader->can_reside || strcmp(value, "no") == 0;
 }
 
+static bool read_recovering(struct status_reader *reader, const char *value)
+{
+	reader->is_recovering = strcmp(value, "yes") == 0;
+	return reader->is_recovering || strcmp(value, "no") == 0;
+}
+
 static bool read_position(struct status_reader *reader, const char *value)
 {
 	return read_number(value, &reader->status.position);
@@ -127,6 +133,7 @@ static const struct key {
     {"waits-for", read_waits_for, "nodes"},
     {"kept", read_kept, "yes or no"},
     {"resident", read_resident, "yes or no"},
+    {"recovering", read_recovering, "yes or no"},
     {"detail", read_detail, "text"},
 };
 

@@ -20,6 +20,7 @@ struct status_reader {
 	struct copy_status status;        /* only what a driver prints is filled in */
 	char detail[STATUS_DETAIL_BYTES]; /* printable, but not redacted */
 	bool is_unready;                  /* the driver has printed ready=no */
+	bool is_recovering;               /* recovering=yes */
 	bool can_reside;                  /* resident=yes */
 	struct error error;               /* the first; CODE_OK: none */
 	uint32_t seen;                    /* keys, a bit each */

@@ -60,7 +60,9 @@ void resource_set_fit(struct resource *resource, bool is_fit, const char *why)
 
 struct action_times resource_times(const struct resource *resource)
 {
-	return times_of(resource->config, resource->advised);
+	struct action_times times = times_of(resource->config, resource->advised);
+	times.start = span_plus(times.start, resource->start_extension);
+	return times;
 }
 
 uint8_t resource_role(const struct resource *resource)

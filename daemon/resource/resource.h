@@ -86,7 +86,7 @@ struct resource_listener {
 	bool (*may_act)(const struct resource *resource);
 	uint8_t (*role)(const struct resource *resource);
 	void (*proven)(struct resource *resource);  /* proven_at has changed */
-	void (*retimed)(struct resource *resource); /* `advised` may have changed */
+	void (*retimed)(struct resource *resource); /* resource_times may have changed */
 	/* Without a report, it was seen to stop or to run again: see role_is_left_alone. */
 	void (*observed)(struct resource *resource);
 	/* A probe failed or `status` was late; see `detail`. `fall` in a row are a failure. */
@@ -159,6 +159,7 @@ struct resource {
 	uint16_t penalty;                /* what they add to that of the node, or PENALTY_UNKNOWN */
 	char penalty_why[DETAIL_BYTES];  /* the one that fails; "": none */
 	const struct action_times *advised; /* borrowed from its kind; NULL: no advice */
+	struct span start_extension;        /* the start under way has made progress for so long */
 
 	/* The listener's side. */
 	const struct resource_listener *listener;

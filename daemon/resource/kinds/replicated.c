@@ -16,11 +16,15 @@
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/tracking.h"
 
+/* A server that crashes again so soon after a recovery has failed. */
+enum { CRASH_LOOP_MS = 10000 };
+
 enum primary_phase {
 	PRIMARY_NOT,
 	PRIMARY_AWAITED, /* `promote` has not begun */
 	PRIMARY_PROMOTING,
 	PRIMARY_UP,
+	PRIMARY_RECOVERING, /* its server has restarted itself, and is to be promoted again */
 	PRIMARY_DEMOTING,
 };
 
@@ -28,7 +32,9 @@ struct primary {
 	struct copy *copy; /* borrowed; NULL: its role is retired, and nothing of it runs */
 	struct copy_client client;
 	enum primary_phase phase;
-	bool has_failed; /* and that is reported */
+	bool has_failed;          /* and that is reported */
+	struct instant began_at;  /* of the last start or recovery */
+	struct instant stable_at; /* a crash before this is not waited out */
 };
 
 static void enter(struct primary *primary, enum primary_phase phase, enum copy_goal goal)
@@ -40,12 +46,27 @@ static void enter(struct primary *primary, enum primary_phase phase, enum copy_g
 		(void)copy_aim(primary->copy, &primary->client, goal);
 }
 
+static void extend_start(struct resource *resource, struct span by)
+{
+	if (resource->start_extension.ns == by.ns)
+		return;
+	resource->start_extension = by;
+	resource->listener->retimed(resource);
+}
+
+static void on_progressed(struct resource *resource)
+{
+	const struct primary *primary = resource->kind;
+	extend_start(resource, instant_since(platform_now(), primary->began_at));
+}
+
 static void go_down(struct resource *resource)
 {
 	struct primary *primary = resource->kind;
 	if (primary->phase > PRIMARY_AWAITED)
 		tracking_remove(resource, "script");
 	enter(primary, PRIMARY_NOT, GOAL_NONE);
+	extend_start(resource, (struct span){0});
 	resource->may_run = false;
 	resource_report(resource, REPORT_DOWN);
 }
@@ -54,6 +75,12 @@ static bool on_promoting(struct resource *resource)
 {
 	struct primary *primary = resource->kind;
 	struct error error;
+	if (primary->phase == PRIMARY_RECOVERING && resource_may_act(resource))
+		return true;
+	if (primary->phase == PRIMARY_RECOVERING) {
+		enter(primary, PRIMARY_UP, GOAL_PRIMARY);
+		return false;
+	}
 	const enum code code = script_task_record(resource, SCRIPT_BEGINS, &error);
 	if (code == CODE_OK && resource_may_act(resource)) {
 		enter(primary, PRIMARY_PROMOTING, GOAL_PROMOTE);
@@ -93,11 +120,40 @@ static void hear_of_demotion(struct resource *resource, enum copy_verb verb, enu
 	resource->listener->stop_failed(resource);
 }
 
+/* PostgreSQL restarts all its processes when one is killed. The resource stays up meanwhile, for at
+ * most start_timeout. The member allows the new promotion by the same rules as any other. Returns
+ * whether the recovery is still awaited. */
+static bool awaits_recovery(struct resource *resource, enum copy_verb verb)
+{
+	struct primary *primary = resource->kind;
+	const struct instant now = platform_now();
+	const bool recovers = copy_is_recovering(primary->copy) && verb != VERB_PROMOTE;
+	if (primary->phase == PRIMARY_UP && recovers && !primary->has_failed &&
+	    instant_reached(now, primary->stable_at)) {
+		log_write(resource->site->log, LEVEL_WARNING,
+		          "resource %s: its server is recovering from a crash: waiting for it",
+		          resource->config->name);
+		primary->began_at = now;
+		enter(primary, PRIMARY_RECOVERING, GOAL_PROMOTE);
+		(void)snprintf(resource->says, DETAIL_BYTES, "it is recovering from a crash");
+	}
+	if (primary->phase != PRIMARY_RECOVERING)
+		return false;
+	primary->stable_at = instant_plus(now, span_ms(CRASH_LOOP_MS));
+	if (recovers &&
+	    instant_since(now, primary->began_at).ns < times_of(resource->config, NULL).start.ns)
+		return true;
+	enter(primary, PRIMARY_UP, GOAL_PRIMARY);
+	return false;
+}
+
 /* During a maintenance a failure has no consequences, and the copy may recover. */
 static void on_heard(struct resource *resource, enum copy_verb verb, enum copy_state state,
                      const char *why)
 {
 	struct primary *primary = resource->kind;
+	if (primary->phase == PRIMARY_AWAITED || awaits_recovery(resource, verb))
+		return;
 	if (primary->phase == PRIMARY_DEMOTING) {
 		hear_of_demotion(resource, verb, state, why);
 	} else if (state == COPY_PRIMARY && primary->phase == PRIMARY_PROMOTING) {
@@ -118,6 +174,7 @@ static void replicated_start(struct resource *resource)
 		resource_report(resource, REPORT_REFUSED);
 		return;
 	}
+	primary->began_at = platform_now();
 	enter(primary, PRIMARY_AWAITED, GOAL_PROMOTE);
 	(void)snprintf(resource->says, DETAIL_BYTES, "its copy is not ready to be promoted");
 }
@@ -197,7 +254,7 @@ static enum code replicated_open(struct resource *resource, struct error *error)
 	if (primary == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	primary->copy = copies_lookup(resource->site->copies, resource->config->name);
-	primary->client = (struct copy_client){resource, on_promoting, on_heard};
+	primary->client = (struct copy_client){resource, on_promoting, on_heard, on_progressed};
 	task_account(resource, &account);
 	return CODE_OK;
 }

@@ -724,3 +724,38 @@ def test_the_secret_is_the_same_on_all_nodes_and_is_shown_nowhere(pair):
         ]
     shown += [(node.path / "run" / "left.copy.db").read_bytes() for node in pair.cluster.nodes]
     assert not any(secret.encode() in text or bytes.fromhex(secret) in text for text in shown)
+
+
+def test_a_promotion_that_makes_progress_outlasts_the_start_timeout(pair):
+    pair.write("start_timeout = 2s\n").start().seed()
+    pair.fault(pair.beta, "promote", "for i in $(seq 25); do echo progress=$i; sleep 0.2; done")
+    pair.must(pair.w1, "move", "web", "beta", "--wait")
+    pair.in_sync(pair.beta)
+    assert len(pair.calls(pair.beta, "promote")) == 1
+
+
+def test_a_primary_recovers_from_one_crash_in_place_but_not_from_a_series(pair):
+    pair.start().seed()
+    crash = "once status; printf 'state=replica\\nrecovering=yes\\n' >$it.mode"
+    pair.fault(pair.alpha, "status", crash)
+    until(lambda: len(pair.calls(pair.alpha, "promote")) == 2, "it is promoted again")
+    pair.in_sync(pair.alpha)
+    assert not pair.calls(pair.alpha, "demote")
+    pair.fault(pair.alpha, "status", crash)
+    pair.in_sync(pair.beta)
+
+
+def test_a_recovery_that_does_not_end_is_a_failure(pair):
+    pair.write("start_timeout = 2s\n").start().seed()
+    crash = "once status; printf 'state=starting\\nrecovering=yes\\n' >$it.mode"
+    pair.fault(pair.alpha, "status", crash)
+    pair.in_sync(pair.beta)
+    assert "is recovering from a crash" in pair.alpha.log
+
+
+def test_a_move_prints_the_warning_of_the_primary(pair):
+    pair.start().seed()
+    pair.fault(pair.alpha, "status", "echo detail=a move empties the cache")
+    until(lambda: pair.copy(pair.alpha)["detail"], "the witness has the warning")
+    for option in "--dry-run", "--wait":
+        assert "a move empties the cache" in pair.must(pair.w1, "move", "web", "beta", option)
