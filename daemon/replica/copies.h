@@ -74,8 +74,8 @@ struct copy_client {
 	struct resource *resource; /* its occasion is that of `promote` and `demote` */
 	/* Right before `promote`. False: it does not run, and the goal was changed. */
 	bool (*promoting)(struct resource *resource);
-	/* Each status while it has a goal, but none before `demote`, when the member has had it. `verb` preceded it,
-	 * and `why` explains a state that is not the goal. */
+	/* Each status when the member has had it, but with GOAL_DEMOTE none before that verb.
+	 * `verb` preceded it, and `why` explains a state that is not the goal. */
 	void (*heard)(struct resource *resource, enum copy_verb verb, enum copy_state state,
 	              const char *why);
 	/* `promote` has reported progress. */

@@ -244,7 +244,7 @@ static void run(struct copy *copy, enum copy_verb verb, const struct copy_order 
 			driver_record(copy->driver);
 		copy->is_recorded = copy->needs_status = true;
 	}
-	driver_run(copy->driver, verb, order, occasion_of(copy, verb));
+	driver_run(copy->driver, verb, order, copy->status.state, occasion_of(copy, verb));
 	announce(copy);
 }
 
@@ -359,17 +359,17 @@ static bool has_no_effect(const struct copy *copy, enum copy_verb verb, bool has
 	const struct copy_order order = read_order(copy);
 	const enum copy_state state = copy->status.state;
 	if (verb == VERB_STOP)
-		return state != COPY_STOPPED && state != COPY_EMPTY && state != COPY_BROKEN;
+		return !copy_is_stopped(state) && state != COPY_EMPTY && state != COPY_BROKEN;
 	if (verb == VERB_PROMOTE)
 		return state != COPY_PRIMARY;
 	if (verb == VERB_DEMOTE || state == COPY_UNRESPONSIVE)
 		return state == COPY_PRIMARY || state == COPY_UNRESPONSIVE;
-	if (verb == VERB_REBUILD && has_failed && state == COPY_STOPPED)
+	if (verb == VERB_REBUILD && has_failed && copy_is_stopped(state))
 		return true; /* a stopped copy does not show that it has diverged */
 	if (verb == VERB_CREATE || verb == VERB_REBUILD)
 		return copy->status.data != copy->attempts[verb].order.data ||
 		       state == COPY_EMPTY || state == COPY_DIVERGED;
-	if (verb == VERB_START && state == COPY_STOPPED)
+	if (verb == VERB_START && copy_is_stopped(state))
 		return true;
 	if (verb == VERB_CLEAR)
 		return copy->status.has_kept;

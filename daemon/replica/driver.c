@@ -107,9 +107,14 @@ static void publish(const struct driver *driver, const char *line, char text[DET
 
 /* --- the course of a verb */
 
+static bool starts_server(const struct driver *driver)
+{
+	return driver->slot == &driver->slots[FOR_SERVER];
+}
+
 static bool is_clean(const struct driver *driver)
 {
-	const bool keeps_server = driver->verb == VERB_START && driver->stage == STAGE_ENDING &&
+	const bool keeps_server = starts_server(driver) && driver->stage == STAGE_ENDING &&
 	                          driver->slot->task != NULL && task_has_ended(driver->slot->task);
 	if (driver->verb == VERB_STOP && resident_state(driver->resident) != RESIDENT_ABSENT)
 		return false;
@@ -198,7 +203,7 @@ static void on_ended(void *context, const char *problem)
 	if (is_running(slot)) {
 		take_result(driver, task_end(slot->task), problem);
 		start_resident(driver);
-		if (driver->verb == VERB_START)
+		if (starts_server(driver))
 			finish(driver);
 		else
 			clean_up(driver);
@@ -341,7 +346,7 @@ static bool is_forced(const struct driver *driver)
 static bool can_delegate(const struct driver *driver)
 {
 	return resident_state(driver->resident) == RESIDENT_IDLE && !is_forced(driver) &&
-	       driver->slot != &driver->slots[FOR_SERVER] && driver->verb != VERB_CREATE &&
+	       !starts_server(driver) && driver->verb != VERB_CREATE &&
 	       driver->verb != VERB_REBUILD && driver->verb != VERB_STOP;
 }
 
@@ -448,17 +453,21 @@ static void on_timer(void *context)
 	fail(driver, reason);
 }
 
+static enum slot_name slot_for(enum copy_verb verb, enum copy_state state)
+{
+	if (verb == VERB_START || (verb == VERB_PROMOTE && state == COPY_STOPPED_PRIMARY))
+		return FOR_SERVER;
+	return verb == VERB_STATUS ? FOR_STATUS : verb == VERB_DEMOTE ? FOR_DEMOTE : FOR_THE_REST;
+}
+
 void driver_run(struct driver *driver, enum copy_verb verb, const struct copy_order *order,
-                struct occasion occasion)
+                enum copy_state state, struct occasion occasion)
 {
 	assert(driver->stage == STAGE_IDLE);
 	driver->stage = STAGE_WAITING;
 	driver->verb = verb;
 	driver->order = *order;
-	driver->slot = &driver->slots[verb == VERB_START    ? FOR_SERVER
-	                              : verb == VERB_STATUS ? FOR_STATUS
-	                              : verb == VERB_DEMOTE ? FOR_DEMOTE
-	                                                    : FOR_THE_REST];
+	driver->slot = &driver->slots[slot_for(verb, state)];
 	driver->result = (struct driver_result){.status.asked_at = platform_now()};
 	driver->resource.epoch = order->epoch;
 	driver->resource.occasion = occasion;

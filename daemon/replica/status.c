@@ -35,8 +35,8 @@ static bool read_number(const char *text, uint64_t *number)
 
 static enum copy_state state_of(const char *word)
 {
-	for (enum copy_state state = COPY_EMPTY; state <= COPY_BROKEN; state++)
-		if (strcmp(word, copy_word(state)) == 0)
+	for (enum copy_state state = COPY_EMPTY; state <= COPY_STOPPED_PRIMARY; state++)
+		if (state != COPY_UNRESPONSIVE && strcmp(word, copy_word(state)) == 0)
 			return state;
 	return COPY_UNKNOWN;
 }
@@ -123,7 +123,8 @@ static const struct key {
 	bool (*read)(struct status_reader *reader, const char *value);
 	const char *expected;
 } keys[] = {
-    {"state", read_state, "empty, stopped, starting, replica, diverged, primary or broken"},
+    {"state", read_state,
+     "empty, stopped, stopped-primary, starting, replica, diverged, primary or broken"},
     {"id", read_id, "eight hexadecimal digits"},
     {"mode", read_mode, "sync or async"},
     {"ready", read_ready, "yes or no"},

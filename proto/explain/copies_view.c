@@ -89,7 +89,7 @@ static enum copy_fault fault_of(const struct sources *from, const struct copies_
 	    [COPY_UNKNOWN] = FAULT_UNASKED,           [COPY_EMPTY] = FAULT_EMPTY,
 	    [COPY_STOPPED] = FAULT_STOPPED,           [COPY_STARTING] = FAULT_STARTING,
 	    [COPY_DIVERGED] = FAULT_DIVERGED,         [COPY_BROKEN] = FAULT_BROKEN,
-	    [COPY_UNRESPONSIVE] = FAULT_UNRESPONSIVE,
+	    [COPY_UNRESPONSIVE] = FAULT_UNRESPONSIVE, [COPY_STOPPED_PRIMARY] = FAULT_STOPPED,
 	};
 	const struct copy_report *report = last_report(from, copy->member);
 	const enum copy_fault fault = by_state[report->state];

@@ -95,11 +95,17 @@ static bool is_member(const struct member *m, uint8_t r)
 	       role->replication.status.data == role->record.in_sync.data;
 }
 
+/* One that has diverged from a lost primary has more than was acknowledged, not less. */
+static bool can_be_promoted(enum copy_state state)
+{
+	return state == COPY_REPLICA || state == COPY_DIVERGED || state == COPY_STOPPED_PRIMARY;
+}
+
 bool copy_is_rolled_back(const struct member *m, uint8_t r)
 {
 	const struct replication *own = &m->roles[r].replication;
 	const enum copy_state state = own->status.state;
-	if (state != COPY_REPLICA && state != COPY_DIVERGED && state != COPY_PRIMARY)
+	if (!can_be_promoted(state) && state != COPY_PRIMARY)
 		return false;
 	return is_member(m, r) && (own->status.position < m->roles[r].record.in_sync.floor ||
 	                           own->status.position < own->highest_durable);
@@ -120,11 +126,10 @@ bool copy_is_current(const struct member *m, uint8_t r)
 	return is_member(m, r) && !copy_is_rolled_back(m, r);
 }
 
-/* One that has diverged from a lost primary has more than was acknowledged, not less. */
 bool copy_is_promotable(const struct member *m, uint8_t r)
 {
 	const enum copy_state state = m->roles[r].replication.status.state;
-	return copy_is_current(m, r) && (state == COPY_REPLICA || state == COPY_DIVERGED);
+	return copy_is_current(m, r) && can_be_promoted(state);
 }
 
 /* --- asynchronous copies. The set does not say which of them has the last writes, so the one with
@@ -271,7 +276,7 @@ void copy_hear(struct step *step, uint8_t r, const struct copy_status *status)
 		step_changed(step);
 	own->status = *status;
 	own->is_clearing &= status->has_kept && status->verb != VERB_CLEAR;
-	own->cannot_start = status->state == COPY_STOPPED && status->verb != VERB_CREATE &&
+	own->cannot_start = copy_is_stopped(status->state) && status->verb != VERB_CREATE &&
 	                    (own->cannot_start || status->verb == VERB_START);
 	if (status->verb == VERB_FOLLOW && !status->has_failed)
 		own->followed_epoch = status->epoch;

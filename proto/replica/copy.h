@@ -34,7 +34,7 @@ bool copy_is_rolled_back(const struct member *m, uint8_t role);
 bool copy_needs_rebuild(const struct member *m, uint8_t role);
 /* R1: it is in the set, and is the copy that was put there. */
 bool copy_is_current(const struct member *m, uint8_t role);
-/* It is current, and runs as a replica. */
+/* It is current, and runs as a replica or is a stopped primary. */
 bool copy_is_promotable(const struct member *m, uint8_t role);
 /* Whether another asynchronous copy has, or may have, writes that this one lacks. */
 bool copy_may_be_behind(const struct member *m, uint8_t role, struct instant now);

@@ -24,6 +24,13 @@
  * back to an owner whatever it has granted since (voter.c). So an owner whose clock has stopped
  * must notice that (clock_correction.c), unless the record of its successor has reached that voter.
  *
+ * A primary that was shut down cleanly may be promoted without running as a replica first, which
+ * would cost PostgreSQL its unlogged tables. No rule asks whether a copy runs. If another node
+ * has acknowledged a write since, it has either committed a set without this copy (R3), which R1
+ * then excludes, or this copy has received the write and so is no stopped primary any more. The
+ * driver reports the exact position, so a restored copy is recognized like any other (copy.c). Such
+ * a start is a `promote`: it waits for R2, and its writes wait for the set.
+ *
  * An asynchronous driver cannot keep R3. Its set has the copies that were within max_lag.
  */
 #include "proto/replica/in_sync.h"
@@ -412,7 +419,8 @@ static void seed_update(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	struct replication *own = &m->roles[r].replication;
-	if (own->status.data != own->lead.seed || own->status.state != COPY_REPLICA)
+	if (own->status.data != own->lead.seed ||
+	    (own->status.state != COPY_REPLICA && own->status.state != COPY_STOPPED_PRIMARY))
 		return;
 	own->lead.committed = member_bit(m->setup->self);
 	propose(step, r,

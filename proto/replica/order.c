@@ -62,6 +62,16 @@ static bool is_in_maintenance(const struct member *m, uint8_t r, struct instant 
 	return false;
 }
 
+static bool runs_elsewhere(const struct member *m, uint8_t r, struct instant now)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct role_report *report = copy_report_of(m, r, p, now);
+		if (report != NULL && report->claim == CLAIM_HOLDING && report->phase != PHASE_DOWN)
+			return true;
+	}
+	return false;
+}
+
 static enum copy_verb verb_to_follow(const struct member *m, uint8_t r, struct copy_order *order)
 {
 	const struct replication *own = &m->roles[r].replication;
@@ -88,7 +98,7 @@ static enum copy_verb verb_of_replica(const struct member *m, uint8_t r, struct 
 	if (status->state == COPY_UNRESPONSIVE)
 		return VERB_DEMOTE;
 	if (m->leaving)
-		return is_ours && status->state != COPY_STOPPED && status->state != COPY_EMPTY
+		return is_ours && !copy_is_stopped(status->state) && status->state != COPY_EMPTY
 		           ? VERB_STOP
 		           : VERB_STATUS;
 	if (copy_needs_rebuild(m, r))
@@ -96,6 +106,9 @@ static enum copy_verb verb_of_replica(const struct member *m, uint8_t r, struct 
 		           ? VERB_REBUILD
 		           : VERB_STATUS;
 	if (is_ours && status->state == COPY_STOPPED)
+		return VERB_START;
+	/* Until then this node may get the role again, and start the copy as a primary. */
+	if (is_ours && status->state == COPY_STOPPED_PRIMARY && runs_elsewhere(m, r, now))
 		return VERB_START;
 	return is_ours && status->state == COPY_REPLICA ? verb_to_follow(m, r, order) : VERB_STATUS;
 }

@@ -15,7 +15,7 @@ const char *copy_word(enum copy_state state)
 	    [COPY_STOPPED] = "stopped",           [COPY_STARTING] = "starting",
 	    [COPY_REPLICA] = "replica",           [COPY_DIVERGED] = "diverged",
 	    [COPY_PRIMARY] = "primary",           [COPY_BROKEN] = "broken",
-	    [COPY_UNRESPONSIVE] = "unresponsive",
+	    [COPY_UNRESPONSIVE] = "unresponsive", [COPY_STOPPED_PRIMARY] = "stopped-primary",
 	};
 	assert((unsigned)state < COPY_STATES);
 	return words[state];

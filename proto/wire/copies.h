@@ -19,9 +19,16 @@ enum copy_state {
 	COPY_DIVERGED,
 	COPY_PRIMARY,
 	COPY_BROKEN,
-	COPY_UNRESPONSIVE, /* its driver gave no status, so it may be a primary */
+	COPY_UNRESPONSIVE,    /* its driver gave no status, so it may be a primary */
+	COPY_STOPPED_PRIMARY, /* it was shut down cleanly as a primary, and has not run since */
 };
-enum { COPY_STATES = COPY_UNRESPONSIVE + 1 };
+enum { COPY_STATES = COPY_STOPPED_PRIMARY + 1 };
+
+/* Whether the copy has data, and nothing of it runs. */
+static inline bool copy_is_stopped(enum copy_state state)
+{
+	return state == COPY_STOPPED || state == COPY_STOPPED_PRIMARY;
+}
 
 /* Never NULL. */
 const char *copy_word(enum copy_state state);

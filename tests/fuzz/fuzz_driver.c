@@ -36,7 +36,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	if (code != CODE_OK)
 		return 0;
 	assert(bytes[length - 1] == '\n');
-	assert(status->state >= COPY_EMPTY && status->state <= COPY_BROKEN);
+	assert(status->state >= COPY_EMPTY && status->state <= COPY_STOPPED_PRIMARY &&
+	       status->state != COPY_UNRESPONSIVE);
 	assert(status->state == pieces.status.state && status->position == pieces.status.position);
 	assert(status->follows == NO_MEMBER || status->follows < setup.member_count);
 	assert((status->waits_for | status->connected) >> setup.member_count == 0);

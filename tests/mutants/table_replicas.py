@@ -19,6 +19,14 @@ REPLICAS = [
         REPLICA,
     ),
     Mutant(
+        "stopped-backup-promoted",
+        COPY,
+        "!can_be_promoted(state) && state != COPY_PRIMARY",
+        "copy_is_stopped(state) || (!can_be_promoted(state) && state != COPY_PRIMARY)",
+        "a stopped primary that was restored from a backup is not promoted",
+        REPLICA,
+    ),
+    Mutant(
         "older-set-elected",
         "proto/wire/heartbeat.c",
         "a->in_sync.version > than->in_sync.version",

@@ -44,6 +44,9 @@ static const struct {
     {"AB", COPY_REPLICA, DATA_ID + 1, false, VERB_STATUS},
     {"AB", COPY_STOPPED, DATA_ID, false, VERB_START},
     {"AB", COPY_STOPPED, DATA_ID + 1, false, VERB_STATUS},
+    {"AB", COPY_STOPPED_PRIMARY, DATA_ID, true, VERB_STATUS},
+    {"B", COPY_STOPPED_PRIMARY, DATA_ID, false, VERB_STATUS},
+    {"AB", COPY_STOPPED_PRIMARY, DATA_ID + 1, false, VERB_STATUS},
     {"AB", COPY_STARTING, DATA_ID, false, VERB_STATUS},
     {"AB", COPY_EMPTY, 0, false, VERB_STATUS},
     {"AB", COPY_BROKEN, DATA_ID, false, VERB_STATUS},
@@ -66,7 +69,7 @@ START_TEST(before_the_seed_only_the_status_is_asked_for)
 {
 	struct solo *s = replicated_new("");
 	s->role->record = s->role->stored = (struct record){0};
-	for (enum copy_state state = COPY_EMPTY; state <= COPY_UNRESPONSIVE; state++) {
+	for (enum copy_state state = COPY_EMPTY; state <= COPY_STOPPED_PRIMARY; state++) {
 		hear_state(s, state, DATA_ID);
 		ck_assert_int_eq(replicated_order(s).verb, VERB_STATUS);
 		ck_assert(is_unfit(s));
@@ -92,6 +95,29 @@ START_TEST(a_replica_follows_only_the_epoch_that_is_newest_and_on_its_disk)
 	status.follows = B;
 	replicated_hear(s, status);
 	ck_assert_int_eq(replicated_order(s).verb, VERB_STATUS);
+	free(s);
+}
+END_TEST
+
+START_TEST(a_stopped_primary_starts_as_a_replica_when_the_role_runs_elsewhere)
+{
+	struct solo *s = replicated_new("AB");
+	hear_state(s, COPY_STOPPED_PRIMARY, DATA_ID);
+	replicated_hear_primary(s, CLAIM_EPOCH);
+	ck_assert_int_eq(replicated_order(s).verb, VERB_START);
+	free(s);
+}
+END_TEST
+
+START_TEST(a_stopped_primary_from_a_backup_is_not_promoted)
+{
+	struct solo *s = replicated_new("AB");
+	hear_position(s, POSITION + 1, POSITION + 1);
+	struct copy_status status = replicated_status(s);
+	status.state = COPY_STOPPED_PRIMARY;
+	status.position = status.durable = POSITION;
+	replicated_hear(s, status);
+	ck_assert(is_unfit(s));
 	free(s);
 }
 END_TEST
@@ -223,6 +249,8 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    before_the_seed_only_the_status_is_asked_for,
 	    a_replica_follows_only_the_epoch_that_is_newest_and_on_its_disk,
+	    a_stopped_primary_starts_as_a_replica_when_the_role_runs_elsewhere,
+	    a_stopped_primary_from_a_backup_is_not_promoted,
 	    a_rebuild_needs_the_permit_for_its_own_ticket,
 	    a_copy_below_the_floor_follows_nobody_until_it_is_out_of_the_set,
 	    a_copy_below_what_it_had_on_disk_is_not_promoted,

@@ -61,7 +61,7 @@ static void enter(struct database *db, enum copy_state state)
 
 static bool runs(const struct database *db)
 {
-	return db->state != COPY_EMPTY && db->state != COPY_STOPPED;
+	return db->state != COPY_EMPTY && !copy_is_stopped(db->state);
 }
 
 /* Some nodes have data from before failoverd. */
@@ -184,7 +184,7 @@ void database_tick(struct world *world)
 static bool promote(struct world *world, uint8_t h, const struct copy_order *order)
 {
 	struct database *db = database_of(world, h);
-	if (!runs(db) || db->state == COPY_STARTING)
+	if ((!runs(db) && db->state != COPY_STOPPED_PRIMARY) || db->state == COPY_STARTING)
 		return false;
 	begin_branch(world, db);
 	enter(db, COPY_PRIMARY);
@@ -192,6 +192,14 @@ static bool promote(struct world *world, uint8_t h, const struct copy_order *ord
 	db->has_clients = true;
 	check_promoted(world, h, order->epoch);
 	return true;
+}
+
+/* A driver may leave a former primary in any of these states. */
+static enum copy_state draw_demoted(struct world *world, const struct database *db, bool is_clean)
+{
+	if (!rng_chance(&world->rng, 500))
+		return COPY_REPLICA;
+	return is_clean && db->log.position % 2 == 0 ? COPY_STOPPED_PRIMARY : COPY_STOPPED;
 }
 
 static void demote(struct world *world, uint8_t h, bool is_urgent)
@@ -202,7 +210,7 @@ static void demote(struct world *world, uint8_t h, bool is_urgent)
 	for (uint8_t p = 0; p < world->plan.member_count && !is_urgent; p++)
 		(void)send_log(world, h, p, true);
 	db->synced = db->log.position;
-	enter(db, rng_chance(&world->rng, 500) ? COPY_STOPPED : COPY_REPLICA);
+	enter(db, draw_demoted(world, db, !is_urgent));
 }
 
 /* It destroys as much as failoverd-driver(7) allows. */
@@ -245,7 +253,7 @@ static void create(struct world *world, uint8_t h, uint32_t id)
 	struct database *db = database_of(world, h);
 	db->id = id;
 	db->synced = db->log.position;
-	enter(db, rng_chance(&world->rng, 500) ? COPY_STOPPED : COPY_REPLICA);
+	enter(db, draw_demoted(world, db, true));
 	check_created(world, h);
 }
 
@@ -259,7 +267,7 @@ bool database_obey(struct world *world, uint8_t h, const struct copy_order *orde
 		create(world, h, order->data);
 		break;
 	case VERB_START:
-		if (db->state == COPY_STOPPED)
+		if (copy_is_stopped(db->state))
 			enter(db, rng_chance(&world->rng, 200) ? COPY_STARTING : COPY_REPLICA);
 		return runs(db);
 	case VERB_STOP:
@@ -335,7 +343,8 @@ void database_back_up(struct world *world, uint8_t h)
 void database_restore(struct world *world, uint8_t h)
 {
 	struct database *db = database_of(world, h);
-	enter(db, COPY_STOPPED);
+	/* The backup may be one of a primary that was shut down for it. */
+	enter(db, db->backup.position % 2 == 0 ? COPY_STOPPED_PRIMARY : COPY_STOPPED);
 	db->id = db->backup_id;
 	db->log = db->restored = db->backup;
 	db->synced = db->log.position;

@@ -153,7 +153,7 @@ static enum code await_status(struct course *course, const struct step *step,
 static enum code judge_verb(struct course *course, const struct step *step)
 {
 	enum {
-		STOPPED = 1 << COPY_STOPPED,
+		STOPPED = 1 << COPY_STOPPED | 1 << COPY_STOPPED_PRIMARY,
 		REPLICA = 1 << COPY_REPLICA,
 		PRIMARY = 1 << COPY_PRIMARY
 	};

@@ -77,5 +77,5 @@ def test_a_resident_driver_ends_with_its_worker(served):
     old = resident(served, alpha)
     served.reload(alpha)
     until(lambda: resident(served, alpha) != old and not runs(old), "it is replaced")
-    alpha.stop()
+    alpha.end()
     assert not runs(resident(served, alpha))
