@@ -7,7 +7,9 @@
     access     who may log in to replicate
     mistakes   errors in the configuration that block reloads
     server     its processes
-    timelines  whether one copy can follow another
+    timelines  the history of the local copy
+    slots      the slots of the other nodes
+    upstream   the primary, and whether this copy can follow it
     status, replica, primary, copying: the verbs
 
 Three things hold for data that has an id:

@@ -14,7 +14,7 @@ import time
 import aside
 import driver
 from driver import Failure, say
-from postgres import layout, replica, status, timelines
+from postgres import layout, replica, status, timelines, upstream
 from postgres.server import SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, environment
 
 TYPE_CHECKING = False
@@ -193,7 +193,7 @@ def sync_tree(top: str) -> None:
                 say(f"writing {path} to disk")
 
 
-def copy(server: "Server", primary: timelines.Primary, lock: int, keep: bool) -> None:
+def copy(server: "Server", primary: upstream.Primary, lock: int, keep: bool) -> None:
     if primary.sql.holds(
         "EXISTS (SELECT FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%')"
     ):
@@ -272,7 +272,7 @@ def replayed_position(server: "Server") -> int:
     return int(position[1])
 
 
-def rewind(server: "Server", primary: timelines.Primary, lock: int) -> None:
+def rewind(server: "Server", primary: upstream.Primary, lock: int) -> None:
     """Raises Failure if a new copy is needed."""
     both, are_same = primary.shared()
     if not are_same:
@@ -310,7 +310,7 @@ def rewind(server: "Server", primary: timelines.Primary, lock: int) -> None:
     driver.remove(server.beside(layout.REWINDING))
 
 
-def has_own_commits(server: "Server", primary: timelines.Primary) -> bool:
+def has_own_commits(server: "Server", primary: upstream.Primary) -> bool:
     """Whether the copy may have a commit that the primary lacks. Any doubt counts as one."""
     both, are_same = primary.shared()
     if not are_same or both[-1] != timelines.own(server)[-1]:
@@ -340,7 +340,7 @@ def has_own_commits(server: "Server", primary: timelines.Primary) -> bool:
         return True
 
 
-def must_keep(server: "Server", primary: timelines.Primary) -> bool:
+def must_keep(server: "Server", primary: upstream.Primary) -> bool:
     """The daemon's proof is about the copy that it has watched, not about one that was put back."""
     if not server.is_whole() or primary.mismatch() or server.has(layout.WAS_KEPT):
         return True
@@ -352,7 +352,7 @@ def clear(server: "Server") -> None:
 
 
 def rebuild(server: "Server") -> None:
-    primary = timelines.Primary(server, driver.variable("PRIMARY"), SHUTDOWN)
+    primary = upstream.Primary(server, driver.variable("PRIMARY"), SHUTDOWN)
     if primary.data_id != data_id():
         raise Failure(f"the data on {primary.node} does not have the id {data_id()}")
     # "postgres (PostgreSQL) 15.4 (Debian 15.4-1)"
@@ -381,5 +381,5 @@ def rebuild(server: "Server") -> None:
             return
         except Failure as failure:
             say(f"making a new copy: {failure}")
-        primary = timelines.Primary(server, primary.node, SHUTDOWN)
+        primary = upstream.Primary(server, primary.node, SHUTDOWN)
     copy(server, primary, lock, keep)

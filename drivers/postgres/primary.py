@@ -6,7 +6,7 @@ import time
 
 import driver
 from driver import Failure
-from postgres import access, layout, status, timelines
+from postgres import access, layout, slots, status, timelines
 from postgres.layout import ROLE
 from postgres.server import ANSWER, until
 
@@ -44,9 +44,7 @@ def keep_slots(server: "Server", tag: str) -> None:
         )
     ]
     existing = [name for (name,) in server.sql.query("SELECT slot_name FROM pg_replication_slots")]
-    stems = [
-        timelines.slot_stem(node) for node in driver.nodes() if node != driver.variable("NODE")
-    ]
+    stems = [slots.stem(node) for node in driver.nodes() if node != driver.variable("NODE")]
     for stem in stems:
         if stem + tag in existing:
             continue
@@ -57,7 +55,7 @@ def keep_slots(server: "Server", tag: str) -> None:
             else f"SELECT pg_create_physical_replication_slot('{stem}{tag}', true)"
         )
     if existing:
-        timelines.drop_slots(server.sql, but=[stem + tag for stem in stems])
+        slots.drop(server.sql, but=[stem + tag for stem in stems])
 
 
 def keep_role(server: "Server", verifier: "str | None") -> None:

@@ -11,7 +11,7 @@ from postgres.server import send, signal, until
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from postgres.server import Server
-    from postgres.timelines import Primary
+    from postgres.upstream import Primary
 
 AS_REPLICA = {**layout.FOLLOW_NOBODY, "synchronous_standby_names": layout.NOBODY}
 #: Seconds after which a verb leaves the waiting to the daemon.
@@ -82,7 +82,7 @@ def wake_startup(server: "Server") -> None:
 
 
 def follow(server: "Server") -> None:
-    from postgres import timelines
+    from postgres import slots, upstream
 
     node = driver.variable("PRIMARY")
     is_replica, conninfo, slot, is_streaming = server.sql.row(f"""
@@ -100,7 +100,7 @@ def follow(server: "Server") -> None:
     if not node:
         return
     server.store_password()
-    primary = timelines.Primary(server, node, timelines.LOGIN)
+    primary = upstream.Primary(server, node, upstream.LOGIN)
     if (
         status.followed(conninfo) == node
         and slot == primary.slot
@@ -119,4 +119,4 @@ def follow(server: "Server") -> None:
     driver.remove(server.file(layout.DIVERGED))
     server.reload({**AS_REPLICA, **primary.receiver_settings()})
     until(lambda: server.sql.holds(status.IS_STREAMING), CONNECT)
-    timelines.drop_slots(server.sql)
+    slots.drop(server.sql)

@@ -133,7 +133,7 @@ def of_primary(server: "Server") -> "Facts":
 
 def why_not_streaming(server: "Server", node: str, slot: str, position: int) -> "Facts":
     """Only the primary knows. Without `follows`, the daemon runs `follow` again."""
-    from postgres.timelines import Primary
+    from postgres.upstream import Primary
 
     try:
         primary = Primary(server, node)

@@ -65,7 +65,7 @@ DRIVERS = [
     ),
     Mutant(
         "postgresql-driver-believes-any",
-        "drivers/postgres/timelines.py",
+        "drivers/postgres/upstream.py",
         "**tls.client_options(client.version()),",
         "",
         "the driver authenticates the primary",
@@ -73,7 +73,7 @@ DRIVERS = [
     ),
     Mutant(
         "postgresql-receiver-believes-any",
-        "drivers/postgres/timelines.py",
+        "drivers/postgres/upstream.py",
         "**tls.client_options(int(self.version)),",
         "",
         "the programs of PostgreSQL authenticate the primary",

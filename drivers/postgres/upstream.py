@@ -1,0 +1,194 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The primary as a replica sees it, and whether the local copy can follow it."""
+
+import os
+
+import driver
+from driver import Failure
+from postgres import client, layout, slots, timelines, tls
+from postgres.timelines import history_name
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from postgres.server import Server
+
+#: Seconds. `status` must not wait long for a lost primary. Other verbs must also succeed with a
+#: busy one, and the daemon ends them when there is a new owner.
+REACH, ANSWER, LOGIN = 0.25, 2, 20
+
+
+def quoted(value: str) -> str:
+    """As a value in a connection string."""
+    return "'" + value.replace("\\", "\\\\").replace("'", "\\'") + "'"
+
+
+class Primary:
+    """What the server on another node says of itself, asked as the role for replication."""
+
+    def __init__(self, server: "Server", node: str, seconds: float = ANSWER) -> None:
+        self.server, self.node, self.port = server, node, server.port()
+        self.sql = self.connect(seconds)
+        if self.sql.holds("pg_is_in_recovery()"):
+            raise Failure(f"PostgreSQL on {node} is not the primary")
+        version, system, position, segment, size, oldest = self.sql.row("""
+            SELECT current_setting('server_version_num'), system_identifier,
+                pg_current_wal_flush_lsn() - '0/0', pg_walfile_name(pg_current_wal_lsn()),
+                pg_size_bytes(current_setting('wal_segment_size')),
+                (SELECT min(substr(name, 9)) FROM pg_ls_dir('pg_wal', true, false) name
+                 WHERE length(name) = 24)
+            FROM pg_control_system()""")
+        self.version, self.system = str(int(version) // 10000), int(system)
+        self.position, self.timeline = int(position), int(segment[:8], 16)
+        self.segment_size = int(size)
+        self.oldest = (int(oldest[:8], 16) << 32) + int(oldest[8:], 16) * self.segment_size
+        data_id, tags, history = self.read(layout.ID, layout.TAGS, history_name(self.timeline))
+        self.data_id, self.tags = data_id.strip(), timelines.parse_tags(tags)
+        self.ends = timelines.parse_history(history)
+        if self.timeline not in self.tags:
+            raise Failure(f"PostgreSQL on {node} was not promoted by failoverd")
+        self.slot = slots.stem(driver.variable("NODE")) + self.tags[self.timeline]
+
+    def connect(self, seconds: float) -> client.Connection:
+        """Also leaves the node's addresses in `addresses`, first the one that has answered."""
+        addresses = driver.nodes().get(self.node)
+        if not addresses:
+            raise Failure(f"'{self.node}' is not a node of the role")
+        for address in addresses:
+            self.addresses = sorted(addresses, key=address.__ne__)
+            try:
+                return client.Connection(
+                    f"PostgreSQL on {self.node}",
+                    seconds,
+                    REACH,
+                    host=address,
+                    port=self.port,
+                    user=layout.ROLE,
+                    password=driver.variable("SECRET"),
+                    **tls.client_options(client.version()),
+                )
+            except client.Unreachable as failure:
+                last = failure
+        raise last
+
+    def read(self, *names: str) -> list[str]:
+        """Files in its data directory. One that is missing is empty."""
+        calls = (
+            f"encode(pg_read_binary_file('{name}', 0, 1000000, true), 'hex')" for name in names
+        )
+        return [
+            bytes.fromhex(text or "").decode(errors="surrogateescape")
+            for text in self.sql.row("SELECT " + ", ".join(calls))
+        ]
+
+    def conninfo(self) -> str:
+        """For the WAL receiver, pg_basebackup and pg_rewind."""
+        options = {
+            "passfile": self.server.beside(layout.PASSWORD),
+            **tls.client_options(int(self.version)),
+        }
+        return (
+            f"host={','.join(self.addresses)} port={self.port} user={layout.ROLE} "
+            f"connect_timeout={LOGIN} gssencmode=disable "
+            + " ".join(f"{name}={quoted(value)}" for name, value in options.items())
+        )
+
+    def receiver_settings(self) -> dict[str, str]:
+        return {
+            "primary_slot_name": self.slot,
+            "primary_conninfo": f"{self.conninfo()} application_name={driver.variable('NODE')} "
+            "options='-c wal_sender_timeout=10s -c tcp_user_timeout=10s'",
+        }
+
+    def slot_state(self) -> "str | None":
+        """'active', 'idle', 'lost', or None."""
+        return self.sql.value(f"""
+            SELECT CASE WHEN wal_status = 'lost' THEN 'lost' WHEN active THEN 'active'
+                ELSE 'idle' END
+            FROM pg_replication_slots WHERE slot_name = '{self.slot}'""")
+
+    def claim_slot(self, anew: bool = False) -> None:
+        """Makes the slot usable. A connection that this node has lost may still hold it."""
+        state = self.slot_state()
+        if state == "active":
+            self.sql.query(
+                "SELECT pg_terminate_backend(active_pid, 1000) "
+                f"FROM pg_replication_slots WHERE slot_name = '{self.slot}'"
+            )
+        if state == "lost" or state and anew:
+            self.sql.query(f"SELECT pg_drop_replication_slot('{self.slot}')")
+        if state in (None, "lost") or anew:
+            self.sql.query(f"SELECT pg_create_physical_replication_slot('{self.slot}', true)")
+
+    def mismatch(self) -> "str | None":
+        """Why the copy has nothing in common with the primary's data, if so."""
+        version = driver.read(self.server.file("PG_VERSION"), "").strip()
+        if version != self.version:
+            return f"the data is of PostgreSQL {version}, but {self.node} runs {self.version}"
+        if self.server.data_id() != self.data_id or self.server.control()[0] != self.system:
+            return f"{self.node} has other data"
+        if self.server.has(layout.BY_HAND):
+            return "it was made writable by hand"
+        return None
+
+    def shared(self) -> tuple[list[int], bool]:
+        """The timelines of the copy whose numbers the primary has too, and whether all of these
+        are really the same."""
+        tags = timelines.read_tags(self.server)
+        both = [n for n in timelines.own(self.server) if n in self.ends or n == self.timeline]
+        return both, bool(both) and all(tags.get(n) == self.tags.get(n) for n in both)
+
+    def agrees_after(self, timeline: int) -> bool:
+        """Whether the later histories that the copy has are those of the primary."""
+        for name in map(history_name, range(timeline + 1, timelines.newest(self.server) + 1)):
+            if driver.read(self.server.file(name)) not in (None, *self.read(name)):
+                return False
+        return True
+
+    def end_of(self, timeline: int) -> int:
+        """Up to where the primary's WAL is that of a timeline in its history."""
+        return min([end for n, end in self.ends.items() if n >= timeline] + [self.position])
+
+    def obstacle(self, position: int) -> "str | None":
+        """Why the copy cannot follow from this position, if so."""
+        if reason := self.mismatch():
+            return reason
+        both, are_same = self.shared()
+        if (
+            not are_same
+            or both[-1] != timelines.own(self.server)[-1]
+            or not self.agrees_after(both[-1])
+        ):
+            return f"it is on a timeline that {self.node} does not have"
+        if position > self.end_of(both[-1]):
+            return f"it has WAL that {self.node} does not have"
+        if position < self.oldest:
+            return f"{self.node} no longer has the WAL that it needs"
+        return None
+
+    def begin_segment(self, old: int, position: int) -> None:
+        """The first segment of a timeline repeats the last of the one before. The receiver would
+        write a file of zeros, slowly, and then fill it: if the primary were lost in between, that
+        file would hide WAL that the copy has."""
+        offset = position % self.segment_size
+        name = f"{position >> 32:08X}{(position & 0xFFFFFFFF) // self.segment_size:08X}"
+        source = self.server.file(f"pg_wal/{old:08X}{name}")
+        temporary = self.server.file("pg_wal/xlogtemp.failoverd")  # the server removes such files
+        if not offset or not os.path.exists(source):
+            return
+        with open(source, "rb") as earlier, open(temporary, "wb") as file:
+            os.fchmod(file.fileno(), os.fstat(earlier.fileno()).st_mode)
+            os.posix_fallocate(file.fileno(), 0, self.segment_size)
+            file.write(earlier.read(offset))
+        driver.sync(temporary)
+        os.rename(temporary, self.server.file(f"pg_wal/{self.timeline:08X}{name}"))
+
+    def teach(self, replayed: int) -> None:
+        """Gives the copy the tags, and the histories: that saves the receiver a connection."""
+        known = timelines.own(self.server)[-1]
+        timelines.write_tags(self.server, self.tags)
+        if known + 1 == self.timeline and self.ends.get(known) == replayed:
+            self.begin_segment(known, replayed)
+        names = [history_name(n) for n in range(known + 1, self.timeline + 1)]
+        for name, text in zip(names, self.read(*names) if names else ()):
+            if text:
+                driver.write(self.server.file(name), text)
