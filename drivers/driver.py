@@ -161,6 +161,11 @@ def say(text: object) -> None:
     print(" ".join(str(text).split()), file=sys.stderr, flush=True)
 
 
+def progress(mark: object) -> None:
+    """Tells the daemon that `create`, `promote` or `checkpoint` has advanced."""
+    print(f"progress={mark}", flush=True)
+
+
 class Heartbeat:
     """Says `text` every second while a block runs, which has to notice by itself if it is stuck."""
 

@@ -7,12 +7,14 @@
     access     who may log in to replicate
     mistakes   errors in the configuration that block reloads
     server     its processes
+    logfile    why a start has failed
+    wal        positions of a server that cannot be asked
     timelines  the history of the local copy
     slots      the slots of the other nodes
     upstream   the primary, and whether this copy can follow it
     status, replica, primary, copying: the verbs
 
-Three things hold for data that has an id:
+Four things hold for data that has an id:
 
 - It has standby.signal, even while it is the primary. So whoever starts it gets a replica, and if
   the file is missing, somebody else has made the server writable.
@@ -20,4 +22,5 @@ Three things hold for data that has an id:
   after a promotion, whoever caused it.
 - Each promotion has a random tag, which is part of the names of its slots. So a replica receives
   only from the promotion that `follow` has compared it with.
+- The server has no restore_command. So it gets WAL only from a primary of the role.
 """

@@ -43,7 +43,7 @@ FUNCTIONS = {
 CONNECTION_BAD, CONNECTION_STARTED = 1, 2
 POLLING_FAILED, POLLING_READING, POLLING_WRITING, POLLING_OK = range(4)
 ERRORS_TERSE, ERRORS_VERBOSE = 0, 2
-CANNOT_CONNECT_NOW = "57P03"
+CANNOT_CONNECT_NOW, TOO_MANY_CONNECTIONS = "57P03", "53300"
 #: Whatever the defaults of the database are. Connections to other nodes add those of tls.py.
 SESSION = {
     "dbname": "postgres",
@@ -51,7 +51,8 @@ SESSION = {
     "client_encoding": "SQL_ASCII",
     "gssencmode": "disable",
     "options": r"-c search_path=pg_catalog -c standard_conforming_strings=on -c jit=off "
-    r"-c statement_timeout=0 -c idle_session_timeout=0 -c client_min_messages=error "
+    r"-c statement_timeout=0 -c lock_timeout=0 -c idle_session_timeout=0 "
+    r"-c client_min_messages=error "
     r"-c default_transaction_read_only=off "
     r"-c default_transaction_isolation=read\ committed",
 }
@@ -63,6 +64,10 @@ class Unreachable(Failure):
 
 class NotOpen(Failure):
     """The server is starting or stopping."""
+
+
+class Full(Failure):
+    """Clients use all connections of the server."""
 
 
 def load() -> ctypes.CDLL:
@@ -89,9 +94,11 @@ class Connection:
     host `reach` to accept the connection. `place` has the keywords of libpq."""
 
     handle = None
+    is_pending = False  # the answer to a query has not been read
 
     def __init__(self, who: str, seconds: "float | None", reach: float, **place: str) -> None:
         self.pq, self.who, self.seconds = load(), who, seconds
+        self.is_walsender = "replication" in place
         place = {**SESSION, **place}
         self.handle = self.pq.PQconnectStartParams(strings(place), strings(place.values()), 0)
         # Only so does a refusal show its code.
@@ -120,18 +127,28 @@ class Connection:
                 f"{self.who} asks {user} for a password: "
                 f"add 'local postgres {user} peer' to pg_hba.conf"
             )
+        if TOO_MANY_CONNECTIONS in self.error():
+            return Full(self.error())
         return (NotOpen if CANNOT_CONNECT_NOW in self.error() else Failure)(self.error())
 
     def is_ready(self, seconds: "float | None", event: int = select.POLLIN) -> bool:
+        if self.pq.PQsocket(self.handle) < 0:
+            raise Failure(self.error())
         poll = select.poll()
         poll.register(self.pq.PQsocket(self.handle), event)
         return bool(poll.poll(seconds and seconds * 1000))
+
+    def is_idle(self) -> bool:
+        """A server that ends the connection sends a message first, or closes the socket."""
+        is_open = self.pq.PQstatus(self.handle) != CONNECTION_BAD
+        return is_open and not self.is_pending and not self.is_ready(0)
 
     def wait(self, event: int) -> None:
         if not self.is_ready(self.seconds, event):
             raise Failure(f"{self.who} does not answer")
 
     def submit(self, statements: str) -> None:
+        self.is_pending = True
         if not self.pq.PQsendQuery(self.handle, os.fsencode(statements)):
             raise Failure(self.error())
 
@@ -158,6 +175,7 @@ class Connection:
                 for row in range(pq.PQntuples(result))
             )
             pq.PQclear(result)
+        self.is_pending = False
         if error:
             raise Failure(self.error(error))
         return rows
@@ -188,3 +206,11 @@ class Connection:
     def __del__(self) -> None:
         if self.handle:
             self.pq.PQfinish(self.handle)
+
+
+def connect(who: str, seconds: "float | None", reach: float, **place: str) -> Connection:
+    """A WAL sender answers queries too, and does not count against max_connections."""
+    try:
+        return Connection(who, seconds, reach, **place)
+    except Full:
+        return Connection(who, seconds, reach, replication="database", **place)

@@ -14,8 +14,8 @@ import time
 import aside
 import driver
 from driver import Failure, say
-from postgres import layout, replica, status, timelines, upstream
-from postgres.server import SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, environment
+from postgres import layout, replica, status, timelines, upstream, wal
+from postgres.server import SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, Progress, environment
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -155,6 +155,12 @@ def create(server: "Server") -> None:
     server.keep_replica()
     for name in (layout.BY_HAND, layout.DIVERGED):
         driver.remove(server.file(name))
+    if not server.data_id():
+        driver.write(server.beside(layout.STOPPED_PRIMARY), "")
+    elif server.data_id() != mark:  # another copy may have more of this timeline
+        driver.remove(server.beside(layout.STOPPED_PRIMARY))
+    timelines.forget_unused(server)
+    timelines.adopt(server)
     driver.write(server.file(layout.ID), mark + "\n")
 
 
@@ -237,17 +243,11 @@ def copy(server: "Server", primary: upstream.Primary, lock: int, keep: bool) -> 
 
 def recover(server: "Server", has_recovered: "Callable[[], bool]") -> None:
     """Runs the server until then, or until it no longer gets on, and shuts it down."""
-    seen, since = None, time.monotonic()
+    progress = Progress(server.replay_mark)
     is_alone = not server.settings().get("primary_conninfo")
 
     def is_over() -> bool:
-        nonlocal seen, since
-        # Its title ends with the segment.
-        segment = server.of_startup("cmdline").strip("\0 ")[-24:] or seen
-        if segment != seen:
-            seen, since = segment, time.monotonic()
-            say("replaying WAL")
-        if time.monotonic() > since + NO_PROGRESS or is_alone and status.is_stuck(server):
+        if progress.stalled_for() > NO_PROGRESS or is_alone and status.is_stuck(server):
             raise Failure("the server does not get on with its recovery")
         return server.is_ready() and has_recovered()
 
@@ -278,6 +278,8 @@ def rewind(server: "Server", primary: upstream.Primary, lock: int) -> None:
     if not are_same:
         raise Failure(f"another timeline has the same number on {primary.node}")
     position = replayed_position(server)
+    if primary.has_overwritten(position):
+        raise Failure(f"{primary.node} has other WAL on the same timeline")
     if min(position, primary.end_of(both[-1])) < primary.oldest:
         raise Failure(f"{primary.node} no longer has the WAL that it needs")
     primary.claim_slot()
@@ -317,6 +319,8 @@ def has_own_commits(server: "Server", primary: upstream.Primary) -> bool:
         return True
     try:
         start, end = primary.end_of(both[-1]), replayed_position(server)
+        if primary.has_overwritten(end):
+            return True
         if end <= start:
             return False
         with driver.Heartbeat("reading the WAL that the primary lacks"):
@@ -328,9 +332,9 @@ def has_own_commits(server: "Server", primary: upstream.Primary) -> bool:
                     "--timeline",
                     str(both[-1]),
                     "--start",
-                    f"{start >> 32:X}/{start & 0xFFFFFFFF:X}",
+                    wal.lsn(start),
                     "--end",
-                    f"{end >> 32:X}/{end & 0xFFFFFFFF:X}",
+                    wal.lsn(end),
                     "--rmgr=Transaction",
                     "--limit=1",
                 ).count("rmgr:")

@@ -16,6 +16,7 @@ INCLUDE_DEPTH = 10
 # Files in the data directory, which are copied with it.
 ID = "failoverd.id"
 TAGS = "failoverd.timelines"
+STARTS = "failoverd.starts"
 DIVERGED = "failoverd.diverged"
 BY_HAND = "failoverd.promoted-by-hand"
 WAS_KEPT = "failoverd.was-kept"  # it was kept aside, and an operator has put it back
@@ -25,17 +26,19 @@ SIGNAL = "standby.signal"
 # Files in the directory beside it, which belong to the node.
 PASSWORD = "pgpass"
 PROMOTING = "promoting"
+PROMOTED = "promoted"  # identifies the postmaster that was last promoted
+STOPPED_PRIMARY = "stopped-primary"  # `promote` may start the server
 WAITING = "waiting"
 REWINDING = "rewinding"
 
 #: Also given on the command line, where ALTER SYSTEM cannot override them.
 REQUIRED = {
-    "synchronous_commit": "on",
     "fsync": "on",
     "full_page_writes": "on",
     "wal_log_hints": "on",
     "hot_standby": "on",
-    "recovery_target_timeline": "latest",
+    # With this, the server would follow any newer timeline in the archive, and wait for it.
+    "restore_command": "",
     "recovery_min_apply_delay": "0",
     "wal_retrieve_retry_interval": "1s",
     "wal_receiver_status_interval": "1s",
@@ -43,6 +46,9 @@ REQUIRED = {
 }
 #: Left over from a restore, they would end the recovery.
 TARGETS = ["recovery_target" + kind for kind in ("", "_lsn", "_name", "_time", "_xid")]
+#: The place of a restore_command that the administrator has put into postgresql.auto.conf.
+SAVED_RESTORE_COMMAND = "failoverd.restore_command"
+AUTO = "postgresql.auto.conf"
 SLOT_LIMIT_LEAST = 64 << 20
 FOLLOW_NOBODY = {"primary_conninfo": "", "primary_slot_name": ""}
 
@@ -62,7 +68,8 @@ def assignment(line: str) -> tuple[str, str]:
     name = (line.replace("=", " ").replace("'", " ").split() or [""])[0]
     value = line[len(name) :].lstrip("= \t")
     if value.startswith("'"):
-        value = value[1:].replace("''", "\0").partition("'")[0].replace("\0", "'")
+        value = value[1:].replace("\\\\", "\1").replace("\\'", "\0").replace("''", "\0")
+        value = value.partition("'")[0].replace("\0", "'").replace("\1", "\\")
     else:
         value = value.partition("#")[0].strip()
     return name.lower(), value
@@ -73,21 +80,39 @@ def setting_line(name: str, value: str) -> str:
     return f"{name} = '{quoted}'"
 
 
+_parsed: dict[str, tuple[str, list[tuple[str, str]]]] = {}
+
+
+def assignments(path: str) -> list[tuple[str, str]]:
+    """A resident driver reads the files for each status, but parses only those that changed."""
+    text = driver.read(path, "")
+    if path not in _parsed or _parsed[path][0] != text:
+        _parsed[path] = text, [pair for pair in map(assignment, text.splitlines()) if pair[0]]
+    return _parsed[path][1]
+
+
+def option_settings() -> dict[str, str]:
+    """The settings in param.options."""
+    words = (word.removeprefix("--").removeprefix("-c") for word in param("options", "").split())
+    pairs = (word.partition("=") for word in words if "=" in word)
+    return {name.replace("-", "_").lower(): value for name, _, value in pairs}
+
+
 def read_settings(path: str, depth: int = 0, is_strict: bool = False) -> dict[str, str]:
     """Skips an included file that cannot be read, unless `is_strict`: the server still runs."""
     try:
-        settings, text = {}, driver.read(path, "")
+        settings, pairs = {}, assignments(path)
     except PermissionError:
         if is_strict or depth == 0:
             raise
         return {}
-    for name, value in map(assignment, text.splitlines()):
+    for name, value in pairs:
         if name.startswith("include") and depth < INCLUDE_DEPTH:
             target = os.path.join(os.path.dirname(path), value)
             for file in entries(target) if name == "include_dir" else [target]:
                 if name != "include_dir" or file.endswith(".conf"):
                     settings.update(read_settings(file, depth + 1, is_strict))
-        elif name:
+        else:
             settings[name] = value
     return settings
 
@@ -205,13 +230,29 @@ class Layout:
         )
 
     def settings(self) -> dict[str, str]:
-        """As the files have them."""
-        return {**read_settings(self.config), **read_settings(self.file("postgresql.auto.conf"))}
+        """As the files and param.options have them."""
+        return {**read_settings(self.config), **read_settings(self.file(AUTO)), **option_settings()}
+
+    def commit_level(self) -> str:
+        """The value of synchronous_commit: the administrator may ask for more, but not for less."""
+        places = read_settings(self.config), self.settings()
+        wishes = [each.get("synchronous_commit", "").lower() for each in places]
+        return "remote_apply" if "remote_apply" in wishes else "on"
+
+    def restore_command(self) -> str:
+        """That of the administrator, which only the driver runs."""
+        settings = self.settings()
+        return (
+            settings.get("restore_command")
+            or settings.get(SAVED_RESTORE_COMMAND)
+            or read_settings(self.config).get("restore_command", "")
+        )
 
     def slot_limit(self) -> str:
         space = os.statvfs(self.file("pg_wal"))
         half = max(space.f_bavail * space.f_frsize // 2, SLOT_LIMIT_LEAST)
-        return param("slot_limit", f"{half >> 20}MB")
+        theirs = read_settings(self.config).get("max_slot_wal_keep_size")
+        return param("slot_limit", theirs or f"{half >> 20}MB")
 
     def required(self) -> dict[str, str]:
         required = {**REQUIRED, "listen_addresses": param("listen", "*")}
@@ -219,13 +260,15 @@ class Layout:
 
     def configure(self, changes: dict[str, str], data: "str | None" = None) -> None:
         """Puts settings into postgresql.auto.conf, which overrides all other files."""
-        path, own_port = (
-            f"{data or self.data}/{name}" for name in ("postgresql.auto.conf", OWN_PORT)
-        )
-        changes = {**self.required(), **changes}
+        path, own_port = (f"{data or self.data}/{name}" for name in (AUTO, OWN_PORT))
+        changes, filed = {**self.required(), **changes}, read_settings(path)
+        if filed.get("restore_command"):
+            changes[SAVED_RESTORE_COMMAND] = filed["restore_command"]
+        if filed.get("synchronous_commit", "").lower() != "remote_apply":
+            changes["synchronous_commit"] = "on"  # for a server that somebody else starts
         if param("port"):
             driver.write(own_port, "")
-        removed = TARGETS + ["port"] * os.path.exists(own_port)
+        removed = [*TARGETS, "recovery_target_timeline"] + ["port"] * os.path.exists(own_port)
         lines = [
             line
             for line in driver.read(path, "").splitlines()
@@ -257,5 +300,5 @@ class Layout:
             if not self.is_promoting():
                 driver.write(self.file(BY_HAND), "")
             driver.write(self.file(SIGNAL), "")
-        for name in (PROMOTING, WAITING):
+        for name in (PROMOTING, PROMOTED, WAITING):
             driver.remove(self.beside(name))

@@ -8,7 +8,7 @@ import driver
 from driver import Failure
 from postgres import access, layout, slots, status, timelines
 from postgres.layout import ROLE
-from postgres.server import ANSWER, until
+from postgres.server import ANSWER, Progress, signal, until
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -27,11 +27,9 @@ PRIVATELY = (
 )
 #: The least write that a commit waits for.
 TOUCH = f"COMMENT ON ROLE {ROLE} IS 'maintained by failoverd'"
-CATCH_UP = 0.5  # seconds
-
-
-def new_tag() -> str:
-    return os.urandom(4).hex()
+CATCH_UP, REPLAY_STALL = 0.5, 3  # seconds
+#: A replica is ready for a move when it has fewer bytes to replay.
+CLOSE = 4 << 20
 
 
 def keep_slots(server: "Server", tag: str) -> None:
@@ -76,17 +74,17 @@ def keep_role(server: "Server", verifier: "str | None") -> None:
 def admit_replicas(server: "Server", verifier: "str | None" = None) -> None:
     """All that a replica needs of a primary, and that keeps the next start safe."""
     driver.write(server.file(layout.SIGNAL), "")
-    tags, timeline = timelines.read_tags(server), timelines.newest(server)
-    tags.setdefault(timeline, driver.read(server.beside(layout.PROMOTING)) or new_tag())
+    timelines.adopt(server)
     keep_role(server, verifier)
-    keep_slots(server, tags[timeline])
-    timelines.write_tags(server, {n: tags.get(n) or new_tag() for n in timelines.ancestry(server)})
+    keep_slots(server, timelines.current_tag(server))
     access.admit_nodes(server)
     if not server.has_password():
         # A node that was removed would otherwise receive WAL until it disconnects.
         access.end_sessions(server, but=access.addresses())
     server.store_password()
+    driver.write(server.beside(layout.PROMOTED), server.identity())
     for path in (
+        server.beside(layout.STOPPED_PRIMARY),
         server.file(layout.BY_HAND),
         server.file(layout.DIVERGED),
         server.file(layout.WAS_KEPT),
@@ -95,11 +93,11 @@ def admit_replicas(server: "Server", verifier: "str | None" = None) -> None:
         driver.remove(path)
 
 
-def as_primary(server: "Server") -> dict[str, str]:
+def as_primary(server: "Server", tag: str) -> dict[str, str]:
     return {
         **layout.FOLLOW_NOBODY,
         "max_slot_wal_keep_size": server.slot_limit(),
-        "synchronous_standby_names": status.standby_names(driver.wait_for()),
+        "synchronous_standby_names": status.standby_names(driver.wait_for(), tag),
     }
 
 
@@ -118,30 +116,89 @@ def has_promoted(server: "Server") -> bool:
     return is_replica == "f"
 
 
-def promote(server: "Server") -> None:
-    is_replica, names = server.sql.row(
-        "SELECT pg_is_in_recovery(), current_setting('synchronous_standby_names')"
-    )
-    if is_replica != "t":
-        wait_for(server)
-        return
+def start_as_primary(server: "Server", position: int) -> None:
+    """Continues the timeline. Unlike a promotion, that keeps the unlogged tables."""
+    tag, timeline = timelines.new_tag(), timelines.newest(server)
+    server.remove_locks()
     server.store_password()
-    tag, known = new_tag(), timelines.newest(server)
-    # `follow` may have stored the tag of a timeline whose history it did not get to store.
-    timelines.write_tags(
-        server, {n: old for n, old in timelines.read_tags(server).items() if n <= known}
-    )
+    access.restrict_stopped_replica(server)
+    server.configure(as_primary(server, tag))
+    starts = timelines.read_starts(server) + f"{timeline} {position} {tag}\n"
+    driver.write(server.file(layout.STARTS), starts)
     driver.write(server.beside(layout.PROMOTING), tag)
-    server.reload(as_primary(server))
+
+    def has_started() -> bool:
+        # A forced `demote` removes the mark and then ends the server, so one of the two sees it.
+        if not os.path.exists(server.beside(layout.STOPPED_PRIMARY)):
+            server.stop(0)
+            raise Failure("the lease has ended")
+        return server.is_ready()
+
+    driver.remove(server.file(layout.SIGNAL))
+    try:
+        server.launch(has_started)
+    finally:
+        driver.write(server.file(layout.SIGNAL), "")
+    mark_waiting(server, bool(driver.wait_for()))
+    admit_replicas(server)
+
+
+def tag_next_timeline(server: "Server") -> str:
+    """The tag is on disk first, so that no power cut leaves the timeline looking foreign."""
+    tag, known = timelines.new_tag(), max(timelines.histories(server), default=1)
+    # `follow` may have stored the tag of a timeline whose history it did not get to store.
+    tags = {n: old for n, old in timelines.read_tags(server).items() if n <= known}
+    timelines.write_tags(server, {**tags, known + 1: tag})
+    driver.write(server.beside(layout.PROMOTING), tag)
+    return tag
+
+
+def request_promotion(server: "Server") -> None:
+    """As pg_ctl does, which needs no connection."""
+    os.close(os.open(server.file("promote"), os.O_CREAT, 0o600))
+    server.signal(signal.SIGUSR1)
+
+
+def promote_open(server: "Server", tag: str) -> None:
+    names = server.sql.value("SHOW synchronous_standby_names")
+    server.reload(as_primary(server, tag))
     if not names:
         # Commits wait once the checkpointer has read the setting, which it does before this.
         server.connect(None).query("CHECKPOINT")
     mark_waiting(server, bool(driver.wait_for()))
     keep_slots(server, tag)
-    server.sql.query("SELECT pg_promote(false)")
+    request_promotion(server)
     verifier = server.sql.verifier(ROLE, driver.variable("SECRET"))  # it takes a while
-    until(lambda: has_promoted(server))
+    progress = Progress(lambda: server.sql.value("SELECT " + status.REPLAYED))
+    progress.until(lambda: has_promoted(server))
     admit_replicas(server, verifier)
+
+
+def promote_closed(server: "Server") -> None:
+    """For a replica that accepts no queries: see status.is_stuck. Its commits wait for a standby
+    that does not exist, until it can be asked whether it has taken the real list."""
+    request_promotion(server)
+    Progress(server.replay_mark).until(lambda: server.is_open() and has_promoted(server))
+    wait_for(server)
+
+
+def promote(server: "Server") -> None:
+    if timelines.foreign_from(server) is not None and not server.has(layout.BY_HAND):
+        if not server.is_open() or server.sql.holds("pg_is_in_recovery()"):
+            raise Failure(status.FOREIGN)
+    if position := server.stopped_primary_position():
+        start_as_primary(server, position)
+        return
+    if not server.is_open() and server.settings().get("synchronous_standby_names") != layout.NOBODY:
+        raise Failure("the server does not open after its crash, and has to be restarted")
+    server.store_password()
+    if not server.is_open():
+        tag_next_timeline(server)
+        promote_closed(server)
+    elif server.sql.holds("pg_is_in_recovery()"):
+        promote_open(server, tag_next_timeline(server))
+    else:
+        wait_for(server)
 
 
 def mark_waiting(server: "Server", is_waiting: bool) -> None:
@@ -172,7 +229,8 @@ def wait_for(server: "Server") -> None:
         raise Failure("the server is not a primary")
     if not driver.wait_for() or not server.sql.value("SHOW synchronous_standby_names"):
         mark_waiting(server, False)
-    server.reload(as_primary(server))
+    timelines.adopt(server)
+    server.reload(as_primary(server, timelines.current_tag(server)))
     admit_replicas(server)
     if not driver.wait_for():
         return
@@ -188,10 +246,28 @@ def wait_for(server: "Server") -> None:
     mark_waiting(server, True)
 
 
+def await_replay(sql: "Connection") -> None:
+    """A promotion first replays all that was received, and clients should not wait for that. A
+    replay that a query holds up is not waited for: the promotion ends that query."""
+
+    def replayed() -> int:
+        return int(
+            sql.value("""
+            SELECT coalesce(min(replay_lsn), pg_current_wal_flush_lsn()) - '0/0'
+            FROM pg_stat_replication WHERE sync_state = 'sync'""")
+        )
+
+    def is_close() -> bool:
+        return int(sql.value("SELECT pg_current_wal_flush_lsn() - '0/0'")) - replayed() < CLOSE
+
+    Progress(replayed).until(is_close, REPLAY_STALL)
+
+
 def checkpoint(server: "Server") -> None:
     """Begins a new segment too: a replica that connects receives the last one from its start."""
     sql = server.connect(None)
     if not sql.holds("pg_is_in_recovery()"):
+        await_replay(sql)
         sql.query("SELECT pg_switch_wal()")
         end = sql.value("SELECT pg_current_wal_flush_lsn()")
         # So that this checkpoint removes the old segments, and not that of the shutdown.

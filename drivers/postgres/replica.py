@@ -5,7 +5,7 @@ import time
 
 import driver
 from driver import Failure
-from postgres import access, layout, status
+from postgres import access, layout, slots, status, timelines
 from postgres.server import send, signal, until
 
 TYPE_CHECKING = False
@@ -22,6 +22,8 @@ def prepare(server: "Server") -> None:
     """Of a stopped server."""
     server.remove_locks()
     server.keep_replica()
+    driver.remove(server.beside(layout.STOPPED_PRIMARY))
+    timelines.forget_unused(server)
     server.store_password()
     access.restrict_stopped_replica(server)
     # A wrong limit is to fail on a replica first, and must not outlast its parameter.
@@ -82,7 +84,7 @@ def wake_startup(server: "Server") -> None:
 
 
 def follow(server: "Server") -> None:
-    from postgres import slots, upstream
+    from postgres import upstream
 
     node = driver.variable("PRIMARY")
     is_replica, conninfo, slot, is_streaming = server.sql.row(f"""
@@ -95,14 +97,15 @@ def follow(server: "Server") -> None:
         # its promotion. `start` gives it the values that it needs.
         server.stop()
         return
-    if not node or status.followed(conninfo) != node:
+    if not node or status.followed(conninfo, slot) != node:
         disconnect(server)
     if not node:
         return
     server.store_password()
+    driver.remove(server.beside(layout.PROMOTED))
     primary = upstream.Primary(server, node, upstream.LOGIN)
     if (
-        status.followed(conninfo) == node
+        status.followed(conninfo, slot) == node
         and slot == primary.slot
         and is_streaming == "t"
         and primary.slot_state() == "active"

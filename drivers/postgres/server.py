@@ -7,7 +7,7 @@ import time
 
 import driver
 from driver import Failure, param
-from postgres import layout, mistakes, tls
+from postgres import layout, mistakes, tls, wal
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -25,20 +25,24 @@ else:
 # Values of the state in pg_control.
 SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY = 1, 2, 4, 5
 
+FORCED = "lease-over"
+
 # Seconds.
 ANSWER = 5
+PROGRESS = 0.25
 USUAL_RELOAD = 0.1
 SHUTDOWN_CHECKPOINT = 5
 LAST_WAL = 1
 IMMEDIATE_SHUTDOWN = 0.1
 
-#: A replica does not start with less of these than its primary had. By their names in pg_control.
+#: A replica does not start with less of these than its primary had. Each has its name in the output
+#: of pg_controldata, and its default.
 AT_LEAST = {
-    "max_connections": "max_connections",
-    "max_worker_processes": "max_worker_processes",
-    "max_wal_senders": "max_wal_senders",
-    "max_prepared_xacts": "max_prepared_transactions",
-    "max_locks_per_xact": "max_locks_per_transaction",
+    "max_connections": ("max_connections", 100),
+    "max_worker_processes": ("max_worker_processes", 8),
+    "max_wal_senders": ("max_wal_senders", 10),
+    "max_prepared_transactions": ("max_prepared_xacts", 0),
+    "max_locks_per_transaction": ("max_locks_per_xact", 64),
 }
 
 
@@ -48,6 +52,27 @@ def until(condition: "Callable[[], object]", seconds: float = float("inf")) -> o
     while not (result := condition()) and (waited := time.monotonic() - begin) < seconds:
         time.sleep(min(0.001 + waited / 40, 0.1))
     return result
+
+
+class Progress:
+    """Reports a changed mark to the daemon, at most once in each `PROGRESS` seconds."""
+
+    def __init__(self, read_mark: "Callable[[], object]") -> None:
+        self.read_mark = read_mark
+        self.mark: object = None
+        self.changed_at = self.read_at = time.monotonic()
+
+    def stalled_for(self) -> float:
+        """Reads the mark if that is due. Returns the seconds since it last changed."""
+        if (now := time.monotonic()) > self.read_at + PROGRESS:
+            mark, self.read_at = self.read_mark(), now
+            if mark and mark != self.mark:
+                self.mark, self.changed_at = mark, now
+                driver.progress(mark)
+        return now - self.changed_at
+
+    def until(self, condition: "Callable[[], object]", stall: float = float("inf")) -> None:
+        until(lambda: condition() or self.stalled_for() > stall)
 
 
 def send(pid: int, number: int) -> None:
@@ -74,6 +99,16 @@ def can_compile() -> bool:
 
 def environment() -> dict[str, str]:
     return {name: value for name, value in os.environ.items() if name != "FAILOVERD_SECRET"}
+
+
+def spawn(words: list[str], variables: dict[str, str], output: int, setsid: bool = False) -> int:
+    """Starts a program without input, and returns its process id."""
+    actions = [
+        (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
+        (os.POSIX_SPAWN_DUP2, output, 1),
+        (os.POSIX_SPAWN_DUP2, output, 2),
+    ]
+    return os.posix_spawn(words[0], words, variables, file_actions=actions, setsid=setsid)
 
 
 def unit_of(pid: int) -> "str | None":
@@ -137,6 +172,14 @@ class Server(layout.Layout):
                 return driver.read(f"/proc/{pid}/{name}", "")
         return ""
 
+    def replay_mark(self) -> str:
+        """It changes while the server replays. The title of the process ends with the segment."""
+        return self.of_startup("cmdline").strip("\0 ")[-24:]
+
+    def identity(self) -> str:
+        """The process id and the start time of the postmaster."""
+        return " ".join(self.lock_file()[0:3:2])
+
     def control(self) -> "tuple[int | None, int | None]":
         """The system identifier and the state from pg_control. All versions begin alike."""
         try:
@@ -169,7 +212,7 @@ class Server(layout.Layout):
         from postgres import client  # `demote` does not need it
 
         user = param("superuser") or pwd.getpwuid(os.getuid()).pw_name
-        return client.Connection(
+        return client.connect(
             "the server", seconds, ANSWER, host=directory, port=port, user=user, **keywords
         )
 
@@ -180,6 +223,18 @@ class Server(layout.Layout):
 
     def hang_up(self) -> None:
         self._connection = None
+
+    def refresh(self) -> None:
+        """Keeps the connection only while the postmaster would accept a new one. Otherwise it could
+        hide a postmaster that hangs, or hold up a smart shutdown."""
+        try:
+            lock = self.lock_file() if self._connection and self._connection.is_idle() else []
+            stat = driver.read(f"/proc/{lock[0]}/stat", "") if lock[7:8] == ["ready"] else ""
+        except (Failure, OSError):
+            stat = ""
+        if stat.rpartition(") ")[2][:1] not in ("R", "S"):
+            self.hang_up()
+            self._found = None
 
     def signal(self, number: int) -> None:
         if not (pid := self.postmaster()):
@@ -205,26 +260,32 @@ class Server(layout.Layout):
                 + (mistakes.describe(self) or "see its command line")
             )
 
-    def output_of(self, program: str, *arguments: str) -> str:
-        import subprocess
+    def run(self, program: str, *arguments: str) -> tuple[int, str]:
+        """The exit status and all output of one of PostgreSQL's programs."""
+        path, (source, sink) = self.program(program), os.pipe()
+        with open(source, errors="replace") as output:
+            with open(sink, "wb"):
+                variables = {**environment(), "LC_MESSAGES": "C", "LANGUAGE": "C"}
+                pid = spawn([path, *arguments], variables, sink)
+            text = output.read()
+        return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), text
 
-        done = subprocess.run(
-            [self.program(program), *arguments],
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            errors="replace",
-            check=False,
-            env={**environment(), "LC_MESSAGES": "C"},
-        )
-        if done.returncode != 0:
-            raise Failure(f"{program} failed: {done.stderr[-400:]}")
-        return done.stdout
+    def output_of(self, program: str, *arguments: str) -> str:
+        code, text = self.run(program, *arguments)
+        if code != 0:
+            raise Failure(f"{program} failed: {text[-400:]}")
+        return text
+
+    def control_data(self) -> dict[str, str]:
+        lines = self.output_of("pg_controldata", self.data).splitlines()
+        return {name: value.strip() for name, _, value in (line.partition(":") for line in lines)}
 
     def arguments(self, more: "Overrides" = ()) -> list[str]:
         settings = {
             "config_file": self.config,
+            "synchronous_commit": self.commit_level(),
             **self.required(),
+            "recovery_target_timeline": "latest",
             **dict.fromkeys(layout.TARGETS, ""),
         }
         if not can_compile():
@@ -238,57 +299,58 @@ class Server(layout.Layout):
 
     def too_low(self) -> dict[str, str]:
         """The settings that are lower than the data needs, with the values that it needs."""
-        needed = {}
-        for line in self.output_of("pg_controldata", self.data).splitlines():
-            name, _, value = line.partition(" setting:")
-            if name in AT_LEAST and int(value) > int(
-                self.output_of("postgres", "-C", AT_LEAST[name], *self.arguments())
-            ):
-                needed[AT_LEAST[name]] = value.strip()
+        needed, settings, control = {}, self.settings(), self.control_data()
+        for name, (label, default) in AT_LEAST.items():
+            own, least = settings.get(name, str(default)), control[label + " setting"]
+            if own.isdigit() and int(own) < int(least):
+                needed[name] = least
         return needed
 
     def launch(self, has_started: "Callable[[], object]", more: "Overrides" = ()) -> None:
-        """Starts the server, and waits until `has_started` or it has ended."""
+        """Starts the server, and waits until `has_started`. Raises Failure if it ends."""
         tls.provide(self)
-        try:
-            self.spawn(has_started, more)
-        except Failure:
-            if self.processes() or not (needed := self.too_low()):
-                raise
-            self.spawn(has_started, {**dict(more), **needed})
-
-    def spawn(self, has_started: "Callable[[], object]", more: "Overrides") -> None:
-        program = self.program("postgres")
-        log = os.open(self.log(), os.O_RDWR | os.O_APPEND | os.O_CREAT, 0o640)
+        if self.has(layout.SIGNAL):
+            more = {**self.too_low(), **dict(more)}
+        words = [self.program("postgres"), *self.arguments(more)]
+        log = os.open(self.log(), os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o640)
         begin = os.fstat(log).st_size
-        pid = os.posix_spawn(
-            program,
-            [program, *self.arguments(more)],
-            environment(),
-            setsid=True,
-            file_actions=[
-                (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
-                (os.POSIX_SPAWN_DUP2, log, 1),
-                (os.POSIX_SPAWN_DUP2, log, 2),
-            ],
-        )
+        pid = spawn(words, environment(), log, setsid=True)
         from postgres import client
 
         client.load()  # while the server starts
 
         def is_up() -> object:
             if os.waitpid(pid, os.WNOHANG)[0]:
-                lines = os.pread(log, 65536, begin).decode(errors="replace").splitlines()
-                grave = [line for line in lines if "FATAL:" in line or "PANIC:" in line]
-                raise Failure(
-                    f"the server has ended: {(grave or lines or ['?'])[0]} (see {self.log()})"
-                )
+                from postgres import logfile
+
+                until(lambda: not self.processes(), LAST_WAL)  # the logging collector ends last
+                raise Failure(f"the server has ended: {logfile.cause(self, pid, begin)}")
             return self.lock_file()[0] == str(pid) and has_started()
 
         until(is_up)
 
     def is_ready(self) -> bool:
         return self.lock_file()[7] == "ready"
+
+    def is_open(self) -> bool:
+        """Whether it accepts queries. It stays `ready` while it recovers from a backend's crash."""
+        from postgres.client import NotOpen
+
+        if not self.postmaster():
+            raise Failure(f"no server runs in {self.data}; see {self.log()}")
+        try:
+            return self.is_ready() and bool(self.sql)
+        except NotOpen:
+            return False
+
+    def stopped_primary_position(self) -> "int | None":
+        """The end of the WAL if `promote` may start this server, else None."""
+        is_marked = os.path.exists(self.beside(layout.STOPPED_PRIMARY))
+        is_intact = is_marked and self.has(layout.SIGNAL) and self.data_id()
+        if not is_intact or self.has(layout.BY_HAND) or self.has("backup_label"):
+            return None
+        is_shut_down = self.control()[1] == SHUT_DOWN and not self.postmaster()
+        return wal.end_of_shutdown(self) if is_shut_down else None
 
     def shut_down(self, pid: int, patience: float) -> None:
         """A fast shutdown: commits that wait lose their connection, and replicas get the rest of
@@ -338,6 +400,15 @@ class Server(layout.Layout):
         driver.remove(self.file("postmaster.pid"))
 
     def demote(self) -> None:
-        self.stop(0 if driver.variable("REASON") == "lease-over" else SHUTDOWN_CHECKPOINT)
+        """At the end of a lease the mark goes first, so that a late `promote` starts nothing."""
+        mark, is_forced = self.beside(layout.STOPPED_PRIMARY), driver.variable("REASON") == FORCED
+        was_promoted = os.path.exists(self.beside(layout.PROMOTED))
+        try:
+            if is_forced:
+                driver.remove(mark)
+        finally:
+            self.stop(0 if is_forced else SHUTDOWN_CHECKPOINT)
         if self.data_id():
             self.keep_replica()
+            if was_promoted and not is_forced:
+                os.close(os.open(mark, os.O_CREAT, 0o600))  # it is harmless to lose the mark

@@ -6,7 +6,7 @@ import os
 import aside
 import driver
 from driver import Failure
-from postgres import access, layout, mistakes, tls
+from postgres import access, layout, mistakes, slots, timelines, tls, wal
 from postgres.server import IN_ARCHIVE_RECOVERY, IN_CRASH_RECOVERY, signal, until
 
 TYPE_CHECKING = False
@@ -22,25 +22,29 @@ HAS_REPLAYED = f"(pg_last_wal_receive_lsn() IS NOT NULL OR {IS_IDLE})"
 IS_STREAMING = "(pg_stat_get_wal_receiver()).status IS NOT DISTINCT FROM 'streaming'"
 REPLAYED = "pg_last_wal_replay_lsn() - '0/0'"
 RECEIVED = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'"
+FOREIGN = "it has replayed a timeline that failoverd did not make"
 STUCK = 0.5  # seconds
 #: More than the caches of the catalog take, which the first connection after a start writes.
 INIT_FILE_BYTES = 1 << 20
 
 
-def standby_names(nodes: list[str]) -> str:
-    """The value of synchronous_standby_names that waits for all of them."""
-    quoted = ", ".join(f'"{node}"' for node in nodes)
+def standby_names(nodes: list[str], tag: str) -> str:
+    """The value of synchronous_standby_names that waits for all of them. PostgreSQL believes any
+    receiver that gives such a name, so a node uses that of its slot, which nothing else has."""
+    quoted = ", ".join(f'"{slots.stem(node)}{tag}"' for node in nodes)
     return f"FIRST {len(nodes)} ({quoted})" if nodes else ""
 
 
-def followed(conninfo: str) -> "str | None":
+def followed(conninfo: str, slot: str) -> "str | None":
+    if f" application_name={slot} " not in conninfo:
+        return None
     hosts = set(conninfo.partition(" ")[0].removeprefix("host=").split(","))
     return next((node for node, own in driver.nodes().items() if set(own) == hosts), None)
 
 
 def unsafe_setting(server: "Server") -> "str | None":
     """ALTER SYSTEM can override these only in a server that somebody else has started."""
-    if '"--synchronous_commit=on"' in driver.read(server.file("postmaster.opts"), ""):
+    if '"--fsync=on"' in driver.read(server.file("postmaster.opts"), ""):
         return None
     return server.sql.value("""
         SELECT name || ' = ' || setting || ' is not safe' FROM pg_settings
@@ -86,10 +90,22 @@ def renew_access_of_replica(server: "Server") -> "Facts":
     return {}
 
 
-def awaited(server: "Server", names: str) -> "tuple[list[str], str | None]":
+def end_impostors(server: "Server") -> "str | None":
+    """Disconnects a receiver that has copied the name of a node. It may have acknowledged commits
+    in place of that node, which therefore has to catch up again."""
+    if not server.sql.query(f"""
+            SELECT pg_terminate_backend(pid) FROM pg_stat_replication
+            WHERE sync_priority > 0 AND usename <> '{layout.ROLE}'"""):
+        return None
+    driver.remove(server.beside(layout.WAITING))
+    return "another receiver has used a name in synchronous_standby_names"
+
+
+def awaited(server: "Server", names: str, tag: str) -> "tuple[list[str], str | None]":
     """The nodes for which commits are known to wait, and what is wrong. While commits may wait for
     others, the list is this node: that is never what the daemon wants, so it runs `wait-for`."""
-    nodes = names.split('"')[1::2]
+    known = {slots.stem(node) + tag: node for node in driver.nodes()}
+    nodes = [known[name] for name in names.split('"')[1::2] if name in known]
     if not server.data_id():
         return [], None
     filed = layout.read_settings(server.file("postgresql.auto.conf"))
@@ -97,14 +113,13 @@ def awaited(server: "Server", names: str) -> "tuple[list[str], str | None]":
     if not server.has(layout.SIGNAL):
         problem = "it was made writable by hand"
     elif (
-        names != standby_names(nodes)
-        or not set(nodes) <= set(driver.nodes())
+        names != standby_names(nodes, tag)
         or names != filed.get("synchronous_standby_names")
         or bool(nodes) != os.path.exists(server.beside(layout.WAITING))
     ):
         problem = "synchronous_standby_names is not what failoverd has put in force"
     else:
-        problem = unsafe_setting(server)
+        problem = unsafe_setting(server) or end_impostors(server)
     return [driver.variable("NODE")] if problem else nodes, problem
 
 
@@ -113,7 +128,8 @@ def of_primary(server: "Server") -> "Facts":
     names, position, page = server.sql.row("""
         SELECT current_setting('synchronous_standby_names'), pg_current_wal_flush_lsn() - '0/0',
             current_setting('wal_block_size')""")
-    nodes, problem = awaited(server, names)
+    tag = timelines.current_tag(server) if server.data_id() else ""
+    nodes, problem = awaited(server, names, tag)
     if server.has_tablespaces():
         detail = detail or "it has tablespaces, so no new copy can be made of it"
     facts = {
@@ -123,11 +139,14 @@ def of_primary(server: "Server") -> "Facts":
         # At the end of a page, the flushed WAL may end within a record.
         "durable": position if int(position) % int(page) else None,
     }
-    for node, flushed in server.sql.query(f"""
-            SELECT application_name, flush_lsn - '0/0' FROM pg_stat_replication
-            WHERE usename = '{layout.ROLE}' AND state = 'streaming' AND flush_lsn IS NOT NULL"""):
-        if node in driver.nodes():
-            facts["replica." + node] = flushed
+    known = {slots.stem(node) + tag: node for node in driver.nodes()}
+    for slot, flushed in server.sql.query(f"""
+            SELECT slot_name, flush_lsn - '0/0'
+            FROM pg_stat_replication JOIN pg_replication_slots ON pid = active_pid
+            WHERE usename = '{layout.ROLE}' AND application_name = slot_name
+                AND state = 'streaming' AND flush_lsn IS NOT NULL"""):
+        if slot in known:
+            facts["replica." + known[slot]] = flushed
     return {**facts, "detail": problem or detail, **blocked_settings(server)}
 
 
@@ -170,7 +189,7 @@ def of_replica(server: "Server") -> "Facts":
     position, replayed, is_streaming, is_paused, conninfo, slot = server.sql.row(f"""
         SELECT {RECEIVED}, {REPLAYED}, {IS_STREAMING}, pg_is_wal_replay_paused(),
             current_setting('primary_conninfo'), current_setting('primary_slot_name')""")
-    node = followed(conninfo)
+    node = followed(conninfo, slot)
     facts = {
         "state": "replica",
         "position": position,
@@ -196,6 +215,13 @@ def of_replica(server: "Server") -> "Facts":
     return {**facts, **blocked_settings(server)}
 
 
+def has_restarted_itself(server: "Server") -> bool:
+    """Only for a server that is not open as a primary. After the crash of a backend the postmaster
+    starts all processes again, and they find standby.signal."""
+    is_same = driver.read(server.beside(layout.PROMOTED)) == server.identity()
+    return is_same and server.is_ready() and bool(server.postmaster())
+
+
 def is_recovering(server: "Server") -> bool:
     """Whether a server that cannot be asked is sure to accept no writes."""
     return (
@@ -203,6 +229,7 @@ def is_recovering(server: "Server") -> bool:
         and not server.is_promoting()
         and (
             server.lock_file()[7] == "starting"
+            or has_restarted_itself(server)
             or server.control()[1] in (IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY)
         )
     )
@@ -213,7 +240,7 @@ def is_stuck(server: "Server") -> bool:
     transaction with very many subtransactions is open in its WAL."""
 
     def is_open_or_busy() -> bool:
-        return server.is_ready() or "poll" not in server.of_startup("wchan")
+        return "poll" not in server.of_startup("wchan") or server.is_open()
 
     return not until(is_open_or_busy, STUCK)
 
@@ -239,7 +266,11 @@ def of_running(server: "Server") -> "Facts":
         if not is_recovering(server):
             raise
         if is_stuck(server):
-            return {"state": "diverged", "detail": "it cannot open without WAL of a primary"}
+            return {
+                "state": "diverged",
+                "position": wal.end_of_replay(server),
+                "detail": "it cannot open without WAL of a primary",
+            }
         return {"state": "starting"}
     except Failure as failure:
         # PostgreSQL 15 says only "could not write init file".
@@ -251,12 +282,34 @@ def of_running(server: "Server") -> "Facts":
     return {**facts, "detail": facts.get("detail") or warning}
 
 
-def status(server: "Server") -> "Facts":
-    is_running = server.postmaster()
-    if not is_running and server.processes() and not is_recovering(server):
+def of_stopped(server: "Server") -> "Facts":
+    if server.processes() and not is_recovering(server):
         raise Failure(f"processes of a server still run in {server.data}, without its postmaster")
-    facts = of_running(server) if is_running else {"state": "stopped"}
-    server.hang_up()
+    if position := server.is_whole() and server.stopped_primary_position():
+        return {"state": "stopped-primary", "position": position}
+    return {"state": "stopped"}
+
+
+def within_own_history(server: "Server", facts: "Facts") -> "Facts":
+    """Positions on a foreign timeline cannot be compared with those of other copies."""
+    fork = timelines.foreign_from(server) if "position" in facts and server.data_id() else None
+    if fork is None:
+        return facts
+    if facts["state"] == "primary" or server.has(layout.BY_HAND):
+        return {**facts, "position": fork, "durable": None}
+    return {"state": "diverged", "detail": FOREIGN}
+
+
+def status(server: "Server") -> "Facts":
+    facts = of_running(server) if server.postmaster() else of_stopped(server)
     if facts["state"] != "primary" and not server.is_whole():
         return {"state": "empty", **aside.status(server.beside())}
-    return {**facts, "id": server.data_id(), **aside.status(server.beside())}
+    return {
+        **within_own_history(server, facts),
+        "id": server.data_id(),
+        "resident": "yes" if facts["state"] in ("primary", "replica") else None,
+        "recovering": "yes"
+        if facts["state"] != "primary" and has_restarted_itself(server)
+        else None,
+        **aside.status(server.beside()),
+    }

@@ -3,7 +3,11 @@
 
 PostgreSQL gives a new timeline the next number that it does not know. So two nodes that are
 promoted one after the other can both begin timeline 2, even at the same position, and neither a
-replica nor pg_rewind tells the two apart. The tags of the promotions do.
+replica nor pg_rewind tells the two apart. The tags of the promotions do, and a timeline without a
+tag was not made by failoverd.
+
+A stopped primary continues its timeline. It may have been restored from a backup, and then writes
+a second history there. So each such start has a tag too, and a position.
 """
 
 import os
@@ -15,30 +19,50 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from postgres.server import Server
 
+#: A history file that only keeps PostgreSQL from using its number.
+PLACEHOLDER = "# The WAL archive has another timeline with this number.\n"
+
 
 def history_name(timeline: int) -> str:
     return f"pg_wal/{timeline:08X}.history"
 
 
+def histories(server: "Server") -> list[int]:
+    names = os.listdir(server.file("pg_wal"))
+    return sorted(int(name[:8], 16) for name in names if name[8:] == ".history")
+
+
+def segments(server: "Server") -> list[str]:
+    names = os.listdir(server.file("pg_wal"))
+    return sorted(name for name in names if len(name) == 24 and name.isalnum())
+
+
+def is_placeholder(server: "Server", timeline: int) -> bool:
+    return driver.read(server.file(history_name(timeline))) == PLACEHOLDER
+
+
 def newest(server: "Server") -> int:
     """The newest timeline that the copy knows, which is the one that it replays up to."""
-    names = os.listdir(server.file("pg_wal"))
-    return max((int(name[:8], 16) for name in names if name[8:] == ".history"), default=1)
+    return next((n for n in reversed(histories(server)) if not is_placeholder(server, n)), 1)
+
+
+def parse_lsn(text: str) -> int:
+    high, low = text.split("/")
+    return int(high, 16) << 32 | int(low, 16)
 
 
 def parse_history(text: str) -> dict[int, int]:
     """The position at which each earlier timeline was left."""
-    ends = {}
-    for words in map(str.split, text.splitlines()):
-        if words and words[0].isdigit():
-            high, low = words[1].split("/")
-            ends[int(words[0])] = int(high, 16) << 32 | int(low, 16)
-    return ends
+    lines = (words for words in map(str.split, text.splitlines()) if words and words[0].isdigit())
+    return {int(words[0]): parse_lsn(words[1]) for words in lines}
+
+
+def ends(server: "Server") -> dict[int, int]:
+    return parse_history(driver.read(server.file(history_name(newest(server))), ""))
 
 
 def ancestry(server: "Server") -> list[int]:
-    timeline = newest(server)
-    return [*parse_history(driver.read(server.file(history_name(timeline)), "")), timeline]
+    return [*ends(server), newest(server)]
 
 
 def parse_tags(text: str) -> dict[int, str]:
@@ -57,14 +81,56 @@ def own(server: "Server") -> list[int]:
     """The ancestry without timelines of which a receiver has fetched only the history. It does so
     before it finds that its slot is gone."""
     timelines = ancestry(server)
-    known = {
-        *read_tags(server),
-        *(
-            int(name[:8], 16)
-            for name in os.listdir(server.file("pg_wal"))
-            if len(name) == 24 and name.isalnum()
-        ),
-    }
+    known = {*read_tags(server), *(int(name[:8], 16) for name in segments(server))}
     while timelines[1:] and timelines[-1] not in known:
         timelines.pop()
     return timelines
+
+
+def new_tag() -> str:
+    return os.urandom(4).hex()
+
+
+def adopt(server: "Server") -> None:
+    """Makes the whole ancestry failoverd's own."""
+    tags = read_tags(server)
+    tags.setdefault(newest(server), driver.read(server.beside(layout.PROMOTING)) or new_tag())
+    write_tags(server, {n: tags.get(n) or new_tag() for n in ancestry(server)})
+
+
+def foreign_from(server: "Server") -> "int | None":
+    """The position at which the copy has left the timelines of failoverd, or None."""
+    tags = read_tags(server)
+    if not tags or newest(server) in tags or own(server)[-1] in tags:
+        return None
+    return max((end for n, end in ends(server).items() if n in tags), default=0)
+
+
+def forget_unused(server: "Server") -> None:
+    """Removes the later histories of a stopped server, which it would otherwise follow."""
+    if not (tags := read_tags(server)):
+        return
+    last = max([own(server)[-1], *(n for n in histories(server) if n in tags)])
+    for timeline in reversed(histories(server)):
+        if timeline > last:
+            driver.remove(server.file(history_name(timeline)))
+    write_tags(server, {n: tag for n, tag in tags.items() if n <= last})
+
+
+def parse_starts(text: str) -> list[tuple[int, int, str]]:
+    """The timeline, the position and the tag of each start of a stopped primary."""
+    return [(int(n), int(position), tag) for n, position, tag in map(str.split, text.splitlines())]
+
+
+def read_starts(server: "Server") -> str:
+    return driver.read(server.file(layout.STARTS), "")
+
+
+def last_tag(tags: dict[int, str], starts: str, timeline: int) -> str:
+    """The tag of the primary that writes on this timeline. It is empty if there is none."""
+    later = [tag for n, _, tag in parse_starts(starts) if n == timeline]
+    return later[-1] if later else tags.get(timeline, "")
+
+
+def current_tag(server: "Server") -> str:
+    return last_tag(read_tags(server), read_starts(server), newest(server))

@@ -5,7 +5,7 @@ import os
 
 import driver
 from driver import Failure
-from postgres import client, layout, slots, timelines, tls
+from postgres import client, layout, slots, timelines, tls, wal
 from postgres.timelines import history_name
 
 TYPE_CHECKING = False
@@ -41,12 +41,15 @@ class Primary:
         self.position, self.timeline = int(position), int(segment[:8], 16)
         self.segment_size = int(size)
         self.oldest = (int(oldest[:8], 16) << 32) + int(oldest[8:], 16) * self.segment_size
-        data_id, tags, history = self.read(layout.ID, layout.TAGS, history_name(self.timeline))
+        data_id, tags, self.starts, history = self.read(
+            layout.ID, layout.TAGS, layout.STARTS, history_name(self.timeline)
+        )
         self.data_id, self.tags = data_id.strip(), timelines.parse_tags(tags)
         self.ends = timelines.parse_history(history)
         if self.timeline not in self.tags:
             raise Failure(f"PostgreSQL on {node} was not promoted by failoverd")
-        self.slot = slots.stem(driver.variable("NODE")) + self.tags[self.timeline]
+        tag = timelines.last_tag(self.tags, self.starts, self.timeline)
+        self.slot = slots.stem(driver.variable("NODE")) + tag
 
     def connect(self, seconds: float) -> client.Connection:
         """Also leaves the node's addresses in `addresses`, first the one that has answered."""
@@ -56,7 +59,7 @@ class Primary:
         for address in addresses:
             self.addresses = sorted(addresses, key=address.__ne__)
             try:
-                return client.Connection(
+                return client.connect(
                     f"PostgreSQL on {self.node}",
                     seconds,
                     REACH,
@@ -95,7 +98,7 @@ class Primary:
     def receiver_settings(self) -> dict[str, str]:
         return {
             "primary_slot_name": self.slot,
-            "primary_conninfo": f"{self.conninfo()} application_name={driver.variable('NODE')} "
+            "primary_conninfo": f"{self.conninfo()} application_name={self.slot} "
             "options='-c wal_sender_timeout=10s -c tcp_user_timeout=10s'",
         }
 
@@ -148,6 +151,16 @@ class Primary:
         """Up to where the primary's WAL is that of a timeline in its history."""
         return min([end for n, end in self.ends.items() if n >= timeline] + [self.position])
 
+    def has_overwritten(self, position: int) -> bool:
+        """Whether the primary has continued a timeline of which the copy already had more. That
+        means that it was restored, and pg_rewind would not find where the two differ."""
+        known = timelines.parse_starts(timelines.read_starts(self.server))
+        own, ends = timelines.own(self.server), timelines.ends(self.server)
+        return any(
+            n in own and start < min(position, position if n == own[-1] else ends[n])
+            for n, start, _ in set(timelines.parse_starts(self.starts)) - set(known)
+        )
+
     def obstacle(self, position: int) -> "str | None":
         """Why the copy cannot follow from this position, if so."""
         if reason := self.mismatch():
@@ -159,7 +172,7 @@ class Primary:
             or not self.agrees_after(both[-1])
         ):
             return f"it is on a timeline that {self.node} does not have"
-        if position > self.end_of(both[-1]):
+        if position > self.end_of(both[-1]) or self.has_overwritten(position):
             return f"it has WAL that {self.node} does not have"
         if position < self.oldest:
             return f"{self.node} no longer has the WAL that it needs"
@@ -170,7 +183,7 @@ class Primary:
         write a file of zeros, slowly, and then fill it: if the primary were lost in between, that
         file would hide WAL that the copy has."""
         offset = position % self.segment_size
-        name = f"{position >> 32:08X}{(position & 0xFFFFFFFF) // self.segment_size:08X}"
+        name = wal.segment_name(old, position, self.segment_size)[8:]
         source = self.server.file(f"pg_wal/{old:08X}{name}")
         temporary = self.server.file("pg_wal/xlogtemp.failoverd")  # the server removes such files
         if not offset or not os.path.exists(source):
@@ -186,7 +199,9 @@ class Primary:
         """Gives the copy the tags, and the histories: that saves the receiver a connection."""
         known = timelines.own(self.server)[-1]
         timelines.write_tags(self.server, self.tags)
-        if known + 1 == self.timeline and self.ends.get(known) == replayed:
+        if self.starts != timelines.read_starts(self.server):
+            driver.write(self.server.file(layout.STARTS), self.starts)
+        if known == max(self.ends, default=0) and self.ends[known] == replayed:
             self.begin_segment(known, replayed)
         names = [history_name(n) for n in range(known + 1, self.timeline + 1)]
         for name, text in zip(names, self.read(*names) if names else ()):

@@ -157,6 +157,22 @@ class Host(Namespace, Copy):
             self.install()
             ARCHIVES[key] = subprocess.check_output([*tar, "--create", *PLACES])
 
+    def configure(self, settings):
+        """Appends to postgresql.conf, and reloads a running server."""
+        with self.path(self.config + "/postgresql.conf").open("a") as file:
+            print(settings, file=file)
+        if self.path("postmaster.pid").exists():
+            self.reload()
+
+    def reload(self):
+        before = self.sql("SELECT pg_conf_load_time()")
+        self.sql("SELECT pg_reload_conf()")
+        until(lambda: self.sql("SELECT pg_conf_load_time()") != before, "the reload")
+
+    def background(self, script):
+        """Starts a script as postgres. It ends with the host."""
+        return subprocess.Popen([*self.enter, *AS_POSTGRES, "sh", "-ec", script], env=BARE)
+
     def start_by_hand(self):
         if self.version == DEBIAN:
             self.shell(f"pg_ctlcluster --skip-systemctl-redirect {self.bin.parent.name} main start")

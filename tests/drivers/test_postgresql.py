@@ -62,7 +62,7 @@ def make_synchronous_replica(host, alpha):
 
 def switch_over(old, new):
     old.run("checkpoint")
-    assert old.run("demote", REASON="move") == {"state": "stopped", "id": ID}
+    assert old.run("demote", REASON="move").items() >= {("state", "stopped-primary"), ("id", ID)}
     facts = new.run("promote", WAIT_FOR=old.name)
     assert (facts["state"], facts["waits-for"]) == ("primary", old.name)
     facts = old.run("start")
@@ -203,7 +203,8 @@ def test_settings_that_defeat_replication(alpha, beta):
 def test_demotion_acknowledges_nothing_with_a_silent_replica(alpha, beta, reason):
     beta.plug("down")
     client = alpha.insert_that_waits(2)
-    assert alpha.run("demote", REASON=reason)["state"] == "stopped"
+    state = "stopped-primary" if reason == "move" else "stopped"
+    assert alpha.run("demote", REASON=reason)["state"] == state
     assert "INSERT" not in client.communicate(timeout=60)[0] and client.returncode != 0
     assert not alpha.processes() and "replication timeout" not in alpha.logs()
 
@@ -532,8 +533,7 @@ def test_a_query_does_not_hold_up_the_promotion(alpha, beta):
     assert beta.rows() == "2" and reader.wait(60) != 0
 
 
-@both_ends
-def test_a_server_that_cannot_open_without_more_wal_is_rebuilt(alpha, beta):
+def open_many_subtransactions(alpha):
     alpha.submit("BEGIN", *["SAVEPOINT s; INSERT INTO t VALUES (2)"] * 70, "SELECT pg_sleep(1000)")
     until(
         lambda: (
@@ -541,10 +541,15 @@ def test_a_server_that_cannot_open_without_more_wal_is_rebuilt(alpha, beta):
         )
     )
     alpha.sql("CHECKPOINT")
+
+
+@both_ends
+def test_a_server_that_cannot_open_without_more_wal_is_rebuilt(alpha, beta):
+    open_many_subtransactions(alpha)
     alpha.crash()
     beta.run("promote")
     alpha.run("start")
-    assert "position" not in alpha.reaches("diverged")
+    alpha.reaches("diverged")
     alpha.join(beta)
     assert alpha.rows() == "1"
 
@@ -567,7 +572,7 @@ def test_a_full_disk_costs_no_data(host, alpha):
         f"/var/lib/postgresql; {fill}"
     )
     assert alpha.attempt("wait-for", WAIT_FOR="beta") != 0 and "No space left" in alpha.output
-    assert alpha.run("demote")["state"] == "stopped"
+    assert alpha.run("demote")["state"] in ("stopped", "stopped-primary")
     alpha.shell(fill)
     assert alpha.attempt("start") != 0 and "No space left" in alpha.output
     alpha.shell("rm /var/lib/postgresql/ballast; mount -o remount,size=1g /var/lib/postgresql")

@@ -33,18 +33,12 @@ def append(host, settings):
         print(settings, file=file)
 
 
-def reload(host):
-    before = host.sql("SELECT pg_conf_load_time()")
-    host.sql("SELECT pg_reload_conf()")
-    until(lambda: host.sql("SELECT pg_conf_load_time()") != before, "the reload")
-
-
 def admit_by(host, method, database="all,replication"):
     """It lasts until the driver next runs on that host."""
     host.path(host.config + "/pg_hba.conf").write_text(
         f"local all all peer\nhost {database} all all {method}\nhost all all all scram-sha-256\n"
     )
-    reload(host)
+    host.reload()
 
 
 def pair(host, settings, **variables):

@@ -48,7 +48,7 @@ class Copy:
         self.variables = variables
         self.output = ""
 
-    def spawn(self, verb, output, **variables):
+    def spawn(self, verb, output, requests=subprocess.DEVNULL, **variables):
         environment = {
             f"FAILOVERD_{name}": str(value)
             for name, value in {**self.variables, **variables}.items()
@@ -58,7 +58,7 @@ class Copy:
             cwd="/",
             umask=0o077,
             env={**BARE, **environment},
-            stdin=subprocess.DEVNULL,
+            stdin=requests,
             stdout=output,
             stderr=output,
             process_group=0,

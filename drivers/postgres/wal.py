@@ -1,0 +1,89 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Reads positions from pg_control and from the WAL, for a server that cannot be asked.
+
+The layouts are those of pg_control.h and xlog_internal.h. The parts that are read here are the same
+in all supported versions. A position is a number of bytes.
+"""
+
+import os
+import sys
+
+from driver import Failure
+from postgres import timelines
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from postgres.server import Server
+
+# Offsets in pg_control and in the first page of a segment.
+CHECKPOINT, CHECKPOINT_TIMELINE, PAGE_SIZE = 32, 48, 36
+# Sizes of the headers of pages, and the alignment of records.
+FIRST_HEADER, OTHER_HEADER, ALIGNMENT = 40, 24, 8
+
+
+def number_at(path: str, offset: int, size: int) -> int:
+    with open(path, "rb") as file:
+        return int.from_bytes(os.pread(file.fileno(), size, offset), sys.byteorder)
+
+
+def lsn(position: int) -> str:
+    return f"{position >> 32:X}/{position & 0xFFFFFFFF:X}"
+
+
+def segment_name(timeline: int, position: int, size: int) -> str:
+    return f"{timeline:08X}{position >> 32:08X}{(position & 0xFFFFFFFF) // size:08X}"
+
+
+def segment_start(name: str, size: int) -> int:
+    return (int(name[8:16], 16) << 32) + int(name[16:24], 16) * size
+
+
+def segment_size(server: "Server") -> int:
+    """Of a stopped server, which removes no segment meanwhile."""
+    names = timelines.segments(server)
+    return max((os.path.getsize(server.file("pg_wal/" + name)) for name in names[:2]), default=0)
+
+
+def checkpoint(server: "Server") -> tuple[int, int]:
+    """The timeline and the position of the last checkpoint record."""
+    path = server.file("global/pg_control")
+    return number_at(path, CHECKPOINT_TIMELINE, 4), number_at(path, CHECKPOINT, 8)
+
+
+def record_end(start: int, length: int, page: int, segment: int) -> int:
+    """Where a record ends that is shorter than a page."""
+    end, next_page = start + length + -length % ALIGNMENT, start + page - start % page
+    if end <= next_page:
+        return end
+    return end + (OTHER_HEADER if next_page % segment else FIRST_HEADER)
+
+
+def end_of_shutdown(server: "Server") -> "int | None":
+    """The end of the WAL of a primary that was shut down cleanly, or None if that WAL is gone."""
+    (timeline, start), size = checkpoint(server), segment_size(server)
+    path = size and server.file("pg_wal/" + segment_name(timeline, start, size))
+    if not path or not os.path.exists(path):
+        return None
+    length, page = number_at(path, start % size, 4), number_at(path, PAGE_SIZE, 4)
+    return record_end(start, length, page, size) if 0 < length < page else None
+
+
+def end_of_replay(server: "Server") -> int:
+    """The end of the last whole record of a replica that has replayed all that it has. The search
+    may skip what lies before the minimum recovery point: without that, PostgreSQL refuses a
+    promotion. pg_waldump always fails at the end of the WAL, so only its summary counts."""
+    least = timelines.parse_lsn(server.control_data()["Minimum recovery ending location"])
+    position, ends = max(least, checkpoint(server)[1]), timelines.ends(server)
+    for timeline in timelines.ancestry(server):
+        limit = ends.get(timeline, 1 << 64)
+        if position >= limit:
+            continue
+        options = ["-p", server.file("pg_wal"), "-t", str(timeline), "-s", lsn(position)]
+        code, text = server.run("pg_waldump", "--stats", *options)
+        if code < 0:
+            raise Failure("pg_waldump was killed")
+        if span := text.partition("WAL statistics between ")[2].partition(":")[0].split():
+            position = min(timelines.parse_lsn(span[-1]), limit)
+        if position < limit:
+            break
+    return position

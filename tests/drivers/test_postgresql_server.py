@@ -1,0 +1,204 @@
+# SPDX-License-Identifier: Apache-2.0
+"""How the driver for PostgreSQL starts, watches and promotes a server that has real clients."""
+
+import os
+import signal
+import subprocess
+
+import pytest
+from test_postgresql import (  # noqa: F401 (fixtures and marks)
+    both_ends,
+    every_version,
+    make_hosts,
+    make_primary,
+    make_synchronous_replica,
+    only_debian,
+    open_many_subtransactions,
+    pytestmark,
+    switch_over,
+)
+from verbs import until
+
+
+def bring_up(host, **variables):
+    """Makes a stopped copy the primary, as the daemon does."""
+    if host.status()["state"] == "stopped":
+        host.run("start")
+        host.reaches("replica")
+    return host.run("promote", **variables)
+
+
+def restart(host, **variables):
+    host.run("demote")
+    return bring_up(host, **variables)
+
+
+def receive_as(alpha, name):
+    alpha.background(
+        f"cd /var/log/postgresql; exec {alpha.bin}/pg_receivewal --synchronous --no-loop -D . "
+        f"-d 'host=/run/postgresql application_name={name}'"
+    )
+    query = "SELECT count(flush_lsn) FROM pg_stat_replication WHERE usename = 'postgres'"
+    until(lambda: alpha.sql(query) == "1")
+
+
+@every_version
+def test_a_receiver_with_the_name_of_a_node_acknowledges_nothing(alpha, beta):
+    beta.run("follow")
+    receive_as(alpha, "beta")
+    assert alpha.sql("SELECT max(sync_priority) FROM pg_stat_replication") == "0"
+    client = alpha.insert_that_waits(2)
+    beta.follow(alpha)
+    assert client.wait(60) == 0
+
+
+@only_debian
+def test_a_receiver_that_copies_the_awaited_name_is_ended_and_voids_the_wait(alpha, beta):
+    receive_as(alpha, alpha.sql("SHOW synchronous_standby_names").split('"')[1])
+    assert [alpha.status()["waits-for"] for _ in range(2)] == ["alpha"] * 2
+    assert alpha.run("wait-for", WAIT_FOR="beta")["waits-for"] == "beta"
+
+
+@every_version
+def test_a_seed_and_a_restart_keep_unlogged_tables(host):
+    alpha, beta = host("alpha"), host("beta")
+    alpha.start_by_hand()
+    alpha.sql("CREATE UNLOGGED TABLE u AS SELECT 7", "CREATE TABLE t AS SELECT 1 AS n")
+    alpha.run("create")
+    bring_up(alpha)
+    assert alpha.sql("TABLE u") == "7"
+    beta.join(alpha)
+    assert alpha.run("demote")["position"] == beta.status()["position"]
+    assert bring_up(alpha, WAIT_FOR="beta")["waits-for"] == "beta"
+    client = alpha.insert_that_waits(2)
+    assert beta.follow(alpha)["follows"] == "alpha"
+    assert client.wait(60) == 0 and alpha.sql("TABLE u") == "7"
+
+
+@only_debian
+def test_a_promotion_after_the_end_of_the_lease_starts_nothing(alpha):
+    alpha.run("demote")
+    assert alpha.run("demote", REASON="lease-over")["state"] == "stopped"
+    assert alpha.attempt("promote") != 0 and not alpha.processes()
+
+
+@both_ends
+def test_a_replica_keeps_what_a_restored_stopped_primary_overwrites(alpha, beta):
+    alpha.run("demote")
+    alpha.shell(f"tar cf /run/backup {alpha.data} {alpha.data}.failoverd")
+    bring_up(alpha, WAIT_FOR="beta")
+    beta.follow(alpha)
+    alpha.insert(2)
+    alpha.run("demote")
+    alpha.shell(f"rm -r {alpha.data}; tar xf /run/backup -C /")
+    bring_up(alpha)
+    alpha.sql("CREATE TABLE ahead AS SELECT generate_series(1, 9999)")
+    assert beta.follow(alpha)["state"] == "diverged"
+    beta.join(alpha, MAY_REWIND="no")
+    assert (beta.rows(), len(beta.kept())) == ("1", 1)
+
+
+@both_ends
+def test_max_connections_can_be_raised_and_lowered(alpha, beta):
+    beta.configure("logging_collector = on")
+    for number in 40, 15:
+        beta.run("stop")
+        alpha.configure(f"max_connections = {number}")
+        restart(alpha)
+        assert alpha.sql("SHOW max_connections") == str(number)
+        beta.shell(f"rm {beta.data}/failoverd.id")
+        beta.join(alpha)
+
+
+@both_ends
+@pytest.mark.parametrize("place", ["file", "ALTER SYSTEM"])
+def test_a_stronger_commit_level_is_kept(alpha, place):
+    if place == "file":
+        alpha.configure("synchronous_commit = remote_apply")
+    else:
+        alpha.sql("ALTER SYSTEM SET synchronous_commit = remote_apply")
+    restart(alpha)
+    assert alpha.sql("SHOW synchronous_commit") == "remote_apply"
+
+
+@both_ends
+def test_all_verbs_work_while_clients_use_every_connection(alpha, beta):
+    clients = [alpha.submit("SELECT pg_sleep(1000)") for _ in range(21)]
+    until(lambda: any(client.poll() for client in clients), "the server to refuse a client")
+    assert alpha.run("wait-for")["state"] == "primary"
+    beta.run("follow")
+    assert beta.follow(alpha)["follows"] == "alpha"
+    assert alpha.run("wait-for", WAIT_FOR="beta")["waits-for"] == "beta"
+    switch_over(alpha, beta)
+
+
+@both_ends
+def test_a_primary_says_that_it_recovers_from_the_crash_of_one_process(alpha, beta):
+    writer = alpha.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'")
+    os.kill(int(writer), signal.SIGKILL)
+    assert alpha.reaches("replica")["recovering"] == "yes"
+    assert "recovering" not in alpha.run("promote", WAIT_FOR="beta")
+    beta.follow(alpha)
+    alpha.insert(2)
+    alpha.run("demote")
+    assert "recovering" not in alpha.run("start")
+
+
+@both_ends
+def test_a_copy_that_cannot_open_as_a_replica_is_promoted(alpha, beta):
+    open_many_subtransactions(alpha)
+    alpha.insert(3)
+    acknowledged = int(alpha.status()["position"])
+    alpha.crash()
+    alpha.run("start")
+    assert int(alpha.reaches("diverged")["position"]) >= acknowledged
+    assert alpha.run("promote", WAIT_FOR="beta")["waits-for"] == "beta"
+    beta.follow(alpha)
+    alpha.insert(4)
+    assert alpha.rows() == "1 3 4"
+
+
+@only_debian
+def test_a_move_and_a_promotion_report_the_replay_that_they_wait_for(alpha, beta):
+    startup = int(beta.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'"))
+    for each, verb in (alpha, "checkpoint"), (beta, "promote"):
+        os.kill(startup, signal.SIGSTOP)
+        alpha.sql("SELECT pg_logical_emit_message(true, 'a', repeat('b', 5000000))")
+        with each.spawn(verb, subprocess.PIPE) as process:
+            assert process.stdout.readline().startswith(b"progress=")
+            os.kill(startup, signal.SIGCONT)
+            assert process.wait(60) == 0
+
+
+@both_ends
+@pytest.mark.parametrize("collector", ["off", "on"])
+def test_a_failed_start_names_its_cause_although_clients_connect(alpha, collector):
+    alpha.run("demote")
+    alpha.configure(f"logging_collector = {collector}")
+    alpha.shell(f"rm -r {alpha.data}/pg_replslot")
+    alpha.background(f"while :; do {alpha.bin}/pg_isready -qh /run/postgresql || :; done")
+    assert alpha.attempt("start") != 0 and "pg_replslot" in alpha.output
+
+
+@every_version
+def test_the_resident_driver_keeps_one_connection_and_renews_it(alpha):
+    sessions = "FROM pg_stat_activity WHERE application_name = 'failoverd driver'"
+    with alpha.spawn("serve", subprocess.PIPE, subprocess.PIPE) as resident:
+
+        def ask(request):
+            os.write(resident.stdin.fileno(), request.encode())
+            lines = []
+            while (line := resident.stdout.readline().decode()) and "exit=" not in line:
+                lines.append(line.strip())
+            return lines
+
+        ask("")
+        assert "state=primary" in ask("status\n")
+        pid = alpha.sql(f"SELECT pid {sessions} ORDER BY backend_start")
+        assert "waits-for=beta" in ask("FAILOVERD_WAIT_FOR=beta\nwait-for\n")
+        assert alpha.sql(f"SELECT pg_terminate_backend({pid}, 60000)") == "t"
+        assert "state=primary" in ask("status\n")
+        alpha.run("demote")
+        alpha.run("start")
+        assert "state=replica" in ask("status\n")
+        assert ask("FAILOVERD_PARAM_port=1\nstatus\n") == [] and resident.wait(60) == 2
