@@ -19,11 +19,12 @@ if TYPE_CHECKING:
     Facts = dict[str, object]
     Verbs = Mapping[str, Callable[[], object]]
 
+IS_RESIDENT = sys.argv[1:] == ["serve"]
 TLS_IS_OFF = "replicas do not authenticate the primary: remove param.tls"
 #: What a request to a resident driver may set, and the characters of the values.
 REQUEST_VARIABLES = {
     "FAILOVERD_" + name
-    for name in "DATA_ID EPOCH MAY_REWIND PRIMARY REASON SECRET STATE_ID WAIT_FOR".split()
+    for name in "DATA_ID EPOCH MAY_REWIND POSITION PRIMARY REASON SECRET STATE_ID WAIT_FOR".split()
 }
 WORD = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_.@+,-"
 REQUEST_LINE_BYTES = 2048
@@ -48,6 +49,10 @@ if TYPE_CHECKING:
 
 def param(name: str, default: "str | None" = None) -> "str | None":
     return variable("PARAM_" + name) or variable("PARAM_" + name.upper()) or default
+
+
+def current_verb() -> str:
+    return variable("EVENT") if IS_RESIDENT else sys.argv[1]
 
 
 def wants_tls() -> bool:
@@ -220,6 +225,7 @@ def serve(verbs: "Verbs", status: "Callable[[], Facts]", refresh: "Callable[[], 
             os.environ[name] = value
         elif not equals and (name == "status" or name in verbs):
             print(f"verb={name}", flush=True)
+            os.environ["FAILOVERD_EVENT"] = name
             refresh()
             print(f"exit={answer(verbs.get(name), status)}", flush=True)
         else:
@@ -238,7 +244,7 @@ def main(
     be resident passes `refresh`, which discards outdated knowledge before each request.
     """
     verb = sys.argv[1] if len(sys.argv) == 2 else ""
-    if verb == "serve" and refresh:
+    if IS_RESIDENT and refresh:
         code = serve(verbs, status, refresh)
     elif verb == "status" or verb in verbs:
         code = answer(verbs.get(verb), status)

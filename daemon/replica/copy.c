@@ -244,7 +244,7 @@ static void run(struct copy *copy, enum copy_verb verb, const struct copy_order 
 			driver_record(copy->driver);
 		copy->is_recorded = copy->needs_status = true;
 	}
-	driver_run(copy->driver, verb, order, copy->status.state, occasion_of(copy, verb));
+	driver_run(copy->driver, verb, order, occasion_of(copy, verb));
 	announce(copy);
 }
 

@@ -453,21 +453,21 @@ static void on_timer(void *context)
 	fail(driver, reason);
 }
 
-static enum slot_name slot_for(enum copy_verb verb, enum copy_state state)
+static enum slot_name slot_for(enum copy_verb verb, const struct copy_order *order)
 {
-	if (verb == VERB_START || (verb == VERB_PROMOTE && state == COPY_STOPPED_PRIMARY))
+	if (verb == VERB_START || (verb == VERB_PROMOTE && order->position != 0))
 		return FOR_SERVER;
 	return verb == VERB_STATUS ? FOR_STATUS : verb == VERB_DEMOTE ? FOR_DEMOTE : FOR_THE_REST;
 }
 
 void driver_run(struct driver *driver, enum copy_verb verb, const struct copy_order *order,
-                enum copy_state state, struct occasion occasion)
+                struct occasion occasion)
 {
 	assert(driver->stage == STAGE_IDLE);
 	driver->stage = STAGE_WAITING;
 	driver->verb = verb;
 	driver->order = *order;
-	driver->slot = &driver->slots[slot_for(verb, state)];
+	driver->slot = &driver->slots[slot_for(verb, order)];
 	driver->result = (struct driver_result){.status.asked_at = platform_now()};
 	driver->resource.epoch = order->epoch;
 	driver->resource.occasion = occasion;

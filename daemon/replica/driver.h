@@ -43,10 +43,10 @@ const struct config_resource *driver_config(const struct driver *driver);
 
 /* Takes over the server of an earlier worker, if there is one. Before the first verb. */
 enum code driver_adopt(struct driver *driver, struct error *error);
-/* One at a time; `ended` follows. `state` is that of the last status. A verb that starts the server
- * first kills what is left of the last one, and `stop` does so afterwards. */
+/* One at a time; `ended` follows. A verb that starts the server first kills what is left of the
+ * last one, and `stop` does so afterwards. */
 void driver_run(struct driver *driver, enum copy_verb verb, const struct copy_order *order,
-                enum copy_state state, struct occasion occasion);
+                struct occasion occasion);
 /* Kills the verb. True: it was `status`, which is over now, and `ended` does not follow. */
 bool driver_cancel(struct driver *driver);
 /* Kills what `start` has left. False: there is nothing. */

@@ -14,9 +14,9 @@
 
 enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES };
 
-static_assert(OCF_PARAMETERS_MAX + 6 <= TASK_VARIABLES_KIND, "all variables have room");
+static_assert(OCF_PARAMETERS_MAX + 8 <= TASK_VARIABLES_KIND, "all variables have room");
 static_assert(CONFIG_OPTIONS_BYTES + OCF_PARAMETERS_MAX * sizeof "FAILOVERD_PARAM_" +
-                      sizeof(struct driver_peers) + NAMES_BYTES + 6 * 64 <
+                      sizeof(struct driver_peers) + NAMES_BYTES + 8 * 64 <
                   TASK_KIND_BYTES,
               "and their text");
 
@@ -47,6 +47,7 @@ void driver_add_order(struct task_environment *environment, const struct config_
 	add_id(environment, "FAILOVERD_STATE_ID", order->state_id);
 	task_environment_add(environment, "FAILOVERD_MAY_REWIND=%s",
 	                     order->may_rewind ? "yes" : "no");
+	task_environment_add(environment, "FAILOVERD_POSITION=%" PRIu64, order->position);
 	add_nodes(environment, "FAILOVERD_PRIMARY", setup, member_bit(order->primary));
 	add_nodes(environment, "FAILOVERD_WAIT_FOR", setup, order->wait_for);
 	task_environment_add(environment, DRIVER_SECRET_VARIABLE "=%s", resource->peers.secret);

@@ -29,7 +29,8 @@
  * has acknowledged a write since, it has either committed a set without this copy (R3), which R1
  * then excludes, or this copy has received the write and so is no stopped primary any more. The
  * driver reports the exact position, so a restored copy is recognized like any other (copy.c). Such
- * a start is a `promote`: it waits for R2, and its writes wait for the set.
+ * a start is a `promote`: it waits for R2, and its writes wait for the set. Stopped data can be
+ * replaced between two statuses, so the order names the position that was judged.
  *
  * An asynchronous driver cannot keep R3. Its set has the copies that were within max_lag.
  */

@@ -32,6 +32,8 @@ static void order_owner(const struct member *m, uint8_t r, struct instant now,
 	if (!in_sync_is_committed(m, r, now)) /* R2, R3 */
 		return;
 	order->may_promote = in_sync_allows_start(m, r, now);
+	if (own->status.state == COPY_STOPPED_PRIMARY)
+		order->position = own->status.position;
 	if (own->status.state == COPY_STOPPED && own->status.data == order->data &&
 	    m->roles[r].phase != PHASE_STOPPING)
 		order->verb = VERB_START;

@@ -39,6 +39,7 @@ struct copy_order {
 	uint32_t data;     /* the id that the copy has to have; 0: there is none */
 	uint64_t epoch;    /* of the primary, which may be this node; 0: there is none */
 	uint32_t state_id; /* of this member, plus one; 0: it is not known */
+	uint64_t position; /* a stopped primary may be started only if it is there; 0: not at all */
 };
 
 /* What the driver said after a verb; see EVENT_COPY. */

@@ -69,6 +69,8 @@ foreach name, options : {
   'forgotten-force': '--profile changing --seed 1084',
   # The checker took a promotion after the end of its lease, which acknowledged nothing, for a loss.
   'late-promotion': '--profile replicas --seed 1257',
+  # A backup of a stopped primary was put in place between the last status and the promotion.
+  'swapped': '--profile replicas --seed 1196',
 }
   test(name, sim, args: options.split(), suite: 'sim', timeout: 600)
 endforeach

@@ -184,7 +184,9 @@ void database_tick(struct world *world)
 static bool promote(struct world *world, uint8_t h, const struct copy_order *order)
 {
 	struct database *db = database_of(world, h);
-	if ((!runs(db) && db->state != COPY_STOPPED_PRIMARY) || db->state == COPY_STARTING)
+	const bool may_start = db->state == COPY_STOPPED_PRIMARY && db->id == order->data &&
+	                       db->log.position == order->position;
+	if ((!runs(db) && !may_start) || db->state == COPY_STARTING)
 		return false;
 	begin_branch(world, db);
 	enter(db, COPY_PRIMARY);
@@ -194,12 +196,18 @@ static bool promote(struct world *world, uint8_t h, const struct copy_order *ord
 	return true;
 }
 
+/* Half of the copies become stopped primaries, whose position is never 0. */
+static enum copy_state draw_stopped(struct writes log)
+{
+	return log.position % 2 == 0 && log.position != 0 ? COPY_STOPPED_PRIMARY : COPY_STOPPED;
+}
+
 /* A driver may leave a former primary in any of these states. */
 static enum copy_state draw_demoted(struct world *world, const struct database *db, bool is_clean)
 {
 	if (!rng_chance(&world->rng, 500))
 		return COPY_REPLICA;
-	return is_clean && db->log.position % 2 == 0 ? COPY_STOPPED_PRIMARY : COPY_STOPPED;
+	return is_clean ? draw_stopped(db->log) : COPY_STOPPED;
 }
 
 static void demote(struct world *world, uint8_t h, bool is_urgent)
@@ -344,7 +352,7 @@ void database_restore(struct world *world, uint8_t h)
 {
 	struct database *db = database_of(world, h);
 	/* The backup may be one of a primary that was shut down for it. */
-	enter(db, db->backup.position % 2 == 0 ? COPY_STOPPED_PRIMARY : COPY_STOPPED);
+	enter(db, draw_stopped(db->backup));
 	db->id = db->backup_id;
 	db->log = db->restored = db->backup;
 	db->synced = db->log.position;
