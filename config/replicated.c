@@ -79,7 +79,8 @@ static const struct shipped {
      {"disk", ""}},
     {"postgresql",
      "postgres",
-     "bin, ca, config, data, initdb, listen, log, options, port, slot_limit, superuser, tls",
+     "bin, ca, config, data, initdb, listen, log, options, pgbouncer, port, restore, slot_limit, "
+     "superuser, tls",
      {"data", "config"}},
     {"redis",
      "redis",

@@ -16,6 +16,7 @@ manuals = files(
   'failoverd-notify.7.md',
   'failoverd-passive-witness.5.md',
   'failoverd-placement.7.md',
+  'failoverd-postgresql.7.md',
   'failoverd-probes.5.md',
   'failoverd-protocol.7.md',
   'failoverd-replication.7.md',

@@ -12,6 +12,13 @@
     timelines  the history of the local copy
     slots      the slots of the other nodes
     upstream   the primary, and whether this copy can follow it
+    unit       the server's own systemd unit
+    archive, fetch, restore: the WAL archive, and backups
+    configuration, drift: the same settings on all nodes
+    logical, slotfile: logical slots
+    pooler     PgBouncer
+    storage    mount points and tablespaces
+    upkeep     the checks that no takeover waits for
     status, replica, primary, copying: the verbs
 
 Four things hold for data that has an id:

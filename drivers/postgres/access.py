@@ -70,8 +70,12 @@ def end_sessions(server: "Server", but: "Collection[str]" = ()) -> None:
 
 
 def restrict_stopped_replica(server: "Server") -> None:
-    if has_present_secret(server):
-        return
+    if not has_present_secret(server):
+        reject_nodes(server)
+
+
+def reject_nodes(server: "Server") -> None:
+    """For a server that cannot be asked. It takes effect with the next start or reload."""
     try:
         write(server.settings().get("hba_file") or server.file("pg_hba.conf"), REJECT)
     except OSError:

@@ -98,7 +98,6 @@ class Connection:
 
     def __init__(self, who: str, seconds: "float | None", reach: float, **place: str) -> None:
         self.pq, self.who, self.seconds = load(), who, seconds
-        self.is_walsender = "replication" in place
         place = {**SESSION, **place}
         self.handle = self.pq.PQconnectStartParams(strings(place), strings(place.values()), 0)
         # Only so does a refusal show its code.
@@ -123,10 +122,9 @@ class Connection:
 
     def refusal(self, user: str) -> Failure:
         if self.pq.PQconnectionNeedsPassword(self.handle):
-            return Failure(
-                f"{self.who} asks {user} for a password: "
-                f"add 'local postgres {user} peer' to pg_hba.conf"
-            )
+            rule = f"add 'local postgres {user} peer' to pg_hba.conf"
+            advice = "add it to ~/.pgpass" if self.who == "PgBouncer" else rule
+            return Failure(f"{self.who} asks {user} for a password: {advice}")
         if TOO_MANY_CONNECTIONS in self.error():
             return Full(self.error())
         return (NotOpen if CANNOT_CONNECT_NOW in self.error() else Failure)(self.error())

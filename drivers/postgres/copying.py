@@ -2,30 +2,29 @@
 """The verbs `create`, `rebuild` and `clear`.
 
 New data grows in the directory beside the data, as NEW. It is renamed to WHOLE when it is on disk,
-and only then takes the place of the old.
+and only then takes the place of the old. Where that is impossible, storage.py makes room first.
 """
 
 import fcntl
 import os
+import re
 import shutil
 import subprocess
-import time
 
 import aside
 import driver
 from driver import Failure, say
-from postgres import layout, replica, status, timelines, upstream, wal
-from postgres.server import SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, Progress, environment
+from postgres import archive, configuration, layout, replica, restore, status, storage
+from postgres import slotfile, timelines, upstream, wal
+from postgres.restore import SHUTDOWN, recover
+from postgres.server import SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, environment, literal
+from postgres.storage import sync_tree, unused
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from postgres.server import Server
 
 NEW, WHOLE, OLD = "new", "whole", "old"
-#: Seconds.
-SHUTDOWN, NO_PROGRESS = 600, 20
 SENDERS_LEAST = 10
 
 
@@ -36,14 +35,12 @@ def data_id() -> str:
 
 
 def begin(server: "Server") -> int:
-    """Refuses a place where data cannot be exchanged, and clears up after a run that was killed.
+    """Refuses a place that cannot be written, and clears up after a run that was killed.
     Returns a lock, which programs that outlive this one keep."""
-    if os.path.ismount(server.data):
-        raise Failure(
-            f"{server.data} is a mount point, so a new copy cannot take its place: "
-            "move the data into a directory below it"
-        )
-    driver.check_writable(os.path.dirname(server.data))
+    driver.check_writable(
+        server.data if os.path.isdir(server.data) else os.path.dirname(server.data)
+    )
+    server.remove_lost_and_found()
     server.store_password()
     lock = os.open(server.beside(), os.O_RDONLY)
     try:
@@ -71,10 +68,9 @@ def move(source: str, target: str) -> None:
         driver.sync(os.path.dirname(path))
 
 
-def unused(stem: str) -> str:
-    """A name with the time in it."""
-    name = f"{stem}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
-    return next(name + "+" * n for n in range(100) if not os.path.lexists(name + "+" * n))
+def can_exchange(server: "Server") -> bool:
+    is_beside = server.stem() == server.data
+    return is_beside and storage.can_rename(server.data) and not storage.tablespaces(server.data)
 
 
 def put_in_place(server: "Server") -> None:
@@ -108,10 +104,12 @@ def take_over(server: "Server") -> None:
 
 
 def initialize(server: "Server") -> None:
+    if not (is_staged := can_exchange(server)):
+        driver.write(server.beside(layout.REWINDING), "")
     server.output_of(
         "initdb",
         "-D",
-        server.beside(NEW),
+        server.beside(NEW) if is_staged else server.data,
         "--auth-local=peer",
         "--data-checksums",
         "--auth-host=scram-sha-256",
@@ -119,7 +117,9 @@ def initialize(server: "Server") -> None:
         "--locale=C.UTF-8",
         *driver.param("initdb", "").split(),
     )
-    exchange(server, keep=True)
+    if is_staged:
+        exchange(server, keep=True)
+    driver.remove(server.beside(layout.REWINDING))
 
 
 def for_replication(server: "Server") -> dict[str, str]:
@@ -138,8 +138,6 @@ def for_replication(server: "Server") -> dict[str, str]:
 def create(server: "Server") -> None:
     mark = data_id()
     begin(server)
-    if server.has_tablespaces():
-        raise Failure(f"{server.data} has tablespaces, which this driver cannot copy")
     if not server.is_whole() and layout.entries(server.data):
         raise Failure(
             f"{server.data} has only part of a database: move it away to start over, "
@@ -148,12 +146,16 @@ def create(server: "Server") -> None:
     take_over(server)
     if not server.is_whole():
         initialize(server)
+    if server.is_being_restored():
+        restore.recover_to_target(server)
+    driver.write(server.beside(layout.CONFIGURED), "")
+    driver.remove(server.beside(layout.REBUILDING))
     server.configure({**for_replication(server), **replica.AS_REPLICA})
     if not server.has(layout.SIGNAL):
         # A replica goes by the settings in pg_control, which only a writable server updates.
         server.output_of("postgres", "--single", *server.arguments(), "template1")
     server.keep_replica()
-    for name in (layout.BY_HAND, layout.DIVERGED):
+    for name in (layout.BY_HAND, layout.DIVERGED, layout.BUNDLE, layout.DESCRIPTION):
         driver.remove(server.file(name))
     if not server.data_id():
         driver.write(server.beside(layout.STOPPED_PRIMARY), "")
@@ -177,7 +179,7 @@ def run(server: "Server", lock: int, program: str, *arguments: str) -> tuple[boo
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         pass_fds=[lock],
-        env={**environment(), "LC_ALL": "C"},
+        env={**environment(server), "LC_ALL": "C"},
     ) as child:
         assert child.stdout
         for line in child.stdout:
@@ -188,73 +190,94 @@ def run(server: "Server", lock: int, program: str, *arguments: str) -> tuple[boo
     return child.returncode == 0, lines
 
 
-def sync_tree(top: str) -> None:
-    """As pg_basebackup would, but not in silence."""
-    reported = time.monotonic()
-    for directory, _, names in os.walk(top, followlinks=True):
-        for path in (*(f"{directory}/{name}" for name in names), directory):
-            driver.sync(path)
-            if time.monotonic() > reported + 1:
-                reported = time.monotonic()
-                say(f"writing {path} to disk")
+def check_readable(server: "Server", primary: upstream.Primary) -> None:
+    """A file that the primary cannot read fails a copy only when it is reached, perhaps last."""
+    if kind_and_name := driver.read(server.beside(layout.UNREADABLE)):
+        kind, _, name = kind_and_name.partition(" ")
+        call = (
+            "pg_read_binary_file(%s, 0, 1, true)" if kind == "file" else "pg_ls_dir(%s, true, true)"
+        )
+        primary.sql.query("SELECT " + call % literal(name))
+        driver.remove(server.beside(layout.UNREADABLE))
+
+
+def base_backup(server: "Server", primary: upstream.Primary, lock: int, *options: str) -> None:
+    primary.claim_slot(anew=True)
+    fixed = "--no-password --checkpoint=fast --no-manifest --no-sync --no-clean --label=failoverd"
+    source = "-d", primary.conninfo(), "--slot", primary.slot
+    is_done, lines = run(server, lock, "pg_basebackup", *source, *fixed.split(), *options)
+    if is_done:
+        return
+    error = ([line for line in lines if "error:" in line] or lines or ["it was killed"])[0]
+    if found := re.search(r'ERROR: +(could not open (file|directory) "(\./.*)".*)', error):
+        driver.write(server.beside(layout.UNREADABLE), f"{found[2]} {found[3]}")
+    raise Failure(f"cannot copy from {primary.node}: {found[1] if found else error}")
+
+
+def wal_options(server: "Server") -> list[str]:
+    """The new WAL goes beside the old. The place is noted, because the link may be deleted."""
+    note, link = server.beside("wal-parent"), server.file("pg_wal")
+    if os.path.islink(link):
+        driver.write(note, os.path.dirname(os.path.realpath(link)))
+    elif os.path.isdir(link):
+        driver.remove(note)
+    parent = driver.read(note)
+    return ["--waldir", unused(parent + "/pg_wal")] if parent and os.path.isdir(parent) else []
 
 
 def copy(server: "Server", primary: upstream.Primary, lock: int, keep: bool) -> None:
-    if primary.sql.holds(
-        "EXISTS (SELECT FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%')"
-    ):
-        raise Failure(f"{primary.node} has tablespaces, which this driver cannot copy")
-    new, options = server.beside(NEW), []
-    if os.path.islink(server.file("pg_wal")):
-        place = os.path.dirname(os.path.realpath(server.file("pg_wal")))
-        options = ["--waldir", unused(place + "/pg_wal")]
-    primary.claim_slot(anew=True)
+    check_readable(server, primary)
+    locations, options = primary.tablespaces(), wal_options(server)
+    is_staged = can_exchange(server) and not locations
+    new = server.beside(NEW) if is_staged else server.data
+    if not is_staged:
+        storage.make_room(server, locations, primary.version, keep)
     try:
-        is_done, lines = run(
-            server,
-            lock,
-            "pg_basebackup",
-            "-D",
-            new,
-            "-d",
-            primary.conninfo(),
-            "--no-password",
-            "--checkpoint=fast",
-            "--no-manifest",
-            "--no-sync",
-            "--no-clean",
-            "--slot",
-            primary.slot,
-            *options,
-        )
-        if not is_done:
-            errors = [line for line in lines if "error:" in line] or lines or ["it was killed"]
-            raise Failure(f"cannot copy from {primary.node}: {errors[0]}")
+        base_backup(server, primary, lock, "-D", new, *options)
         if driver.read(f"{new}/{layout.ID}", "").strip() != primary.data_id:
             raise Failure(f"the data on {primary.node} has changed its id")
+        if os.stat(new).st_mode & 0o027:  # a new file system is open to all
+            os.chmod(new, 0o700)
         driver.write(f"{new}/{layout.SIGNAL}", "")
         server.configure(replica.AS_REPLICA, new)
         sync_tree(new)
     except (Failure, OSError):
-        discard(new)
+        if is_staged:
+            discard(new)
+        else:
+            storage.discard(server, locations)
+            driver.remove(server.beside(layout.REWINDING))
         raise
-    exchange(server, keep)
+    if is_staged:
+        exchange(server, keep)
+    driver.remove(server.beside(layout.REWINDING))
 
 
-def recover(server: "Server", has_recovered: "Callable[[], bool]") -> None:
-    """Runs the server until then, or until it no longer gets on, and shuts it down."""
-    progress = Progress(server.replay_mark)
-    is_alone = not server.settings().get("primary_conninfo")
-
-    def is_over() -> bool:
-        if progress.stalled_for() > NO_PROGRESS or is_alone and status.is_stuck(server):
-            raise Failure("the server does not get on with its recovery")
-        return server.is_ready() and has_recovered()
-
+def copy_from_backup(server: "Server", primary: upstream.Primary, lock: int, keep: bool) -> None:
+    """Runs param.restore, which fills the empty data directory. If that fails, the copy comes from
+    the primary."""
+    locations = primary.tablespaces()
+    wal_options(server)
+    storage.make_room(server, locations, primary.version, keep)
+    os.makedirs(server.data, 0o700, exist_ok=True)
+    os.chmod(server.data, 0o700)
     try:
-        server.launch(is_over, {"update_process_title": "on"})
-    finally:
-        server.stop(SHUTDOWN)
+        with driver.Heartbeat("restoring a backup"):
+            code = subprocess.call(
+                ["/bin/sh", "-c", driver.param("restore", "")],
+                stdin=subprocess.DEVNULL,
+                pass_fds=[lock],
+                env={**environment(server), "PGDATA": server.data},
+            )
+        if code != 0:
+            raise Failure(f"param.restore has exited with status {code}")
+        sync_tree(server.data)
+        restore.catch_up(server, primary)
+    except (Failure, OSError) as failure:
+        say(f"copying from {primary.node}: {failure}")
+        storage.discard(server, locations)
+        copy(server, primary, lock, keep=False)
+    driver.remove(server.beside(layout.REWINDING))
 
 
 def replayed_position(server: "Server") -> int:
@@ -262,6 +285,9 @@ def replayed_position(server: "Server") -> int:
     position: list[str] = []
 
     def has_replayed() -> bool:
+        if not server.is_ready():
+            position[:] = ["t", str(wal.end_of_replay(server))] if status.is_stuck(server) else []
+            return bool(position)
         position[:] = server.sql.row(f"SELECT {status.IS_IDLE}, {status.REPLAYED}")
         return position[0] == "t"
 
@@ -307,7 +333,7 @@ def rewind(server: "Server", primary: upstream.Primary, lock: int) -> None:
     driver.write(server.file(layout.SIGNAL), "")
     server.configure({**replica.AS_REPLICA, **primary.receiver_settings()})
     primary.sql.query("SELECT pg_current_xact_id()")
-    recover(server, lambda: server.sql.holds(status.IS_STREAMING))
+    recover(server, server.is_streaming)
     server.configure(replica.AS_REPLICA)
     driver.remove(server.beside(layout.REWINDING))
 
@@ -355,6 +381,41 @@ def clear(server: "Server") -> None:
     aside.clear(server.beside())
 
 
+def must_keep_remains(server: "Server", primary: upstream.Primary) -> bool:
+    """Whether what a killed rebuild has left may be more than a part of the primary's data."""
+    if (
+        server.has(layout.WAS_KEPT)
+        or driver.read(server.beside(layout.REWINDING)) == layout.MUST_KEEP
+    ):
+        return True
+    if not layout.entries(server.data) or layout.entries(server.data) == [server.file("pg_wal")]:
+        return False
+    return not server.is_new_copy() and server.data_id() != primary.data_id
+
+
+def replace_data(server: "Server", primary: upstream.Primary, lock: int) -> None:
+    """Takes the cheapest way that loses nothing."""
+    was_killed = os.path.exists(server.beside(layout.REWINDING))
+    if server.data_id() and not was_killed:
+        server.keep_replica()
+    keep = must_keep_remains(server, primary) if was_killed else must_keep(server, primary)
+    if keep and server.data_id():
+        aside.report(server.beside())
+        driver.write(server.file(layout.WAS_KEPT), "")
+    try:
+        if server.is_whole() and server.is_being_restored() and not server.recovery_target():
+            restore.catch_up(server, primary)
+            return
+        if not keep and not was_killed:
+            rewind(server, primary, lock)
+            driver.remove(server.file(layout.DIVERGED))
+            return
+    except Failure as failure:
+        say(f"making a new copy: {failure}")
+    primary = upstream.Primary(server, primary.node, SHUTDOWN)
+    (copy_from_backup if driver.param("restore") else copy)(server, primary, lock, keep)
+
+
 def rebuild(server: "Server") -> None:
     primary = upstream.Primary(server, driver.variable("PRIMARY"), SHUTDOWN)
     if primary.data_id != data_id():
@@ -368,22 +429,11 @@ def rebuild(server: "Server") -> None:
         )
     lock = begin(server)
     take_over(server)
-    is_rewinding = os.path.exists(server.beside(layout.REWINDING))
-    if server.data_id() and not is_rewinding:
-        server.keep_replica()
-    if is_rewinding:
-        keep = server.data_id() != primary.data_id
-    else:
-        keep = must_keep(server, primary)
-    if keep and server.data_id():
-        aside.report(server.beside())
-        driver.write(server.file(layout.WAS_KEPT), "")
-    if not keep and not is_rewinding:
-        try:
-            rewind(server, primary, lock)
-            driver.remove(server.file(layout.DIVERGED))
-            return
-        except Failure as failure:
-            say(f"making a new copy: {failure}")
-        primary = upstream.Primary(server, primary.node, SHUTDOWN)
-    copy(server, primary, lock, keep)
+    if not server.data_id():
+        configuration.install(server, primary)
+    driver.write(server.beside(layout.REBUILDING), f"port {primary.port}\nversion {version}\n")
+    replace_data(server, primary, lock)
+    primary = upstream.Primary(server, primary.node, SHUTDOWN)
+    archive.fetch_backlog(server, primary)
+    slotfile.copy_from(server, primary)
+    driver.remove(server.beside(layout.REBUILDING))

@@ -10,6 +10,8 @@ ROLE = "failoverd_replication"
 #: The synchronous standby of a server that failoverd has not promoted. No node can have this name.
 NOBODY = '"not promoted by failoverd"'
 
+IS_STREAMING = "(pg_stat_get_wal_receiver()).status IS NOT DISTINCT FROM 'streaming'"
+
 DEBIAN = "/etc/postgresql"
 INCLUDE_DEPTH = 10
 
@@ -22,14 +24,24 @@ BY_HAND = "failoverd.promoted-by-hand"
 WAS_KEPT = "failoverd.was-kept"  # it was kept aside, and an operator has put it back
 OWN_PORT = "failoverd.port"  # the port in postgresql.auto.conf is that of param.port
 SECRET_DIGEST = "failoverd.secret-digest"  # of the password that a primary has given to ROLE
-SIGNAL = "standby.signal"
+ARCHIVED = "failoverd.archived"  # see archive.py
+ARCHIVE_GAP = "failoverd.archive-gap"  # segments that a primary lacked at its promotion
+RESTORING = "failoverd.restoring"  # PostgreSQL removes recovery.signal before it is done
+BUNDLE = "failoverd.configuration"  # see configuration.py
+DESCRIPTION = "failoverd.primary"  # see drift.py
+SIGNAL, RECOVERY = "standby.signal", "recovery.signal"
 # Files in the directory beside it, which belong to the node.
 PASSWORD = "pgpass"
 PROMOTING = "promoting"
 PROMOTED = "promoted"  # identifies the postmaster that was last promoted
 STOPPED_PRIMARY = "stopped-primary"  # `promote` may start the server
 WAITING = "waiting"
-REWINDING = "rewinding"
+REWINDING = "rewinding"  # the data is being changed in place; see storage.make_room
+MUST_KEEP = "keep\n"
+CONFIGURED = "configured"  # the node has run the role's data with its own configuration
+REBUILDING = "rebuilding"  # it has the port and the version, which emptied data no longer tells
+POOL_PAUSED = "pool-paused"
+UNREADABLE = "unreadable"  # the file of the primary at which the last copy has failed
 
 #: Also given on the command line, where ALTER SYSTEM cannot override them.
 REQUIRED = {
@@ -48,6 +60,9 @@ REQUIRED = {
 TARGETS = ["recovery_target" + kind for kind in ("", "_lsn", "_name", "_time", "_xid")]
 #: The place of a restore_command that the administrator has put into postgresql.auto.conf.
 SAVED_RESTORE_COMMAND = "failoverd.restore_command"
+#: A target in postgresql.conf that is left over from an earlier restore.
+OLD_TARGET = "failoverd.old_recovery_target"
+OWN_LABEL = "\nLABEL: failoverd\n"
 AUTO = "postgresql.auto.conf"
 SLOT_LIMIT_LEAST = 64 << 20
 FOLLOW_NOBODY = {"primary_conninfo": "", "primary_slot_name": ""}
@@ -58,6 +73,14 @@ def entries(directory: str) -> list[str]:
         return [f"{directory}/{name}" for name in sorted(os.listdir(directory))]
     except (FileNotFoundError, NotADirectoryError):
         return []
+
+
+def remove_lost_and_found(directory: str) -> None:
+    """Only root can read it, which fails every copy. fsck(8) makes it again when it needs it."""
+    try:
+        os.rmdir(directory + "/lost+found")
+    except OSError:
+        pass  # one with files stays, and the copy that fails at it names it
 
 
 def assignment(line: str) -> tuple[str, str]:
@@ -115,6 +138,10 @@ def read_settings(path: str, depth: int = 0, is_strict: bool = False) -> dict[st
         else:
             settings[name] = value
     return settings
+
+
+def targets_in(settings: dict[str, str]) -> dict[str, str]:
+    return {name: settings[name] for name in TARGETS if settings.get(name)}
 
 
 def debian_clusters() -> list[str]:
@@ -181,19 +208,59 @@ class Layout:
     def has(self, name: str) -> bool:
         return os.path.exists(self.file(name))
 
+    def stem(self) -> str:
+        """The beginning of the names of the driver's own directories. They are in the user's home
+        if the parent of the data is not writable, as is usual above a mount point."""
+        if os.path.isdir(self.data + ".failoverd"):
+            return self.data
+        import pwd
+
+        other = f"{pwd.getpwuid(os.getuid()).pw_dir}/{self.data[1:].replace('/', '-')}"
+        is_writable = os.access(os.path.dirname(self.data), os.W_OK)
+        return self.data if is_writable and not os.path.isdir(other + ".failoverd") else other
+
     def beside(self, name: str = "") -> str:
-        return f"{self.data}.failoverd/{name}"
+        return f"{self.stem()}.failoverd/{name}"
+
+    def was_started_by_driver(self) -> bool:
+        return '"--fsync=on"' in driver.read(self.file("postmaster.opts"), "")
+
+    def is_new_copy(self) -> bool:
+        """Whether the driver has copied the data, and no server has run on it yet."""
+        return OWN_LABEL in driver.read(self.file("backup_label"), "")
+
+    def recovery_target(self) -> dict[str, str]:
+        """One that the driver has seen before counts only for a backup that was just restored."""
+        settings = self.settings()
+        is_backup = self.has(RECOVERY) or self.has("backup_label") and not self.is_new_copy()
+        old = None if is_backup else settings.get(OLD_TARGET)
+        return {name: value for name, value in targets_in(settings).items() if value != old}
+
+    def is_being_restored(self) -> bool:
+        """Whether the data is a backup that has a recovery target, or needs the WAL archive."""
+        if self.has(RECOVERY) or self.has(RESTORING):
+            return True
+        label = driver.read(self.file("backup_label"), "")
+        if not label and (self.was_started_by_driver() or not self.has(SIGNAL)):
+            return False
+        if "METHOD: pg_rewind" in label:
+            return False
+        first = label.partition("(file ")[2][:24]
+        return bool(self.recovery_target() or first and not self.has("pg_wal/" + first))
 
     def data_id(self) -> "str | None":
-        return driver.read(self.file(ID), "").strip() or None
+        """A backup that is being restored has none, so nothing starts it without its target."""
+        mark = driver.read(self.file(ID), "").strip()
+        return mark if mark and not self.is_being_restored() else None
 
     def is_promoting(self) -> bool:
         """From before the server is asked until the replicas can follow. It cannot be called
         back."""
         return os.path.exists(self.beside(PROMOTING))
 
-    def has_tablespaces(self) -> bool:
-        return any(map(os.path.islink, entries(self.file("pg_tblspc"))))
+    def remove_lost_and_found(self) -> None:
+        for directory in (self.data, self.file("pg_wal"), *entries(self.file("pg_tblspc"))):
+            remove_lost_and_found(directory)
 
     def is_whole(self) -> bool:
         return (
@@ -211,6 +278,7 @@ class Layout:
         if param("bin"):
             return f"{param('bin')}/{name}"
         version = (self.debian_name() or [driver.read(self.file("PG_VERSION"), "").strip()])[0]
+        version = version or read_settings(self.beside(REBUILDING)).get("version", "")
         places = [
             place % number
             for number in ([version] if version else range(18, 14, -1))
@@ -264,11 +332,22 @@ class Layout:
         changes, filed = {**self.required(), **changes}, read_settings(path)
         if filed.get("restore_command"):
             changes[SAVED_RESTORE_COMMAND] = filed["restore_command"]
+        config = (
+            f"{data}/postgresql.conf"
+            if data and self.config == self.file("postgresql.conf")
+            else self.config
+        )
+        for value in targets_in(read_settings(config)).values():
+            changes[OLD_TARGET] = value
         if filed.get("synchronous_commit", "").lower() != "remote_apply":
             changes["synchronous_commit"] = "on"  # for a server that somebody else starts
         if param("port"):
             driver.write(own_port, "")
-        removed = [*TARGETS, "recovery_target_timeline"] + ["port"] * os.path.exists(own_port)
+        removed = [*TARGETS, OLD_TARGET, "recovery_target_timeline"] + ["port"] * os.path.exists(
+            own_port
+        )
+        if "restore_command" not in filed:  # after ALTER SYSTEM RESET
+            removed.append(SAVED_RESTORE_COMMAND)
         lines = [
             line
             for line in driver.read(path, "").splitlines()

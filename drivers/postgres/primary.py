@@ -6,7 +6,7 @@ import time
 
 import driver
 from driver import Failure
-from postgres import access, layout, slots, status, timelines
+from postgres import access, archive, layout, logical, pooler, replica, slots, status, timelines
 from postgres.layout import ROLE
 from postgres.server import ANSWER, Progress, signal, until
 
@@ -75,16 +75,24 @@ def admit_replicas(server: "Server", verifier: "str | None" = None) -> None:
     """All that a replica needs of a primary, and that keeps the next start safe."""
     driver.write(server.file(layout.SIGNAL), "")
     timelines.adopt(server)
-    keep_role(server, verifier)
     keep_slots(server, timelines.current_tag(server))
+    keep_role(server, verifier)
     access.admit_nodes(server)
     if not server.has_password():
         # A node that was removed would otherwise receive WAL until it disconnects.
         access.end_sessions(server, but=access.addresses())
     server.store_password()
+    if server.is_promoting():
+        archive.inherit(server)
+        pooler.resume(server, is_new_primary=True)
+    if not server.has(layout.BUNDLE):  # the first copy may begin before the next status
+        from postgres import configuration
+
+        configuration.publish(server)
     driver.write(server.beside(layout.PROMOTED), server.identity())
     for path in (
         server.beside(layout.STOPPED_PRIMARY),
+        server.beside(layout.REBUILDING),
         server.file(layout.BY_HAND),
         server.file(layout.DIVERGED),
         server.file(layout.WAS_KEPT),
@@ -96,6 +104,7 @@ def admit_replicas(server: "Server", verifier: "str | None" = None) -> None:
 def as_primary(server: "Server", tag: str) -> dict[str, str]:
     return {
         **layout.FOLLOW_NOBODY,
+        **logical.primary_settings(server, tag),
         "max_slot_wal_keep_size": server.slot_limit(),
         "synchronous_standby_names": status.standby_names(driver.wait_for(), tag),
     }
@@ -121,7 +130,7 @@ def start_as_primary(server: "Server", position: int) -> None:
     tag, timeline = timelines.new_tag(), timelines.newest(server)
     server.remove_locks()
     server.store_password()
-    access.restrict_stopped_replica(server)
+    access.reject_nodes(server)  # until the slots of the last run are gone
     server.configure(as_primary(server, tag))
     starts = timelines.read_starts(server) + f"{timeline} {position} {tag}\n"
     driver.write(server.file(layout.STARTS), starts)
@@ -145,6 +154,8 @@ def start_as_primary(server: "Server", position: int) -> None:
 
 def tag_next_timeline(server: "Server") -> str:
     """The tag is on disk first, so that no power cut leaves the timeline looking foreign."""
+    archive.skip_taken_timelines(server)
+    archive.note_own_backlog(server)
     tag, known = timelines.new_tag(), max(timelines.histories(server), default=1)
     # `follow` may have stored the tag of a timeline whose history it did not get to store.
     tags = {n: old for n, old in timelines.read_tags(server).items() if n <= known}
@@ -161,12 +172,12 @@ def request_promotion(server: "Server") -> None:
 
 def promote_open(server: "Server", tag: str) -> None:
     names = server.sql.value("SHOW synchronous_standby_names")
+    keep_slots(server, tag)
     server.reload(as_primary(server, tag))
     if not names:
         # Commits wait once the checkpointer has read the setting, which it does before this.
         server.connect(None).query("CHECKPOINT")
     mark_waiting(server, bool(driver.wait_for()))
-    keep_slots(server, tag)
     request_promotion(server)
     verifier = server.sql.verifier(ROLE, driver.variable("SECRET"))  # it takes a while
     progress = Progress(lambda: server.sql.value("SELECT " + status.REPLAYED))
@@ -177,6 +188,8 @@ def promote_open(server: "Server", tag: str) -> None:
 def promote_closed(server: "Server") -> None:
     """For a replica that accepts no queries: see status.is_stuck. Its commits wait for a standby
     that does not exist, until it can be asked whether it has taken the real list."""
+    access.reject_nodes(server)  # until the slots of an earlier promotion are gone
+    server.signal(signal.SIGHUP)
     request_promotion(server)
     Progress(server.replay_mark).until(lambda: server.is_open() and has_promoted(server))
     wait_for(server)
@@ -187,8 +200,17 @@ def promote(server: "Server") -> None:
         if not server.is_open() or server.sql.holds("pg_is_in_recovery()"):
             raise Failure(status.FOREIGN)
     if position := server.stopped_primary_position():
-        start_as_primary(server, position)
-        return
+        if (str(position), server.data_id()) != (
+            driver.variable("POSITION"),
+            driver.variable("DATA_ID"),
+        ):
+            raise Failure("the data has changed since its last status")
+        if archive.can_continue(server, position):
+            start_as_primary(server, position)
+            return
+        driver.say("the WAL archive has a later history: beginning a new timeline")
+        replica.start(server)
+        until(server.is_open)
     if not server.is_open() and server.settings().get("synchronous_standby_names") != layout.NOBODY:
         raise Failure("the server does not open after its crash, and has to be restarted")
     server.store_password()
@@ -248,19 +270,19 @@ def wait_for(server: "Server") -> None:
 
 def await_replay(sql: "Connection") -> None:
     """A promotion first replays all that was received, and clients should not wait for that. A
-    replay that a query holds up is not waited for: the promotion ends that query."""
+    lag that does not shrink is not waited for: the promotion ends the writes and queries that
+    cause it."""
+    least = 1 << 64
 
-    def replayed() -> int:
-        return int(
-            sql.value("""
-            SELECT coalesce(min(replay_lsn), pg_current_wal_flush_lsn()) - '0/0'
+    def least_lag() -> int:
+        nonlocal least
+        lag = sql.value("""
+            SELECT max(pg_current_wal_flush_lsn() - replay_lsn)
             FROM pg_stat_replication WHERE sync_state = 'sync'""")
-        )
+        least = min(least, int(lag or 0))
+        return least
 
-    def is_close() -> bool:
-        return int(sql.value("SELECT pg_current_wal_flush_lsn() - '0/0'")) - replayed() < CLOSE
-
-    Progress(replayed).until(is_close, REPLAY_STALL)
+    Progress(least_lag).until(lambda: least_lag() < CLOSE, REPLAY_STALL)
 
 
 def checkpoint(server: "Server") -> None:
@@ -275,7 +297,7 @@ def checkpoint(server: "Server") -> None:
             lambda: (
                 not sql.holds(
                     "EXISTS (SELECT FROM pg_replication_slots "
-                    f"WHERE active AND restart_lsn < '{end}')"
+                    f"WHERE active AND slot_type = 'physical' AND restart_lsn < '{end}')"
                 )
             ),
             CATCH_UP,

@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """The verbs `start` and `follow`."""
 
+import os
 import time
 
 import driver
 from driver import Failure
-from postgres import access, layout, slots, status, timelines
-from postgres.server import send, signal, until
+from postgres import access, layout, slotfile, slots, status, timelines, wal
+from postgres.server import IN_ARCHIVE_RECOVERY, send, signal, until
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -18,13 +19,27 @@ AS_REPLICA = {**layout.FOLLOW_NOBODY, "synchronous_standby_names": layout.NOBODY
 REPLAY, CONNECT = 2, 1
 
 
+def make_new_tablespaces(server: "Server") -> None:
+    """A replica shuts itself down at a CREATE TABLESPACE whose directory it lacks."""
+    if server.control()[1] != IN_ARCHIVE_RECOVERY or server.has("postmaster.pid"):
+        return
+    start = max([wal.checkpoint(server)[1], *timelines.ends(server).values()])
+    where = ["-p", server.file("pg_wal"), "-t", str(timelines.newest(server)), "-s", wal.lsn(start)]
+    for line in server.run("pg_waldump", "--rmgr=Tablespace", *where)[1].splitlines():
+        if location := line.partition("desc: CREATE ")[2].partition('"')[2].rpartition('"')[0]:
+            os.makedirs(location, 0o700, exist_ok=True)
+
+
 def prepare(server: "Server") -> None:
     """Of a stopped server."""
+    make_new_tablespaces(server)
     server.remove_locks()
     server.keep_replica()
     driver.remove(server.beside(layout.STOPPED_PRIMARY))
     timelines.forget_unused(server)
+    slotfile.convert_originals(server)
     server.store_password()
+    driver.write(server.beside(layout.CONFIGURED), "")
     access.restrict_stopped_replica(server)
     # A wrong limit is to fail on a replica first, and must not outlast its parameter.
     server.configure({**AS_REPLICA, "max_slot_wal_keep_size": server.slot_limit()})
@@ -40,6 +55,8 @@ def is_running_replica(server: "Server") -> bool:
 def start(server: "Server") -> None:
     if not server.is_whole():
         raise Failure(f"{server.data} has no data, or only part of a copy")
+    if server.is_being_restored():
+        raise Failure(f"{server.data} has a backup that is being restored")
     if is_running_replica(server):
         disconnect(server)
         return
@@ -83,13 +100,39 @@ def wake_startup(server: "Server") -> None:
         send(int(pid), signal.SIGHUP)
 
 
-def follow(server: "Server") -> None:
+def follow_closed(server: "Server", node: str) -> None:
+    """For a replica that accepts no queries: see status.is_stuck."""
     from postgres import upstream
 
+    if not status.is_recovering(server) or not status.is_stuck(server):
+        raise Failure("it has yet to replay its WAL")
+    if server.settings().get("primary_conninfo"):
+        server.stop()  # nothing else proves that the receiver has ended
+    elif node:
+        primary, position = (
+            upstream.Primary(server, node, upstream.LOGIN),
+            wal.end_of_replay(server),
+        )
+        if reason := primary.obstacle(position):
+            driver.write(server.file(layout.DIVERGED), reason + "\n")
+            return
+        server.store_password()
+        primary.teach(position)
+        primary.claim_slot()
+        server.configure({**AS_REPLICA, **primary.receiver_settings()})
+        server.signal(signal.SIGHUP)
+
+
+def follow(server: "Server") -> None:
+    from postgres import archive, logical, upstream
+
     node = driver.variable("PRIMARY")
+    if not server.is_open():
+        follow_closed(server, node)
+        return
     is_replica, conninfo, slot, is_streaming = server.sql.row(f"""
         SELECT pg_is_in_recovery(), current_setting('primary_conninfo'),
-            current_setting('primary_slot_name'), {status.IS_STREAMING}""")
+            current_setting('primary_slot_name'), {layout.IS_STREAMING}""")
     if is_replica != "t" or server.is_promoting():
         raise Failure("the server is a primary")
     if node and server.sql.holds("pg_is_wal_replay_paused()"):
@@ -119,7 +162,9 @@ def follow(server: "Server") -> None:
     primary.teach(int(server.sql.value("SELECT " + status.REPLAYED)))
     wake_startup(server)
     primary.claim_slot()
+    archive.retain(server)
+    logical.drop_originals(server)
     driver.remove(server.file(layout.DIVERGED))
     server.reload({**AS_REPLICA, **primary.receiver_settings()})
-    until(lambda: server.sql.holds(status.IS_STREAMING), CONNECT)
+    until(lambda: server.sql.holds(layout.IS_STREAMING), CONNECT)
     slots.drop(server.sql)

@@ -7,15 +7,16 @@ import time
 
 import driver
 from driver import Failure, param
-from postgres import layout, mistakes, tls, wal
+from postgres import layout, mistakes, pooler, tls, unit, wal
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     import signal as signal
     from collections.abc import Callable
-    from typing import Union
+    from typing import Any, Union
 
     from postgres.client import Connection
+    from postgres.upkeep import Upkeep
 
     #: Additional settings for the command line of the server.
     Overrides = Union[dict[str, str], tuple[()]]
@@ -23,7 +24,8 @@ else:
     import _signal as signal  # `signal` takes 5 ms to import
 
 # Values of the state in pg_control.
-SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY = 1, 2, 4, 5
+SHUT_DOWN, SHUT_DOWN_IN_RECOVERY = 1, 2
+IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY, IN_PRODUCTION = 4, 5, 6
 
 FORCED = "lease-over"
 
@@ -97,18 +99,25 @@ def can_compile() -> bool:
     return True
 
 
-def environment() -> dict[str, str]:
-    return {name: value for name, value in os.environ.items() if name != "FAILOVERD_SECRET"}
+def environment(server: layout.Layout) -> dict[str, str]:
+    """The variables for the server, with those that pg_ctlcluster would give it."""
+    variables = {name: value for name, value in os.environ.items() if name != "FAILOVERD_SECRET"}
+    if server.debian_name():
+        for line in driver.read(os.path.dirname(server.config) + "/environment", "").splitlines():
+            name, value = layout.assignment(line)
+            if name:
+                variables.setdefault(line.strip()[: len(name)], value)
+    return variables
 
 
-def spawn(words: list[str], variables: dict[str, str], output: int, setsid: bool = False) -> int:
+def spawn(words: list[str], variables: dict[str, str], output: int, **how: "Any") -> int:
     """Starts a program without input, and returns its process id."""
     actions = [
         (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
         (os.POSIX_SPAWN_DUP2, output, 1),
         (os.POSIX_SPAWN_DUP2, output, 2),
     ]
-    return os.posix_spawn(words[0], words, variables, file_actions=actions, setsid=setsid)
+    return os.posix_spawn(words[0], words, variables, file_actions=actions, **how)
 
 
 def unit_of(pid: int) -> "str | None":
@@ -119,6 +128,7 @@ def unit_of(pid: int) -> "str | None":
 
 class Server(layout.Layout):
     _connection = None
+    upkeep: "Upkeep | None" = None
 
     def lock_file(self) -> list[str]:
         """The lines of postmaster.pid: process, data, time, port, socket, address, key, state."""
@@ -165,16 +175,16 @@ class Server(layout.Layout):
         found = {int(name) for name in os.listdir("/proc") if name.isdigit() and self.owns(name)}
         return found | {pid} if (pid := self.postmaster()) is not None else found
 
-    def of_startup(self, name: str) -> str:
-        """A file in /proc of the process that replays the WAL. It is empty if there is none."""
+    def of_process(self, title: str, name: str) -> str:
+        """A file in /proc of one of the server's processes. It is empty if there is none."""
         for pid in self.processes():
-            if ": startup" in driver.read(f"/proc/{pid}/cmdline", ""):
+            if f": {title}" in driver.read(f"/proc/{pid}/cmdline", ""):
                 return driver.read(f"/proc/{pid}/{name}", "")
         return ""
 
     def replay_mark(self) -> str:
         """It changes while the server replays. The title of the process ends with the segment."""
-        return self.of_startup("cmdline").strip("\0 ")[-24:]
+        return self.of_process("startup", "cmdline").strip("\0 ")[-24:]
 
     def identity(self) -> str:
         """The process id and the start time of the postmaster."""
@@ -197,7 +207,10 @@ class Server(layout.Layout):
             param("port")
             or self.postmaster()
             and self.lock_file()[3]
-            or self.settings().get("port", "5432")
+            or self.settings().get("port")
+            or not os.path.exists(self.config)
+            and layout.read_settings(self.beside(layout.REBUILDING)).get("port")
+            or "5432"
         )
 
     def connect(self, seconds: "float | None" = ANSWER, **keywords: str) -> "Connection":
@@ -265,7 +278,7 @@ class Server(layout.Layout):
         path, (source, sink) = self.program(program), os.pipe()
         with open(source, errors="replace") as output:
             with open(sink, "wb"):
-                variables = {**environment(), "LC_MESSAGES": "C", "LANGUAGE": "C"}
+                variables = {**environment(self), "LC_MESSAGES": "C", "LANGUAGE": "C"}
                 pid = spawn([path, *arguments], variables, sink)
             text = output.read()
         return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), text
@@ -288,8 +301,8 @@ class Server(layout.Layout):
             "recovery_target_timeline": "latest",
             **dict.fromkeys(layout.TARGETS, ""),
         }
-        if not can_compile():
-            settings["jit"] = "off"
+        for name in more:  # a target is accepted only after the empty ones
+            settings.pop(name, None)
         return [
             "-D",
             self.data,
@@ -314,13 +327,17 @@ class Server(layout.Layout):
         words = [self.program("postgres"), *self.arguments(more)]
         log = os.open(self.log(), os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o640)
         begin = os.fstat(log).st_size
-        pid = spawn(words, environment(), log, setsid=True)
+        if pids := unit.spawn(words, environment(self), self.log()):
+            pid, child = pids
+        else:
+            words += [] if can_compile() else ["--jit=off"]
+            pid = child = spawn(words, environment(self), log, setsid=True)
         from postgres import client
 
         client.load()  # while the server starts
 
         def is_up() -> object:
-            if os.waitpid(pid, os.WNOHANG)[0]:
+            if os.waitpid(child, os.WNOHANG)[0]:
                 from postgres import logfile
 
                 until(lambda: not self.processes(), LAST_WAL)  # the logging collector ends last
@@ -343,6 +360,10 @@ class Server(layout.Layout):
         except NotOpen:
             return False
 
+    def is_streaming(self) -> bool:
+        """Whether it is an open replica that receives WAL."""
+        return self.is_ready() and self.sql.holds(layout.IS_STREAMING)
+
     def stopped_primary_position(self) -> "int | None":
         """The end of the WAL if `promote` may start this server, else None."""
         is_marked = os.path.exists(self.beside(layout.STOPPED_PRIMARY))
@@ -352,6 +373,23 @@ class Server(layout.Layout):
         is_shut_down = self.control()[1] == SHUT_DOWN and not self.postmaster()
         return wal.end_of_shutdown(self) if is_shut_down else None
 
+    def laggards(self) -> list[int]:
+        """The processes for which a shutdown need not wait: the senders of logical slots, and at a
+        move the archiver, whose backlog the next primary takes over."""
+        paths = layout.entries(self.file("pg_replslot"))
+        has_others = any("/pg_replslot/failoverd_" not in path for path in paths)
+        hands_over = driver.variable("REASON") == "move" and self.has(layout.ARCHIVED)
+        if not has_others and not hands_over:
+            return []
+        try:
+            rows = (self._connection or self.connect(LAST_WAL)).query(f"""
+                SELECT active_pid FROM pg_replication_slots WHERE active AND slot_type = 'logical'
+                UNION SELECT pid FROM pg_stat_activity
+                WHERE backend_type = 'archiver' AND {hands_over}""")
+        except Failure:
+            return []
+        return [int(pid) for (pid,) in rows]
+
     def shut_down(self, pid: int, patience: float) -> None:
         """A fast shutdown: commits that wait lose their connection, and replicas get the rest of
         the WAL. A silent replica would hold it up for wal_sender_timeout."""
@@ -359,8 +397,12 @@ class Server(layout.Layout):
         def has_ended() -> bool:
             return self.postmaster() != pid
 
+        laggards = self.laggards()
+        self.hang_up()
         send(pid, signal.SIGINT)
         if until(lambda: has_ended() or self.lock_file()[7] == "stopping", LAST_WAL):
+            for laggard in filter(self.owns, laggards):  # now no consumer can connect again
+                send(laggard, signal.SIGTERM)
             until(
                 lambda: has_ended() or self.control()[1] in (SHUT_DOWN, SHUT_DOWN_IN_RECOVERY),
                 patience,
@@ -376,19 +418,19 @@ class Server(layout.Layout):
 
     def stop(self, patience: float = SHUTDOWN_CHECKPOINT) -> None:
         """Ends every process, if need be by force. Without patience that is the first choice."""
-        self.hang_up()
         pid = self.postmaster()
-        unit = pid and unit_of(pid)
+        group = pid and unit_of(pid)
         if pid and patience:
             self.shut_down(pid, patience)
+        self.hang_up()
         if pid := self.postmaster():
             send(pid, signal.SIGQUIT)
             until(lambda: not self.postmaster(), IMMEDIATE_SHUTDOWN)
         if not until(self.kill, ANSWER):
             raise Failure(f"processes of the server in {self.data} cannot be killed")
-        if unit and patience:
+        if group and patience:
             # systemd now runs the unit's ExecStop=, which would stop the next server.
-            until(lambda: not os.path.exists(unit), ANSWER)
+            until(lambda: not os.path.exists(group), ANSWER)
 
     def remove_locks(self) -> None:
         """Of a server that was killed. The next would refuse to start if the process id is in use
@@ -406,6 +448,8 @@ class Server(layout.Layout):
         try:
             if is_forced:
                 driver.remove(mark)
+            elif was_promoted and self.postmaster():
+                pooler.pause()
         finally:
             self.stop(0 if is_forced else SHUTDOWN_CHECKPOINT)
         if self.data_id():

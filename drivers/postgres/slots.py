@@ -11,6 +11,7 @@ if TYPE_CHECKING:
     from postgres.client import Connection
 
 PREFIX = "failoverd_"
+ARCHIVE = PREFIX + "archive"  # see archive.py
 RELEASE = 20  # seconds
 
 
@@ -25,11 +26,11 @@ def stem(node: str) -> str:
 
 
 def drop(sql: "Connection", but: "Collection[str]" = ()) -> None:
-    """Drops the driver's slots, in use or not. A receiver whose sender has ended may take its slot
+    """Drops the nodes' slots, in use or not. A receiver whose sender has ended may take its slot
     again at once, but after a second loss it pauses."""
     others = (
         f"FROM pg_replication_slots WHERE starts_with(slot_name, '{PREFIX}') "
-        f"AND slot_type = 'physical' AND slot_name <> ALL ('{{{','.join(but)}}}')"
+        f"AND slot_type = 'physical' AND slot_name <> ALL ('{{{','.join([ARCHIVE, *but])}}}')"
     )
 
     def are_gone() -> bool:

@@ -7,6 +7,7 @@ import aside
 import driver
 from driver import Failure
 from postgres import access, layout, mistakes, slots, timelines, tls, wal
+from postgres.layout import IS_STREAMING
 from postgres.server import IN_ARCHIVE_RECOVERY, IN_CRASH_RECOVERY, signal, until
 
 TYPE_CHECKING = False
@@ -19,7 +20,6 @@ IS_IDLE = """EXISTS (SELECT FROM pg_stat_get_activity(NULL)
                      WHERE wait_event = 'RecoveryRetrieveRetryInterval')"""
 #: A receiver is started only at the end of the local WAL.
 HAS_REPLAYED = f"(pg_last_wal_receive_lsn() IS NOT NULL OR {IS_IDLE})"
-IS_STREAMING = "(pg_stat_get_wal_receiver()).status IS NOT DISTINCT FROM 'streaming'"
 REPLAYED = "pg_last_wal_replay_lsn() - '0/0'"
 RECEIVED = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'"
 FOREIGN = "it has replayed a timeline that failoverd did not make"
@@ -44,7 +44,7 @@ def followed(conninfo: str, slot: str) -> "str | None":
 
 def unsafe_setting(server: "Server") -> "str | None":
     """ALTER SYSTEM can override these only in a server that somebody else has started."""
-    if '"--fsync=on"' in driver.read(server.file("postmaster.opts"), ""):
+    if server.was_started_by_driver():
         return None
     return server.sql.value("""
         SELECT name || ' = ' || setting || ' is not safe' FROM pg_settings
@@ -130,8 +130,6 @@ def of_primary(server: "Server") -> "Facts":
             current_setting('wal_block_size')""")
     tag = timelines.current_tag(server) if server.data_id() else ""
     nodes, problem = awaited(server, names, tag)
-    if server.has_tablespaces():
-        detail = detail or "it has tablespaces, so no new copy can be made of it"
     facts = {
         "state": "primary",
         "position": position,
@@ -180,6 +178,31 @@ def wal_space_facts(server: "Server") -> "Facts":
     return {"detail": detail} if detail else {}
 
 
+def why_diverged(server: "Server") -> "str | None":
+    if server.has(layout.BY_HAND):
+        return "it was made writable by hand"
+    is_unfinished = os.path.exists(server.beside(layout.REBUILDING))
+    return driver.read(server.file(layout.DIVERGED)) or (
+        "its rebuild was cut short" if is_unfinished else None
+    )
+
+
+def of_stuck_replica(server: "Server") -> "Facts":
+    """It can still receive, acknowledge and be promoted."""
+    settings, position = server.settings(), wal.end_of_replay(server)
+    slot = settings.get("primary_slot_name", "")
+    node = followed(settings.get("primary_conninfo", ""), slot)
+    if reason := why_diverged(server):
+        return {"state": "diverged", "position": position, "detail": reason}
+    return {
+        "state": "replica",
+        "position": position,
+        "follows": node,
+        **(why_not_streaming(server, node, slot, position) if node else {}),
+        "detail": "it accepts no queries until it has more WAL",
+    }
+
+
 def of_replica(server: "Server") -> "Facts":
     if server.is_promoting():
         raise Failure("the server may be about to become the primary")
@@ -197,9 +220,7 @@ def of_replica(server: "Server") -> "Facts":
         "follows": node,
         **renew_access_of_replica(server),
     }
-    if server.has(layout.BY_HAND):
-        return {**facts, "state": "diverged", "detail": "it was made writable by hand"}
-    if reason := driver.read(server.file(layout.DIVERGED)):
+    if reason := why_diverged(server):
         return {**facts, "state": "diverged", "detail": reason}
     if reason := unsafe_setting(server):
         return {**facts, "follows": None, "detail": reason}
@@ -240,7 +261,7 @@ def is_stuck(server: "Server") -> bool:
     transaction with very many subtransactions is open in its WAL."""
 
     def is_open_or_busy() -> bool:
-        return "poll" not in server.of_startup("wchan") or server.is_open()
+        return "poll" not in server.of_process("startup", "wchan") or server.is_open()
 
     return not until(is_open_or_busy, STUCK)
 
@@ -257,6 +278,19 @@ def renew_tls(server: "Server") -> "str | None":
     return None if driver.wants_tls() else driver.TLS_IS_OFF
 
 
+def upkeep_findings(server: "Server", facts: "Facts") -> "Facts":
+    is_after_verb = driver.current_verb() != "status"
+    is_settled = server.has(layout.SIGNAL) and not server.is_promoting()
+    if facts["state"] not in ("primary", "replica") or not is_settled or not is_managed(server):
+        return {}
+    if is_after_verb and not driver.IS_RESIDENT:
+        return {}
+    from postgres.upkeep import Upkeep
+
+    server.upkeep = server.upkeep or Upkeep(server)
+    return server.upkeep.findings(facts, is_after_verb)
+
+
 def of_running(server: "Server") -> "Facts":
     from postgres.client import NotOpen
 
@@ -265,13 +299,7 @@ def of_running(server: "Server") -> "Facts":
     except NotOpen:
         if not is_recovering(server):
             raise
-        if is_stuck(server):
-            return {
-                "state": "diverged",
-                "position": wal.end_of_replay(server),
-                "detail": "it cannot open without WAL of a primary",
-            }
-        return {"state": "starting"}
+        return of_stuck_replica(server) if is_stuck(server) else {"state": "starting"}
     except Failure as failure:
         # PostgreSQL 15 says only "could not write init file".
         if cause := no_space_message(server.data, INIT_FILE_BYTES):
@@ -279,7 +307,13 @@ def of_running(server: "Server") -> "Facts":
         raise
     facts = of_replica(server) if is_replica else of_primary(server)
     warning = renew_tls(server)
-    return {**facts, "detail": facts.get("detail") or warning}
+    found = upkeep_findings(server, facts)
+    details = [facts.get("detail") or warning, found.get("detail")]
+    return {
+        **facts,
+        "ready": facts.get("ready") or found.get("ready"),
+        "detail": "; ".join(str(each).strip() for each in details if each) or None,
+    }
 
 
 def of_stopped(server: "Server") -> "Facts":
@@ -287,7 +321,8 @@ def of_stopped(server: "Server") -> "Facts":
         raise Failure(f"processes of a server still run in {server.data}, without its postmaster")
     if position := server.is_whole() and server.stopped_primary_position():
         return {"state": "stopped-primary", "position": position}
-    return {"state": "stopped"}
+    is_restored = server.is_whole() and server.is_being_restored()
+    return {"state": "stopped", "detail": "it is a restored backup" if is_restored else None}
 
 
 def within_own_history(server: "Server", facts: "Facts") -> "Facts":

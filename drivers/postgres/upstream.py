@@ -15,6 +15,7 @@ if TYPE_CHECKING:
 #: Seconds. `status` must not wait long for a lost primary. Other verbs must also succeed with a
 #: busy one, and the daemon ends them when there is a new owner.
 REACH, ANSWER, LOGIN = 0.25, 2, 20
+CHUNK = 1 << 20
 
 
 def quoted(value: str) -> str:
@@ -83,6 +84,23 @@ class Primary:
             for text in self.sql.row("SELECT " + ", ".join(calls))
         ]
 
+    def download(self, name: str, path: str) -> None:
+        """Copies a whole WAL segment durably, unless the primary has removed it meanwhile."""
+        temporary = self.server.file("pg_wal/xlogtemp.failoverd")
+        with open(temporary, "wb") as file:
+            for offset in range(0, self.segment_size, CHUNK):
+                call = f"pg_read_binary_file('{name}', {offset}, {CHUNK}, true)"
+                if not (text := self.sql.value(f"SELECT encode({call}, 'hex')")):
+                    return
+                file.write(bytes.fromhex(text))
+        driver.sync(temporary)
+        os.rename(temporary, path)
+        driver.sync(os.path.dirname(path))
+
+    def tablespaces(self) -> list[str]:
+        rows = self.sql.query("SELECT pg_tablespace_location(oid) FROM pg_tablespace")
+        return [location for (location,) in rows if location.startswith("/")]
+
     def conninfo(self) -> str:
         """For the WAL receiver, pg_basebackup and pg_rewind."""
         options = {
@@ -98,7 +116,7 @@ class Primary:
     def receiver_settings(self) -> dict[str, str]:
         return {
             "primary_slot_name": self.slot,
-            "primary_conninfo": f"{self.conninfo()} application_name={self.slot} "
+            "primary_conninfo": f"{self.conninfo()} dbname=postgres application_name={self.slot} "
             "options='-c wal_sender_timeout=10s -c tcp_user_timeout=10s'",
         }
 
@@ -195,15 +213,19 @@ class Primary:
         driver.sync(temporary)
         os.rename(temporary, self.server.file(f"pg_wal/{self.timeline:08X}{name}"))
 
-    def teach(self, replayed: int) -> None:
-        """Gives the copy the tags, and the histories: that saves the receiver a connection."""
-        known = timelines.own(self.server)[-1]
+    def copy_history(self, known: int) -> None:
+        """Gives the copy the tags, and the history files after a timeline."""
         timelines.write_tags(self.server, self.tags)
         if self.starts != timelines.read_starts(self.server):
             driver.write(self.server.file(layout.STARTS), self.starts)
+        for name in map(history_name, range(known + 1, self.timeline + 1)):
+            if text := self.read(name)[0]:
+                driver.write(self.server.file(name), text)
+
+    def teach(self, replayed: int) -> None:
+        """Prepares the copy for the primary's timeline, which saves the receiver a connection."""
+        known = timelines.own(self.server)[-1]
+        timelines.write_tags(self.server, self.tags)
         if known == max(self.ends, default=0) and self.ends[known] == replayed:
             self.begin_segment(known, replayed)
-        names = [history_name(n) for n in range(known + 1, self.timeline + 1)]
-        for name, text in zip(names, self.read(*names) if names else ()):
-            if text:
-                driver.write(self.server.file(name), text)
+        self.copy_history(known)

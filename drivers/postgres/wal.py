@@ -38,6 +38,11 @@ def segment_start(name: str, size: int) -> int:
     return (int(name[8:16], 16) << 32) + int(name[16:24], 16) * size
 
 
+def timeline_of(start: int, size: int, ends: dict[int, int]) -> int:
+    """A segment belongs to the timeline of its last byte. Returns 0 if that has not ended."""
+    return min((n for n, end in ends.items() if end >= start + size), default=0)
+
+
 def segment_size(server: "Server") -> int:
     """Of a stopped server, which removes no segment meanwhile."""
     names = timelines.segments(server)

@@ -168,6 +168,8 @@ fi
 %{_libexecdir}/failoverd
 %dir %{_unitdir}/failoverd.service.d
 %{_unitdir}/failoverd.service.d/failoverd-drivers.conf
+%{_unitdir}/failoverd-postgresql.socket
+%{_unitdir}/failoverd-postgresql@.service
 
 %files web
 %license LICENSE

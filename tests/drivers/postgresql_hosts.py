@@ -11,7 +11,7 @@ import signal
 import subprocess
 from pathlib import Path
 
-from verbs import BARE, Copy, until
+from verbs import BARE, PATIENCE, Copy, until
 
 BUILD = Path(os.environ.get("FAILOVERD_BUILD", Path(__file__).resolve().parents[2] / "build"))
 DEBIAN = "debian"
@@ -22,6 +22,8 @@ PLACES = ("/etc/postgresql", "/var/lib/postgresql", "/var/log/postgresql", "/run
 AS_POSTGRES = ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"]
 #: Where a host sees the drivers and the programs from conda-forge: the tree may be private.
 DRIVERS, CONDA = "/mnt/drivers", "/mnt/conda"
+#: All hosts of a test see the same directory there.
+SHARED = "/mnt/shared"
 #: Tar archives of new installations, by host name and version.
 ARCHIVES = {}
 
@@ -55,6 +57,7 @@ class Namespace:
             text=True,
             check=False,
             env=BARE,
+            timeout=PATIENCE,
         )
         assert done.returncode == 0, f"{script}: {done.stdout}{done.stderr}"
         return done.stdout.strip()
@@ -85,7 +88,7 @@ class Namespace:
 
 
 class Host(Namespace, Copy):
-    def __init__(self, name, version, switch, drivers):
+    def __init__(self, name, version, switch, drivers, shared):
         Namespace.__init__(self)
         self.name, self.version = name, version
         link = f"port{list(ADDRESSES).index(name)}"
@@ -99,6 +102,7 @@ class Host(Namespace, Copy):
             ip link set lo up; ip link set eth0 up; ip address add {ADDRESSES[name]}/24 dev eth0
             mount -t tmpfs none /mnt; mkdir {DRIVERS} {CONDA}; mount --bind {drivers} {DRIVERS}
             mount --bind {self.bin.parent} {CONDA}; mount -t tmpfs none /dev/shm
+            mkdir {SHARED}; mount --bind {shared} {SHARED}; chown postgres {SHARED}
             mount -t tmpfs none /run; mkdir /run/postgresql
             for place in {" ".join(PLACES)}; do
                 mount -t tmpfs -o mode=755,uid=$(id -u postgres) none $place

@@ -23,14 +23,14 @@ REWOUND = "pg_rewind: Done!"
 
 
 @pytest.fixture(name="host")
-def make_hosts(version, drivers):
-    switch, hosts = Namespace(), []
+def make_hosts(version, drivers, tmp_path_factory):
+    switch, hosts, shared = Namespace(), [], tmp_path_factory.mktemp("shared")
     switch.shell("ip link add switch up type bridge")
 
     def host(name, version=version):
         if not (programs_of(version) / "postgres").exists():
             pytest.skip(f"PostgreSQL ({version}) is not installed")
-        hosts.append(Host(name, version, switch, drivers))
+        hosts.append(Host(name, version, switch, drivers, shared))
         # Debian's configuration is not part of a copy.
         if version == DEBIAN or name == "alpha":
             hosts[-1].install_cached()
@@ -43,6 +43,7 @@ def make_hosts(version, drivers):
         print(f"--- {each.name}\n{each.logs()[-3000:]}")
         each.close()
     switch.close()
+    shutil.rmtree(shared)
 
 
 @pytest.fixture(name="alpha")
@@ -544,14 +545,24 @@ def open_many_subtransactions(alpha):
 
 
 @both_ends
-def test_a_server_that_cannot_open_without_more_wal_is_rebuilt(alpha, beta):
+def test_a_server_that_cannot_open_without_more_wal_follows_or_is_rewound(alpha, beta):
     open_many_subtransactions(alpha)
+    alpha.sql("SET synchronous_commit = remote_apply", "UPDATE t SET n = n")
+    for verb in "stop", "start":
+        beta.run(verb)
+    assert "accepts no queries" in beta.reaches("replica")["detail"]
+    beta.follow(alpha)
+    alpha.insert(3)
+    beta.plug("down")
+    alpha.insert_that_waits(4)
     alpha.crash()
     beta.run("promote")
+    beta.plug("up")
     alpha.run("start")
-    alpha.reaches("diverged")
-    alpha.join(beta)
-    assert alpha.rows() == "1"
+    alpha.reaches("replica")
+    assert alpha.follow(beta)["state"] == "diverged"
+    assert REWOUND in alpha.join(beta)
+    assert alpha.rows() == "1 3"
 
 
 @only_debian
@@ -620,16 +631,7 @@ def test_wal_in_another_place_stays_there(alpha, beta):
 @only_debian
 def test_what_cannot_be_copied_is_refused(host, alpha):
     beta = host("beta")
-    beta.shell(f"mkdir {beta.data}; mount -t tmpfs none {beta.data}")
-    for verb in "create", "rebuild":
-        assert beta.attempt(verb, PRIMARY="alpha") != 0 and "mount point" in beta.output
-    beta.shell(f"umount {beta.data}; rmdir {beta.data}")
     assert beta.attempt("rebuild", PRIMARY="alpha", DATA_ID="00000001") != 0
-    alpha.as_postgres("mkdir /var/lib/postgresql/space")
-    alpha.sql("CREATE TABLESPACE space LOCATION '/var/lib/postgresql/space'")
-    assert "tablespaces" in alpha.status()["detail"]
-    assert beta.attempt("rebuild", PRIMARY="alpha") != 0 and "tablespaces" in beta.output
-    assert alpha.attempt("create") != 0 and "tablespaces" in alpha.output
     beta.shell("cd /etc/postgresql/*/; cp -a main second")
     assert "state" not in beta.status() and "param.data" in beta.output
 
@@ -680,12 +682,15 @@ def test_a_replica_that_pauses_for_a_higher_setting_of_its_primary_is_restarted(
 def test_a_mistake_that_blocks_all_new_settings_is_reported_before_they_are_needed(alpha, beta):
     for each in alpha, beta:
         file = each.path(each.config + "/postgresql.conf")
-        text = file.read_text() + "shared_buffers = 3MB\n"  # it only waits for a restart
+        original = file.read_text()
+        text = original + "shared_buffers = 3MB\n"
         for line in "shared_bufers = 1GB", "work_mem 1 MB", "include 'missing.conf'":
             file.write_text(f"{text}{line}\n")
             assert "reloads fail" in each.status().get("detail", ""), line
             assert each.status()["ready"] == "no"
         file.write_text(text)
+        assert each.status()["detail"] == "a change of shared_buffers waits for a restart"
+        file.write_text(original)
         assert not {"detail", "ready"} & set(each.status())
 
 

@@ -22,7 +22,10 @@ from verbs import until
 
 def bring_up(host, **variables):
     """Makes a stopped copy the primary, as the daemon does."""
-    if host.status()["state"] == "stopped":
+    facts = host.status()
+    if facts["state"] == "stopped-primary":
+        variables["POSITION"] = facts["position"]
+    else:
         host.run("start")
         host.reaches("replica")
     return host.run("promote", **variables)
@@ -76,10 +79,11 @@ def test_a_seed_and_a_restart_keep_unlogged_tables(host):
 
 
 @only_debian
-def test_a_promotion_after_the_end_of_the_lease_starts_nothing(alpha):
-    alpha.run("demote")
+def test_a_promotion_starts_nothing_at_another_position_or_after_the_lease(alpha):
+    position = int(alpha.run("demote")["position"])
+    assert alpha.attempt("promote", POSITION=position + 8) != 0 and not alpha.processes()
     assert alpha.run("demote", REASON="lease-over")["state"] == "stopped"
-    assert alpha.attempt("promote") != 0 and not alpha.processes()
+    assert alpha.attempt("promote", POSITION=position) != 0 and not alpha.processes()
 
 
 @both_ends
@@ -151,7 +155,7 @@ def test_a_copy_that_cannot_open_as_a_replica_is_promoted(alpha, beta):
     acknowledged = int(alpha.status()["position"])
     alpha.crash()
     alpha.run("start")
-    assert int(alpha.reaches("diverged")["position"]) >= acknowledged
+    assert int(alpha.reaches("replica")["position"]) >= acknowledged
     assert alpha.run("promote", WAIT_FOR="beta")["waits-for"] == "beta"
     beta.follow(alpha)
     alpha.insert(4)

@@ -264,3 +264,22 @@ def test_of_three_nodes_the_third_takes_the_place_of_a_copy_that_is_lost(databas
     cluster.must(third, "move", ROLE, "alpha", "--wait")
     cluster.ledger.wait_commit(server="alpha")
     assert cluster.ledger.violations(ADDRESS) == []
+
+
+def test_the_server_runs_outside_the_sandbox_and_dies_with_what_its_driver_has_left(database):
+    cluster = database().boot().seed()
+    cluster.shell("alpha", "install -d -o postgres /var/lib/backups")
+    cluster.ledger.sql(ADDRESS, "COPY (SELECT 1) TO PROGRAM 'cat >/var/lib/backups/file'")
+    assert cluster.ledger.sql(ADDRESS, "SHOW jit") == ["on"]
+    pid = cluster.shell("alpha", f"head -n 1 {cluster.data}/postmaster.pid").strip()
+    unit = cluster.shell("alpha", f"grep -o -m1 'failoverd-postgresql@.*' /proc/{pid}/cgroup")
+    assert "=-900" in cluster.shell("alpha", f"systemctl show -p OOMScoreAdjust {unit}")
+    cluster.shell(
+        "alpha",
+        """for pid in $(find /sys/fs/cgroup -path '*/failoverd.service/*' -name cgroup.procs |
+                        xargs cat); do
+            if grep -qsx cat /proc/$pid/comm; then kill -KILL $pid; fi
+        done""",
+    )
+    cluster.ledger.wait_commit(server="beta")
+    expect_whole(cluster)

@@ -1,0 +1,282 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Keeps the WAL archive whole when the primary changes.
+
+With archive_mode = on, a replica marks all that it receives as archived, and a lost primary takes
+its backlog with it. So the primary publishes a horizon, before which everything is archived. Every
+copy keeps the WAL from there on, in a slot of its own, and a new primary archives all of that. A
+new copy fetches the part that is older than its slot can be.
+
+A copy's horizon may be out of date, so a file can be archived twice. If the archive_command refuses
+that, the driver compares the file with the archive and then marks it as done.
+"""
+
+import os
+import time
+
+import driver
+from postgres import fetch, layout, slots, timelines, wal
+from postgres.server import send, signal, until
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from postgres.server import Server
+    from postgres.upstream import Primary
+
+STATUS = "pg_wal/archive_status"
+#: For the segments that a new copy has fetched. The server would remove them from pg_wal itself.
+BACKLOG = "pg_wal/failoverd"
+#: Seconds: without any progress of the archiver; for a comparison; and of that within one status.
+STALL, FETCH, FETCH_AT_ONCE = 60, 60, 0.3
+SIZE = "pg_size_bytes(current_setting('wal_segment_size'))"
+IS_ON = "current_setting('archive_mode') = 'on'"
+
+#: What the archiver will take by itself after the promotion that is under way.
+_own_backlog: set[str] = set()
+_pending: "list[fetch.Fetch]" = []
+
+
+def parse_horizon(text: str) -> "tuple[int, int] | None":
+    """The start of the first segment that may not be archived, and the last archived history."""
+    words = text.split()
+    return (int(words[0]), int(words[1])) if words else None
+
+
+def read_horizon(server: "Server") -> "tuple[int, int] | None":
+    return parse_horizon(driver.read(server.file(layout.ARCHIVED), ""))
+
+
+def write_horizon(server: "Server", position: int, timeline: int) -> None:
+    driver.write(server.file(layout.ARCHIVED), f"{position} {timeline}\n")
+
+
+def waiting(names: "Iterable[str]") -> list[str]:
+    """The files that wait for the archiver, from the names in archive_status."""
+    return sorted(name.removesuffix(".ready") for name in names if name.endswith(".ready"))
+
+
+def horizon_of(ready: list[str], flushed: int, timeline: int, size: int) -> tuple[int, int]:
+    """`flushed` must have been read before `ready`."""
+    starts = [wal.segment_start(name, size) for name in ready if len(name) == 24]
+    histories = [int(name[:8], 16) - 1 for name in ready if name.endswith(".history")]
+    return min([flushed - flushed % size, *starts]), min([timeline, *histories])
+
+
+def retain(server: "Server", position: int = 0) -> bool:
+    """Lets the slot keep the WAL from that position on. Returns whether archiving is on."""
+    slot = f"FROM pg_replication_slots WHERE slot_name = '{slots.ARCHIVE}'"
+    is_on, state = server.sql.row(f"SELECT {IS_ON}, (SELECT coalesce(wal_status, 'lost') {slot})")
+    if state == "lost" or (state and is_on != "t"):
+        server.sql.query(f"SELECT pg_drop_replication_slot('{slots.ARCHIVE}')")
+    if is_on != "t":
+        driver.remove(server.file(layout.ARCHIVED))
+        return False
+    if state in (None, "lost"):
+        server.sql.query(f"SELECT pg_create_physical_replication_slot('{slots.ARCHIVE}', true)")
+    if position:
+        to = f"'{wal.lsn(position)}'"
+        server.sql.query(
+            f"SELECT pg_replication_slot_advance(slot_name, {to}) {slot} AND restart_lsn < {to}"
+        )
+    return True
+
+
+# --- on a replica
+
+
+def fetch_backlog(server: "Server", primary: "Primary") -> None:
+    """The last step of a rebuild."""
+    if not primary.sql.holds(IS_ON):
+        return
+    flushed = int(primary.sql.value("SELECT pg_current_wal_flush_lsn() - '0/0'"))
+    rows = primary.sql.query(f"SELECT pg_ls_dir('{STATUS}', true, false)")
+    ready = waiting(name for (name,) in rows)
+    os.makedirs(server.file(BACKLOG), 0o700, exist_ok=True)
+    for name in ready:
+        if name.endswith(".history"):
+            driver.write(server.file("pg_wal/" + name), primary.read("pg_wal/" + name)[0])
+        elif len(name) == 24:
+            driver.say(f"fetching {name}, which is not archived yet")
+            primary.download("pg_wal/" + name, server.file(f"{BACKLOG}/{name}"))
+    write_horizon(server, *horizon_of(ready, flushed, primary.timeline, primary.segment_size))
+
+
+def tend_replica(server: "Server", published: "str | None") -> "str | None":
+    """`published` is the primary's file with its horizon, or None if it has not answered. Returns
+    why a promotion would leave a gap, if it would."""
+    if not retain(server):
+        return None
+    replayed, size = map(int, server.sql.row(f"SELECT pg_last_wal_replay_lsn() - '0/0', {SIZE}"))
+    own = replayed - replayed % size, timelines.newest(server)
+    if published is not None:
+        theirs = map(max, parse_horizon(published) or own, read_horizon(server) or (0, 0))
+        write_horizon(server, *map(min, theirs, own))
+    if not (horizon := read_horizon(server)):
+        return "it does not know yet what the primary has archived"
+    retain(server, min(horizon[0], replayed))
+    present = {wal.segment_start(name, size) for name in timelines.segments(server)}
+    for path in layout.entries(server.file(BACKLOG)):
+        present.add(start := wal.segment_start(os.path.basename(path), size))
+        if start < horizon[0]:
+            os.unlink(path)
+    lacking = sum(start not in present for start in range(horizon[0], own[0], size))
+    return f"it lacks {lacking} WAL segments that are not archived yet" if lacking else None
+
+
+# --- at a promotion
+
+
+def note_own_backlog(server: "Server") -> None:
+    """The archiver may finish these files before `inherit`, which would then repeat them."""
+    _own_backlog.clear()
+    _own_backlog.update(waiting(os.listdir(server.file(STATUS))))
+
+
+def skip_taken_timelines(server: "Server") -> None:
+    """A trial restore, or a primary that was lost at once, may have archived the next timeline."""
+    timeline = max(timelines.histories(server), default=1) + 1
+    while fetch.is_archived(server, os.path.basename(timelines.history_name(timeline))):
+        driver.write(server.file(timelines.history_name(timeline)), timelines.PLACEHOLDER)
+        driver.progress(timeline := timeline + 1)
+
+
+def can_continue(server: "Server", position: int) -> bool:
+    """Whether a stopped primary may stay on its timeline. A restore would follow a newer one, and
+    the archive cannot hold two versions of a segment."""
+    timeline = timelines.newest(server)
+    names = (
+        os.path.basename(timelines.history_name(timeline + 1)),
+        wal.segment_name(timeline, position, wal.segment_size(server)),
+    )
+    return not any(fetch.is_archived(server, name) for name in names)
+
+
+def mark(server: "Server", name: str, old: str, new: str) -> None:
+    try:
+        os.rename(server.file(f"{STATUS}/{name}.{old}"), server.file(f"{STATUS}/{name}.{new}"))
+    except FileNotFoundError:
+        os.close(os.open(server.file(f"{STATUS}/{name}.{new}"), os.O_CREAT, 0o600))
+
+
+def wake_archiver(server: "Server") -> None:
+    if pid := server.sql.value("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'"):
+        send(int(pid), signal.SIGUSR1)
+
+
+def read_gap(server: "Server") -> list[str]:
+    return driver.read(server.file(layout.ARCHIVE_GAP), "").split()
+
+
+def write_gap(server: "Server", names: list[str]) -> None:
+    if names:
+        driver.write(server.file(layout.ARCHIVE_GAP), "\n".join(sorted(set(names))) + "\n")
+    else:
+        driver.remove(server.file(layout.ARCHIVE_GAP))
+
+
+def inherit(server: "Server") -> None:
+    """Hands the archiver of a new primary all that earlier primaries may not have archived."""
+    ends = timelines.ends(server)
+    if not ends or not retain(server):
+        return
+    size, fork = int(server.sql.value("SELECT " + SIZE)), max(ends.values())
+    oldest = min(wal.segment_start(name, size) for name in timelines.segments(server))
+    horizon = read_horizon(server) or (oldest, max(ends))
+    names = [
+        os.path.basename(timelines.history_name(n))
+        for n in timelines.histories(server)[:-1]
+        if n > horizon[1] and not timelines.is_placeholder(server, n)
+    ]
+    for start in range(horizon[0], fork - fork % size, size):
+        timeline = wal.timeline_of(start, size, ends)
+        names.append(wal.segment_name(timeline, start, size))
+    gap, names = read_gap(server), [name for name in names if name not in _own_backlog]
+    _own_backlog.clear()
+    for name in names:
+        if server.has(f"{BACKLOG}/{name}"):
+            os.rename(server.file(f"{BACKLOG}/{name}"), server.file("pg_wal/" + name))
+        if server.has("pg_wal/" + name):
+            mark(server, name, "done", "ready")
+        else:
+            gap.append(name)
+    write_gap(server, gap)
+    if names:
+        driver.sync(server.file("pg_wal"))
+        driver.sync(server.file(STATUS))
+        wake_archiver(server)
+
+
+# --- on the primary
+
+
+def archived_content(server: "Server", name: str) -> "bytes | None":
+    """None until the archive has sent it. A resident driver asks again with a later status."""
+    if _pending and _pending[0].name != name:
+        _pending.pop().finish()
+    if not _pending:
+        _pending.append(fetch.Fetch(server, name, "compare"))
+        until(_pending[0].has_ended, FETCH_AT_ONCE)
+    may_wait = driver.IS_RESIDENT and time.monotonic() < _pending[0].began_at + FETCH
+    return None if may_wait and not _pending[0].has_ended() else _pending.pop().finish()
+
+
+def skip_duplicate(server: "Server", name: str) -> bool:
+    """Marks the file as done if the archive has the same."""
+    content = archived_content(server, name) if fetch.command(server) else None
+    with open(server.file("pg_wal/" + name), "rb") as file:
+        if content is None or file.read() != content:
+            return False
+    mark(server, name, "ready", "done")
+    wake_archiver(server)
+    return True
+
+
+def archiver_problem(server: "Server", ready: list[str]) -> "str | None":
+    failed, archived_at = server.sql.row("""
+        SELECT last_failed_wal,
+            extract(epoch FROM greatest(last_archived_time, pg_postmaster_start_time()))
+        FROM pg_stat_archiver""")
+    try:
+        if failed in ready and not skip_duplicate(server, failed):
+            hint = "" if fetch.command(server) else "; if the archive has it, set restore_command"
+            return f"WAL archiving fails at {failed}{hint}"
+        since = max(float(archived_at), os.stat(server.file(f"{STATUS}/{ready[0]}.ready")).st_ctime)
+    except FileNotFoundError:  # it was archived just now
+        return None
+    return f"WAL archiving is stuck at {ready[0]}" if time.time() > since + STALL else None
+
+
+def gap_problem(server: "Server") -> "str | None":
+    """A gap does not matter to a backup that began later. A copy by the driver is no backup."""
+    if not (gap := read_gap(server)):
+        return None
+    names = os.listdir(server.file("pg_wal"))
+    labels = {
+        name: driver.read(server.file("pg_wal/" + name), "")
+        for name in names
+        if name.endswith(".backup")
+    }
+    backup = max(
+        (name[8:24] for name in labels if layout.OWN_LABEL not in labels[name]), default=""
+    )
+    gap = [name for name in gap if name[8:] >= backup]
+    if gap and fetch.command(server) and archived_content(server, gap[0]):
+        del gap[0]
+    write_gap(server, gap)
+    return f"the WAL archive may lack {gap[0]}: take a new backup" if gap else None
+
+
+def tend_primary(server: "Server") -> "str | None":
+    """Advances the horizon. Returns what is wrong with the archive, if anything is."""
+    if server.sql.value("SHOW archive_mode") == "off":
+        retain(server)
+        return None
+    flushed, size = map(int, server.sql.row(f"SELECT pg_current_wal_flush_lsn() - '0/0', {SIZE}"))
+    ready = waiting(os.listdir(server.file(STATUS)))
+    horizon = horizon_of(ready, flushed, timelines.newest(server), size)
+    # The file goes first: a horizon that is behind the slot would look like a gap.
+    if retain(server):
+        write_horizon(server, *horizon)
+        retain(server, horizon[0])
+    return (archiver_problem(server, ready) if ready else None) or gap_problem(server)

@@ -1,0 +1,117 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Brings configuration files along that are outside the data directory, as Debian's are.
+
+The role for replication can read only the data directory, so the primary keeps a bundle of them
+there: names and texts, each ended by a zero. Only the first copy on a node installs it. From then
+on the files are the administrator's, and drift.py reports differences.
+"""
+
+import os
+
+import driver
+from postgres import layout
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from postgres.server import Server
+    from postgres.upstream import Primary
+
+#: These have their places on each node. Other files are named from the directory of the first.
+MAIN_FILES = {"config_file": "", "hba_file": "pg_hba.conf", "ident_file": "pg_ident.conf"}
+OF_THE_NODE = {*MAIN_FILES, "cluster_name", "data_directory", "external_pid_file"}
+TLS_FILES = {"ssl_ca_file", "ssl_cert_file", "ssl_crl_file", "ssl_dh_params_file", "ssl_key_file"}
+EARLIER = ".before-failoverd"
+
+
+def included(path: str, depth: int = 0) -> "Iterator[str]":
+    """The paths that a file includes, directly or not. Those of directories end with a slash."""
+    is_readable = depth < layout.INCLUDE_DEPTH and os.access(path, os.R_OK)
+    for name, value in layout.assignments(path) if is_readable else ():
+        target = os.path.normpath(os.path.join(os.path.dirname(path), value))
+        files = [target] if name in ("include", "include_if_exists") else []
+        if name == "include_dir":
+            yield target + "/"
+            files = [file for file in layout.entries(target) if file.endswith(".conf")]
+        for file in files:
+            yield file
+            yield from included(file, depth + 1)
+
+
+def publish(server: "Server") -> None:
+    paths = {name: server.sql.value("SHOW " + name) for name in MAIN_FILES}
+    top = os.path.dirname(server.config) + "/"
+    for path in included(server.config):
+        if path.startswith(top) and os.access(path, os.R_OK):
+            paths[path.removeprefix(top)] = path
+    texts = {name: "" if name.endswith("/") else driver.read(paths[name], "") for name in paths}
+    bundle = "".join(f"{name}\0{text}\0" for name, text in texts.items())
+    driver.write(server.file(layout.BUNDLE), bundle)
+
+
+def adapt(text: str, own: dict[str, str], local: set[str]) -> str:
+    """Gives the settings in `local` the values of this node, and disables missing includes."""
+    lines = []
+    for line in text.split("\n"):
+        name, value = layout.assignment(line)
+        is_missing = name in ("include", "include_dir") and is_missing_here(value)
+        if name in local and own.get(name, value) != value:
+            line = layout.setting_line(name, own[name])
+        elif is_missing or (name in local and name not in own):
+            line = "# not on this node: " + line
+        lines.append(line)
+    return "\n".join(lines)
+
+
+def is_missing_here(path: str) -> bool:
+    return os.path.isabs(path) and not os.access(path, os.R_OK)
+
+
+def refers_to_files(rules: str) -> bool:
+    """Without those files the server would not start. drift.py then reports the missing rules."""
+    lines = [line.partition("#")[0].replace(",", " ").split() for line in rules.splitlines()]
+    return any(
+        words[0].startswith("include") or any(word[0] == "@" for word in words)
+        for words in lines
+        if words
+    )
+
+
+def replace(path: str, text: str) -> None:
+    if path.endswith("/"):
+        os.makedirs(path, exist_ok=True)
+        return
+    path = os.path.realpath(path)
+    if (earlier := driver.read(path)) == text:
+        return
+    os.makedirs(os.path.dirname(path), exist_ok=True)
+    mode = 0o640 if earlier is None else os.stat(path).st_mode & 0o777
+    if earlier is not None and not os.path.exists(path + EARLIER):
+        driver.write(path + EARLIER, earlier, mode)
+    driver.write(path, text, mode)
+    driver.say(f"{path} is now that of the primary")
+
+
+def install(server: "Server", primary: "Primary") -> None:
+    """Files that cannot be replaced are left to the administrator."""
+    top, own = os.path.dirname(server.config), layout.read_settings(server.config)
+    words = primary.read(layout.BUNDLE)[0].split("\0")
+    files = dict(zip(words[::2], words[1::2]))
+    if top == server.data or not files or os.path.exists(server.beside(layout.CONFIGURED)):
+        return
+    theirs = dict(map(layout.assignment, "\n".join(files.values()).splitlines()))
+    lacks_tls = any(is_missing_here(theirs.get(name, "")) for name in TLS_FILES)
+    local = OF_THE_NODE | ({"ssl", *TLS_FILES} if lacks_tls else set())
+    for name in sorted(local & own.keys() - theirs.keys()):
+        files["config_file"] += f"\n{layout.setting_line(name, own[name])}\n"
+    try:
+        for name, text in reversed(files.items()):  # the main file goes last
+            if MAIN_FILES.get(name):
+                if name in own and not refers_to_files(text):
+                    replace(own[name], text)
+            elif ".." not in name.split("/"):
+                path = server.config if name in MAIN_FILES else f"{top}/{name}"
+                replace(path, adapt(text, own, local))
+    except OSError as error:
+        driver.say(f"cannot take over the configuration of {primary.node}: {error}")

@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Finds differences between a replica and its primary that clients would meet after a takeover.
+
+A description has a line for each fact, with three fields: a kind, a name and a value.
+"""
+
+import driver
+from postgres import access, layout, logical
+from postgres.server import AT_LEAST
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from postgres.server import Server
+
+    Description = dict[str, dict[str, str]]
+
+#: A replica may have more of these than its primary.
+LIMITS = (*AT_LEAST, "max_replication_slots")
+#: Settings for performance may differ, because the hardware may.
+COMPARED = (
+    *LIMITS,
+    *"archive_mode shared_preload_libraries ssl track_commit_timestamp wal_level".split(),
+)
+
+
+def commit_level_in_force(server: "Server") -> str:
+    """The driver's own session has another."""
+    return server.sql.value("SELECT reset_val FROM pg_settings WHERE name = 'synchronous_commit'")
+
+
+def describe(server: "Server") -> "Description":
+    """The rules for the nodes themselves are left out, because they differ by nature."""
+    calls = (f"current_setting('{name}')" for name in ("server_version_num", *COMPARED))
+    version, *values = server.sql.row("SELECT " + ", ".join(calls))
+    filed = {**server.settings(), "synchronous_commit": server.commit_level()}
+    settings = {**dict(zip(COMPARED, values)), "synchronous_commit": commit_level_in_force(server)}
+    rules = server.sql.query(f"""
+        SELECT concat_ws(' ', type, database, user_name, address, netmask, auth_method),
+            line_number, address
+        FROM pg_hba_file_rules WHERE user_name <> '{{{layout.ROLE}}}'""")
+    archives = filed.get("archive_command") or filed.get("archive_library")
+    return {
+        "server": {"version": version, "archives": "yes" if archives else "no"},
+        "setting": settings,
+        "filed": {name: filed[name] for name in settings if name in filed},
+        "rule": {rule: line for rule, line, address in rules if address not in access.addresses()},
+        "slot": dict.fromkeys(logical.following(server), ""),
+    }
+
+
+def publish(server: "Server", description: "Description") -> None:
+    lines = (
+        f"{kind}\t{name}\t{value}\n"
+        for kind, facts in description.items()
+        for name, value in facts.items()
+    )
+    driver.write(server.file(layout.DESCRIPTION), "".join(lines))
+
+
+def of_primary(server: "Server") -> "Description":
+    """As this copy last heard it."""
+    description: Description = {kind: {} for kind in ("server", "setting", "filed", "rule", "slot")}
+    for line in driver.read(server.file(layout.DESCRIPTION), "").splitlines():
+        kind, _, fact = line.partition("\t")
+        name, _, value = fact.rpartition("\t")
+        description.setdefault(kind, {})[name] = value
+    return description
+
+
+def dotted(version: str) -> str:
+    return "%d.%d" % divmod(int(version), 10000)
+
+
+def differences(own: "Description", primary: "Description") -> "Iterator[str]":
+    """A value that only waits for a restart of the primary is no difference, because a move is the
+    way to put it in force."""
+    for rule, line in primary["rule"].items():
+        if rule not in own["rule"]:
+            yield f"pg_hba.conf lacks the rule in line {line} of the primary's"
+    for name, value in own["setting"].items():
+        theirs = primary["setting"].get(name, value)
+        is_enough = int(value) >= int(theirs) if name in LIMITS else value == theirs
+        if not is_enough and own["filed"].get(name) != primary["filed"].get(name):
+            yield f"{name} is '{value}', but '{theirs}' on the primary"
+    archives = primary["server"].get("archives"), own["server"]["archives"]
+    if archives == ("yes", "no") and own["setting"]["archive_mode"] != "off":
+        yield "it has no archive_command, but the primary has one"
+    version, theirs = own["server"]["version"], primary["server"].get("version", "0")
+    if int(version) < int(theirs):
+        yield f"it runs PostgreSQL {dotted(version)}, but the primary runs {dotted(theirs)}"
+
+
+def surplus_rule(own: "Description", primary: "Description") -> "str | None":
+    lines = [line for rule, line in own["rule"].items() if rule not in primary["rule"]]
+    return (
+        f"the primary lacks line {lines[0]} of this pg_hba.conf"
+        if lines and primary["rule"]
+        else None
+    )
+
+
+def pending_restart(server: "Server", own: "Description") -> "str | None":
+    """pg_settings.pending_restart is of no use here. Reading pg_file_settings sets it for the rest
+    of the session, even if the change is taken back (seen with version 15)."""
+    name = server.sql.value("""
+        SELECT s.name FROM pg_file_settings f JOIN pg_settings s
+            ON s.name = coalesce(lower(f.name), split_part(f.error, '"', 2))
+        WHERE error IS NOT NULL AND context = 'postmaster'
+            AND source IN ('default', 'configuration file')""")
+    if own["setting"]["synchronous_commit"] != own["filed"]["synchronous_commit"]:
+        name = "synchronous_commit"
+    return name and f"a change of {name} waits for a restart"

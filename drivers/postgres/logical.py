@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Lets logical slots follow the role, by the slot synchronization of PostgreSQL 17 and newer."""
+
+import driver
+from postgres import layout, slots
+from postgres.server import signal
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from postgres.server import Server
+
+SINCE = 17
+#: Feedback holds back VACUUM on the primary, so it is turned on only for a slot that needs it.
+SYNCHRONIZE = {"sync_replication_slots": "on", "hot_standby_feedback": "on"}
+
+
+def is_supported(server: "Server") -> bool:
+    return int(driver.read(server.file("PG_VERSION"), "0")) >= SINCE
+
+
+def names(server: "Server", condition: str) -> list[str]:
+    rows = server.sql.query(f"""
+        SELECT slot_name FROM pg_replication_slots
+        WHERE NOT temporary AND wal_status <> 'lost' AND {condition} ORDER BY 1""")
+    return [name for (name,) in rows]
+
+
+def primary_settings(server: "Server", tag: str) -> dict[str, str]:
+    """A consumer must not get a commit that a takeover could still undo."""
+    if not is_supported(server):
+        return {}
+    theirs = layout.read_settings(server.config).get("synchronized_standby_slots")
+    awaited = [slots.stem(node) + tag for node in driver.wait_for()]
+    return {"synchronized_standby_slots": ",".join(filter(None, [theirs, *awaited]))}
+
+
+def following(server: "Server") -> list[str]:
+    """The slots of a primary that its replicas must have."""
+    return names(server, "failover") if is_supported(server) else []
+
+
+def staying(server: "Server", condition: str = "true") -> list[str]:
+    """The slots of others that exist only on this node."""
+    is_local = "NOT failover" if is_supported(server) else "true"
+    return names(server, f"{is_local} AND slot_name !~ '^{slots.PREFIX}' AND {condition}")
+
+
+def synchronize(server: "Server", wanted: "Collection[str]") -> None:
+    condition = " AND ".join(f"current_setting('{name}') = 'on'" for name in SYNCHRONIZE)
+    if wanted and is_supported(server) and not server.sql.holds(condition):
+        server.configure(SYNCHRONIZE)
+        server.signal(signal.SIGHUP)
+
+
+def drop_originals(server: "Server") -> None:
+    """The synchronization stops at a former primary's slot that slotfile.py has not converted."""
+    if is_supported(server):
+        server.sql.query("""
+            SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
+            WHERE failover AND NOT synced AND NOT active""")
+
+
+def tend_replica(server: "Server", wanted: "Collection[str]") -> "str | None":
+    """Returns which slot a promotion would lose, if any."""
+    if not wanted or not is_supported(server):
+        return None
+    synchronize(server, wanted)
+    lacking = sorted(set(wanted) - set(following(server)))
+    return f"the slot {lacking[0]} is not synchronized yet" if lacking else None

@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Pauses PgBouncer for a planned stop of the primary, and resumes it when there is a primary again.
+
+A pooler that fails holds up nothing: its clients then see the errors that they would see without
+it. The commands are those of the admin console in pgbouncer(1).
+"""
+
+import os
+
+import driver
+from driver import Failure, param
+from postgres import layout
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from postgres.client import Connection
+    from postgres.server import Server
+
+#: Seconds for the host, for an answer, and for running transactions to end.
+REACH, ANSWER, DRAIN = 0.25, 1, 3
+DEFAULT_PORT = "6432"
+
+
+def pools() -> "Iterator[tuple[str, str, str]]":
+    """The host, the port and the quoted database of each word HOST[:PORT]/DATABASE."""
+    for word in param("pgbouncer", "").replace(",", " ").split():
+        place, _, database = word.rpartition("/")
+        host, colon, port = place.rpartition(":")
+        if not colon or not port.isdigit():
+            host, port = place, DEFAULT_PORT
+        yield host.strip("[]"), port, '"' + database.replace('"', '""') + '"'
+
+
+def connect(host: str, port: str) -> "Connection":
+    from postgres.client import Connection
+
+    if not host:
+        raise Failure("param.pgbouncer needs the form HOST:PORT/DATABASE")
+    # PgBouncer refuses the options of the driver's other sessions.
+    place = {"host": host, "port": port, "user": "failoverd", "dbname": "pgbouncer", "options": ""}
+    return Connection("PgBouncer", ANSWER, REACH, **place)
+
+
+def pause() -> None:
+    """All poolers drain at the same time."""
+    from postgres.server import until
+
+    consoles = []
+    for host, port, database in pools():
+        try:
+            console = connect(host, port)
+            console.submit("PAUSE " + database)
+            consoles.append(console)
+        except Failure as failure:
+            driver.say(f"cannot pause the pool: {failure}")
+    if not until(lambda: all(console.is_ready(0) for console in consoles), DRAIN):
+        driver.say("transactions are still running in the pool: they will fail")
+
+
+def resume(server: "Server", is_new_primary: bool = False) -> "str | None":
+    """A new primary resumes all pools, and tries again with each status until that has worked.
+    Later it leaves them alone, because an administrator may have paused one. Returns a problem."""
+    mark, problem = server.beside(layout.POOL_PAUSED), None
+    if is_new_primary and param("pgbouncer"):
+        os.close(os.open(mark, os.O_CREAT, 0o600))
+    if not os.path.exists(mark):
+        return None
+    for host, port, database in pools():
+        try:
+            connect(host, port).query("RESUME " + database)
+        except Failure as failure:
+            if "is not paused" not in str(failure):
+                problem = f"the pool may be paused: {failure}"
+    if not problem:
+        os.unlink(mark)
+    return problem

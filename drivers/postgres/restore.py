@@ -1,0 +1,112 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Recovers a restored backup from the WAL archive: to become the role's data, or a replica.
+
+These are the only runs of the server with a restore_command. Throughout them the data has
+recovery.signal, so it has no id, and a run that is killed is simply repeated.
+"""
+
+import driver
+from driver import Failure
+from postgres import fetch, layout, replica, timelines
+from postgres.server import IN_PRODUCTION, SHUT_DOWN, Progress
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from postgres.server import Overrides, Server
+    from postgres.upstream import Primary
+
+#: Seconds.
+SHUTDOWN, NO_PROGRESS = 600, 20
+
+
+def recover(server: "Server", has_recovered: "Callable[[], bool]", more: "Overrides" = ()) -> None:
+    """Runs a replica until then, or until it makes no more progress, and shuts it down."""
+    progress = Progress(server.replay_mark)
+
+    def is_over() -> bool:
+        if progress.stalled_for() > NO_PROGRESS:
+            raise Failure("the server does not get on with its recovery")
+        return has_recovered()
+
+    try:
+        server.launch(is_over, {"update_process_title": "on", **dict(more)})
+    finally:
+        server.stop(SHUTDOWN)
+
+
+def restore_command(server: "Server") -> str:
+    if not (command := fetch.command(server)):
+        raise Failure("the restored data needs WAL from the archive: set restore_command")
+    return command
+
+
+def recover_to_target(server: "Server") -> None:
+    """Performs the recovery that the administrator has configured, without any clients."""
+    if server.has(layout.RESTORING) and not server.has(layout.RECOVERY):
+        if server.control()[1] in (IN_PRODUCTION, SHUT_DOWN):  # an earlier run got that far
+            driver.remove(server.file(layout.RESTORING))
+            return
+    driver.write(server.file(layout.RECOVERY), "")
+    wishes = (
+        each.get("recovery_target_timeline", "latest")
+        for each in (server.settings(), layout.read_settings(server.config))
+    )
+    more = {
+        "restore_command": restore_command(server),
+        # A backup from version 0.9.0 has `latest` in postgresql.auto.conf.
+        "recovery_target_timeline": next((wish for wish in wishes if wish != "latest"), "latest"),
+        "recovery_target_action": "promote",
+        "hot_standby": "off",
+        "listen_addresses": "",
+        "update_process_title": "on",
+        **server.recovery_target(),
+    }
+    driver.write(server.file(layout.RESTORING), "")
+    for name in (layout.ID, layout.SIGNAL, layout.TAGS, layout.ARCHIVED, layout.ARCHIVE_GAP):
+        driver.remove(server.file(name))
+
+    def read_mark() -> list[str]:
+        """The recovery ends with a checkpoint, during which only the bytes written change."""
+        return [server.replay_mark(), *server.of_process("checkpointer", "io").split()[3:4]]
+
+    progress = Progress(read_mark)
+
+    def is_over() -> bool:
+        progress.stalled_for()  # the daemon ends a recovery that is stuck
+        return server.is_ready()
+
+    try:
+        server.launch(is_over, more)
+    finally:
+        server.stop(SHUTDOWN)
+    driver.remove(server.file(layout.RESTORING))
+
+
+def catch_up(server: "Server", primary: "Primary") -> None:
+    """Makes a restored backup a replica. The timeline is named, so no other one is followed."""
+    tags = timelines.read_tags(server)
+    starts = timelines.parse_starts(timelines.read_starts(server))
+    if (
+        server.control()[0] != primary.system
+        or not tags.items() <= primary.tags.items()
+        or not set(starts) <= set(timelines.parse_starts(primary.starts))
+    ):
+        raise Failure(f"the backup is not from the history of {primary.node}")
+    more = {
+        "restore_command": restore_command(server),
+        "recovery_target_timeline": str(primary.timeline),
+    }
+    for name in (layout.RECOVERY, layout.SIGNAL):
+        driver.write(server.file(name), "")
+    primary.copy_history(1)
+    primary.claim_slot(anew=True)
+    server.configure({**replica.AS_REPLICA, **primary.receiver_settings()})
+    recover(server, server.is_streaming, more)
+    if timelines.ends(server) != primary.ends:
+        raise Failure(f"the archive has another timeline {primary.timeline}")
+    server.configure(replica.AS_REPLICA)
+    driver.write(server.file(layout.ID), primary.data_id + "\n")
+    for name in (layout.RESTORING, layout.RECOVERY):
+        driver.remove(server.file(name))

@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Gives a stopped copy its failover slots, so that it has them before it joins the in-sync set.
+
+PostgreSQL makes a synchronized slot last only after its consumer has advanced, which can take any
+time. A takeover before that would lose the slot. So the driver copies the slot's file, as Patroni
+does, and marks it as synchronized. PostgreSQL keeps it up to date from there, and invalidates it if
+the WAL removes a row that it needs.
+
+The layout is ReplicationSlotOnDisk of slot.c. A file with another version is left to PostgreSQL.
+"""
+
+import os
+import sys
+
+import driver
+from postgres import layout, timelines, wal
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from postgres.server import Server
+    from postgres.upstream import Primary
+
+KNOWN_VERSION, SIZE = 5, 200
+CHECKSUM, VERSION, RESTART_LSN = slice(4, 8), slice(8, 12), slice(96, 104)
+SYNCED, FAILOVER = 193, 194
+
+
+def checksum(state: "bytes | bytearray") -> bytes:
+    """CRC-32C, which Python's library lacks."""
+    value = 0xFFFFFFFF
+    for byte in state[CHECKSUM.stop :]:
+        value ^= byte
+        for _ in range(8):
+            value = value >> 1 ^ 0x82F63B78 * (value & 1)
+    return (value ^ 0xFFFFFFFF).to_bytes(4, sys.byteorder)
+
+
+def is_failover_slot(state: bytes) -> bool:
+    is_known = len(state) == SIZE and int.from_bytes(state[VERSION], sys.byteorder) == KNOWN_VERSION
+    return is_known and state[FAILOVER] == 1 and state[CHECKSUM] == checksum(state)
+
+
+def store_as_synchronized(directory: str, state: bytes) -> None:
+    """The server removes what ends in .tmp, and would not start with a directory without state."""
+    changed, temporary = bytearray(state), directory + ".tmp"
+    changed[SYNCED] = 1
+    changed[CHECKSUM] = checksum(changed)
+    os.makedirs(temporary, 0o700, exist_ok=True)
+    with open(temporary + "/state", "wb") as file:
+        file.write(changed)
+    driver.sync(temporary + "/state")
+    driver.sync(temporary)
+    if os.path.isdir(directory):
+        os.rename(temporary + "/state", directory + "/state")
+        os.rmdir(temporary)
+    else:
+        os.rename(temporary, directory)
+    driver.sync(directory)
+    driver.sync(os.path.dirname(directory))
+
+
+def convert_originals(server: "Server") -> None:
+    """For a former primary, whose own slots would stop the synchronization."""
+    for directory in layout.entries(server.file("pg_replslot")):
+        if not directory.endswith(".tmp") and os.path.exists(directory + "/state"):
+            with open(directory + "/state", "rb") as file:
+                state = file.read()
+            if is_failover_slot(state) and not state[SYNCED]:
+                store_as_synchronized(directory, state)
+
+
+def fetch_wal(server: "Server", primary: "Primary", position: int) -> bool:
+    """Returns whether the copy now has the WAL from that position up to its own."""
+    size = primary.segment_size
+    own = min(wal.segment_start(name, size) for name in timelines.segments(server))
+    for start in reversed(range(position - position % size, own, size)):
+        timeline = wal.timeline_of(start, size, primary.ends) or primary.timeline
+        name = "pg_wal/" + wal.segment_name(timeline, start, size)
+        driver.say(f"fetching {name} for a logical slot")
+        primary.download(name, server.file(name))
+        if not server.has(name):
+            return False
+    return True
+
+
+def copy_from(server: "Server", primary: "Primary") -> None:
+    """For a copy that was just rebuilt."""
+    if server.settings().get("wal_level") != "logical":
+        return
+    for (name,) in primary.sql.query(
+        "SELECT slot_name FROM pg_replication_slots WHERE plugin <> '' AND wal_status <> 'lost'"
+    ):
+        state = primary.read(f"pg_replslot/{name}/state")[0].encode(errors="surrogateescape")
+        position = int.from_bytes(state[RESTART_LSN], sys.byteorder)
+        if is_failover_slot(state) and position and fetch_wal(server, primary, position):
+            store_as_synchronized(server.file("pg_replslot/" + name), state)

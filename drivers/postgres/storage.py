@@ -1,0 +1,148 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Makes room for a new copy where no rename can exchange it: in a mount point, or with tablespaces.
+
+Nothing is kept inside these directories, because pg_rewind would delete it there.
+"""
+
+import errno
+import os
+import shutil
+import time
+
+import driver
+from driver import Failure, say
+from postgres import layout
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from postgres.server import Server
+
+
+def sync_tree(top: str) -> None:
+    """As pg_basebackup would, but not in silence."""
+    reported = time.monotonic()
+    for directory, _, names in os.walk(top, followlinks=True):
+        for path in (*(f"{directory}/{name}" for name in names), directory):
+            driver.sync(path)
+            if time.monotonic() > reported + 1:
+                reported = time.monotonic()
+                say(f"writing {path} to disk")
+
+
+def unused(stem: str) -> str:
+    """A name with the time in it."""
+    name = f"{stem}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
+    return next(name + "+" * n for n in range(100) if not os.path.lexists(name + "+" * n))
+
+
+def can_rename(path: str) -> bool:
+    """os.path.ismount misses a bind mount within one file system."""
+    mounts = (line.split()[4] for line in driver.read("/proc/self/mountinfo", "").splitlines())
+    return path.replace(" ", "\\040") not in mounts and os.access(os.path.dirname(path), os.W_OK)
+
+
+def tablespaces(data: str) -> dict[str, str]:
+    """The location of each link."""
+    links = filter(os.path.islink, layout.entries(data + "/pg_tblspc"))
+    return {link: os.readlink(link) for link in links}
+
+
+def delete(path: str) -> None:
+    if os.path.isdir(path) and not os.path.islink(path):
+        shutil.rmtree(path)
+    elif os.path.lexists(path):
+        os.unlink(path)
+
+
+def move_entry(source: str, target: str) -> None:
+    """The source is deleted only when the target is on disk."""
+    try:
+        os.rename(source, target)
+    except OSError as error:
+        if error.errno != errno.EXDEV:
+            raise
+        partial = target + ".partial"
+        if os.path.islink(source):
+            os.symlink(os.readlink(source), partial)
+        elif os.path.isdir(source):
+            sync_tree(shutil.copytree(source, partial, symlinks=True))
+        else:
+            driver.sync(shutil.copy2(source, partial))
+        os.rename(partial, target)
+    driver.sync(os.path.dirname(target))
+    delete(source)
+
+
+def size_of(top: str) -> int:
+    walk = os.walk(top)
+    return sum(os.lstat(f"{where}/{name}").st_size for where, _, names in walk for name in names)
+
+
+def keep_aside(server: "Server", locations: "Collection[str]") -> None:
+    """Moves the contents of the data directory and of these tablespaces away. Each run has a place
+    of its own, so nothing is overwritten, and the data counts as incomplete in the meantime."""
+    place = unused(server.stem() + ".kept")
+    suffix = place.removeprefix(server.stem())
+    targets = {
+        each: each + suffix if can_rename(each) else place + each.replace("/", "-")
+        for each in locations
+    }
+    moves = {
+        old: new for old, new in {**targets, server.data: place}.items() if layout.entries(old)
+    }
+    needed = sum(size_of(old) for old in moves if not can_rename(old))
+    if needed > shutil.disk_usage(os.path.dirname(place)).free:
+        raise Failure(f"{place} has no room for the earlier data: save it, and empty {server.data}")
+    driver.write(server.beside(layout.REWINDING), layout.MUST_KEEP)
+    for old, new in moves.items():
+        os.mkdir(new, 0o700)
+        driver.sync(os.path.dirname(new))
+        for path in layout.entries(old):
+            move_entry(path, f"{new}/{os.path.basename(path)}")
+        driver.sync(old)
+        for link, location in tablespaces(server.data).items():
+            if location == old:
+                os.unlink(link)
+                os.symlink(new, link)
+        say(f"the earlier data is kept in {new}")
+
+
+def discard(server: "Server", locations: "Collection[str]") -> None:
+    """Deletes the contents of the data directory and of these tablespaces."""
+    driver.write(server.beside(layout.REWINDING), "")
+    if os.path.islink(server.file("pg_wal")):
+        shutil.rmtree(os.path.realpath(server.file("pg_wal")), ignore_errors=True)
+    for directory in (*locations, server.data):
+        for path in layout.entries(directory):
+            delete(path)
+
+
+def check_location(server: "Server", location: str, version: str) -> None:
+    """pg_basebackup needs it empty, and what is not PostgreSQL's is not the driver's to move."""
+    layout.remove_lost_and_found(location)
+    try:
+        os.makedirs(location, 0o700, exist_ok=True)
+        driver.check_writable(location)
+    except (Failure, OSError) as error:
+        raise Failure(f"tablespace {location}: {error}") from None
+    if os.path.commonpath([os.path.realpath(location), server.data]) == server.data:
+        raise Failure(f"tablespace {location} is inside the data directory: move it")
+    for path in layout.entries(location):
+        if not os.path.basename(path).startswith(f"PG_{version}_"):
+            raise Failure(f"{path} is in the way of a tablespace: move it")
+
+
+def make_room(server: "Server", wanted: "Collection[str]", version: str, keep: bool) -> None:
+    """Empties the data directory, its tablespaces, and the locations in `wanted`. Files there that
+    the data does not refer to are kept, unless a killed copy has listed them in REWINDING."""
+    own = {each for each in tablespaces(server.data).values() if ".kept-" not in each}
+    for location in {*own, *wanted}:
+        check_location(server, location, version)
+    with driver.Heartbeat("making room for the new copy"):
+        if not keep:
+            begun = driver.read(server.beside(layout.REWINDING), "").splitlines()
+            discard(server, own | set(begun) & set(wanted))
+        keep_aside(server, {*own, *wanted})
+    driver.write(server.beside(layout.REWINDING), "\n".join(wanted))

@@ -1,0 +1,131 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The part of `status` that no takeover waits for: the archive, the slots and the configuration.
+
+It runs in no other verb, and in a resident driver only every few seconds. A problem makes the copy
+unready, and a warning is only shown.
+"""
+
+import os
+import time
+
+import driver
+from driver import Failure
+from postgres import archive, configuration, drift, layout, logical, pooler, unit, upstream
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from driver import Facts
+    from postgres.server import Server
+
+    #: Problems and warnings, the most important first. None stands for a check that has passed.
+    Findings = tuple[list["str | None"], list["str | None"]]
+
+#: Seconds between two rounds, without and with a problem; and for the primary's answer.
+PERIOD, PERIOD_UNREADY, ANSWER = 4, 0.5, 0.25
+#: A replica is not ready while it has more bytes to replay.
+REPLAY_LAG = 128 << 20
+
+
+class Upkeep:
+    def __init__(self, server: "Server") -> None:
+        self.server = server
+        self.primary: "upstream.Primary | None" = None
+        self.state: object = None
+        self.facts: Facts = {}
+        self.due = 0.0
+        self.unlogged: dict[str, tuple[int, bool]] = {}
+
+    def has_unlogged_tables(self) -> bool:
+        """Each has a file that ends in _init. Only directories that have changed are listed."""
+        spaces = [
+            version
+            for link in layout.entries(self.server.file("pg_tblspc"))
+            for version in layout.entries(link)
+            if os.path.basename(version).startswith("PG_")
+        ]
+        known, self.unlogged = self.unlogged, {}
+        for space in (self.server.file("base"), *spaces):
+            for path in layout.entries(space):
+                changed_at = os.stat(path).st_mtime_ns
+                if known.get(path, (0, False))[0] != changed_at:
+                    has_any = any(name.endswith("_init") for name in layout.entries(path))
+                    known[path] = changed_at, has_any
+                self.unlogged[path] = known[path]
+        return any(has_any for _, has_any in self.unlogged.values())
+
+    def cost_of_a_move(self) -> "str | None":
+        costs = ["empties unlogged tables"] if self.has_unlogged_tables() else []
+        if lost := logical.staying(self.server):
+            costs.append(f"loses the slot{'s' * (len(lost) > 1)} {', '.join(lost)}")
+        return "a move " + " and ".join(costs) if costs else None
+
+    def of_primary(self) -> "Findings":
+        server, self.primary = self.server, None
+        server.remove_lost_and_found()
+        problems = [pooler.resume(server), archive.tend_primary(server)]
+        own = drift.describe(server)
+        drift.publish(server, own)
+        configuration.publish(server)
+        logical.synchronize(server, own["slot"])
+        return problems, [self.cost_of_a_move(), drift.pending_restart(server, own)]
+
+    def ask_primary(self, node: str) -> "str | None":
+        """Stores the primary's description, and returns its horizon. None: it does not answer."""
+        try:
+            if not (self.primary and self.primary.node == node and self.primary.sql.is_idle()):
+                self.primary = upstream.Primary(self.server, node)
+                self.primary.sql.seconds = ANSWER
+            description, horizon, gap = self.primary.read(
+                layout.DESCRIPTION, layout.ARCHIVED, layout.ARCHIVE_GAP
+            )
+        except Failure:
+            self.primary = None
+            return None
+        driver.write(self.server.file(layout.DESCRIPTION), description)
+        archive.write_gap(self.server, gap.split())
+        # A primary that has published nothing yet may still have a backlog.
+        return horizon if description else None
+
+    def of_replica(self, facts: "Facts") -> "Findings":
+        server = self.server
+        is_streaming = facts.get("follows") and server.sql.holds(layout.IS_STREAMING)
+        horizon = self.ask_primary(str(facts["follows"])) if is_streaming else None
+        own, primary = drift.describe(server), drift.of_primary(server)
+        lag = int(str(facts["position"])) - int(str(facts["durable"]))
+        problems = [
+            *drift.differences(own, primary),
+            drift.pending_restart(server, own),
+            archive.tend_replica(server, horizon),
+            logical.tend_replica(server, primary["slot"]),
+            f"it has {lag >> 20} MB of WAL to replay" if lag > REPLAY_LAG else None,
+        ]
+        idle = [
+            f"the unused slot {name} keeps WAL" for name in logical.staying(server, "NOT active")
+        ]
+        return problems, [drift.surplus_rule(own, primary), *idle]
+
+    def run(self, facts: "Facts") -> "Facts":
+        try:
+            is_primary = facts["state"] == "primary"
+            problems, warnings = self.of_primary() if is_primary else self.of_replica(facts)
+        except Exception as error:  # a missing status would cause a failover
+            return {"ready": "no", "detail": f"a check has failed: {error}"}
+        finally:
+            if not driver.IS_RESIDENT:
+                self.primary = None
+        found = [*filter(None, problems)][:1] + [
+            *filter(None, [*warnings, unit.warning(self.server)])
+        ]
+        return {"ready": "no" if any(problems) else None, "detail": "; ".join(found) or None}
+
+    def findings(self, facts: "Facts", is_after_verb: bool) -> "Facts":
+        """The keys `ready` and `detail` for a primary or a replica with this status."""
+        now = time.monotonic()
+        if facts["state"] != self.state:
+            self.state, self.facts = facts["state"], {}
+        if is_after_verb:
+            self.due = now + PERIOD_UNREADY
+        elif now >= self.due:
+            self.facts = self.run(facts)
+            self.due = now + (PERIOD_UNREADY if self.facts.get("ready") else PERIOD)
+        return self.facts

@@ -1,0 +1,243 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The driver for PostgreSQL with a WAL archive and backups. A restore is the judge."""
+
+import pytest
+from postgresql_hosts import DEBIAN, SHARED
+from test_postgresql import (  # noqa: F401 (fixtures and marks)
+    both_ends,
+    churn,
+    diverge,
+    every_version,
+    make_hosts,
+    make_synchronous_replica,
+    only_debian,
+    pytestmark,
+    switch_over,
+)
+from test_postgresql_server import bring_up, restart
+from verbs import until
+
+ARCHIVE, BACKUP = f"{SHARED}/wal", f"{SHARED}/backup"
+#: As in PostgreSQL's manual, the command refuses a file that the archive has.
+SETTINGS = f"""
+archive_mode = on
+archive_command = 'test ! -f {ARCHIVE}/%f && cp %p {ARCHIVE}/%f'
+restore_command = 'cp {ARCHIVE}/%f %p'
+"""
+TRIAL = "/var/lib/postgresql/trial"
+
+
+@pytest.fixture(name="alpha")
+def make_archiving_primary(host):
+    alpha = host("alpha")
+    alpha.as_postgres(f"mkdir {ARCHIVE}")
+    alpha.configure(SETTINGS)
+    alpha.lead()
+    alpha.as_postgres(f"{alpha.bin}/pg_basebackup -h /run/postgresql -c fast -X none -D {BACKUP}")
+    return alpha
+
+
+def archive_all(primary):
+    primary.sql("SELECT pg_create_restore_point('end')", "SELECT pg_switch_wal()")
+
+    def is_done():
+        primary.status()
+        return not list(primary.path("pg_wal/archive_status").glob("*.ready"))
+
+    until(is_done, "the archiver")
+
+
+def restored_rows(host, settings="archive_mode = off"):
+    """Restores the backup beside the cluster, up to the end of the archive."""
+    host.path("/run/trial.conf").write_text(
+        f"{SETTINGS}\n{settings}\nport = 5433\nhot_standby = off\nshared_buffers = 2MB\n"
+        "unix_socket_directories = '/run/postgresql'\n"
+    )
+    host.as_postgres(f"""
+        rm -rf {TRIAL}; cp -a {BACKUP} {TRIAL}; cd {TRIAL}
+        mv standby.signal recovery.signal; rm postgresql.auto.conf
+        cp /run/trial.conf postgresql.conf; echo 'local all all peer' >pg_hba.conf
+        {host.bin}/pg_ctl -D . -l /var/log/postgresql/trial-log start""")
+    until(lambda: "ready" in host.path(TRIAL + "/postmaster.pid").read_text(), "the restore")
+    return host.as_postgres(f"""
+        {host.bin}/psql -XAt -h /run/postgresql -p 5433 -c 'SELECT n FROM t ORDER BY n' | xargs
+        {host.bin}/pg_ctl -sD {TRIAL} stop""")
+
+
+@every_version
+def test_a_power_cut_does_not_lead_onto_the_timeline_of_a_trial_restore(alpha):
+    archive_all(alpha)
+    assert restored_rows(alpha, "") == "1"
+    alpha.insert(2)
+    alpha.crash()
+    bring_up(alpha)
+    assert alpha.rows() == "1 2"
+    archive_all(alpha)
+    assert restored_rows(alpha) == "1 2"
+
+
+@both_ends
+def test_moves_and_restarts_skip_the_timelines_of_trial_restores(alpha, beta):
+    restored_rows(alpha, "")
+    switch_over(alpha, beta)
+    beta.insert(2)
+    archive_all(beta)
+    assert restored_rows(beta, "") == "1 2"
+    restart(beta, WAIT_FOR="alpha")
+    alpha.follow(beta)
+    beta.insert(3)
+    archive_all(beta)
+    assert restored_rows(beta) == "1 2 3"
+
+
+@only_debian
+def test_a_copy_on_a_foreign_timeline_has_no_position_and_is_not_promoted(alpha):
+    archive_all(alpha)
+    restored_rows(alpha, "")
+    alpha.insert(2)
+    alpha.crash()
+    alpha.as_postgres(f"""
+        cd {alpha.data}; rm postmaster.pid /run/postgresql/.s.*.lock
+        sed -i /^restore_command/d postgresql.auto.conf""")
+    alpha.start_by_hand()
+    assert "position" not in alpha.reaches("diverged")
+    assert alpha.attempt("promote") != 0 and "failoverd did not make" in alpha.output
+
+
+@both_ends
+@pytest.mark.parametrize("change", ["move", "loss", "rewind", "new copy"])
+def test_the_next_primary_archives_the_backlog(alpha, beta, change):
+    alpha.shell(f"chmod a-w {ARCHIVE}")
+    for _ in range(2):
+        churn(alpha, 3)
+        alpha.sql("SET synchronous_commit = remote_apply", "UPDATE t SET n = n")
+        beta.sql("CHECKPOINT")
+        facts, _ = alpha.status(), beta.status()
+    primary = beta
+    if change == "move":
+        switch_over(alpha, beta)
+    elif change == "rewind":
+        diverge(alpha, beta)
+        alpha.join(beta)
+        switch_over(beta, primary := alpha)
+    else:
+        if change == "new copy":
+            beta.shell(f"rm {beta.data}/failoverd.id")
+            beta.join(alpha)
+        alpha.crash()
+        beta.run("promote")
+    primary.insert(4)
+    alpha.shell(f"chmod u+w {ARCHIVE}")
+    archive_all(primary)
+    assert restored_rows(primary) == primary.rows()
+    assert facts["ready"] == "no" and "archiving fails" in facts["detail"]
+    assert "ready" not in primary.status()
+
+
+@only_debian
+def test_a_replica_keeps_only_what_is_not_archived(alpha, beta):
+    oldest = min(beta.path("pg_wal").glob("?" * 24))
+    churn(alpha)
+    archive_all(alpha)
+
+    def is_removed():
+        churn(alpha, 1)
+        alpha.status(), beta.status(), beta.sql("CHECKPOINT")
+        return not oldest.exists()
+
+    until(is_removed)
+
+
+@only_debian
+def test_a_backlog_beyond_the_slot_limit_is_reported_before_and_after_a_takeover(alpha, beta):
+    beta.sql("ALTER SYSTEM SET max_slot_wal_keep_size = '1MB'")
+    beta.reload()
+    alpha.shell(f"chmod a-w {ARCHIVE}")
+    churn(alpha)
+    until(lambda: beta.sql("CHECKPOINT") and "it lacks" in beta.status().get("detail", ""))
+    alpha.crash()
+    alpha.shell(f"chmod u+w {ARCHIVE}")
+    beta.run("promote")
+    archive_all(beta)
+    assert "take a new backup" in beta.status()["detail"]
+    alpha.shell(f"rm -r {alpha.data}")
+    alpha.join(beta)
+    switch_over(beta, alpha)
+    archive_all(alpha)
+    assert "take a new backup" in alpha.status()["detail"]
+    alpha.as_postgres(f"{alpha.bin}/pg_basebackup -c fast -D {BACKUP}2")
+    assert "ready" not in alpha.status()
+
+
+@both_ends
+def test_an_archive_that_does_not_answer_prevents_no_takeover(alpha, beta):
+    beta.configure("restore_command = 'sleep 1000'")
+    alpha.crash()
+    assert beta.run("promote")["state"] == "primary"
+    beta.insert(2)
+
+
+@both_ends
+@pytest.mark.parametrize("signal", ["recovery", "standby"])
+def test_a_point_in_time_restore_stops_at_its_target(alpha, beta, signal):
+    alpha.sql("INSERT INTO t VALUES (2)", "SELECT pg_create_restore_point('good')", "DROP TABLE t")
+    archive_all(alpha)
+    alpha.run("stop")
+    alpha.as_postgres(
+        f"rm -r {alpha.data}; cp -a {BACKUP} {alpha.data}; touch {alpha.data}/{signal}.signal"
+    )
+    alpha.configure("recovery_target_name = good")
+    assert "id" not in alpha.status()
+    alpha.variables["DATA_ID"] = beta.variables["DATA_ID"] = "00000002"
+    alpha.run("create")
+    bring_up(alpha)
+    alpha.insert(3)
+    beta.join(alpha)
+    archive_all(alpha)
+    assert beta.rows() == restored_rows(alpha) == "1 2 3"
+
+
+@both_ends
+@pytest.mark.parametrize("way", ["by hand", "parameter", "failing parameter"])
+def test_a_copy_is_made_from_a_backup(host, alpha, way):
+    alpha.insert(2)
+    churn(alpha)
+    archive_all(alpha)
+    restored_rows(alpha, "")
+    alpha.insert(3)
+    beta = host("beta")
+    if way == "by hand":
+        beta.as_postgres(f"cp -a {BACKUP} {beta.data}")
+    else:
+        beta.variables["PARAM_restore"] = f"cp -a {BACKUP}/. $PGDATA; test '{way}' = parameter"
+    assert (" kB (" in beta.join(alpha)) == (way == "failing parameter")
+    until(lambda: beta.rows() == "1 2 3")
+    assert not beta.kept()
+
+
+@pytest.mark.parametrize("version", [DEBIAN])
+def test_pgbackrest_makes_a_copy_and_restores_across_a_takeover(host):
+    alpha, beta = host("alpha"), host("beta")
+    tool = f"pgbackrest --config={SHARED}/pgbackrest.conf --stanza=db"
+    alpha.path(f"{SHARED}/pgbackrest.conf").write_text(
+        f"[global]\nrepo1-path={SHARED}/repo\nlock-path=/run/postgresql\nspool-path={SHARED}\n"
+        f"log-level-file=off\ncompress-type=none\nstart-fast=y\n[db]\npg1-path={alpha.data}\n"
+    )
+    alpha.configure(f"archive_mode = on\narchive_command = '{tool} archive-push %p'")
+    alpha.lead()
+    alpha.as_postgres(f"{tool} stanza-create; {tool} backup")
+    assert " kB (" not in beta.join(alpha, PARAM_restore=f"{tool} restore")
+    alpha.run("wait-for", WAIT_FOR="beta")
+    alpha.configure("archive_command = false")
+    alpha.insert(2)
+    churn(alpha)
+    alpha.insert(3)
+    alpha.crash()
+    beta.run("promote")
+    beta.sql("INSERT INTO t VALUES (4)", "SELECT pg_create_restore_point('good')", "DROP TABLE t")
+    beta.as_postgres(f"{tool} check")
+    beta.run("stop")
+    beta.as_postgres(f"{tool} restore --delta --type=name --target=good")
+    beta.run("create", DATA_ID="00000002")
+    bring_up(beta, DATA_ID="00000002")
+    assert beta.rows() == "1 2 3 4"

@@ -1,0 +1,204 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The driver for PostgreSQL with settings, logical slots, tablespaces and mount points."""
+
+import pytest
+from postgresql_hosts import ADDRESSES
+from test_postgresql import (  # noqa: F401 (fixtures and marks)
+    REWOUND,
+    V17,
+    both_ends,
+    diverge,
+    make_hosts,
+    make_primary,
+    make_synchronous_replica,
+    only_debian,
+    pytestmark,
+    switch_over,
+    wrap,
+)
+from test_postgresql_server import bring_up, restart
+from verbs import until
+
+RULE = "host postgres postgres samenet trust"
+
+
+def problem(primary, replica):
+    """Why the replica is not ready, after both have exchanged their news."""
+    primary.status()
+    facts = replica.status()
+    return facts["detail"] if facts.get("ready") == "no" else ""
+
+
+def restart_replica(replica, primary):
+    replica.run("stop")
+    replica.run("start")
+    replica.reaches("replica")
+    replica.follow(primary)
+    until(lambda: primary.has_reached(replica))
+
+
+@pytest.mark.ci
+@only_debian
+def test_only_the_first_copy_brings_the_settings_and_the_rules_along(host):
+    alpha, beta = host("alpha"), host("beta")
+    alpha.as_postgres(
+        f"cd {alpha.config}; echo {RULE} >>pg_hba.conf; echo work_mem = 7MB >conf.d/a.conf\n"
+        "mkdir empty; echo include_dir empty >>postgresql.conf"
+    )
+    beta.configure("cluster_name = second")
+    alpha.lead()
+    beta.join(alpha)
+    assert alpha.as_postgres(f"psql -XAth {ADDRESSES['beta']} -c 'SHOW work_mem'") == "7MB"
+    assert beta.sql("SHOW cluster_name") == "second" and not problem(alpha, beta)
+    beta.configure("work_mem = 9MB")
+    beta.shell(f"rm {beta.data}/failoverd.id")
+    beta.join(alpha)
+    assert beta.sql("SHOW work_mem") == "9MB"
+
+
+@both_ends
+def test_later_differences_make_a_replica_unready_until_they_are_mended(alpha, beta):
+    alpha.as_postgres(f"echo {RULE} >>{alpha.config}/pg_hba.conf")
+    assert "pg_hba.conf lacks" in problem(alpha, beta)
+    beta.as_postgres(f"echo {RULE} >>{beta.config}/pg_hba.conf")
+    assert not problem(alpha, beta)
+    beta.configure("wal_level = logical")
+    assert "wal_level waits for a restart" in problem(alpha, beta)
+    restart_replica(beta, alpha)
+    assert "wal_level is 'logical'" in problem(alpha, beta)
+    alpha.configure("wal_level = logical")
+    assert not problem(alpha, beta)
+    assert "waits for a restart" in alpha.status()["detail"] and "ready" not in alpha.status()
+
+
+@both_ends
+def test_the_primary_names_what_a_move_would_lose(alpha):
+    assert "detail" not in alpha.status()
+    alpha.configure("wal_level = logical")
+    restart(alpha)
+    alpha.sql(
+        "CREATE UNLOGGED TABLE u ()", "SELECT pg_create_logical_replication_slot('cdc', 'pgoutput')"
+    )
+    assert alpha.status()["detail"] == "a move empties unlogged tables and loses the slot cdc"
+
+
+@pytest.mark.parametrize("version", [V17, "18"])
+def test_a_subscriber_gets_every_commit_once_and_none_that_is_undone(host):
+    alpha, beta, subscriber = host("alpha"), host("beta"), host("Gamma-3")
+    alpha.configure("wal_level = logical")
+    alpha.as_postgres(f"echo {RULE} >>{alpha.config}/pg_hba.conf")
+    alpha.lead()
+    alpha.sql("CREATE PUBLICATION p FOR TABLE t")
+    beta.join(alpha)
+    alpha.run("wait-for", WAIT_FOR="beta")
+    subscriber.install()
+    subscriber.configure("wal_retrieve_retry_interval = 200ms\nwal_receiver_status_interval = 1s")
+    subscriber.start_by_hand()
+    subscriber.sql(
+        "CREATE TABLE t (n int)",
+        f"CREATE SUBSCRIPTION s CONNECTION 'host={ADDRESSES['alpha']},{ADDRESSES['beta']} "
+        "target_session_attrs=primary' PUBLICATION p WITH (failover)",
+    )
+    until(lambda: subscriber.rows() == "1")
+
+    def wait_ready(primary, replica):
+        advance = "SELECT pg_current_xact_id()", "SELECT pg_log_standby_snapshot()"
+        until(lambda: primary.sql(*advance) and not problem(primary, replica), "the slot")
+
+    wait_ready(alpha, beta)
+    for number, (old, new) in enumerate([(alpha, beta), (beta, alpha)], 4):
+        switch_over(old, new)
+        new.insert(number)
+        until(lambda: subscriber.rows() == new.rows(), "the subscriber")
+    diverge(alpha, beta)
+    until(lambda: subscriber.rows() == "1 3 4 5", "the subscriber")
+
+    # PostgreSQL alone would not make the slot of an absent consumer last on a rebuilt copy.
+    subscriber.sql("ALTER SUBSCRIPTION s DISABLE")
+    beta.sql("INSERT INTO t VALUES (6)", "SELECT pg_switch_wal()", "CHECKPOINT")
+    alpha.join(beta, MAY_REWIND="no")
+    beta.crash()
+    alpha.run("promote")
+    subscriber.sql("ALTER SUBSCRIPTION s ENABLE")
+    until(lambda: subscriber.rows() == "1 3 4 5 6", "the subscriber")
+
+
+def mount(host, path):
+    """A new file system, with the directory that mkfs leaves there."""
+    host.shell(f"""
+        mkdir -p {path}; mount -t tmpfs -o mode=755,uid=$(id -u postgres) none {path}
+        mkdir -m 700 {path}/lost+found""")
+
+
+@both_ends
+@pytest.mark.parametrize("space", ["/var/log/postgresql/space", "/mnt/space"])
+def test_a_tablespace_is_replicated_rewound_kept_aside_and_copied(alpha, beta, space):
+    for each in (alpha, beta) if space.startswith("/mnt") else ():
+        mount(each, space)
+    alpha.as_postgres(f"mkdir -p {space}")
+    alpha.run("wait-for")
+    alpha.sql(f"CREATE TABLESPACE space LOCATION '{space}'", "ALTER TABLE t SET TABLESPACE space")
+    if not space.startswith("/mnt"):
+        beta.reaches("stopped")
+    restart_replica(beta, alpha)
+    alpha.run("wait-for", WAIT_FOR="beta")
+    diverge(alpha, beta)
+    alpha.join(beta, MAY_REWIND="no")
+    beta.run("wait-for", WAIT_FOR="alpha")
+    diverge(beta, alpha)
+    assert REWOUND in beta.join(alpha)
+    until(lambda: beta.rows() == "1 3 3")
+    alpha.run("stop")
+    alpha.shell(f"rm -r {alpha.data} {space}/*; mv {alpha.data}.kept-*Z {alpha.data}")
+    alpha.run("start")
+    alpha.reaches("diverged")
+    assert alpha.rows() == "1 2"
+
+
+@only_debian
+def test_the_data_directory_can_be_a_mount_point_under_a_directory_of_root(host):
+    alpha, beta = host("alpha"), host("beta")
+    for each in alpha, beta:
+        each.data = each.variables["PARAM_data"] = "/mnt/disks/data"
+        each.variables["PARAM_initdb"] = "--no-sync --wal-segsize=1"
+        mount(each, each.data)
+    alpha.lead()
+    beta.join(alpha)
+    alpha.run("wait-for", WAIT_FOR="beta")
+    diverge(alpha, beta)
+    kept = alpha.join(beta, MAY_REWIND="no").partition("is kept in ")[2].split()[0]
+    until(lambda: alpha.rows() == "1 3")
+    alpha.run("stop")
+    alpha.variables["PARAM_data"] = kept
+    alpha.run("create")
+    bring_up(alpha)
+    assert alpha.rows() == "1 2"
+
+
+@only_debian
+def test_a_file_that_the_primary_cannot_read_costs_only_one_copy(host, alpha):
+    beta = host("beta")
+    alpha.shell(f"install -m 600 /dev/null {alpha.data}/notes")
+    for has_copied in True, False:
+        assert beta.attempt("rebuild", PRIMARY="alpha") != 0
+        assert "notes" in beta.output.splitlines()[-1]
+        assert ("checkpoint" in beta.output) == has_copied
+    alpha.shell(f"rm {alpha.data}/notes")
+    beta.join(alpha)
+
+
+@only_debian
+@pytest.mark.parametrize("is_put_back", [False, True])
+def test_a_copy_in_place_that_is_killed_is_discarded_but_kept_data_is_not(alpha, beta, is_put_back):
+    space = "/var/log/postgresql/space"
+    for each in alpha, beta:
+        each.as_postgres(f"mkdir {space}")
+    alpha.sql(f"CREATE TABLESPACE space LOCATION '{space}'", "ALTER TABLE t SET TABLESPACE space")
+    diverge(alpha, beta)
+    killer = wrap(alpha, "pg_basebackup", f'$real "$@"; rm -r {alpha.data}/*; kill -KILL $PPID')
+    assert alpha.attempt("rebuild", PRIMARY="beta", MAY_REWIND="no", **killer) < 0
+    until(lambda: not alpha.processes())
+    if is_put_back:
+        alpha.shell(f"rm -r {alpha.data} {space}/*; mv {alpha.data}.kept-* {alpha.data}")
+    alpha.join(beta)
+    assert len(alpha.kept()) == len(alpha.shell(f"ls -d {space}.kept-*").split()) == 1
