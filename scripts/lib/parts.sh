@@ -91,9 +91,11 @@ install_for() {
 	[[ " $* " != *" lint "* ]] || need_conda linters "${conda_linters[@]}"
 	[[ " $* " != *" stores "* ]] || need_conda object-stores "${conda_object_stores[@]}"
 	[[ " $* " != *" drivers "* || $set = ci ]] || need_conda valkey "${conda_valkey[@]}"
-	[[ ! " $* " =~ \ (drivers|services)\  || $set = ci ]] || for name in "${conda_postgresql[@]}"; do
-		need_conda "postgresql-${name%.*}" "postgresql=$name"
-	done
+	if [[ $set != ci && " $* " =~ \ (drivers|services)\  || $set = long && $* = *netns* ]]; then
+		for name in "${conda_postgresql[@]}"; do
+			need_conda "postgresql-${name%.*}" "postgresql=$name"
+		done
+	fi
 	[[ ! " $* " =~ \ (powershell|mixed)\  ]] || need_conda powershell "${conda_powershell[@]}"
 }
 

@@ -135,9 +135,9 @@ class Ledger:
         times = sorted(commit.acknowledged for commit in self._commits)
         return max(after - before for before, after in zip(times, times[1:]) if after > since)
 
-    def lost(self, address):
-        """The acknowledged commits that the server lacks."""
-        promised = self.commits()  # first, for more are written meanwhile
+    def lost(self, address, promised=None):
+        """The acknowledged commits that the server lacks, of all or of those in `promised`."""
+        promised = promised or self.commits()  # first, for more are written meanwhile
         present = {}
         for row in self.sql(
             address,

@@ -43,7 +43,8 @@ def installed_version():
 class PostgresCluster(Cluster):
     """`keys` are further keys of the replicated resource. Other arguments are those of Cluster."""
 
-    witness = "w1"
+    witness, version = "w1", None
+    resources = (RESOURCE, "db-ip")
 
     @staticmethod
     def why_impossible():
@@ -52,7 +53,7 @@ class PostgresCluster(Cluster):
         return None if installed_version() else "postgresql is not installed"
 
     def __init__(self, lab, keys=None, timing="lan", drivers=paths.DRIVERS, **wishes):
-        self.version = installed_version()
+        self.version = self.version or installed_version()
         drivers = install_drivers(drivers, lab.directory)
         self.resource = {
             "type": "replicated",
@@ -64,7 +65,7 @@ class PostgresCluster(Cluster):
         super().__init__(
             lab,
             timing=timing,
-            roles=[Role(ROLE, others=(RESOURCE, "db-ip"))],
+            roles=[Role(ROLE, others=self.resources)],
             sections={("resource", RESOURCE): self.resource, ("resource", "db-ip"): address},
             **wishes,
         )
@@ -118,8 +119,12 @@ class PostgresCluster(Cluster):
                 ),
             ],
         )
+        self._mount_more(member.name)
         if is_new:
             self._install(member.name)
+
+    def _mount_more(self, name):
+        """A subclass adds its own file systems here, at each boot of a node."""
 
     def _install(self, name):
         """Creates an empty database as the package does, but small, and open to the client."""

@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Real daemons with a PostgreSQL that has backups, a subscriber or PgBouncer."""
+
+import pytest
+
+from lab.campaign import KINDS, PROCESSES, Campaign, wishes
+from lab.cluster import CLIENT_INDEX
+from lab.manual import Manual
+from lab.postgresql import ADDRESS, PATIENCE, RESOURCE, ROLE, PostgresCluster
+from lab.production import ProductionCluster
+
+POOLER = f"10.77.0.{CLIENT_INDEX}"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("version", ["debian", "18"])
+def test_no_commit_is_lost_on_the_primary_at_the_subscriber_or_in_the_archive(make, version):
+    cluster = make(ProductionCluster, version=version).boot().seed()
+    cluster.begin_work()
+    kinds = [kind for kind in KINDS if kind not in PROCESSES] + ["reload"]
+    Campaign(cluster, cluster.ledger, ROLE, ADDRESS).run(*wishes(60), kinds)
+    promised = cluster.ledger.commits()
+    assert cluster.lost_at_subscriber(promised) == []
+    assert cluster.lost_in_restore(promised) == []
+
+
+class PooledCluster(PostgresCluster):
+    resources = ("db-ip", RESOURCE)
+
+
+def test_no_transaction_fails_in_twenty_moves_behind_pgbouncer(make):
+    cluster = make(PooledCluster, keys={"param.pgbouncer": f"{POOLER}:5432/postgres"}).boot()
+    recipe = Manual("failoverd-postgresql.7").block("[databases]")
+    config, users = (cluster.lab.directory / name for name in ("pgbouncer.ini", "users"))
+    users.write_text('"postgres" ""\n"failoverd" ""\n')
+    config.write_text(
+        recipe.replace("app = host=10.0.0.100", f"postgres = host={ADDRESS}")
+        + f"listen_addr = *\nlisten_port = 5432\nunix_socket_dir =\nauth_type = trust\n"
+        f"auth_file = {users}\n"
+    )
+    pooler = cluster.client.start("pgbouncer", ["/usr/sbin/pgbouncer", "-u", "postgres", config])
+    cluster.seed()
+    pgbench = ["env", "PGDATABASE=postgres", "pgbench", "-h", POOLER, "-U", "postgres"]
+    code, text = cluster.client.run([*pgbench, "-iq"])
+    assert code == 0, text + pooler.text()
+    load = cluster.client.start("pgbench", [*pgbench, "-n", "-c4", "-R100", "-T3600"])
+
+    def transactions():
+        assert load.is_running() and "error" not in load.text(), load.text()
+        return int(cluster.ledger.sql(POOLER, "SELECT count(*) FROM pgbench_history")[0])
+
+    for target in ("beta", "alpha") * 10:
+        cluster.must("w1", "move", ROLE, target, "--wait", timeout=PATIENCE)
+        assert cluster.wait_in_sync() == target
+        before = transactions()
+        cluster.wait_for(lambda: transactions() > before + 10, "pgbench continues", PATIENCE)
