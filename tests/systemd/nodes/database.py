@@ -116,6 +116,7 @@ class DatabaseMachines(UnitCluster):
             f"\n== {file.name} of {name}\n{file.read_text(errors='replace')}"
             for name in self.nodes
             for file in self.upper(name).glob("var/log/postgresql/*")
+            if file.is_file()  # a deleted file is a device in the upper layer
         )
 
 
