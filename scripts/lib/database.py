@@ -3,7 +3,8 @@
 with Patroni, on the same machines with the same PostgreSQL and the same client.
 
 The client has a connection to each node, and tries a commit on it every 10 ms. So neither an
-address nor a proxy is part of the figures.
+address nor a proxy is part of the figures. The cost at rest is measured before the client starts,
+and leaves out Patroni's etcd.
 """
 
 import contextlib
@@ -13,7 +14,7 @@ import statistics
 import subprocess
 import sys
 
-from measure import ROOT, median_and_worst
+from measure import ROOT, Row, median_and_worst
 
 from lab import Lab, LabError, boottime
 from lab.ledger import TRUST
@@ -30,22 +31,34 @@ SPREAD_S = 1
 #: Commits may still pass just after a fault, and stall again just after the first one.
 AFTER_S = 0.5
 PEER_UNITS = ("etcd.service", "patroni.service")
+#: An autovacuum worker would count as a new process.
+SETTINGS = {"shared_buffers": "128MB", "autovacuum_naptime": "1h"}
+#: The daemon asks more often for some seconds after a change.
+SETTLE_S, REST_S = 10, 30
+SCALE, RATE, LOAD_S = 20, 500, 5
 #: The least values that Patroni's "Dynamic Configuration Settings" allow.
 PATRONI = {
     "ttl": 20,
     "loop_wait": 1,
     "retry_timeout": 3,
     "synchronous_mode": True,
-    "postgresql": {"use_pg_rewind": True, "parameters": {"shared_buffers": "16MB"}},
+    "postgresql": {"use_pg_rewind": True, "parameters": SETTINGS},
 }
 
 
 class Failoverd(DatabaseCluster):
+    units = "*failoverd*"
+
     def begin(self):
         for name in self.members:
             for unit in PEER_UNITS:
                 self.mask(name, unit)
-        self.boot().seed(**WRITERS)
+            write(
+                self.upper(name),
+                f"etc/postgresql/{self.layers.version}/main/conf.d/measure.conf",
+                "".join(f"{key} = {value}\n" for key, value in SETTINGS.items()),
+            )
+        self.boot().must("alpha", "seed", ROLE, "alpha")
 
     def switch_over(self, primary, standby):
         self.must(primary, "move", ROLE, standby)
@@ -53,6 +66,8 @@ class Failoverd(DatabaseCluster):
 
 class Patroni(DatabaseMachines):
     """The third machine has the third member of etcd."""
+
+    units = "patroni.service"
 
     def begin(self):
         for name in self.members:
@@ -62,9 +77,6 @@ class Patroni(DatabaseMachines):
             self.mask(name, "postgresql@.service")
             write(self.upper(name), "etc/patroni/config.yml", json.dumps(self._patroni(name)))
         self.start(*self.members)
-        self.ledger.start(
-            self.address(self.wait_in_sync()), map(self.address, self.nodes), **WRITERS
-        )
 
     def _wait_booted(self, name):
         pass
@@ -174,6 +186,7 @@ def lose_standby(cluster, primary, standby):
     return primary, standby
 
 
+LOADED = "switchover under pgbench"
 FAULTS = {"switchover": switch_over, "power cut": lose_primary, "standby lost": lose_standby}
 
 
@@ -192,17 +205,62 @@ def silence_ms(cluster, fault):
     return 1000 * silence
 
 
+def cost_at_rest(cluster):
+    """The milliseconds of processor time in a minute, as the mean of the nodes, and the number of
+    processes that they have started."""
+    machines = [cluster.containers[name] for name in cluster.nodes]
+
+    def counters():
+        return (
+            statistics.mean(each.processor_seconds(cluster.units) for each in machines),
+            sum(int(each.must("cat", "/proc/sys/kernel/ns_last_pid")) for each in machines),
+        )
+
+    cluster.pass_time(SETTLE_S)
+    before = counters()
+    cluster.pass_time(REST_S)
+    seconds, pids = (after - earlier for after, earlier in zip(counters(), before))
+    return 60000 * seconds / REST_S, pids - len(machines)  # cat(1) is a process, too
+
+
+def pgbench(cluster, *options):
+    address = cluster.address(cluster.wait_in_sync())
+    words = ["pgbench", "-h", address, "-U", "postgres", *options, "postgres"]
+    return cluster.client.start("pgbench", words)
+
+
+def loaded_silence_ms(cluster):
+    """pgbench writes until the switchover ends its connections."""
+    load = pgbench(cluster, "-n", "-c8", f"-R{RATE}", "-T600")
+    cluster.pass_time(LOAD_S)
+    if not load.is_running():
+        raise LabError(load.text())
+    return silence_ms(cluster, switch_over)
+
+
 def measure(make, runs):
-    """For each fault its silences, and the lease."""
+    """For each fault its silences, the cost at rest, and the lease."""
     with Lab() as lab, contextlib.closing(make(lab)) as cluster:
         cluster.begin()
+        primary = cluster.address(cluster.wait_in_sync())
+        cost = cost_at_rest(cluster)
+        cluster.ledger.start(primary, map(cluster.address, cluster.nodes), **WRITERS)
         times = {
             name: [silence_ms(cluster, fault) for _ in range(runs)]
             for name, fault in FAULTS.items()
         }
+        pgbench(cluster, "-iq", f"-s{SCALE}").wait_end(300)
+        times[LOADED] = [loaded_silence_ms(cluster) for _ in range(runs)]
         if found := cluster.ledger.violations(cluster.address(cluster.wait_in_sync())):
             raise LabError(f"what must never happen: {found}")
-    return times, 1000 * cluster.lease
+    return times, cost, 1000 * cluster.lease
+
+
+def cost_rows(who, cost, bounds=(None, None)):
+    return [
+        Row(f"{who}, processor time at rest", cost[0], "ms/min", bounds[0]),
+        Row(f"{who}, new processes in {REST_S} s", cost[1], "", bounds[1]),
+    ]
 
 
 def measure_database(options):
@@ -216,14 +274,16 @@ def measure_database(options):
             timing: measure(lambda lab: Failoverd(lab, layers, timing=timing), options.runs or RUNS)
             for timing in ("lan", "fast")
         }
-        peer, _ = measure(lambda lab: Patroni(lab, layers), options.runs or PEER_RUNS)
-    rows = [
+        peer, peer_cost, _ = measure(lambda lab: Patroni(lab, layers), options.runs or PEER_RUNS)
+    rows = cost_rows("Patroni", peer_cost) + [
         row
         for name, times in peer.items()
         for row in median_and_worst(f"Patroni, {name}", times, "ms")
     ]
-    for timing, (found, lease) in own.items():
-        shares = {"switchover": 4, "power cut": {"lan": 6, "fast": 20}[timing]}
+    for timing, (found, cost, lease) in own.items():
+        most = round(peer_cost[0] * 2 / 3) if timing == "lan" else None
+        rows += cost_rows(f"failoverd, {timing}", cost, (most, 0))
+        shares = {"switchover": 5, LOADED: 5, "power cut": {"lan": 6, "fast": 20}[timing]}
         for name, times in found.items():
             bounds = (
                 [round(statistics.median(peer[name]) / shares[name])]

@@ -173,6 +173,11 @@ class Container:
         ]
         return [process for process in found if process is not None]
 
+    def processor_seconds(self, pattern):
+        """What the units and slices that match the pattern have used since they started."""
+        places = (self._control_group() / "payload/system.slice").glob(pattern)
+        return sum(int(read(place / "cpu.stat").split()[1]) for place in places) / 1e6
+
     def _write_group(self, file, text):
         (self._control_group() / file).write_text(text)
 
