@@ -308,6 +308,24 @@ static bool follows_another(const struct subject *on, struct evidence *evidence)
 	return is_first(on) && role_of(on)->with != 0;
 }
 
+/* A resource without `needs` stops after all that follow it in the role. */
+static bool loses_address_before_pause(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct config_role *role = &config->roles[on->a->index];
+	const struct config_resource *data = &config->resources[on->b->index];
+	if (!is_first(on) || data->has_needs ||
+	    option_find(&data->parameters, "pgbouncer", "")[0] == '\0')
+		return false;
+	for (int i = 0; i < role->resource_count; i++) {
+		if (config->resources[role->resources[i]].type != RESOURCE_VIP)
+			continue;
+		evidence_add(evidence, 'x', config->resources[role->resources[i]].name);
+		return i > place_of(on);
+	}
+	return false;
+}
+
 const struct rule replicated_rules[] = {
     {RULE_ERROR, needs_more_than_it_keeps, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "min_copies"}, {SECTION_RESOURCE, "copies"}},
@@ -356,6 +374,10 @@ const struct rule replicated_rules[] = {
      .keys = {{SECTION_ROLE, "no_quorum"}, {SECTION_ROLE, "resources"}},
      .sentence = "{b} is replicated, so {a} cannot have no_quorum = hold: only a majority knows "
                  "which copies are current"},
+    {RULE_ERROR, loses_address_before_pause, .a = IN_ROLE, .b = IN_RESOURCE,
+     .keys = {{SECTION_ROLE, "resources"}},
+     .sentence = "{a}: a move would remove the address '{x}' before {b} has paused PgBouncer; "
+                 "list '{x}' first"},
     {RULE_WARNING, follows_another, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "resources"}},
      .sentence = "{a} is down while '{x}' is on a node whose copy of {b} is not in sync; rather "
