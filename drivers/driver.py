@@ -75,6 +75,11 @@ def may_rewind() -> bool:
     return variable("MAY_REWIND") == "yes"
 
 
+def is_requested() -> bool:
+    """Whether an operator has asked for this verb. A rebuild then trusts nothing of the copy."""
+    return variable("REASON") == "command"
+
+
 def hmac_sha256(key: bytes, message: bytes) -> bytes:
     """RFC 2104. The module `hmac` would load and set up OpenSSL in every verb of a takeover."""
     try:

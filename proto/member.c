@@ -27,6 +27,7 @@
 #include "proto/policy/candidacy.h"
 #include "proto/policy/client_path.h"
 #include "proto/policy/command.h"
+#include "proto/policy/copy_command.h"
 #include "proto/policy/election.h"
 #include "proto/policy/fitness.h"
 #include "proto/policy/maintenance.h"
@@ -284,6 +285,7 @@ static void hear_of_host(struct step *step, const struct event *event)
 	if (event->kind == EVENT_FITNESS) {
 		fitness(step, event);
 	} else if (event->kind == EVENT_COPY) {
+		copy_command_hear(step, event->as.copy.role, event->as.copy.status);
 		in_sync_hear(step, event->as.copy.role, event->as.copy.status);
 	} else if (event->kind == EVENT_PENALTY) {
 		penalty_hear(step, event);

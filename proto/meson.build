@@ -44,6 +44,7 @@ proto_sources = files(
   'policy/candidacy.c',
   'policy/client_path.c',
   'policy/command.c',
+  'policy/copy_command.c',
   'policy/election.c',
   'policy/failback.c',
   'policy/fitness.c',

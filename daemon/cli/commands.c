@@ -24,7 +24,7 @@ extern const struct subcommand command_status, command_why, command_history, com
     command_service_install, command_service_uninstall, command_service_start, command_service_stop,
     command_service_fix, command_certificate, command_unit, command_dns, command_probe, command_spn,
     command_reserve_ports, command_health_port, command_witness_store, command_directory,
-    command_seed, command_reload_for_signal;
+    command_seed, command_rebuild, command_reload_for_signal;
 
 enum { NAME_WIDTH = 14, CONFIG_BYTES_MAX = 256 * 1024 };
 
@@ -118,7 +118,7 @@ static const struct subcommand *const table[] = {
     &command_init, &command_invite, &command_join, &command_keygen, &key, &witness, &import,
     &config, &command_reload, &command_seed, &command_run, &command_web, &service,
     &(const struct subcommand){.summary = "Repair"},
-    &command_force_quorum, &command_cleanup, &command_bundle, &command_replay,
+    &command_rebuild, &command_force_quorum, &command_cleanup, &command_bundle, &command_replay,
     &command_check_driver, &version_command, &help_command, &internal, NULL};
 /* clang-format on */
 static const struct subcommand root = {.children = table};

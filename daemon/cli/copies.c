@@ -20,9 +20,10 @@ enum {
 	REPEAT_MS = 2000,
 	/* Without --timeout, for a request whose copy gets on. */
 	PATIENCE_MS = 10 * 60 * 1000,
+	REBUILD_PATIENCE_MS = 24 * 3600 * 1000,
 };
 
-static bool is_well(const cJSON *copy)
+bool copy_is_well(const cJSON *copy)
 {
 	return json_string(copy, "reason", NULL) == NULL &&
 	       (copy_is_in_sync(copy) || json_equals(copy, "state", "following"));
@@ -53,7 +54,7 @@ static void print_row(const cJSON *role, const struct paint *paint)
 		text_append(line, sizeof line, "%s%s %.*s", line[0] != '\0' ? "; " : "",
 		            json_string(copy, "member", "?"),
 		            (int)(end != NULL ? (size_t)(end - text) : strlen(text)), text);
-		are_well &= is_well(copy);
+		are_well &= copy_is_well(copy);
 	}
 	paint_cell(paint, PAINT_PLAIN, json_string(role, "name", "?"), NAME_WIDTH);
 	paint_rest(paint, are_well ? PAINT_PLAIN : PAINT_WARN, line, NAME_WIDTH + 1);
@@ -87,7 +88,7 @@ void copies_print(const cJSON *role, const struct paint *paint)
 	{
 		paint_text(paint, "  ");
 		paint_cell(paint, PAINT_PLAIN, json_string(copy, "member", "?"), NAME_WIDTH);
-		paint_rest(paint, is_well(copy) ? PAINT_GOOD : PAINT_WARN,
+		paint_rest(paint, copy_is_well(copy) ? PAINT_GOOD : PAINT_WARN,
 		           json_string(copy, "text", "?"), NAME_WIDTH + 3);
 	}
 }
@@ -143,12 +144,14 @@ static void print_progress(const char *before, const cJSON *copy, struct copy_sh
 void copy_request_make(struct copy_request *request, const struct options *options,
                        const char *action, const char *role, const char *node)
 {
+	const int patience = strcmp(action, "rebuild") == 0 ? REBUILD_PATIENCE_MS : PATIENCE_MS;
+
 	*request = (struct copy_request){
 	    .options = options,
 	    .request = {.action = action,
 	                .role = role,
 	                .node = node,
-	                .limit = options->has_timeout ? options->timeout : span_ms(PATIENCE_MS)},
+	                .limit = options->has_timeout ? options->timeout : span_ms(patience)},
 	    .stuck_at = instant_plus(platform_now(), options->timeout)};
 }
 
@@ -166,7 +169,8 @@ static enum code look_at_target(struct copy_request *request, struct error *erro
 		print_progress("waiting for ", copy, &request->shown);
 	if (json_is(json_get(status, "quorum"), "seen") &&
 	    !json_equals(copy, "reason", "unreachable") &&
-	    !json_equals(copy, "reason", "disconnected"))
+	    (!json_equals(copy, "reason", "disconnected") ||
+	     json_equals(copy, "state", "rebuilding")))
 		request->stuck_at = instant_plus(platform_now(), options->timeout);
 	else if (code == CODE_OK && instant_reached(platform_now(), request->stuck_at))
 		code = error_set(error, CODE_DENIED, "gave up waiting for %s, whose copy is %s",
@@ -202,20 +206,19 @@ static void print_driver_failure(const struct options *options, const char *role
 		const char *detail = json_string(
 		    copy_on(json_named(json_get(status, "roles"), role), node), "detail", NULL);
 
-		if (detail != NULL || is_over)
+		is_over |= detail != NULL && strstr(detail, " failed: ") != NULL;
+		if (is_over)
 			(void)command_fail(options, "%s",
 			                   detail != NULL ? detail : "see the log there");
-		is_over |= detail != NULL;
 		cJSON_Delete(status);
 	}
 }
 
-enum exit_code copies_command(const struct options *options, const char *action, const char *role,
-                              const char *node)
+enum exit_code copies_fetch(const struct options *options, const char *action, const char *role,
+                            const char *node, cJSON **answer)
 {
 	struct copy_request request;
 	struct client *client = NULL;
-	cJSON *answer = NULL;
 	struct error error;
 	enum code code = client_open(&client, options->run_dir, options->timeout, &error);
 
@@ -223,14 +226,30 @@ enum exit_code copies_command(const struct options *options, const char *action,
 	if (code == CODE_OK)
 		code = client_send(client, &request.request, &error);
 	if (code == CODE_OK)
-		code = copy_request_receive(&request, client, &answer, &error);
+		code = copy_request_receive(&request, client, answer, &error);
 	client_close(client);
-	const enum exit_code result = code == CODE_OK
-	                                  ? client_print(options->command->name, answer)
-	                                  : client_failed(options->command->name, &error);
+	return code == CODE_OK ? EXIT_DONE : client_failed(options->command->name, &error);
+}
 
+enum exit_code copies_print_answer(const struct options *options, const cJSON *answer,
+                                   const char *role, const char *node)
+{
+	const enum exit_code result = client_print(options->command->name, answer);
+
+	(void)fflush(stdout);
 	if (json_equals(answer, "verdict", "failed"))
 		print_driver_failure(options, role, node);
+	return result;
+}
+
+enum exit_code copies_command(const struct options *options, const char *action, const char *role,
+                              const char *node)
+{
+	cJSON *answer = NULL;
+	enum exit_code result = copies_fetch(options, action, role, node, &answer);
+
+	if (result == EXIT_DONE)
+		result = copies_print_answer(options, answer, role, node);
 	cJSON_Delete(answer);
 	return result;
 }
@@ -243,18 +262,17 @@ static bool is_complete(const cJSON *role, const char *node)
 
 	return json_equals(role, "phase", "up") && !json_is(replication, "writes_wait") &&
 	       json_double(replication, "in_sync") >= json_double(replication, "wanted") &&
-	       (node == NULL || is_well(copy_on(role, node)));
+	       (node == NULL || copy_is_well(copy_on(role, node)));
 }
 
-/* A large copy may take hours. */
-/* A rebuild that has failed is only waiting for its next attempt. */
+/* A large copy may take hours. A rebuild that has failed is only waiting for its next attempt. */
 static bool is_copying(const cJSON *copy)
 {
 	static const char failure[] = "rebuild failed";
 
 	if (json_equals(copy, "state", "rebuilding"))
 		return strncmp(json_string(copy, "detail", ""), failure, strlen(failure)) != 0;
-	return json_equals(copy, "state", "catching-up");
+	return json_equals(copy, "state", "catching-up") || json_equals(copy, "reason", "starting");
 }
 
 enum exit_code copies_await(const struct options *options, const char *name, const char *node)

@@ -11,6 +11,9 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/paint.h"
 
+/* Whether the copy is the primary, or a replica that keeps up with it. Accepts NULL. */
+bool copy_is_well(const cJSON *copy);
+
 /* A table with a line for each role that has copies, and how many lines that is. */
 void copies_print_overview(const cJSON *status, const struct paint *paint);
 int copies_overview_rows(const cJSON *status);
@@ -41,7 +44,14 @@ void copy_request_make(struct copy_request *request, const struct options *optio
  * it has given up. The daemon withdraws the request when the client closes. */
 enum code copy_request_receive(struct copy_request *request, struct client *client, cJSON **answer,
                                struct error *error);
-/* Both, as client_command. */
+/* Makes a request and waits for its answer, which the caller frees. Any result but EXIT_DONE means
+ * that there is no answer, and follows a message. */
+enum exit_code copies_fetch(const struct options *options, const char *action, const char *role,
+                            const char *node, cJSON **answer);
+/* Prints that answer, and the driver's reason for a failure. */
+enum exit_code copies_print_answer(const struct options *options, const cJSON *answer,
+                                   const char *role, const char *node);
+/* Does both. */
 enum exit_code copies_command(const struct options *options, const char *action, const char *role,
                               const char *node);
 

@@ -4,9 +4,15 @@
  */
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/commands.h"
+#include "daemon/cli/restart_copies.h"
 
 static const struct cli_option reload_option = {.name = "--reload",
                                                 .help = "only have the resource reread its files"};
+
+static const struct cli_option all_copies_option = {
+    .name = "--all-copies", .help = "restart all copies of replicated data, one at a time"};
+static const struct cli_option copy_option = {
+    .name = "--copy", .value = "NODE", .help = "act only on the copy of the data on this node"};
 
 /* The time-outs of the resources end a restart, and so does the loss of the owner. */
 static const struct cli_option timeout_option = {.name = "--timeout",
@@ -15,16 +21,47 @@ static const struct cli_option timeout_option = {.name = "--timeout",
                                                  .fallback = "1h",
                                                  .check = option_check_limit};
 
+static bool names_copies(const struct options *options)
+{
+	return option_is_set(options, &all_copies_option) || option_is_set(options, &copy_option);
+}
+
+/* `role` is NULL unless the command is about the copies of its replicated data. */
+static enum exit_code restart(const struct options *options, const cJSON *role)
+{
+	const char *node = option_text(options, &copy_option);
+	const struct control_request request = {.action = "restart",
+	                                        .role = options->operands[0],
+	                                        .limit = options->timeout,
+	                                        .reloads = option_is_set(options, &reload_option)};
+
+	if (role == NULL && names_copies(options))
+		return command_fail(options, "%s is no role or resource with replicated data",
+		                    request.role);
+	if (role == NULL)
+		return client_request(options, &request);
+	if (request.reloads)
+		return reload_copies(options, role, node);
+	return node != NULL ? restart_copy(options, role, node) : restart_all_copies(options, role);
+}
+
 static enum exit_code run_restart(const struct options *options)
 {
 	struct options own = *options;
+	enum exit_code result = EXIT_DONE;
+	cJSON *status = NULL;
 
 	own.timeout = option_span(options, &timeout_option);
-	const struct control_request request = {.action = "restart",
-	                                        .role = options->operands[0],
-	                                        .limit = own.timeout,
-	                                        .reloads = option_is_set(options, &reload_option)};
-	return client_request(&own, &request);
+	own.has_timeout = option_is_set(options, &timeout_option);
+	if (option_is_set(options, &all_copies_option) && option_is_set(options, &copy_option))
+		return command_misused(options, "give either --copy or --all-copies");
+	if (names_copies(options) || option_is_set(options, &reload_option))
+		result = client_status(&own, &status);
+	if (result == EXIT_DONE)
+		result = restart(&own, restart_find_replicated(status, options->operands[0],
+		                                               names_copies(options)));
+	cJSON_Delete(status);
+	return result;
 }
 
 const struct subcommand command_restart = {
@@ -32,9 +69,9 @@ const struct subcommand command_restart = {
     .operands = "ROLE|RESOURCE",
     .least = 1,
     .most = 1,
-    .options = {&reload_option, &option_run_dir, &timeout_option},
+    .options = {&reload_option, &all_copies_option, &copy_option, &option_run_dir, &timeout_option},
     .run = run_restart,
     .summary = "restart a role or a resource on the node where it runs",
     .details = "Dependent resources stop before it and start after it. Succeeds when all are up "
-	       "again.",
+	       "again. For a replicated resource, --reload acts on all copies.",
 };

@@ -30,6 +30,8 @@ static const char *command_of(const char *action)
 	    {"arm", "maintenance --cluster --end"},
 	    {"pause", "drain"},
 	    {"reload-binary", "reload"},
+	    {"reload-copy", "restart --reload"},
+	    {"restart-copy", "restart"},
 	    {"reseed", "move --accept-data-loss"},
 	};
 	for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++)

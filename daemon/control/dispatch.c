@@ -207,6 +207,8 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 	if (target != NO_MEMBER)
 		(void)cJSON_AddStringToObject(json, "target", setup->members[target].name);
 	(void)cJSON_AddStringToObject(json, done ? "text" : "error", text);
+	if (about->kind == REQUEST_RESTART_COPY && done)
+		(void)cJSON_AddBoolToObject(json, "pending_restart", answer->detail != 0);
 	if (verdict_passes(answer))
 		(void)cJSON_AddBoolToObject(json, "passes", true);
 	/* The starting point of the move, so that the client ignores earlier changes. */
@@ -265,7 +267,7 @@ static bool find_removed(const struct dispatcher *dispatcher, const char *name,
 }
 
 /* No member would answer these. */
-static bool may_seed(const struct call *call, const struct answer_about *about)
+static bool has_copy(const struct call *call, const struct answer_about *about)
 {
 	const struct setup_role *role = &call->setup->roles[about->role];
 
@@ -297,7 +299,7 @@ static void submit_command(struct dispatcher *dispatcher, const struct call *cal
 		if (about.target == NO_MEMBER)
 			return;
 	}
-	if (request_is_seed(kind) && !may_seed(call, &about))
+	if ((request_is_seed(kind) || request_is_for_copy(kind)) && !has_copy(call, &about))
 		return;
 	if (about.kind == REQUEST_CLEAR && !is_removed) {
 		const struct status_sources sources = call_sources(call);
@@ -376,6 +378,7 @@ static void note_refused_reload(struct dispatcher *dispatcher, const struct call
 /* --- the table */
 
 enum { NEEDS_ADMIN = 1, NEEDS_ROLE = 2, NEEDS_NODE = 4 };
+enum { NEEDS_COPY = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE };
 
 /* Each has one of `handle` and `keep`, or else is a command of the given kind. */
 static const struct route {
@@ -415,6 +418,9 @@ static const struct route {
     {.name = "resume", .needs = NEEDS_ADMIN | NEEDS_NODE, .kind = REQUEST_RESUME},
     {.name = "clear", .needs = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE, .kind = REQUEST_CLEAR},
     {.name = "restart", .needs = NEEDS_ADMIN | NEEDS_ROLE, .keep = submit_restart},
+    {.name = "reload-copy", .needs = NEEDS_COPY, .kind = REQUEST_RELOAD_COPY},
+    {.name = "restart-copy", .needs = NEEDS_COPY, .kind = REQUEST_RESTART_COPY},
+    {.name = "rebuild", .needs = NEEDS_COPY, .kind = REQUEST_REBUILD_COPY},
 };
 
 static const struct route *find_route(const char *name)

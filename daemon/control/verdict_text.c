@@ -25,6 +25,9 @@ static const char *const accepted[REQUEST_KINDS] = {
     [REQUEST_RELOAD] = "{name} was reloaded on {target}",
     [REQUEST_SEED] = "the data on {target} is the first copy of {role}",
     [REQUEST_RESEED] = "{role} continues from the copy on {target}",
+    [REQUEST_RELOAD_COPY] = "the copy of {role} on {target} was reloaded",
+    [REQUEST_RESTART_COPY] = "the copy of {role} on {target} was restarted",
+    [REQUEST_REBUILD_COPY] = "the copy of {role} on {target} was rebuilt",
 };
 
 static const char *const already[REQUEST_KINDS] = {
@@ -85,6 +88,9 @@ static const char *const refused[VERDICTS] = {
 			    "that, or overrule its data with --accept-data-loss",
     [VERDICT_DATA_EXISTS] = "nothing was changed: {target} has data of {role} from an earlier "
 			    "seed; `failoverd status` says how to continue from it",
+    [VERDICT_PRIMARY] = "{target} has the primary of {role}; move the role first",
+    [VERDICT_MAINTENANCE] =
+	"{role} is in maintenance, so its replicas are left alone; end it first",
 };
 
 /* Restart and reload differ from the above in these. */
@@ -110,6 +116,23 @@ static const char *const not_seeded[VERDICTS] = {
 			   "meantime; see `failoverd status {role}`",
     [VERDICT_TIMEOUT] = "no result from {target} within {limit}; its driver may still be at work: "
 			"see `failoverd status {role}`",
+};
+
+static const char *const refused_for_copy[VERDICTS] = {
+    [VERDICT_ALREADY] = "nothing was done to the copy of {role} on {target}",
+    [VERDICT_UNREACHABLE] = "{target} is unreachable; nothing was done to its copy of {role}",
+    [VERDICT_MISMATCH] = "{role} has no copy on {target} in the configuration there",
+    [VERDICT_BUSY] =
+	"another command for the copy on {target} is in progress; retry when it is done",
+    [VERDICT_SUPERSEDED] =
+	"the result on {target} is not known, because the primary has changed or "
+	"a daemon was lost or replaced; see `failoverd status {role}`",
+    [VERDICT_NO_OWNER] = "{target} hears no primary of {role}, so its copy is left as it is",
+    [VERDICT_TIMEOUT] = restart_timeout,
+    [VERDICT_FAILED] = "the driver of {role} has failed on {target}",
+    [VERDICT_NOT_UP] = "the copy on {target} is not running; see `failoverd status {role}`",
+    [VERDICT_UNSUPPORTED] = "the driver on {target} cannot reload; `failoverd restart {role} "
+			    "--all-copies` restarts the copies",
 };
 
 /* Why a target cannot own the role, as an operator would say it. */
@@ -144,11 +167,17 @@ bool verdict_passes(const struct answer *answer)
 	return answer->verdict == VERDICT_TABLE_FULL || is_transient(answer);
 }
 
-/* NULL: the copies of replicated data are not why the move is refused. */
+/* Returns NULL if the copies of replicated data do not explain the answer. */
 static const char *template_of_copies(const struct answer *answer, const struct answer_about *about)
 {
 	const enum verdict verdict = answer->verdict;
 
+	if (about->kind == REQUEST_RESTART_COPY && verdict == VERDICT_ACCEPTED &&
+	    answer->detail != 0)
+		return "the copy of {role} on {target} was restarted, but has kept a setting that "
+		       "the primary must change first";
+	if (request_is_for_copy(about->kind))
+		return refused_for_copy[verdict];
 	if (about->outage != NULL && verdict == VERDICT_NO_OWNER)
 		return about->is_seeded
 		           ? "{role} {copies}; --accept-data-loss continues from the copy "

@@ -218,6 +218,8 @@ const char *copies_text(const struct copies *copies, uint8_t role)
 			continue;
 		if (copy_lacks_secret(copy, &copy->seen))
 			return "it waits for the replication secret from the primary's daemon";
+		if (instant_before(platform_now(), copy->command_trouble_until))
+			return copy->command_trouble;
 		return copy->progress[0] != '\0'  ? copy->progress
 		       : copy->trouble[0] != '\0' ? copy->trouble
 		                                  : copy->detail;

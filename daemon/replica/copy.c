@@ -29,6 +29,7 @@ enum {
 	LASTING_MS = 10000,
 	/* However short the release, `demote` gets this long: a killed server may lose data. */
 	HURRY_LEAST_MS = 1000,
+	COMMAND_TROUBLE_MS = 5000,
 	SENTENCE_BYTES = DETAIL_BYTES + 3 * NAME_BYTES + 64,
 };
 
@@ -49,6 +50,7 @@ static bool is_news(const struct copy *copy, const struct copy_order *order)
 {
 	return !asks_the_same(order, &copy->seen) || order->verb != copy->seen.verb ||
 	       order->may_promote != copy->seen.may_promote ||
+	       order->is_requested != copy->seen.is_requested ||
 	       order->is_urgent != copy->seen.is_urgent;
 }
 
@@ -81,7 +83,8 @@ static void announce(const struct copy *copy)
 	const struct setup *setup = &copy->settings->config->setup;
 	const struct copy_status *status = &copy->status;
 	char text[SENTENCE_BYTES];
-	if (copy->throttles[copy->verb].times > 0) /* it is only repeated */
+	if (copy->throttles[copy->verb].times > 0 &&
+	    !copy->order.is_requested) /* it is only repeated */
 		return;
 	if (copy->verb == VERB_DEMOTE && copy->goal != GOAL_DEMOTE) {
 		journal(copy, CHANGE_DEMOTING,
@@ -90,11 +93,16 @@ static void announce(const struct copy *copy)
 		            : "its copy gives no status, and may be a primary: demoting it");
 	} else if (copy->verb == VERB_REBUILD) {
 		(void)snprintf(text, sizeof text, "its copy %s: rebuilding it from %s",
-		               status->state == COPY_EMPTY        ? "is empty"
+		               copy->order.is_requested           ? "is replaced on request"
+		               : status->state == COPY_EMPTY      ? "is empty"
 		               : status->data != copy->order.data ? "has other data"
 		                                                  : "has diverged",
 		               setup->members[copy->order.primary].name);
 		journal(copy, CHANGE_REBUILDING, text);
+	} else if (copy->order.is_requested) {
+		log_write(copy->settings->log, LEVEL_INFO,
+		          "resource %s: %s of its copy, on request", copy->name,
+		          verb_word(copy->verb));
 	} else if (copy->verb != VERB_STATUS) {
 		log_write(copy->settings->log, LEVEL_DEBUG, "resource %s: %s", copy->name,
 		          verb_word(copy->verb));
@@ -152,11 +160,18 @@ static struct instant status_due(const struct copy *copy, const struct copy_orde
 	return instant_plus(last, pause.ns < interval.ns ? pause : interval);
 }
 
+static bool is_requested(const struct copy *copy, enum copy_verb verb,
+                         const struct copy_order *order)
+{
+	return order->is_requested && verb == order->verb && !copy->is_outgoing;
+}
+
 static struct instant verb_due(const struct copy *copy, enum copy_verb verb,
                                const struct copy_order *order)
 {
 	const struct attempt *last = &copy->attempts[verb];
-	if (last->pause.ns == 0 || verb == VERB_PROMOTE || !asks_the_same(&last->order, order))
+	if (last->pause.ns == 0 || verb == VERB_PROMOTE || is_requested(copy, verb, order) ||
+	    !asks_the_same(&last->order, order))
 		return INSTANT_PAST;
 	return instant_plus(last->ended_at, last->pause);
 }
@@ -184,6 +199,8 @@ static bool is_obsolete(const struct copy *copy, const struct copy_order *order)
 
 static struct occasion occasion_of(const struct copy *copy, enum copy_verb verb)
 {
+	if (copy->order.is_requested)
+		return (struct occasion){"command", ""};
 	if (verb == VERB_DEMOTE && (copy->goal != GOAL_DEMOTE || copy->is_hurried))
 		return (struct occasion){"lease-over", ""};
 	return verb == VERB_DEMOTE || verb == VERB_PROMOTE ? copy->client->resource->occasion
@@ -238,8 +255,11 @@ static void run(struct copy *copy, enum copy_verb verb, const struct copy_order 
 	copy->is_running = true;
 	copy->verb = verb;
 	copy->order = *order;
+	copy->order.is_requested = is_requested(copy, verb, order);
+	if (copy->order.is_requested)
+		copy->command_trouble_until = INSTANT_PAST;
 	if (verb != VERB_STATUS) {
-		note_attempt(copy, verb, order);
+		note_attempt(copy, verb, &copy->order);
 		if (!copy->is_recorded)
 			driver_record(copy->driver);
 		copy->is_recorded = copy->needs_status = true;
@@ -268,8 +288,9 @@ static bool is_over(const struct copy *copy)
 {
 	if (!copy->is_outgoing || copy->goal == GOAL_PRIMARY || copy->goal == GOAL_DEMOTE)
 		return false;
+	const struct attempt *stop = &copy->attempts[VERB_STOP];
 	return !copy->is_recorded ||
-	       (copy->attempts[VERB_STOP].pause.ns != 0 && !copy->needs_status);
+	       (stop->pause.ns != 0 && !stop->order.is_requested && !copy->needs_status);
 }
 
 /* The verb continues: it may have more to end than the server, such as a mount. */
@@ -366,6 +387,8 @@ static bool has_no_effect(const struct copy *copy, enum copy_verb verb, bool has
 		return state == COPY_PRIMARY || state == COPY_UNRESPONSIVE;
 	if (verb == VERB_REBUILD && has_failed && copy_is_stopped(state))
 		return true; /* a stopped copy does not show that it has diverged */
+	if (verb == VERB_REBUILD && has_failed && copy->status.is_requested)
+		return true;
 	if (verb == VERB_CREATE || verb == VERB_REBUILD)
 		return copy->status.data != copy->attempts[verb].order.data ||
 		       state == COPY_EMPTY || state == COPY_DIVERGED;
@@ -373,7 +396,7 @@ static bool has_no_effect(const struct copy *copy, enum copy_verb verb, bool has
 		return true;
 	if (verb == VERB_CLEAR)
 		return copy->status.has_kept;
-	if (verb == VERB_CHECKPOINT)
+	if (verb == VERB_CHECKPOINT || verb == VERB_RELOAD)
 		return has_failed;
 	return order.verb == verb && asks_the_same(&order, &copy->attempts[verb].order);
 }
@@ -382,6 +405,12 @@ static void describe(const struct copy *copy, char text[SENTENCE_BYTES])
 {
 	(void)snprintf(text, SENTENCE_BYTES, "its copy is %s%s%s", copy_word(copy->status.state),
 	               copy->detail[0] != '\0' ? ": " : "", copy->detail);
+}
+
+static void keep_trouble(struct copy *copy)
+{
+	memcpy(copy->command_trouble, copy->trouble, DETAIL_BYTES);
+	copy->command_trouble_until = instant_plus(platform_now(), span_ms(COMMAND_TROUBLE_MS));
 }
 
 static void judge(struct copy *copy, enum copy_verb verb)
@@ -394,6 +423,8 @@ static void judge(struct copy *copy, enum copy_verb verb)
 			describe(copy, text);
 		note_trouble(copy, verb,
 		             copy->unreported.has_failed ? copy->unreported.reason : text);
+		if (copy->status.is_requested)
+			keep_trouble(copy);
 		return;
 	}
 	copy->trouble[0] = '\0';
@@ -430,6 +461,7 @@ static void report(struct copy *copy, struct copy_status status)
 	const struct copies_hooks *hooks = &copy->settings->hooks;
 	status.verb = copy->unreported.verb;
 	status.epoch = copy->unreported.epoch;
+	status.is_requested = copy->unreported.is_requested;
 	status.has_failed = copy->unreported.has_failed;
 	status.wall_s = (uint32_t)wall_clock_s();
 	if (status.state != copy->status.state && status.state != COPY_UNRESPONSIVE) {
@@ -488,6 +520,7 @@ void copy_ended(void *context, const struct driver_result *result)
 		copy->stirred_at = now;
 		copy->unreported.verb = copy->verb;
 		copy->unreported.epoch = copy->order.epoch;
+		copy->unreported.is_requested = copy->order.is_requested;
 		copy->unreported.has_failed = result->has_failed;
 		memcpy(copy->unreported.reason, result->reason, DETAIL_BYTES);
 	}

@@ -44,7 +44,7 @@ struct copy {
 	struct {
 		enum copy_verb verb; /* VERB_STATUS: the member has heard of every other */
 		uint64_t epoch;
-		bool has_failed;
+		bool is_requested, has_failed;
 		char reason[DETAIL_BYTES];
 	} unreported;
 	unsigned misses; /* runs of `status` in a row that proved nothing */
@@ -56,6 +56,9 @@ struct copy {
 
 	enum copy_verb failing; /* while `trouble` is not "" */
 	char trouble[DETAIL_BYTES], detail[DETAIL_BYTES], progress[DETAIL_BYTES];
+	/* The trouble of a requested verb stays for a while, so that the command can show it. */
+	char command_trouble[DETAIL_BYTES];
+	struct instant command_trouble_until;
 	struct log_throttle throttles[COPY_VERBS];
 };
 

@@ -91,7 +91,8 @@ static const char *name_of(const struct slot *slot)
 static struct span limit_of(const struct driver *driver)
 {
 	const struct action_times times = times_of(&driver->config, NULL);
-	if (driver->verb == VERB_STATUS || driver->verb == VERB_WAIT_FOR)
+	if (driver->verb == VERB_STATUS || driver->verb == VERB_WAIT_FOR ||
+	    driver->verb == VERB_RELOAD)
 		return times.status;
 	return driver->verb == VERB_STOP || driver->verb == VERB_DEMOTE ? times.stop : times.start;
 }

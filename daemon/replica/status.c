@@ -66,22 +66,35 @@ static bool read_ready(struct status_reader *reader, const char *value)
 	return reader->is_unready || strcmp(value, "yes") == 0;
 }
 
+static bool read_flag(const char *value, bool *flag)
+{
+	*flag = strcmp(value, "yes") == 0;
+	return *flag || strcmp(value, "no") == 0;
+}
+
 static bool read_kept(struct status_reader *reader, const char *value)
 {
-	reader->status.has_kept = strcmp(value, "yes") == 0;
-	return reader->status.has_kept || strcmp(value, "no") == 0;
+	return read_flag(value, &reader->status.has_kept);
 }
 
 static bool read_resident(struct status_reader *reader, const char *value)
 {
-	reader->can_reside = strcmp(value, "yes") == 0;
-	return reader->can_reside || strcmp(value, "no") == 0;
+	return read_flag(value, &reader->can_reside);
 }
 
 static bool read_recovering(struct status_reader *reader, const char *value)
 {
-	reader->is_recovering = strcmp(value, "yes") == 0;
-	return reader->is_recovering || strcmp(value, "no") == 0;
+	return read_flag(value, &reader->is_recovering);
+}
+
+static bool read_reloadable(struct status_reader *reader, const char *value)
+{
+	return read_flag(value, &reader->status.can_reload);
+}
+
+static bool read_pending_restart(struct status_reader *reader, const char *value)
+{
+	return read_flag(value, &reader->status.has_pending_restart);
 }
 
 static bool read_position(struct status_reader *reader, const char *value)
@@ -135,6 +148,8 @@ static const struct key {
     {"kept", read_kept, "yes or no"},
     {"resident", read_resident, "yes or no"},
     {"recovering", read_recovering, "yes or no"},
+    {"reloadable", read_reloadable, "yes or no"},
+    {"pending-restart", read_pending_restart, "yes or no"},
     {"detail", read_detail, "text"},
 };
 

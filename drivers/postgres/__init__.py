@@ -19,7 +19,7 @@
     pooler     PgBouncer
     storage    mount points and tablespaces
     upkeep     the checks that no takeover waits for
-    status, replica, primary, copying: the verbs
+    status, replica, primary, copying, reload: the verbs
 
 Four things hold for data that has an id:
 

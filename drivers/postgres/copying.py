@@ -406,7 +406,7 @@ def replace_data(server: "Server", primary: upstream.Primary, lock: int) -> None
         if server.is_whole() and server.is_being_restored() and not server.recovery_target():
             restore.catch_up(server, primary)
             return
-        if not keep and not was_killed:
+        if not keep and not was_killed and not driver.is_requested():
             rewind(server, primary, lock)
             driver.remove(server.file(layout.DIVERGED))
             return

@@ -4,9 +4,11 @@
 A description has a line for each fact, with three fields: a kind, a name and a value.
 """
 
+import time
+
 import driver
 from postgres import access, layout, logical
-from postgres.server import AT_LEAST
+from postgres.server import AT_LEAST, Progress
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -16,6 +18,8 @@ if TYPE_CHECKING:
 
     Description = dict[str, dict[str, str]]
 
+#: Within so many seconds a replica has compared itself with a new description; see upkeep.py.
+NEWS = 8
 #: A replica may have more of these than its primary.
 LIMITS = (*AT_LEAST, "max_replication_slots")
 #: Settings for performance may differ, because the hardware may.
@@ -51,12 +55,22 @@ def describe(server: "Server") -> "Description":
 
 
 def publish(server: "Server", description: "Description") -> None:
+    if description["slot"] and description["slot"].keys() - of_primary(server)["slot"].keys():
+        driver.write(server.beside(layout.NEW_SLOT), str(time.monotonic()))
     lines = (
         f"{kind}\t{name}\t{value}\n"
         for kind, facts in description.items()
         for name, value in facts.items()
     )
     driver.write(server.file(layout.DESCRIPTION), "".join(lines))
+
+
+def await_news_of_slots(server: "Server") -> None:
+    """Gives the replicas the time to report that they lack a new slot, which refuses the move."""
+    if logical.following(server):
+        publish(server, describe(server))
+        published_at = float(driver.read(server.beside(layout.NEW_SLOT), "-inf"))
+        Progress(time.monotonic).until(lambda: not 0 <= time.monotonic() - published_at < NEWS)
 
 
 def of_primary(server: "Server") -> "Description":
@@ -99,6 +113,21 @@ def surplus_rule(own: "Description", primary: "Description") -> "str | None":
         if lines and primary["rule"]
         else None
     )
+
+
+def bad_rule(server: "Server") -> "str | None":
+    """A running server keeps its earlier rules, but would not start again."""
+    return server.sql.value("""
+        SELECT 'pg_hba.conf:' || line_number || ': ' || coalesce(error, 'it is not valid')
+        FROM pg_hba_file_rules WHERE type IS NULL""")
+
+
+def bad_value(server: "Server") -> "str | None":
+    """A wrong value of a setting that needs a restart looks like a pending restart instead."""
+    return server.sql.value("""
+        SELECT 'the value of ' || s.name || ' would prevent the next start'
+        FROM pg_file_settings f JOIN pg_settings s ON s.name = lower(f.name)
+        WHERE error IS NOT NULL AND context <> 'postmaster'""")
 
 
 def pending_restart(server: "Server", own: "Description") -> "str | None":

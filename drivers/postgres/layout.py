@@ -40,6 +40,7 @@ REWINDING = "rewinding"  # the data is being changed in place; see storage.make_
 MUST_KEEP = "keep\n"
 CONFIGURED = "configured"  # the node has run the role's data with its own configuration
 REBUILDING = "rebuilding"  # it has the port and the version, which emptied data no longer tells
+NEW_SLOT = "new-slot"  # it has the time at which the primary last published a new failover slot
 POOL_PAUSED = "pool-paused"
 UNREADABLE = "unreadable"  # the file of the primary at which the last copy has failed
 

@@ -29,10 +29,17 @@ ORPHANED = """
         WHERE lower(f.name) = lower(s.name) AND f.sourcefile = s.sourcefile)"""
 
 
-def describe(server: "Server") -> "str | None":
-    """What the administrator has to correct, or None."""
+def blocking(server: "Server") -> "str | None":
+    """The first line that blocks reloads, or None."""
     for path, number, error in server.sql.query(FIRST):
         return f"{os.path.basename(path or server.config)}:{number or 1}: {error}; reloads fail"
+    return None
+
+
+def describe(server: "Server") -> "str | None":
+    """What the administrator has to correct, or None."""
+    if line := blocking(server):
+        return line
     if place := driver.read(server.config, "").partition("\n" + NOTE)[2].partition(",")[0]:
         return f"{place} was disabled: see the end of {os.path.basename(server.config)}"
     return None

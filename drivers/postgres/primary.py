@@ -287,8 +287,11 @@ def await_replay(sql: "Connection") -> None:
 
 def checkpoint(server: "Server") -> None:
     """Begins a new segment too: a replica that connects receives the last one from its start."""
+    from postgres import drift
+
     sql = server.connect(None)
     if not sql.holds("pg_is_in_recovery()"):
+        drift.await_news_of_slots(server)
         await_replay(sql)
         sql.query("SELECT pg_switch_wal()")
         end = sql.value("SELECT pg_current_wal_flush_lsn()")

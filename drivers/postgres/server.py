@@ -319,6 +319,11 @@ class Server(layout.Layout):
                 needed[name] = least
         return needed
 
+    def has_raised_limit(self) -> bool:
+        """Whether the server was started with a value from `too_low`."""
+        own = driver.read(self.file("postmaster.opts"), "").partition('"--config_file=')[2]
+        return any(f'"--{name}=' in own for name in AT_LEAST)
+
     def launch(self, has_started: "Callable[[], object]", more: "Overrides" = ()) -> None:
         """Starts the server, and waits until `has_started`. Raises Failure if it ends."""
         tls.provide(self)

@@ -218,6 +218,7 @@ def of_replica(server: "Server") -> "Facts":
         "position": position,
         "durable": replayed,
         "follows": node,
+        "pending-restart": "yes" if server.has_raised_limit() else None,
         **renew_access_of_replica(server),
     }
     if reason := why_diverged(server):
@@ -343,6 +344,7 @@ def status(server: "Server") -> "Facts":
         **within_own_history(server, facts),
         "id": server.data_id(),
         "resident": "yes" if facts["state"] in ("primary", "replica") else None,
+        "reloadable": "yes" if facts["state"] in ("primary", "replica") else None,
         "recovering": "yes"
         if facts["state"] != "primary" and has_restarted_itself(server)
         else None,

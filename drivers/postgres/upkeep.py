@@ -62,7 +62,12 @@ class Upkeep:
     def of_primary(self) -> "Findings":
         server, self.primary = self.server, None
         server.remove_lost_and_found()
-        problems = [pooler.resume(server), archive.tend_primary(server)]
+        problems = [
+            pooler.resume(server),
+            archive.tend_primary(server),
+            drift.bad_rule(server),
+            drift.bad_value(server),
+        ]
         own = drift.describe(server)
         drift.publish(server, own)
         configuration.publish(server)
@@ -93,6 +98,8 @@ class Upkeep:
         own, primary = drift.describe(server), drift.of_primary(server)
         lag = int(str(facts["position"])) - int(str(facts["durable"]))
         problems = [
+            drift.bad_rule(server),
+            drift.bad_value(server),
             *drift.differences(own, primary),
             drift.pending_restart(server, own),
             archive.tend_replica(server, horizon),

@@ -179,6 +179,7 @@ static void write_stale(const struct words *w, char *out, size_t size)
 	    [STALE_DISCONNECTED] = "it is not connected to the primary",
 	    [STALE_LAGGING] = "it lags by more than max_lag",
 	    [STALE_SURPLUS] = "enough other copies are in sync",
+	    [STALE_WITHDRAWN] = "an operator is restarting or rebuilding it",
 	};
 	const uint8_t reason = w->decision->detail;
 	snprintf(out, size, "%s: the copy on %s is stale: %s; %" PRIu32 " of %" PRIu32 " in sync",

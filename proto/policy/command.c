@@ -9,6 +9,7 @@
 #include <assert.h>
 
 #include "proto/lease/record.h"
+#include "proto/policy/copy_command.h"
 #include "proto/policy/election.h"
 #include "proto/policy/maintenance.h"
 #include "proto/policy/quarantine.h"
@@ -457,6 +458,13 @@ static void clear_failures(struct step *step, const struct asked *asked)
 	give_verdict(step, asked, already ? VERDICT_ALREADY : VERDICT_ACCEPTED, 0, m->self_id);
 }
 
+static void command_copy(struct step *step, const struct asked *asked)
+{
+	const enum verdict verdict = copy_command_begin(step, asked);
+	if (verdict != VERDICT_ACCEPTED)
+		give_verdict(step, asked, verdict, 0, step->m->self_id);
+}
+
 /* A change that the disk has refused is taken back: a command that fails leaves no trace. */
 static void finish_pausing(struct step *step)
 {
@@ -499,6 +507,12 @@ static void command_carry_out(struct step *step, const struct asked *asked)
 		if (asked->request->target == step->m->self_id)
 			set_paused(step, asked);
 		break;
+	case REQUEST_RELOAD_COPY:
+	case REQUEST_RESTART_COPY:
+	case REQUEST_REBUILD_COPY:
+		if (asked->request->target == step->m->self_id)
+			command_copy(step, asked);
+		break;
 	case REQUEST_CLEAR:
 		if (asked->request->target == step->m->self_id)
 			clear_failures(step, asked);
@@ -532,6 +546,7 @@ static void finish_all(struct step *step)
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		operation_update(step, r);
 		restart_update(step, r);
+		copy_command_update(step, r);
 	}
 	finish_pausing(step);
 }

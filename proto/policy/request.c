@@ -120,6 +120,22 @@ uint64_t restart_follows(uint64_t epoch, uint32_t incarnation)
 	return (uint64_t)incarnation << 32 | (epoch & UINT32_MAX);
 }
 
+uint64_t incarnation_follows(uint32_t incarnation)
+{
+	return (uint64_t)incarnation + 1;
+}
+
+/* Returns 0 if the target is unreachable. */
+static uint64_t target_follows(const struct step *step, uint8_t target)
+{
+	const struct member *m = step->m;
+	if (target == m->setup->self)
+		return incarnation_follows(m->incarnation);
+	return peer_is_fresh(m, target, step->now)
+	           ? incarnation_follows(m->peers[target].heard.incarnation)
+	           : 0;
+}
+
 static uint64_t follows(const struct step *step, const struct request *request)
 {
 	const struct member *m = step->m;
@@ -143,6 +159,10 @@ static uint64_t follows(const struct step *step, const struct request *request)
 	case REQUEST_SEED:
 	case REQUEST_RESEED:
 		return m->roles[roles_find(m, request->role)].record.in_sync.version;
+	case REQUEST_RELOAD_COPY:
+	case REQUEST_RESTART_COPY:
+	case REQUEST_REBUILD_COPY:
+		return target_follows(step, target);
 	case REQUEST_CLEAR:
 		break;
 	}
@@ -183,6 +203,10 @@ static void form(struct step *step, uint8_t i)
 	own->request.follows = follows(step, &own->request);
 	own->is_held_back = false;
 	step_changed(step);
+	if (request_is_for_copy(own->request.kind) && own->request.follows == 0) {
+		refuse_own(step, i, VERDICT_UNREACHABLE);
+		return;
+	}
 	const bool needs_owner =
 	    own->request.kind == REQUEST_MOVE || request_is_for_resources(own->request.kind);
 	if (!needs_owner || own->request.follows != 0)
@@ -321,8 +345,9 @@ static void forget_answers(struct step *step)
 /* A restart may take long, but is not waited for once the daemon that had it is gone. */
 static bool is_orphaned(const struct step *step, const struct own_request *own)
 {
-	return request_is_for_resources(own->request.kind) && !own->is_held_back &&
-	       own->request.follows != follows(step, &own->request);
+	const enum request_kind kind = own->request.kind;
+	return (request_is_for_resources(kind) || request_is_for_copy(kind)) &&
+	       !own->is_held_back && own->request.follows != follows(step, &own->request);
 }
 
 static void expire_own(struct step *step)

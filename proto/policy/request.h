@@ -31,6 +31,8 @@ void request_answer(struct step *step, const struct answer *answer);
 bool request_is_answered(const struct member *m, const struct asked *asked);
 /* The `follows` of a request that is meant for this epoch and this incarnation of its owner. */
 uint64_t restart_follows(uint64_t epoch, uint32_t incarnation);
+/* The `follows` of a request that is meant for this incarnation of its target. It is never 0. */
+uint64_t incarnation_follows(uint32_t incarnation);
 /* Whether the requests of a peer count. A later page without them may be fresh when they have long
  * been withdrawn. */
 bool requests_are_fresh(const struct member *m, uint8_t peer, struct instant now);

@@ -88,6 +88,22 @@ struct seed_obstacles copy_seed_obstacles(const struct member *m, uint8_t r, str
 	return found;
 }
 
+bool copy_is_in_maintenance(const struct member *m, uint8_t r, struct instant now)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct role_report *report = copy_report_of(m, r, p, now);
+		if (report != NULL && report->maintenance_s != 0)
+			return true;
+	}
+	return false;
+}
+
+bool copy_is_withdrawing(const struct member *m, uint8_t r)
+{
+	const enum copy_verb verb = m->roles[r].replication.command.verb;
+	return verb == VERB_STOP || verb == VERB_REBUILD;
+}
+
 static bool is_member(const struct member *m, uint8_t r)
 {
 	const struct role *role = &m->roles[r];
@@ -114,6 +130,8 @@ bool copy_is_rolled_back(const struct member *m, uint8_t r)
 bool copy_needs_rebuild(const struct member *m, uint8_t r)
 {
 	const struct copy_status *status = &m->roles[r].replication.status;
+	if (m->roles[r].replication.command.verb == VERB_REBUILD)
+		return true;
 	if (copy_set_members(m, r) == 0 || status->state == COPY_UNKNOWN ||
 	    status->state == COPY_BROKEN || status->state == COPY_UNRESPONSIVE)
 		return false;
@@ -277,6 +295,7 @@ void copy_hear(struct step *step, uint8_t r, const struct copy_status *status)
 	own->status = *status;
 	own->is_clearing &= status->has_kept && status->verb != VERB_CLEAR;
 	own->cannot_start = copy_is_stopped(status->state) && status->verb != VERB_CREATE &&
+	                    status->verb != VERB_REBUILD &&
 	                    (own->cannot_start || status->verb == VERB_START);
 	if (status->verb == VERB_FOLLOW && !status->has_failed)
 		own->followed_epoch = status->epoch;
@@ -342,6 +361,7 @@ void copy_fill_report(const struct member *m, uint8_t r, struct copy_report *rep
 	    .is_async = own->status.is_async,
 	    .is_rolled_back = copy_is_rolled_back(m, r),
 	    .has_kept = own->status.has_kept,
+	    .is_withdrawing = copy_is_withdrawing(m, r),
 	    .data = own->status.data,
 	    .ticket = own->ticket,
 	    .position = own->status.position,

@@ -30,6 +30,10 @@ struct seed_obstacles {
 };
 struct seed_obstacles copy_seed_obstacles(const struct member *m, uint8_t role, struct instant now);
 
+/* Whether another node reports a maintenance of the role. */
+bool copy_is_in_maintenance(const struct member *m, uint8_t role, struct instant now);
+/* Whether an operator's command needs the copy to be outside the set. */
+bool copy_is_withdrawing(const struct member *m, uint8_t role);
 bool copy_is_rolled_back(const struct member *m, uint8_t role);
 bool copy_needs_rebuild(const struct member *m, uint8_t role);
 /* R1: it is in the set, and is the copy that was put there. */

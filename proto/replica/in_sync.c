@@ -222,6 +222,8 @@ static enum stale_reason judge_replica(const struct member *m, uint8_t r, uint8_
 	const struct progress *progress = progress_of(m, r, p);
 	if (report->copy.state == COPY_DIVERGED || report->copy.state == COPY_PRIMARY)
 		return STALE_DIVERGED;
+	if (report->copy.is_withdrawing && is_holding(m, r))
+		return STALE_WITHDRAWN;
 	if (!status->is_async && !set_has(status->waits_for, p))
 		return STALE_UNAWAITED;
 	if (!status->is_async && !set_has(status->connected, p) &&
@@ -297,7 +299,7 @@ static bool is_sound(const struct member *m, uint8_t r, uint8_t p, struct instan
 	const struct role_report *report = copy_report_of(m, r, p, now);
 	return report != NULL && report->copy.state == COPY_REPLICA && report->copy.ticket == 0 &&
 	       report->copy.data == role->record.in_sync.data && report->unfit != UNFIT_LEAVING &&
-	       report->record.epoch == role->claim.epoch;
+	       report->record.epoch == role->claim.epoch && !report->copy.is_withdrawing;
 }
 
 static bool is_within(const struct member *m, uint8_t r, uint8_t p, struct span lag)

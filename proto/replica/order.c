@@ -54,16 +54,6 @@ static bool may_rebuild(const struct member *m, uint8_t r, uint8_t primary)
 	return seen != NULL && ticket != 0 && seen->permit == ticket;
 }
 
-static bool is_in_maintenance(const struct member *m, uint8_t r, struct instant now)
-{
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct role_report *report = copy_report_of(m, r, p, now);
-		if (report != NULL && report->maintenance_s != 0)
-			return true;
-	}
-	return false;
-}
-
 static bool runs_elsewhere(const struct member *m, uint8_t r, struct instant now)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
@@ -95,7 +85,7 @@ static enum copy_verb verb_of_replica(const struct member *m, uint8_t r, struct 
 	/* Data without an id is left running until it is replaced. */
 	if (status->state == COPY_PRIMARY && status->data != 0)
 		return VERB_DEMOTE;
-	if (status->state == COPY_UNKNOWN || is_in_maintenance(m, r, now))
+	if (status->state == COPY_UNKNOWN || copy_is_in_maintenance(m, r, now))
 		return VERB_STATUS;
 	if (status->state == COPY_UNRESPONSIVE)
 		return VERB_DEMOTE;
@@ -107,12 +97,23 @@ static enum copy_verb verb_of_replica(const struct member *m, uint8_t r, struct 
 		return order->primary != NO_MEMBER && may_rebuild(m, r, order->primary)
 		           ? VERB_REBUILD
 		           : VERB_STATUS;
+	if (m->roles[r].replication.command.verb == VERB_STOP &&
+	    !set_has(copy_set_members(m, r), m->setup->self))
+		return VERB_STOP;
 	if (is_ours && status->state == COPY_STOPPED)
 		return VERB_START;
 	/* Until then this node may get the role again, and start the copy as a primary. */
 	if (is_ours && status->state == COPY_STOPPED_PRIMARY && runs_elsewhere(m, r, now))
 		return VERB_START;
 	return is_ours && status->state == COPY_REPLICA ? verb_to_follow(m, r, order) : VERB_STATUS;
+}
+
+/* A reload also goes before `follow`, which may keep failing for want of the new settings. */
+static void add_command(enum copy_verb wanted, struct copy_order *order)
+{
+	if (wanted == VERB_RELOAD && (order->verb == VERB_STATUS || order->verb == VERB_FOLLOW))
+		order->verb = VERB_RELOAD;
+	order->is_requested = wanted != VERB_STATUS && order->verb == wanted;
 }
 
 struct copy_order member_copy_order(const struct member *m, uint8_t r, struct instant now)
@@ -144,6 +145,7 @@ struct copy_order member_copy_order(const struct member *m, uint8_t r, struct in
 	}
 	if (order.verb == VERB_STATUS && role->replication.is_clearing)
 		order.verb = VERB_CLEAR;
+	add_command(role->replication.command.verb, &order);
 	return order;
 }
 
@@ -155,7 +157,7 @@ const char *verb_word(enum copy_verb verb)
 	    [VERB_FOLLOW] = "follow",         [VERB_REBUILD] = "rebuild",
 	    [VERB_PROMOTE] = "promote",       [VERB_WAIT_FOR] = "wait-for",
 	    [VERB_CHECKPOINT] = "checkpoint", [VERB_DEMOTE] = "demote",
-	    [VERB_CLEAR] = "clear",
+	    [VERB_CLEAR] = "clear",           [VERB_RELOAD] = "reload",
 	};
 	return words[verb];
 }

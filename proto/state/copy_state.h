@@ -11,6 +11,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/limits.h"
 #include "proto/wire/copies.h"
+#include "proto/wire/heartbeat.h"
 
 /* See failoverd-driver(7). */
 enum copy_verb {
@@ -25,14 +26,16 @@ enum copy_verb {
 	VERB_CHECKPOINT,
 	VERB_DEMOTE,
 	VERB_CLEAR,
+	VERB_RELOAD,
 };
-enum { COPY_VERBS = VERB_CLEAR + 1 };
+enum { COPY_VERBS = VERB_RELOAD + 1 };
 
 /* What the driver is to do next; see member_copy_order. */
 struct copy_order {
 	enum copy_verb verb; /* never VERB_PROMOTE: that is the start of the resource, ... */
 	bool may_promote;    /* ... which has to wait for this */
 	bool is_urgent;      /* something waits for the next status */
+	bool is_requested;   /* an operator has asked for this verb */
 	bool may_rewind;     /* a rebuild may discard what the primary lacks; see rewind.c */
 	uint8_t primary;     /* to follow or copy from; NO_MEMBER: none */
 	uint16_t wait_for;
@@ -46,6 +49,7 @@ struct copy_order {
 struct copy_status {
 	enum copy_verb verb;
 	uint64_t epoch;          /* of its order */
+	bool is_requested;       /* as in its order */
 	bool has_failed;         /* the verb said so, or was killed; no rule of safety reads it */
 	struct instant asked_at; /* the status is of this moment or a later one */
 	uint32_t wall_s;         /* since 1970 */
@@ -53,6 +57,8 @@ struct copy_status {
 	enum copy_state state; /* never COPY_UNKNOWN */
 	bool is_async;
 	bool has_kept; /* it has kept acknowledged writes aside, and no operator has cleared that */
+	bool can_reload;
+	bool has_pending_restart; /* it has kept a setting that the primary must change first */
 	uint32_t data;
 	uint64_t position, durable;
 	uint8_t follows; /* NO_MEMBER: nobody */
@@ -73,8 +79,9 @@ enum stale_reason {
 	STALE_DISCONNECTED,
 	STALE_LAGGING,
 	STALE_SURPLUS,
+	STALE_WITHDRAWN,
 };
-enum { STALE_REASONS = STALE_SURPLUS + 1 };
+enum { STALE_REASONS = STALE_WITHDRAWN + 1 };
 
 /* How far a replica is behind this primary; see progress.c. */
 struct progress {
@@ -122,6 +129,13 @@ struct rewind_proof {
 	uint32_t incarnations[MEMBERS_MAX];
 };
 
+/* An operator's last reload, restart or rebuild of the copy; see copy_command.c. */
+struct copy_command {
+	enum copy_verb verb; /* the next one that it needs; VERB_STATUS if it has ended */
+	uint64_t epoch;      /* of the primary when it began */
+	struct answer answer;
+};
+
 struct replication {
 	struct copy_status status; /* the last; all zero: there was none */
 	bool cannot_start;         /* it is stopped, and its start has failed */
@@ -134,6 +148,7 @@ struct replication {
 	bool is_clearing;   /* an operator has asked for VERB_CLEAR */
 	bool has_last_set;
 	uint16_t last_set; /* the in-sync set when this copy last took writes */
+	struct copy_command command;
 	struct rewind_proof proof;
 	struct leadership lead;
 };

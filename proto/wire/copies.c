@@ -25,8 +25,14 @@ const char *copy_word(enum copy_state state)
 enum { STATE_BITS = 4, STATE_MASK = (1 << STATE_BITS) - 1 };
 static_assert(COPY_STATES <= 1 << STATE_BITS && STATE_BITS + COPIES_MAX - 1 <= 8, "both fit");
 
-/* The byte after the state: three bits, and the number of replicas above them. */
-enum { BIT_ASYNC = 1 << 0, BIT_ROLLED_BACK = 1 << 1, BIT_KEPT = 1 << 2, REPLICAS_SHIFT = 4 };
+/* The byte after the state: four bits, and the number of replicas above them. */
+enum {
+	BIT_ASYNC = 1 << 0,
+	BIT_ROLLED_BACK = 1 << 1,
+	BIT_KEPT = 1 << 2,
+	BIT_WITHDRAWING = 1 << 3,
+	REPLICAS_SHIFT = 4,
+};
 
 void copy_report_put(struct writer *writer, const struct copy_report *report)
 {
@@ -38,7 +44,8 @@ void copy_report_put(struct writer *writer, const struct copy_report *report)
 	writer_put(writer,
 	           (report->is_async ? BIT_ASYNC : 0u) |
 	               (report->is_rolled_back ? BIT_ROLLED_BACK : 0u) |
-	               (report->has_kept ? BIT_KEPT : 0u) | count << REPLICAS_SHIFT,
+	               (report->has_kept ? BIT_KEPT : 0u) |
+	               (report->is_withdrawing ? BIT_WITHDRAWING : 0u) | count << REPLICAS_SHIFT,
 	           1);
 	writer_put(writer, report->data, 4);
 	writer_put(writer, report->ticket, 4);
@@ -65,6 +72,7 @@ bool copy_report_get(struct reader *reader, struct copy_report *report)
 	                               .is_async = (bits & BIT_ASYNC) != 0,
 	                               .is_rolled_back = (bits & BIT_ROLLED_BACK) != 0,
 	                               .has_kept = (bits & BIT_KEPT) != 0,
+	                               .is_withdrawing = (bits & BIT_WITHDRAWING) != 0,
 	                               .rewindable = (uint8_t)rewindable};
 	report->data = (uint32_t)reader_take(reader, 4);
 	report->ticket = (uint32_t)reader_take(reader, 4);

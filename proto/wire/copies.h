@@ -47,6 +47,7 @@ struct copy_report {
 	bool is_async;
 	bool is_rolled_back; /* it is in the set, and has less than it is known to have had */
 	bool has_kept;       /* as in copy_status */
+	bool is_withdrawing; /* it asks to leave the set, for an operator's restart or rebuild */
 	uint8_t rewindable;  /* a bit for each entry of `replicas`; see proto/replica/rewind.c */
 	uint32_t data;       /* its id; 0: it has none */
 	uint32_t ticket;     /* not 0 from when it needs a rebuild until that is over */

@@ -82,6 +82,9 @@ static const struct {
     [REQUEST_MAINTAIN] = {.role = true},
     [REQUEST_SEED] = {.role = true, .target = true},
     [REQUEST_RESEED] = {.role = true, .target = true},
+    [REQUEST_RELOAD_COPY] = {.role = true, .target = true},
+    [REQUEST_RESTART_COPY] = {.role = true, .target = true},
+    [REQUEST_REBUILD_COPY] = {.role = true, .target = true},
 };
 
 static enum code check_request(const struct heartbeat *heartbeat, uint8_t index,
@@ -388,6 +391,9 @@ const char *request_word(enum request_kind kind)
 	    [REQUEST_SEED] = "seed",
 	    [REQUEST_RESEED] = "accept-data-loss",
 	    [REQUEST_MAINTAIN] = "maintenance",
+	    [REQUEST_RELOAD_COPY] = "reload-copy",
+	    [REQUEST_RESTART_COPY] = "restart-copy",
+	    [REQUEST_REBUILD_COPY] = "rebuild",
 	};
 	return words[kind];
 }
@@ -415,6 +421,8 @@ const char *verdict_word(enum verdict verdict)
 	    [VERDICT_UNSUPPORTED] = "unsupported",
 	    [VERDICT_DATA_UNSEEN] = "data-unseen",
 	    [VERDICT_DATA_EXISTS] = "data-exists",
+	    [VERDICT_PRIMARY] = "primary",
+	    [VERDICT_MAINTENANCE] = "maintenance",
 	};
 	return words[verdict];
 }

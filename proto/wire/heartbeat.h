@@ -83,13 +83,22 @@ enum request_kind {
 	REQUEST_SEED,     /* the copy of the target becomes the first of the role's data */
 	REQUEST_RESEED,   /* the same in place of an in-sync set: writes may be lost */
 	REQUEST_MAINTAIN, /* begins or ends the maintenance of a role or one of its resources */
+	REQUEST_RELOAD_COPY,
+	REQUEST_RESTART_COPY,
+	REQUEST_REBUILD_COPY,
 };
-enum { REQUEST_KINDS = REQUEST_MAINTAIN + 1 };
+enum { REQUEST_KINDS = REQUEST_REBUILD_COPY + 1 };
 enum { REQUEST_NOTE_BYTES = 128 };
 
 static inline bool request_is_seed(enum request_kind kind)
 {
 	return kind == REQUEST_SEED || kind == REQUEST_RESEED;
+}
+
+/* Whether the target carries it out on its copy of replicated data; see policy/copy_command.c. */
+static inline bool request_is_for_copy(enum request_kind kind)
+{
+	return kind >= REQUEST_RELOAD_COPY && kind <= REQUEST_REBUILD_COPY;
 }
 
 /* Whether the owner's resources carry it out, and the answer waits for them; see restart.c. */
@@ -115,7 +124,8 @@ struct request {
 	/* The state that the command was given in, so that it is not applied twice or after a later
 	 * change: for move the owner's epoch, for stop and start the role's record.counter, for
 	 * pause and resume the node's pause_counter, for restart and reload see restart_follows,
-	 * for seed and reseed the version of the in-sync set. 0 for clear, which is idempotent. */
+	 * for seed and reseed the version of the in-sync set, for a copy see incarnation_follows.
+	 * 0 for clear, which is idempotent. */
 	uint64_t follows;
 	char note[REQUEST_NOTE_BYTES]; /* the reason for a maintenance; see byte_of_text */
 };
@@ -143,8 +153,11 @@ enum verdict {
 	/* Of seed; `target` is the node that is meant: */
 	VERDICT_DATA_UNSEEN, /* nobody knows what data it has */
 	VERDICT_DATA_EXISTS, /* it has data that was seeded before */
+	/* Of the restart and the rebuild of a copy: */
+	VERDICT_PRIMARY,     /* the target runs the role */
+	VERDICT_MAINTENANCE, /* the role is in maintenance, so replicas are left alone */
 };
-enum { VERDICTS = VERDICT_DATA_EXISTS + 1 };
+enum { VERDICTS = VERDICT_MAINTENANCE + 1 };
 
 struct answer {
 	uint64_t requester; /* member id */

@@ -91,7 +91,8 @@ install_for() {
 	[[ " $* " != *" lint "* ]] || need_conda linters "${conda_linters[@]}"
 	[[ " $* " != *" stores "* ]] || need_conda object-stores "${conda_object_stores[@]}"
 	[[ " $* " != *" drivers "* || $set = ci ]] || need_conda valkey "${conda_valkey[@]}"
-	if [[ $set != ci && " $* " =~ \ (drivers|services)\  || $set = long && $* = *netns* ]]; then
+	if [[ $set != ci && " $* " =~ \ (drivers|services)\  ||
+		$set =~ long|release && $* = *netns* ]]; then
 		for name in "${conda_postgresql[@]}"; do
 			need_conda "postgresql-${name%.*}" "postgresql=$name"
 		done

@@ -66,6 +66,7 @@ def restored_rows(host, settings="archive_mode = off"):
 
 @every_version
 def test_a_power_cut_does_not_lead_onto_the_timeline_of_a_trial_restore(alpha):
+    """Fault 78: the trial has archived a timeline of its own."""
     archive_all(alpha)
     assert restored_rows(alpha, "") == "1"
     alpha.insert(2)
@@ -107,6 +108,7 @@ def test_a_copy_on_a_foreign_timeline_has_no_position_and_is_not_promoted(alpha)
 @both_ends
 @pytest.mark.parametrize("change", ["move", "loss", "rewind", "new copy"])
 def test_the_next_primary_archives_the_backlog(alpha, beta, change):
+    """Fault 78: segments wait for a slow archive."""
     alpha.shell(f"chmod a-w {ARCHIVE}")
     for _ in range(2):
         churn(alpha, 3)

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The driver for PostgreSQL with settings, logical slots, tablespaces and mount points."""
 
+import os
+import signal
+
 import pytest
 from postgresql_hosts import ADDRESSES
 from test_postgresql import (  # noqa: F401 (fixtures and marks)
@@ -58,6 +61,7 @@ def test_only_the_first_copy_brings_the_settings_and_the_rules_along(host):
 
 @both_ends
 def test_later_differences_make_a_replica_unready_until_they_are_mended(alpha, beta):
+    """Fault 80: an administrator changes one node at a time."""
     alpha.as_postgres(f"echo {RULE} >>{alpha.config}/pg_hba.conf")
     assert "pg_hba.conf lacks" in problem(alpha, beta)
     beta.as_postgres(f"echo {RULE} >>{beta.config}/pg_hba.conf")
@@ -202,3 +206,38 @@ def test_a_copy_in_place_that_is_killed_is_discarded_but_kept_data_is_not(alpha,
         alpha.shell(f"rm -r {alpha.data} {space}/*; mv {alpha.data}.kept-* {alpha.data}")
     alpha.join(beta)
     assert len(alpha.kept()) == len(alpha.shell(f"ls -d {space}.kept-*").split()) == 1
+
+
+@only_debian
+def test_a_replica_with_an_older_minor_version_is_unready(alpha, beta):
+    """No source has two minor versions side by side, so the primary's description is edited."""
+    assert not problem(alpha, beta)
+    version, file = alpha.sql("SHOW server_version_num"), alpha.path("failoverd.primary")
+    file.write_text(file.read_text().replace(version, str(int(version) + 1)))
+    facts = beta.status()
+    assert facts["ready"] == "no" and "but the primary runs" in facts["detail"]
+
+
+@only_debian
+def test_a_replica_is_unready_while_it_has_much_to_replay(alpha, beta):
+    startup = int(beta.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'"))
+    os.kill(startup, signal.SIGSTOP)
+    alpha.sql("SELECT pg_logical_emit_message(true, 'a', repeat('b', 184 << 20))")
+    assert "184 MB of WAL to replay" in problem(alpha, beta)
+    os.kill(startup, signal.SIGCONT)
+    until(lambda: not problem(alpha, beta))
+
+
+@both_ends
+def test_a_file_that_would_prevent_the_next_start_is_reported(alpha):
+    for name, line, cause in (
+        ("postgresql.conf", "work_mem = 7M", "work_mem"),
+        ("pg_hba.conf", "host all all 10.0.0.0/8 scram", "pg_hba.conf:"),
+    ):
+        file = alpha.path(f"{alpha.config}/{name}")
+        file.write_text(f"{(original := file.read_text())}{line}\n")
+        assert alpha.attempt("reload") != 0 and cause in alpha.output
+        assert alpha.status()["ready"] == "no" and cause in alpha.status()["detail"]
+        file.write_text(original)
+        alpha.run("reload")
+        assert "ready" not in alpha.status()

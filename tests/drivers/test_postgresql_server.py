@@ -47,6 +47,7 @@ def receive_as(alpha, name):
 
 @every_version
 def test_a_receiver_with_the_name_of_a_node_acknowledges_nothing(alpha, beta):
+    """Fault 78: pg_receivewal connects before the replica."""
     beta.run("follow")
     receive_as(alpha, "beta")
     assert alpha.sql("SELECT max(sync_priority) FROM pg_stat_replication") == "0"
@@ -127,6 +128,7 @@ def test_a_stronger_commit_level_is_kept(alpha, place):
 
 @both_ends
 def test_all_verbs_work_while_clients_use_every_connection(alpha, beta):
+    """Fault 79: the clients are superusers."""
     clients = [alpha.submit("SELECT pg_sleep(1000)") for _ in range(21)]
     until(lambda: any(client.poll() for client in clients), "the server to refuse a client")
     assert alpha.run("wait-for")["state"] == "primary"

@@ -11,6 +11,14 @@ REPLICA = ("proto/copy", "sim:replicas")
 
 REPLICAS = [
     Mutant(
+        "requested-rebuild-without-permit",
+        ORDER,
+        "return seen != NULL && ticket != 0 && seen->permit == ticket;",
+        "return copy_is_withdrawing(m, r) || (seen && ticket != 0 && seen->permit == ticket);",
+        "R6 also holds for a rebuild that an operator has asked for",
+        ("proto/copy_command",),
+    ),
+    Mutant(
         "any-copy-promoted",
         COPY,
         "uint16_t members = 0;",

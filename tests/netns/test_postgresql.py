@@ -5,7 +5,7 @@ campaigns under the shipped unit."""
 import pytest
 
 from lab.campaign import Campaign
-from lab.postgresql import ADDRESS, PATIENCE, ROLE, PostgresCluster
+from lab.postgresql import ADDRESS, PATIENCE, RESOURCE, ROLE, PostgresCluster
 
 
 @pytest.mark.ci
@@ -41,6 +41,7 @@ def test_a_restart_keeps_unlogged_tables_and_a_move_says_that_it_empties_them(ma
 
 
 def test_a_killed_backend_causes_no_failover(make):
+    """Fault 79: the OOM killer would do the same."""
     cluster = make(PostgresCluster).boot().seed()
     cluster.begin_writing()
     before = cluster.ledger.wait_commit()
@@ -51,3 +52,56 @@ def test_a_killed_backend_causes_no_failover(make):
     )
     assert cluster.wait_in_sync() == "alpha" and cluster.ledger.violations(ADDRESS) == []
     assert {commit.server for commit in cluster.ledger.commits()} == {"alpha"}
+
+
+def configure_all(cluster, text):
+    for name in cluster.nodes:
+        with open(cluster.config(name) / "postgresql.conf", "a") as file:
+            print(text, file=file)
+
+
+def on_all(cluster, statement):
+    return [cluster.sql(statement, name)[0] for name in cluster.nodes]
+
+
+def test_one_command_reloads_all_copies_and_one_raises_or_lowers_a_limit(make):
+    cluster = make(PostgresCluster).boot().seed()
+    cluster.begin_writing()
+    configure_all(cluster, "work_mem = 7MB")
+    cluster.must("w1", "restart", RESOURCE, "--reload")
+    assert on_all(cluster, "SHOW work_mem") == ["7MB", "7MB"]
+    for limit in "50", "20":
+        configure_all(cluster, f"max_connections = {limit}")
+        cluster.must("w1", "restart", ROLE, "--all-copies", timeout=PATIENCE)
+        assert on_all(cluster, "SHOW max_connections") == [limit, limit]
+    assert cluster.wait_in_sync() == "alpha" and cluster.ledger.violations(ADDRESS) == []
+
+
+def test_no_copy_is_restarted_with_files_that_would_keep_one_from_starting(make):
+    """Fault 80: only the primary has the mistake."""
+    cluster = make(PostgresCluster).boot().seed()
+    started = on_all(cluster, "SELECT pg_postmaster_start_time()")
+    for name, line, cause in (
+        ("postgresql.conf", "shared_buffers = 1G", 'parameter "shared_buffers"'),
+        ("pg_hba.conf", "host all all 10.0.0.0/8 scram", "invalid authentication method"),
+    ):
+        file = cluster.config("alpha") / name
+        file.write_text(f"{(original := file.read_text())}{line}\n")
+        code, _, text = cluster.command("w1", "restart", ROLE, "--all-copies")
+        assert code == 1 and cause in text, text
+        file.write_text(original)
+    assert on_all(cluster, "SELECT pg_postmaster_start_time()") == started
+
+
+def test_a_rebuild_on_request_replaces_a_table_that_the_replica_has_lost(make):
+    cluster = make(PostgresCluster).boot().seed()
+    cluster.commit(100)
+    cluster.sql("CHECKPOINT")
+    cluster.begin_writing()
+    cluster.must("w1", "restart", ROLE, "--copy", "beta", timeout=PATIENCE)
+    (cluster.data("beta") / cluster.sql("SELECT pg_relation_filepath('items')")[0]).unlink()
+    cluster.must("w1", "rebuild", ROLE, "beta", timeout=PATIENCE)
+    cluster.power_off("alpha")
+    cluster.wait_up(ROLE, "beta", seen_by="beta", timeout=PATIENCE)
+    assert cluster.count("beta") == 100 and cluster.ledger.violations(ADDRESS) == []
+    assert len(cluster.kept("beta")) == 1  # what it had before the seed

@@ -54,3 +54,11 @@ def test_no_transaction_fails_in_twenty_moves_behind_pgbouncer(make):
         assert cluster.wait_in_sync() == target
         before = transactions()
         cluster.wait_for(lambda: transactions() > before + 10, "pgbench continues", PATIENCE)
+
+
+def test_a_move_does_not_lose_a_slot_that_was_made_a_moment_before(make):
+    cluster = make(ProductionCluster, version="18").boot().seed()
+    cluster.sql("SELECT pg_create_logical_replication_slot('cdc', 'pgoutput', failover => true)")
+    code, _, refusal = cluster.command("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)
+    assert code == 0 or "the slot cdc is not synchronized" in refusal
+    assert cluster.sql("SELECT slot_name FROM pg_replication_slots WHERE failover") == ["cdc"]

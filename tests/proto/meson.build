@@ -17,6 +17,7 @@ proto_tests = [
   'copies',
   'copies_view',
   'copy',
+  'copy_command',
   'counters',
   'decision_word',
   'disarm',

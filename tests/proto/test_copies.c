@@ -17,6 +17,7 @@ static const struct copy_report largest_report = {
     .is_async = true,
     .is_rolled_back = true,
     .has_kept = true,
+    .is_withdrawing = true,
     .rewindable = 9,
     .data = 1,
     .ticket = 2,
@@ -73,7 +74,7 @@ START_TEST(the_largest_report_comes_back)
 	ck_assert_uint_eq(writer.used, sizeof bytes);
 	ck_assert(copy_report_get(&(struct reader){bytes, sizeof bytes, false}, &got));
 	ck_assert(got.state == COPY_PRIMARY && got.is_async && got.is_rolled_back);
-	ck_assert(got.has_kept && got.rewindable == 9);
+	ck_assert(got.has_kept && got.is_withdrawing && got.rewindable == 9);
 	ck_assert(got.data == 1 && got.ticket == 2 && got.position == UINT64_MAX &&
 	          got.durable == 4);
 	ck_assert_mem_eq(got.replicas, largest_report.replicas, sizeof got.replicas);

@@ -270,6 +270,7 @@ static void choose_profile(struct run *run, const struct profile *profile)
 	struct rng *rng = &run->rng;
 	run->profile = profile != NULL ? profile : draw_profile(rng);
 	run->has_copies = run->profile->has_copies;
+	run->commands_copies = run->profile->commands_copies;
 	if (run->has_copies)
 		replicas_borrow(run);
 	run->changes =

@@ -37,6 +37,7 @@ foreach name, row : {
   'sim': [[], 2000, 20000, 100000],
   'changing': [['--profile', 'changing'], 1000, 10000, 50000],
   'replicas': [['--profile', 'replicas'], 2000, 20000, 200000],
+  'copy-commands': [['--profile', 'copy-commands'], 500, 5000, 50000],
   'random-policy': [['--profile', 'random-policy'], 1000, 5000, 50000],
   'sealed': [['--sealed'], 300, 2000, 30000],
   'sealed-changing': [['--sealed', '--profile', 'changing'], 100, 1000, 10000],

@@ -430,6 +430,7 @@ const struct profile run_profiles[] = {
     },
     {.name = "random-policy", .has_random_policy = true, .borrows = true},
     {.name = "replicas", .has_copies = true},
+    {.name = "copy-commands", .has_copies = true, .commands_copies = true},
     {
 	.name = "planted-drift",
 	.ppm_max = 60000,

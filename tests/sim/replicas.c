@@ -184,11 +184,22 @@ static bool hunt(struct run *run)
 	return true;
 }
 
+/* It comes right before another fault, which therefore often interrupts it. */
+static void command_a_copy(struct run *run)
+{
+	static const enum request_kind kinds[] = {REQUEST_RELOAD_COPY, REQUEST_RESTART_COPY,
+	                                          REQUEST_REBUILD_COPY};
+	const enum request_kind kind = kinds[rng_below(&run->rng, sizeof kinds / sizeof *kinds)];
+	type(run, kind, some_node(run));
+}
+
 bool replicas_fault(struct run *run)
 {
 	struct world *world = run->world;
 	const struct data_check *data = &world->check.data;
 	const bool is_down = world->now - data->acknowledged_at > 12 * run->lease;
+	if (run->commands_copies && rng_chance(&run->rng, 200))
+		command_a_copy(run);
 	if (run->is_hunted && !is_down && data->id_number != 0 && hunt(run))
 		return true;
 	mend(run, some_node(run));

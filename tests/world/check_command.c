@@ -30,6 +30,9 @@ static enum request_kind opposite(enum request_kind kind)
 	case REQUEST_MAINTAIN:
 	case REQUEST_SEED:
 	case REQUEST_RESEED:
+	case REQUEST_RELOAD_COPY:
+	case REQUEST_RESTART_COPY:
+	case REQUEST_REBUILD_COPY:
 		break;
 	}
 	return REQUEST_MOVE;
@@ -115,6 +118,9 @@ static void acknowledged(struct check *check, const struct check_request *entry)
 	case REQUEST_MAINTAIN:
 	case REQUEST_SEED:
 	case REQUEST_RESEED:
+	case REQUEST_RELOAD_COPY:
+	case REQUEST_RESTART_COPY:
+	case REQUEST_REBUILD_COPY:
 		break;
 	}
 }

@@ -301,6 +301,7 @@ bool database_obey(struct world *world, uint8_t h, const struct copy_order *orde
 		break;
 	case VERB_STATUS:
 	case VERB_CHECKPOINT:
+	case VERB_RELOAD:
 		break;
 	}
 	return true;
@@ -312,6 +313,7 @@ void database_status(const struct world *world, uint8_t h, struct copy_status *s
 	status->state = db->is_broken ? COPY_BROKEN : db->state;
 	status->is_async = world->plan.is_async;
 	status->has_kept = db->has_kept;
+	status->can_reload = true;
 	status->data = db->id;
 	status->position = db->log.position;
 	status->durable = db->synced;

@@ -74,6 +74,7 @@ static void begin_verb(struct world *world, uint8_t h, const struct copy_order *
 	host->driver.order = *order;
 	host->driver.status = (struct copy_status){.verb = order->verb,
 	                                           .epoch = order->epoch,
+	                                           .is_requested = order->is_requested,
 	                                           .asked_at = clock_show(&host->clock, world->now),
 	                                           .follows = NO_MEMBER};
 	check_verb(world, h, order);

@@ -360,6 +360,9 @@ static void pack_copy(struct codec *codec, struct entry_history *history, struct
 	status->state = (enum copy_state)pack_number(codec, status->state, COPY_STATES - 1);
 	pack_flag(codec, &status->is_async);
 	pack_flag(codec, &status->has_kept);
+	pack_flag(codec, &status->is_requested);
+	pack_flag(codec, &status->can_reload);
+	pack_flag(codec, &status->has_pending_restart);
 	status->data = (uint32_t)pack_number(codec, status->data, UINT32_MAX);
 	varint_u64(codec, &status->position);
 	varint_u64(codec, &status->durable);

@@ -524,6 +524,8 @@ void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, s
 	json_bool(json, "seeded", s.view.data != 0);
 	json_bool(json, "async", s.view.is_async);
 	json_number(json, "in_sync", set_size(s.view.in_sync));
+	json_text(json, "resource",
+	          s.from->config->resources[replicated_of(s.from->config, s.index)].name, true);
 	json_number(json, "wanted", wanted_of(&s));
 	json_number(json, "min_copies", s.role->min_copies);
 	json_ms(json, "max_lag_ms", s.role->max_lag);

@@ -48,7 +48,8 @@ static struct acknowledgement *subject_of(struct acknowledged *all, const struct
 	}
 	const unsigned role = place_of(all->role_ids, ROLES_MAX, request->role);
 	if (role == ROLES_MAX || request->kind == REQUEST_CLEAR ||
-	    request_is_for_resources(request->kind) || request_is_seed(request->kind))
+	    request_is_for_copy(request->kind) || request_is_for_resources(request->kind) ||
+	    request_is_seed(request->kind))
 		return NULL;
 	return request->kind == REQUEST_MOVE ? &all->roles[role].move : &all->roles[role].wanted;
 }

@@ -544,3 +544,61 @@ def test_a_driver_gets_a_new_state_id_only_when_the_state_is_lost(pair):
         return until(lambda: seen.exists() and seen.read_text().split(), "the driver runs")[0]
 
     assert id_after_restart(False) == id_after_restart(False) != id_after_restart(True)
+
+
+@pytest.mark.ci
+def test_a_replica_is_rebuilt_on_request_and_the_primary_is_not(pair):
+    pair.start().seed()
+    refused = pair.w1.ask("rebuild", "web", "alpha")
+    assert refused.returncode == REFUSED and "alpha has the primary" in refused.stderr
+    pair.fault(pair.beta, "rebuild", "once $1; echo the disk is full; exit 1")
+    failed = pair.w1.ask("rebuild", "web", "beta")
+    assert failed.returncode == REFUSED and "rebuild failed: the disk is full" in failed.stderr
+    pair.in_sync(pair.alpha)
+    assert "no node can take web over" in pair.must(pair.w1, *example("rebuild db beta"))
+    assert pair.copy(pair.beta)["state"] == "in-sync"
+    assert pair.calls(pair.beta, "rebuild")[1:] == ["rebuild|command|alpha|"] * 2
+
+
+def test_a_rebuild_that_would_hold_up_all_writes_is_refused(pair):
+    pair.write("min_copies = 2\n").start().seed()
+    refused = pair.w1.ask("rebuild", "web", "beta")
+    assert refused.returncode == REFUSED and "lower min_copies" in refused.stderr
+    assert len(pair.calls(pair.beta, "rebuild")) == 1
+
+
+def test_a_reload_is_refused_by_a_driver_without_it_and_names_a_node_that_it_missed(pair):
+    pair.says(pair.alpha, "$areloadable=yes")
+    pair.start().seed()
+    result = pair.w1.ask("restart", "db", "--reload")
+    assert result.returncode == REFUSED and "the driver on beta cannot reload" in result.stderr
+    pair.cut_power(pair.beta)
+    until(lambda: pair.copy(pair.beta)["reason"] == "unreachable", "beta is lost")
+    result = pair.w1.ask("restart", "db", "--reload")
+    assert result.returncode == REFUSED and "beta is unreachable" in result.stderr
+    assert [len(pair.calls(node, "reload")) for node in pair.cluster.nodes] == [2, 0]
+
+
+def test_a_replica_that_does_not_start_again_spares_the_primary(pair):
+    pair.start().seed()
+    pair.fault(pair.beta, "start", "echo a library is missing; exit 1")
+    result = pair.w1.ask(*example("restart db --all-copies"))
+    assert result.returncode == REFUSED and "start failed: a library is missing" in result.stderr
+    assert pair.calls(pair.alpha, "demote") == []
+
+
+def test_a_restarted_replica_is_still_stopped_with_its_daemon(pair):
+    before = pair.start().seed().server(pair.beta)
+    pair.must(pair.alpha, "restart", "web", "--copy", "beta")
+    assert pair.server(pair.beta) != before
+    pair.beta.end()
+    assert pair.calls(pair.beta, "stop") == ["stop|command|alpha|", "stop||alpha|"]
+
+
+def test_a_rebuild_that_keeps_failing_pauses_for_longer_than_it_has_run(pair):
+    now = 'cut -d" " -f1 /proc/uptime >>"$it.times"'
+    pair.fault(pair.beta, "rebuild", f"{now}; sleep 2; {now}; echo no space; exit 1")
+    pair.start().must(pair.w1, "seed", "web", "alpha")
+    until(lambda: pair.read(pair.beta, "times").count("\n") >= 5, "the third attempt")
+    times = list(map(float, pair.read(pair.beta, "times").split()))
+    assert times[4] - times[3] >= 3.9

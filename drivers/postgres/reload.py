@@ -1,0 +1,27 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The verb `reload`. It fails if the server would not start again with its present files."""
+
+from driver import Failure
+from postgres import drift, mistakes
+from postgres.server import ANSWER, signal, until
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from postgres.server import Server
+
+LOADED_AT = "SELECT pg_conf_load_time()"
+
+
+def invalid_setting(server: "Server") -> "str | None":
+    """pg_file_settings has one message for a wrong value and for one that needs a restart."""
+    code, text = server.run("postgres", "-C", "port", *server.arguments())
+    return (text.partition(":  ")[2] or text).partition("\n")[0] if code else None
+
+
+def reload(server: "Server") -> None:
+    if mistake := mistakes.blocking(server) or drift.bad_rule(server) or invalid_setting(server):
+        raise Failure(mistake)
+    before = server.sql.value(LOADED_AT)
+    server.signal(signal.SIGHUP)
+    if not until(lambda: server.sql.value(LOADED_AT) != before, ANSWER):
+        raise Failure("the server has not read its files")
