@@ -69,13 +69,22 @@ def start(server: "Server") -> None:
         until(lambda: server.sql.holds(status.HAS_REPLAYED), REPLAY)
 
 
+def end_receiver(server: "Server") -> bool:
+    """Returns whether the receiver is gone. A reload does not end one that waits at the end of a
+    timeline (seen with version 15)."""
+    pid, state = server.sql.row("SELECT pid, status FROM pg_stat_get_wal_receiver()")
+    if state == "waiting":
+        send(int(pid), signal.SIGTERM)
+    return not pid
+
+
 def disconnect(server: "Server") -> None:
     if server.sql.holds(
         "current_setting('primary_conninfo') <> '' OR current_setting("
         f"'synchronous_standby_names') <> '{layout.NOBODY}'"
     ):
         server.reload(AS_REPLICA)
-    if not until(lambda: server.sql.holds("(pg_stat_get_wal_receiver()).pid IS NULL"), REPLAY):
+    if not until(lambda: end_receiver(server), REPLAY):
         raise Failure("the WAL receiver does not end")
 
 
