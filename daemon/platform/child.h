@@ -213,6 +213,17 @@ void platform_child_sweep(struct span age);
 bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *user,
                                const char *run_dir);
 
+/* Descendants that have detached, for a program that cannot rely on control groups. */
+
+/* Makes the descendants of all later children findable. The caller then has to collect them. */
+void platform_descendants_track(void);
+/* Collects the descendants that have ended. `is_watched` says whether a pid belongs to a struct
+ * child, which collects its process itself. */
+void platform_descendants_collect(bool (*is_watched)(void *context, int64_t pid), void *context);
+/* Kills at least the descendants that platform_child_kill would miss. Returns true when all that it
+ * kills have been collected; call it again until then. */
+bool platform_descendants_kill(void);
+
 /* Finding a program by its name. */
 
 /* Searches only where none but an administrator can write. False: there is none that `user` may

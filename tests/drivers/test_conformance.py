@@ -28,8 +28,10 @@ def make_top():
     shutil.rmtree(top)
 
 
-def passes(top, user, driver, parameters, write, read):
-    (top / "client").write_text(f"#!/bin/sh -e\ncase $1 in write) {write};; *) {read};; esac")
+def passes(top, user, driver, parameters, write, read, pause="false"):
+    (top / "client").write_text(
+        f"#!/bin/sh -e\ncase $1 in write) {write};; pause) {pause};; *) {read};; esac"
+    )
     (top / "client").chmod(0o755)
     give(top, user)
     done = subprocess.run(
@@ -81,7 +83,7 @@ def test_redis(top):
 def test_postgresql(top):
     """A replica connects from 127.0.0.1, which only the lines of initdb let in."""
     ask = 'psql -h "${FAILOVERD_PARAM_data%/data}" -p 15498 -XAtc'
-    assert "passes as a synchronous driver" in passes(
+    output = passes(
         top,
         "postgres",
         "postgresql",
@@ -96,7 +98,11 @@ def test_postgresql(top):
         ],
         f'{ask} "CREATE TABLE $2 ()" postgres',
         f'{ask} "SELECT tablename FROM pg_tables" postgres',
+        f'{ask} "SELECT pg_wal_replay_pause()" postgres',
     )
+    assert "passes as a synchronous driver;" in output, output
+    assert "ok     beta: serve\n" in output
+    assert "another position\nok     alpha: promote\n" in output
 
 
 @pytest.mark.ci

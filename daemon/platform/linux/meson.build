@@ -11,6 +11,7 @@ platform_sources = files(
   'clock.c',
   'confine.c',
   'connections.c',
+  'descendants.c',
   'discard.c',
   'dns_client.c',
   'fallback.c',

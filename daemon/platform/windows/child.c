@@ -621,3 +621,20 @@ void readiness_close(struct readiness_socket *readiness)
 {
 	(void)readiness;
 }
+
+/* No descendant can leave the job of its child, so these three functions have nothing to do. */
+
+void platform_descendants_track(void)
+{
+}
+
+void platform_descendants_collect(bool (*is_watched)(void *context, int64_t pid), void *context)
+{
+	(void)is_watched;
+	(void)context;
+}
+
+bool platform_descendants_kill(void)
+{
+	return true;
+}

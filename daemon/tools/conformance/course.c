@@ -23,14 +23,28 @@ enum {
 	VALUE_BYTES = 32,
 };
 
+/* The conditions without which a step is left out. */
+enum need {
+	SYNC = 1 << 0,
+	CLIENT = 1 << 1,
+	RESIDENT = 1 << 2,        /* the last status of the copy has resident=yes */
+	STOPPED_PRIMARY = 1 << 3, /* that is the last state of the copy */
+	NO_STOPPED_PRIMARY = 1 << 4,
+	KILLED = 1 << 5, /* killing the processes has stopped the replica */
+};
+
 struct course {
 	struct driver_trial trial;
 	const char *client;                 /* NULL: there is none */
 	struct copy_status last[INSTANCES]; /* state 0: there was none */
 	uint64_t highest_durable[INSTANCES];
-	bool has_run, is_async;
+	bool can_reside[INSTANCES];
+	struct trial_run *residents[INSTANCES]; /* NULL: each verb is a process */
+	bool has_started, has_run, is_async, is_killed;
+	bool is_incomplete;        /* a step could not establish its condition */
 	uint64_t mark;             /* the position that the replica has to reach */
 	unsigned writes;           /* so far */
+	unsigned given_up;         /* the number of a write that may be missing; 0: none */
 	struct trial_run *blocked; /* owned; a write that waits */
 	struct error error;
 };
@@ -40,10 +54,10 @@ struct step {
 	enum copy_verb verb;
 	bool with_other; /* as FAILOVERD_PRIMARY or FAILOVERD_WAIT_FOR */
 	const char *reason;
-	/* In place of a verb. */
+	/* In place of a verb. CODE_UNSUPPORTED means that it could not establish its condition. */
 	enum code (*check)(struct course *course, uint8_t on);
 	const char *title;
-	bool needs_sync, needs_client;
+	unsigned needs;
 };
 
 static uint8_t other_of(uint8_t instance)
@@ -67,6 +81,9 @@ static enum code accept_status(struct course *course, uint8_t on,
 	struct error *error = &course->error;
 
 	course->last[on] = *status;
+	course->can_reside[on] = reader->can_reside;
+	if (status->state == COPY_STOPPED_PRIMARY && status->position == 0)
+		return error_set(error, CODE_INVALID, "state=stopped-primary needs a position");
 	if (status->state == COPY_BROKEN)
 		return error_set(error, CODE_INVALID, "state=broken: %s", reader->detail);
 	if (status->durable > status->position && runs)
@@ -88,39 +105,91 @@ static enum code accept_status(struct course *course, uint8_t on,
 }
 
 /* CODE_NOT_FOUND: it succeeded, and printed no status. */
-static enum code run_verb(struct course *course, const struct step *step, uint32_t data)
+static enum code await_verb(struct course *course, const struct step *step, struct trial_run *run)
 {
-	struct driver_trial *trial = &course->trial;
-	const bool waits = step->verb == VERB_PROMOTE || step->verb == VERB_WAIT_FOR;
-	const uint8_t other = step->with_other ? other_of(step->on) : NO_MEMBER;
-	const struct copy_order order = {.primary = waits ? NO_MEMBER : other,
-	                                 .may_rewind = true,
-	                                 .wait_for = waits ? member_bit(other) : 0,
-	                                 .data = data};
 	const char *verb = verb_word(step->verb);
 	struct error *error = &course->error;
-	struct command command;
-
-	replicated_command(&trial->instances[step->on], verb, &command);
-	struct trial_run *run = trial_start(trial, step->on, &command, &order,
-	                                    step->reason != NULL ? step->reason : "", error);
-	enum code code;
 
 	if (run == NULL)
 		return CODE_SYSTEM;
-	if (!trial_wait(trial, run, trial->limit))
-		code = error_set(error, CODE_TIMEOUT, "%s has not ended within --timeout", verb);
-	else if ((code = status_reader_end(&run->reader, error)) == CODE_OK)
-		code = accept_status(course, step->on, &run->reader);
-	else if (code == CODE_NOT_FOUND && (!run->end.exited || run->end.status != 0))
-		code =
-		    error_set(error, CODE_INVALID, "%s failed: %s", verb,
-		              run->lines.last[0] != '\0' ? run->lines.last : "it gave no reason");
-	if (trial_finish(trial, run, step->verb == VERB_START) && step->verb != VERB_START &&
-	    (code == CODE_OK || code == CODE_NOT_FOUND))
-		return error_set(error, CODE_INVALID, "%s left a process behind; only start may",
-		                 verb);
+	if (!trial_wait(&course->trial, run, course->trial.limit))
+		return error_set(error, CODE_TIMEOUT, "%s has not ended within --timeout", verb);
+	if (run->stage == RUN_ASKED || run->stage == RUN_ACKNOWLEDGED)
+		return error_set(error, CODE_INVALID, "the resident driver printed no `%s=` for %s",
+		                 run->stage == RUN_ASKED ? "verb" : "exit", verb);
+	const enum code code = status_reader_end(&run->reader, error);
+
+	if (code == CODE_OK)
+		return accept_status(course, step->on, &run->reader);
+	if (code == CODE_NOT_FOUND && (!run->end.exited || run->end.status != 0))
+		return error_set(error, CODE_INVALID, "%s failed: %s", verb,
+		                 run->lines.last[0] != '\0' ? run->lines.last
+		                                            : "it gave no reason");
 	return code;
+}
+
+static const char *reason_of(const struct step *step)
+{
+	return step->reason != NULL ? step->reason : "";
+}
+
+static struct copy_order order_of(const struct course *course, const struct step *step,
+                                  uint32_t data)
+{
+	const struct copy_status *last = &course->last[step->on];
+	const bool waits = step->verb == VERB_PROMOTE || step->verb == VERB_WAIT_FOR;
+	const bool restarts = step->verb == VERB_PROMOTE && last->state == COPY_STOPPED_PRIMARY;
+	const uint8_t other = step->with_other ? other_of(step->on) : NO_MEMBER;
+
+	return (struct copy_order){.verb = step->verb,
+	                           .primary = waits ? NO_MEMBER : other,
+	                           .may_rewind = true,
+	                           .wait_for = waits ? member_bit(other) : 0,
+	                           .data = data,
+	                           .position = restarts ? last->position : 0};
+}
+
+static bool starts_server(const struct copy_order *order)
+{
+	return order->verb == VERB_START || order->position != 0;
+}
+
+static enum code run_process(struct course *course, const struct step *step,
+                             const struct copy_order *order)
+{
+	struct driver_trial *trial = &course->trial;
+	struct command command;
+
+	replicated_command(&trial->instances[step->on], verb_word(step->verb), &command);
+	struct trial_run *run =
+	    trial_start(trial, step->on, &command, order, reason_of(step), &course->error);
+	const enum code code = await_verb(course, step, run);
+
+	course->has_started |= starts_server(order);
+	if (trial_finish(trial, run, starts_server(order)) && !starts_server(order) &&
+	    (code == CODE_OK || code == CODE_NOT_FOUND))
+		return error_set(&course->error, CODE_INVALID,
+		                 "%s left a process behind; only start may", verb_word(step->verb));
+	return code;
+}
+
+/* A resident driver gets the verbs that the daemon would give it, and is ended when the daemon
+ * would end it. Returns the result of await_verb. */
+static enum code run_verb(struct course *course, const struct step *step, uint32_t data)
+{
+	const struct copy_order order = order_of(course, step, data);
+	struct trial_run **resident = &course->residents[step->on];
+
+	if (step->verb == VERB_STOP || strcmp(reason_of(step), "lease-over") == 0) {
+		(void)trial_finish(&course->trial, *resident, false);
+		*resident = NULL;
+	}
+	if (*resident == NULL || starts_server(&order) || step->verb == VERB_CREATE ||
+	    step->verb == VERB_REBUILD)
+		return run_process(course, step, &order);
+	return await_verb(course, step,
+	                  trial_request(&course->trial, step->on, *resident, &order,
+	                                reason_of(step), &course->error));
 }
 
 static enum code ask_status(struct course *course, uint8_t on, uint32_t data)
@@ -180,6 +249,9 @@ static enum code judge_verb(struct course *course, const struct step *step)
 		                 "state=%s; expected %s%s", copy_word(status->state),
 		                 copy_word((enum copy_state)__builtin_ctz(allowed)),
 		                 allowed == (STOPPED | REPLICA) ? " or replica" : "");
+	if (status->state == COPY_STOPPED_PRIMARY && strcmp(reason_of(step), "lease-over") == 0)
+		return error_set(error, CODE_INVALID,
+		                 "state=stopped-primary is not allowed at the end of a lease");
 	if (status->data != course->trial.data)
 		return error_set(error, CODE_INVALID, "its id is not FAILOVERD_DATA_ID, %08" PRIx32,
 		                 course->trial.data);
@@ -259,6 +331,54 @@ static enum code check_absent(struct course *course, uint8_t on)
 	return await_status(course, &(struct step){.on = on}, judge_absent);
 }
 
+static enum code check_serve(struct course *course, uint8_t on)
+{
+	struct trial_run *run = trial_serve(&course->trial, on, &course->error);
+
+	course->residents[on] = run;
+	if (run == NULL)
+		return CODE_SYSTEM;
+	if (!trial_wait(&course->trial, run, course->trial.limit) || run->stage != RUN_ANSWERED)
+		return error_set(&course->error, CODE_INVALID, "it did not print `exit=0`");
+	return ask_status(course, on, course->trial.data);
+}
+
+/* To the driver this looks as if a backup had been restored since the last status. */
+static enum code check_other_position(struct course *course, uint8_t on)
+{
+	const struct step step = {.on = on, .verb = VERB_PROMOTE};
+	struct copy_order order = order_of(course, &step, course->trial.data);
+
+	order.position++;
+	(void)run_process(course, &step, &order);
+	const enum code code = ask_status(course, on, course->trial.data);
+
+	if (code == CODE_OK && course->last[on].state == COPY_PRIMARY)
+		return error_set(&course->error, CODE_INVALID, "it ignored FAILOVERD_POSITION");
+	return code;
+}
+
+static enum code judge_killed(struct course *course, const struct step *step)
+{
+	return copy_is_stopped(course->last[step->on].state)
+	           ? CODE_OK
+	           : error_set(&course->error, CODE_TIMEOUT,
+	                       "%s reports state=%s after all that `start` left was killed",
+	                       name_of(course, step->on), copy_word(course->last[step->on].state));
+}
+
+/* A server that the kernel or a service manager runs is out of reach, which is no fault. */
+static enum code check_killed(struct course *course, uint8_t on)
+{
+	trial_kill_all(&course->trial);
+	memset(course->residents, 0, sizeof course->residents);
+	const enum code code = await_status(course, &(struct step){.on = on}, judge_killed);
+
+	course->is_killed = code == CODE_OK;
+	return code == CODE_TIMEOUT && course->last[on].state == COPY_REPLICA ? CODE_UNSUPPORTED
+	                                                                      : code;
+}
+
 /* --- the client */
 
 static void name_value(const struct course *course, unsigned number, char value[VALUE_BYTES])
@@ -266,13 +386,14 @@ static void name_value(const struct course *course, unsigned number, char value[
 	(void)snprintf(value, VALUE_BYTES, "v%08" PRIx32 "n%u", course->trial.data, number);
 }
 
-/* Writes `value`; NULL: reads. */
-static struct trial_run *start_client(struct course *course, uint8_t on, const char *value)
+/* `value` is NULL for an action that takes none. */
+static struct trial_run *start_client(struct course *course, uint8_t on, const char *action,
+                                      const char *value)
 {
 	struct command command = {0};
 
 	command_add(&command, course->client);
-	command_add(&command, value != NULL ? "write" : "read");
+	command_add(&command, action);
 	if (value != NULL)
 		command_add(&command, value);
 	return trial_start(&course->trial, on, &command, NULL, "", &course->error);
@@ -282,8 +403,8 @@ static struct trial_run *start_write(struct course *course, uint8_t on)
 {
 	char value[VALUE_BYTES];
 
-	name_value(course, course->writes++, value);
-	return start_client(course, on, value);
+	name_value(course, ++course->writes, value);
+	return start_client(course, on, "write", value);
 }
 
 /* Frees `run`, which may be NULL after a failure to start it. */
@@ -299,8 +420,8 @@ static enum code finish_client(struct course *course, struct trial_run *run)
 		code = error_set(&course->error, CODE_INVALID, "the client failed: %s",
 		                 run->lines.last);
 	else if (run->sought != NULL && !run->has_sought)
-		code = error_set(&course->error, CODE_INVALID, "the acknowledged write %s is lost",
-		                 run->sought);
+		code = error_set(&course->error, CODE_NOT_FOUND,
+		                 "the acknowledged write %s is lost", run->sought);
 	(void)trial_finish(&course->trial, run, false);
 	return code;
 }
@@ -335,37 +456,62 @@ static enum code check_given_up(struct course *course, uint8_t on)
 {
 	if (check_released(course, on) == CODE_OK)
 		return error_set(&course->error, CODE_INVALID, "it was acknowledged");
+	course->given_up = course->writes;
 	return CODE_OK;
 }
 
 static enum code check_refused(struct course *course, uint8_t on)
 {
-	const enum code code = finish_client(course, start_client(course, on, "refused"));
+	const enum code code = finish_client(course, start_client(course, on, "write", "refused"));
 
 	if (code == CODE_OK)
 		return error_set(&course->error, CODE_INVALID, "it was acknowledged");
 	return code == CODE_INVALID ? CODE_OK : code;
 }
 
+/* Returns CODE_NOT_FOUND if the copy can be read, but lacks the write with this number. */
+static enum code find_write(struct course *course, uint8_t on, unsigned number)
+{
+	struct trial_run *run = start_client(course, on, "read", NULL);
+	char value[VALUE_BYTES];
+
+	name_value(course, number, value);
+	if (run != NULL)
+		run->sought = value;
+	return finish_client(course, run);
+}
+
 static enum code check_read(struct course *course, uint8_t on)
 {
 	enum code code = CODE_OK;
-	char value[VALUE_BYTES];
 
-	for (unsigned i = 0; i < course->writes && code == CODE_OK; i++) {
-		struct trial_run *run = start_client(course, on, NULL);
-
-		name_value(course, i, value);
-		if (run != NULL)
-			run->sought = value;
-		code = finish_client(course, run);
-	}
+	for (unsigned i = 1; i <= course->writes && code == CODE_OK; i++)
+		if (i != course->given_up)
+			code = find_write(course, on, i);
 	return code;
+}
+
+/* The success of `pause` proves nothing, because a client may take any unknown action for `read`.
+ * So the replica has to show that it lacks the write. */
+static enum code check_unapplied(struct course *course, uint8_t on)
+{
+	const enum code paused = finish_client(course, start_client(course, on, "pause", NULL));
+	enum code code = check_write(course, other_of(on));
+
+	if (code != CODE_OK)
+		return code;
+	code = find_write(course, on, course->writes);
+	if (paused == CODE_OK && code == CODE_NOT_FOUND)
+		return CODE_OK;
+	return error_set(&course->error, CODE_UNSUPPORTED, "%s",
+	                 paused != CODE_OK ? "the client's `pause` failed"
+	                 : code == CODE_OK ? "the client's `pause` had no effect"
+	                                   : "the client cannot read from a replica");
 }
 
 /* --- the course */
 
-#define WRITE     .check = check_write, .title = "a write", .needs_client = true
+#define WRITE     .check = check_write, .title = "a write", .needs = CLIENT
 #define CAUGHT_UP .check = check_caught_up, .title = "its replica catches up"
 
 static const struct step steps[] = {
@@ -379,25 +525,24 @@ static const struct step steps[] = {
     {BETA, .verb = VERB_START},
     {BETA, .verb = VERB_FOLLOW, .with_other = true},
     {ALPHA, CAUGHT_UP},
-    {BETA, .check = check_refused, .title = "the replica refuses a write", .needs_sync = true,
-     .needs_client = true},
-    {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs_sync = true},
+    {BETA, .check = check_refused, .title = "the replica refuses a write", .needs = SYNC | CLIENT},
+    {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs = SYNC},
     {ALPHA, WRITE},
 
     /* The replica is lost, and returns. */
     {BETA, .verb = VERB_STOP},
-    {ALPHA, .check = check_absent, .title = "its replica is gone", .needs_sync = true},
-    {ALPHA, .check = check_blocked, .title = "a write waits", .needs_sync = true,
-     .needs_client = true},
-    {ALPHA, .verb = VERB_WAIT_FOR, .needs_sync = true},
-    {ALPHA, .check = check_released, .title = "that write continues", .needs_sync = true,
-     .needs_client = true},
+    {ALPHA, .check = check_absent, .title = "its replica is gone", .needs = SYNC},
+    {ALPHA, .check = check_blocked, .title = "a write waits", .needs = SYNC | CLIENT},
+    {ALPHA, .verb = VERB_WAIT_FOR, .needs = SYNC},
+    {ALPHA, .check = check_released, .title = "that write continues", .needs = SYNC | CLIENT},
     {BETA, .verb = VERB_START},
     {BETA, .verb = VERB_FOLLOW, .with_other = true},
     {ALPHA, CAUGHT_UP},
-    {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs_sync = true},
+    {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs = SYNC},
 
     /* A planned move. */
+    {ALPHA, .check = check_serve, .title = "serve", .needs = RESIDENT},
+    {BETA, .check = check_serve, .title = "serve", .needs = RESIDENT},
     {ALPHA, .verb = VERB_CHECKPOINT},
     {ALPHA, WRITE},
     {ALPHA, .verb = VERB_DEMOTE, .reason = "move"},
@@ -405,25 +550,60 @@ static const struct step steps[] = {
     {ALPHA, .verb = VERB_START},
     {ALPHA, .verb = VERB_FOLLOW, .with_other = true},
     {BETA, CAUGHT_UP},
-    {BETA, .check = check_read, .title = "it has every write", .needs_client = true},
+    {BETA, .check = check_read, .title = "it has every write", .needs = CLIENT},
     {BETA, WRITE},
 
     /* A takeover. */
     {BETA, CAUGHT_UP},
     {BETA, .verb = VERB_DEMOTE, .reason = "lease-over"},
     {ALPHA, .verb = VERB_PROMOTE},
-    {ALPHA, .check = check_read, .title = "it has every write", .needs_client = true},
+    {ALPHA, .check = check_read, .title = "it has every write", .needs = CLIENT},
 
     /* A demotion while a write waits. */
     {BETA, .verb = VERB_STOP},
-    {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs_sync = true},
-    {ALPHA, .check = check_blocked, .title = "a write waits", .needs_sync = true,
-     .needs_client = true},
+    {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs = SYNC},
+    {ALPHA, .check = check_blocked, .title = "a write waits", .needs = SYNC | CLIENT},
     {ALPHA, .verb = VERB_DEMOTE, .reason = "shutdown"},
-    {ALPHA, .check = check_given_up, .title = "that write is given up", .needs_sync = true,
-     .needs_client = true},
+    {ALPHA, .check = check_given_up, .title = "that write is given up", .needs = SYNC | CLIENT},
+
+    /* The role starts again on the same node, and is restarted there. */
+    {ALPHA, .verb = VERB_START},
+    {ALPHA, .verb = VERB_PROMOTE},
+    {ALPHA, WRITE},
+    {ALPHA, .verb = VERB_DEMOTE, .reason = "shutdown"},
+    {ALPHA, .check = check_other_position, .title = "promote refuses another position",
+     .needs = STOPPED_PRIMARY},
+    {ALPHA, .verb = VERB_START, .needs = NO_STOPPED_PRIMARY},
+    {ALPHA, .verb = VERB_PROMOTE},
+    {ALPHA, .check = check_read, .title = "it has every write", .needs = CLIENT},
+
+    /* Both servers crash, and only the replica returns. */
+    {BETA, .verb = VERB_REBUILD, .with_other = true, .needs = SYNC},
+    {BETA, .verb = VERB_START, .needs = SYNC},
+    {BETA, .verb = VERB_FOLLOW, .with_other = true, .needs = SYNC},
+    {ALPHA, CAUGHT_UP, .needs = SYNC},
+    {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs = SYNC},
+    {BETA, .check = check_unapplied, .title = "it has received more than it has applied",
+     .needs = SYNC | CLIENT},
+    {BETA, .check = check_killed, .title = "it is killed together with its primary", .needs = SYNC},
+    {BETA, .verb = VERB_START, .needs = KILLED},
+    {BETA, .verb = VERB_PROMOTE, .needs = KILLED},
+    {BETA, .check = check_read, .title = "it has every write", .needs = KILLED | CLIENT},
+    {BETA, .verb = VERB_STOP, .needs = SYNC},
     {ALPHA, .verb = VERB_STOP},
 };
+
+static bool applies(const struct course *course, const struct step *step)
+{
+	const bool is_stopped_primary = course->last[step->on].state == COPY_STOPPED_PRIMARY;
+	const unsigned given = (course->is_async ? 0U : SYNC) |
+	                       (course->client != NULL ? CLIENT : 0U) |
+	                       (course->can_reside[step->on] ? RESIDENT : 0U) |
+	                       (is_stopped_primary ? STOPPED_PRIMARY : NO_STOPPED_PRIMARY) |
+	                       (course->is_killed ? KILLED : 0U);
+
+	return (step->needs & ~given) == 0;
+}
 
 static bool take_step(struct course *course, const struct step *step)
 {
@@ -433,22 +613,29 @@ static bool take_step(struct course *course, const struct step *step)
 
 	if (is_repeated)
 		code = try_verb(course, step);
-	(void)printf("%-6s %s: %s", code == CODE_OK ? "ok" : "FAILED", name_of(course, step->on),
+	const bool is_unmet = code == CODE_UNSUPPORTED && !course->trial.is_interrupted;
+
+	course->is_incomplete |= is_unmet;
+	(void)printf("%-6s %s: %s",
+	             code == CODE_OK ? "ok"
+	             : is_unmet      ? "unmet"
+	                             : "FAILED",
+	             name_of(course, step->on),
 	             step->check != NULL ? step->title : verb_word(step->verb));
 	if (code != CODE_OK)
 		(void)printf("%s: %s", is_repeated ? ", when repeated" : "",
 		             course->trial.is_interrupted ? "interrupted" : course->error.text);
 	(void)putchar('\n');
 	(void)fflush(stdout);
-	return code == CODE_OK;
+	return code == CODE_OK || is_unmet;
 }
 
-/* Servers that have detached cannot be killed on every host. */
+/* A server that is no descendant of this process cannot be killed. */
 static void stop_servers(struct course *course)
 {
 	course->trial.is_interrupted = false;
 	(void)trial_finish(&course->trial, course->blocked, false);
-	for (uint8_t i = 0; i < INSTANCES && course->trial.server_count > 0; i++)
+	for (uint8_t i = 0; i < INSTANCES && course->has_started; i++)
 		(void)run_verb(course, &(struct step){.on = i, .verb = VERB_STOP},
 		               course->trial.data);
 }
@@ -456,16 +643,16 @@ static void stop_servers(struct course *course)
 static enum exit_code take_steps(struct course *course, const struct options *options)
 {
 	for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
-		if ((steps[i].needs_sync && course->is_async) ||
-		    (steps[i].needs_client && course->client == NULL) ||
-		    take_step(course, &steps[i]))
+		if (!applies(course, &steps[i]) || take_step(course, &steps[i]))
 			continue;
 		stop_servers(course);
 		return EXIT_REFUSED;
 	}
 	(void)printf("%s passes as %s driver%s; %s can be removed\n", options->operands[0],
 	             course->is_async ? "an asynchronous" : "a synchronous",
-	             course->client == NULL ? ", but no write was tried without --client" : "",
+	             course->client == NULL  ? ", but no write was tried without --client"
+	             : course->is_incomplete ? ", but the crash of a lagging replica was not tried"
+	                                     : "",
 	             options->operands[1]);
 	return EXIT_DONE;
 }

@@ -17,8 +17,10 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/replica/environment.h"
+#include "daemon/replica/resident.h"
+#include "proto/member.h"
 
-enum { TICK_MS = 10, KILLS_MAX = 200, SECRET_BYTES = 16 };
+enum { TICK_MS = 10, KILLS_MAX = 200, SECRET_BYTES = 16, REQUEST_BYTES = 2048 };
 
 static const char *const names[INSTANCES] = {[ALPHA] = "alpha", [BETA] = "beta"};
 
@@ -31,11 +33,25 @@ static void on_line(void *context, const char *line, uint64_t left_out)
 	(void)left_out;
 }
 
+static void take_resident_line(struct trial_run *run, const char *line)
+{
+	if (run->stage == RUN_ASKED && strncmp(line, "verb=", strlen("verb=")) == 0)
+		run->stage = RUN_ACKNOWLEDGED;
+	if (strncmp(line, "exit=", strlen("exit=")) != 0)
+		return;
+	if (run->stage == RUN_ACKNOWLEDGED)
+		run->stage = RUN_ANSWERED;
+	run->has_ended = true;
+	run->end = (struct child_end){.exited = true, .status = strcmp(line, "exit=0") != 0};
+}
+
 /* True: it is no reason for a failure. */
 static bool take_line(void *context, const char *line)
 {
 	struct trial_run *run = context;
 
+	if (run->stage != RUN_SINGLE)
+		take_resident_line(run, line);
 	run->has_sought |= run->sought != NULL && strstr(line, run->sought) != NULL;
 	return status_has_line(line);
 }
@@ -65,16 +81,26 @@ static void on_ended(void *context, struct child_end end)
 	run->end = end;
 }
 
-struct trial_run *trial_start(struct driver_trial *trial, uint8_t instance,
-                              const struct command *command, const struct copy_order *order,
-                              const char *reason, struct error *error)
+static void begin_reading(struct driver_trial *trial, uint8_t instance, struct trial_run *run)
+{
+	trial->setup.self = instance;
+	run->has_ended = false;
+	status_reader_begin(&run->reader, &trial->setup);
+	output_lines_init(&run->lines, on_line, run);
+	run->lines.take = take_line;
+}
+
+static struct trial_run *start_run(struct driver_trial *trial, uint8_t instance,
+                                   struct child_options options, const struct copy_order *order,
+                                   const char *reason, struct error *error)
 {
 	struct trial_run *run = calloc(1, sizeof *run);
 	struct task_environment environment = {0};
 	const struct child_events events = {run, on_began, on_output, on_ended};
-	const struct child_options options = {
-	    .command = command, .environment = environment.words, .directory = "", .name = "trial"};
 
+	options.environment = environment.words;
+	options.directory = "";
+	options.name = "trial";
 	if (run == NULL) {
 		(void)error_set(error, CODE_SYSTEM, "out of memory");
 		return NULL;
@@ -88,16 +114,56 @@ struct trial_run *trial_start(struct driver_trial *trial, uint8_t instance,
 	if (order != NULL && order->data == 0)
 		task_environment_add(&environment, DRIVER_SECRET_VARIABLE "=");
 	driver_add_variables(&environment, &trial->instances[instance], &trial->setup, order);
-	trial->setup.self = instance;
-	status_reader_begin(&run->reader, &trial->setup);
-	output_lines_init(&run->lines, on_line, run);
-	run->lines.take = take_line;
+	begin_reading(trial, instance, run);
 	if (platform_child_start(&run->child, &trial->loop, &options, &events, error) != CODE_OK) {
 		free(run);
 		return NULL;
 	}
+	run->next = trial->runs;
+	trial->runs = run;
 	platform_child_go(run->child);
 	return run;
+}
+
+struct trial_run *trial_start(struct driver_trial *trial, uint8_t instance,
+                              const struct command *command, const struct copy_order *order,
+                              const char *reason, struct error *error)
+{
+	return start_run(trial, instance, (struct child_options){.command = command}, order, reason,
+	                 error);
+}
+
+struct trial_run *trial_serve(struct driver_trial *trial, uint8_t instance, struct error *error)
+{
+	struct command command;
+
+	replicated_command(&trial->instances[instance], RESIDENT_VERB, &command);
+	const struct child_options options = {.command = &command, .listens = true};
+	struct trial_run *run = start_run(trial, instance, options, NULL, "", error);
+
+	if (run != NULL)
+		run->stage = RUN_ACKNOWLEDGED;
+	return run;
+}
+
+struct trial_run *trial_request(struct driver_trial *trial, uint8_t instance,
+                                struct trial_run *resident, const struct copy_order *order,
+                                const char *reason, struct error *error)
+{
+	struct task_environment variables = {0};
+	char request[REQUEST_BYTES] = "";
+
+	task_environment_add(&variables, "FAILOVERD_REASON=%s", reason);
+	driver_add_order(&variables, &trial->instances[instance], &trial->setup, order);
+	for (unsigned i = 0; i < variables.count; i++)
+		text_append(request, sizeof request, "%s\n", variables.words[i]);
+	text_append(request, sizeof request, "%s\n", verb_word(order->verb));
+	begin_reading(trial, instance, resident);
+	resident->stage = RUN_ASKED;
+	if (platform_child_write(resident->child, request, strlen(request)))
+		return resident;
+	(void)error_set(error, CODE_INVALID, "the resident driver reads no more requests");
+	return NULL;
 }
 
 bool trial_wait(struct driver_trial *trial, const struct trial_run *run, struct span limit)
@@ -116,15 +182,26 @@ bool trial_finish(struct driver_trial *trial, struct trial_run *run, bool keeps)
 		return false;
 	const bool has_left = !platform_child_is_gone(run->child);
 
-	if (keeps && trial->server_count < SERVERS_MAX) {
-		trial->servers[trial->server_count++] = run;
+	if (keeps)
 		return has_left;
-	}
 	for (unsigned i = 0; i < KILLS_MAX && !platform_child_kill(run->child); i++)
 		(void)uv_run(&trial->loop, UV_RUN_ONCE);
 	platform_child_close(run->child);
+	struct trial_run **link = &trial->runs;
+
+	while (*link != run)
+		link = &(*link)->next;
+	*link = run->next;
 	free(run);
 	return has_left;
+}
+
+void trial_kill_all(struct driver_trial *trial)
+{
+	for (unsigned i = 0; i < KILLS_MAX && !platform_descendants_kill(); i++)
+		(void)uv_run(&trial->loop, UV_RUN_ONCE);
+	while (trial->runs != NULL)
+		(void)trial_finish(trial, trial->runs, false);
 }
 
 /* --- the instances */
@@ -180,9 +257,19 @@ static enum code make_instance(struct driver_trial *trial, uint8_t index, const 
 	return code == CODE_OK ? make_directory(directory, error) : code;
 }
 
+static bool is_watched(void *context, int64_t pid)
+{
+	const struct driver_trial *trial = context;
+
+	for (const struct trial_run *run = trial->runs; run != NULL; run = run->next)
+		if (platform_child_id(run->child)->pid == pid)
+			return true;
+	return false;
+}
+
 static void on_tick(uv_timer_t *timer)
 {
-	(void)timer;
+	platform_descendants_collect(is_watched, timer->data);
 }
 
 static void on_request(void *context, enum host_request request)
@@ -201,6 +288,8 @@ enum code trial_open(struct driver_trial *trial, const struct options *options, 
 	if (sodium_init() < 0 || uv_loop_init(&trial->loop) != 0)
 		return error_set(error, CODE_SYSTEM, "no random numbers, or no event loop");
 	(void)uv_timer_init(&trial->loop, &trial->tick);
+	trial->tick.data = trial;
+	platform_descendants_track();
 	(void)uv_timer_start(&trial->tick, on_tick, TICK_MS, TICK_MS);
 	trial->limit = options->timeout;
 	trial->data = 1 + randombytes_uniform(UINT32_MAX);
@@ -224,8 +313,7 @@ void trial_close(struct driver_trial *trial)
 {
 	if (trial->tick.loop == NULL)
 		return;
-	while (trial->server_count > 0)
-		(void)trial_finish(trial, trial->servers[--trial->server_count], false);
+	trial_kill_all(trial);
 	host_requests_close(trial->requests);
 	uv_close((uv_handle_t *)&trial->tick, NULL);
 	(void)uv_run(&trial->loop, UV_RUN_DEFAULT);

@@ -15,12 +15,13 @@
 #include "daemon/run/output_lines.h"
 
 enum { ALPHA, BETA, INSTANCES };
-/* Runs of `start`, whose processes stay. */
-enum { SERVERS_MAX = 16 };
 
 /* One process of the driver or the client. */
 struct trial_run {
 	struct child *child; /* owned */
+	struct trial_run *next;
+	/* Of a resident driver, `has_ended` and `end` also describe its last request. */
+	enum { RUN_SINGLE, RUN_ASKED, RUN_ACKNOWLEDGED, RUN_ANSWERED } stage;
 	bool has_ended;
 	struct child_end end;
 	struct status_reader reader;
@@ -39,8 +40,7 @@ struct driver_trial {
 	struct config_resource instances[INSTANCES];
 	char addresses[INSTANCES][ADDRESS_TEXT_BYTES];
 	uint32_t data;
-	uint8_t server_count;
-	struct trial_run *servers[SERVERS_MAX]; /* owned */
+	struct trial_run *runs; /* owned; the list of those that are unfinished or kept */
 };
 
 /* Operands: the driver, a directory to make, and parameters. *trial is all zero before, and must be
@@ -55,6 +55,16 @@ void trial_close(struct driver_trial *trial);
 struct trial_run *trial_start(struct driver_trial *trial, uint8_t instance,
                               const struct command *command, const struct copy_order *order,
                               const char *reason, struct error *error);
+/* Starts the resident driver of an instance. trial_wait then waits until it is ready. Returns NULL
+ * and sets `error` on failure. */
+struct trial_run *trial_serve(struct driver_trial *trial, uint8_t instance, struct error *error);
+/* Sends a request to a resident driver, for whose answer trial_wait then waits. Returns `resident`,
+ * or NULL and sets `error`. */
+struct trial_run *trial_request(struct driver_trial *trial, uint8_t instance,
+                                struct trial_run *resident, const struct copy_order *order,
+                                const char *reason, struct error *error);
+/* Kills all processes of both instances at once, and frees all runs. */
+void trial_kill_all(struct driver_trial *trial);
 /* Whether it has ended within `limit`. With NULL it only lets that time pass. */
 bool trial_wait(struct driver_trial *trial, const struct trial_run *run, struct span limit);
 /* Kills what is left of it, and frees it; with `keeps` only at trial_close. Returns whether there

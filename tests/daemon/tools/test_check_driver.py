@@ -20,11 +20,61 @@ echo "$2" >>words
 """
 
 
-def check(path, driver=("", ""), client=("", "")):
-    """Each with one text replaced."""
-    for name, text, (old, new) in ("driver", EXAMPLE, driver), ("client", CLIENT, client):
+def edited(text, *replacements):
+    for old, new in replacements:
         assert old in text
-        (path / name).write_text(text.replace(old, new, 1))
+        text = text.replace(old, new, 1)
+    return text
+
+
+#: In this driver each copy has its own words, and a paused replica collects them in a relay log.
+#: Its server detaches. It also has `serve` and the state `stopped-primary`.
+FULL_DRIVER = edited(
+    EXAMPLE,
+    ("sleep 9999d", "setsid sleep 9999d"),
+    ("echo position=0", "echo position=1; echo resident=yes"),
+    ("$node=0", "$node=1"),
+    ('runs "$me" || exec', 'test ! -e $me.clean || exec cat $me.clean\nruns "$me" || exec'),
+    (
+        "case $1 in",
+        """case $1 in
+serve)
+	echo exit=0
+	while read -r line; do
+		case $line in
+		*=*) export "$line" ;;
+		*) echo "verb=$line"; "$0" "$line"; echo exit=$? ;;
+		esac
+	done ;;
+start) rm -f $me.paused $me.clean; touch $me.relay ;;
+follow) cp $FAILOVERD_PRIMARY.words $me.words ;;
+promote)
+	if test -e $me.clean; then test $FAILOVERD_POSITION = 1; "$0" start >/dev/null; fi
+	cat $me.relay >>$me.words ;;
+demote) test $FAILOVERD_REASON = lease-over || { stop; put clean "state=stopped-primary
+position=1"; } ;;
+esac
+case $1 in""",
+    ),
+)
+FULL_CLIENT = edited(
+    CLIENT,
+    ('test "$1"', 'test "$1" != pause || exec touch $FAILOVERD_NODE.paused\ntest "$1"'),
+    ("cat words", "cat $FAILOVERD_NODE.words"),
+    (
+        'echo "$2" >>words',
+        """for node in $FAILOVERD_NODE $other; do
+	if test -e $node.paused; then echo "$2" >>$node.relay; else echo "$2" >>$node.words; fi
+done""",
+    ),
+)
+FULL = FULL_DRIVER, FULL_CLIENT
+
+
+def check(path, driver=("", ""), client=("", ""), texts=(EXAMPLE, CLIENT)):
+    """Each with one text replaced."""
+    for name, text, replacement in zip(("driver", "client"), texts, (driver, client)):
+        (path / name).write_text(edited(text, replacement))
         (path / name).chmod(0o755)
     result = failoverd(
         "check-driver",
@@ -45,8 +95,36 @@ def check(path, driver=("", ""), client=("", "")):
 @pytest.mark.ci
 def test_the_example_of_the_manual_passes(tmp_path):
     result = check(tmp_path)
-    assert result.code == DONE and "passes as a synchronous driver;" in result.out, result.text
+    assert result.code == DONE and "passes as a synchronous driver," in result.out, result.text
     assert "ok     alpha: a write waits\n" in result.out
+    assert re.search("^unmet  beta: .*`pause` had no effect$", result.out, re.M)
+    assert "the crash of a lagging replica was not tried" in result.out
+
+
+def test_a_driver_with_every_optional_feature_passes(tmp_path):
+    result = check(tmp_path, texts=FULL)
+    assert result.code == DONE and "passes as a synchronous driver;" in result.out, result.text
+
+
+@pytest.mark.parametrize(
+    "old, new, line",
+    [
+        (
+            "touch $me.relay",
+            ": >$me.relay",
+            r"beta: it has every write: the acknowledged write \w+ is lost",
+        ),
+        ("echo exit=0", "exit 0", "alpha: serve: it did not print `exit=0`"),
+        ('echo "verb=$line"; ', "", "alpha: serve: the resident driver printed no `verb=`"),
+        ("*=*) export", "*PRIMARY=*) ;; *=*) export", "alpha: follow: "),
+        ("test $FAILOVERD_POSITION = 1; ", "", "alpha: promote refuses another position: it ign"),
+        ('; "$0" start >/dev/null', "", "alpha: promote: state=stopped-primary; expected primary"),
+        ("= lease-over", "= never", "beta: demote: state=stopped-primary is not allowed"),
+    ],
+)
+def test_a_fault_in_an_optional_feature_is_named(tmp_path, old, new, line):
+    result = check(tmp_path, driver=(old, new), texts=FULL)
+    assert result.code == REFUSED and re.search(f"^FAILED {line}.*\n\\Z", result.out, re.M)
 
 
 @pytest.mark.parametrize(
