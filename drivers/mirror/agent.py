@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from driver import Facts
 
 RETRY_S = 1
-#: How long `demote` waits for a replica, beyond three times its last pass.
+#: How long `demote` waits for a replica that receives nothing, beyond three times its last pass.
 PATIENCE_S = 5
 
 
@@ -100,6 +100,17 @@ class Term:
         """The last position is above any that a pass under way has."""
         self.last = self.last or self.position() + 1
         self.is_over.set()
+
+    async def drain(self) -> None:
+        """Waits until the replicas have made their last pass, or no longer make progress."""
+        followers = list(self.followers.values())
+        pending = {each.task for each in followers}
+        patience = PATIENCE_S + 3 * max((each.pass_s for each in followers), default=0)
+        seen, deadline = programs.sending_progress(), time.monotonic() + patience
+        while pending and time.monotonic() < deadline:
+            _, pending = await asyncio.wait(pending, timeout=RETRY_S)
+            if (progress := programs.sending_progress()) != seen:
+                seen, deadline = progress, time.monotonic() + patience
 
 
 class Agent:
@@ -257,11 +268,7 @@ class Agent:
             self.position = term.last
             if driver.variable("REASON") != "lease-over":
                 await self.store(term.name, term.last, is_dirty=False)
-                if followers := list(term.followers.values()):
-                    await asyncio.wait(
-                        [each.task for each in followers],
-                        timeout=PATIENCE_S + 3 * max(f.pass_s for f in followers),
-                    )
+                await term.drain()
         if self.term is term:
             await self.retire()
             self.watch.begin(self.mark)

@@ -31,6 +31,9 @@ PROXY_BYTES = 256
 UNLESS_ORPHANED = 'test "$PPID" = "$0" && exec "$@"'
 VANISHED = 24  # rsync's exit code: the next pass sees what became of these files
 
+#: The process ids of the runs of `send_files`.
+senders: set[int] = set()
+
 
 def port() -> int:
     text = driver.param("port", DEFAULT_PORT)
@@ -204,7 +207,20 @@ async def send_files(connection: socket.socket) -> None:
     async with running(
         [find("rsync"), "--daemon", f"--config={os.path.abspath(SETTINGS)}"], [], stdin=connection
     ) as child:
-        await child.wait()
+        senders.add(child.pid)
+        try:
+            await child.wait()
+        finally:
+            senders.discard(child.pid)
+
+
+def sending_progress() -> set[str]:
+    """Returns the I/O counters of each rsync that is sending files."""
+    counters = set()
+    for pid in senders:
+        with contextlib.suppress(PermissionError):  # it has just ended
+            counters.add(f"{pid} {driver.read(f'/proc/{pid}/io')}")
+    return counters
 
 
 def pass_options(replaced: str, suffix: str, is_thorough: bool) -> "Iterator[str]":
@@ -245,11 +261,13 @@ async def changed_directories(output: asyncio.StreamReader) -> set[bytes]:
     return changed
 
 
-async def first_line(output: asyncio.StreamReader) -> str:
-    lines = [await output.readline()]
+async def first_error(output: asyncio.StreamReader) -> str:
+    """A file that has vanished is only a warning, and never the reason for a failure."""
+    while (line := await output.readline()).startswith((b"file has van", b"directory has van")):
+        pass
     while await output.read(4096):
         pass
-    return lines[0].decode(errors="replace").strip()
+    return line.decode(errors="replace").strip()
 
 
 def sync_all(directories: set[bytes]) -> None:
@@ -280,7 +298,7 @@ async def fetch_files(
         ) as child:
             assert child.stdout and child.stderr
             changed, error, code = await asyncio.gather(
-                changed_directories(child.stdout), first_line(child.stderr), child.wait()
+                changed_directories(child.stdout), first_error(child.stderr), child.wait()
             )
     await asyncio.to_thread(sync_all, changed)  # rsync syncs files, but not their names
     if code not in (0, VANISHED):

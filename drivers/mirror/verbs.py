@@ -81,6 +81,20 @@ def kill() -> None:
     select.select([handle], [], [])
 
 
+def mount_warning() -> "str | None":
+    """Names another file system below the directory, which rsync leaves out."""
+    top = os.getcwd()
+    for each in "\\ \t\n":
+        top = top.replace(each, f"\\{ord(each):03o}")
+    mounts = [line.split(" ") for line in driver.read("/proc/self/mountinfo", "").split("\n")[:-1]]
+    devices = {fields[4] + "/" * (fields[4] != "/"): fields[2] for fields in mounts}
+    own = max((path for path in devices if f"{top}/".startswith(path)), key=len, default="")
+    for path, device in devices.items():
+        if path.startswith(f"{top}/") and device != devices.get(own):
+            return f"{path[len(top) + 1 : -1]} is another file system, and is not replicated"
+    return None
+
+
 def status() -> "Mapping[str, object]":
     try:
         enter()
@@ -89,7 +103,7 @@ def status() -> "Mapping[str, object]":
         return {"state": "broken", "detail": failure}
     try:
         if facts := ask("status", ANSWER_S):
-            return facts
+            return {"detail": mount_warning(), **facts, "resident": "yes"}
     except _socket.timeout:
         raise Failure("the agent of the directory does not answer") from None
     found = mark.read()
@@ -174,4 +188,5 @@ def main() -> None:
             "checkpoint": lambda: None,
         },
         lambda: {**status(), **aside.status(OWN), "mode": "async"},
+        lambda: os.chdir("/"),
     )

@@ -437,3 +437,57 @@ def test_a_rebuild_that_takes_two_attempts_and_keeps_nothing_reports_nothing(mak
     beta.refuses("rebuild", "Permission denied", PRIMARY="alpha")
     (alpha.data / "secret").chmod(0o600)
     assert "kept" not in beta.run("rebuild", PRIMARY="alpha") and beta.aside() == []
+
+
+def wrap_rsync(node, script):
+    """Makes the node's driver run `script` in place of rsync, which that finds in $rsync."""
+    (node.top / "rsync").write_text(f"#!/bin/sh\nrsync={shutil.which('rsync')}\n{script}")
+    (node.top / "rsync").chmod(0o755)
+    node.command[:0] = ["env", f"PATH={node.top}:/usr/sbin:/usr/bin:/sbin:/bin"]
+
+
+def test_a_move_waits_for_a_last_pass_that_is_slow_but_advances(make):
+    alpha, beta = make("alpha", interval=NEVER), make("beta", interval=NEVER)
+    wrap_rsync(beta, 'exec $rsync --bwlimit=100 "$@"')
+    alpha.seed()
+    beta.join(alpha)
+    alpha.put(upload="x" * 1_000_000)
+    alpha.run("demote", REASON="move")
+    beta.run("promote")
+    assert list(beta.files()) == ["upload"]
+
+
+def test_a_move_gives_up_a_replica_that_is_stuck(make):
+    alpha, beta = pair(make)
+    beta.signal(signal.SIGSTOP)
+    assert alpha.run("demote", REASON="move")["state"] == "replica"
+
+
+def test_a_vanished_file_is_not_quoted_as_the_cause_of_a_failure(make):
+    alpha, beta = make("alpha"), make("beta")
+    wrap_rsync(beta, 'echo "file has vanished: other" >&2; exec $rsync "$@"')
+    alpha.put(private="1")
+    (alpha.data / "private").chmod(0)
+    alpha.seed()
+    beta.refuses("rebuild", "Permission denied", PRIMARY="alpha")
+
+
+def test_a_file_system_below_the_directory_is_reported(make):
+    alpha = make("alpha")
+    alpha.mount("size=1m,mode=777")
+    alpha.seed()
+    assert "detail" not in alpha.status()
+    (alpha.data / "uploads").mkdir()
+    subprocess.run(["mount", "-t", "tmpfs", "none", alpha.data / "uploads"], check=True)
+    assert alpha.status()["detail"].startswith("uploads is another file system")
+
+
+def test_the_resident_driver_notices_that_the_directory_was_replaced(make):
+    alpha = make("alpha")
+    alpha.seed()
+    with alpha.resident() as run:
+        assert run("status")["resident"] == "yes"
+        alpha.data.rename(alpha.top / "former")
+        alpha.data.mkdir()
+        alpha.put()
+        assert run("status")["state"] == "empty"

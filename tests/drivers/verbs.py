@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs the verbs of a driver as the daemon does: as the resource's user, in a bare environment."""
 
+import contextlib
 import os
 import pwd
 import subprocess
@@ -81,6 +82,22 @@ class Copy:
         """The status that the verb printed. It has to succeed."""
         assert self.attempt(verb, **variables) == 0, f"{verb}: {self.output}"
         return self.facts()
+
+    @contextlib.contextmanager
+    def resident(self):
+        """Starts the resident driver, and yields a function like `run` that sends it a verb."""
+        with self.spawn("serve", subprocess.PIPE, subprocess.PIPE) as process:
+
+            def run(verb):
+                os.write(process.stdin.fileno(), f"{verb}\n".encode())
+                self.output = ""
+                while (line := process.stdout.readline().decode()) and not line.startswith("exit="):
+                    self.output += line
+                assert line == "exit=0\n", process.communicate()[1]
+                return self.facts()
+
+            assert process.stdout.readline() == b"exit=0\n"
+            yield run
 
     def status(self):
         self.attempt("status")
