@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     Version = tuple[str, tuple[int, ...]]
 
 TICKET = "failoverd:"
-#: The tickets that primaries have shown during this run, which its status need not ask for again.
-confirmed_tickets = set()
+#: The tickets that primaries have shown during this verb, which its status need not ask for again.
+confirmed_tickets: set[str] = set()
 
 
 def new_ticket(data_id: str, base: int, *histories: "History | None") -> str:
@@ -39,29 +39,55 @@ def node_at(address: str) -> "str | None":
     return next((name for name, own in driver.nodes().items() if address in own), None)
 
 
-def replicas(info: "Info") -> dict[str, int]:
-    """What each node that receives from a primary has confirmed."""
+def node_user(ticket: str, node: str) -> str:
+    """Each node logs in under its own name, because any receiver can announce a node's address."""
+    return f"{ticket}:{node}"
+
+
+def users(link: Connection, prefix: str) -> list[str]:
+    return [name for name in link.call("ACL", "USERS") if name.startswith(prefix)]
+
+
+def sessions(link: Connection, *filters: str) -> list[dict[str, str]]:
+    return [
+        dict(field.partition("=")[::2] for field in line.split())
+        for line in link.call("CLIENT", "LIST", *filters).splitlines()
+    ]
+
+
+def replicas(link: Connection, info: "Info") -> dict[str, int]:
+    """What each node that receives from a primary has at least confirmed.
+
+    INFO has the offsets and CLIENT LIST has the users, and nothing links the two. So if more
+    receivers announce a node's address than have logged in as that node, the lowest offsets count.
+    Backup tools announce no port, and are left out.
+    """
     entries = [
-        dict(field.split("=", 1) for field in value.split(","))
+        dict(field.partition("=")[::2] for field in value.split(","))
         for key, value in info.items()
         if key.startswith("slave") and key[5:].isdecimal()
     ]
-    return {
-        node: int(entry["offset"])
-        for entry in entries
-        if entry["state"] == "online" and (node := node_at(entry["ip"]))
-    }
+    logins = [
+        session["user"].rpartition(":")[2]
+        for session in sessions(link, "TYPE", "replica")
+        if session["user"].startswith(TICKET)
+    ]
+    confirmed = {}
+    for node in logins:
+        offsets = sorted(
+            int(entry["offset"]) if entry["state"] == "online" else -1
+            for entry in entries
+            if node_at(entry["ip"]) == node and entry["port"] != "0"
+        )
+        confirmed[node] = max(offsets[: logins.count(node)], default=-1)
+    return {node: offset for node, offset in confirmed.items() if offset >= 0}
 
 
 def foreign_sessions(link: Connection) -> list[str]:
     """The ids of the clients that have logged in with a secret, but not from a node's address."""
-    clients = [
-        dict(field.partition("=")[::2] for field in line.split())
-        for line in link.call("CLIENT", "LIST").splitlines()
-    ]
     return [
         client["id"]
-        for client in clients
+        for client in sessions(link)
         if (client["user"] == PEER or client["user"].startswith(TICKET))
         and not node_at(client["addr"].rpartition(":")[0].strip("[]"))
     ]
@@ -91,11 +117,11 @@ class Primary:
     def __init__(self, settings: "Settings", node: str, timeout: float = 2) -> None:
         self.node = node
         self.address, link = reach(settings, node, timeout)
-        tickets = [name for name in link.call("ACL", "USERS") if name.startswith(TICKET)]
+        tickets = {name.rpartition(":")[0] for name in users(link, TICKET)}
         self.info = link.info()
         if self.info["role"] != "master" or len(tickets) != 1:
             raise Failure(f"the server on {node} has not been promoted: nothing is copied from it")
-        self.ticket = tickets[0]
+        self.ticket = node_user(tickets.pop(), driver.variable("NODE"))
         if "=" not in self.ticket:
             raise Failure(f"an older driver has promoted the server on {node}: restart the role")
         if ticket_id(self.ticket) != driver.variable("DATA_ID"):

@@ -24,6 +24,24 @@ class Refusal(Failure):
     """The server answered with an error."""
 
 
+class Overload(Failure):
+    """The server is alive, but takes no command now."""
+
+
+class Busy(Overload):
+    """The server is running a long script."""
+
+
+class Full(Overload):
+    """The server has reached `maxclients`."""
+
+
+def error_of(text: str) -> Failure:
+    if text.startswith("ERR max number of clients"):
+        return Full(text)
+    return Busy(text) if text.startswith("BUSY ") else Refusal(text)
+
+
 class Input(io.RawIOBase):
     def __init__(self, socket: _socket.socket) -> None:
         self.readinto = socket.recv_into  # type: ignore[method-assign]
@@ -72,13 +90,14 @@ class Connection:
             assert isinstance(self.socket, TlsSocket)
             self.socket.shake_hands(tls)
         self.input = io.BufferedReader(Input(self.socket))
-        self.left = 0
+        self.left = self.unanswered = 0
 
     def close(self) -> None:
         self.socket.close()
 
     def send(self, *commands: "Command") -> None:
         """In one piece, so that the server gets all or none if the driver is killed."""
+        self.unanswered += len(commands)
         parts = []
         for command in commands:
             words = [str(word).encode(errors="surrogateescape") for word in command]
@@ -87,14 +106,22 @@ class Connection:
 
     def batch(self, *commands: "Command") -> "list[Answer]":
         """The answers to these commands. Raises the first refusal, after all have run."""
-        self.send(*commands)
+        try:
+            self.send(*commands)
+        except BrokenPipeError:
+            pass  # the server may have said why it has closed the connection
+        return self.receive(len(commands))
+
+    def receive(self, count: int) -> "list[Answer]":
+        """Reads the answers to `count` commands, and raises the first error among them."""
         self.left = MAX_BYTES
         try:
-            answers = [self._answer(MAX_DEPTH) for _ in commands]
+            answers = [self._answer(MAX_DEPTH) for _ in range(count)]
         except ValueError:
             raise Failure("the server does not speak the protocol of Redis") from None
+        self.unanswered -= count
         for answer in answers:
-            if isinstance(answer, Refusal):
+            if isinstance(answer, Failure):
                 raise answer
         return answers
 
@@ -115,7 +142,7 @@ class Connection:
         line = self._take(self.input.readline(self.left))
         kind, rest = line[:1], line[1:]
         if kind in ("+", "-"):
-            return rest if kind == "+" else Refusal(rest)
+            return rest if kind == "+" else error_of(rest)
         number = int(rest)
         if kind == ":":
             return number

@@ -12,7 +12,7 @@ import time
 import driver
 from driver import Failure
 
-from . import position, tls
+from . import overload, position, tls
 from .files import DIRTY, OWN
 from .resp import Connection
 
@@ -34,6 +34,8 @@ ADMIN, PEER = "failoverd", "failoverd-peer"
 #: Redis has no replica without a primary. Nothing can listen here.
 NOBODY = ("127.0.0.1", 0)
 ANSWER_S = 5
+#: Parts of the warnings in which the server says why it could not save.
+SAVE_ERRORS = ("No space left", "by signal", "fork:", "Failed opening", "Write error")
 
 
 def wait(condition: "Callable[[], T | Literal[False] | None]") -> "T":
@@ -64,9 +66,22 @@ def quote(word: "str | int") -> str:
     )
 
 
+def saved_bytes() -> int:
+    """The size of the snapshots and logs that are being written."""
+    try:
+        return sum(os.path.getsize(name) for name in os.listdir() if name.startswith("temp-"))
+    except FileNotFoundError:
+        return 0
+
+
 class Server:
+    #: It outlasts the verb, so that a resident driver is not locked out by `maxclients`.
+    link: "Connection | None" = None
+
     def __init__(self, settings: "Settings", files: "Files") -> None:
         self.settings, self.files = settings, files
+        self.child: "Popen[bytes] | None" = None
+        self.progress = 0, 0
 
     def runs(self) -> bool:
         try:
@@ -83,14 +98,40 @@ class Server:
         return dict(line.partition("=")[::2] for line in driver.read(RECORD, "").splitlines())
 
     def connect(self, timeout: float = ANSWER_S) -> Connection:
+        """Returns the last connection if it still works, or else a new one."""
         if not (record := self.record()):
             raise Failure("the server does not run")
         try:
-            link = Connection(record["socket"], timeout)
-            link.call("AUTH", ADMIN, record["password"])
+            link, Server.link = Server.link, None
+            Server.link = self._resume(link, record, timeout) or self.connect_anew(timeout)
         except OSError as error:
             raise Failure(f"the server runs, but does not answer: {error}") from None
+        return Server.link
+
+    def _resume(
+        self, link: "Connection | None", record: dict[str, str], timeout: float
+    ) -> "Connection | None":
+        """Each start has its own password, so the login also proves that it is the same server."""
+        if not link or link.unanswered:
+            return None
+        try:
+            link.socket.settimeout(timeout)
+            link.call("AUTH", ADMIN, record["password"])
+        except (ConnectionError, Failure):
+            return None
         return link
+
+    def connect_anew(self, timeout: float = ANSWER_S) -> Connection:
+        record = self.record()
+        link = Connection(record["socket"], timeout)
+        link.call("AUTH", ADMIN, record["password"])
+        return link
+
+    def has_other_users(self) -> bool:
+        """Whether the `aclfile` or the server's copy of it has changed since the start."""
+        theirs = self.settings.get("aclfile")
+        copied = driver.read(ACL_FILE, "").rpartition(f"\nuser {ADMIN} on >")[0]
+        return bool(theirs and driver.read(theirs, "") != copied)
 
     def _users(self, password: str) -> list[tuple[str, ...]]:
         users = [("user", ADMIN, "on", ">" + password, "~*", "&*", "+@all"), ("user", *peer_user())]
@@ -141,6 +182,7 @@ class Server:
         os.makedirs(OWN, 0o700, exist_ok=True)
         self.files.note_outdated()
         driver.remove(self.files.pending_log)  # left by a crash
+        overload.remember({})
         head = self.files.head()
         position.set_base(position.base_at_start(self.files, head) if head else 0)
         record = {
@@ -163,7 +205,7 @@ class Server:
             driver.write(RECORD, "".join(f"{key}={value}\n" for key, value in record.items()))
             with open(RECORD, "a", encoding="ascii") as lock, open(OUTPUT, "wb") as output:
                 fcntl.flock(lock, fcntl.LOCK_EX)
-                child = subprocess.Popen(
+                self.child = child = subprocess.Popen(
                     [self.settings.program, "-"],
                     stdin=text,
                     stdout=output,
@@ -182,39 +224,77 @@ class Server:
         except Failure:
             return None
 
-    def ended(self, is_private: bool = False, how: str = "has ended") -> Failure:
-        """A failure with the last words of the server."""
+    def _log_tail(self, is_private: bool) -> tuple[str, list[str]]:
+        """The path of the server's log, and its last lines."""
         log = not is_private and self.settings.get("logfile") or OUTPUT
         log = OUTPUT if os.path.getsize(OUTPUT) else log
         with open(log, "rb") as file:
             file.seek(max(0, os.path.getsize(log) - 2000))
-            lines = file.read().decode(errors="replace").splitlines()
+            return log, file.read().decode(errors="replace").splitlines()
+
+    def save_error(self) -> str:
+        """Why the server could not save. INFO only says that it could not."""
+        try:
+            lines = self._log_tail(bool(self.record().get("private")))[1]
+        except OSError:
+            lines = []
+        errors = [line for line in lines if any(part in line for part in SAVE_ERRORS)]
+        if not errors or SAVE_ERRORS[0] in errors[-1]:  # a full disk may also cut the log short
+            return "is the disk full?"
+        return errors[-1].split(" # ", 1)[-1]
+
+    def ended(self, is_private: bool = False, how: str = "has ended") -> Failure:
+        """A failure with the last words of the server."""
+        if self.child and not self.runs() and self.child.wait() == -9:
+            return Failure(f"{self.settings.program} was killed by signal 9: is memory short?")
+        log, lines = self._log_tail(is_private)
         lines = [line.partition(" # ")[2] for line in lines[-3:] if " # " in line] or lines[-2:]
-        if self.settings.tls == tls.DERIVED and "tls" in " ".join(lines).lower():
+        text = " ".join(lines).lower()
+        if self.settings.tls == tls.DERIVED and "tls" in text and "failed listening" not in text:
             lines.append("a server that is built without TLS needs `param.tls = no`")
         return Failure(
             f"{self.settings.program} {how}: {'; '.join(lines)} (see {os.path.abspath(log)})"
         )
 
+    def report_progress(self, loaded_bytes: int = 0) -> None:
+        """Extends the time limit of the verb if the server has loaded or saved more."""
+        if driver.current_verb() not in ("create", "promote"):
+            return
+        progress = loaded_bytes, saved_bytes()
+        if progress not in (self.progress, (0, 0)):
+            self.progress = progress
+            driver.progress("%d bytes loaded, %d saved" % progress)
+
     def wait_info(self, link: Connection, condition: "Callable[[Info], bool]") -> "Info":
+        def poll() -> "Info | None":
+            if condition(info := link.info()):
+                return info
+            self.report_progress(int(info.get("loading_loaded_bytes", 0)))
+            return None
+
         try:
-            return wait(lambda: condition(info := link.info()) and info)
+            return wait(poll)
         except ConnectionError:
             wait(lambda: not self.runs())
             raise self.ended(bool(self.record()["private"])) from None
 
     def shut_down(self, link: Connection, *how: str) -> bool:
         """Returns whether a SAVE took effect: a server that is killed answers just the same."""
-        link.socket.settimeout(None)
+        import select
+
         before = self.files.snapshot_version()
         try:
-            link.call("SHUTDOWN", *how)
+            link.send(("SHUTDOWN", *how))
+            while not select.select([link.socket], [], [], 0.1)[0]:
+                self.report_progress()
+            link.socket.settimeout(None)
+            link.receive(1)
         except ConnectionError:
             wait(lambda: not self.runs())
         except Failure:
             raise Failure(
                 f"the server cannot save its data in {self.settings.directory}, and "
-                "keeps it in memory: is the disk full?"
+                f"keeps it in memory: {self.save_error()}"
             ) from None
         has_saved = "SAVE" in how and self.files.snapshot_version() != before
         if has_saved:
@@ -225,6 +305,12 @@ class Server:
         """For a private server, whose work is lost without the snapshot."""
         if not self.shut_down(link, "SAVE"):
             raise self.ended(is_private=True, how="has ended without saving")
+
+    def terminate(self) -> None:
+        """Needs no connection. The server waits for its replicas, and saves as it is configured."""
+        if self.runs():
+            os.kill(int(self.record()["pid"]), 15)
+            wait(lambda: not self.runs())
 
     def kill(self) -> None:
         if self.runs():

@@ -90,7 +90,7 @@ class Settings:
                 f"{self.name}, or param.port"
             )
         self.port = int(port)
-        self.appends = self.get("appendonly") == "yes"
+        self.appends = self.is_on("appendonly")
         self.persists = self.appends or self.get("save", "by default") != ""
         self.bind = self.last.get("bind", ["*", "-::*"])
 
@@ -103,6 +103,10 @@ class Settings:
 
     def get(self, name: str, default: "str | None" = None) -> "str | None":
         return values[0] if (values := self.last.get(name)) else default
+
+    def is_on(self, name: str, default: str = "no") -> bool:
+        """The server ignores the case of `yes` and `no`."""
+        return self.get(name, default).lower() == "yes"
 
     def replication_port(self) -> int:
         if self.tls != tls.DERIVED:
@@ -136,7 +140,7 @@ class Settings:
         """Raises what keeps a server with these settings from being a copy."""
         self.replication_port()
         tls.check(self)
-        if self.get("cluster-enabled") == "yes":
+        if self.is_on("cluster-enabled"):
             raise Failure(f"a node of a Redis Cluster fails over by itself: see {self.name}")
         for name, values in self.lines:
             if name == "rename-command" and values and values[0].lower() in NEEDED_COMMANDS:
@@ -152,5 +156,5 @@ class Settings:
                 f"change `appendfilename` in {self.name} to printable ASCII without "
                 "spaces, quotes or backslashes, as failoverd-replication(7) describes"
             )
-        if not self.has_password() and (self.unbound() or self.get("protected-mode") != "no"):
+        if not self.has_password() and (self.unbound() or self.is_on("protected-mode", "yes")):
             raise Failure(f"replication needs a password: set `requirepass` in {self.name}")

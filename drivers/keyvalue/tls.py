@@ -29,7 +29,7 @@ FILE_SETTINGS = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
 
 
 def mode(settings: "Settings") -> str:
-    if settings.get("tls-replication") == "yes" or driver.param("ca"):
+    if settings.is_on("tls-replication") or driver.param("ca"):
         return CONFIGURED
     # A server has only one certificate, so the driver cannot add its own to that for clients.
     return DERIVED if driver.wants_tls() and settings.get("tls-port", "0") == "0" else NONE

@@ -2,16 +2,15 @@
 """The verbs of failoverd-driver(7)."""
 
 import os
-import sys
 import time
 
 import aside
 import driver
 from driver import Failure
 
-from . import peers, position, tls
+from . import drift, overload, peers, position, tls
 from .files import DIRTY, LIBRARY, OWN, TRANSIENT, TWINS, Files, library
-from .resp import Connection, Refusal
+from .resp import Busy, Connection, Full, Overload, Refusal
 from .server import NOBODY, PEER, Server, peer_password, peer_user, wait
 from .settings import Settings
 
@@ -89,7 +88,7 @@ def request_confirmations(link: Connection) -> "int | None":
     write of its own client, hence the message; and only while no pause is in force.
     """
     info = link.info()
-    confirmed = peers.replicas(info).values()
+    confirmed = peers.replicas(link, info).values()
     if all(offset >= history(info)[1] for offset in confirmed):
         return None
     try:
@@ -205,7 +204,13 @@ class Copy:
 
     def status(self) -> "Facts":
         if self.server.runs():
-            return self.running_status()
+            try:
+                facts = self.running_status()
+            except Overload as refusal:
+                facts = overload.status(refusal)
+            else:
+                overload.remember(facts)
+            return facts
         head = self.files.head()
         facts = self.stopped_status(head)
         try:
@@ -242,7 +247,9 @@ class Copy:
             "position": base + history(info)[1],
             "durable": self.durable(info, base),
             "detail": self.trouble(info),
+            "resident": "yes",
         }
+        confirmed = peers.replicas(link, info) if is_primary else {}
         if facts["id"] and driver.variable("SECRET"):
             renew_secret(link)
             try:
@@ -253,6 +260,8 @@ class Copy:
                 tls.renew(link)
             except (OSError, Refusal) as error:
                 facts["detail"] = f"cannot put the new secret in force: {error}"
+            difference = self.compare(link, info)
+            facts["detail"] = facts["detail"] or difference
         if facts["detail"]:
             facts["ready"] = "no"
         else:
@@ -261,7 +270,7 @@ class Copy:
             return {
                 "state": "primary",
                 **facts,
-                **{f"replica.{node}": base + end for node, end in peers.replicas(info).items()},
+                **{f"replica.{node}": base + end for node, end in confirmed.items()},
             }
         if self.server.record()["private"]:  # left by a verb that was killed
             return self.stopped_status(self.files.head())
@@ -270,6 +279,24 @@ class Copy:
             **facts,
             "follows": self.follows(info, user),
         }
+
+    def compare(self, link: Connection, info: "Info") -> "str | None":
+        """Returns how a replica differs from its primary. Only `status` exchanges descriptions,
+        because the other verbs are part of a takeover."""
+        node, is_status = driver.variable("PRIMARY"), driver.current_verb() == "status"
+        try:
+            if info["role"] == "master":
+                if is_status:
+                    drift.publish(link, drift.describe(self.settings, link, info))
+                return None
+            if is_status and node and info["master_link_status"] == "up":
+                drift.fetch(self.settings, node)
+            own = drift.describe(self.settings, link, info)
+            return next(drift.differences(own, drift.of_primary()), None)
+        except Overload:
+            raise
+        except (OSError, Failure) as error:
+            return f"cannot compare the settings of the nodes: {error}"
 
     def was_log_turned_off(self, info: "Info") -> bool:
         """By a client. The driver itself leaves it off only until the data first changes."""
@@ -292,7 +319,7 @@ class Copy:
             return base + head.position if (head := self.files.head()) else None
         reached = base + history(info)[1]
         # The other verbs are part of a takeover, which must not wait for the disk.
-        if sys.argv[1] == "status" and is_log_current(info):
+        if driver.current_verb() == "status" and is_log_current(info):
             position.note(self.files, reached)
         return min(reached, position.noted(self.files))
 
@@ -301,7 +328,7 @@ class Copy:
             info["rdb_last_bgsave_status"],
             info["aof_last_write_status"],
         ):
-            return f"the server cannot save to {self.settings.directory}: is the disk full?"
+            return f"the server cannot save: {self.server.save_error()}"
         if self.was_log_turned_off(info):
             return "the append-only file is off: run `CONFIG SET appendonly yes`"
         try:
@@ -312,6 +339,8 @@ class Copy:
 
     def warning(self) -> "str | None":
         """A risk that the administrator has chosen. The copy is ready in spite of it."""
+        if self.server.has_other_users():
+            return "the server's copy of the aclfile differs; its next start replaces that copy"
         if self.settings.tls == tls.NONE:
             return driver.TLS_IS_OFF
         return None if self.settings.persists else NO_PERSISTENCE
@@ -336,32 +365,24 @@ class Copy:
 
         `status` repeats it, because any client can undo it: FUNCTION FLUSH, ACL LOAD, REPLICAOF.
         """
-        if info["role"] != "master":
-            link.call("ACL", "DELUSER", ticket)
+        nodes = driver.nodes() if info["role"] == "master" else {}
+        users = [peers.node_user(ticket, node) for node in nodes]
+        for user in set(peers.users(link, peers.TICKET)) - set(users):
+            link.call("ACL", "DELUSER", user)
+        if not users:
             return
         if info["repl_backlog_active"] == "0":
             # Only a replica's request makes the backlog, without which the offset stands still.
-            other = self.server.connect()
+            other = self.server.connect_anew()
             other.call("REPLCONF", "capa", "eof")
             other.send(("PSYNC", "?", -1))
             self.server.wait_info(link, lambda info: info["repl_backlog_active"] == "1")
             other.close()
         if not marks(link):
             link.call("FUNCTION", "LOAD", library(peers.ticket_id(ticket)))
+        rules = ("reset", "on", ">" + peer_password(), "+ping", "+replconf", "+psync", "+sync")
         link.batch(
-            ("ACL", "SETUSER", *peer_user()),
-            (
-                "ACL",
-                "SETUSER",
-                ticket,
-                "reset",
-                "on",
-                ">" + peer_password(),
-                "+ping",
-                "+replconf",
-                "+psync",
-                "+sync",
-            ),
+            ("ACL", "SETUSER", *peer_user()), *(("ACL", "SETUSER", user, *rules) for user in users)
         )
 
     # --- Starting and stopping
@@ -382,7 +403,7 @@ class Copy:
         self.server.wait_info(link, lambda info: is_loaded(info) or time.monotonic() > end)
 
     def rewrite_failure(self) -> Failure:
-        return Failure(f"cannot write to {self.settings.directory}: is the disk full?")
+        return Failure(f"cannot write to {self.settings.directory}: {self.server.save_error()}")
 
     def is_logging(self, link: Connection) -> bool:
         """Whether a write would go to a file that the next start loads.
@@ -406,7 +427,7 @@ class Copy:
         """Before the data first changes: turns to the persistence that is configured."""
         if self.settings.appends:
             link.call("CONFIG", "SET", "appendonly", "yes")
-            wait(lambda: self.is_logging(link))
+            self.server.wait_info(link, lambda _: self.is_logging(link))
         if os.path.exists(TRANSIENT):
             if not self.settings.persists:
                 driver.remove(os.path.abspath(self.files.snapshot))
@@ -560,7 +581,8 @@ class Copy:
         end = int(info["master_repl_offset"])
         # If the stream has grown by no more than the GETACK, no client has written since.
         needed = asked_at if asked_at == end - len(GETACK) else end
-        for node in [node for node, offset in peers.replicas(info).items() if offset < needed]:
+        confirmed = peers.replicas(link, info)
+        for node in [node for node, offset in confirmed.items() if offset < needed]:
             try:
                 # Asked directly, because a replica confirms only once a second.
                 self.wait_offset(peers.reach(self.settings, node, STALLED_S)[1], end)
@@ -585,26 +607,45 @@ class Copy:
             return
         is_urgent = driver.variable("REASON") == "lease-over"
         try:
-            link = self.server.connect(0.5) if is_urgent else self.server.connect()
-            info, user = link.info(), purpose(link)
-            is_primary = info["role"] == "master"
-            if not is_primary and not is_loaded(info):
-                return
-            if is_primary and not is_urgent:
-                self.drain(link)
-            # Clients would stay, and get errors, when the address has moved.
-            farewell = [("ACL", "DELUSER", user[len(PROMOTED) :])] * user.startswith(PROMOTED) + [
-                ("CLIENT", "KILL", "TYPE", kind) for kind in ("normal", "pubsub", "replica")
-            ]
-            link.batch(
-                ("REPLICAOF", *NOBODY),
-                ("CONFIG", "SET", "masteruser", ""),
-                *farewell * is_primary,
-                ("CLIENT", "UNPAUSE"),
-            )
+            if is_urgent:
+                self.end_writes(self.server.connect(0.5), drains=False)
+            else:
+                self.demote_gracefully()
         except (OSError, Failure) as error:
             driver.say(f"killing the server: {error}")
             self.server.kill()
+
+    def demote_gracefully(self) -> None:
+        """A server that is only overloaded is not killed, because that would lose writes."""
+        while True:
+            try:
+                return self.end_writes(self.server.connect(), drains=True)
+            except Full:
+                driver.say("shutting the server down, because it has no free connection")
+                return self.server.terminate()
+            except Busy as refusal:
+                overload.status(refusal)  # raises if the script has run for too long
+                driver.say("waiting for a script to end")
+                time.sleep(1)
+
+    def end_writes(self, link: Connection, drains: bool) -> None:
+        info = link.info()
+        is_primary = info["role"] == "master"
+        if not is_primary and not is_loaded(info):
+            return
+        if is_primary and drains:
+            self.drain(link)
+        # Clients would stay, and get errors, when the address has moved.
+        farewell = [
+            *(("ACL", "DELUSER", user) for user in peers.users(link, peers.TICKET)),
+            *(("CLIENT", "KILL", "TYPE", kind) for kind in ("normal", "pubsub", "replica")),
+        ]
+        link.batch(
+            ("REPLICAOF", *NOBODY),
+            ("CONFIG", "SET", "masteruser", ""),
+            *farewell * is_primary,
+            ("CLIENT", "UNPAUSE"),
+        )
 
     def demote_stranger(self) -> None:
         try:
@@ -638,4 +679,5 @@ def main(product: str) -> None:
             "checkpoint": lambda: None,
         },
         status,
+        peers.confirmed_tickets.clear,
     )

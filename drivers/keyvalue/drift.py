@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Finds differences between a replica and its primary that clients would meet after a takeover.
+
+Redis replicates neither settings nor users nor modules. Other nodes may not read those, because
+they contain passwords. So the primary publishes a description as the name of a disabled user, with
+keyed digests in place of passwords and permissions.
+"""
+
+import time
+
+import driver
+from driver import Failure
+
+from . import peers
+from .files import OWN
+from .server import ADMIN, peer_password
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from .resp import Connection, Info
+    from .settings import Settings
+
+    #: Values by "KIND:NAME".
+    Description = dict[str, str]
+
+PREFIX = "failoverd-settings|"
+#: A replica keeps the primary's description here, because it matters most when that is gone.
+FILE = f"{OWN}/primary"
+FETCH_INTERVAL_S, FETCH_TIMEOUT_S = 5, 0.2
+#: A replica may have more of these than its primary. The value 0 means no limit.
+LIMITS = ("databases", "maxclients", "maxmemory", "proto-max-bulk-len")
+COMPARED = (*LIMITS, "maxmemory-policy", "notify-keyspace-events")
+
+next_fetch = 0.0
+
+
+def describe_users(link: "Connection") -> "Iterator[tuple[str, str]]":
+    key = peer_password().encode()
+
+    def digest(*words: str) -> str:
+        return driver.hmac_sha256(key, " ".join(words).encode()).hex()[:8]
+
+    yield "key", digest()
+    for _, name, *rules in (line.split(" ") for line in link.call("ACL", "LIST")):
+        if "on" in rules and not name.startswith(ADMIN):
+            passwords = {rule for rule in rules if rule.startswith("#") or rule == "nopass"}
+            rights = {rule for rule in rules if not rule.endswith("sanitize-payload")} - passwords
+            yield f"user:{name}", ",".join(sorted(digest(name, each) for each in passwords))
+            yield f"rights:{name}", digest(*sorted(rights))
+
+
+def describe(settings: "Settings", link: "Connection", info: "Info") -> "Description":
+    values, modules = link.batch(("CONFIG", "GET", *COMPARED), ("INFO", "modules"))
+    product = peers.version(info)[0]
+    facts = {
+        f"version:{product}": info[f"{product}_version"],
+        "persistence": "yes" if settings.persists else "no",
+        **{f"setting:{name}": value for name, value in zip(values[::2], values[1::2])},
+        **{f"module:{rest.split(',')[0]}": "" for rest in modules.split("module:name=")[1:]},
+        **dict(describe_users(link)),
+    }
+    return {name.replace("|", "?"): value for name, value in facts.items()}
+
+
+def publish(link: "Connection", own: "Description") -> None:
+    wanted = PREFIX + "|".join(f"{name}={value}" for name, value in sorted(own.items()))
+    present = peers.users(link, PREFIX)
+    if present != [wanted]:
+        link.batch(*(("ACL", "DELUSER", name) for name in present), ("ACL", "SETUSER", wanted))
+    driver.remove(FILE)
+
+
+def fetch(settings: "Settings", node: str) -> None:
+    """Stores the description of the primary. After a failure the former one stays."""
+    global next_fetch
+    if time.monotonic() < next_fetch:
+        return
+    next_fetch = time.monotonic() + FETCH_INTERVAL_S
+    try:
+        for name in peers.users(peers.reach(settings, node, FETCH_TIMEOUT_S)[1], PREFIX):
+            driver.write(FILE, name)
+    except (OSError, Failure):
+        pass
+
+
+def of_primary() -> "Description":
+    """Returns the stored description, which is empty if there is none."""
+    return dict(fact.rpartition("=")[::2] for fact in driver.read(FILE, "").split("|")[1:])
+
+
+def is_enough(name: str, own: str, theirs: str) -> bool:
+    if name in LIMITS:
+        return own == "0" or int(own) >= int(theirs) > 0
+    return set(own) == set(theirs) if name == "notify-keyspace-events" else own == theirs
+
+
+def numbers(version: str) -> list[int]:
+    return [int(part) for part in version.split(".") if part.isdecimal()]
+
+
+def differences(own: "Description", primary: "Description") -> "Iterator[str]":
+    """Each release prints permissions in its own way, so an upgrade suspends their comparison."""
+    has_same_key = own["key"] == primary.get("key")
+    has_same_version = all(own[key] == primary.get(key) for key in own if key.startswith("version"))
+    for key, theirs in primary.items():
+        kind, _, name = key.partition(":")
+        value = own.get(key, theirs)
+        if kind in ("module", "user") and key not in own:
+            yield f"it lacks the {kind} {name}, which the primary has"
+        elif kind == "setting" and not is_enough(name, value, theirs):
+            yield f"{name} is '{value}', but '{theirs}' on the primary"
+        elif kind == "persistence" and (value, theirs) == ("no", "yes"):
+            yield "persistence is off, but it is on for the primary"
+        elif kind == "version" and numbers(value) < numbers(theirs):
+            yield f"it runs version {value}, but the primary runs {theirs}"
+        elif kind == "user" and has_same_key and set(theirs.split(",")) - set(value.split(",")):
+            yield f"the user {name} lacks a password that it has on the primary"
+        elif kind == "rights" and has_same_key and has_same_version and value != theirs:
+            yield f"the user {name} has other permissions on the primary"
