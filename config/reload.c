@@ -243,6 +243,7 @@ bool config_retire(struct config *config, const struct config *before, uint8_t i
 	role->never_with = present.never_with;
 	role->avoid = present.avoid;
 	role->with = present.with;
+	role->with_replica = present.with_replica;
 	role->after = present.after;
 	role->retired = true;
 	role->forgotten = !is_known;

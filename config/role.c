@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/draft.h"
+#include "config/replicated.h"
 #include "config/resource_type.h"
 #include "config/suggest.h"
 #include "config/value.h"
@@ -70,7 +71,7 @@ static const struct setup_role *role_of(const struct subject *on)
 
 static uint64_t needed_by(const struct setup_role *role)
 {
-	return role->with | role->after;
+	return role->with | role->with_replica | role->after;
 }
 
 /* Reports a cycle once, at its last role, and lists the other roles in it. */
@@ -220,6 +221,75 @@ static bool roles_exclude_each_other(const struct subject *on, struct evidence *
 		return false;
 	evidence_add(evidence, 'x', setup->members[a->nodes[0]].name);
 	return true;
+}
+
+/* The role that its with_replica names, which is recorded as evidence; NULL: it has none. */
+static const struct setup_role *source_of(const struct subject *on, struct evidence *evidence)
+{
+	const uint64_t named = role_of(on)->with_replica;
+	if (named == 0)
+		return NULL;
+	const struct setup_role *source = &on->draft->config->setup.roles[__builtin_ctzll(named)];
+	evidence_add(evidence, 'x', source->name);
+	return source;
+}
+
+static bool has_data(const struct subject *on, const struct setup_role *role)
+{
+	const struct config *config = on->draft->config;
+	return replicated_of(config, (uint8_t)(role - config->setup.roles)) != CONFIG_RESOURCES_MAX;
+}
+
+static bool source_has_no_data(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup_role *source = source_of(on, evidence);
+	return source != NULL && !has_data(on, source);
+}
+
+static bool reader_is_bound(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup_role *role = role_of(on);
+	evidence_add(evidence, 'y', role->with != 0 ? "the key 'with'" : "a replicated resource");
+	return source_of(on, evidence) != NULL && (role->with != 0 || has_data(on, role));
+}
+
+static bool reader_has_no_copy(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup_role *source = source_of(on, evidence);
+	for (uint8_t i = 0; source != NULL && i < source->node_count; i++) {
+		if (setup_role_lists(role_of(on), source->nodes[i]))
+			return false;
+		evidence_add(evidence, 'y',
+		             on->draft->config->setup.members[source->nodes[i]].name);
+	}
+	return source != NULL;
+}
+
+/* The followers of both roles count, because they move with them. */
+static bool reader_repels_source(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	const struct setup_role *source = source_of(on, evidence);
+	uint64_t repelled = 0, family = 0;
+	for (uint8_t r = 0; source != NULL && r < setup->role_count; r++) {
+		if (root_of(setup, r) == on->a->index)
+			repelled |= setup->roles[r].never_with | setup->roles[r].avoid;
+		if (&setup->roles[root_of(setup, r)] == source)
+			family |= role_bit(r);
+	}
+	return (repelled & family) != 0;
+}
+
+/* Where capacity is short, a role that is up gives way only to a higher priority. */
+static bool reader_outranks_source(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	const struct setup_role *role = role_of(on), *source = source_of(on, evidence);
+	bool has_capacity = false;
+	for (uint8_t i = 0; i < role->node_count; i++)
+		has_capacity |= setup->members[role->nodes[i]].capacity != 0;
+	return source != NULL && (role->priority > source->priority ||
+	                          (role->priority == source->priority && has_capacity));
 }
 
 static bool hook_is_missing(const struct subject *on, struct evidence *evidence)
@@ -401,7 +471,8 @@ void spread_roles(struct setup *setup)
 		struct setup_role *role = &setup->roles[r];
 		/* A role that is with another does not choose its node, and takes no turn. */
 		if (role->node_count == 0)
-			deal(role, nodes, count, role->with == 0 ? turn++ : 0);
+			deal(role, nodes, count,
+			     (role->with | role->with_replica) == 0 ? turn++ : 0);
 	}
 }
 
@@ -574,7 +645,7 @@ const struct rule role_rules[] = {
     {RULE_ERROR, role_ids_are_shared, .a = IN_ROLE, .b = IN_ROLE,
      .sentence = "the names of {a} and {b} have the same hash; rename one of them"},
     {RULE_ERROR, role_needs_itself, .a = IN_ROLE,
-     .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "after"}},
+     .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "after"}, {SECTION_ROLE, "with_replica"}},
      .sentence = "{a} needs itself, by way of {x}; remove one of these keys"},
     {RULE_ERROR, roles_follow_and_exclude, .a = IN_ROLE, .b = IN_ROLE,
      .keys = {{SECTION_ROLE, "never_with"}, {SECTION_ROLE, "with"}},
@@ -583,6 +654,27 @@ const struct rule role_rules[] = {
     {RULE_ERROR, role_cannot_follow, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "nodes"}},
      .sentence = "{a} runs only with '{x}', and has none of its nodes; expected {y}"},
+    {RULE_ERROR, source_has_no_data, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "with_replica"}, {SECTION_ROLE, "resources"}},
+     .sentence = "{a} runs with a replica of '{x}', which has no replicated resource"},
+    {RULE_ERROR, reader_is_bound, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "with_replica"}, {SECTION_ROLE, "with"}, {SECTION_ROLE, "resources"}},
+     .sentence = "{a} runs with a replica of '{x}', so it cannot have {y}"},
+    {RULE_ERROR, reader_has_no_copy, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "with_replica"}, {SECTION_ROLE, "nodes"}},
+     .sentence = "{a} runs with a replica of '{x}', and has none of its nodes; expected {y}"},
+    {RULE_ERROR, reader_repels_source, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "with_replica"},
+              {SECTION_ROLE, "never_with"},
+              {SECTION_ROLE, "avoid"}},
+     .sentence = "{a} runs with a replica of '{x}', and would keep that replica from taking over; "
+                 "remove never_with or avoid"},
+    {RULE_ERROR, reader_outranks_source, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "with_replica"},
+              {SECTION_ROLE, "priority"},
+              {SECTION_NODE, "capacity"}},
+     .sentence = "{a} runs with a replica of '{x}', and must give way to that role; give '{x}' a "
+                 "higher priority"},
     {RULE_ERROR, role_has_no_home, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "failback"}, {SECTION_ROLE, "nodes"}},
      .sentence = "{a} has failback, but prefers no node; add the key nodes, best first"},

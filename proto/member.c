@@ -36,6 +36,7 @@
 #include "proto/policy/placement.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/rank.h"
+#include "proto/policy/read_only.h"
 #include "proto/policy/readiness.h"
 #include "proto/policy/request.h"
 #include "proto/receive.h"
@@ -186,6 +187,7 @@ static void heartbeat_update(struct step *step)
 static void role_update(struct step *step, uint8_t r)
 {
 	client_path_update(step, r);
+	read_only_update(step, r);
 	step->m->roles[r].fence_target = NO_MEMBER;
 	if (candidacy_is_unchanged(step, r))
 		step->skipped |= UINT64_C(1) << r;

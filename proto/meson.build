@@ -56,6 +56,7 @@ proto_sources = files(
   'policy/placement.c',
   'policy/quarantine.c',
   'policy/rank.c',
+  'policy/read_only.c',
   'policy/readiness.c',
   'policy/rejoin.c',
   'policy/request.c',

@@ -104,6 +104,13 @@ void copies_warn_of_move(const struct options *options, const char *name)
 
 	if (detail != NULL)
 		(void)printf("warning: %s on %s: %s\n", name, owner, detail);
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		if (json_equals(role, "with_replica", name) &&
+		    json_equals(role, "wanted", "started"))
+			(void)printf("%s then goes to a current replica, unless it is on one\n",
+			             json_string(role, "name", "?"));
+	}
 	cJSON_Delete(status);
 }
 

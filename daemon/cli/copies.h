@@ -18,7 +18,8 @@ bool copy_is_well(const cJSON *copy);
 void copies_print_overview(const cJSON *status, const struct paint *paint);
 int copies_overview_rows(const cJSON *status);
 void copies_print(const cJSON *role, const struct paint *paint);
-/* Prints the warning of the primary's driver, which says what a move would lose. */
+/* Prints the warning of the primary's driver, which says what a move would lose, and a line for
+ * each role that runs with a replica of this one. */
 void copies_warn_of_move(const struct options *options, const char *role);
 /* Prints a line for each role that cannot run without the copy on `node`. */
 void copies_warn_of_last(const struct options *options, const char *node);

@@ -25,6 +25,12 @@ static bool is_leader(const cJSON *role)
 	return json_string(role, "with", NULL) == NULL;
 }
 
+/* Such a role finds its node by itself when the copies change. */
+static bool is_with_replica(const cJSON *role)
+{
+	return json_string(role, "with_replica", NULL) != NULL;
+}
+
 /* --- drain */
 
 /* Whether the node is paused now. EXIT_REFUSED, with a message: it is no node, or is down. */
@@ -75,6 +81,28 @@ static enum exit_code plan_again(struct procedure *procedure, const struct optio
 	return result == EXIT_DONE && !is_possible ? refuse() : result;
 }
 
+/* The role leaves by itself if the drain has just stopped the primary here, and then refuses the
+ * move. So only the result counts. */
+static enum exit_code move_with_replica(const struct options *options,
+                                        const struct move_order *order)
+{
+	const struct control_request request = {.action = "move",
+	                                        .role = order->role,
+	                                        .node = order->target,
+	                                        .limit = options->timeout};
+	cJSON *answer = NULL;
+	enum exit_code result = client_fetch(options, &request, &answer);
+
+	if (result == EXIT_DONE)
+		result = procedure_await(options, order->role, options->operands[0], order->target);
+	if (result == EXIT_DONE)
+		(void)printf("%s has left %s\n", order->role, options->operands[0]);
+	else if (answer != NULL && !json_is(answer, "ok"))
+		(void)client_print("drain", answer);
+	cJSON_Delete(answer);
+	return result;
+}
+
 /* *tried: how many roles of the plan have had their turn. */
 static enum exit_code move_all(const struct options *options, const cJSON *roles, int *tried)
 {
@@ -89,7 +117,8 @@ static enum exit_code move_all(const struct options *options, const cJSON *roles
 		if (!json_equals(role, "owner", options->operands[0]) || !is_leader(role))
 			continue;
 		(void)printf("%s:\n", order.role);
-		result = move_and_wait(options, &order);
+		result =
+		    (is_with_replica(role) ? move_with_replica : move_and_wait)(options, &order);
 	}
 	return result;
 }
@@ -98,7 +127,7 @@ static void return_role(const struct options *options, const cJSON *role)
 {
 	const char *name = json_string(role, "name", "?");
 
-	if (!is_leader(role) || !procedure_moves(role))
+	if (!is_leader(role) || is_with_replica(role) || !procedure_moves(role))
 		return;
 	procedure_recover(options, name);
 	if (procedure_await(options, name, NULL, NULL) == EXIT_DONE)
@@ -192,7 +221,7 @@ static bool is_away_from_home(const cJSON *role, const char *node)
 	const cJSON *first = cJSON_GetArrayItem(json_get(role, "nodes"), 0);
 
 	return json_string(role, "owner", NULL) != NULL && !json_equals(role, "owner", node) &&
-	       is_leader(role) && json_equals(first, "member", node);
+	       is_leader(role) && !is_with_replica(role) && json_equals(first, "member", node);
 }
 
 /* With that of its followers. */

@@ -27,6 +27,7 @@
 #include "proto/explain/voters_view.h"
 #include "proto/member.h"
 #include "proto/policy/maintenance.h"
+#include "proto/policy/read_only.h"
 #include "proto/policy/readiness.h"
 #include "proto/state/event.h"
 
@@ -131,6 +132,7 @@ static void add_role(cJSON *list, const struct status_sources *from,
 	const struct setup *setup = forecast->schedule.setup;
 	const struct forecast_role *role = &forecast->roles[r];
 	const uint8_t leader = scheduler_leader(setup, r);
+	const uint8_t source = read_only_source(setup, r);
 	cJSON *json = cJSON_CreateObject();
 	char reason[FORECAST_TEXT_BYTES];
 
@@ -142,6 +144,7 @@ static void add_role(cJSON *list, const struct status_sources *from,
 	(void)cJSON_AddItemToArray(list, json);
 	(void)cJSON_AddStringToObject(json, "name", setup->roles[r].name);
 	json_text(json, "with", leader == ROLES_MAX ? "" : setup->roles[leader].name, true);
+	json_text(json, "with_replica", source == ROLES_MAX ? "" : setup->roles[source].name, true);
 	json_member(json, "owner", setup, role->owner);
 	json_member(json, "next", setup, role->is_uncertain ? NO_MEMBER : role->next);
 	(void)cJSON_AddBoolToObject(json, "uncertain", role->is_uncertain);

@@ -20,6 +20,8 @@ void constraint_text(const struct setup *setup, struct constraint constraint,
 	    [CONSTRAINT_CAPACITY] = {"no capacity left next to ", ""},
 	    [CONSTRAINT_LOAD] = {"the capacity of the node is below the load of ", ""},
 	    [CONSTRAINT_FOLLOWER] = {"", ", which follows it, cannot run there"},
+	    [CONSTRAINT_REPLICA] = {"only on a node with a current copy of ", ""},
+	    [CONSTRAINT_PRIMARY] = {"a current replica of ", " is preferred to the primary"},
 	};
 	out[0] = '\0';
 	if (constraint.kind != CONSTRAINT_NONE)

@@ -17,8 +17,10 @@ enum constraint_kind {
 	CONSTRAINT_AFTER,      /* it starts when the role is up, which is up nowhere */
 	CONSTRAINT_CAPACITY,   /* the role is there, and the node has no capacity for both */
 	CONSTRAINT_LOAD,       /* the node has not even the capacity for it alone */
+	CONSTRAINT_REPLICA,    /* the node has no current copy of the role's data */
+	CONSTRAINT_PRIMARY,    /* the node has the role's primary, and another a current replica */
 };
-enum { CONSTRAINT_KINDS = CONSTRAINT_LOAD + 1 };
+enum { CONSTRAINT_KINDS = CONSTRAINT_PRIMARY + 1 };
 
 struct constraint {
 	enum constraint_kind kind;

@@ -86,6 +86,7 @@ struct setup_role {
 	uint64_t avoid;      /* and not with one of these while there is another node */
 	/* Likewise, one way. */
 	uint64_t with;             /* one at most: it is only where that role is owned */
+	uint64_t with_replica;     /* one at most: it needs a current copy; see read_only.c */
 	uint64_t after;            /* it starts when they are up, wherever that is, ... */
 	struct span after_timeout; /* ... or after it was owned for so long */
 	uint16_t load;             /* of the capacity of its node; 0 counts as 1 */

@@ -9,7 +9,9 @@
 #include <string.h>
 
 #include "proto/explain/copies_view.h"
+#include "proto/policy/placement.h"
 #include "proto/policy/rank.h"
+#include "proto/policy/read_only.h"
 #include "proto/policy/readiness.h"
 #include "proto/policy/scheduler.h"
 #include "proto/replica/copy.h"
@@ -262,6 +264,48 @@ static void settle(struct schedule *s)
 			s->stickiness.up |= role_bit(r);
 }
 
+/* Those of `nodes` that nothing but their copy keeps from a role with `with_replica`. */
+static uint16_t barred_by_copy(const struct forecast *f, uint8_t r, uint16_t nodes)
+{
+	uint16_t barred = 0;
+	for (uint8_t p = 0; p < f->schedule.setup->member_count; p++) {
+		const struct standing standing = rank_standing(f->member, r, p, f->now);
+		if (standing.reachable && standing.unfit == UNFIT_CONSTRAINT &&
+		    placement_forbids(f->member, r, p).kind == CONSTRAINT_REPLICA)
+			barred |= member_bit(p);
+	}
+	return barred & nodes;
+}
+
+/* The primary of `source` has moved, which changes the nodes for the roles with its replicas. */
+static void follow_primary(struct forecast *f, uint8_t source)
+{
+	struct schedule *s = &f->schedule;
+	for (uint8_t r = 0; r < s->setup->role_count; r++) {
+		if (read_only_source(s->setup, r) != source)
+			continue;
+		s->candidates[r].ready |= barred_by_copy(f, r, member_bit(s->nodes[source]));
+		for (uint8_t p = 0; p < s->setup->member_count; p++)
+			s->candidates[r].penalties[p] =
+			    penalty_add(rank_standing(f->member, r, p, f->now).penalty,
+			                p == s->nodes[source] ? PENALTY_OF_PRIMARY : 0);
+	}
+}
+
+/* Without a primary only the in-sync set is current. Another replica keeps the role if one of the
+ * set is left to be promoted. */
+static void lose_primary(struct forecast *f, uint8_t r, uint16_t down)
+{
+	struct schedule *s = &f->schedule;
+	const uint8_t source = read_only_source(s->setup, r);
+	if (source == ROLES_MAX || !set_has(down, f->roles[source].owner) || f->is_disarmed)
+		return;
+	const uint16_t set = copy_set_members(f->member, source) & (uint16_t)~down;
+	s->candidates[r].ready = (s->candidates[r].ready & set) | barred_by_copy(f, r, set);
+	if (set == 0 && !set_has(s->stickiness.pinned, r))
+		scheduler_evict(s, r);
+}
+
 /* Those of `nodes` that would get the votes for the role. *why is of the first that would not. */
 static uint16_t electable(const struct forecast *f, uint8_t r, uint16_t nodes, uint16_t down,
                           struct forecast_role *why)
@@ -352,6 +396,7 @@ void forecast_failure(struct forecast *f, uint16_t down)
 		const uint16_t lost = down | (keeps == READY ? 0 : member_bit(owner));
 		uint16_t *ready = &s->candidates[r].ready;
 		reasons[r] = f->roles[r];
+		lose_primary(f, r, down);
 		*ready = f->is_disarmed
 		             ? 0
 		             : electable(f, r, *ready & (uint16_t)~lost, down, &reasons[r]);
@@ -394,7 +439,12 @@ static bool move(struct forecast *f, uint8_t r, uint8_t target)
 		return s->nodes[r] != NO_MEMBER;
 	const bool moves = scheduler_move(s, r, electable(f, r, named & others, 0, &why));
 	settle(s);
-	if (!moves) {
+	if (moves) {
+		follow_primary(f, r);
+	} else {
+		if (barred_by_copy(f, r, named & (uint16_t)~member_bit(s->nodes[r])) != 0)
+			s->constraints[r] =
+			    (struct constraint){CONSTRAINT_REPLICA, read_only_source(s->setup, r)};
 		f->roles[r] = why;
 		f->roles[r].constraint = s->constraints[r];
 	}

@@ -19,6 +19,7 @@
 #include "proto/policy/placement.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/rank.h"
+#include "proto/policy/read_only.h"
 #include "proto/policy/request.h"
 #include "proto/policy/retry.h"
 #include "proto/policy/split_vote.h"
@@ -108,6 +109,10 @@ static void begin_release(struct step *step, uint8_t r, enum release_reason reas
 	struct constraint constraint = {CONSTRAINT_NONE, 0};
 	if (reason == RELEASE_CONSTRAINT)
 		constraint = placement_forbids(m, r, m->setup->self);
+	if (reason == RELEASE_PENALTY && read_only_penalty(m, r, m->setup->self) > 0) {
+		reason = RELEASE_CONSTRAINT;
+		constraint = (struct constraint){CONSTRAINT_PRIMARY, read_only_source(m->setup, r)};
+	}
 	if (!claim_release(step, r, reason, successor))
 		return;
 	/* Roles leave a paused node for any other, and need not stay there. */
@@ -335,6 +340,13 @@ static void release_failed(struct step *step, uint8_t r)
 	release_to_best(step, r, RELEASE_FAILED);
 }
 
+/* A copy that falls behind is a failure, which moves nothing while failover is suspended. */
+static bool is_displaced(const struct member *m, uint8_t r, struct instant now)
+{
+	const enum constraint_kind kind = placement_forbids(m, r, m->setup->self).kind;
+	return kind != CONSTRAINT_NONE && (kind != CONSTRAINT_REPLICA || !disarm_is_on(m, now));
+}
+
 static void holding_update(struct step *step, uint8_t r)
 {
 	uint8_t better;
@@ -354,8 +366,8 @@ static void holding_update(struct step *step, uint8_t r)
 	else if ((!role->resources_fit || client_path_is_cut_off(m, r, step->now)) &&
 	         !disarm_is_on(m, step->now) && !maintenance_defers(step, r, lack))
 		release_to_best(step, r, lack);
-	else if (placement_forbids(m, r, m->setup->self).kind != CONSTRAINT_NONE &&
-	         retire_may_begin(step, r) && !maintenance_defers(step, r, RELEASE_CONSTRAINT))
+	else if (is_displaced(m, r, step->now) && retire_may_begin(step, r) &&
+	         !maintenance_defers(step, r, RELEASE_CONSTRAINT))
 		release_to_best(step, r, RELEASE_CONSTRAINT);
 	else if (role->record.wanted == WANTED_STOPPED && !role->operation.active)
 		election_release(step, r, RELEASE_STOP, 0);

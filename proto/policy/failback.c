@@ -42,6 +42,9 @@ static bool is_given_back(const struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	const uint8_t from = member_index(m, m->roles[r].last_owner);
+	/* A replica that was drained has not failed. */
+	if (m->setup->roles[r].with_replica != 0 && from != NO_MEMBER && m->peers[from].paused)
+		return true;
 	return fitness_is_successor(step, r) &&
 	       (m->roles[r].successor_placed ||
 	        (from != NO_MEMBER && penalty_of(m, r, from) == penalty_of(m, r, m->setup->self)));

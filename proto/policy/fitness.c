@@ -57,10 +57,13 @@ enum unfit fitness_of(const struct member *m, uint8_t r, struct instant now)
 	return is_free ? UNFIT_NOT : UNFIT_CONSTRAINT;
 }
 
+/* No primary is fenced for the sake of a role that reads from its replica. */
 bool fitness_has_use(const struct member *m, struct instant now)
 {
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
-		if (m->roles[r].claim.state == CLAIM_HOLDING || fitness_of(m, r, now) == UNFIT_NOT)
+		if (m->setup->roles[r].with_replica == 0 &&
+		    (m->roles[r].claim.state == CLAIM_HOLDING ||
+		     fitness_of(m, r, now) == UNFIT_NOT))
 			return true;
 	return false;
 }

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "proto/policy/rank.h"
+#include "proto/policy/read_only.h"
 #include "proto/policy/scheduler.h"
 
 /* A probe that takes longer to answer at a cold start is likely to fail. */
@@ -65,7 +66,7 @@ static uint16_t reported(const struct member *m, uint8_t r, uint8_t node)
 
 uint16_t penalty_of(const struct member *m, uint8_t r, uint8_t node)
 {
-	uint16_t sum = 0;
+	uint16_t sum = read_only_penalty(m, r, node);
 	for (uint64_t left = family_of(m, r); left != 0; left &= left - 1)
 		sum = penalty_add(sum, reported(m, (uint8_t)__builtin_ctzll(left), node));
 	return sum;
@@ -74,7 +75,7 @@ uint16_t penalty_of(const struct member *m, uint8_t r, uint8_t node)
 /* The report of a node that is still reachable may be a lease old. */
 struct span penalty_wait(const struct member *m, uint8_t r)
 {
-	struct span longest = {0};
+	struct span longest = read_only_delay(m->setup, r);
 	for (uint64_t left = family_of(m, r); left != 0; left &= left - 1) {
 		const struct span wait = m->setup->roles[__builtin_ctzll(left)].penalty_wait;
 		longest = wait.ns > longest.ns ? wait : longest;

@@ -24,6 +24,7 @@
 #include "proto/policy/placement.h"
 
 #include "proto/policy/maintenance.h"
+#include "proto/policy/read_only.h"
 #include "proto/policy/request.h"
 #include "proto/policy/scheduler.h"
 
@@ -139,7 +140,7 @@ static struct constraint conflict_with_all(const struct member *m, uint8_t r, ui
 	return scheduler_conflict(m->setup, m->order, &stickiness, member, others, r);
 }
 
-struct constraint placement_forbids(const struct member *m, uint8_t r, uint8_t member)
+static struct constraint conflict_of_claims(const struct member *m, uint8_t r, uint8_t member)
 {
 	const struct setup *setup = m->setup;
 	const struct setup_role *role = &setup->roles[r];
@@ -161,6 +162,19 @@ struct constraint placement_forbids(const struct member *m, uint8_t r, uint8_t m
 	if ((rivals & role_bit(r)) == 0 && placement_is_broken(m, r, member))
 		return conflict_with_all(m, r, member, rivals, stickiness);
 	return scheduler_conflict(setup, m->order, &stickiness, member, rivals, r);
+}
+
+/* Only a node itself judges its copy, so that is the constraint which its claims do not explain. */
+struct constraint placement_forbids(const struct member *m, uint8_t r, uint8_t member)
+{
+	const struct constraint conflict = conflict_of_claims(m, r, member);
+	if (conflict.kind != CONSTRAINT_NONE || m->setup->roles[r].with_replica == 0)
+		return conflict;
+	const bool is_barred = member == m->setup->self
+	                           ? read_only_is_barred(m, r)
+	                           : m->peers[member].roles[r].report.unfit == UNFIT_CONSTRAINT;
+	return is_barred ? (struct constraint){CONSTRAINT_REPLICA, read_only_source(m->setup, r)}
+	                 : conflict;
 }
 
 static bool is_not_ready(const struct member *m, uint8_t r, uint8_t other, uint8_t member)

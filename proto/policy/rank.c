@@ -13,6 +13,7 @@
 #include "proto/policy/flapping.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/quarantine.h"
+#include "proto/policy/read_only.h"
 #include "proto/policy/readiness.h"
 #include "proto/policy/rejoin.h"
 #include "proto/policy/request.h"
@@ -168,7 +169,7 @@ static bool is_electable(const struct member *m, uint8_t r, uint8_t node, uint8_
 }
 
 /* A node that reports a constraint is left to the scheduler, unless the scheduler cannot see the
- * reason: a role that is still stopping there, or another configuration. */
+ * reason: a role that is still stopping there, another configuration, or the state of a copy. */
 static struct candidates candidates_of(const struct member *m, uint8_t r, uint16_t opaque,
                                        struct instant now)
 {
@@ -179,13 +180,15 @@ static struct candidates candidates_of(const struct member *m, uint8_t r, uint16
 		const uint8_t node = role->nodes[i];
 		const uint16_t bit = member_bit(node);
 		struct standing standing = rank_standing(m, r, node, now);
-		if (standing.unfit == UNFIT_CONSTRAINT && (role->with != 0 || (opaque & bit) == 0))
+		if (standing.unfit == UNFIT_CONSTRAINT && role->with_replica == 0 &&
+		    (role->with != 0 || (opaque & bit) == 0))
 			standing.unfit = UNFIT_NOT;
 		if (rank_can_take_over(standing) && !rejoin_is_deferred(m, r, node, now))
 			candidates.fit |= bit;
 		if ((candidates.fit & bit) != 0 && is_electable(m, r, node, lost, now))
 			candidates.ready |= bit;
-		candidates.penalties[node] = standing.penalty;
+		candidates.penalties[node] =
+		    penalty_add(standing.penalty, read_only_penalty(m, r, node));
 		if (standing.mismatch)
 			candidates.mismatch |= bit;
 		if (standing.failures > 0)

@@ -93,10 +93,12 @@ static void visit_family(struct ordering *o, uint8_t r)
 		r = scheduler_leader(o->setup, r);
 	const uint64_t family = scheduler_family(o->setup, r);
 	o->visited |= family;
-	for (uint64_t left = family; left != 0; left &= left - 1)
-		for (uint64_t after = o->setup->roles[first(left)].after; after != 0;
+	for (uint64_t left = family; left != 0; left &= left - 1) {
+		const struct setup_role *role = &o->setup->roles[first(left)];
+		for (uint64_t after = role->after | role->with_replica; after != 0;
 		     after &= after - 1)
 			visit_family(o, first(after));
+	}
 	append_with_followers(o, r);
 }
 

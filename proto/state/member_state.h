@@ -198,6 +198,19 @@ struct ranking {
 	struct instant awaited_since; /* results, at a cold start; INSTANT_NEVER: not yet */
 };
 
+/* Whether a replica applies what it receives within max_lag. */
+enum replay_lag { REPLAY_UNKNOWN, REPLAY_TIMELY, REPLAY_LATE };
+
+/* What a role with `with_replica` knows about the local copy of that role; see read_only.c. */
+struct read_only {
+	bool is_current; /* the role may run here */
+	bool is_primary;
+	enum replay_lag replay;
+	uint64_t mark;              /* a position that the copy has yet to apply; 0: none */
+	struct instant marked_at;   /* when it had received that position */
+	struct instant stays_until; /* a disconnected replica keeps the role until then */
+};
+
 struct role {
 	uint64_t id;
 	struct voter voter;
@@ -220,6 +233,7 @@ struct role {
 	bool follows, yields, is_checking; /* as in EVENT_FITNESS */
 	uint16_t penalty;                  /* as in EVENT_PENALTY */
 	struct ranking ranking;
+	struct read_only read_only;
 	uint8_t failures;
 	struct instant failed_at; /* the last time in this incarnation; INSTANT_PAST: not yet */
 	struct instant retry_at;

@@ -126,6 +126,8 @@ static const struct edit {
     {SECTION_ROLE, "never_with", "[role ledger]", "[role ledger]\nnever_with = mail", DEFINITION},
     {SECTION_ROLE, "avoid", "[role ledger]", "[role ledger]\navoid = mail", DEFINITION},
     {SECTION_ROLE, "with", "[role ledger]", "[role ledger]\nwith = mail", DEFINITION},
+    {SECTION_ROLE, "with_replica", "[role ledger]", "[role ledger]\nwith_replica = store",
+     DEFINITION},
     {SECTION_ROLE, "after", "[role ledger]", "[role ledger]\nafter = mail", DEFINITION},
     {SECTION_ROLE, "load", "[role ledger]", "[role ledger]\nload = 2", DEFINITION},
     {SECTION_ROLE, "priority", "[role ledger]", "[role ledger]\npriority = 2", DEFINITION},

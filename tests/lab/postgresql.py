@@ -52,7 +52,9 @@ class PostgresCluster(Cluster):
             return "only root can become the user postgres"
         return None if installed_version() else "postgresql is not installed"
 
-    def __init__(self, lab, keys=None, timing="lan", drivers=paths.DRIVERS, **wishes):
+    def __init__(
+        self, lab, keys=None, timing="lan", drivers=paths.DRIVERS, more_roles=(), **wishes
+    ):
         self.version = self.version or installed_version()
         drivers = install_drivers(drivers, lab.directory)
         self.resource = {
@@ -65,7 +67,7 @@ class PostgresCluster(Cluster):
         super().__init__(
             lab,
             timing=timing,
-            roles=[Role(ROLE, others=self.resources)],
+            roles=[Role(ROLE, others=self.resources), *more_roles],
             sections={("resource", RESOURCE): self.resource, ("resource", "db-ip"): address},
             **wishes,
         )

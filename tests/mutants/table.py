@@ -655,6 +655,22 @@ MUTANTS = [
         killers=("scenario/never-with",),
     ),
     Mutant(
+        "reads-unapplied",
+        "proto/policy/read_only.c",
+        " || replay == REPLAY_LATE",
+        "",
+        "a read-only role leaves a replica that does not apply what it receives",
+        killers=("sim/read_only",),
+    ),
+    Mutant(
+        "reads-outside-the-set",
+        "proto/policy/read_only.c",
+        "is_in_set ? CURRENCY_CURRENT : CURRENCY_DOUBTFUL",
+        "CURRENCY_CURRENT",
+        "without a primary, a read-only role runs only with the in-sync set",
+        killers=("sim/read_only",),
+    ),
+    Mutant(
         "leads-away",
         "proto/policy/placement.c",
         "m->roles[o].phase != PHASE_DOWN",

@@ -82,6 +82,10 @@ test('teeth', executable('test_teeth', 'test_teeth.c', dependencies: [simulation
 test('restarts', executable('test_restarts', 'test_restarts.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 600)
 
+test('read_only',
+  executable('test_read_only', 'test_read_only.c', dependencies: [simulation, check]),
+  suite: 'sim', timeout: 300)
+
 test('gates', executable('test_gates', 'test_gates.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 600)
 

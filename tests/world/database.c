@@ -317,6 +317,8 @@ void database_status(const struct world *world, uint8_t h, struct copy_status *s
 	status->data = db->id;
 	status->position = db->log.position;
 	status->durable = db->synced;
+	if (db->state == COPY_REPLICA && db->replay_stops_at != 0)
+		status->durable = db->replay_stops_at;
 	status->follows = db->follows;
 	status->waits_for = db->waits_for;
 	status->connected = db->connected;

@@ -31,7 +31,8 @@ struct database {
 	enum copy_state state; /* neither unknown, broken nor unresponsive */
 	uint32_t id;
 	struct writes log;
-	uint64_t synced; /* the rest of the log is lost with the power */
+	uint64_t synced;          /* the rest of the log is lost with the power */
+	uint64_t replay_stops_at; /* a replica applies nothing beyond this; 0: no limit */
 	uint8_t follows;
 	uint16_t waits_for, connected;
 	uint64_t confirmed[MEMBERS_MAX];

@@ -41,6 +41,7 @@ static void retire(struct setup_role *role, const struct setup_role *was, uint8_
 	role->never_with = present.never_with;
 	role->avoid = present.avoid;
 	role->with = present.with;
+	role->with_replica = present.with_replica;
 	role->after = present.after;
 	role->retired = true;
 	role->forgotten = !is_known;

@@ -28,7 +28,7 @@ struct plan_role {
 	bool fences, on_proof;
 	bool is_gated; /* only an address, which counts as down once it is silent */
 	uint8_t paths; /* as setup_role.paths */
-	uint64_t never_with, avoid, with, after;
+	uint64_t never_with, avoid, with, with_replica, after;
 	struct span after_timeout;
 	uint16_t load, priority;
 	uint8_t copies, min_copies; /* of the first role only: database.h */

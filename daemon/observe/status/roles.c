@@ -15,6 +15,8 @@
 #include "daemon/platform/fallback.h"
 #include "proto/explain/view.h"
 #include "proto/explain/voters_view.h"
+#include "proto/policy/placement.h"
+#include "proto/policy/read_only.h"
 
 /* --- the nodes of a role */
 
@@ -155,6 +157,24 @@ static void advise_on_penalty(cJSON *warnings, const struct setup *setup,
 		json_sentence(warnings,
 		              "%s has a lower penalty on %s: `failoverd move %s` moves it now",
 		              name, setup->members[next].name, name);
+}
+
+/* Reports a role with `with_replica` that is not with a current replica. Only a maintenance keeps
+ * it with a copy that is behind. */
+static void warn_of_copy(const struct status_health *health, const struct member *member,
+                         const char *name, const struct role_view *view)
+{
+	const struct setup *setup = member->setup;
+	const uint8_t source = read_only_source(setup, view->setup_role);
+
+	if (source == ROLES_MAX || view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
+		return;
+	if (placement_forbids(member, view->setup_role, view->owner).kind == CONSTRAINT_REPLICA)
+		json_sentence(health->problems, "%s runs on %s, whose copy of %s is not current",
+		              name, setup->members[view->owner].name, setup->roles[source].name);
+	else if (read_only_penalty(member, view->setup_role, view->owner) > 0)
+		json_sentence(health->warnings, "%s runs on the primary of %s, not on a replica",
+		              name, setup->roles[source].name);
 }
 
 /* --- why a role is down */
@@ -604,12 +624,15 @@ static void add_details(cJSON *json, const struct status_sources *from,
                         const struct role_view *view, struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
+	const uint8_t source =
+	    is_configured(from, view) ? read_only_source(setup, view->setup_role) : ROLES_MAX;
 
 	json_bool(json, "placed", view->placed);
 	json_number(json, "priority",
 	            is_configured(from, view) ? setup->roles[view->setup_role].priority : 0);
 	json_text(json, "with", view->leader == ROLES_MAX ? "" : setup->roles[view->leader].name,
 	          view->leader != ROLES_MAX);
+	json_text(json, "with_replica", source == ROLES_MAX ? "" : setup->roles[source].name, true);
 	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
 	json_ms(json, "lease_left_ms", view->lease_left);
 	cJSON *vote = cJSON_AddObjectToObject(json, "vote");
@@ -660,6 +683,7 @@ static void add_role(cJSON *list, const struct status_health *health,
 	warn_of_shared_cause(health->warnings, name, view);
 	warn_of_failures(health, from, name, view);
 	warn_of_penalties(health, from, name, view, now);
+	warn_of_copy(health, from->member, name, view);
 	advise_on_penalty(health->warnings, setup, view, outlook->exposures[view->setup_role].next);
 	if (view->owner != NO_MEMBER)
 		warn_of_unfit(health->risks, from, view, now);
