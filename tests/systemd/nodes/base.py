@@ -127,6 +127,7 @@ def _fill_base():
     suite, address = _mirror()
     made = subprocess.run(
         [
+            *("unshare", "--mount"),  # a run that is killed then leaves no mounts in the build
             "mmdebstrap",
             "--mode=root",
             "--variant=minbase",
