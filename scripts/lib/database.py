@@ -53,11 +53,9 @@ class Failoverd(DatabaseCluster):
         for name in self.members:
             for unit in PEER_UNITS:
                 self.mask(name, unit)
-            write(
-                self.upper(name),
-                f"etc/postgresql/{self.layers.version}/main/conf.d/measure.conf",
-                "".join(f"{key} = {value}\n" for key, value in SETTINGS.items()),
-            )
+        data = self.members["alpha"].directory / "disk" / self.layers.version / "main"
+        with open(data / "postgresql.auto.conf", "a") as file:
+            file.writelines(f"{key} = {value}\n" for key, value in SETTINGS.items())
         self.boot().must("alpha", "seed", ROLE, "alpha")
 
     def switch_over(self, primary, standby):
