@@ -80,15 +80,20 @@ def is_requested() -> bool:
     return variable("REASON") == "command"
 
 
-def hmac_sha256(key: bytes, message: bytes) -> bytes:
-    """RFC 2104. The module `hmac` would load and set up OpenSSL in every verb of a takeover."""
+def sha256(message: bytes) -> bytes:
+    """The modules `hashlib` and `hmac` would load and set up OpenSSL in each verb of a takeover."""
     try:
-        sha256 = __import__("_sha2" if sys.version_info >= (3, 12) else "_sha256").sha256
+        module = __import__("_sha2" if sys.version_info >= (3, 12) else "_sha256")
     except ImportError:
-        from hashlib import sha256
-    block = (key if len(key) <= 64 else sha256(key).digest()).ljust(64, b"\0")
-    inner = sha256(bytes(byte ^ 0x36 for byte in block) + message).digest()
-    return sha256(bytes(byte ^ 0x5C for byte in block) + inner).digest()
+        module = __import__("hashlib")
+    return module.sha256(message).digest()
+
+
+def hmac_sha256(key: bytes, message: bytes) -> bytes:
+    """RFC 2104."""
+    block = (key if len(key) <= 64 else sha256(key)).ljust(64, b"\0")
+    inner = sha256(bytes(byte ^ 0x36 for byte in block) + message)
+    return sha256(bytes(byte ^ 0x5C for byte in block) + inner)
 
 
 def derived_secret(purpose: str) -> str:
@@ -117,8 +122,8 @@ if TYPE_CHECKING:
 def read(path: str, default: "str | None" = None) -> "str | None":
     """The text of a file, or `default` if there is none."""
     try:
-        with open(path, encoding="utf-8", errors="surrogateescape") as file:
-            return file.read()
+        with open(path, "rb", buffering=0) as file:  # a status reads dozens of small files
+            return file.readall().decode(errors="surrogateescape").replace("\r\n", "\n")
     except (FileNotFoundError, ProcessLookupError):
         return default
 

@@ -18,6 +18,7 @@
     logical, slotfile: logical slots
     pooler     PgBouncer
     storage    mount points and tablespaces
+    cache      results that last until the configuration changes
     upkeep     the checks that no takeover waits for
     status, replica, primary, copying, reload: the verbs
 

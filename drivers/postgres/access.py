@@ -29,6 +29,24 @@ def secret_digest() -> str:
     return driver.derived_secret("postgresql password") + "\n"
 
 
+def verifier(server: "Server") -> str:
+    """What the server stores in place of the secret: see RFC 5802 and pg_authid.
+
+    Iterations only slow down guessing, and each login during a move would wait for them. The
+    daemon's own secret has 128 random bits and needs none. Any other gets the server's default.
+    """
+    from binascii import b2a_base64
+
+    secret = driver.variable("SECRET")
+    if len(secret) != 32 or secret.strip("0123456789abcdef"):
+        return server.sql.verifier(ROLE, secret)
+    salt = os.urandom(16)
+    salted = driver.hmac_sha256(secret.encode(), salt + b"\0\0\0\1")
+    stored_key = driver.sha256(driver.hmac_sha256(salted, b"Client Key"))
+    parts = salt, stored_key, driver.hmac_sha256(salted, b"Server Key")
+    return "SCRAM-SHA-256$1:%s$%s:%s" % tuple(b2a_base64(part).decode().strip() for part in parts)
+
+
 def has_present_secret(server: "Server") -> bool:
     return driver.read(server.file(layout.SECRET_DIGEST)) == secret_digest()
 

@@ -40,6 +40,7 @@ FUNCTIONS = {
     "getisnull": (c_int, c_void_p, c_int, c_int),
     "encryptPasswordConn": (c_char_p, c_void_p, c_char_p, c_char_p, c_char_p),
 }
+SEEN_LIMIT = 200
 CONNECTION_BAD, CONNECTION_STARTED = 1, 2
 POLLING_FAILED, POLLING_READING, POLLING_WRITING, POLLING_OK = range(4)
 ERRORS_TERSE, ERRORS_VERBOSE = 0, 2
@@ -98,6 +99,7 @@ class Connection:
 
     def __init__(self, who: str, seconds: "float | None", reach: float, **place: str) -> None:
         self.pq, self.who, self.seconds = load(), who, seconds
+        self.seen: dict[str, str] = {}  # the name of each query, once it is prepared
         place = {**SESSION, **place}
         self.handle = self.pq.PQconnectStartParams(strings(place), strings(place.values()), 0)
         # Only so does a refusal show its code.
@@ -178,8 +180,24 @@ class Connection:
             raise Failure(self.error(error))
         return rows
 
+    def prepared(self, query: str) -> str:
+        """What to submit for a SELECT. Planning costs more than running, so one that is repeated
+        is prepared."""
+        if query not in self.seen:
+            if len(self.seen) == SEEN_LIMIT:
+                self.query("DEALLOCATE ALL")
+                self.seen.clear()
+            self.seen[query] = ""
+            return query
+        if not self.seen[query]:
+            name = f"query_{list(self.seen).index(query)}"
+            self.query(f"PREPARE {name} AS {query}")
+            self.seen[query] = name
+        return "EXECUTE " + self.seen[query]
+
     def query(self, statements: str) -> "list[list[Field]]":
-        self.submit(statements)
+        is_select = statements.lstrip().startswith("SELECT") and ";" not in statements
+        self.submit(self.prepared(statements) if is_select else statements)
         return self.rows()
 
     def row(self, statement: str) -> "list[Field]":

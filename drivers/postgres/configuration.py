@@ -13,8 +13,6 @@ from postgres import layout
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from postgres.server import Server
     from postgres.upstream import Primary
 
@@ -25,24 +23,10 @@ TLS_FILES = {"ssl_ca_file", "ssl_cert_file", "ssl_crl_file", "ssl_dh_params_file
 EARLIER = ".before-failoverd"
 
 
-def included(path: str, depth: int = 0) -> "Iterator[str]":
-    """The paths that a file includes, directly or not. Those of directories end with a slash."""
-    is_readable = depth < layout.INCLUDE_DEPTH and os.access(path, os.R_OK)
-    for name, value in layout.assignments(path) if is_readable else ():
-        target = os.path.normpath(os.path.join(os.path.dirname(path), value))
-        files = [target] if name in ("include", "include_if_exists") else []
-        if name == "include_dir":
-            yield target + "/"
-            files = [file for file in layout.entries(target) if file.endswith(".conf")]
-        for file in files:
-            yield file
-            yield from included(file, depth + 1)
-
-
 def publish(server: "Server") -> None:
     paths = {name: server.sql.value("SHOW " + name) for name in MAIN_FILES}
     top = os.path.dirname(server.config) + "/"
-    for path in included(server.config):
+    for path in layout.included(server.config):
         if path.startswith(top) and os.access(path, os.R_OK):
             paths[path.removeprefix(top)] = path
     texts = {name: "" if name.endswith("/") else driver.read(paths[name], "") for name in paths}

@@ -34,7 +34,7 @@ def commit_level_in_force(server: "Server") -> str:
     return server.sql.value("SELECT reset_val FROM pg_settings WHERE name = 'synchronous_commit'")
 
 
-def describe(server: "Server") -> "Description":
+def describe_settings(server: "Server") -> "Description":
     """The rules for the nodes themselves are left out, because they differ by nature."""
     calls = (f"current_setting('{name}')" for name in ("server_version_num", *COMPARED))
     version, *values = server.sql.row("SELECT " + ", ".join(calls))
@@ -50,8 +50,12 @@ def describe(server: "Server") -> "Description":
         "setting": settings,
         "filed": {name: filed[name] for name in settings if name in filed},
         "rule": {rule: line for rule, line, address in rules if address not in access.addresses()},
-        "slot": dict.fromkeys(logical.following(server), ""),
     }
+
+
+def describe(server: "Server") -> "Description":
+    slots = dict.fromkeys(logical.following(server), "")
+    return {**server.cache.get(describe_settings), "slot": slots}
 
 
 def publish(server: "Server", description: "Description") -> None:
@@ -130,7 +134,7 @@ def bad_value(server: "Server") -> "str | None":
         WHERE error IS NOT NULL AND context <> 'postmaster'""")
 
 
-def pending_restart(server: "Server", own: "Description") -> "str | None":
+def pending_restart(server: "Server") -> "str | None":
     """pg_settings.pending_restart is of no use here. Reading pg_file_settings sets it for the rest
     of the session, even if the change is taken back (seen with version 15)."""
     name = server.sql.value("""
@@ -138,6 +142,7 @@ def pending_restart(server: "Server", own: "Description") -> "str | None":
             ON s.name = coalesce(lower(f.name), split_part(f.error, '"', 2))
         WHERE error IS NOT NULL AND context = 'postmaster'
             AND source IN ('default', 'configuration file')""")
+    own = server.cache.get(describe_settings)
     if own["setting"]["synchronous_commit"] != own["filed"]["synchronous_commit"]:
         name = "synchronous_commit"
     return name and f"a change of {name} waits for a restart"

@@ -6,6 +6,10 @@ import os
 import driver
 from driver import Failure, param
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
 ROLE = "failoverd_replication"
 #: The synchronous standby of a server that failoverd has not promoted. No node can have this name.
 NOBODY = '"not promoted by failoverd"'
@@ -139,6 +143,20 @@ def read_settings(path: str, depth: int = 0, is_strict: bool = False) -> dict[st
         else:
             settings[name] = value
     return settings
+
+
+def included(path: str, depth: int = 0) -> "Iterator[str]":
+    """The paths that a file includes, directly or not. Those of directories end with a slash."""
+    is_readable = depth < INCLUDE_DEPTH and os.access(path, os.R_OK)
+    for name, value in assignments(path) if is_readable else ():
+        target = os.path.normpath(os.path.join(os.path.dirname(path), value))
+        files = [target] if name in ("include", "include_if_exists") else []
+        if name == "include_dir":
+            yield target + "/"
+            files = [file for file in entries(target) if file.endswith(".conf")]
+        for file in files:
+            yield file
+            yield from included(file, depth + 1)
 
 
 def targets_in(settings: dict[str, str]) -> dict[str, str]:

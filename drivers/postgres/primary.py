@@ -61,7 +61,7 @@ def keep_role(server: "Server", verifier: "str | None") -> None:
     exists = server.sql.holds(f"to_regrole('{ROLE}') IS NOT NULL")
     if exists and not server.is_promoting() and access.has_present_secret(server):
         return
-    verifier = verifier or server.sql.verifier(ROLE, driver.variable("SECRET"))
+    verifier = verifier or access.verifier(server)
     server.sql.query(PRIVATELY)
     server.sql.query(f"""
         {"ALTER" if exists else "CREATE"} ROLE {ROLE} LOGIN REPLICATION PASSWORD '{verifier}';
@@ -179,7 +179,7 @@ def promote_open(server: "Server", tag: str) -> None:
         server.connect(None).query("CHECKPOINT")
     mark_waiting(server, bool(driver.wait_for()))
     request_promotion(server)
-    verifier = server.sql.verifier(ROLE, driver.variable("SECRET"))  # it takes a while
+    verifier = access.verifier(server)  # it may take a while
     progress = Progress(lambda: server.sql.value("SELECT " + status.REPLAYED))
     progress.until(lambda: has_promoted(server))
     admit_replicas(server, verifier)

@@ -8,16 +8,18 @@ import time
 import driver
 from driver import Failure, param
 from postgres import layout, mistakes, pooler, tls, unit, wal
+from postgres.cache import Cache
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     import signal as signal
     from collections.abc import Callable
-    from typing import Any, Union
+    from typing import Any, TypeVar, Union
 
     from postgres.client import Connection
     from postgres.upkeep import Upkeep
 
+    Result = TypeVar("Result")
     #: Additional settings for the command line of the server.
     Overrides = Union[dict[str, str], tuple[()]]
 else:
@@ -48,7 +50,7 @@ AT_LEAST = {
 }
 
 
-def until(condition: "Callable[[], object]", seconds: float = float("inf")) -> object:
+def until(condition: "Callable[[], Result]", seconds: float = float("inf")) -> "Result":
     """The first true result, or the last. Looks often at first, and then ever less."""
     begin = time.monotonic()
     while not (result := condition()) and (waited := time.monotonic() - begin) < seconds:
@@ -129,6 +131,9 @@ def unit_of(pid: int) -> "str | None":
 class Server(layout.Layout):
     _connection = None
     upkeep: "Upkeep | None" = None
+
+    def __init__(self) -> None:
+        self.cache = Cache(self)
 
     def lock_file(self) -> list[str]:
         """The lines of postmaster.pid: process, data, time, port, socket, address, key, state."""

@@ -22,6 +22,17 @@ IS_IDLE = """EXISTS (SELECT FROM pg_stat_get_activity(NULL)
 HAS_REPLAYED = f"(pg_last_wal_receive_lsn() IS NOT NULL OR {IS_IDLE})"
 REPLAYED = "pg_last_wal_replay_lsn() - '0/0'"
 RECEIVED = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'"
+#: The user of each sender, its slot if it streams under that name, and what it has confirmed.
+SENDERS = """
+    SELECT pg_get_userbyid(usesysid), slot_name, flush_lsn - '0/0'
+    FROM pg_stat_get_wal_senders() w CROSS JOIN pg_stat_get_activity(w.pid)
+        LEFT JOIN pg_get_replication_slots()
+        ON w.pid = active_pid AND application_name = slot_name AND w.state = 'streaming'"""
+#: It has a row once the replica has replayed its own WAL. The positions are read after that check.
+REPLICA = f"""
+    SELECT {RECEIVED}, {REPLAYED}, {IS_STREAMING}, pg_is_wal_replay_paused(),
+        current_setting('primary_conninfo'), current_setting('primary_slot_name')
+    WHERE {HAS_REPLAYED}"""
 FOREIGN = "it has replayed a timeline that failoverd did not make"
 STUCK = 0.5  # seconds
 #: More than the caches of the catalog take, which the first connection after a start writes.
@@ -54,8 +65,8 @@ def unsafe_setting(server: "Server") -> "str | None":
 
 def blocked_settings(server: "Server") -> "Facts":
     """`promote`, `follow` and `wait-for` all depend on a reload."""
-    detail = server.data_id() and mistakes.describe(server)
-    return {"ready": "no", "detail": detail} if detail else {}
+    detail = server.cache.get(mistakes.describe)
+    return {"ready": "no", "detail": detail} if detail and server.data_id() else {}
 
 
 def is_managed(server: "Server") -> bool:
@@ -74,7 +85,7 @@ def renew_access(server: "Server") -> "str | None":
 
             primary.admit_replicas(server)
         else:
-            access.admit_nodes(server)
+            server.cache.get(access.admit_nodes)
     except (Failure, OSError) as error:
         return f"replicas may be unable to connect: {error}"
     return None
@@ -119,7 +130,7 @@ def awaited(server: "Server", names: str, tag: str) -> "tuple[list[str], str | N
     ):
         problem = "synchronous_standby_names is not what failoverd has put in force"
     else:
-        problem = unsafe_setting(server) or end_impostors(server)
+        problem = unsafe_setting(server)
     return [driver.variable("NODE")] if problem else nodes, problem
 
 
@@ -130,6 +141,10 @@ def of_primary(server: "Server") -> "Facts":
             current_setting('wal_block_size')""")
     tag = timelines.current_tag(server) if server.data_id() else ""
     nodes, problem = awaited(server, names, tag)
+    senders = server.sql.query(SENDERS)
+    if nodes and not problem and any(user != layout.ROLE for user, _, _ in senders):
+        if problem := end_impostors(server):
+            nodes = [driver.variable("NODE")]
     facts = {
         "state": "primary",
         "position": position,
@@ -138,12 +153,8 @@ def of_primary(server: "Server") -> "Facts":
         "durable": position if int(position) % int(page) else None,
     }
     known = {slots.stem(node) + tag: node for node in driver.nodes()}
-    for slot, flushed in server.sql.query(f"""
-            SELECT slot_name, flush_lsn - '0/0'
-            FROM pg_stat_replication JOIN pg_replication_slots ON pid = active_pid
-            WHERE usename = '{layout.ROLE}' AND application_name = slot_name
-                AND state = 'streaming' AND flush_lsn IS NOT NULL"""):
-        if slot in known:
+    for user, slot, flushed in senders:
+        if user == layout.ROLE and slot in known and flushed:
             facts["replica." + known[slot]] = flushed
     return {**facts, "detail": problem or detail, **blocked_settings(server)}
 
@@ -207,11 +218,9 @@ def of_replica(server: "Server") -> "Facts":
     if server.is_promoting():
         raise Failure("the server may be about to become the primary")
     # An idle startup process wakes once a second, for a moment.
-    if not until(lambda: server.sql.holds(HAS_REPLAYED), 0.1):
+    if not (rows := until(lambda: server.sql.query(REPLICA), 0.1)):
         return {"state": "starting"}
-    position, replayed, is_streaming, is_paused, conninfo, slot = server.sql.row(f"""
-        SELECT {RECEIVED}, {REPLAYED}, {IS_STREAMING}, pg_is_wal_replay_paused(),
-            current_setting('primary_conninfo'), current_setting('primary_slot_name')""")
+    position, replayed, is_streaming, is_paused, conninfo, slot = rows[0]
     node = followed(conninfo, slot)
     facts = {
         "state": "replica",
@@ -267,13 +276,17 @@ def is_stuck(server: "Server") -> bool:
     return not until(is_open_or_busy, STUCK)
 
 
+def provide_tls(server: "Server") -> None:
+    if tls.may_need_change(server) and tls.provide(server):
+        server.signal(signal.SIGHUP)
+
+
 def renew_tls(server: "Server") -> "str | None":
     """Follows a change of `ssl` by the administrator. Returns a warning, or None."""
     if not is_managed(server):
         return None
     try:
-        if tls.may_need_change(server) and tls.provide(server):
-            server.signal(signal.SIGHUP)
+        server.cache.get(provide_tls)
     except (Failure, OSError) as error:
         return f"replicas may be unable to connect: {error}"
     return None if driver.wants_tls() else driver.TLS_IS_OFF
@@ -296,7 +309,9 @@ def of_running(server: "Server") -> "Facts":
     from postgres.client import NotOpen
 
     try:
-        is_replica = server.sql.holds("pg_is_in_recovery()")
+        is_replica, loaded_at, *files = server.sql.row("""
+            SELECT pg_is_in_recovery(), pg_conf_load_time(),
+                current_setting('hba_file'), current_setting('ident_file')""")
     except NotOpen:
         if not is_recovering(server):
             raise
@@ -306,7 +321,8 @@ def of_running(server: "Server") -> "Facts":
         if cause := no_space_message(server.data, INIT_FILE_BYTES):
             raise Failure(f"{cause}; {failure}") from None
         raise
-    facts = of_replica(server) if is_replica else of_primary(server)
+    server.cache.validate(loaded_at, *files, server.file(tls.CERTIFICATE))
+    facts = of_replica(server) if is_replica == "t" else of_primary(server)
     warning = renew_tls(server)
     found = upkeep_findings(server, facts)
     details = [facts.get("detail") or warning, found.get("detail")]

@@ -30,7 +30,7 @@ class Upkeep:
     def __init__(self, server: "Server") -> None:
         self.server = server
         self.primary: "upstream.Primary | None" = None
-        self.state: object = None
+        self.sign: "tuple[object, ...] | None" = None
         self.facts: Facts = {}
         self.due = 0.0
         self.unlogged: dict[str, tuple[int, bool]] = {}
@@ -65,14 +65,14 @@ class Upkeep:
         problems = [
             pooler.resume(server),
             archive.tend_primary(server),
-            drift.bad_rule(server),
-            drift.bad_value(server),
+            server.cache.get(drift.bad_rule),
+            server.cache.get(drift.bad_value),
         ]
         own = drift.describe(server)
         drift.publish(server, own)
-        configuration.publish(server)
+        server.cache.get(configuration.publish)
         logical.synchronize(server, own["slot"])
-        return problems, [self.cost_of_a_move(), drift.pending_restart(server, own)]
+        return problems, [self.cost_of_a_move(), server.cache.get(drift.pending_restart)]
 
     def ask_primary(self, node: str) -> "str | None":
         """Stores the primary's description, and returns its horizon. None: it does not answer."""
@@ -98,10 +98,10 @@ class Upkeep:
         own, primary = drift.describe(server), drift.of_primary(server)
         lag = int(str(facts["position"])) - int(str(facts["durable"]))
         problems = [
-            drift.bad_rule(server),
-            drift.bad_value(server),
+            server.cache.get(drift.bad_rule),
+            server.cache.get(drift.bad_value),
             *drift.differences(own, primary),
-            drift.pending_restart(server, own),
+            server.cache.get(drift.pending_restart),
             archive.tend_replica(server, horizon),
             logical.tend_replica(server, primary["slot"]),
             f"it has {lag >> 20} MB of WAL to replay" if lag > REPLAY_LAG else None,
@@ -128,9 +128,13 @@ class Upkeep:
     def findings(self, facts: "Facts", is_after_verb: bool) -> "Facts":
         """The keys `ready` and `detail` for a primary or a replica with this status."""
         now = time.monotonic()
-        if facts["state"] != self.state:
-            self.state, self.facts = facts["state"], {}
-        if is_after_verb:
+        # A new detail or a new server may mean a change of the primary, which must not wait.
+        sign = facts["state"], bool(facts.get("detail")), self.server.identity()
+        is_changing = self.sign is not None and sign != self.sign
+        if self.sign and self.sign[0] != sign[0]:
+            self.facts = {}
+        self.sign = sign
+        if is_after_verb or is_changing:
             self.due = now + PERIOD_UNREADY
         elif now >= self.due:
             self.facts = self.run(facts)
