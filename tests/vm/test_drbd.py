@@ -388,6 +388,18 @@ def test_primary_that_is_reverted_without_a_sign_overwrites_no_newer_replica(pai
     assert int(beta.must(f"mount -rt ext4 {DISK} /mnt; cat /mnt/blocks; umount /mnt")) == 9999999
 
 
+def test_rebuild_on_request_replaces_blocks_that_were_damaged_unnoticed(pair):
+    alpha, beta = pair
+    alpha.must("fuser -skMm /mnt; while ! umount /mnt; do sleep 0.1; done")
+    alpha.store(7)
+    beta.must(f"dd if=/dev/zero of={DISK} bs=1M count=1 oflag=direct")
+    alpha.run("wait-for")
+    join(beta, alpha, REASON="command")
+    alpha.run("demote")
+    beta.run("promote", WAIT_FOR="alpha")
+    assert beta.stored() == 7
+
+
 def test_part_of_a_copy_is_never_promoted(blank):
     alpha, beta = blank
     alpha.run("create")
