@@ -100,7 +100,8 @@ static enum currency judge_copy(const struct member *m, uint8_t source, enum rep
 	if (state == COPY_PRIMARY && data->phase != PHASE_DOWN && copy_is_current(m, source))
 		return CURRENCY_CURRENT;
 	if (state != COPY_REPLICA || copy_needs_rebuild(m, source) ||
-	    data->replication.ticket != 0 || copy_is_rolled_back(m, source))
+	    data->replication.ticket != 0 || copy_is_rolled_back(m, source) ||
+	    copy_is_withdrawing(m, source))
 		return CURRENCY_STALE;
 	return judge_replica(m, source, replay);
 }

@@ -167,6 +167,16 @@ START_TEST(it_goes_to_another_replica_before_the_primary_and_stays_there)
 }
 END_TEST
 
+START_TEST(it_does_not_wait_for_the_slow_stop_of_a_replica_that_is_restarted)
+{
+	begin(2, false);
+	world->plan.verb_max = span_ms(1000 * SOON_MS).ns;
+	world_request(world, C, REQUEST_RESTART_COPY, DATA_ROLE, B);
+	expect_after(SOON_MS, A, A);
+	world_close(world);
+}
+END_TEST
+
 START_TEST(it_changes_sides_after_every_move)
 {
 	begin(2, false);
@@ -379,6 +389,7 @@ int main(void)
 	    an_asynchronous_replica_need_not_save_what_it_serves,
 	    a_replica_that_keeps_falling_behind_does_not_get_it_back,
 	    it_goes_to_another_replica_before_the_primary_and_stays_there,
+	    it_does_not_wait_for_the_slow_stop_of_a_replica_that_is_restarted,
 	    it_changes_sides_after_every_move,
 	    a_takeover_does_not_interrupt_it,
 	    without_a_primary_it_stays_only_with_the_in_sync_set,
