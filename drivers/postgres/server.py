@@ -122,6 +122,13 @@ def spawn(words: list[str], variables: dict[str, str], output: int, **how: "Any"
     return os.posix_spawn(words[0], words, variables, file_actions=actions, **how)
 
 
+def is_own_file(path: str) -> bool:
+    try:
+        return os.lstat(path).st_uid == os.getuid()
+    except OSError:
+        return False
+
+
 def unit_of(pid: int) -> "str | None":
     """The control group of the distribution's unit, if that has started the process."""
     group = driver.read(f"/proc/{pid}/cgroup", "").rpartition("::")[2].strip()
@@ -444,11 +451,13 @@ class Server(layout.Layout):
 
     def remove_locks(self) -> None:
         """Of a server that was killed. The next would refuse to start if the process id is in use
-        again."""
-        pid, _, _, port, directory = self.lock_file()[:5]
-        socket_lock = f"{directory}/.s.PGSQL.{port}.lock"
-        if directory and driver.read(socket_lock, "").split("\n")[:2] == [pid, self.data]:
-            os.unlink(socket_lock)
+        again. The lock of a socket outlasts a data directory that was deleted."""
+        port, directory = self.lock_file()[3:5]
+        configured = self.settings().get("unix_socket_directories", "/run/postgresql,/tmp")
+        for place in filter(None, {directory, *map(str.strip, configured.split(","))}):
+            lock = f"{place}/.s.PGSQL.{port or self.port()}.lock"
+            if is_own_file(lock) and driver.read(lock, "").split("\n")[1:2] == [self.data]:
+                driver.remove(lock)
         driver.remove(self.file("postmaster.pid"))
 
     def demote(self) -> None:

@@ -248,6 +248,16 @@ def test_a_lost_postmaster_with_orphans_and_a_stale_pid_file(alpha):
         assert other.poll() is None
 
 
+@only_debian
+def test_the_lock_of_a_killed_server_does_not_outlast_its_deleted_data(alpha, beta):
+    postmaster, lock = beta.postmaster(), beta.path("/run/postgresql/.s.PGSQL.5432.lock")
+    beta.crash()
+    beta.shell(f"rm -r {beta.data}")
+    with subprocess.Popen(["cat"], stdin=subprocess.PIPE, **verbs.as_user("postgres")) as other:
+        lock.write_text(lock.read_text().replace(str(postmaster), str(other.pid), 1))
+        beta.join(alpha)
+
+
 @both_ends
 def test_whoever_starts_the_server_gets_a_replica(alpha):
     postmaster = alpha.postmaster()
