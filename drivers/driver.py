@@ -28,6 +28,8 @@ REQUEST_VARIABLES = {
 }
 WORD = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_.@+,-"
 REQUEST_LINE_BYTES = 2048
+#: A verb returns this to leave the status to the resident driver.
+NO_STATUS = object()
 
 
 class Failure(Exception):
@@ -206,8 +208,8 @@ def answer(verb: "Callable[[], object] | None", status: "Callable[[], Facts]") -
     """Runs a verb, prints the status, and returns the exit status. After a failure no status is
     printed: the daemon asks for it."""
     try:
-        if verb:
-            verb()
+        if verb and verb() is NO_STATUS:
+            return 0
         facts = status()
     except Failure as failure:
         say(failure)

@@ -287,6 +287,8 @@ static void add_variables(void *context, struct task_environment *environment)
 	const struct driver *driver = context;
 	driver_add_variables(environment, &driver->config, &driver->options.site->config->setup,
 	                     &driver->order);
+	if (resident_state(driver->resident) == RESIDENT_IDLE)
+		task_environment_add(environment, "FAILOVERD_RESIDENT=yes");
 }
 
 /* The driver keeps a copy, so that a verb's output is redacted with the secret that it got. */

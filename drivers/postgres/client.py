@@ -40,7 +40,7 @@ FUNCTIONS = {
     "getisnull": (c_int, c_void_p, c_int, c_int),
     "encryptPasswordConn": (c_char_p, c_void_p, c_char_p, c_char_p, c_char_p),
 }
-SEEN_LIMIT = 200
+PREPARE_AFTER, QUERIES_LIMIT = 3, 200
 CONNECTION_BAD, CONNECTION_STARTED = 1, 2
 POLLING_FAILED, POLLING_READING, POLLING_WRITING, POLLING_OK = range(4)
 ERRORS_TERSE, ERRORS_VERBOSE = 0, 2
@@ -99,7 +99,7 @@ class Connection:
 
     def __init__(self, who: str, seconds: "float | None", reach: float, **place: str) -> None:
         self.pq, self.who, self.seconds = load(), who, seconds
-        self.seen: dict[str, str] = {}  # the name of each query, once it is prepared
+        self.uses: dict[str, int] = {}  # how often each query has run
         place = {**SESSION, **place}
         self.handle = self.pq.PQconnectStartParams(strings(place), strings(place.values()), 0)
         # Only so does a refusal show its code.
@@ -183,17 +183,15 @@ class Connection:
     def prepared(self, query: str) -> str:
         """What to submit for a SELECT. Planning costs more than running, so one that is repeated
         is prepared."""
-        if query not in self.seen:
-            if len(self.seen) == SEEN_LIMIT:
-                self.query("DEALLOCATE ALL")
-                self.seen.clear()
-            self.seen[query] = ""
-            return query
-        if not self.seen[query]:
-            name = f"query_{list(self.seen).index(query)}"
+        if query not in self.uses and len(self.uses) == QUERIES_LIMIT:
+            self.query("DEALLOCATE ALL")
+            self.uses.clear()
+        uses = self.uses.setdefault(query, 0)
+        name = f"query_{list(self.uses).index(query)}"
+        if uses == PREPARE_AFTER:
             self.query(f"PREPARE {name} AS {query}")
-            self.seen[query] = name
-        return "EXECUTE " + self.seen[query]
+        self.uses[query] += 1
+        return query if uses < PREPARE_AFTER else "EXECUTE " + name
 
     def query(self, statements: str) -> "list[list[Field]]":
         is_select = statements.lstrip().startswith("SELECT") and ";" not in statements

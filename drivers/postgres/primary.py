@@ -27,7 +27,8 @@ PRIVATELY = (
 )
 #: The least write that a commit waits for.
 TOUCH = f"COMMENT ON ROLE {ROLE} IS 'maintained by failoverd'"
-CATCH_UP, REPLAY_STALL = 0.5, 3  # seconds
+CATCH_UP, REPLAY_STALL, BRIEF = 0.5, 3, 0.02  # seconds
+CHECKPOINTS = 2
 #: A replica is ready for a move when it has fewer bytes to replay.
 CLOSE = 4 << 20
 
@@ -181,7 +182,12 @@ def promote_open(server: "Server", tag: str) -> None:
     request_promotion(server)
     verifier = access.verifier(server)  # it may take a while
     progress = Progress(lambda: server.sql.value("SELECT " + status.REPLAYED))
-    progress.until(lambda: has_promoted(server))
+
+    def is_done() -> bool:  # a query each millisecond would slow the promotion down
+        until(lambda: not server.has(layout.SIGNAL), BRIEF)
+        return has_promoted(server)
+
+    progress.until(is_done)
     admit_replicas(server, verifier)
 
 
@@ -285,24 +291,36 @@ def await_replay(sql: "Connection") -> None:
     Progress(least_lag).until(lambda: least_lag() < CLOSE, REPLAY_STALL)
 
 
+def begin_segment(sql: "Connection") -> None:
+    """A replica that connects receives the last segment from its start. The wait lets the next
+    checkpoint remove the old segments, which that of the shutdown would otherwise have to do."""
+    sql.query("SELECT pg_switch_wal()")
+    end = sql.value("SELECT pg_current_wal_flush_lsn()")
+    is_behind = f"active AND slot_type = 'physical' AND restart_lsn < '{end}'"
+    until(lambda: not sql.query(f"SELECT FROM pg_replication_slots WHERE {is_behind}"), CATCH_UP)
+
+
+def write_buffers(server: "Server", sql: "Connection") -> float:
+    """Runs a checkpoint, and returns the seconds that it took."""
+    begin = time.monotonic()
+    sql.submit("CHECKPOINT")
+    Progress(lambda: hash(server.of_process("checkpointer", "io"))).until(lambda: sql.is_ready(0))
+    sql.rows()
+    return time.monotonic() - begin
+
+
 def checkpoint(server: "Server") -> None:
-    """Begins a new segment too: a replica that connects receives the last one from its start."""
+    """The shutdown has to write what clients have changed since the last checkpoint began. So a
+    long checkpoint is followed by a shorter one."""
     from postgres import drift
 
     sql = server.connect(None)
-    if not sql.holds("pg_is_in_recovery()"):
-        drift.await_news_of_slots(server)
-        await_replay(sql)
-        sql.query("SELECT pg_switch_wal()")
-        end = sql.value("SELECT pg_current_wal_flush_lsn()")
-        # So that this checkpoint removes the old segments, and not that of the shutdown.
-        until(
-            lambda: (
-                not sql.holds(
-                    "EXISTS (SELECT FROM pg_replication_slots "
-                    f"WHERE active AND slot_type = 'physical' AND restart_lsn < '{end}')"
-                )
-            ),
-            CATCH_UP,
-        )
-        sql.query("CHECKPOINT")
+    if sql.holds("pg_is_in_recovery()"):
+        return
+    drift.await_news_of_slots(server)
+    write_buffers(server, sql)
+    await_replay(sql)
+    begin_segment(sql)
+    for _ in range(CHECKPOINTS):
+        if write_buffers(server, sql) < BRIEF:
+            break

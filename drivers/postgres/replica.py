@@ -6,7 +6,7 @@ import time
 
 import driver
 from driver import Failure
-from postgres import access, layout, slotfile, slots, status, timelines, wal
+from postgres import access, layout, slotfile, slots, status, timelines, unit, wal
 from postgres.server import IN_ARCHIVE_RECOVERY, send, signal, until
 
 TYPE_CHECKING = False
@@ -52,21 +52,30 @@ def is_running_replica(server: "Server") -> bool:
         return False
 
 
-def start(server: "Server") -> None:
+def start(server: "Server") -> object:
     if not server.is_whole():
         raise Failure(f"{server.data} has no data, or only part of a copy")
     if server.is_being_restored():
         raise Failure(f"{server.data} has a backup that is being restored")
     if is_running_replica(server):
         disconnect(server)
-        return
+        return None
+    unit.reserve()
+    # After a move there is nothing to replay, and commits wait for this start.
+    is_brief = driver.variable("RESIDENT") == "yes" and server.stopped_primary_position()
     server.stop()
     prepare(server)
     end = time.monotonic() + REPLAY
     # The status that follows needs the socket, which is open once the lock file has a state.
-    server.launch(lambda: server.is_ready() or time.monotonic() > end and server.lock_file()[7])
+    server.launch(
+        lambda: server.is_ready() or time.monotonic() > end and server.lock_file()[7],
+        will_connect=not is_brief,
+    )
+    if is_brief:
+        return driver.NO_STATUS
     if server.is_ready():
         until(lambda: server.sql.holds(status.HAS_REPLAYED), REPLAY)
+    return None
 
 
 def end_receiver(server: "Server") -> bool:

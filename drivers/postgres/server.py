@@ -336,7 +336,9 @@ class Server(layout.Layout):
         own = driver.read(self.file("postmaster.opts"), "").partition('"--config_file=')[2]
         return any(f'"--{name}=' in own for name in AT_LEAST)
 
-    def launch(self, has_started: "Callable[[], object]", more: "Overrides" = ()) -> None:
+    def launch(
+        self, has_started: "Callable[[], object]", more: "Overrides" = (), will_connect: bool = True
+    ) -> None:
         """Starts the server, and waits until `has_started`. Raises Failure if it ends."""
         tls.provide(self)
         if self.has(layout.SIGNAL):
@@ -349,9 +351,10 @@ class Server(layout.Layout):
         else:
             words += [] if can_compile() else ["--jit=off"]
             pid = child = spawn(words, environment(self), log, setsid=True)
-        from postgres import client
+        if will_connect:
+            from postgres import client
 
-        client.load()  # while the server starts
+            client.load()  # while the server starts
 
         def is_up() -> object:
             if os.waitpid(child, os.WNOHANG)[0]:

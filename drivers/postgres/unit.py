@@ -10,6 +10,7 @@ leaves a process that only holds the connection, and the postmaster has asked th
 when that connection closes (F_SETSIG in fcntl(2)). systemd then kills the rest of the unit.
 """
 
+import _socket  # `socket` takes as long to import as the interpreter takes to start
 import os
 import sys
 
@@ -20,6 +21,8 @@ if TYPE_CHECKING:
 SOCKET = "/run/failoverd-postgresql.socket"
 DAEMON, USER = "/failoverd.service", "postgres"
 ANSWER = 10  # seconds
+
+_reserved: "list[_socket.socket | None]" = []
 
 
 def is_in_sandbox(pid: object = "self") -> bool:
@@ -36,18 +39,27 @@ def warning(server: "Server") -> "str | None":
     return "the server runs in the daemon's sandbox: see failoverd-postgresql(7)"
 
 
+def connect() -> "_socket.socket | None":
+    """Makes systemd start an instance of the unit. Returns None if there is no such unit."""
+    if not is_in_sandbox() or os.environ.get("USER") != USER:
+        return None
+    link = _socket.socket(_socket.AF_UNIX)
+    link.settimeout(ANSWER)
+    return None if link.connect_ex(SOCKET) else link
+
+
+def reserve() -> None:
+    """Lets the instance for the next `spawn` start while the driver does other work."""
+    _reserved.append(connect())
+
+
 def spawn(words: list[str], variables: dict[str, str], log: str) -> "tuple[int, int] | None":
     """The ids of the postmaster and of a child that ends with it, or None without the unit."""
-    import _socket  # `socket` takes as long to import as the interpreter takes to start
-
-    if not is_in_sandbox() or variables.get("USER") != USER:
+    if not (link := _reserved.pop() if _reserved else connect()):
         return None
     fields = [log, str(len(words)), *words, *map("=".join, variables.items())]
     request = os.fsencode("\0".join(fields))
-    link = _socket.socket(_socket.AF_UNIX)
     try:
-        link.settimeout(ANSWER)
-        link.connect(SOCKET)
         link.sendall(b"%d\n" % len(request) + request)
         pid = int(link.recv(32))
         link.setblocking(True)
@@ -61,14 +73,14 @@ def spawn(words: list[str], variables: dict[str, str], log: str) -> "tuple[int, 
 
 def become_postmaster() -> None:
     """Only the server's own user is served, who could run any program through the server anyway."""
-    import _socket
     import fcntl
 
     link = _socket.socket(fileno=os.dup(0))
     credentials = link.getsockopt(_socket.SOL_SOCKET, _socket.SO_PEERCRED, 12)
     if int.from_bytes(credentials[4:8], sys.byteorder) != os.getuid():
         sys.exit(f"only the user {USER} may start the server")
-    length = int(sys.stdin.buffer.readline(16))
+    if not (length := int(sys.stdin.buffer.readline(16) or 0)):
+        return  # the driver has failed after `reserve`
     log, count, *fields = os.fsdecode(sys.stdin.buffer.read(length)).split("\0")
     words, variables = fields[: int(count)], dict(os.environ)
     variables.update(field.partition("=")[::2] for field in fields[int(count) :])
