@@ -23,10 +23,12 @@
 #include "daemon/observe/status/status.h"
 #include "daemon/platform/platform.h"
 #include "proto/base/error.h"
+#include "proto/explain/copies_view.h"
 #include "proto/explain/view.h"
 #include "proto/explain/voters_view.h"
 #include "proto/member.h"
 #include "proto/policy/maintenance.h"
+#include "proto/policy/rank.h"
 #include "proto/policy/read_only.h"
 #include "proto/policy/readiness.h"
 #include "proto/state/event.h"
@@ -126,6 +128,27 @@ static uint16_t call_members(const struct call *call)
 
 /* --- forecasts */
 
+/* A copy that its driver calls unready is still promoted if no other can be, and that may work.
+ * Returns the node of such a copy, or NO_MEMBER. */
+static uint8_t find_unready_copy(const struct forecast *forecast, uint8_t r)
+{
+	struct copies_view view;
+
+	if (forecast->roles[r].next != NO_MEMBER || forecast->voters < forecast->needed ||
+	    !set_has(forecast->down, forecast->roles[r].owner))
+		return NO_MEMBER;
+	(void)member_view_copies(forecast->member, r, forecast->now, &view);
+	for (uint8_t i = 0; i < view.count; i++) {
+		const uint8_t node = view.copies[i].member;
+
+		if (set_has(view.in_sync, node) && !set_has(forecast->down, node) &&
+		    view.copies[i].fault == FAULT_NONE &&
+		    rank_standing(forecast->member, r, node, forecast->now).unfit == UNFIT_RESOURCE)
+			return node;
+	}
+	return NO_MEMBER;
+}
+
 static void add_role(cJSON *list, const struct status_sources *from,
                      const struct forecast *forecast, uint8_t r)
 {
@@ -141,13 +164,19 @@ static void add_role(cJSON *list, const struct status_sources *from,
 		(void)snprintf(
 		    reason, sizeof reason,
 		    "the cluster is in maintenance until `failoverd maintenance --cluster --end`");
+	const uint8_t unready = reason[0] == '\0' ? find_unready_copy(forecast, r) : NO_MEMBER;
+
+	if (unready != NO_MEMBER)
+		(void)snprintf(reason, sizeof reason,
+		               "%s has a current copy and may take over, but it is not ready",
+		               setup->members[unready].name);
 	(void)cJSON_AddItemToArray(list, json);
 	(void)cJSON_AddStringToObject(json, "name", setup->roles[r].name);
 	json_text(json, "with", leader == ROLES_MAX ? "" : setup->roles[leader].name, true);
 	json_text(json, "with_replica", source == ROLES_MAX ? "" : setup->roles[source].name, true);
 	json_member(json, "owner", setup, role->owner);
 	json_member(json, "next", setup, role->is_uncertain ? NO_MEMBER : role->next);
-	(void)cJSON_AddBoolToObject(json, "uncertain", role->is_uncertain);
+	(void)cJSON_AddBoolToObject(json, "uncertain", role->is_uncertain || unready != NO_MEMBER);
 	json_ms(json, "wait_ms", role->wait);
 	status_copies_forecast(json, from, forecast, r, reason);
 	json_text(json, "reason", reason, true);

@@ -560,6 +560,7 @@ def test_a_copy_that_its_driver_calls_unready_gets_the_role_only_as_the_last_one
     move = pair.w1.ask("move", "web", "beta")
     assert move.returncode == REFUSED and "a typo on beta" in move.stderr, move
     assert "demote" not in pair.verbs(alpha)
+    assert "web: cannot tell: beta has a current copy" in pair.w1.ask("what-if", "alpha").stdout
     pair.cut_power(alpha)
     pair.cluster.owned("beta")
 
