@@ -199,6 +199,55 @@ uint16_t in_sync_awaited(const struct member *m, uint8_t r)
 	return awaited & (uint16_t)~member_bit(m->setup->self);
 }
 
+/* --- which replicas could join the set */
+
+/* R6: it is not being rebuilt, and it has stored this epoch, so that it takes no permit from an
+ * earlier owner. A permit of this one needs a ticket. */
+static bool is_sound(const struct member *m, uint8_t r, uint8_t p, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	const struct role_report *report = copy_report_of(m, r, p, now);
+	return report != NULL && report->copy.state == COPY_REPLICA && report->copy.ticket == 0 &&
+	       report->copy.data == role->record.in_sync.data && report->unfit != UNFIT_LEAVING &&
+	       report->record.epoch == role->claim.epoch && !report->copy.is_withdrawing;
+}
+
+static bool is_within(const struct member *m, uint8_t r, uint8_t p, struct span lag)
+{
+	const struct replication *own = &m->roles[r].replication;
+	const struct progress *progress = progress_of(m, r, p);
+	return own->lead.tracks && progress != NULL && set_has(own->status.connected, p) &&
+	       progress->has_caught_up && progress_lag(progress, &own->status).ns <= lag.ns;
+}
+
+/* Writes stall while it catches up with the rest. */
+static bool is_close(const struct member *m, uint8_t r, uint8_t p)
+{
+	return is_within(m, r, p, span_divided(m->setup->roles[r].max_lag, 2));
+}
+
+/* The number of `members` that no operator's command is about to stop. */
+static unsigned count_staying(const struct member *m, uint8_t r, uint16_t members)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p != m->setup->self && m->peers[p].roles[r].report.copy.is_withdrawing)
+			members &= (uint16_t)~member_bit(p);
+	return set_size(members);
+}
+
+/* A withdrawing replica stays in the set while another one can take its place first. */
+static bool awaits_substitute(const struct member *m, uint8_t r, struct instant now)
+{
+	const uint16_t members = copy_set_members(m, r);
+	if (set_size(members) == IN_SYNC_MAX ||
+	    count_staying(m, r, members) >= m->setup->roles[r].copies)
+		return false;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (!set_has(members, p) && is_sound(m, r, p, now) && is_close(m, r, p))
+			return true;
+	return false;
+}
+
 /* --- dropping: safe at any time, so these reasons only trade a stall against a copy */
 
 static bool is_damaged(const struct copy_report *copy, uint32_t data)
@@ -222,8 +271,6 @@ static enum stale_reason judge_replica(const struct member *m, uint8_t r, uint8_
 	const struct progress *progress = progress_of(m, r, p);
 	if (report->copy.state == COPY_DIVERGED || report->copy.state == COPY_PRIMARY)
 		return STALE_DIVERGED;
-	if (report->copy.is_withdrawing && is_holding(m, r))
-		return STALE_WITHDRAWN;
 	if (!status->is_async && !set_has(status->waits_for, p))
 		return STALE_UNAWAITED;
 	if (!status->is_async && !set_has(status->connected, p) &&
@@ -263,6 +310,9 @@ static enum stale_reason judge(struct step *step, uint8_t r, uint8_t p)
 		return step_reached(step, peers_expected_until(m)) ? STALE_UNREACHABLE : STALE_NOT;
 	if (is_damaged(&report->copy, m->roles[r].record.in_sync.data))
 		return STALE_DAMAGED;
+	if (report->copy.is_withdrawing && m->roles[r].replication.lead.tracks &&
+	    is_holding(m, r) && !awaits_substitute(m, r, step->now))
+		return STALE_WITHDRAWN;
 	return m->roles[r].replication.lead.tracks ? judge_replica(m, r, p, report) : STALE_NOT;
 }
 
@@ -279,7 +329,7 @@ static uint16_t keepers(struct step *step, uint8_t r, uint16_t members)
 		if (p == m->setup->self || !set_has(members, p))
 			continue;
 		enum stale_reason reason = judge(step, r, p);
-		if (reason == STALE_NOT && trims && set_size(kept) >= role->copies)
+		if (reason == STALE_NOT && trims && count_staying(m, r, kept) >= role->copies)
 			reason = STALE_SURPLUS;
 		if (reason == STALE_NOT)
 			kept |= member_bit(p);
@@ -291,36 +341,11 @@ static uint16_t keepers(struct step *step, uint8_t r, uint16_t members)
 
 /* --- adding */
 
-/* R6: it is not being rebuilt, and it has stored this epoch, so that it takes no permit from an
- * earlier owner. A permit of this one needs a ticket. */
-static bool is_sound(const struct member *m, uint8_t r, uint8_t p, struct instant now)
-{
-	const struct role *role = &m->roles[r];
-	const struct role_report *report = copy_report_of(m, r, p, now);
-	return report != NULL && report->copy.state == COPY_REPLICA && report->copy.ticket == 0 &&
-	       report->copy.data == role->record.in_sync.data && report->unfit != UNFIT_LEAVING &&
-	       report->record.epoch == role->claim.epoch && !report->copy.is_withdrawing;
-}
-
-static bool is_within(const struct member *m, uint8_t r, uint8_t p, struct span lag)
-{
-	const struct replication *own = &m->roles[r].replication;
-	const struct progress *progress = progress_of(m, r, p);
-	return own->lead.tracks && progress != NULL && set_has(own->status.connected, p) &&
-	       progress->has_caught_up && progress_lag(progress, &own->status).ns <= lag.ns;
-}
-
-/* Writes stall while it catches up with the rest. */
-static bool is_close(const struct member *m, uint8_t r, uint8_t p)
-{
-	return is_within(m, r, p, span_divided(m->setup->roles[r].max_lag, 2));
-}
-
 static bool has_room(const struct member *m, uint8_t r, uint16_t members, uint8_t p)
 {
 	const bool is_target = set_has(m->roles[r].replication.lead.move_target, p);
-	return !set_has(members, p) &&
-	       set_size(members) < (is_target ? IN_SYNC_MAX : m->setup->roles[r].copies);
+	return !set_has(members, p) && set_size(members) < IN_SYNC_MAX &&
+	       (is_target || count_staying(m, r, members) < m->setup->roles[r].copies);
 }
 
 /* Returns the replica that is joining; NO_MEMBER: none. */

@@ -96,6 +96,24 @@ START_TEST(the_primary_drops_a_withdrawing_replica_and_does_not_add_it_again)
 }
 END_TEST
 
+START_TEST(a_third_copy_joins_the_set_before_a_replica_withdraws)
+{
+	struct solo *s = replicated_primary("AB");
+	struct copy_status status = replicated_status(s);
+	status.connected = letters("BC");
+	replicated_hear(s, status);
+	replicated_report(s, B)->copy.is_withdrawing = true;
+	for (int i = 0; i < 6; i++) {
+		replicated_store(s, "ABC");
+		ck_assert_uint_ge(set_size(replicated_set(s)), 2);
+		status.waits_for = replicated_order(s).wait_for;
+		replicated_hear(s, status);
+	}
+	ck_assert_uint_eq(replicated_set(s), letters("AC"));
+	free(s);
+}
+END_TEST
+
 START_TEST(a_rebuild_waits_for_its_permit_and_is_not_repeated_with_its_request)
 {
 	struct solo *s = replica_in("B");
@@ -174,6 +192,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_replica_is_stopped_only_after_it_has_left_the_set,
 	    the_primary_drops_a_withdrawing_replica_and_does_not_add_it_again,
+	    a_third_copy_joins_the_set_before_a_replica_withdraws,
 	    a_rebuild_waits_for_its_permit_and_is_not_repeated_with_its_request,
 	    a_rewind_that_was_already_running_does_not_count_as_the_rebuild,
 	    a_command_does_not_keep_a_member_of_the_set_from_taking_over,
