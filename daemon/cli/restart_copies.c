@@ -64,16 +64,6 @@ static enum exit_code check_settings(const struct options *options, const cJSON 
 	return result;
 }
 
-static enum exit_code restart_primary(const struct options *options, const cJSON *role)
-{
-	const struct control_request request = {
-	    .action = "restart",
-	    .role = json_string(json_get(role, "replication"), "resource", "?"),
-	    .limit = options->timeout};
-
-	return client_request(options, &request);
-}
-
 /* The long limit of a restart does not suit a replica that fails to connect afterwards. */
 static enum exit_code await_copy(const struct options *options, const cJSON *role, const char *node)
 {
@@ -83,6 +73,25 @@ static enum exit_code await_copy(const struct options *options, const cJSON *rol
 	if (!own.has_timeout)
 		own.timeout = span_ms(CONNECT_MS);
 	return copies_await(&own, name_of(role), node);
+}
+
+/* Also waits for the replicas that were current before. */
+static enum exit_code restart_primary(const struct options *options, const cJSON *role)
+{
+	const struct control_request request = {
+	    .action = "restart",
+	    .role = json_string(json_get(role, "replication"), "resource", "?"),
+	    .limit = options->timeout};
+	enum exit_code result = client_request(options, &request);
+	const cJSON *copy;
+
+	cJSON_ArrayForEach(copy, copies_of(role))
+	{
+		if (result == EXIT_DONE && copy_is_well(copy) &&
+		    !json_equals(copy, "state", "primary"))
+			result = await_copy(options, role, node_of(copy));
+	}
+	return result;
 }
 
 /* Sets *is_pending if the replica has kept a setting that the primary must change first. */
@@ -158,7 +167,5 @@ enum exit_code restart_all_copies(const struct options *options, const cJSON *ro
 		result = restart_replicas(options, role, is_done);
 	if (result == EXIT_DONE)
 		result = restart_primary(options, role);
-	if (result == EXIT_DONE)
-		result = await_copy(options, role, NULL);
 	return result == EXIT_DONE ? restart_replicas(options, role, is_done) : result;
 }

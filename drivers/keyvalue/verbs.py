@@ -456,10 +456,26 @@ class Copy:
             if has_saved and info["aof_last_write_status"] == "ok":
                 self.files.note_twins()
 
-    def create(self) -> None:
+    def halt_for_restart(self) -> None:
+        """The next start finds the data, even without persistence."""
         if self.server.runs():
             self.note_transient()
         self.halt(saves=True)
+
+    def stop(self) -> None:
+        if driver.is_requested():
+            self.halt_for_restart()
+        else:
+            self.halt()
+
+    def step_down(self) -> None:
+        """The verb `demote`. Only a new process reads new settings, so a restart ends this one."""
+        self.demote()
+        if driver.variable("REASON") == "restart" and self.server.runs():
+            self.halt_for_restart()
+
+    def create(self) -> None:
+        self.halt_for_restart()
         driver.remove(TWINS)  # the mark has to get into both
         link = self.launch_private()
         try:
@@ -669,11 +685,11 @@ def main(product: str) -> None:
         {
             "create": verb(Copy.create),
             "start": verb(Copy.start),
-            "stop": verb(Copy.halt),
+            "stop": verb(Copy.stop),
             "follow": verb(Copy.follow),
             "rebuild": verb(Copy.rebuild),
             "promote": verb(Copy.promote),
-            "demote": verb(Copy.demote),
+            "demote": verb(Copy.step_down),
             "clear": verb(lambda _: aside.clear(OWN)),
             "wait-for": lambda: None,
             "checkpoint": lambda: None,

@@ -454,3 +454,17 @@ def test_an_orderly_shutdown_of_one_node_after_the_other_keeps_nothing_aside(sto
     assert store.wait_in_sync() == "beta"
     store.wait_copied("alpha", 1)
     assert not store.copy("alpha", "beta")["kept_aside"]
+
+
+@pytest.mark.parametrize("persistence", ["appendonly yes", 'save ""'])
+def test_a_restart_of_all_copies_gives_each_redis_its_new_settings(make, persistence):
+    store = Redis(make)
+    config = store.resource["param.config"]
+    config.write_text(config.read_text().replace("appendonly yes", persistence))
+    store.seed()
+    config.write_text(config.read_text() + "maxmemory 77000000\n")
+    store.cluster.must("w1", "restart", ROLE, "--all-copies", timeout=PATIENCE)
+    assert store.wait_in_sync() == "alpha"
+    for name in store.cluster.nodes:
+        assert "77000000" in store.ask(name, "127.0.0.1", "config", "get", "maxmemory")
+        assert store.items(name) == {0}
