@@ -6,6 +6,7 @@
     tls        how a replica authenticates the primary
     access     who may log in to replicate
     mistakes   errors in the configuration that block reloads
+    preflight  errors that would prevent the next start
     server     its processes
     logfile    why a start has failed
     wal        positions of a server that cannot be asked

@@ -67,6 +67,10 @@ class NotOpen(Failure):
     """The server is starting or stopping."""
 
 
+class Denied(Failure):
+    """The rules of the server do not admit the user without a password."""
+
+
 class Full(Failure):
     """Clients use all connections of the server."""
 
@@ -126,7 +130,9 @@ class Connection:
         if self.pq.PQconnectionNeedsPassword(self.handle):
             rule = f"add 'local postgres {user} peer' to pg_hba.conf"
             advice = "add it to ~/.pgpass" if self.who == "PgBouncer" else rule
-            return Failure(f"{self.who} asks {user} for a password: {advice}")
+            return Denied(f"{self.who} asks {user} for a password: {advice}")
+        if "pg_hba.conf" in self.error():
+            return Denied(self.error())
         if TOO_MANY_CONNECTIONS in self.error():
             return Full(self.error())
         return (NotOpen if CANNOT_CONNECT_NOW in self.error() else Failure)(self.error())

@@ -77,11 +77,32 @@ def replace(path: str, text: str) -> None:
     driver.say(f"{path} is now that of the primary")
 
 
+def read_bundle(primary: "Primary") -> dict[str, str]:
+    words = primary.read(layout.BUNDLE)[0].split("\0")
+    return {
+        name: text for name, text in zip(words[::2], words[1::2]) if ".." not in name.split("/")
+    }
+
+
+def refresh(server: "Server", primary: "Primary") -> None:
+    """Replaces the files that a backup has brought along, as a copy of the primary would."""
+    names = [layout.AUTO, "postgresql.conf", "pg_hba.conf", "pg_ident.conf"]
+    files = {name: text for name, text in zip(names, primary.read(*names)) if text}
+    if os.path.dirname(server.config) == server.data and (bundle := read_bundle(primary)):
+        for path in [*layout.included(server.config)]:
+            if path.startswith(server.file("")) and os.path.isfile(path):
+                driver.remove(path)
+        files.update((name, text) for name, text in bundle.items() if name not in MAIN_FILES)
+    for name, text in files.items():
+        os.makedirs(os.path.dirname(server.file(name)), 0o700, exist_ok=True)
+        if not name.endswith("/"):
+            driver.write(server.file(name), text)
+
+
 def install(server: "Server", primary: "Primary") -> None:
     """Files that cannot be replaced are left to the administrator."""
     top, own = os.path.dirname(server.config), layout.read_settings(server.config)
-    words = primary.read(layout.BUNDLE)[0].split("\0")
-    files = dict(zip(words[::2], words[1::2]))
+    files = read_bundle(primary)
     if top == server.data or not files or os.path.exists(server.beside(layout.CONFIGURED)):
         return
     theirs = dict(map(layout.assignment, "\n".join(files.values()).splitlines()))
@@ -94,7 +115,7 @@ def install(server: "Server", primary: "Primary") -> None:
             if MAIN_FILES.get(name):
                 if name in own and not refers_to_files(text):
                     replace(own[name], text)
-            elif ".." not in name.split("/"):
+            else:
                 path = server.config if name in MAIN_FILES else f"{top}/{name}"
                 replace(path, adapt(text, own, local))
     except OSError as error:

@@ -201,6 +201,19 @@ def check_readable(server: "Server", primary: upstream.Primary) -> None:
         driver.remove(server.beside(layout.UNREADABLE))
 
 
+def check_top_directory(primary: upstream.Primary) -> None:
+    """Administrators leave files of root there. That should show before the old copy is deleted."""
+    for (name,) in primary.sql.query("SELECT pg_ls_dir('.', true, false)"):
+        try:
+            primary.sql.query(
+                f"SELECT pg_read_binary_file({literal(name)}, 0, 0, true) "
+                f"WHERE (pg_stat_file({literal(name)}, true)).size > 0"  # a pipe would block
+            )
+        except Failure as failure:
+            if "Permission denied" in str(failure):
+                raise
+
+
 def base_backup(server: "Server", primary: upstream.Primary, lock: int, *options: str) -> None:
     primary.claim_slot(anew=True)
     fixed = "--no-password --checkpoint=fast --no-manifest --no-sync --no-clean --label=failoverd"
@@ -231,6 +244,7 @@ def copy(server: "Server", primary: upstream.Primary, lock: int, keep: bool) -> 
     is_staged = can_exchange(server) and not locations
     new = server.beside(NEW) if is_staged else server.data
     if not is_staged:
+        check_top_directory(primary)
         storage.make_room(server, locations, primary.version, keep)
     try:
         base_backup(server, primary, lock, "-D", new, *options)
@@ -257,7 +271,7 @@ def copy_from_backup(server: "Server", primary: upstream.Primary, lock: int, kee
     """Runs param.restore, which fills the empty data directory. If that fails, the copy comes from
     the primary."""
     locations = primary.tablespaces()
-    wal_options(server)
+    wal_place = wal_options(server)[1:]
     storage.make_room(server, locations, primary.version, keep)
     os.makedirs(server.data, 0o700, exist_ok=True)
     os.chmod(server.data, 0o700)
@@ -271,6 +285,9 @@ def copy_from_backup(server: "Server", primary: upstream.Primary, lock: int, kee
             )
         if code != 0:
             raise Failure(f"param.restore has exited with status {code}")
+        if wal_place and not os.path.islink(server.file("pg_wal")):
+            storage.move_entry(server.file("pg_wal"), wal_place[0])
+            os.symlink(wal_place[0], server.file("pg_wal"))
         sync_tree(server.data)
         restore.catch_up(server, primary)
     except (Failure, OSError) as failure:

@@ -40,10 +40,15 @@ def describe_settings(server: "Server") -> "Description":
     version, *values = server.sql.row("SELECT " + ", ".join(calls))
     filed = {**server.settings(), "synchronous_commit": server.commit_level()}
     settings = {**dict(zip(COMPARED, values)), "synchronous_commit": commit_level_in_force(server)}
+    for name in server.raised_limits():  # the next start as a primary would lower it
+        own = filed.get(name, "")
+        settings[name] = own if own.isdigit() else str(AT_LEAST[name][1])
     rules = server.sql.query(f"""
         SELECT concat_ws(' ', type, database, user_name, address, netmask, auth_method),
             line_number, address
-        FROM pg_hba_file_rules WHERE user_name <> '{{{layout.ROLE}}}'""")
+        FROM pg_hba_file_rules WHERE user_name <> '{{{layout.ROLE}}}'
+            AND (database, user_name, auth_method) <> ('{{postgres}}', ARRAY[user::text], 'peer')
+        """)
     archives = filed.get("archive_command") or filed.get("archive_library")
     return {
         "server": {"version": version, "archives": "yes" if archives else "no"},
@@ -117,21 +122,6 @@ def surplus_rule(own: "Description", primary: "Description") -> "str | None":
         if lines and primary["rule"]
         else None
     )
-
-
-def bad_rule(server: "Server") -> "str | None":
-    """A running server keeps its earlier rules, but would not start again."""
-    return server.sql.value("""
-        SELECT 'pg_hba.conf:' || line_number || ': ' || coalesce(error, 'it is not valid')
-        FROM pg_hba_file_rules WHERE type IS NULL""")
-
-
-def bad_value(server: "Server") -> "str | None":
-    """A wrong value of a setting that needs a restart looks like a pending restart instead."""
-    return server.sql.value("""
-        SELECT 'the value of ' || s.name || ' would prevent the next start'
-        FROM pg_file_settings f JOIN pg_settings s ON s.name = lower(f.name)
-        WHERE error IS NOT NULL AND context <> 'postmaster'""")
 
 
 def pending_restart(server: "Server") -> "str | None":

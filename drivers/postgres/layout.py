@@ -44,6 +44,7 @@ REWINDING = "rewinding"  # the data is being changed in place; see storage.make_
 MUST_KEEP = "keep\n"
 CONFIGURED = "configured"  # the node has run the role's data with its own configuration
 REBUILDING = "rebuilding"  # it has the port and the version, which emptied data no longer tells
+UNARCHIVED = "unarchived"  # the last segment that a stopped primary could not archive
 NEW_SLOT = "new-slot"  # it has the time at which the primary last published a new failover slot
 POOL_PAUSED = "pool-paused"
 UNREADABLE = "unreadable"  # the file of the primary at which the last copy has failed
@@ -276,6 +277,11 @@ class Layout:
         """From before the server is asked until the replicas can follow. It cannot be called
         back."""
         return os.path.exists(self.beside(PROMOTING))
+
+    def unarchived(self) -> list[str]:
+        """The names of the files that wait for the archiver."""
+        names = map(os.path.basename, entries(self.file("pg_wal/archive_status")))
+        return [name.removesuffix(".ready") for name in names if name.endswith(".ready")]
 
     def remove_lost_and_found(self) -> None:
         for directory in (self.data, self.file("pg_wal"), *entries(self.file("pg_tblspc"))):

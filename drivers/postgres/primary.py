@@ -20,13 +20,17 @@ FUNCTIONS = (
     "pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "
     "pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean)"
 )
-#: The commit needs no replica, and the log gets no password.
+#: The commit needs no replica, no event trigger runs, and the log gets no password.
 PRIVATELY = (
+    "SET session_replication_role = replica; "
     "SET synchronous_commit = local; SET log_statement = none; "
     "SET log_min_error_statement = panic; SET log_min_duration_statement = -1"
 )
 #: The least write that a commit waits for.
 TOUCH = f"COMMENT ON ROLE {ROLE} IS 'maintained by failoverd'"
+NO_SLOT_IS_FREE = (
+    "count(*) >= current_setting('max_replication_slots')::int FROM pg_replication_slots"
+)
 CATCH_UP, REPLAY_STALL, BRIEF = 0.5, 3, 0.02  # seconds
 CHECKPOINTS = 2
 #: A replica is ready for a move when it has fewer bytes to replay.
@@ -48,6 +52,11 @@ def keep_slots(server: "Server", tag: str) -> None:
         if stem + tag in existing:
             continue
         earlier = [name for name in usable if name[: -len(tag)] == stem]
+        if existing and server.sql.holds(
+            NO_SLOT_IS_FREE
+        ):  # an absent node may then need a new copy
+            slots.drop(server.sql, but=[each + tag for each in stems])
+            usable, earlier = [], []
         server.sql.query(
             f"SELECT pg_copy_physical_replication_slot('{earlier[0]}', '{stem}{tag}')"
             if earlier
@@ -76,6 +85,8 @@ def admit_replicas(server: "Server", verifier: "str | None" = None) -> None:
     """All that a replica needs of a primary, and that keeps the next start safe."""
     driver.write(server.file(layout.SIGNAL), "")
     timelines.adopt(server)
+    if server.is_promoting():  # clients do not depend on the steps below, which may fail
+        pooler.resume(server, is_new_primary=True)
     keep_slots(server, timelines.current_tag(server))
     keep_role(server, verifier)
     access.admit_nodes(server)
@@ -85,7 +96,6 @@ def admit_replicas(server: "Server", verifier: "str | None" = None) -> None:
     server.store_password()
     if server.is_promoting():
         archive.inherit(server)
-        pooler.resume(server, is_new_primary=True)
     if not server.has(layout.BUNDLE):  # the first copy may begin before the next status
         from postgres import configuration
 
@@ -94,6 +104,7 @@ def admit_replicas(server: "Server", verifier: "str | None" = None) -> None:
     for path in (
         server.beside(layout.STOPPED_PRIMARY),
         server.beside(layout.REBUILDING),
+        server.beside(layout.UNARCHIVED),
         server.file(layout.BY_HAND),
         server.file(layout.DIVERGED),
         server.file(layout.WAS_KEPT),
@@ -317,6 +328,9 @@ def checkpoint(server: "Server") -> None:
     sql = server.connect(None)
     if sql.holds("pg_is_in_recovery()"):
         return
+    sql.query(
+        "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout'"
+    )
     drift.await_news_of_slots(server)
     write_buffers(server, sql)
     await_replay(sql)

@@ -2,7 +2,7 @@
 """The verb `reload`. It fails if the server would not start again with its present files."""
 
 from driver import Failure
-from postgres import drift, mistakes
+from postgres import mistakes, preflight, tls
 from postgres.server import ANSWER, signal, until
 
 TYPE_CHECKING = False
@@ -19,9 +19,12 @@ def invalid_setting(server: "Server") -> "str | None":
 
 
 def reload(server: "Server") -> None:
-    if mistake := mistakes.blocking(server) or drift.bad_rule(server) or invalid_setting(server):
-        raise Failure(mistake)
+    tls.provide(server)
+    for check in mistakes.blocking, invalid_setting, preflight.obstacle:
+        if mistake := check(server):
+            raise Failure(mistake)
     before = server.sql.value(LOADED_AT)
     server.signal(signal.SIGHUP)
     if not until(lambda: server.sql.value(LOADED_AT) != before, ANSWER):
         raise Failure("the server has not read its files")
+    server.connect()  # the new rules may refuse the driver

@@ -163,7 +163,8 @@ def follow(server: "Server") -> None:
     if not node:
         return
     server.store_password()
-    driver.remove(server.beside(layout.PROMOTED))
+    for name in (layout.PROMOTED, layout.UNARCHIVED):
+        driver.remove(server.beside(name))
     primary = upstream.Primary(server, node, upstream.LOGIN)
     if (
         status.followed(conninfo, slot) == node

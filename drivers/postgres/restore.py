@@ -7,8 +7,8 @@ recovery.signal, so it has no id, and a run that is killed is simply repeated.
 
 import driver
 from driver import Failure
-from postgres import fetch, layout, replica, timelines
-from postgres.server import IN_PRODUCTION, SHUT_DOWN, Progress
+from postgres import configuration, fetch, layout, replica, timelines
+from postgres.server import IN_PRODUCTION, SHUT_DOWN, Progress, until
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -42,12 +42,27 @@ def restore_command(server: "Server") -> str:
     return command
 
 
+def check_archive(server: "Server") -> None:
+    """A restore without a target would silently end where the archive does."""
+    note = server.beside(layout.UNARCHIVED)
+    if not (name := driver.read(note)) or server.recovery_target() or server.has("pg_wal/" + name):
+        return
+    attempt = fetch.Fetch(server, name, "probe")
+    until(attempt.has_ended)
+    if not attempt.finish():
+        raise Failure(
+            f"the archive lacks {name}: archive it from the old data, with the segments before it, "
+            f"or give their commits up by removing {note}"
+        )
+
+
 def recover_to_target(server: "Server") -> None:
     """Performs the recovery that the administrator has configured, without any clients."""
     if server.has(layout.RESTORING) and not server.has(layout.RECOVERY):
         if server.control()[1] in (IN_PRODUCTION, SHUT_DOWN):  # an earlier run got that far
             driver.remove(server.file(layout.RESTORING))
             return
+    check_archive(server)
     driver.write(server.file(layout.RECOVERY), "")
     wishes = (
         each.get("recovery_target_timeline", "latest")
@@ -100,6 +115,9 @@ def catch_up(server: "Server", primary: "Primary") -> None:
     }
     for name in (layout.RECOVERY, layout.SIGNAL):
         driver.write(server.file(name), "")
+    configuration.refresh(server, primary)
+    if not fetch.command(server):  # only the backup tool has set one
+        server.configure({layout.SAVED_RESTORE_COMMAND: more["restore_command"]})
     primary.copy_history(1)
     primary.claim_slot(anew=True)
     server.configure({**replica.AS_REPLICA, **primary.receiver_settings()})

@@ -30,6 +30,10 @@ SHUT_DOWN, SHUT_DOWN_IN_RECOVERY = 1, 2
 IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY, IN_PRODUCTION = 4, 5, 6
 
 FORCED = "lease-over"
+#: After these reasons the same data may be the primary again, so its shutdown has to be clean.
+PLANNED = ("reload", "restart", "shutdown", "stop")
+#: After these, no server may be there for a long time that would archive the last commits.
+FINAL = ("shutdown", "stop")
 
 # Seconds.
 ANSWER = 5
@@ -37,6 +41,7 @@ PROGRESS = 0.25
 USUAL_RELOAD = 0.1
 SHUTDOWN_CHECKPOINT = 5
 LAST_WAL = 1
+ARCHIVE_STALL, ARCHIVE_LIMIT = 5, 20
 IMMEDIATE_SHUTDOWN = 0.1
 
 #: A replica does not start with less of these than its primary had. Each has its name in the output
@@ -237,9 +242,24 @@ class Server(layout.Layout):
         from postgres import client  # `demote` does not need it
 
         user = param("superuser") or pwd.getpwuid(os.getuid()).pw_name
-        return client.connect(
-            "the server", seconds, ANSWER, host=directory, port=port, user=user, **keywords
-        )
+        place = {"host": directory, "port": port, "user": user, **keywords}
+        try:
+            return client.connect("the server", seconds, ANSWER, **place)
+        except client.Denied:
+            if param("superuser") or not self.data_id() or not driver.variable("SECRET"):
+                raise
+        self.admit_driver(user)
+        return client.connect("the server", seconds, ANSWER, **place)
+
+    def admit_driver(self, user: str) -> None:
+        """A primary that refuses its driver would be stopped, and no other copy could be promoted.
+        The rule admits only the account that owns the data and the rules anyway."""
+        path = os.path.realpath(self.settings().get("hba_file") or self.file("pg_hba.conf"))
+        rule = f'local postgres "{user}" peer  # failoverd cannot work without this rule\n'
+        text = rule + driver.read(path, "").replace(rule, "")
+        if driver.write(path, text, os.stat(path).st_mode & 0o777):
+            driver.say(f"{path} refused the driver, and now has a rule for it")
+        self.signal(signal.SIGHUP)
 
     @property
     def sql(self) -> "Connection":
@@ -331,10 +351,10 @@ class Server(layout.Layout):
                 needed[name] = least
         return needed
 
-    def has_raised_limit(self) -> bool:
-        """Whether the server was started with a value from `too_low`."""
+    def raised_limits(self) -> list[str]:
+        """The settings for which the server was started with a value from `too_low`."""
         own = driver.read(self.file("postmaster.opts"), "").partition('"--config_file=')[2]
-        return any(f'"--{name}=' in own for name in AT_LEAST)
+        return [name for name in AT_LEAST if f'"--{name}=' in own]
 
     def launch(
         self, has_started: "Callable[[], object]", more: "Overrides" = (), will_connect: bool = True
@@ -427,7 +447,21 @@ class Server(layout.Layout):
                 lambda: has_ended() or self.control()[1] in (SHUT_DOWN, SHUT_DOWN_IN_RECOVERY),
                 patience,
             )
+            if driver.variable("REASON") in FINAL:
+                self.await_archiver(has_ended)
             until(has_ended, LAST_WAL)
+
+    def await_archiver(self, has_ended: "Callable[[], bool]") -> None:
+        end = time.monotonic() + ARCHIVE_LIMIT
+        Progress(lambda: len(self.unarchived())).until(
+            lambda: has_ended() or not self.unarchived() or time.monotonic() > end, ARCHIVE_STALL
+        )
+
+    def note_backlog(self) -> None:
+        """The note is outside the data, because it is for a restore that replaces the data."""
+        if segments := [name for name in self.unarchived() if len(name) == 24]:
+            driver.say(f"{len(segments)} WAL segments are not archived yet")
+            driver.write(self.beside(layout.UNARCHIVED), segments[-1])
 
     def kill(self) -> bool:
         """Whether nothing was left to be killed."""
@@ -473,8 +507,12 @@ class Server(layout.Layout):
             elif was_promoted and self.postmaster():
                 pooler.pause()
         finally:
-            self.stop(0 if is_forced else SHUTDOWN_CHECKPOINT)
+            # The daemon ends a planned shutdown after stop_timeout.
+            is_planned = driver.variable("REASON") in PLANNED
+            self.stop(0 if is_forced else float("inf") if is_planned else SHUTDOWN_CHECKPOINT)
         if self.data_id():
             self.keep_replica()
             if was_promoted and not is_forced:
                 os.close(os.open(mark, os.O_CREAT, 0o600))  # it is harmless to lose the mark
+                if driver.variable("REASON") in FINAL:
+                    self.note_backlog()

@@ -24,7 +24,7 @@ REPLAYED = "pg_last_wal_replay_lsn() - '0/0'"
 RECEIVED = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'"
 #: The user of each sender, its slot if it streams under that name, and what it has confirmed.
 SENDERS = """
-    SELECT pg_get_userbyid(usesysid), slot_name, flush_lsn - '0/0'
+    SELECT pg_get_userbyid(usesysid), slot_name, %s - '0/0'
     FROM pg_stat_get_wal_senders() w CROSS JOIN pg_stat_get_activity(w.pid)
         LEFT JOIN pg_get_replication_slots()
         ON w.pid = active_pid AND application_name = slot_name AND w.state = 'streaming'"""
@@ -141,7 +141,9 @@ def of_primary(server: "Server") -> "Facts":
             current_setting('wal_block_size')""")
     tag = timelines.current_tag(server) if server.data_id() else ""
     nodes, problem = awaited(server, names, tag)
-    senders = server.sql.query(SENDERS)
+    # A replica that holds commits up has to count as lagging.
+    awaits_replay = "=remote_apply" in driver.read(server.file("postmaster.opts"), "")
+    senders = server.sql.query(SENDERS % ("replay_lsn" if awaits_replay else "flush_lsn"))
     if nodes and not problem and any(user != layout.ROLE for user, _, _ in senders):
         if problem := end_impostors(server):
             nodes = [driver.variable("NODE")]
@@ -156,7 +158,12 @@ def of_primary(server: "Server") -> "Facts":
     for user, slot, flushed in senders:
         if user == layout.ROLE and slot in known and flushed:
             facts["replica." + known[slot]] = flushed
-    return {**facts, "detail": problem or detail, **blocked_settings(server)}
+    return {
+        **facts,
+        "ready": detail and "no",
+        "detail": problem or detail,
+        **blocked_settings(server),
+    }
 
 
 def why_not_streaming(server: "Server", node: str, slot: str, position: int) -> "Facts":
@@ -227,7 +234,7 @@ def of_replica(server: "Server") -> "Facts":
         "position": position,
         "durable": replayed,
         "follows": node,
-        "pending-restart": "yes" if server.has_raised_limit() else None,
+        "pending-restart": "yes" if server.raised_limits() else None,
         **renew_access_of_replica(server),
     }
     if reason := why_diverged(server):
@@ -337,7 +344,9 @@ def of_stopped(server: "Server") -> "Facts":
     if server.processes() and not is_recovering(server):
         raise Failure(f"processes of a server still run in {server.data}, without its postmaster")
     if position := server.is_whole() and server.stopped_primary_position():
-        return {"state": "stopped-primary", "position": position}
+        backlog = len(server.unarchived())
+        detail = f"{backlog} WAL files are not archived yet" if backlog else None
+        return {"state": "stopped-primary", "position": position, "detail": detail}
     is_restored = server.is_whole() and server.is_being_restored()
     return {"state": "stopped", "detail": "it is a restored backup" if is_restored else None}
 

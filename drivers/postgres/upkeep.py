@@ -10,7 +10,8 @@ import time
 
 import driver
 from driver import Failure
-from postgres import archive, configuration, drift, layout, logical, pooler, unit, upstream
+from postgres import archive, configuration, drift, layout, logical, pooler, preflight, unit
+from postgres import upstream
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -33,6 +34,7 @@ class Upkeep:
         self.sign: "tuple[object, ...] | None" = None
         self.facts: Facts = {}
         self.due = 0.0
+        self.tested_at = ""
         self.unlogged: dict[str, tuple[int, bool]] = {}
 
     def has_unlogged_tables(self) -> bool:
@@ -65,8 +67,7 @@ class Upkeep:
         problems = [
             pooler.resume(server),
             archive.tend_primary(server),
-            server.cache.get(drift.bad_rule),
-            server.cache.get(drift.bad_value),
+            server.cache.get(preflight.obstacle),
         ]
         own = drift.describe(server)
         drift.publish(server, own)
@@ -98,8 +99,7 @@ class Upkeep:
         own, primary = drift.describe(server), drift.of_primary(server)
         lag = int(str(facts["position"])) - int(str(facts["durable"]))
         problems = [
-            server.cache.get(drift.bad_rule),
-            server.cache.get(drift.bad_value),
+            server.cache.get(preflight.obstacle),
             *drift.differences(own, primary),
             server.cache.get(drift.pending_restart),
             archive.tend_replica(server, horizon),
@@ -111,8 +111,15 @@ class Upkeep:
         ]
         return problems, [drift.surplus_rule(own, primary), *idle]
 
+    def test_login(self) -> None:
+        """The lasting connection would hide rules that refuse the next one."""
+        if driver.IS_RESIDENT and self.tested_at != self.server.cache.loaded_at:
+            self.server.connect()
+            self.tested_at = self.server.cache.loaded_at
+
     def run(self, facts: "Facts") -> "Facts":
         try:
+            self.test_login()
             is_primary = facts["state"] == "primary"
             problems, warnings = self.of_primary() if is_primary else self.of_replica(facts)
         except Exception as error:  # a missing status would cause a failover

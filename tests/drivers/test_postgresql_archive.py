@@ -243,3 +243,44 @@ def test_pgbackrest_makes_a_copy_and_restores_across_a_takeover(host):
     beta.run("create", DATA_ID="00000002")
     bring_up(beta, DATA_ID="00000002")
     assert beta.rows() == "1 2 3 4"
+
+
+@both_ends
+@pytest.mark.parametrize("reason", ["stop", "shutdown"])
+def test_a_planned_stop_waits_for_a_slow_archive(alpha, reason):
+    archive_all(alpha)
+    alpha.configure(f"archive_command = 'sleep 1.5; cp %p {ARCHIVE}/%f'")
+    alpha.sql("INSERT INTO t VALUES (2)", "SELECT pg_switch_wal()", "INSERT INTO t VALUES (3)")
+    assert "detail" not in alpha.run("demote", REASON=reason)
+    assert restored_rows(alpha) == "1 2 3"
+
+
+@only_debian
+def test_a_restore_to_the_end_is_refused_while_the_archive_lacks_the_last_commits(alpha):
+    archive_all(alpha)
+    alpha.shell(f"chmod a-w {ARCHIVE}")
+    alpha.insert(2)
+    assert "not archived" in alpha.run("demote", REASON="stop")["detail"]
+    alpha.as_postgres(f"mv {alpha.data} {TRIAL}; cp -a {BACKUP} {alpha.data}; chmod u+w {ARCHIVE}")
+    assert alpha.attempt("create") != 0
+    segment = alpha.output.partition("the archive lacks ")[2][:24]
+    alpha.as_postgres(f"cp {TRIAL}/pg_wal/{segment} {ARCHIVE}")
+    alpha.run("create")
+    bring_up(alpha)
+    assert alpha.rows() == "1 2"
+
+
+@both_ends
+def test_a_copy_from_a_backup_has_the_present_settings_and_keeps_its_wal_disk(alpha, beta):
+    alpha.sql("ALTER SYSTEM SET work_mem = '7MB'")
+    for each in alpha, beta:
+        each.configure("temp_buffers = 9MB")
+    beta.run("stop")
+    beta.as_postgres(
+        f"cd /var/log/postgresql; mv {beta.data}/pg_wal .; ln -s $PWD/pg_wal {beta.data}"
+    )
+    assert " kB (" not in beta.join(
+        alpha, REASON="command", PARAM_restore=f"cp -a {BACKUP}/. $PGDATA"
+    )
+    assert (beta.sql("SHOW work_mem"), beta.sql("SHOW temp_buffers")) == ("7MB", "9MB")
+    assert beta.path("pg_wal").is_symlink()

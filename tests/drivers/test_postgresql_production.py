@@ -232,6 +232,8 @@ def test_a_replica_is_unready_while_it_has_much_to_replay(alpha, beta):
 def test_a_file_that_would_prevent_the_next_start_is_reported(alpha):
     for name, line, cause in (
         ("postgresql.conf", "work_mem = 7M", "work_mem"),
+        ("postgresql.conf", "shared_preload_libraries = pg_stat_statement", "pg_stat_statement"),
+        ("postgresql.conf", "ssl_ca_file = '/etc/none.pem'", "ssl_ca_file"),
         ("pg_hba.conf", "host all all 10.0.0.0/8 scram", "pg_hba.conf:"),
     ):
         file = alpha.path(f"{alpha.config}/{name}")
@@ -241,3 +243,33 @@ def test_a_file_that_would_prevent_the_next_start_is_reported(alpha):
         file.write_text(original)
         alpha.run("reload")
         assert "ready" not in alpha.status()
+
+
+@only_debian
+def test_a_reload_refuses_a_limit_below_the_prepared_transactions(alpha):
+    alpha.configure("max_prepared_transactions = 1")
+    restart(alpha)
+    alpha.sql("BEGIN; PREPARE TRANSACTION 'a'")
+    alpha.configure("shared_preload_libraries = 'auto_explain, \"$libdir/pg_stat_statements\"'")
+    alpha.run("reload")
+    alpha.configure("max_prepared_transactions = 0")
+    assert alpha.attempt("reload") != 0 and "max_prepared_transactions" in alpha.output
+
+
+@only_debian
+def test_a_limit_that_a_replica_has_only_taken_from_its_primary_is_a_difference(alpha, beta):
+    alpha.configure("max_connections = 40")
+    restart(alpha)
+    beta.join(alpha, REASON="command")
+    assert beta.sql("SHOW max_connections") == "40"
+    assert "max_connections is '20', but '40'" in problem(alpha, beta)
+
+
+@only_debian
+def test_a_copy_is_not_deleted_for_a_rebuild_that_is_sure_to_fail(alpha, beta):
+    for each in alpha, beta:
+        mount(each, "/mnt/space")
+    alpha.sql("CREATE TABLESPACE space LOCATION '/mnt/space'")
+    alpha.shell(f"install -m 600 /etc/passwd {alpha.data}/notes")
+    assert beta.attempt("rebuild", PRIMARY="alpha", REASON="command") != 0
+    assert "notes" in beta.output and beta.status()["state"] == "stopped"

@@ -208,3 +208,58 @@ def test_the_resident_driver_keeps_one_connection_and_renews_it(alpha):
         alpha.run("start")
         assert "state=replica" in ask("status\n")
         assert ask("FAILOVERD_PARAM_port=1\nstatus\n") == [] and resident.wait(60) == 2
+
+
+@only_debian
+def test_a_slow_shutdown_for_a_restart_keeps_unlogged_tables(alpha):
+    alpha.sql("CREATE UNLOGGED TABLE u AS SELECT 7")
+    writer = int(alpha.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'"))
+    os.kill(writer, signal.SIGSTOP)
+    with alpha.spawn("demote", subprocess.DEVNULL, REASON="restart") as demotion:
+        with pytest.raises(subprocess.TimeoutExpired):
+            demotion.wait(8)  # longer than a move would wait
+        os.kill(writer, signal.SIGCONT)
+    bring_up(alpha)
+    assert alpha.sql("TABLE u") == "7"
+
+
+@only_debian
+def test_a_replica_lags_when_commits_wait_for_its_replay(alpha, beta):
+    alpha.configure("synchronous_commit = remote_apply")
+    restart(alpha)
+    beta.follow(alpha)
+    until(lambda: alpha.has_reached(beta))
+    beta.sql("SELECT pg_wal_replay_pause()")
+    alpha.insert(2)
+    has_all = "SELECT flush_lsn = pg_current_wal_flush_lsn() FROM pg_stat_replication"
+    until(lambda: alpha.sql(has_all) == "t")
+    assert not alpha.has_reached(beta)
+
+
+@both_ends
+def test_an_event_trigger_does_not_hinder_a_promotion(alpha, beta):
+    alpha.sql("""
+        CREATE FUNCTION audit() RETURNS event_trigger LANGUAGE plpgsql
+            AS $$ BEGIN INSERT INTO t VALUES (9); END $$;
+        CREATE EVENT TRIGGER audit ON ddl_command_end EXECUTE FUNCTION audit()""")
+    switch_over(alpha, beta)
+    assert beta.rows() == "1"
+
+
+@both_ends
+def test_a_restart_needs_no_spare_slot(alpha, beta):
+    alpha.sql("SELECT pg_create_physical_replication_slot('s' || n) FROM generate_series(1, 9) n")
+    restart(alpha, WAIT_FOR="beta")
+    beta.follow(alpha)
+    alpha.insert(2)
+
+
+@both_ends
+@pytest.mark.parametrize("method", ["scram-sha-256", "reject"])
+def test_new_rules_do_not_lock_the_driver_out(alpha, beta, method):
+    for each in alpha, beta:
+        rules = each.path(each.config + "/pg_hba.conf")
+        rules.write_text(rules.read_text().replace("peer", method))
+        each.run("reload")
+    switch_over(alpha, beta)
+    assert beta.submit(r"\connect template1").wait(60) != 0

@@ -10,6 +10,7 @@ from lab.postgresql import ADDRESS, PATIENCE, RESOURCE, ROLE, PostgresCluster
 from lab.production import ProductionCluster
 
 POOLER = f"10.77.0.{CLIENT_INDEX}"
+POOL_SIZE = 20  # the default
 
 
 @pytest.mark.long
@@ -28,7 +29,8 @@ class PooledCluster(PostgresCluster):
     resources = ("db-ip", RESOURCE)
 
 
-def test_no_transaction_fails_in_twenty_moves_behind_pgbouncer(make):
+@pytest.fixture(name="cluster")
+def make_pooled_cluster(make):
     cluster = make(PooledCluster, keys={"param.pgbouncer": f"{POOLER}:5432/postgres"}).boot()
     recipe = Manual("failoverd-postgresql.7").block("[databases]")
     config, users = (cluster.lab.directory / name for name in ("pgbouncer.ini", "users"))
@@ -38,11 +40,27 @@ def test_no_transaction_fails_in_twenty_moves_behind_pgbouncer(make):
         + f"listen_addr = *\nlisten_port = 5432\nunix_socket_dir =\nauth_type = trust\n"
         f"auth_file = {users}\n"
     )
-    pooler = cluster.client.start("pgbouncer", ["/usr/sbin/pgbouncer", "-u", "postgres", config])
-    cluster.seed()
+    cluster.client.start("pgbouncer", ["/usr/sbin/pgbouncer", "-u", "postgres", config])
+    return cluster.seed()
+
+
+def test_the_pool_serves_again_after_a_takeover_that_found_all_its_connections_busy(cluster):
+    psql = ["psql", "-h", POOLER, "-U", "postgres", "-c", "SELECT pg_sleep(1000)"]
+    for _ in range(POOL_SIZE):
+        cluster.client.start("psql", psql)
+    busy = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+    cluster.wait_for(lambda: len(cluster.sql(busy)) == POOL_SIZE, "the pool is full", PATIENCE)
+    unacknowledged = ["ss", "-Hti", "dst", ADDRESS]
+    cluster.wait_for(lambda: "unacked" not in cluster.client.run(unacknowledged)[1], "silence")
+    cluster.power_off("alpha")
+    cluster.wait_up(ROLE, "beta", seen_by="beta", timeout=PATIENCE)
+    assert cluster.ledger.sql(POOLER, "SELECT 1") == ["1"]
+
+
+def test_no_transaction_fails_in_twenty_moves_behind_pgbouncer(cluster):
     pgbench = ["env", "PGDATABASE=postgres", "pgbench", "-h", POOLER, "-U", "postgres"]
     code, text = cluster.client.run([*pgbench, "-iq"])
-    assert code == 0, text + pooler.text()
+    assert code == 0, text
     load = cluster.client.start("pgbench", [*pgbench, "-n", "-c4", "-R100", "-T3600"])
 
     def transactions():

@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Finds what a running server tolerates in its files, but what would prevent its next start."""
+
+import os
+
+from postgres import tls
+from postgres.configuration import TLS_FILES
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from postgres.server import Server
+
+
+def bad_rule(server: "Server") -> "str | None":
+    return server.sql.value("""
+        SELECT 'pg_hba.conf:' || line_number || ': ' || coalesce(error, 'it is not valid')
+        FROM pg_hba_file_rules WHERE type IS NULL""")
+
+
+def bad_value(server: "Server") -> "str | None":
+    """A wrong value of a setting that needs a restart looks like a pending restart instead."""
+    return server.sql.value("""
+        SELECT 'the value of ' || s.name || ' would prevent the next start'
+        FROM pg_file_settings f JOIN pg_settings s ON s.name = lower(f.name)
+        WHERE error IS NOT NULL AND context <> 'postmaster'""")
+
+
+def is_missing(path: str) -> bool:
+    """The driver's sandbox may hide a directory that the server sees."""
+    return os.access(os.path.dirname(path), os.X_OK) and not os.access(path, os.R_OK)
+
+
+def missing_library(server: "Server") -> "str | None":
+    settings = server.settings()
+    names = settings.get("shared_preload_libraries", "").replace('"', "").split(",")
+    places = settings.get("dynamic_library_path", "$libdir").split(":")
+    for name in filter(None, map(str.strip, names)):
+        own = server.sql.value("SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'")
+        paths = [name] if "/" in name else [f"{place}/{name}" for place in places]
+        files = [path.replace("$libdir", own) + suffix for path in paths for suffix in ("", ".so")]
+        if all(is_missing(os.path.join(server.data, file)) for file in files):
+            return f"the library {name} is missing, which would prevent the next start"
+    return None
+
+
+def missing_tls_file(server: "Server") -> "str | None":
+    settings = server.settings()
+    for name in sorted(TLS_FILES) if tls.is_on(settings.get("ssl", "")) else ():
+        if settings.get(name) and is_missing(os.path.join(server.data, settings[name])):
+            return f"{name} cannot be read, which would prevent the next start"
+    return None
+
+
+def too_many_prepared(server: "Server") -> "str | None":
+    limit = server.settings().get("max_prepared_transactions", "0")
+    count = int(server.sql.value("SELECT count(*) FROM pg_prepared_xact()"))
+    is_exceeded = limit.isdigit() and count > int(limit)
+    return "more transactions are prepared than max_prepared_transactions" if is_exceeded else None
+
+
+def obstacle(server: "Server") -> "str | None":
+    """The first one, or None."""
+    checks = bad_rule, bad_value, missing_library, missing_tls_file, too_many_prepared
+    return next(filter(None, (check(server) for check in checks)), None)
