@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 OWN = "failoverd"
 #: Says that the snapshot only carries the data to the next start, as persistence is off.
 TRANSIENT = f"{OWN}/transient"
+#: It exists from the beginning of a restart until a new server is launched.
+RESTARTING = f"{OWN}/restarting"
 #: Says that the snapshot is at least as new as the append-only file. Then it is loaded instead,
 #: because only a snapshot knows its place in the replication.
 TWINS = f"{OWN}/twins"

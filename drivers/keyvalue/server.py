@@ -13,7 +13,7 @@ import driver
 from driver import Failure
 
 from . import overload, position, tls
-from .files import DIRTY, OWN
+from .files import DIRTY, OWN, RESTARTING
 from .resp import Connection
 
 TYPE_CHECKING = False
@@ -183,6 +183,7 @@ class Server:
         self.files.note_outdated()
         driver.remove(self.files.pending_log)  # left by a crash
         overload.remember({})
+        driver.remove(RESTARTING)
         head = self.files.head()
         position.set_base(position.base_at_start(self.files, head) if head else 0)
         record = {

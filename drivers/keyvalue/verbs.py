@@ -9,7 +9,7 @@ import driver
 from driver import Failure
 
 from . import drift, overload, peers, position, tls
-from .files import DIRTY, LIBRARY, OWN, TRANSIENT, TWINS, Files, library
+from .files import DIRTY, LIBRARY, OWN, RESTARTING, TRANSIENT, TWINS, Files, library
 from .resp import Busy, Connection, Full, Overload, Refusal
 from .server import NOBODY, PEER, Server, peer_password, peer_user, wait
 from .settings import Settings
@@ -58,6 +58,10 @@ def is_loaded(info: "Info") -> bool:
 
 def has_no_rewrite(info: "Info") -> bool:
     return info["aof_rewrite_in_progress"] == info["aof_rewrite_scheduled"] == "0"
+
+
+def has_no_child(info: "Info") -> bool:
+    return has_no_rewrite(info) and info["rdb_bgsave_in_progress"] == "0"
 
 
 def cannot_begin_log(info: "Info") -> bool:
@@ -184,6 +188,9 @@ class Copy:
         """Raises what keeps the server from being started."""
         if self.stranger():
             raise Failure(self.advice())
+        self.check_settings()
+
+    def check_settings(self) -> None:
         self.settings.check()
         if log := self.files.ignored_log(self.server.record().get("manifest")):
             raise Failure(
@@ -339,6 +346,8 @@ class Copy:
 
     def warning(self) -> "str | None":
         """A risk that the administrator has chosen. The copy is ready in spite of it."""
+        if os.path.exists(RESTARTING):
+            return "its restart has failed, so the old server still runs: see the log"
         if self.server.has_other_users():
             return "the server's copy of the aclfile differs; its next start replaces that copy"
         if self.settings.tls == tls.NONE:
@@ -457,13 +466,24 @@ class Copy:
                 self.files.note_twins()
 
     def halt_for_restart(self) -> None:
-        """The next start finds the data, even without persistence."""
-        if self.server.runs():
-            self.note_transient()
+        """The next start finds the data, even without persistence. A server that blocks in its last
+        save is killed after stop_timeout, so the same data is first saved in the background."""
+        driver.write(RESTARTING, "")
+        self.check_settings()
+        self.note_transient()
+        self.demote()
+        link = self.server.connect()
+        if (
+            is_loaded(info := self.server.wait_info(link, has_no_child))
+            and info["aof_enabled"] == "0"
+        ):
+            link.call("BGSAVE")
+            if self.server.wait_info(link, has_no_child)["rdb_last_bgsave_status"] != "ok":
+                raise Failure(f"the server cannot save: {self.server.save_error()}")
         self.halt(saves=True)
 
     def stop(self) -> None:
-        if driver.is_requested():
+        if driver.is_requested() and self.server.runs():
             self.halt_for_restart()
         else:
             self.halt()
@@ -475,7 +495,9 @@ class Copy:
             self.halt_for_restart()
 
     def create(self) -> None:
-        self.halt_for_restart()
+        if self.server.runs():
+            self.note_transient()
+        self.halt(saves=True)
         driver.remove(TWINS)  # the mark has to get into both
         link = self.launch_private()
         try:

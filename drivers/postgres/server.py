@@ -41,7 +41,7 @@ PROGRESS = 0.25
 USUAL_RELOAD = 0.1
 SHUTDOWN_CHECKPOINT = 5
 LAST_WAL = 1
-ARCHIVE_STALL, ARCHIVE_LIMIT = 5, 20
+ARCHIVE_STALL, ARCHIVE_LIMIT, ARCHIVE_LIMIT_IN_HANDOVER = 5, 20, 2
 IMMEDIATE_SHUTDOWN = 0.1
 
 #: A replica does not start with less of these than its primary had. Each has its name in the output
@@ -437,22 +437,37 @@ class Server(layout.Layout):
         def has_ended() -> bool:
             return self.postmaster() != pid
 
-        laggards = self.laggards()
+        def has_checkpoint() -> bool:
+            return has_ended() or self.control()[1] in (SHUT_DOWN, SHUT_DOWN_IN_RECOVERY)
+
+        laggards, began_at = self.laggards(), time.monotonic()
         self.hang_up()
         send(pid, signal.SIGINT)
         if until(lambda: has_ended() or self.lock_file()[7] == "stopping", LAST_WAL):
             for laggard in filter(self.owns, laggards):  # now no consumer can connect again
                 send(laggard, signal.SIGTERM)
-            until(
-                lambda: has_ended() or self.control()[1] in (SHUT_DOWN, SHUT_DOWN_IN_RECOVERY),
-                patience,
-            )
+            if not until(has_checkpoint, SHUTDOWN_CHECKPOINT) and patience > SHUTDOWN_CHECKPOINT:
+                self.end_senders()
+                until(has_checkpoint, patience)
             if driver.variable("REASON") in FINAL:
-                self.await_archiver(has_ended)
+                self.await_archiver(has_ended, began_at)
             until(has_ended, LAST_WAL)
 
-    def await_archiver(self, has_ended: "Callable[[], bool]") -> None:
-        end = time.monotonic() + ARCHIVE_LIMIT
+    def end_senders(self) -> None:
+        """One whose receiver does not read keeps the checkpoint of a shutdown from beginning."""
+        for pid in self.processes() if self.control()[1] == IN_PRODUCTION else ():
+            if ": walsender" in driver.read(f"/proc/{pid}/cmdline", ""):
+                send(pid, signal.SIGTERM)
+
+    def is_handing_over(self) -> bool:
+        """Whether the daemon shuts down while a replica is waiting to take over."""
+        return driver.variable("REASON") == "shutdown" and os.path.exists(
+            self.beside(layout.WAITING)
+        )
+
+    def await_archiver(self, has_ended: "Callable[[], bool]", began_at: float) -> None:
+        self.note_backlog()  # the daemon may end this wait
+        end = began_at + (ARCHIVE_LIMIT_IN_HANDOVER if self.is_handing_over() else ARCHIVE_LIMIT)
         Progress(lambda: len(self.unarchived())).until(
             lambda: has_ended() or not self.unarchived() or time.monotonic() > end, ARCHIVE_STALL
         )
@@ -460,7 +475,6 @@ class Server(layout.Layout):
     def note_backlog(self) -> None:
         """The note is outside the data, because it is for a restore that replaces the data."""
         if segments := [name for name in self.unarchived() if len(name) == 24]:
-            driver.say(f"{len(segments)} WAL segments are not archived yet")
             driver.write(self.beside(layout.UNARCHIVED), segments[-1])
 
     def kill(self) -> bool:
@@ -508,11 +522,11 @@ class Server(layout.Layout):
                 pooler.pause()
         finally:
             # The daemon ends a planned shutdown after stop_timeout.
-            is_planned = driver.variable("REASON") in PLANNED
+            is_planned = driver.variable("REASON") in PLANNED and not self.is_handing_over()
             self.stop(0 if is_forced else float("inf") if is_planned else SHUTDOWN_CHECKPOINT)
         if self.data_id():
             self.keep_replica()
             if was_promoted and not is_forced:
                 os.close(os.open(mark, os.O_CREAT, 0o600))  # it is harmless to lose the mark
-                if driver.variable("REASON") in FINAL:
-                    self.note_backlog()
+                if not self.unarchived():
+                    driver.remove(self.beside(layout.UNARCHIVED))

@@ -134,6 +134,15 @@ def awaited(server: "Server", names: str, tag: str) -> "tuple[list[str], str | N
     return [driver.variable("NODE")] if problem else nodes, problem
 
 
+def confirmed_column(server: "Server", has_whole_records: bool) -> str:
+    """A replica whose replay holds commits up has to count as lagging. But none can replay half a
+    record, which an idle primary may leave for many seconds."""
+    if "=remote_apply" not in driver.read(server.file("postmaster.opts"), ""):
+        return "flush_lsn"
+    waiting = "SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep'"
+    return "replay_lsn" if has_whole_records or server.sql.query(waiting) else "flush_lsn"
+
+
 def of_primary(server: "Server") -> "Facts":
     detail = renew_access(server)
     names, position, page = server.sql.row("""
@@ -141,9 +150,8 @@ def of_primary(server: "Server") -> "Facts":
             current_setting('wal_block_size')""")
     tag = timelines.current_tag(server) if server.data_id() else ""
     nodes, problem = awaited(server, names, tag)
-    # A replica that holds commits up has to count as lagging.
-    awaits_replay = "=remote_apply" in driver.read(server.file("postmaster.opts"), "")
-    senders = server.sql.query(SENDERS % ("replay_lsn" if awaits_replay else "flush_lsn"))
+    ends_within_page = int(position) % int(page) != 0
+    senders = server.sql.query(SENDERS % confirmed_column(server, ends_within_page))
     if nodes and not problem and any(user != layout.ROLE for user, _, _ in senders):
         if problem := end_impostors(server):
             nodes = [driver.variable("NODE")]
@@ -152,7 +160,7 @@ def of_primary(server: "Server") -> "Facts":
         "position": position,
         "waits-for": ",".join(nodes),
         # At the end of a page, the flushed WAL may end within a record.
-        "durable": position if int(position) % int(page) else None,
+        "durable": position if ends_within_page else None,
     }
     known = {slots.stem(node) + tag: node for node in driver.nodes()}
     for user, slot, flushed in senders:

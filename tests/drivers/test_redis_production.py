@@ -273,3 +273,24 @@ def test_a_restore_on_a_mount_point_is_not_overridden(make, backup):
     for verb in "create", "start", "promote":
         alpha.run(verb, DATA_ID=OTHER_ID)
     assert alpha.keys() == {"first"}
+
+
+@both_products
+def test_a_restart_whose_save_outlasts_its_time_loses_nothing(make, product):
+    alpha = make("alpha", 'save ""', product)
+    alpha.seed()
+    alpha.put("first")
+    assert alpha.ask("config", "set", "rdb-key-save-delay", "600000000") == "OK"
+    with alpha.spawn("demote", subprocess.DEVNULL, REASON="restart") as demotion:
+        until(lambda: list(alpha.data.glob("temp-*.rdb")), "the save")
+        demotion.kill()
+    alpha.run("demote", REASON="lease-over")
+    assert "restart has failed" in alpha.run("promote")["detail"] and alpha.keys() == {"first"}
+
+
+def test_a_restart_does_not_end_a_server_that_could_not_start_again(make):
+    alpha = make("alpha", "appendonly yes")
+    alpha.seed()
+    alpha.config.write_text(alpha.config.read_text() + "appendonly no\n")
+    alpha.refuses("demote", "would ignore", REASON="restart")
+    assert alpha.run("promote")["state"] == "primary"
