@@ -150,7 +150,7 @@ def create(server: "Server") -> None:
         restore.recover_to_target(server)
     driver.write(server.beside(layout.CONFIGURED), "")
     driver.remove(server.beside(layout.REBUILDING))
-    server.configure({**for_replication(server), **replica.AS_REPLICA})
+    server.configure({**for_replication(server), **layout.AS_REPLICA})
     if not server.has(layout.SIGNAL):
         # A replica goes by the settings in pg_control, which only a writable server updates.
         server.output_of("postgres", "--single", *server.arguments(), "template1")
@@ -253,7 +253,7 @@ def copy(server: "Server", primary: upstream.Primary, lock: int, keep: bool) -> 
         if os.stat(new).st_mode & 0o027:  # a new file system is open to all
             os.chmod(new, 0o700)
         driver.write(f"{new}/{layout.SIGNAL}", "")
-        server.configure(replica.AS_REPLICA, new)
+        server.configure(layout.AS_REPLICA, new)
         sync_tree(new)
     except (Failure, OSError):
         if is_staged:
@@ -348,10 +348,10 @@ def rewind(server: "Server", primary: upstream.Primary, lock: int) -> None:
         raise Failure("pg_rewind has not rewound it")
     # The data is whole only with WAL that the primary has written since.
     driver.write(server.file(layout.SIGNAL), "")
-    server.configure({**replica.AS_REPLICA, **primary.receiver_settings()})
+    server.configure({**layout.AS_REPLICA, **primary.receiver_settings()})
     primary.sql.query("SELECT pg_current_xact_id()")
     recover(server, server.is_streaming)
-    server.configure(replica.AS_REPLICA)
+    server.configure(layout.AS_REPLICA)
     driver.remove(server.beside(layout.REWINDING))
 
 

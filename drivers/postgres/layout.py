@@ -72,6 +72,7 @@ OWN_LABEL = "\nLABEL: failoverd\n"
 AUTO = "postgresql.auto.conf"
 SLOT_LIMIT_LEAST = 64 << 20
 FOLLOW_NOBODY = {"primary_conninfo": "", "primary_slot_name": ""}
+AS_REPLICA = {**FOLLOW_NOBODY, "synchronous_standby_names": NOBODY}
 
 
 def entries(directory: str) -> list[str]:
@@ -344,6 +345,7 @@ class Layout:
     def slot_limit(self) -> str:
         space = os.statvfs(self.file("pg_wal"))
         half = max(space.f_bavail * space.f_frsize // 2, SLOT_LIMIT_LEAST)
+        half &= -1 << half.bit_length() - 5  # a round number seldom has to be written again
         theirs = read_settings(self.config).get("max_slot_wal_keep_size")
         return param("slot_limit", theirs or f"{half >> 20}MB")
 
@@ -382,6 +384,10 @@ class Layout:
         driver.write(path, "\n".join(lines) + "\n")
         if not param("port"):
             driver.remove(own_port)
+
+    def configure_replica(self) -> None:
+        """A wrong limit is to fail on a replica first, and must not outlast its parameter."""
+        self.configure({**AS_REPLICA, "max_slot_wal_keep_size": self.slot_limit()})
 
     def password_file(self) -> str:
         """Its text. It names the nodes too, so that one comparison shows a change of either."""

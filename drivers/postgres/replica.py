@@ -7,6 +7,7 @@ import time
 import driver
 from driver import Failure
 from postgres import access, layout, slotfile, slots, status, timelines, unit, wal
+from postgres.layout import AS_REPLICA
 from postgres.server import IN_ARCHIVE_RECOVERY, send, signal, until
 
 TYPE_CHECKING = False
@@ -14,7 +15,6 @@ if TYPE_CHECKING:
     from postgres.server import Server
     from postgres.upstream import Primary
 
-AS_REPLICA = {**layout.FOLLOW_NOBODY, "synchronous_standby_names": layout.NOBODY}
 #: Seconds after which a verb leaves the waiting to the daemon.
 REPLAY, CONNECT = 2, 1
 
@@ -35,14 +35,14 @@ def prepare(server: "Server") -> None:
     make_new_tablespaces(server)
     server.remove_locks()
     server.keep_replica()
-    driver.remove(server.beside(layout.STOPPED_PRIMARY))
+    if os.path.exists(mark := server.beside(layout.STOPPED_PRIMARY)):
+        os.unlink(mark)  # this need not be durable, because the start changes pg_control
     timelines.forget_unused(server)
     slotfile.convert_originals(server)
     server.store_password()
     driver.write(server.beside(layout.CONFIGURED), "")
     access.restrict_stopped_replica(server)
-    # A wrong limit is to fail on a replica first, and must not outlast its parameter.
-    server.configure({**AS_REPLICA, "max_slot_wal_keep_size": server.slot_limit()})
+    server.configure_replica()
 
 
 def is_running_replica(server: "Server") -> bool:

@@ -7,7 +7,7 @@ recovery.signal, so it has no id, and a run that is killed is simply repeated.
 
 import driver
 from driver import Failure
-from postgres import configuration, fetch, layout, replica, timelines
+from postgres import configuration, fetch, layout, timelines
 from postgres.server import IN_PRODUCTION, SHUT_DOWN, Progress, until
 
 TYPE_CHECKING = False
@@ -120,11 +120,11 @@ def catch_up(server: "Server", primary: "Primary") -> None:
         server.configure({layout.SAVED_RESTORE_COMMAND: more["restore_command"]})
     primary.copy_history(1)
     primary.claim_slot(anew=True)
-    server.configure({**replica.AS_REPLICA, **primary.receiver_settings()})
+    server.configure({**layout.AS_REPLICA, **primary.receiver_settings()})
     recover(server, server.is_streaming, more)
     if timelines.ends(server) != primary.ends:
         raise Failure(f"the archive has another timeline {primary.timeline}")
-    server.configure(replica.AS_REPLICA)
+    server.configure(layout.AS_REPLICA)
     driver.write(server.file(layout.ID), primary.data_id + "\n")
     for name in (layout.RESTORING, layout.RECOVERY):
         driver.remove(server.file(name))

@@ -59,7 +59,7 @@ def until(condition: "Callable[[], Result]", seconds: float = float("inf")) -> "
     """The first true result, or the last. Looks often at first, and then ever less."""
     begin = time.monotonic()
     while not (result := condition()) and (waited := time.monotonic() - begin) < seconds:
-        time.sleep(min(0.001 + waited / 40, 0.1))
+        time.sleep(min(0.002 + waited / 60, 0.1))
     return result
 
 
@@ -142,6 +142,7 @@ def unit_of(pid: int) -> "str | None":
 
 class Server(layout.Layout):
     _connection = None
+    has_id = False  # when the present status began
     upkeep: "Upkeep | None" = None
 
     def __init__(self) -> None:
@@ -446,12 +447,21 @@ class Server(layout.Layout):
         if until(lambda: has_ended() or self.lock_file()[7] == "stopping", LAST_WAL):
             for laggard in filter(self.owns, laggards):  # now no consumer can connect again
                 send(laggard, signal.SIGTERM)
+            self.prepare_start()
             if not until(has_checkpoint, SHUTDOWN_CHECKPOINT) and patience > SHUTDOWN_CHECKPOINT:
                 self.end_senders()
                 until(has_checkpoint, patience)
             if driver.variable("REASON") in FINAL:
                 self.await_archiver(has_ended, began_at)
             until(has_ended, LAST_WAL)
+
+    def prepare_start(self) -> None:
+        """Uses the time of a shutdown for a write that the start after a move would wait for."""
+        try:
+            if driver.variable("REASON") == "move" and self.data_id():
+                self.configure_replica()
+        except OSError:
+            pass  # `start` tries again, and reports it
 
     def end_senders(self) -> None:
         """One whose receiver does not read keeps the checkpoint of a shutdown from beginning."""

@@ -66,12 +66,12 @@ def unsafe_setting(server: "Server") -> "str | None":
 def blocked_settings(server: "Server") -> "Facts":
     """`promote`, `follow` and `wait-for` all depend on a reload."""
     detail = server.cache.get(mistakes.describe)
-    return {"ready": "no", "detail": detail} if detail and server.data_id() else {}
+    return {"ready": "no", "detail": detail} if detail and server.has_id else {}
 
 
 def is_managed(server: "Server") -> bool:
     """Whether the access of the replicas is the driver's to keep."""
-    return bool(server.data_id() and driver.variable("SECRET") and driver.nodes())
+    return bool(server.has_id and driver.variable("SECRET") and driver.nodes())
 
 
 def renew_access(server: "Server") -> "str | None":
@@ -117,7 +117,7 @@ def awaited(server: "Server", names: str, tag: str) -> "tuple[list[str], str | N
     others, the list is this node: that is never what the daemon wants, so it runs `wait-for`."""
     known = {slots.stem(node) + tag: node for node in driver.nodes()}
     nodes = [known[name] for name in names.split('"')[1::2] if name in known]
-    if not server.data_id():
+    if not server.has_id:
         return [], None
     filed = layout.read_settings(server.file("postgresql.auto.conf"))
     problem: "str | None"
@@ -148,7 +148,7 @@ def of_primary(server: "Server") -> "Facts":
     names, position, page = server.sql.row("""
         SELECT current_setting('synchronous_standby_names'), pg_current_wal_flush_lsn() - '0/0',
             current_setting('wal_block_size')""")
-    tag = timelines.current_tag(server) if server.data_id() else ""
+    tag = timelines.current_tag(server) if server.has_id else ""
     nodes, problem = awaited(server, names, tag)
     ends_within_page = int(position) % int(page) != 0
     senders = server.sql.query(SENDERS % confirmed_column(server, ends_within_page))
@@ -361,7 +361,7 @@ def of_stopped(server: "Server") -> "Facts":
 
 def within_own_history(server: "Server", facts: "Facts") -> "Facts":
     """Positions on a foreign timeline cannot be compared with those of other copies."""
-    fork = timelines.foreign_from(server) if "position" in facts and server.data_id() else None
+    fork = timelines.foreign_from(server) if "position" in facts and server.has_id else None
     if fork is None:
         return facts
     if facts["state"] == "primary" or server.has(layout.BY_HAND):
@@ -370,12 +370,13 @@ def within_own_history(server: "Server", facts: "Facts") -> "Facts":
 
 
 def status(server: "Server") -> "Facts":
+    server.has_id = bool(data_id := server.data_id())
     facts = of_running(server) if server.postmaster() else of_stopped(server)
     if facts["state"] != "primary" and not server.is_whole():
         return {"state": "empty", **aside.status(server.beside())}
     return {
         **within_own_history(server, facts),
-        "id": server.data_id(),
+        "id": data_id and server.data_id(),
         "resident": "yes" if facts["state"] in ("primary", "replica") else None,
         "reloadable": "yes" if facts["state"] in ("primary", "replica") else None,
         "recovering": "yes"
