@@ -16,7 +16,8 @@ enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES };
 
 static_assert(OCF_PARAMETERS_MAX + 9 <= TASK_VARIABLES_KIND, "all variables have room");
 static_assert(CONFIG_OPTIONS_BYTES + OCF_PARAMETERS_MAX * sizeof "FAILOVERD_PARAM_" +
-                      sizeof(struct driver_peers) + NAMES_BYTES + 8 * 64 + sizeof "FAILOVERD_RESIDENT=yes" <
+                      sizeof(struct driver_peers) + NAMES_BYTES + 8 * 64 +
+                      sizeof "FAILOVERD_RESIDENT=yes" <
                   TASK_KIND_BYTES,
               "and their text");
 
