@@ -117,6 +117,23 @@ def test_max_connections_can_be_raised_and_lowered(alpha, beta):
 
 
 @both_ends
+def test_a_replica_that_is_slow_to_start_gets_the_higher_limit_of_its_primary(alpha, beta):
+    """With its own limit the server would end, but only after the verb has returned."""
+    beta.run("stop")
+    alpha.configure("max_connections = 40")
+    restart(alpha)
+    beta.shell(f"rm {beta.data}/failoverd.id")
+    beta.run("rebuild", PRIMARY="alpha")
+    beta.configure("max_connections = 20")
+    origins = f"{beta.data}/pg_logical/replorigin_checkpoint"
+    beta.as_postgres(f"mv {origins} /run/postgresql/origins; mkfifo {origins}")
+    assert beta.run("start")["state"] == "starting"
+    beta.as_postgres(f"cat /run/postgresql/origins >{origins}")
+    until(lambda: beta.status().get("state") in ("replica", "stopped"))
+    assert beta.sql("SHOW max_connections") == "40"
+
+
+@both_ends
 @pytest.mark.parametrize("place", ["file", "ALTER SYSTEM"])
 def test_a_stronger_commit_level_is_kept(alpha, place):
     if place == "file":
@@ -180,11 +197,16 @@ def test_a_move_and_a_promotion_report_the_replay_that_they_wait_for(alpha, beta
 @both_ends
 @pytest.mark.parametrize("collector", ["off", "on"])
 def test_a_failed_start_names_its_cause_although_clients_connect(alpha, collector):
+    """The server waits for a damaged file until it has turned a client away."""
     alpha.run("demote")
     alpha.configure(f"logging_collector = {collector}")
-    alpha.shell(f"rm -r {alpha.data}/pg_replslot")
-    alpha.background(f"while :; do {alpha.bin}/pg_isready -qh /run/postgresql || :; done")
-    assert alpha.attempt("start") != 0 and "pg_replslot" in alpha.output
+    origins = f"{alpha.data}/pg_logical/replorigin_checkpoint"
+    alpha.as_postgres(f"rm {origins}; mkfifo {origins}")
+    alpha.background(f"""
+        until {alpha.bin}/pg_isready -qh /run/postgresql; test $? = 1; do :; done
+        echo garbage >{origins}
+        while :; do {alpha.bin}/pg_isready -qh /run/postgresql || :; done""")
+    assert alpha.attempt("start") != 0 and "has wrong magic" in alpha.output
 
 
 @every_version
