@@ -78,6 +78,18 @@ def test_a_power_cut_does_not_lead_onto_the_timeline_of_a_trial_restore(alpha):
 
 
 @both_ends
+def test_a_replica_that_returns_alone_does_not_open_on_the_timeline_of_a_trial_restore(alpha, beta):
+    beta.configure(SETTINGS)
+    archive_all(alpha)
+    assert restored_rows(alpha, "max_connections = 20") == "1"
+    alpha.insert(2)
+    for each in alpha, beta:
+        each.crash()
+    bring_up(beta)
+    assert beta.rows() == "1 2"
+
+
+@both_ends
 def test_moves_and_restarts_skip_the_timelines_of_trial_restores(alpha, beta):
     restored_rows(alpha, "")
     switch_over(alpha, beta)
