@@ -28,7 +28,7 @@ def make_top():
     shutil.rmtree(top)
 
 
-def passes(top, user, driver, parameters, write, read, pause="false"):
+def passes(top, user, driver, parameters, write, read, pause="false", code=0):
     (top / "client").write_text(
         f"#!/bin/sh -e\ncase $1 in write) {write};; pause) {pause};; *) {read};; esac"
     )
@@ -51,7 +51,7 @@ def passes(top, user, driver, parameters, write, read, pause="false"):
         timeout=300,
         **as_user(user),
     )
-    assert done.returncode == 0, done.stdout + done.stderr
+    assert done.returncode == code, done.stdout + done.stderr
     return done.stdout
 
 
@@ -80,29 +80,47 @@ def test_redis(top):
     )
 
 
-def test_postgresql(top):
+def check_postgresql(top, port, driver="postgresql", on_pause=":", code=0):
     """A replica connects from 127.0.0.1, which only the lines of initdb let in."""
-    ask = 'psql -h "${FAILOVERD_PARAM_data%/data}" -p 15498 -XAtc'
-    output = passes(
+    ask = f'psql -h "${{FAILOVERD_PARAM_data%/data}}" -p {port} -XAtc'
+    return passes(
         top,
         "postgres",
-        "postgresql",
+        driver,
         [
             "data=%d/data",
             f"bin={programs_of(DEBIAN)}",
             "listen=%a",
-            "port=15498",
+            f"port={port}",
             "log=%d/log",
             "options=-k %d -c shared_buffers=8MB",
             "initdb=--auth-host=scram-sha-256 --auth-local=peer --wal-segsize=1",
         ],
         f'{ask} "CREATE TABLE $2 ()" postgres',
         f'{ask} "SELECT tablename FROM pg_tables" postgres',
-        f'{ask} "SELECT pg_wal_replay_pause()" postgres',
+        f'{ask} "SELECT pg_wal_replay_pause()" postgres; {on_pause}',
+        code,
     )
+
+
+def test_postgresql(top):
+    output = check_postgresql(top, 15498)
     assert "passes as a synchronous driver;" in output, output
     assert "ok     beta: serve\n" in output
     assert "another position\nok     alpha: promote\n" in output
+
+
+def test_a_postgresql_that_forgets_the_wal_that_it_has_not_replayed_fails(top):
+    """At its next start the replica has only the WAL that it had when its replay was paused."""
+    wal, earlier = "$FAILOVERD_PARAM_data/pg_wal", "$FAILOVERD_PARAM_data.wal"
+    (top / "drivers/forgetful").write_text(
+        "#!/bin/sh\n"
+        f'if test "$1" = start -a -d {earlier}; then rm -r {wal}; mv {earlier} {wal}; fi\n'
+        f'exec {top}/drivers/postgresql "$1"\n'
+    )
+    (top / "drivers/forgetful").chmod(0o755)
+    output = check_postgresql(top, 15497, "forgetful", f"cp -a {wal} {earlier}", code=1)
+    assert re.search(r"^FAILED beta: .*the acknowledged write \w+ is lost", output, re.M), output
 
 
 @pytest.mark.ci
