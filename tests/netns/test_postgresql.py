@@ -54,6 +54,17 @@ def test_a_killed_backend_causes_no_failover(make):
     assert {commit.server for commit in cluster.ledger.commits()} == {"alpha"}
 
 
+def test_clients_that_use_every_connection_cause_no_failover(make):
+    """Fault 79: the clients are superusers, and take each connection that becomes free."""
+    cluster = make(PostgresCluster, keys={"status_interval": "250ms"}).boot().seed()
+    epoch = cluster.status("w1").epoch(ROLE)
+    client = f"until psql -h {ADDRESS} -U postgres -c 'SELECT pg_sleep(1000)'; do :; done"
+    pool = cluster.client.start("pool", ["sh", "-c", f"({client}) & " * 31 + "wait"])
+    pool.wait_line("too many clients", PATIENCE)
+    assert cluster.holds_for(5, lambda: cluster.owner(ROLE, "w1") == "alpha")
+    assert cluster.status("w1").epoch(ROLE) == epoch
+
+
 def configure_all(cluster, text):
     for name in cluster.nodes:
         with open(cluster.config(name) / "postgresql.conf", "a") as file:
@@ -105,3 +116,108 @@ def test_a_rebuild_on_request_replaces_a_table_that_the_replica_has_lost(make):
     cluster.wait_up(ROLE, "beta", seen_by="beta", timeout=PATIENCE)
     assert cluster.count("beta") == 100 and cluster.ledger.violations(ADDRESS) == []
     assert len(cluster.kept("beta")) == 1  # what it had before the seed
+
+
+def wait_told(cluster, words, *command):
+    def told():
+        return " ".join(" ".join(cluster.command("w1", *command)[1:]).split())
+
+    cluster.wait_for(lambda: words in told(), lambda: f"'{words}' in: {told()}", PATIENCE)
+
+
+def test_failing_archiving_degrades_the_cluster(make):
+    cluster = make(PostgresCluster).boot()
+    configure_all(cluster, "archive_mode = on\narchive_command = 'test ! -e /run/archive-is-full'")
+    cluster.seed().inside("alpha", ["touch", "/run/archive-is-full"])
+    cluster.commit(100)
+    cluster.sql("SELECT pg_switch_wal()")
+    cluster.wait_for(
+        lambda: "archiving fails" in " ".join(cluster.status("w1").json["risks"]),
+        "the witness reports it",
+        PATIENCE,
+    )
+
+
+def test_status_and_move_name_a_logical_slot_that_would_be_lost(make):
+    cluster = make(PostgresCluster).boot()
+    configure_all(cluster, "wal_level = logical")
+    cluster.seed().sql("SELECT pg_create_logical_replication_slot('cdc', 'pgoutput')")
+    wait_told(cluster, "loses the slot cdc", "status", ROLE)
+    wait_told(cluster, "loses the slot cdc", "move", ROLE, "beta", "--dry-run")
+
+
+def stop_replay(cluster):
+    """Returns the id of the process on beta that has to be continued."""
+    (pid,) = cluster.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'", "beta")
+    cluster.inside("beta", ["sh", "-c", f"kill -STOP {pid}"])
+    return pid
+
+
+def test_a_move_does_not_stop_the_primary_while_its_target_has_much_to_replay(make):
+    cluster = make(PostgresCluster).boot().seed()
+    started = on_all(cluster, "SELECT pg_postmaster_start_time()")
+    pid = stop_replay(cluster)
+    cluster.sql("SELECT pg_logical_emit_message(true, 'a', repeat('b', 184 << 20))")
+    wait_told(cluster, "MB of WAL to replay", "status", ROLE)
+    code, _, refusal = cluster.command("w1", "move", ROLE, "beta")
+    assert code != 0 and "MB of WAL to replay" in refusal
+    cluster.commit(100)
+    assert on_all(cluster, "SELECT pg_postmaster_start_time()") == started
+    cluster.inside("beta", ["sh", "-c", f"kill -CONT {pid}"])
+    assert cluster.wait_in_sync() == "alpha"
+
+
+def test_a_promotion_outlasts_the_start_timeout_while_its_replay_advances(make):
+    cluster = make(PostgresCluster, keys={"start_timeout": "5s"}).boot().seed()
+    started = cluster.sql("SELECT pg_postmaster_start_time()", "beta")
+    pid = stop_replay(cluster)
+    cluster.commit(1_000_000)
+    cluster.power_off("alpha")
+    cluster.wait_for((cluster.data("beta") / "promote").exists, "the promotion", PATIENCE)
+    step = f"""io=$(cat /proc/{pid}/io); kill -CONT {pid}
+        while test "$(cat /proc/{pid}/io)" = "$io"; do :; done; kill -STOP {pid}"""
+    for _ in range(8):
+        cluster.inside("beta", ["sh", "-ec", step])
+        assert cluster.holds_for(1, lambda: "db fails on this node" not in cluster.log("beta"))
+    cluster.inside("beta", ["sh", "-c", f"kill -CONT {pid}"])
+    cluster.wait_up(ROLE, "beta", seen_by="beta", timeout=PATIENCE)
+    assert cluster.sql("SELECT pg_postmaster_start_time()") == started
+    assert cluster.count() == 1_000_000
+
+
+def resident_driver(cluster, name):
+    """The id of its process, or an empty text."""
+    return cluster.members[name].host.run(["pgrep", "-f", "/postgresql serve$"])[1].strip()
+
+
+def test_a_node_at_rest_starts_no_process(make):
+    cluster = make(PostgresCluster, keys={"status_interval": "250ms"}).boot()
+    configure_all(cluster, "autovacuum = off")
+    cluster.seed()
+
+    def newest_pids():
+        return [int(cluster.inside(name, ["sh", "-c", "echo $$"])) for name in cluster.nodes]
+
+    def is_at_rest():
+        """Each look at the ids uses one itself."""
+        before = newest_pids()
+        cluster.pass_time(5)
+        return newest_pids() == [pid + 1 for pid in before]
+
+    cluster.wait_for(is_at_rest, "five seconds without a new process", PATIENCE)
+
+
+@pytest.mark.parametrize("signal", ["KILL", "STOP"])
+def test_the_resident_driver_of_the_primary_is_replaced_without_a_failover(make, signal):
+    cluster = make(PostgresCluster).boot().seed()
+    started = on_all(cluster, "SELECT pg_postmaster_start_time()")
+    old = cluster.wait_for(lambda: resident_driver(cluster, "alpha"), "the resident driver")
+    cluster.inside("alpha", ["sh", "-c", f"kill -{signal} {old}"])
+    cluster.wait_for(
+        lambda: (new := resident_driver(cluster, "alpha")) and old not in new.split(),
+        "it is replaced",
+        PATIENCE,
+    )
+    assert cluster.wait_in_sync() == "alpha"
+    assert on_all(cluster, "SELECT pg_postmaster_start_time()") == started
+    cluster.must("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)
