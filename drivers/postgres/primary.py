@@ -222,6 +222,7 @@ def promote(server: "Server") -> None:
             driver.variable("DATA_ID"),
         ):
             raise Failure("the data has changed since its last status")
+        replica.check_tablespaces(server)
         if archive.can_continue(server, position):
             start_as_primary(server, position)
             return

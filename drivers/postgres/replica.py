@@ -19,19 +19,46 @@ if TYPE_CHECKING:
 REPLAY, CONNECT = 2, 1
 
 
+def tablespace_records(server: "Server") -> str:
+    """The creations and removals of tablespaces since the last checkpoint, as text."""
+    start = max([wal.checkpoint(server)[1], *timelines.ends(server).values()])
+    where = ["-p", server.file("pg_wal"), "-t", str(timelines.newest(server)), "-s", wal.lsn(start)]
+    return server.run("pg_waldump", "--rmgr=Tablespace", *where)[1]
+
+
 def make_new_tablespaces(server: "Server") -> None:
     """A replica shuts itself down at a CREATE TABLESPACE whose directory it lacks."""
     if server.control()[1] != IN_ARCHIVE_RECOVERY or server.has("postmaster.pid"):
         return
-    start = max([wal.checkpoint(server)[1], *timelines.ends(server).values()])
-    where = ["-p", server.file("pg_wal"), "-t", str(timelines.newest(server)), "-s", wal.lsn(start)]
-    for line in server.run("pg_waldump", "--rmgr=Tablespace", *where)[1].splitlines():
+    for line in tablespace_records(server).splitlines():
         if location := line.partition("desc: CREATE ")[2].partition('"')[2].rpartition('"')[0]:
             os.makedirs(location, 0o700, exist_ok=True)
 
 
+def is_vacant(link: str) -> bool:
+    """Whether a tablespace lacks the directory that even one without tables has."""
+    try:
+        return not any(os.path.basename(path).startswith("PG_") for path in layout.entries(link))
+    except PermissionError:  # the driver's sandbox may hide what the server sees
+        return False
+
+
+def check_tablespaces(server: "Server") -> None:
+    """PostgreSQL starts without the files of a tablespace. A replica then makes new ones, which
+    have only the pages that change. A tablespace that the replay creates or drops may be empty."""
+    for link in filter(os.path.islink, layout.entries(server.file("pg_tblspc"))):
+        if not is_vacant(link):
+            continue
+        lines = tablespace_records(server).splitlines()
+        if not any(
+            line.partition("desc: ")[2].split()[1:2] == [os.path.basename(link)] for line in lines
+        ):
+            raise Failure(f"tablespace {os.readlink(link)} is empty: mount its disk, or rebuild")
+
+
 def prepare(server: "Server") -> None:
     """Of a stopped server."""
+    check_tablespaces(server)
     make_new_tablespaces(server)
     server.remove_locks()
     server.keep_replica()

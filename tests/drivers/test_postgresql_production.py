@@ -273,3 +273,25 @@ def test_a_copy_is_not_deleted_for_a_rebuild_that_is_sure_to_fail(alpha, beta):
     alpha.shell(f"install -m 600 /etc/passwd {alpha.data}/notes")
     assert beta.attempt("rebuild", PRIMARY="alpha", REASON="command") != 0
     assert "notes" in beta.output and beta.status()["state"] == "stopped"
+
+
+@both_ends
+def test_a_copy_does_not_start_without_the_disk_of_a_tablespace(alpha, beta):
+    for each in alpha, beta:
+        each.shell("install -d -o postgres /mnt/space")
+    alpha.sql(
+        "SET synchronous_commit = remote_apply",
+        "CREATE TABLESPACE space LOCATION '/mnt/space'",
+        "ALTER TABLE t SET TABLESPACE space",
+    )
+    beta.crash()
+    beta.shell("rm -r /mnt/space/*")  # a power cut may do that before the next checkpoint
+    restart_replica(beta, alpha)
+    position = alpha.run("demote")["position"]
+    beta.run("stop")
+    for each, verb in (alpha, "promote"), (beta, "start"):
+        mount(each, "/mnt/space")
+        assert each.attempt(verb, POSITION=position) != 0 and "mount its disk" in each.output
+        each.shell("umount /mnt/space")
+        each.run(verb, POSITION=position)
+        assert each.rows() == "1"
