@@ -230,6 +230,8 @@ def base_backup(server: "Server", primary: upstream.Primary, lock: int, *options
 def wal_options(server: "Server") -> list[str]:
     """The new WAL goes beside the old. The place is noted, because the link may be deleted."""
     note, link = server.beside("wal-parent"), server.file("pg_wal")
+    if storage.is_mount_point(place := os.path.realpath(link)):
+        raise Failure(f"{place} is a mount point: make pg_wal a link to a directory below one")
     if os.path.islink(link):
         driver.write(note, os.path.dirname(os.path.realpath(link)))
     elif os.path.isdir(link):

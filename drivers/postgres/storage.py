@@ -37,10 +37,14 @@ def unused(stem: str) -> str:
     return next(name + "+" * n for n in range(100) if not os.path.lexists(name + "+" * n))
 
 
-def can_rename(path: str) -> bool:
+def is_mount_point(path: str) -> bool:
     """os.path.ismount misses a bind mount within one file system."""
     mounts = (line.split()[4] for line in driver.read("/proc/self/mountinfo", "").splitlines())
-    return path.replace(" ", "\\040") not in mounts and os.access(os.path.dirname(path), os.W_OK)
+    return path.replace(" ", "\\040") in mounts
+
+
+def can_rename(path: str) -> bool:
+    return not is_mount_point(path) and os.access(os.path.dirname(path), os.W_OK)
 
 
 def tablespaces(data: str) -> dict[str, str]:

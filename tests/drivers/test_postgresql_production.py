@@ -295,3 +295,17 @@ def test_a_copy_does_not_start_without_the_disk_of_a_tablespace(alpha, beta):
         each.shell("umount /mnt/space")
         each.run(verb, POSITION=position)
         assert each.rows() == "1"
+
+
+@only_debian
+@pytest.mark.parametrize("is_link", [False, True])
+def test_a_new_copy_does_not_leave_the_disk_of_the_wal(alpha, beta, is_link):
+    beta.run("stop")
+    place = "/var/lib/postgresql/wal" if is_link else f"{beta.data}/pg_wal"
+    beta.shell(f"mv {beta.data}/pg_wal /mnt/wal")
+    mount(beta, place)
+    beta.shell(
+        f"mv /mnt/wal/* {place}; test -e {beta.data}/pg_wal || ln -s {place} {beta.data}/pg_wal"
+    )
+    assert beta.attempt("rebuild", PRIMARY="alpha", REASON="command") != 0
+    assert "is a mount point" in beta.output and beta.status()["state"] == "stopped"
