@@ -82,6 +82,18 @@ def retain(server: "Server", position: int = 0) -> bool:
     return True
 
 
+def note_timeline(server: "Server") -> None:
+    """The note is outside the data, because it is for a restore that replaces the data."""
+    if tags := timelines.read_tags(server):
+        driver.write(server.beside(layout.LAST_TIMELINE), f"{server.control()[0]} {max(tags)}\n")
+
+
+def forget_timeline(server: "Server") -> None:
+    """Before a promotion. It needs no fsync, because an old note only refuses a restore."""
+    if os.path.exists(note := server.beside(layout.LAST_TIMELINE)):
+        os.unlink(note)
+
+
 # --- on a replica
 
 
@@ -107,6 +119,7 @@ def tend_replica(server: "Server", published: "str | None") -> "str | None":
     why a promotion would leave a gap, if it would."""
     if not retain(server):
         return None
+    note_timeline(server)
     replayed, size = map(int, server.sql.row(f"SELECT pg_last_wal_replay_lsn() - '0/0', {SIZE}"))
     own = replayed - replayed % size, timelines.newest(server)
     if published is not None:
@@ -272,6 +285,7 @@ def tend_primary(server: "Server") -> "str | None":
     if server.sql.value("SHOW archive_mode") == "off":
         retain(server)
         return None
+    note_timeline(server)
     flushed, size = map(int, server.sql.row(f"SELECT pg_current_wal_flush_lsn() - '0/0', {SIZE}"))
     ready = waiting(os.listdir(server.file(STATUS)))
     horizon = horizon_of(ready, flushed, timelines.newest(server), size)

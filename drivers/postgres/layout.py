@@ -45,6 +45,7 @@ MUST_KEEP = "keep\n"
 CONFIGURED = "configured"  # the node has run the role's data with its own configuration
 REBUILDING = "rebuilding"  # it has the port and the version, which emptied data no longer tells
 UNARCHIVED = "unarchived"  # the last segment that a stopped primary could not archive
+LAST_TIMELINE = "last-timeline"  # the system identifier, and the role's timeline as last seen
 NEW_SLOT = "new-slot"  # it has the time at which the primary last published a new failover slot
 POOL_PAUSED = "pool-paused"
 UNREADABLE = "unreadable"  # the file of the primary at which the last copy has failed

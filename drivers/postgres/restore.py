@@ -42,14 +42,28 @@ def restore_command(server: "Server") -> str:
     return command
 
 
+def archive_has(server: "Server", name: str) -> bool:
+    attempt = fetch.Fetch(server, name, "probe")
+    until(attempt.has_ended)
+    return bool(attempt.finish())
+
+
+def check_timeline(server: "Server") -> None:
+    """The latest timeline in the archive may be that of a trial restore."""
+    system, _, last = driver.read(server.beside(layout.LAST_TIMELINE), "").strip().partition(" ")
+    if system == str(server.control()[0]) and archive_has(server, f"{int(last) + 1:08X}.history"):
+        raise Failure(
+            f"this node last saw timeline {last}, but the archive has a later one, perhaps of a "
+            "trial restore: set recovery_target_timeline to a number"
+        )
+
+
 def check_archive(server: "Server") -> None:
     """A restore without a target would silently end where the archive does."""
     note = server.beside(layout.UNARCHIVED)
     if not (name := driver.read(note)) or server.recovery_target() or server.has("pg_wal/" + name):
         return
-    attempt = fetch.Fetch(server, name, "probe")
-    until(attempt.has_ended)
-    if not attempt.finish():
+    if not archive_has(server, name):
         raise Failure(
             f"the archive lacks {name}: archive it from the old data, with the segments before it, "
             f"or give their commits up by removing {note}"
@@ -78,6 +92,8 @@ def recover_to_target(server: "Server") -> None:
         "update_process_title": "on",
         **server.recovery_target(),
     }
+    if more["recovery_target_timeline"] == "latest":
+        check_timeline(server)
     driver.write(server.file(layout.RESTORING), "")
     for name in (layout.ID, layout.SIGNAL, layout.TAGS, layout.ARCHIVED, layout.ARCHIVE_GAP):
         driver.remove(server.file(name))

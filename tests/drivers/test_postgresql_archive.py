@@ -296,3 +296,19 @@ def test_a_copy_from_a_backup_has_the_present_settings_and_keeps_its_wal_disk(al
     )
     assert (beta.sql("SHOW work_mem"), beta.sql("SHOW temp_buffers")) == ("7MB", "9MB")
     assert beta.path("pg_wal").is_symlink()
+
+
+@both_ends
+def test_a_restore_does_not_silently_follow_the_timeline_of_a_trial_restore(alpha):
+    archive_all(alpha)
+    restored_rows(alpha, "")
+    alpha.insert(2)
+    archive_all(alpha)
+    alpha.run("stop")
+    alpha.as_postgres(f"rm -r {alpha.data}; cp -a {BACKUP} {alpha.data}")
+    assert alpha.attempt("create") != 0 and "trial restore" in alpha.output
+    timeline = alpha.output.partition("last saw timeline ")[2].partition(",")[0]
+    alpha.configure(f"recovery_target_timeline = {timeline}")
+    alpha.run("create")
+    bring_up(alpha)
+    assert alpha.rows() == "1 2"
