@@ -58,6 +58,8 @@ REQUIRED = {
     "hot_standby": "on",
     # With this, the server would follow any newer timeline in the archive, and wait for it.
     "restore_command": "",
+    # With this, a replica would delete the WAL that backups need from the archive.
+    "archive_cleanup_command": "",
     "recovery_min_apply_delay": "0",
     "wal_retrieve_retry_interval": "1s",
     "wal_receiver_status_interval": "1s",

@@ -312,3 +312,15 @@ def test_a_restore_does_not_silently_follow_the_timeline_of_a_trial_restore(alph
     alpha.run("create")
     bring_up(alpha)
     assert alpha.rows() == "1 2"
+
+
+@only_debian
+def test_a_replica_deletes_nothing_from_the_archive(alpha, beta):
+    """The setting is left over from a standby, and has no effect on a primary."""
+    beta.configure(f"archive_cleanup_command = '{beta.bin}/pg_archivecleanup {ARCHIVE} %r'")
+    churn(alpha)
+    alpha.sql("SET synchronous_commit = remote_apply", "INSERT INTO t VALUES (2)")
+    archive_all(alpha)
+    archived = set(alpha.path(ARCHIVE).iterdir())
+    beta.sql("CHECKPOINT")
+    assert archived <= set(alpha.path(ARCHIVE).iterdir())
