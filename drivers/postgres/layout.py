@@ -48,6 +48,7 @@ UNARCHIVED = "unarchived"  # the last segment that a stopped primary could not a
 LAST_TIMELINE = "last-timeline"  # the system identifier, and the role's timeline as last seen
 NEW_SLOT = "new-slot"  # it has the time at which the primary last published a new failover slot
 POOL_PAUSED = "pool-paused"
+FORMER_POOLS = "former-pools"  # param.pgbouncer before a restart, which a reload may have caused
 UNREADABLE = "unreadable"  # the file of the primary at which the last copy has failed
 
 #: Also given on the command line, where ALTER SYSTEM cannot override them.

@@ -23,9 +23,9 @@ REACH, ANSWER, DRAIN = 0.25, 1, 3
 DEFAULT_PORT = "6432"
 
 
-def pools() -> "Iterator[tuple[str, str, str]]":
+def pools(text: str) -> "Iterator[tuple[str, str, str]]":
     """The host, the port and the quoted database of each word HOST[:PORT]/DATABASE."""
-    for word in param("pgbouncer", "").replace(",", " ").split():
+    for word in text.replace(",", " ").split():
         place, _, database = word.rpartition("/")
         host, colon, port = place.rpartition(":")
         if not colon or not port.isdigit():
@@ -43,12 +43,18 @@ def connect(host: str, port: str) -> "Connection":
     return Connection("PgBouncer", ANSWER, REACH, **place)
 
 
-def pause() -> None:
+def pause(server: "Server") -> None:
     """All poolers drain at the same time."""
     from postgres.server import until
 
-    consoles = []
-    for host, port, database in pools():
+    consoles, text = [], param("pgbouncer", "")
+    if text and driver.variable("REASON") in ("reload", "restart"):
+        try:
+            driver.write(server.beside(layout.FORMER_POOLS), text)
+        except OSError as error:
+            driver.say(f"cannot pause the pool: {error}")
+            return
+    for host, port, database in pools(text):
         try:
             console = connect(host, port)
             console.submit("PAUSE " + database)
@@ -59,20 +65,37 @@ def pause() -> None:
         driver.say("transactions are still running in the pool: they will fail")
 
 
+def resume_pool(host: str, port: str, database: str) -> "str | None":
+    """Returns a problem."""
+    try:
+        connect(host, port).query("RESUME " + database)
+    except Failure as failure:
+        if "is not paused" not in str(failure):
+            return f"the pool may be paused: {failure}"
+    return None
+
+
+def resume_former(server: "Server") -> None:
+    """For the pools that a reload has paused and then removed from the parameter. There is only
+    one attempt, because such a pooler may be gone for good."""
+    if text := driver.read(note := server.beside(layout.FORMER_POOLS)):
+        for pool in set(pools(text)) - set(pools(param("pgbouncer", ""))):
+            if problem := resume_pool(*pool):
+                driver.say(problem)
+        driver.remove(note)
+
+
 def resume(server: "Server", is_new_primary: bool = False) -> "str | None":
     """A new primary resumes all pools, and tries again with each status until that has worked.
     Later it leaves them alone, because an administrator may have paused one. Returns a problem."""
     mark, problem = server.beside(layout.POOL_PAUSED), None
+    resume_former(server)
     if is_new_primary and param("pgbouncer"):
         os.close(os.open(mark, os.O_CREAT, 0o600))
     if not os.path.exists(mark):
         return None
-    for host, port, database in pools():
-        try:
-            connect(host, port).query("RESUME " + database)
-        except Failure as failure:
-            if "is not paused" not in str(failure):
-                problem = f"the pool may be paused: {failure}"
+    for pool in pools(param("pgbouncer", "")):
+        problem = resume_pool(*pool) or problem
     if not problem:
         os.unlink(mark)
     return problem

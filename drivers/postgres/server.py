@@ -529,7 +529,7 @@ class Server(layout.Layout):
             if is_forced:
                 driver.remove(mark)
             elif was_promoted and self.postmaster():
-                pooler.pause()
+                pooler.pause(self)
         finally:
             # The daemon ends a planned shutdown after stop_timeout.
             is_planned = driver.variable("REASON") in PLANNED and not self.is_handing_over()

@@ -95,6 +95,8 @@ class Upkeep:
     def of_replica(self, facts: "Facts") -> "Findings":
         server = self.server
         is_streaming = facts.get("follows") and server.sql.holds(layout.IS_STREAMING)
+        if is_streaming:
+            pooler.resume_former(server)  # the role may have left this node during a reload
         horizon = self.ask_primary(str(facts["follows"])) if is_streaming else None
         own, primary = drift.describe(server), drift.of_primary(server)
         lag = int(str(facts["position"])) - int(str(facts["durable"]))

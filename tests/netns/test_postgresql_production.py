@@ -80,3 +80,13 @@ def test_a_move_does_not_lose_a_slot_that_was_made_a_moment_before(make):
     code, _, refusal = cluster.command("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)
     assert code == 0 or "the slot cdc is not synchronized" in refusal
     assert cluster.sql("SELECT slot_name FROM pg_replication_slots WHERE failover") == ["cdc"]
+
+
+def test_a_reload_that_removes_the_pool_does_not_leave_it_paused(cluster):
+    del cluster.resource["param.pgbouncer"]
+    cluster.write_configuration()
+    started = cluster.sql("SELECT pg_postmaster_start_time()")
+    for name in cluster.members:
+        cluster.must(name, "reload", timeout=PATIENCE)
+    cluster.wait_in_sync()
+    assert cluster.ledger.sql(POOLER, "SELECT pg_postmaster_start_time()") != started
