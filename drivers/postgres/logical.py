@@ -47,6 +47,18 @@ def staying(server: "Server", condition: str = "true") -> list[str]:
     return names(server, f"{is_local} AND slot_name !~ '^{slots.PREFIX}' AND {condition}")
 
 
+def hasty_subscription(server: "Server") -> "str | None":
+    """By default a subscriber confirms rows before a replica has them, and its publisher never
+    sends them again. Returns a warning."""
+    name = server.sql.value("""
+        SELECT subname FROM pg_subscription
+        WHERE subenabled AND lower(subsynccommit) NOT IN ('on', 'true', 'yes', '1', 'remote_apply')
+        ORDER BY 1""")
+    return (
+        name and f"a takeover can lose rows of the subscription {name}: set its synchronous_commit"
+    )
+
+
 def synchronize(server: "Server", wanted: "Collection[str]") -> None:
     condition = " AND ".join(f"current_setting('{name}') = 'on'" for name in SYNCHRONIZE)
     if wanted and is_supported(server) and not server.sql.holds(condition):

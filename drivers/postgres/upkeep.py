@@ -73,7 +73,12 @@ class Upkeep:
         drift.publish(server, own)
         server.cache.get(configuration.publish)
         logical.synchronize(server, own["slot"])
-        return problems, [self.cost_of_a_move(), server.cache.get(drift.pending_restart)]
+        warnings = [
+            logical.hasty_subscription(server),
+            self.cost_of_a_move(),
+            server.cache.get(drift.pending_restart),
+        ]
+        return problems, warnings
 
     def ask_primary(self, node: str) -> "str | None":
         """Stores the primary's description, and returns its horizon. None: it does not answer."""

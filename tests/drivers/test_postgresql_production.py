@@ -309,3 +309,26 @@ def test_a_new_copy_does_not_leave_the_disk_of_the_wal(alpha, beta, is_link):
     )
     assert beta.attempt("rebuild", PRIMARY="alpha", REASON="command") != 0
     assert "is a mount point" in beta.output and beta.status()["state"] == "stopped"
+
+
+@only_debian
+def test_a_subscription_is_reported_until_a_takeover_loses_none_of_its_rows(host, alpha, beta):
+    publisher = host("Gamma-3")
+    publisher.shell(f"mv /var/lib/postgresql/fresh {publisher.data}")
+    publisher.configure("wal_level = logical\nlisten_addresses = '*'\nwal_sender_timeout = 5s")
+    publisher.as_postgres(f"echo {RULE} >>{publisher.config}/pg_hba.conf")
+    publisher.start_by_hand()
+    publisher.sql("CREATE TABLE t (n int)", "CREATE PUBLICATION p FOR TABLE t")
+    alpha.sql(
+        f"CREATE SUBSCRIPTION s CONNECTION 'host={ADDRESSES['Gamma-3']}' PUBLICATION p "
+        "WITH (copy_data = false)"
+    )
+    assert "can lose rows of the subscription s" in alpha.status().get("detail", "")
+    alpha.sql("ALTER SUBSCRIPTION s SET (synchronous_commit = on)")
+    assert "detail" not in alpha.status()
+    beta.run("follow")
+    publisher.insert(2)
+    until(lambda: alpha.sql("SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'"))
+    alpha.crash()
+    beta.run("promote")
+    until(lambda: beta.rows() == "1 2")
