@@ -30,7 +30,10 @@ COMPARED = (
 
 
 def commit_level_in_force(server: "Server") -> str:
-    """The driver's own session has another."""
+    """The driver's own session may have another, as by a setting of its role or its database."""
+    if server.was_started_by_driver():
+        options = driver.read(server.file("postmaster.opts"), "")
+        return options.rpartition('"--synchronous_commit=')[2].partition('"')[0]
     return server.sql.value("SELECT reset_val FROM pg_settings WHERE name = 'synchronous_commit'")
 
 

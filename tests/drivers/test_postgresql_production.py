@@ -332,3 +332,12 @@ def test_a_subscription_is_reported_until_a_takeover_loses_none_of_its_rows(host
     alpha.crash()
     beta.run("promote")
     until(lambda: beta.rows() == "1 2")
+
+
+@only_debian
+def test_the_commit_level_of_a_database_is_no_pending_restart(alpha, beta):
+    alpha.sql(
+        "SET synchronous_commit = remote_apply",
+        "ALTER DATABASE postgres SET synchronous_commit = local",
+    )
+    assert not problem(alpha, beta) and "detail" not in alpha.status()
