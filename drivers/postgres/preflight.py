@@ -51,6 +51,31 @@ def missing_tls_file(server: "Server") -> "str | None":
     return None
 
 
+def open_key(server: "Server") -> "str | None":
+    """A reload keeps the earlier key if others may read the new one."""
+    settings = server.settings()
+    path = os.path.join(server.data, settings.get("ssl_key_file", "server.key"))
+    if not tls.is_on(settings.get("ssl", "")) or not os.path.exists(path):
+        return None
+    found = os.stat(path)
+    is_open = found.st_mode & (0o077 if found.st_uid == os.getuid() else 0o037)
+    return "the mode of ssl_key_file would prevent the next start" if is_open else None
+
+
+def unfit_for_slots(server: "Server") -> "str | None":
+    settings = server.settings()
+    level, limit = settings.get("wal_level", "").lower(), settings.get("max_replication_slots", "")
+    count, name = server.sql.row("""
+        SELECT count(*), min(slot_name::text) FILTER (WHERE slot_type = 'logical')
+        FROM pg_replication_slots WHERE NOT temporary""")
+    if level == "minimal":
+        return "wal_level = minimal would prevent the next start"
+    if name and level != "logical":
+        return f"the slot {name} needs wal_level = logical for the next start"
+    is_exceeded = limit.isdigit() and int(count) > int(limit)
+    return "there are more slots than max_replication_slots" if is_exceeded else None
+
+
 def too_many_prepared(server: "Server") -> "str | None":
     limit = server.settings().get("max_prepared_transactions", "0")
     count = int(server.sql.value("SELECT count(*) FROM pg_prepared_xact()"))
@@ -60,5 +85,13 @@ def too_many_prepared(server: "Server") -> "str | None":
 
 def obstacle(server: "Server") -> "str | None":
     """The first one, or None."""
-    checks = bad_rule, bad_value, missing_library, missing_tls_file, too_many_prepared
+    checks = (
+        bad_rule,
+        bad_value,
+        missing_library,
+        missing_tls_file,
+        open_key,
+        unfit_for_slots,
+        too_many_prepared,
+    )
     return next(filter(None, (check(server) for check in checks)), None)

@@ -341,3 +341,23 @@ def test_the_commit_level_of_a_database_is_no_pending_restart(alpha, beta):
         "ALTER DATABASE postgres SET synchronous_commit = local",
     )
     assert not problem(alpha, beta) and "detail" not in alpha.status()
+
+
+@both_ends
+def test_a_reload_refuses_settings_that_do_not_suit_the_slots_or_a_key_that_is_open(alpha):
+    alpha.configure("wal_level = logical")
+    restart(alpha)
+    alpha.sql("SELECT pg_create_logical_replication_slot('cdc', 'pgoutput')")
+    alpha.as_postgres("install -m 644 /dev/null /var/lib/postgresql/key")
+    file = alpha.path(f"{alpha.config}/postgresql.conf")
+    for lines, cause in (
+        ("wal_level = replica", "slot cdc needs"),
+        ("wal_level = minimal", "minimal"),
+        ("max_replication_slots = 1", "max_replication_slots"),
+        ("ssl = on\nssl_key_file = '/var/lib/postgresql/key'", "mode of ssl_key_file"),
+    ):
+        file.write_text(f"{(original := file.read_text())}{lines}\n")
+        assert alpha.attempt("reload") != 0 and cause in alpha.output
+        assert alpha.status()["ready"] == "no"
+        file.write_text(original)
+    alpha.run("reload")
