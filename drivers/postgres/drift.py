@@ -7,8 +7,9 @@ A description has a line for each fact, with three fields: a kind, a name and a 
 import time
 
 import driver
+from driver import Failure
 from postgres import access, layout, logical
-from postgres.server import AT_LEAST, Progress
+from postgres.server import AT_LEAST, Progress, literal
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -18,6 +19,9 @@ if TYPE_CHECKING:
 
     Description = dict[str, dict[str, str]]
 
+KINDS = "server", "setting", "filed", "rule", "mapping", "slot"
+#: Commands that let archive_mode be on before there is an archive.
+PLACEHOLDERS = ":", "cd .", "exit 0", "true", "/bin/true", "/usr/bin/true"
 #: Within so many seconds a replica has compared itself with a new description; see upkeep.py.
 NEWS = 8
 #: A replica may have more of these than its primary.
@@ -52,12 +56,17 @@ def describe_settings(server: "Server") -> "Description":
         FROM pg_hba_file_rules WHERE user_name <> '{{{layout.ROLE}}}'
             AND (database, user_name, auth_method) <> ('{{postgres}}', ARRAY[user::text], 'peer')
         """)
-    archives = filed.get("archive_command") or filed.get("archive_library")
+    mappings = server.sql.query("""
+        SELECT concat_ws(' ', map_name, sys_name, pg_username), line_number
+        FROM pg_ident_file_mappings WHERE error IS NULL""")
+    command = filed.get("archive_command", "").strip()
+    archives = command and command not in PLACEHOLDERS or filed.get("archive_library")
     return {
         "server": {"version": version, "archives": "yes" if archives else "no"},
         "setting": settings,
         "filed": {name: filed[name] for name in settings if name in filed},
         "rule": {rule: line for rule, line, address in rules if address not in access.addresses()},
+        "mapping": {mapping: line for mapping, line in mappings},
     }
 
 
@@ -87,7 +96,7 @@ def await_news_of_slots(server: "Server") -> None:
 
 def of_primary(server: "Server") -> "Description":
     """As this copy last heard it."""
-    description: Description = {kind: {} for kind in ("server", "setting", "filed", "rule", "slot")}
+    description: Description = {kind: {} for kind in KINDS}
     for line in driver.read(server.file(layout.DESCRIPTION), "").splitlines():
         kind, _, fact = line.partition("\t")
         name, _, value = fact.rpartition("\t")
@@ -105,6 +114,9 @@ def differences(own: "Description", primary: "Description") -> "Iterator[str]":
     for rule, line in primary["rule"].items():
         if rule not in own["rule"]:
             yield f"pg_hba.conf lacks the rule in line {line} of the primary's"
+    for mapping, line in primary["mapping"].items():
+        if mapping not in own["mapping"]:
+            yield f"pg_ident.conf lacks the mapping in line {line} of the primary's"
     for name, value in own["setting"].items():
         theirs = primary["setting"].get(name, value)
         is_enough = int(value) >= int(theirs) if name in LIMITS else value == theirs
@@ -125,6 +137,20 @@ def surplus_rule(own: "Description", primary: "Description") -> "str | None":
         if lines and primary["rule"]
         else None
     )
+
+
+def missing_locale(server: "Server") -> "str | None":
+    """A replica replays a database whose locale its host lacks, but lets nobody connect to it."""
+    for (name,) in server.sql.query("""
+            SELECT DISTINCT unnest(ARRAY[datcollate, datctype]) FROM pg_database
+            WHERE datallowconn"""):
+        try:
+            server.sql.query(f"SELECT set_config('lc_time', {literal(name)}, true)")
+        except Failure as failure:
+            if "lc_time" not in str(failure):
+                raise
+            return f"it lacks the locale {name} of a database: install it, and restart the copy"
+    return None
 
 
 def pending_restart(server: "Server") -> "str | None":

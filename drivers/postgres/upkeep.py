@@ -108,6 +108,7 @@ class Upkeep:
         problems = [
             server.cache.get(preflight.obstacle),
             *drift.differences(own, primary),
+            server.cache.get(drift.missing_locale),
             server.cache.get(drift.pending_restart),
             archive.tend_replica(server, horizon),
             logical.tend_replica(server, primary["slot"]),

@@ -324,3 +324,11 @@ def test_a_replica_deletes_nothing_from_the_archive(alpha, beta):
     archived = set(alpha.path(ARCHIVE).iterdir())
     beta.sql("CHECKPOINT")
     assert archived <= set(alpha.path(ARCHIVE).iterdir())
+
+
+@only_debian
+def test_a_replica_whose_command_archives_nothing_is_unready(alpha, beta):
+    beta.configure("archive_command = '/bin/true'")
+    alpha.status()
+    facts = beta.status()
+    assert facts.get("ready") == "no" and "no archive_command" in facts["detail"]

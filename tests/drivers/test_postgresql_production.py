@@ -361,3 +361,23 @@ def test_a_reload_refuses_settings_that_do_not_suit_the_slots_or_a_key_that_is_o
         assert alpha.status()["ready"] == "no"
         file.write_text(original)
     alpha.run("reload")
+
+
+@only_debian
+def test_a_replica_without_the_locale_of_a_database_is_unready(alpha, beta):
+    alpha.shell("""
+        mkdir /mnt/locale; cp -a /usr/lib/locale/C.utf8 /mnt/locale/en_XX.utf8
+        mount --bind /mnt/locale /usr/lib/locale""")
+    alpha.sql(
+        "SET synchronous_commit = remote_apply",
+        "CREATE DATABASE app TEMPLATE template0 ENCODING 'UTF8' LOCALE 'en_XX.utf8'",
+    )
+    assert "lacks the locale en_XX.utf8" in problem(alpha, beta)
+
+
+@both_ends
+def test_a_replica_without_a_mapping_of_users_is_unready(alpha, beta):
+    alpha.as_postgres(f"echo web www-data app >>{alpha.config}/pg_ident.conf")
+    assert "pg_ident.conf lacks" in problem(alpha, beta)
+    beta.as_postgres(f"echo web www-data app >>{beta.config}/pg_ident.conf")
+    assert not problem(alpha, beta)
