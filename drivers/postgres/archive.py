@@ -114,11 +114,20 @@ def fetch_backlog(server: "Server", primary: "Primary") -> None:
     write_horizon(server, *horizon_of(ready, flushed, primary.timeline, primary.segment_size))
 
 
+def own_archiver_problem(server: "Server") -> "str | None":
+    """With archive_mode = always a replica archives too, and keeps all WAL while that fails."""
+    if server.sql.value("SHOW archive_mode") != "always":
+        return None
+    note_timeline(server)
+    ready = waiting(os.listdir(server.file(STATUS)))
+    return archiver_problem(server, ready) if ready else None
+
+
 def tend_replica(server: "Server", published: "str | None") -> "str | None":
     """`published` is the primary's file with its horizon, or None if it has not answered. Returns
     why a promotion would leave a gap, if it would."""
     if not retain(server):
-        return None
+        return own_archiver_problem(server)
     note_timeline(server)
     replayed, size = map(int, server.sql.row(f"SELECT pg_last_wal_replay_lsn() - '0/0', {SIZE}"))
     own = replayed - replayed % size, timelines.newest(server)
@@ -234,15 +243,21 @@ def archived_content(server: "Server", name: str) -> "bytes | None":
     return None if may_wait and not _pending[0].has_ended() else _pending.pop().finish()
 
 
-def skip_duplicate(server: "Server", name: str) -> bool:
-    """Marks the file as done if the archive has the same."""
-    content = archived_content(server, name) if fetch.command(server) else None
+def examine_failure(server: "Server", name: str) -> "str | None":
+    """Marks the file as done if the archive has the same. Otherwise returns the problem."""
+    problem = f"WAL archiving fails at {name}"
+    if not fetch.command(server):
+        return problem + "; if the archive has it, set restore_command"
+    content = archived_content(server, name)
     with open(server.file("pg_wal/" + name), "rb") as file:
-        if content is None or file.read() != content:
-            return False
+        own = file.read()
+    if content is None or not own.startswith(content):
+        return problem
+    if content != own:  # a move or a crash has ended the archive_command
+        return problem + ": remove the incomplete file from the archive"
     mark(server, name, "ready", "done")
     wake_archiver(server)
-    return True
+    return None
 
 
 def archiver_problem(server: "Server", ready: list[str]) -> "str | None":
@@ -251,9 +266,8 @@ def archiver_problem(server: "Server", ready: list[str]) -> "str | None":
             extract(epoch FROM greatest(last_archived_time, pg_postmaster_start_time()))
         FROM pg_stat_archiver""")
     try:
-        if failed in ready and not skip_duplicate(server, failed):
-            hint = "" if fetch.command(server) else "; if the archive has it, set restore_command"
-            return f"WAL archiving fails at {failed}{hint}"
+        if failed in ready and (problem := examine_failure(server, failed)):
+            return problem
         since = max(float(archived_at), os.stat(server.file(f"{STATUS}/{ready[0]}.ready")).st_ctime)
     except FileNotFoundError:  # it was archived just now
         return None

@@ -332,3 +332,26 @@ def test_a_replica_whose_command_archives_nothing_is_unready(alpha, beta):
     alpha.status()
     facts = beta.status()
     assert facts.get("ready") == "no" and "no archive_command" in facts["detail"]
+
+
+@only_debian
+def test_a_replica_that_archives_too_reports_a_failure_and_skips_duplicates(host):
+    alpha, beta = host("alpha"), host("beta")
+    alpha.as_postgres(f"mkdir {ARCHIVE}")
+    alpha.configure(SETTINGS + "archive_mode = always")
+    alpha.lead()
+    beta.join(alpha)
+    beta.configure("archive_command = false\nrestore_command = false")
+    churn(alpha, 2)
+    archive_all(alpha)
+    until(lambda: "archiving fails" in beta.status().get("detail", ""))
+    beta.configure(SETTINGS + "archive_mode = always")
+    until(lambda: beta.status() and not list(beta.path("pg_wal/archive_status").glob("*.ready")))
+
+
+@only_debian
+def test_an_incomplete_file_in_the_archive_is_named_as_the_cause(alpha):
+    name = alpha.sql("INSERT INTO t VALUES (2)", "SELECT pg_walfile_name(pg_current_wal_lsn())")
+    alpha.as_postgres(f"head -c 24 {alpha.data}/pg_wal/{name} >{ARCHIVE}/{name}")
+    alpha.sql("SELECT pg_switch_wal()")
+    assert f"{name}: remove the incomplete" in until(lambda: alpha.status().get("detail"))
