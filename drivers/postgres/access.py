@@ -35,16 +35,37 @@ def verifier(server: "Server") -> str:
     Iterations only slow down guessing, and each login during a move would wait for them. The
     daemon's own secret has 128 random bits and needs none. Any other gets the server's default.
     """
+    if not is_random_secret():
+        return server.sql.verifier(ROLE, driver.variable("SECRET"))
+    return quick_verifier(os.urandom(16))
+
+
+def is_random_secret() -> bool:
+    secret = driver.variable("SECRET")
+    return len(secret) == 32 and not secret.strip("0123456789abcdef")
+
+
+def quick_verifier(salt: bytes) -> str:
     from binascii import b2a_base64
 
-    secret = driver.variable("SECRET")
-    if len(secret) != 32 or secret.strip("0123456789abcdef"):
-        return server.sql.verifier(ROLE, secret)
-    salt = os.urandom(16)
-    salted = driver.hmac_sha256(secret.encode(), salt + b"\0\0\0\1")
+    salted = driver.hmac_sha256(driver.variable("SECRET").encode(), salt + b"\0\0\0\1")
     stored_key = driver.sha256(driver.hmac_sha256(salted, b"Client Key"))
     parts = salt, stored_key, driver.hmac_sha256(salted, b"Server Key")
     return "SCRAM-SHA-256$1:%s$%s:%s" % tuple(b2a_base64(part).decode().strip() for part in parts)
+
+
+def is_role_intact(server: "Server") -> bool:
+    """Whether a node could log in. Only the daemon's own secret can be compared cheaply."""
+    from binascii import a2b_base64
+
+    stored = server.sql.value(f"""
+        SELECT rolpassword FROM pg_authid WHERE rolname = '{ROLE}' AND rolcanlogin
+            AND rolreplication AND rolconnlimit < 0 AND coalesce(rolvaliduntil = 'infinity', true)
+        """)
+    if not stored or not is_random_secret():
+        return bool(stored)
+    salt = stored.partition("SCRAM-SHA-256$1:")[2].partition("$")[0]
+    return stored == quick_verifier(a2b_base64(salt))
 
 
 def has_present_secret(server: "Server") -> bool:

@@ -28,6 +28,7 @@ PRIVATELY = (
 )
 #: The least write that a commit waits for.
 TOUCH = f"COMMENT ON ROLE {ROLE} IS 'maintained by failoverd'"
+ROLE_EXISTS = f"to_regrole('{ROLE}') IS NOT NULL"
 NO_SLOT_IS_FREE = (
     "count(*) >= current_setting('max_replication_slots')::int FROM pg_replication_slots"
 )
@@ -66,18 +67,32 @@ def keep_slots(server: "Server", tag: str) -> None:
         slots.drop(server.sql, but=[stem + tag for stem in stems])
 
 
-def keep_role(server: "Server", verifier: "str | None") -> None:
-    """Each promotion sets the password: the secret may have changed while this was a replica."""
-    exists = server.sql.holds(f"to_regrole('{ROLE}') IS NOT NULL")
-    if exists and not server.is_promoting() and access.has_present_secret(server):
-        return
-    verifier = verifier or access.verifier(server)
-    server.sql.query(PRIVATELY)
-    server.sql.query(f"""
-        {"ALTER" if exists else "CREATE"} ROLE {ROLE} LOGIN REPLICATION PASSWORD '{verifier}';
+def define_role(sql: "Connection", exists: bool, verifier: str) -> None:
+    sql.query(PRIVATELY)
+    sql.query(f"""
+        {"ALTER" if exists else "CREATE"} ROLE {ROLE} LOGIN REPLICATION PASSWORD '{verifier}'
+            VALID UNTIL 'infinity' CONNECTION LIMIT -1;
         GRANT CONNECT ON DATABASE postgres TO {ROLE};
         GRANT EXECUTE ON FUNCTION {FUNCTIONS} TO {ROLE};
         GRANT pg_checkpoint TO {ROLE}""")
+
+
+def mend_role(server: "Server") -> None:
+    """A change of the role, as by the dump of another cluster, would show only when a replica
+    connects again. The transaction that has made it may still hold locks."""
+    if access.has_present_secret(server) and not access.is_role_intact(server):
+        sql = server.connect()
+        sql.query("SET lock_timeout = '100ms'")
+        define_role(sql, sql.holds(ROLE_EXISTS), access.verifier(server))
+        driver.say(f"the role {ROLE} was changed, and is now as it was")
+
+
+def keep_role(server: "Server", verifier: "str | None") -> None:
+    """Each promotion sets the password: the secret may have changed while this was a replica."""
+    exists = server.sql.holds(ROLE_EXISTS)
+    if exists and not server.is_promoting() and access.has_present_secret(server):
+        return
+    define_role(server.sql, exists, verifier or access.verifier(server))
     driver.write(server.file(layout.SECRET_DIGEST), access.secret_digest())
 
 

@@ -12,6 +12,7 @@ import driver
 from driver import Failure
 from postgres import archive, configuration, drift, layout, logical, pooler, preflight, unit
 from postgres import upstream
+from postgres.primary import mend_role
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -78,6 +79,7 @@ class Upkeep:
             self.cost_of_a_move(),
             server.cache.get(drift.pending_restart),
         ]
+        mend_role(server)
         return problems, warnings
 
     def ask_primary(self, node: str) -> "str | None":

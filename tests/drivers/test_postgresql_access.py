@@ -218,3 +218,21 @@ def test_a_replica_without_the_new_secret_does_not_accept_the_old_one(host):
     beta.run("promote", SECRET="new")
     until(lambda: admits("new") == {True}, "the primary to admit the new secret")
     assert admits("old") == {False}
+
+
+@pytest.mark.parametrize("version", [DEBIAN, "18"])
+def test_a_change_that_would_lock_the_replicas_out_is_undone(alpha, beta):
+    for each in alpha, beta:
+        each.variables["SECRET"] = "0123456789abcdef" * 2
+    alpha.run("wait-for")
+    for change in (
+        "ALTER ROLE {0} PASSWORD 'that of another cluster'",
+        "ALTER ROLE {0} VALID UNTIL '2001-01-01'",
+        "ALTER ROLE {0} NOLOGIN",
+        "DROP OWNED BY {0}; DROP ROLE {0}",
+    ):
+        beta.run("follow")
+        alpha.sql(change.format("failoverd_replication"))
+        alpha.status()
+        assert beta.follow(alpha)["follows"] == "alpha"
+    assert alpha.status()["state"] == "primary" and "was changed" not in alpha.output
