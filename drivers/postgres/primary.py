@@ -138,7 +138,8 @@ def as_primary(server: "Server", tag: str) -> dict[str, str]:
 
 
 def has_promoted(server: "Server") -> bool:
-    """A query that holds up the replay would do so for max_standby_streaming_delay."""
+    """A query that holds up the replay would do so for max_standby_streaming_delay. Without
+    track_activities, any session may be the one."""
     is_replica, is_held_up = server.sql.row("""
         SELECT pg_is_in_recovery(), EXISTS (
             SELECT FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup' AND (
@@ -148,7 +149,7 @@ def has_promoted(server: "Server") -> bool:
         server.sql.query("""
             SELECT pg_terminate_backend(pid) FROM pg_stat_get_activity(NULL)
             WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()
-                AND xact_start IS NOT NULL AND pg_is_in_recovery()""")
+                AND (xact_start IS NOT NULL OR state = 'disabled') AND pg_is_in_recovery()""")
     return is_replica == "f"
 
 

@@ -530,7 +530,9 @@ def test_a_promotion_that_is_killed_goes_on(alpha, beta):
 
 
 @both_ends
-def test_a_query_does_not_hold_up_the_promotion(alpha, beta):
+@pytest.mark.parametrize("tracking", ["on", "off"])
+def test_a_query_does_not_hold_up_the_promotion(alpha, beta, tracking):
+    beta.configure(f"track_activities = {tracking}")
     beta.sql(
         "ALTER SYSTEM SET max_standby_streaming_delay = -1",
         "ALTER SYSTEM SET max_standby_archive_delay = -1",
