@@ -47,6 +47,14 @@ def staying(server: "Server", condition: str = "true") -> list[str]:
     return names(server, f"{is_local} AND slot_name !~ '^{slots.PREFIX}' AND {condition}")
 
 
+def lost_slot(server: "Server") -> "str | None":
+    """The driver's limit for WAL may have caused that. Returns a warning."""
+    name = server.sql.value(f"""
+        SELECT slot_name FROM pg_replication_slots
+        WHERE wal_status = 'lost' AND slot_name !~ '^{slots.PREFIX}' ORDER BY 1""")
+    return name and f"the slot {name} is lost: drop it, and give its consumer a new copy"
+
+
 def hasty_subscription(server: "Server") -> "str | None":
     """By default a subscriber confirms rows before a replica has them, and its publisher never
     sends them again. Returns a warning."""

@@ -76,6 +76,7 @@ class Upkeep:
         logical.synchronize(server, own["slot"])
         warnings = [
             logical.hasty_subscription(server),
+            logical.lost_slot(server),
             self.cost_of_a_move(),
             server.cache.get(drift.pending_restart),
         ]

@@ -10,6 +10,7 @@ from test_postgresql import (  # noqa: F401 (fixtures and marks)
     REWOUND,
     V17,
     both_ends,
+    churn,
     diverge,
     make_hosts,
     make_primary,
@@ -381,3 +382,11 @@ def test_a_replica_without_a_mapping_of_users_is_unready(alpha, beta):
     assert "pg_ident.conf lacks" in problem(alpha, beta)
     beta.as_postgres(f"echo web www-data app >>{beta.config}/pg_ident.conf")
     assert not problem(alpha, beta)
+
+
+@both_ends
+def test_a_slot_that_has_exceeded_the_limit_is_reported(alpha):
+    alpha.run("wait-for", PARAM_slot_limit="2MB")
+    alpha.sql("SELECT pg_create_physical_replication_slot('barman', true)")
+    churn(alpha)
+    assert "the slot barman is lost" in alpha.status().get("detail", "")
