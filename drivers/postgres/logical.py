@@ -2,6 +2,7 @@
 """Lets logical slots follow the role, by the slot synchronization of PostgreSQL 17 and newer."""
 
 import driver
+from driver import Failure
 from postgres import layout, slots
 from postgres.server import signal
 
@@ -55,16 +56,33 @@ def lost_slot(server: "Server") -> "str | None":
     return name and f"the slot {name} is lost: drop it, and give its consumer a new copy"
 
 
-def hasty_subscription(server: "Server") -> "str | None":
+def protect_subscriptions(server: "Server") -> "str | None":
     """By default a subscriber confirms rows before a replica has them, and its publisher never
-    sends them again. Returns a warning."""
-    name = server.sql.value("""
-        SELECT subname FROM pg_subscription
-        WHERE subenabled AND lower(subsynccommit) NOT IN ('on', 'true', 'yes', '1', 'remote_apply')
-        ORDER BY 1""")
-    return (
-        name and f"a takeover can lose rows of the subscription {name}: set its synchronous_commit"
-    )
+    sends them again. The driver therefore replaces the default, `off`. Returns a warning if a
+    subscription has chosen another weak level, or cannot be changed."""
+    warning = None
+    for name, quoted, database, level in server.sql.query("""
+            SELECT subname, quote_ident(subname), datname, lower(subsynccommit)
+            FROM pg_subscription JOIN pg_database ON pg_database.oid = subdbid
+            WHERE lower(subsynccommit) NOT IN ('on', 'true', 'yes', '1', 'remote_apply')
+            ORDER BY 1 DESC"""):
+        try:
+            if level == "off":
+                sql = server.connect(dbname=database)
+                sql.query("SET synchronous_commit = local; SET lock_timeout = '100ms'")
+                sql.query(f"ALTER SUBSCRIPTION {quoted} SET (synchronous_commit = on)")
+                driver.say(f"the subscription {name} now has synchronous_commit = on")
+                continue
+        except Failure as failure:
+            driver.say(f"cannot change the subscription {name}: {failure}")
+        warning = f"a takeover can lose rows of the subscription {name}: set its synchronous_commit"
+    return warning
+
+
+def holds_consumers_back(server: "Server", filed: dict[str, str], awaited: list[str]) -> bool:
+    """Whether the settings `filed` still have what `primary_settings` has made of these slots."""
+    named = filed.get("synchronized_standby_slots", "").split(",")
+    return set(awaited) <= set(named) or not is_supported(server)
 
 
 def synchronize(server: "Server", wanted: "Collection[str]") -> None:

@@ -247,7 +247,8 @@ class Server(layout.Layout):
         try:
             return client.connect("the server", seconds, ANSWER, **place)
         except client.Denied:
-            if param("superuser") or not self.data_id() or not driver.variable("SECRET"):
+            is_usual_login = not param("superuser") and "dbname" not in keywords
+            if not is_usual_login or not self.data_id() or not driver.variable("SECRET"):
                 raise
         self.admit_driver(user)
         return client.connect("the server", seconds, ANSWER, **place)

@@ -6,7 +6,7 @@ import os
 import aside
 import driver
 from driver import Failure
-from postgres import access, layout, mistakes, slots, timelines, tls, wal
+from postgres import access, layout, logical, mistakes, slots, timelines, tls, wal
 from postgres.layout import IS_STREAMING
 from postgres.server import IN_ARCHIVE_RECOVERY, IN_CRASH_RECOVERY, signal, until
 
@@ -129,6 +129,8 @@ def awaited(server: "Server", names: str, tag: str) -> "tuple[list[str], str | N
         or bool(nodes) != os.path.exists(server.beside(layout.WAITING))
     ):
         problem = "synchronous_standby_names is not what failoverd has put in force"
+    elif not logical.holds_consumers_back(server, filed, names.split('"')[1::2]):
+        problem = "synchronized_standby_slots is not what failoverd has put in force"
     else:
         problem = unsafe_setting(server)
     return [driver.variable("NODE")] if problem else nodes, problem

@@ -75,7 +75,7 @@ class Upkeep:
         server.cache.get(configuration.publish)
         logical.synchronize(server, own["slot"])
         warnings = [
-            logical.hasty_subscription(server),
+            logical.protect_subscriptions(server),
             logical.lost_slot(server),
             self.cost_of_a_move(),
             server.cache.get(drift.pending_restart),

@@ -313,7 +313,7 @@ def test_a_new_copy_does_not_leave_the_disk_of_the_wal(alpha, beta, is_link):
 
 
 @only_debian
-def test_a_subscription_is_reported_until_a_takeover_loses_none_of_its_rows(host, alpha, beta):
+def test_a_takeover_loses_no_row_of_a_subscription_that_has_the_default_settings(host, alpha, beta):
     publisher = host("Gamma-3")
     publisher.shell(f"mv /var/lib/postgresql/fresh {publisher.data}")
     publisher.configure("wal_level = logical\nlisten_addresses = '*'\nwal_sender_timeout = 5s")
@@ -324,8 +324,6 @@ def test_a_subscription_is_reported_until_a_takeover_loses_none_of_its_rows(host
         f"CREATE SUBSCRIPTION s CONNECTION 'host={ADDRESSES['Gamma-3']}' PUBLICATION p "
         "WITH (copy_data = false)"
     )
-    assert "can lose rows of the subscription s" in alpha.status().get("detail", "")
-    alpha.sql("ALTER SUBSCRIPTION s SET (synchronous_commit = on)")
     assert "detail" not in alpha.status()
     beta.run("follow")
     publisher.insert(2)
@@ -333,6 +331,35 @@ def test_a_subscription_is_reported_until_a_takeover_loses_none_of_its_rows(host
     alpha.crash()
     beta.run("promote")
     until(lambda: beta.rows() == "1 2")
+
+
+@only_debian
+@pytest.mark.parametrize("obstacle", [None, "its own level", "pg_hba.conf"])
+def test_a_subscription_in_another_database_is_changed_or_reported(alpha, obstacle):
+    level = ", synchronous_commit = local" if obstacle == "its own level" else ""
+    alpha.sql("CREATE DATABASE shop")
+    alpha.sql(
+        r"\connect shop",
+        f"CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (connect = false{level})",
+    )
+    rules = alpha.path(f"{alpha.config}/pg_hba.conf")
+    if obstacle == "pg_hba.conf":
+        rules.write_text("local shop all reject\n" + rules.read_text())
+        alpha.reload()
+    is_reported = "can lose rows of the subscription s" in alpha.status().get("detail", "")
+    is_changed = alpha.sql("SELECT subsynccommit FROM pg_subscription") == "on"
+    assert (is_changed, is_reported) == (not obstacle, bool(obstacle))
+    assert "cannot work without this rule" not in rules.read_text()
+
+
+@pytest.mark.parametrize("version", ["18"])
+def test_the_setting_that_holds_consumers_back_is_restored(alpha, beta):
+    assert alpha.status()["waits-for"] == "beta"
+    alpha.sql("ALTER SYSTEM RESET synchronized_standby_slots")
+    alpha.reload()
+    assert alpha.status()["waits-for"] != "beta"
+    assert alpha.run("wait-for", WAIT_FOR="beta")["waits-for"] == "beta"
+    assert "beta" in alpha.sql("SHOW synchronized_standby_slots")
 
 
 @only_debian
