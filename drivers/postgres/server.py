@@ -439,19 +439,22 @@ class Server(layout.Layout):
         def has_ended() -> bool:
             return self.postmaster() != pid
 
-        def has_checkpoint() -> bool:
+        def end_and_check(pids: list[int]) -> bool:
+            """Returns whether the shutdown has written its checkpoint. The signal is repeated,
+            because a sender that got one may wait for its receiver to read the error."""
+            for each in filter(self.owns, pids):
+                send(each, signal.SIGTERM)
             return has_ended() or self.control()[1] in (SHUT_DOWN, SHUT_DOWN_IN_RECOVERY)
 
         laggards, began_at = self.laggards(), time.monotonic()
         self.hang_up()
         send(pid, signal.SIGINT)
         if until(lambda: has_ended() or self.lock_file()[7] == "stopping", LAST_WAL):
-            for laggard in filter(self.owns, laggards):  # now no consumer can connect again
-                send(laggard, signal.SIGTERM)
+            end_and_check(laggards)  # now no consumer can connect again
             self.prepare_start()
-            if not until(has_checkpoint, SHUTDOWN_CHECKPOINT) and patience > SHUTDOWN_CHECKPOINT:
-                self.end_senders()
-                until(has_checkpoint, patience)
+            is_written = until(lambda: end_and_check(laggards), SHUTDOWN_CHECKPOINT)
+            if not is_written and patience > SHUTDOWN_CHECKPOINT:
+                until(lambda: end_and_check(self.blocking_senders()), patience)
             if driver.variable("REASON") in FINAL:
                 self.await_archiver(has_ended, began_at)
             until(has_ended, LAST_WAL)
@@ -464,11 +467,10 @@ class Server(layout.Layout):
         except OSError:
             pass  # `start` tries again, and reports it
 
-    def end_senders(self) -> None:
-        """One whose receiver does not read keeps the checkpoint of a shutdown from beginning."""
-        for pid in self.processes() if self.control()[1] == IN_PRODUCTION else ():
-            if ": walsender" in driver.read(f"/proc/{pid}/cmdline", ""):
-                send(pid, signal.SIGTERM)
+    def blocking_senders(self) -> list[int]:
+        """All WAL senders, until the checkpoint of a shutdown has begun. It waits for them."""
+        pids = self.processes() if self.control()[1] == IN_PRODUCTION else ()
+        return [pid for pid in pids if ": walsender" in driver.read(f"/proc/{pid}/cmdline", "")]
 
     def is_handing_over(self) -> bool:
         """Whether the daemon shuts down while a replica is waiting to take over."""

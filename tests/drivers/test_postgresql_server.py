@@ -4,7 +4,6 @@
 import os
 import signal
 import subprocess
-from pathlib import Path
 
 import pytest
 from test_postgresql import (  # noqa: F401 (fixtures and marks)
@@ -292,8 +291,6 @@ def test_new_rules_do_not_lock_the_driver_out(alpha, beta, method):
 def test_a_receiver_that_does_not_read_does_not_prevent_a_clean_stop(alpha):
     alpha.configure("wal_sender_timeout = 0")
     receive_as(alpha, "backup")
-    for pid in alpha.processes():
-        if Path(f"/proc/{pid}/exe").resolve().name == "pg_receivewal":
-            os.kill(pid, signal.SIGSTOP)
+    alpha.shell(f"pkill -STOP -x --ns {alpha.holder.pid} --nslist net pg_receivewal")
     alpha.sql("SELECT pg_logical_emit_message(true, 'a', repeat('b', 5000000))")
     assert alpha.run("demote", REASON="stop")["state"] == "stopped-primary"
