@@ -105,8 +105,10 @@ def test_all_hosts_end_with_a_quorum_and_the_witness_package_joins_as_a_witness(
 
     assert "[witness w1]" in hosts.containers["alpha"].must("cat", CONFIGURATION)
     for code, text in ended.values():
-        assert code == 0 and "There is a quorum: 3 of 3 voters" in text, text
+        # The command returns with the quorum, which may be a heartbeat before the third voter.
+        assert code == 0 and re.search("There is a quorum: [23] of 3 voters", text), text
         assert "closed" not in text, text
+    hosts.settle()
 
 
 def test_a_port_that_is_closed_one_way_is_named_on_both_hosts(hosts):

@@ -143,6 +143,12 @@ class Keepalived(Side):
             ["keepalived", "--dont-fork", "--log-console", "--vrrp", "--config-id", name],
         )
 
+    def start_both(self, first, second):
+        """The second host would be the master for a moment if the first were slow to start."""
+        self.start(first)
+        self.daemons[first].wait_line("Entering MASTER STATE", STEP_S)
+        self.start(second)
+
     def crash(self, name):
         self.switch.unplug(name)
         self.hosts[name].power_off()
@@ -177,6 +183,10 @@ class Failoverd(Side):
     def start(self, name):
         self.cluster.start(name)
 
+    def start_both(self, first, second):
+        self.start(first)
+        self.start(second)
+
     def crash(self, name):
         self.cluster.power_off(name)
 
@@ -188,7 +198,7 @@ def steps(fault, names):
     """The hosts start and recover one by one: a race would decide who is master for a moment."""
     first, *others = names
     if len(others) > 1:  # a majority
-        yield "start", lambda side: [side.start(name) for name in names[:2]]
+        yield "start", lambda side: side.start_both(*names[:2])
     else:
         yield "start", lambda side: side.start(first)
     yield "a standby starts", lambda side: side.start(names[-1])
