@@ -3,7 +3,7 @@
 roles come up with all their resources. A fragment is completed first, and the reader's own programs
 and units have stand-ins. Those of failoverd-examples(7) run with the real services in
 test_examples.py, and those for Windows in tests/windows/examples.py. Replicated data has to be
-prepared and seeded: see test_readme.py, test_directory.py and tests/vm."""
+prepared and seeded: see test_readme.py, test_directory.py, netns/test_read_only.py and tests/vm."""
 
 import re
 import sys
@@ -57,6 +57,10 @@ def blocks(manual):
     return [text for part in parts for text in part.blocks()]
 
 
+def needs_data(pairs):
+    return ("type", "replicated") in pairs or "with_replica" in dict(pairs)
+
+
 def examples():
     """By a name for each: its sections."""
     texts = [
@@ -77,9 +81,7 @@ def examples():
         (_, _, loose), *sections = claims.sections(text)
         if not sections and re.match(r"(interface|address)\S* += ", text):
             sections = [("resource", "ip", loose)]
-        if sections and all(
-            kind in KINDS and ("type", "replicated") not in pairs for kind, _, pairs in sections
-        ):
+        if sections and all(kind in KINDS and not needs_data(pairs) for kind, _, pairs in sections):
             yield pytest.param(sections, id=f"{source}-{sections[0][0]}-{sections[0][1]}")
 
 

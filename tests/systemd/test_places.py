@@ -134,6 +134,7 @@ READERS = [
     "internal probe tcp 127.0.0.1:9",
     "replay",
     "seed web alpha",
+    "rebuild web beta --force",
     "replay --audit",
     "internal dns stop a.example.org 10.0.0.1 --server 127.0.0.1",
     "internal complete -- sta",

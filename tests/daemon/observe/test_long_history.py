@@ -81,6 +81,7 @@ USES = [
     Use("join 127.0.0.1 token", (REFUSED,)),
     Use("force-quorum --voters alpha --reason test", (REFUSED,)),
     Use("seed web alpha", (REFUSED,)),
+    Use("rebuild web beta --force", (REFUSED,)),
     Use("cleanup", (REFUSED,)),
     Use("config polkit", (REFUSED,)),
     Use("internal directory here", (REFUSED,)),
