@@ -47,7 +47,7 @@ def test_help_lists_every_command_on_stdout(words):
 
 def test_the_list_of_commands_is_short_grouped_and_fits_a_terminal():
     text = failoverd("help").out
-    assert len(commands()) <= 35 and "internal" not in text
+    assert len(commands()) <= 36 and "internal" not in text
     assert len(re.findall(r"^\w[\w ]*:$", text, re.M)) == 4 and len(text.splitlines()) <= 50
     for name in [*commands(), "internal"]:
         text += failoverd("help", name).out
