@@ -38,12 +38,17 @@ FUNCTIONS = {
     "clear": (None, c_void_p),
     "getvalue": (c_char_p, c_void_p, c_int, c_int),
     "getisnull": (c_int, c_void_p, c_int, c_int),
+    "putCopyData": (c_int, c_void_p, c_char_p, c_int),
+    "putCopyEnd": (c_int, c_void_p, c_char_p),
+    "getCopyData": (c_int, c_void_p, c_void_p, c_int),
+    "freemem": (None, c_void_p),
     "encryptPasswordConn": (c_char_p, c_void_p, c_char_p, c_char_p, c_char_p),
 }
 PREPARE_AFTER, QUERIES_LIMIT = 3, 200
 CONNECTION_BAD, CONNECTION_STARTED = 1, 2
 POLLING_FAILED, POLLING_READING, POLLING_WRITING, POLLING_OK = range(4)
 ERRORS_TERSE, ERRORS_VERBOSE = 0, 2
+END_OF_COPY = -1
 CANNOT_CONNECT_NOW, TOO_MANY_CONNECTIONS = "57P03", "53300"
 #: Whatever the defaults of the database are. Connections to other nodes add those of tls.py.
 SESSION = {
@@ -57,6 +62,8 @@ SESSION = {
     r"-c default_transaction_read_only=off "
     r"-c default_transaction_isolation=read\ committed",
 }
+#: The keywords for a WAL sender that answers queries too. The rules for clients apply to it.
+AS_SENDER = {"replication": "database"}
 
 
 class Unreachable(Failure):
@@ -158,12 +165,37 @@ class Connection:
         if not self.pq.PQsendQuery(self.handle, os.fsencode(statements)):
             raise Failure(self.error())
 
+    def receive(self) -> None:
+        self.wait(select.POLLIN)
+        if not self.pq.PQconsumeInput(self.handle):
+            raise Failure(self.error())
+
     def next_result(self) -> "int | None":
         while self.pq.PQisBusy(self.handle):
-            self.wait(select.POLLIN)
-            if not self.pq.PQconsumeInput(self.handle):
-                raise Failure(self.error())
+            self.receive()
         return self.pq.PQgetResult(self.handle)
+
+    def send_in_stream(self, command: str, message: bytes) -> None:
+        """Begins a replication stream with `command`, sends one message, and ends the stream. On
+        return the server has processed the message. The WAL that it has sent is discarded."""
+        self.submit(command)
+        result = self.next_result()
+        error = self.pq.PQresultErrorMessage(result)
+        self.pq.PQclear(result)
+        if error:
+            raise Failure(self.error(error))
+        is_sent = self.pq.PQputCopyData(self.handle, message, len(message)) == 1
+        if not is_sent or self.pq.PQputCopyEnd(self.handle, None) != 1:
+            raise Failure(self.error())
+        data = c_void_p()
+        while (size := self.pq.PQgetCopyData(self.handle, ctypes.byref(data), 1)) >= 0:
+            if size:
+                self.pq.PQfreemem(data)
+            else:
+                self.receive()
+        if size != END_OF_COPY:
+            raise Failure(self.error())
+        self.rows()
 
     def rows(self) -> "list[list[Field]]":
         """Of the statements that were submitted, as text. NULL is None."""
@@ -229,8 +261,8 @@ class Connection:
 
 
 def connect(who: str, seconds: "float | None", reach: float, **place: str) -> Connection:
-    """A WAL sender answers queries too, and does not count against max_connections."""
+    """Falls back on a WAL sender, which does not count against max_connections."""
     try:
         return Connection(who, seconds, reach, **place)
     except Full:
-        return Connection(who, seconds, reach, replication="database", **place)
+        return Connection(who, seconds, reach, **{**place, **AS_SENDER})

@@ -47,6 +47,7 @@ REBUILDING = "rebuilding"  # it has the port and the version, which emptied data
 UNARCHIVED = "unarchived"  # the last segment that a stopped primary could not archive
 LAST_TIMELINE = "last-timeline"  # the system identifier, and the role's timeline as last seen
 NEW_SLOT = "new-slot"  # it has the time at which the primary last published a new failover slot
+SLOTS_FETCHED = "slots-fetched"  # the last `follow` has stopped the replica to give it slots
 POOL_PAUSED = "pool-paused"
 FORMER_POOLS = "former-pools"  # param.pgbouncer before a restart, which a reload may have caused
 UNREADABLE = "unreadable"  # the file of the primary at which the last copy has failed

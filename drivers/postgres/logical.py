@@ -4,12 +4,13 @@
 import driver
 from driver import Failure
 from postgres import layout, slots
-from postgres.server import signal
+from postgres.server import ANSWER, signal
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Collection
 
+    from postgres.client import Connection
     from postgres.server import Server
 
 SINCE = 17
@@ -66,6 +67,7 @@ def protect_subscriptions(server: "Server") -> "str | None":
             FROM pg_subscription JOIN pg_database ON pg_database.oid = subdbid
             WHERE lower(subsynccommit) NOT IN ('on', 'true', 'yes', '1', 'remote_apply')
             ORDER BY 1 DESC"""):
+        remedy = "set its synchronous_commit to on"
         try:
             if level == "off":
                 sql = server.connect(dbname=database)
@@ -74,9 +76,43 @@ def protect_subscriptions(server: "Server") -> "str | None":
                 driver.say(f"the subscription {name} now has synchronous_commit = on")
                 continue
         except Failure as failure:
-            driver.say(f"cannot change the subscription {name}: {failure}")
-        warning = f"a takeover can lose rows of the subscription {name}: set its synchronous_commit"
+            remedy += f" (the driver cannot: {failure})"
+        warning = f"a takeover can lose rows of the subscription {name}: {remedy}"
     return warning
+
+
+def hold_catalog(sender: "Connection", slot: str) -> None:
+    """Makes an idle physical slot keep the catalog rows that the failover slots need now.
+
+    A replica does that by its feedback, but only once it streams. Until then the consumers advance
+    and VACUUM removes rows, and the replay of that would invalidate the replica's copy of their
+    slots. No function sets the horizon of a physical slot, so the driver sends the feedback itself:
+    see "Hot standby feedback message" in PostgreSQL's streaming replication protocol. `sender` is a
+    connection to the primary with `client.AS_SENDER`."""
+    import struct
+
+    for xmin, following_xid, position in sender.query("""
+            SELECT catalog_xmin, pg_snapshot_xmax(pg_current_snapshot()), pg_current_wal_flush_lsn()
+            FROM pg_replication_slots WHERE failover AND invalidation_reason IS NULL
+                AND catalog_xmin IS NOT NULL
+            ORDER BY age(catalog_xmin) DESC LIMIT 1"""):
+        epoch = (int(following_xid) - int(xmin)) >> 32
+        feedback = struct.pack("!cqIIII", b"h", 0, 0, 0, int(xmin), epoch)
+        sender.send_in_stream(f'START_REPLICATION SLOT "{slot}" PHYSICAL {position}', feedback)
+
+
+def hold_catalog_for_absent_nodes(server: "Server") -> None:
+    """For a primary. A failure is only logged: it costs a replica its readiness for a while."""
+    from postgres.client import AS_SENDER
+
+    if not following(server):
+        return
+    is_bare = f"slot_name ~ '^{slots.PREFIX}' AND NOT active AND catalog_xmin IS NULL"
+    try:
+        for slot in names(server, f"{is_bare} AND slot_name <> '{slots.ARCHIVE}'"):
+            hold_catalog(server.connect(ANSWER, **AS_SENDER), slot)
+    except Failure as failure:
+        driver.say(f"cannot keep the catalog for the logical slots of absent nodes: {failure}")
 
 
 def holds_consumers_back(server: "Server", filed: dict[str, str], awaited: list[str]) -> bool:

@@ -103,6 +103,7 @@ def admit_replicas(server: "Server", verifier: "str | None" = None) -> None:
     if server.is_promoting():  # clients do not depend on the steps below, which may fail
         pooler.resume(server, is_new_primary=True)
     keep_slots(server, timelines.current_tag(server))
+    logical.hold_catalog_for_absent_nodes(server)
     keep_role(server, verifier)
     access.admit_nodes(server)
     if not server.has_password():

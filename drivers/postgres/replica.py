@@ -168,6 +168,20 @@ def follow_closed(server: "Server", node: str) -> None:
         server.signal(signal.SIGHUP)
 
 
+def stops_for_slots(server: "Server", primary: "Primary") -> bool:
+    """Gives the replica the failover slots that it lacks, and returns whether it had to stop for
+    that: the server reads their files only at its start, which the daemon runs next. A failed
+    attempt is not repeated, because a replica without a slot is better than none."""
+    mark = server.beside(layout.SLOTS_FETCHED)
+    if os.path.exists(mark) or not slotfile.lacking(server, primary):
+        driver.remove(mark)
+        return False
+    driver.write(mark, "")
+    server.stop()
+    slotfile.copy_from(server, primary)
+    return True
+
+
 def follow(server: "Server") -> None:
     from postgres import archive, logical, upstream
 
@@ -204,6 +218,8 @@ def follow(server: "Server") -> None:
     disconnect(server)
     if reason := obstacle(server, primary):
         driver.write(server.file(layout.DIVERGED), reason + "\n")
+        return
+    if stops_for_slots(server, primary):
         return
     primary.teach(int(server.sql.value("SELECT " + status.REPLAYED)))
     wake_startup(server)

@@ -13,7 +13,7 @@ import os
 import sys
 
 import driver
-from postgres import layout, timelines, wal
+from postgres import layout, logical, timelines, wal
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -22,7 +22,9 @@ if TYPE_CHECKING:
 
 KNOWN_VERSION, SIZE = 5, 200
 CHECKSUM, VERSION, RESTART_LSN = slice(4, 8), slice(8, 12), slice(96, 104)
+CONFIRMED_FLUSH = slice(112, 120)
 SYNCED, FAILOVER = 193, 194
+DEFAULT_SLOTS = 10
 
 
 def checksum(state: "bytes | bytearray") -> bytes:
@@ -83,14 +85,35 @@ def fetch_wal(server: "Server", primary: "Primary", position: int) -> bool:
     return True
 
 
+def lacking(server: "Server", primary: "Primary") -> list[str]:
+    """The failover slots of the primary that this copy lacks, and can be given."""
+    if not logical.is_supported(server) or server.settings().get("wal_level") != "logical":
+        return []
+    own = logical.following(server) if server.postmaster() else []
+    rows = primary.sql.query(
+        "SELECT slot_name FROM pg_replication_slots WHERE failover AND wal_status <> 'lost'"
+    )
+    return [name for (name,) in rows if name not in own and read_state(primary, name)]
+
+
+def read_state(primary: "Primary", name: str) -> "bytes | None":
+    """The file of a failover slot, unless the slot is gone or its creation has not ended."""
+    state = primary.read(f"pg_replslot/{name}/state")[0].encode(errors="surrogateescape")
+    return state if is_failover_slot(state) and any(state[CONFIRMED_FLUSH]) else None
+
+
 def copy_from(server: "Server", primary: "Primary") -> None:
-    """For a copy that was just rebuilt."""
-    if server.settings().get("wal_level") != "logical":
+    """For a stopped copy. The primary keeps the catalog from before the files are read."""
+    from postgres.client import AS_SENDER
+
+    if not (names := lacking(server, primary)):
         return
-    for (name,) in primary.sql.query(
-        "SELECT slot_name FROM pg_replication_slots WHERE plugin <> '' AND wal_status <> 'lost'"
-    ):
-        state = primary.read(f"pg_replslot/{name}/state")[0].encode(errors="surrogateescape")
-        position = int.from_bytes(state[RESTART_LSN], sys.byteorder)
-        if is_failover_slot(state) and position and fetch_wal(server, primary, position):
+    server.configure(logical.SYNCHRONIZE)  # a receiver without feedback would release the catalog
+    primary.claim_slot()
+    logical.hold_catalog(primary.connect(primary.sql.seconds, **AS_SENDER), primary.slot)
+    # With more slots than that, the server would not start.
+    limit = int(server.settings().get("max_replication_slots", DEFAULT_SLOTS))
+    for name in names[: max(limit - len(layout.entries(server.file("pg_replslot"))), 0)]:
+        state = read_state(primary, name)
+        if state and fetch_wal(server, primary, int.from_bytes(state[RESTART_LSN], sys.byteorder)):
             store_as_synchronized(server.file("pg_replslot/" + name), state)

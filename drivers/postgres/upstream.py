@@ -52,7 +52,7 @@ class Primary:
         tag = timelines.last_tag(self.tags, self.starts, self.timeline)
         self.slot = slots.stem(driver.variable("NODE")) + tag
 
-    def connect(self, seconds: float) -> client.Connection:
+    def connect(self, seconds: "float | None", **keywords: str) -> client.Connection:
         """Also leaves the node's addresses in `addresses`, first the one that has answered."""
         addresses = driver.nodes().get(self.node)
         if not addresses:
@@ -69,6 +69,7 @@ class Primary:
                     user=layout.ROLE,
                     password=driver.variable("SECRET"),
                     **tls.client_options(client.version()),
+                    **keywords,
                 )
             except client.Unreachable as failure:
                 last = failure

@@ -128,6 +128,75 @@ def test_a_subscriber_gets_every_commit_once_and_none_that_is_undone(host):
     until(lambda: subscriber.rows() == "1 3 4 5 6", "the subscriber")
 
 
+def prune_catalog(primary):
+    """The consumer of the slot `cdc` advances, and VACUUM removes the rows that it needed."""
+    dropped = primary.sql("SELECT pg_current_xact_id()")
+    until(
+        lambda: (
+            primary.sql(
+                "SELECT pg_log_standby_snapshot()",
+                "CHECKPOINT",
+                "SELECT count(*) FROM pg_logical_slot_get_binary_changes('cdc', NULL, NULL, "
+                "'proto_version', '1', 'publication_names', 'p')",
+                f"SELECT age(catalog_xmin) <= age('{dropped}'::xid) FROM pg_replication_slots "
+                "WHERE slot_name = 'cdc'",
+            )
+            == "t"
+        ),
+        "the slot to advance",
+    )
+    primary.sql("VACUUM pg_class", "VACUUM pg_attribute")
+
+
+@pytest.mark.parametrize("version", [V17, "18"])
+@pytest.mark.parametrize("absence", ["takeover", "rebuild", "restart", "creation"])
+def test_a_copy_that_was_away_can_take_the_slot_over_as_soon_as_it_has_caught_up(host, absence):
+    """`absence` is what has happened while it was away. `creation` is that of the slot."""
+    alpha, beta = host("alpha"), host("beta")
+    alpha.configure("wal_level = logical")
+    alpha.lead()
+    alpha.sql("CREATE PUBLICATION p FOR TABLE t")
+    if absence == "creation":
+        beta.join(alpha)
+        beta.run("stop")
+    alpha.sql("SELECT pg_create_logical_replication_slot('cdc', 'pgoutput', failover => true)")
+    alpha.sql("CREATE TABLE brief (n int)", "DROP TABLE brief")
+    alpha.status()
+    primary, absent = alpha, beta
+    if absence == "rebuild":
+        beta.run("rebuild", PRIMARY="alpha")
+    elif absence == "restart":
+        beta.join(alpha)
+        held = "SELECT catalog_xmin FROM pg_replication_slots WHERE slot_type = 'physical'"
+        until(lambda: alpha.sql(held), "the feedback")
+        beta.run("stop")
+        restart(alpha)
+    elif absence == "takeover":
+        beta.join(alpha)
+        alpha.run("demote", REASON="shutdown")
+        beta.run("promote")
+        primary, absent = beta, alpha
+    prune_catalog(primary)
+
+    def follows():  # as the daemon would see to it
+        if absent.status()["state"].startswith("stopped"):
+            absent.run("start")
+        absent.reaches("replica")
+        return absent.follow(primary).get("follows")
+
+    until(follows, "the copy to follow")
+    primary.insert(2)
+    until(lambda: absent.rows() == "1 2")
+    assert "invalidating obsolete" not in absent.logs()  # an idle server may make the slot anew
+    primary.crash()
+    absent.run("promote")
+    inserts = absent.sql(
+        "SELECT count(*) FROM pg_logical_slot_get_binary_changes('cdc', NULL, NULL, "
+        "'proto_version', '1', 'publication_names', 'p') WHERE get_byte(data, 0) = ascii('I')"
+    )
+    assert inserts == "1"
+
+
 def mount(host, path):
     """A new file system, with the directory that mkfs leaves there."""
     host.shell(f"""
