@@ -247,16 +247,10 @@ class Campaign:
     # moves
 
     def order_move(self, *words):
-        """PostgreSQL can invalidate the logical slot of a former primary and make it anew. Until
-        then the move has to be refused, and the operator types it again."""
-        node = self.either()
-
-        def is_accepted():
-            code, out, err = self.cluster.command(node, "move", self.role, self.replica, *words)
-            assert code == 0 or "is not synchronized yet" in err, out + err
-            return code == 0 or self.cluster.pass_time(1)
-
-        self.cluster.wait_for(is_accepted, "the move is accepted", self.ledger.patience)
+        code, out, err = self.cluster.command(
+            self.either(), "move", self.role, self.replica, *words
+        )
+        assert code == 0, out + err
 
     def move(self):
         self.order_move("--wait")
