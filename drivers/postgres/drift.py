@@ -87,11 +87,19 @@ def publish(server: "Server", description: "Description") -> None:
 
 
 def await_news_of_slots(server: "Server") -> None:
-    """Gives the replicas the time to report that they lack a new slot, which refuses the move."""
+    """Lets the replicas synchronize the failover slots once more, so that a move brings back no
+    slot that was dropped. They also get the time to report that they lack a new slot, which
+    refuses the move."""
+    if not logical.is_supported(server):
+        return
+    since, end = server.sql.value("SELECT extract(epoch FROM now())"), time.monotonic() + NEWS
     if logical.following(server):
         publish(server, describe(server))
         published_at = float(driver.read(server.beside(layout.NEW_SLOT), "-inf"))
         Progress(time.monotonic).until(lambda: not 0 <= time.monotonic() - published_at < NEWS)
+    Progress(time.monotonic).until(
+        lambda: logical.have_replicas_synchronized(server, since) or time.monotonic() > end
+    )
 
 
 def of_primary(server: "Server") -> "Description":

@@ -3,8 +3,8 @@
 
 import driver
 from driver import Failure
-from postgres import layout, slots
-from postgres.server import ANSWER, signal
+from postgres import layout, slots, wal
+from postgres.server import ANSWER, send, signal
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -12,10 +12,16 @@ if TYPE_CHECKING:
 
     from postgres.client import Connection
     from postgres.server import Server
+    from postgres.upstream import Primary
 
 SINCE = 17
 #: Feedback holds back VACUUM on the primary, so it is turned on only for a slot that needs it.
 SYNCHRONIZE = {"sync_replication_slots": "on", "hot_standby_feedback": "on"}
+#: The name of each usable one, its catalog horizon, and what its consumer has confirmed.
+FAILOVER_SLOTS = """
+    SELECT slot_name, catalog_xmin, confirmed_flush_lsn - '0/0' FROM pg_replication_slots
+    WHERE failover AND NOT temporary AND invalidation_reason IS NULL
+        AND confirmed_flush_lsn IS NOT NULL ORDER BY 1"""
 
 
 def is_supported(server: "Server") -> bool:
@@ -108,11 +114,11 @@ def hold_catalog_for_absent_nodes(server: "Server") -> None:
     if not following(server):
         return
     is_bare = f"slot_name ~ '^{slots.PREFIX}' AND NOT active AND catalog_xmin IS NULL"
-    try:
-        for slot in names(server, f"{is_bare} AND slot_name <> '{slots.ARCHIVE}'"):
+    for slot in names(server, f"{is_bare} AND slot_name <> '{slots.ARCHIVE}'"):
+        try:
             hold_catalog(server.connect(ANSWER, **AS_SENDER), slot)
-    except Failure as failure:
-        driver.say(f"cannot keep the catalog for the logical slots of absent nodes: {failure}")
+        except Failure as failure:
+            driver.say(f"the slot {slot} does not keep the catalog for logical slots: {failure}")
 
 
 def holds_consumers_back(server: "Server", filed: dict[str, str], awaited: list[str]) -> bool:
@@ -136,10 +142,61 @@ def drop_originals(server: "Server") -> None:
             WHERE failover AND NOT synced AND NOT active""")
 
 
-def tend_replica(server: "Server", wanted: "Collection[str]") -> "str | None":
-    """Returns which slot a promotion would lose, if any."""
-    if not wanted or not is_supported(server):
+def wake_worker(server: "Server") -> None:
+    """The worker that synchronizes slots sleeps up to 30 seconds, and a takeover would bring back
+    the slots as it saw them last. One that has ended is replaced only when the postmaster wakes."""
+    worker = "SELECT pid FROM pg_stat_get_activity(NULL) WHERE backend_type = 'slotsync worker'"
+    is_wanted = "current_setting('sync_replication_slots')::bool"
+    for (pid,) in server.sql.query(f"SELECT ({worker}) WHERE {is_wanted}"):
+        if pid:
+            send(int(pid), signal.SIGUSR1)
+        else:
+            server.signal(signal.SIGUSR1)
+
+
+def have_replicas_synchronized(server: "Server", since: str) -> bool:
+    """Whether each replica has asked this primary for its failover slots since that Unix time. The
+    worker that asks has the same name as the replica's WAL receiver."""
+    return not server.sql.query(f"""
+        SELECT FROM pg_stat_replication sender LEFT JOIN pg_stat_activity worker
+            ON worker.application_name = sender.application_name AND backend_type = 'client backend'
+        WHERE starts_with(sender.application_name, '{slots.PREFIX}') AND (
+            worker.pid IS NOT NULL OR EXISTS (SELECT FROM pg_replication_slots WHERE failover))
+        GROUP BY sender.pid HAVING coalesce(max(query_start) < to_timestamp({since}), true)""")
+
+
+def advance_on_primary(server: "Server", primary: "Primary") -> "str | None":
+    """A new primary has its slots as of their last synchronization, so a former primary's may be
+    ahead. PostgreSQL then synchronizes no slot until the consumer has read again. The consumer has
+    confirmed the later position, so the primary's slot may advance to it, but only within the WAL
+    that both have had before the promotion. Returns a problem if a slot is beyond that."""
+    own = {name: int(position) for name, _, position in server.sql.query(FAILOVER_SLOTS)}
+    for name, _, position in primary.sql.query(FAILOVER_SLOTS) if own else ():
+        if int(position) >= own.get(name, 0):
+            continue
+        if own[name] > max(primary.ends.values(), default=0):
+            return f"its slot {name} is ahead of the primary's: let the consumer read, or rebuild"
+        # Decoding can take long. The server completes it although the connection ends.
+        primary.connect(primary.sql.seconds).submit(f"""
+            SELECT pg_replication_slot_advance(slot_name, '{wal.lsn(own[name])}')
+            FROM pg_replication_slots WHERE slot_name = '{name}' AND NOT active""")
+    return None
+
+
+def tend_replica(
+    server: "Server", wanted: "Collection[str]", primary: "Primary | None"
+) -> "str | None":
+    """Returns why a promotion would lose a slot, if so. `primary` is None if it does not answer."""
+    if not is_supported(server):
         return None
     synchronize(server, wanted)
+    wake_worker(server)
+    if not wanted:
+        return None
+    try:
+        if problem := primary and advance_on_primary(server, primary):
+            return problem
+    except Failure:
+        pass  # a primary that is lost must not make its successor unready
     lacking = sorted(set(wanted) - set(following(server)))
     return f"the slot {lacking[0]} is not synchronized yet" if lacking else None

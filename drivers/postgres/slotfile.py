@@ -86,14 +86,23 @@ def fetch_wal(server: "Server", primary: "Primary", position: int) -> bool:
 
 
 def lacking(server: "Server", primary: "Primary") -> list[str]:
-    """The failover slots of the primary that this copy lacks, and can be given."""
-    if not logical.is_supported(server) or server.settings().get("wal_level") != "logical":
+    """The failover slots of the primary that this copy lacks, and can be given. A slot counts as
+    lacking if it needs catalog rows that the primary has not kept for this node."""
+    if not logical.is_supported(server):
         return []
-    own = logical.following(server) if server.postmaster() else []
-    rows = primary.sql.query(
-        "SELECT slot_name FROM pg_replication_slots WHERE failover AND wal_status <> 'lost'"
-    )
-    return [name for (name,) in rows if name not in own and read_state(primary, name)]
+    if server.settings().get("wal_level", "").lower() != "logical":
+        return []
+    own: dict[str, str] = {}
+    if server.postmaster():
+        own = {name: xmin for name, xmin, _ in server.sql.query(logical.FAILOVER_SLOTS)}
+
+    def is_kept(name: str) -> bool:
+        return name in own and primary.sql.holds(f"""
+            age(catalog_xmin) >= age('{own[name]}'::xid)
+            FROM pg_replication_slots WHERE slot_name = '{primary.slot}' """)
+
+    names = [name for name, _, _ in primary.sql.query(logical.FAILOVER_SLOTS)]
+    return [name for name in names if not is_kept(name) and read_state(primary, name)]
 
 
 def read_state(primary: "Primary", name: str) -> "bytes | None":
@@ -111,9 +120,11 @@ def copy_from(server: "Server", primary: "Primary") -> None:
     server.configure(logical.SYNCHRONIZE)  # a receiver without feedback would release the catalog
     primary.claim_slot()
     logical.hold_catalog(primary.connect(primary.sql.seconds, **AS_SENDER), primary.slot)
-    # With more slots than that, the server would not start.
     limit = int(server.settings().get("max_replication_slots", DEFAULT_SLOTS))
-    for name in names[: max(limit - len(layout.entries(server.file("pg_replslot"))), 0)]:
+    for name in names:
+        directory = server.file("pg_replslot/" + name)
+        if len({directory, *layout.entries(server.file("pg_replslot"))}) > limit:
+            continue  # the server would not start
         state = read_state(primary, name)
         if state and fetch_wal(server, primary, int.from_bytes(state[RESTART_LSN], sys.byteorder)):
-            store_as_synchronized(server.file("pg_replslot/" + name), state)
+            store_as_synchronized(directory, state)

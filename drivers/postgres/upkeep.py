@@ -11,7 +11,7 @@ import time
 import driver
 from driver import Failure
 from postgres import archive, configuration, drift, layout, logical, pooler, preflight, unit
-from postgres import upstream
+from postgres import timelines, upstream
 from postgres.primary import mend_role
 
 TYPE_CHECKING = False
@@ -36,6 +36,7 @@ class Upkeep:
         self.facts: Facts = {}
         self.due = 0.0
         self.tested_at = ""
+        self.checkpointed_timeline = 0
         self.unlogged: dict[str, tuple[int, bool]] = {}
 
     def has_unlogged_tables(self) -> bool:
@@ -62,6 +63,15 @@ class Upkeep:
             costs.append(f"loses the slot{'s' * (len(lost) > 1)} {', '.join(lost)}")
         return "a move " + " and ".join(costs) if costs else None
 
+    def hasten_checkpoint(self) -> None:
+        """The checkpoint after a promotion is spread over minutes. Until it ends, pg_control has
+        the old timeline, and pgBackRest refuses to make a backup (seen with version 2.45)."""
+        timeline = timelines.newest(self.server)
+        is_old = f"timeline_id < {timeline} FROM pg_control_checkpoint()"
+        if timeline != self.checkpointed_timeline and self.server.sql.holds(is_old):
+            self.server.connect().submit("CHECKPOINT")  # it goes on without the connection
+        self.checkpointed_timeline = timeline
+
     def of_primary(self) -> "Findings":
         server, self.primary = self.server, None
         server.remove_lost_and_found()
@@ -74,6 +84,8 @@ class Upkeep:
         drift.publish(server, own)
         server.cache.get(configuration.publish)
         logical.synchronize(server, own["slot"])
+        if own["server"]["archives"] == "yes":
+            self.hasten_checkpoint()
         warnings = [
             logical.protect_subscriptions(server),
             logical.lost_slot(server),
@@ -114,7 +126,9 @@ class Upkeep:
             server.cache.get(drift.missing_locale),
             server.cache.get(drift.pending_restart),
             archive.tend_replica(server, horizon),
-            logical.tend_replica(server, primary["slot"]),
+            logical.tend_replica(
+                server, primary["slot"], self.primary if horizon is not None else None
+            ),
             f"it has {lag >> 20} MB of WAL to replay" if lag > REPLAY_LAG else None,
         ]
         idle = [

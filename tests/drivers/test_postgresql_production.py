@@ -3,9 +3,10 @@
 
 import os
 import signal
+import threading
 
 import pytest
-from postgresql_hosts import ADDRESSES
+from postgresql_hosts import ADDRESSES, nodes
 from test_postgresql import (  # noqa: F401 (fixtures and marks)
     REWOUND,
     V17,
@@ -128,6 +129,58 @@ def test_a_subscriber_gets_every_commit_once_and_none_that_is_undone(host):
     until(lambda: subscriber.rows() == "1 3 4 5 6", "the subscriber")
 
 
+def create_slot(primary, name):
+    primary.sql(
+        f"SELECT pg_create_logical_replication_slot('{name}', 'pgoutput', failover => true)"
+    )
+
+
+def lead_with_slots(primary, *names):
+    primary.configure("wal_level = logical")
+    primary.lead()
+    primary.sql("CREATE PUBLICATION p FOR TABLE t")
+    for name in names:
+        create_slot(primary, name)
+    primary.status()
+
+
+def slots_of(copy, columns="slot_name, confirmed_flush_lsn"):
+    return copy.sql(
+        f"SELECT string_agg(concat_ws(':', {columns}), ' ' ORDER BY slot_name) "
+        "FROM pg_replication_slots WHERE failover AND NOT temporary"
+    )
+
+
+def inserts_in_slot(primary):
+    """Consumes the slot `cdc`."""
+    return primary.sql(
+        "SELECT count(*) FROM pg_logical_slot_get_binary_changes('cdc', NULL, NULL, "
+        "'proto_version', '1', 'publication_names', 'p') WHERE get_byte(data, 0) = ascii('I')"
+    )
+
+
+def bring_back(absent, primary):
+    """As the daemon does, which starts a copy again that `follow` has stopped."""
+
+    def follows():
+        if absent.status()["state"].startswith("stopped"):
+            absent.run("start")
+        absent.reaches("replica")
+        return absent.follow(primary).get("follows")
+
+    until(follows, "the copy to follow")
+
+
+def expect_slot_after_return(absent, primary):
+    bring_back(absent, primary)
+    primary.insert(2)
+    until(lambda: absent.rows() == "1 2")
+    assert "invalidating obsolete" not in absent.logs()  # an idle server may make the slot anew
+    primary.crash()
+    absent.run("promote")
+    assert inserts_in_slot(absent) == "1"
+
+
 def prune_catalog(primary):
     """The consumer of the slot `cdc` advances, and VACUUM removes the rows that it needed."""
     dropped = primary.sql("SELECT pg_current_xact_id()")
@@ -153,13 +206,11 @@ def prune_catalog(primary):
 def test_a_copy_that_was_away_can_take_the_slot_over_as_soon_as_it_has_caught_up(host, absence):
     """`absence` is what has happened while it was away. `creation` is that of the slot."""
     alpha, beta = host("alpha"), host("beta")
-    alpha.configure("wal_level = logical")
-    alpha.lead()
-    alpha.sql("CREATE PUBLICATION p FOR TABLE t")
+    lead_with_slots(alpha)
     if absence == "creation":
         beta.join(alpha)
         beta.run("stop")
-    alpha.sql("SELECT pg_create_logical_replication_slot('cdc', 'pgoutput', failover => true)")
+    create_slot(alpha, "cdc")
     alpha.sql("CREATE TABLE brief (n int)", "DROP TABLE brief")
     alpha.status()
     primary, absent = alpha, beta
@@ -177,24 +228,88 @@ def test_a_copy_that_was_away_can_take_the_slot_over_as_soon_as_it_has_caught_up
         beta.run("promote")
         primary, absent = beta, alpha
     prune_catalog(primary)
+    expect_slot_after_return(absent, primary)
 
-    def follows():  # as the daemon would see to it
-        if absent.status()["state"].startswith("stopped"):
-            absent.run("start")
-        absent.reaches("replica")
-        return absent.follow(primary).get("follows")
 
-    until(follows, "the copy to follow")
-    primary.insert(2)
-    until(lambda: absent.rows() == "1 2")
-    assert "invalidating obsolete" not in absent.logs()  # an idle server may make the slot anew
-    primary.crash()
-    absent.run("promote")
-    inserts = absent.sql(
-        "SELECT count(*) FROM pg_logical_slot_get_binary_changes('cdc', NULL, NULL, "
-        "'proto_version', '1', 'publication_names', 'p') WHERE get_byte(data, 0) = ascii('I')"
-    )
-    assert inserts == "1"
+@pytest.mark.parametrize("version", ["18"])
+def test_a_third_copy_that_has_missed_a_move_gets_the_slot_anew(host):
+    alpha, beta, gamma = hosts = host("alpha"), host("beta"), host("Gamma-3")
+    for each in hosts:
+        each.variables["NODES"] = nodes("alpha", "beta", "Gamma-3")
+    lead_with_slots(alpha, "cdc")
+    beta.join(alpha)
+    gamma.join(alpha)
+    gamma.run("stop")
+    alpha.sql("CREATE TABLE brief (n int)", "DROP TABLE brief")
+    prune_catalog(alpha)
+    until(lambda: beta.status() and slots_of(beta) == slots_of(alpha), "the synchronization")
+    switch_over(alpha, beta)
+    prune_catalog(beta)
+    expect_slot_after_return(gamma, beta)
+
+
+@pytest.mark.parametrize("version", ["18"])
+def test_a_copy_that_returns_gets_as_many_slots_as_it_has_room_for(host):
+    alpha, beta = host("alpha"), host("beta")
+    lead_with_slots(alpha, *"abcde")
+    beta.join(alpha)
+    beta.run("stop")
+    create_slot(alpha, "f")
+    alpha.insert(2)
+    bring_back(beta, alpha)
+    assert slots_of(beta, "slot_name") == "a b c d e f"
+
+
+@pytest.mark.parametrize("version", [V17, "18"])
+def test_a_move_brings_back_no_slot_that_was_dropped(host):
+    alpha, beta = host("alpha"), host("beta")
+    lead_with_slots(alpha, "gone", "again")
+    beta.join(alpha)
+    alpha.insert(2)
+    worker = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'slotsync worker'"
+    is_asleep = worker + " AND wait_event = 'ReplicationSlotsyncMain'"
+    pid = int(until(lambda: beta.status() and beta.sql(is_asleep), "the worker"))
+    os.kill(pid, signal.SIGSTOP)  # it stands for a sleep of 30 seconds
+    alpha.sql("SELECT pg_drop_replication_slot('gone'), pg_drop_replication_slot('again')")
+    create_slot(alpha, "again")
+    alpha.path("../data.failoverd/new-slot").unlink()  # as if the first slots were old
+    expected, waking = slots_of(alpha), threading.Timer(2, os.kill, (pid, signal.SIGCONT))
+    waking.start()
+    alpha.run("checkpoint")
+    assert not waking.is_alive()
+    alpha.run("demote", REASON="move")
+    beta.run("promote")
+    assert slots_of(beta) == expected
+
+
+@pytest.mark.parametrize("version", [V17, "18"])
+def test_a_new_primary_learns_what_an_idle_consumer_has_confirmed_to_the_former(host):
+    alpha, beta = host("alpha"), host("beta")
+    lead_with_slots(alpha, "cdc")
+    beta.join(alpha)
+    beta.sql("ALTER SYSTEM SET sync_replication_slots = off", "SELECT pg_reload_conf()")
+    alpha.insert(2)
+    assert inserts_in_slot(alpha) == "1"
+    alpha.run("demote", REASON="shutdown")
+    beta.run("promote")
+    behind = slots_of(beta)
+    bring_back(alpha, beta)
+    assert slots_of(alpha) != behind
+    until(lambda: not problem(beta, alpha) and slots_of(beta) == slots_of(alpha), "equal slots")
+    assert inserts_in_slot(beta) == "0"
+
+
+@only_debian
+def test_the_checkpoint_that_backups_need_follows_a_promotion_at_once(alpha, beta):
+    beta.configure("archive_command = 'cp %p /mnt/shared/%f'\ncheckpoint_timeout = 1h")
+    alpha.sql("CHECKPOINT", "CREATE TABLE dirty AS SELECT generate_series(1, 20000)")
+    alpha.crash()
+    beta.run("promote")
+    timeline = beta.sql("SELECT ltrim(left(pg_walfile_name(pg_current_wal_lsn()), 8), '0')")
+    in_control = "SELECT timeline_id FROM pg_control_checkpoint()"
+    until(lambda: beta.status() and beta.sql(in_control) == timeline, "the checkpoint")
+    # A small checkpoint ends by itself within the patience of this test.
+    until(lambda: "immediate" in beta.logs().rpartition("selected new timeline")[2], "the request")
 
 
 def mount(host, path):
