@@ -473,6 +473,8 @@ def test_a_copy_does_not_start_without_the_disk_of_a_tablespace(alpha, beta):
     beta.shell("rm -r /mnt/space/*")  # a power cut may do that before the next checkpoint
     restart_replica(beta, alpha)
     position = alpha.run("demote")["position"]
+    # Only from this checkpoint on does a start of beta no longer replay the creation.
+    until(lambda: int(beta.status()["durable"]) >= int(position), "the replay")
     beta.run("stop")
     for each, verb in (alpha, "promote"), (beta, "start"):
         mount(each, "/mnt/space")
