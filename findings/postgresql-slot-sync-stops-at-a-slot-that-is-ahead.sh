@@ -10,7 +10,7 @@
 set -eu
 
 work=$(mktemp -d)
-trap 'for each in standby primary; do stop $each || :; done; rm -rf "$work"' EXIT
+trap 'stop standby || :; stop primary || :; rm -rf "$work"' EXIT
 cd "$work"
 as_owner() { if [ "$(id -u)" = 0 ]; then runuser -u nobody -- "$@"; else "$@"; fi; }
 start() { as_owner env/bin/pg_ctl -sD "$1" -l "$1.log" -o "-k $work -h '' -p $2" start; }
