@@ -108,6 +108,14 @@ class ServiceCluster(Beacons, UnitCluster):
             for status in map(self.status, self.members)
         )
 
+    def wait_up_on_best(self, role, best):
+        """If beta is late, alpha tries a PICKY unit, and may have it up for a moment. It then gives
+        the role up by itself, and would refuse a move while it does."""
+        if role in PICKY:
+            self.wait_up(role, best, PATIENCE)
+        else:
+            super().wait_up_on_best(role, best)
+
     def wait_well(self):
         self.wait_for(self.is_well, "all is well", PATIENCE)
 
