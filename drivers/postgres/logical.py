@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 SINCE = 17
 #: Feedback holds back VACUUM on the primary, so it is turned on only for a slot that needs it.
 SYNCHRONIZE = {"sync_replication_slots": "on", "hot_standby_feedback": "on"}
-#: The name of each usable one, its catalog horizon, and what its consumer has confirmed.
+#: The name of each usable failover slot, its catalog horizon, and its confirmed position.
 FAILOVER_SLOTS = """
     SELECT slot_name, catalog_xmin, confirmed_flush_lsn - '0/0' FROM pg_replication_slots
     WHERE failover AND NOT temporary AND invalidation_reason IS NULL

@@ -112,7 +112,8 @@ def read_state(primary: "Primary", name: str) -> "bytes | None":
 
 
 def copy_from(server: "Server", primary: "Primary") -> None:
-    """For a stopped copy. The primary keeps the catalog from before the files are read."""
+    """Gives a stopped copy the primary's failover slots. The primary is first made to keep the
+    catalog rows that they need, so that no file is outdated when the copy replays."""
     from postgres.client import AS_SENDER
 
     if not (names := lacking(server, primary)):
