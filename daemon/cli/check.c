@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * `failoverd check`: checks this host, or with --all compares all members as their daemons see
- * them, or with --timing measures which lease this host can keep. The checks are in daemon/check.
+ * them, or with --timing measures which lease this host can keep. The checks are in check/.
  */
 #include <assert.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "config/text.h"
-#include "daemon/check/check.h"
-#include "daemon/check/cluster.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
-#include "daemon/cli/base/host.h"
 #include "daemon/cli/base/paint.h"
+#include "daemon/cli/check/check.h"
+#include "daemon/cli/check/cluster.h"
 #include "daemon/cli/rollout/diff.h"
 #include "daemon/cli/rollout/order.h"
+#include "daemon/main/host.h"
 #include "daemon/platform/platform.h"
 #include "proto/base/limits.h"
 

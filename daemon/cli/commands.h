@@ -5,7 +5,7 @@
  */
 #pragma once
 
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 
 /* Finds the command that argv names and runs it. Returns the exit code. May reorder argv. */
 int commands_main(int argc, char **argv);

@@ -14,8 +14,8 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/moment.h"
-#include "daemon/observe/journal/merge.h"
-#include "daemon/observe/journal/outage.h"
+#include "daemon/cli/journal/merge.h"
+#include "daemon/cli/journal/outage.h"
 #include "daemon/observe/journal/reader.h"
 
 static const struct cli_option all_option = {.name = "--all",

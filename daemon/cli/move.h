@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 
 struct move_order {
 	const char *role;

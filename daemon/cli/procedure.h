@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 #include "proto/base/limits.h"
 
 /* A role moves, or nodes are drained. Begins as zeros; procedure_clear follows. */

@@ -8,9 +8,9 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/cli/base/host.h"
 #include "daemon/cli/commands.h"
 #include "daemon/io/file.h"
+#include "daemon/main/host.h"
 #include "daemon/platform/port_reservation.h"
 #include "daemon/witness/clusters/config_dir.h"
 

@@ -7,7 +7,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 
 /* Finds a role with replicated data by the name of that resource, or by its own name if
  * `may_be_role`. The result is borrowed from `status`, or NULL if there is none. */

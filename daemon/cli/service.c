@@ -5,10 +5,10 @@
  */
 #include <stdio.h>
 
-#include "daemon/check/report.h"
-#include "daemon/cli/base/host.h"
+#include "daemon/cli/check/report.h"
 #include "daemon/cli/commands.h"
 #include "daemon/enforce/ledger.h"
+#include "daemon/main/host.h"
 #include "daemon/platform/fallback.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/service_check.h"

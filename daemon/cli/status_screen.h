@@ -8,7 +8,7 @@
 #include <cjson/cJSON.h>
 #include <stdbool.h>
 
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 
 /* Whether the terminal is interactive and supports it. */
 bool status_screen_is_possible(void);

@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 
 extern const struct cli_option replay_role, replay_since, replay_until, replay_step, replay_audit;
 extern const struct cli_option web_listen, web_hosts, driver_client;

@@ -2,7 +2,7 @@
 /*
  * `failoverd why`: the last outage of a role, from the journals of all members that answer.
  */
-#include "daemon/observe/journal/why.h"
+#include "daemon/cli/journal/why.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -12,7 +12,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/moment.h"
-#include "daemon/observe/journal/merge.h"
+#include "daemon/cli/journal/merge.h"
 
 static const struct cli_option at_option = {
     .name = "--at", .value = "TIME", .help = "the last one before this time: 10m, 03:12"};

@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 
 enum exit_code tool_bundle(const struct options *options);
 enum exit_code tool_check_driver(const struct options *options);

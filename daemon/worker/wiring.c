@@ -5,11 +5,11 @@
  */
 
 #include "config/config.h"
-#include "daemon/check/facts.h"
 #include "daemon/control/handlers.h"
 #include "daemon/io/file.h"
 #include "daemon/observe/journal/events.h"
 #include "daemon/observe/journal/journal.h"
+#include "daemon/observe/status/facts.h"
 #include "daemon/observe/status/status.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/sockets.h"

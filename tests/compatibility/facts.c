@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 #include "proto/state/event.h"
 #include "proto/wire/query.h"
 

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 
 #include "daemon/base/control_request.h"
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 

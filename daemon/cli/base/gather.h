@@ -6,7 +6,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 #include "proto/base/clock.h"
 
 struct gather_question {

@@ -10,7 +10,7 @@
 
 #include "config/text.h"
 #include "config/value.h"
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 #include "daemon/run/foreground.h"
 
 enum {

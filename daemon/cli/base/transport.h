@@ -10,7 +10,7 @@
 #include <stdio.h>
 
 #include "daemon/base/buffer.h"
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 #include "proto/base/clock.h"
 
 struct transport {

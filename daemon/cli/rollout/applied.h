@@ -10,8 +10,8 @@
  */
 #pragma once
 
-#include "daemon/cli/base/options.h"
-#include "daemon/cli/rollout/versions.h"
+#include "daemon/main/options.h"
+#include "daemon/state/versions.h"
 
 /* Records that the file is in use now. Does nothing for a user who may not write beside it, and
  * prints a warning after any other failure. */

@@ -7,8 +7,8 @@
 
 #include <cjson/cJSON.h>
 
-#include "daemon/cli/base/options.h"
 #include "daemon/cli/base/paint.h"
+#include "daemon/main/options.h"
 
 /* An array of lines, which the caller frees: the head of each section that differs, and under it
  * the lines that only `ours` ("- ") or only `theirs` ("+ ") has. */

@@ -12,16 +12,16 @@
 
 #include "config/load.h"
 #include "daemon/cli/base/client.h"
-#include "daemon/cli/base/host.h"
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/applied.h"
 #include "daemon/cli/rollout/plan.h"
-#include "daemon/cli/rollout/versions.h"
+#include "daemon/main/host.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/state/keys.h"
+#include "daemon/state/versions.h"
 
 /* --- retired keys; the operator edits the file in place, so only the daemon's copy shows what is
  * in use */

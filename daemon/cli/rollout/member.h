@@ -6,7 +6,7 @@
 #pragma once
 
 #include "config/config.h"
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 
 /* CODE_DENIED: the text lists a retired key. One that is no valid configuration passes. */
 enum code config_keys_check(const struct options *options, const char *text, size_t length,

@@ -10,8 +10,8 @@
 
 #include "config/config.h"
 #include "daemon/base/buffer.h"
-#include "daemon/cli/base/options.h"
 #include "daemon/cli/rollout/order.h"
+#include "daemon/main/options.h"
 #include "proto/policy/scheduler.h"
 
 struct reload_schedule {

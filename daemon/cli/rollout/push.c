@@ -20,7 +20,6 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/base/host.h"
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/applied.h"
@@ -28,7 +27,8 @@
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/cli/rollout/target.h"
 #include "daemon/cli/rollout/verify.h"
-#include "daemon/cli/rollout/versions.h"
+#include "daemon/main/host.h"
+#include "daemon/state/versions.h"
 
 enum { ASK_AGAIN_MS = 500 };
 

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "config/config.h"
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 
 /* The operands are the command that reaches a member. `invited` already has the file, or is
  * NULL. */

@@ -10,10 +10,10 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/base/host.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/applied.h"
 #include "daemon/cli/rollout/plan.h"
+#include "daemon/main/host.h"
 #include "daemon/platform/platform.h"
 
 enum { LOOK_EVERY_MS = 20 };

@@ -8,10 +8,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "daemon/cli/base/options.h"
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/rollout/order.h"
-#include "daemon/cli/rollout/versions.h"
+#include "daemon/main/options.h"
+#include "daemon/state/versions.h"
 
 enum target_state {
 	TARGET_UNCHANGED,

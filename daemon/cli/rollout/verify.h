@@ -6,8 +6,8 @@
 
 #include <stdbool.h>
 
-#include "daemon/cli/base/options.h"
-#include "daemon/cli/rollout/versions.h"
+#include "daemon/main/options.h"
+#include "daemon/state/versions.h"
 
 struct verification;
 

@@ -13,13 +13,13 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
-#include "daemon/cli/base/host.h"
-#include "daemon/cli/base/options.h"
 #include "daemon/cli/base/transport.h"
-#include "daemon/cli/rollout/versions.h"
+#include "daemon/main/host.h"
+#include "daemon/main/options.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/platform.h"
+#include "daemon/state/versions.h"
 
 const struct cli_option start_option = {.name = "--start",
                                         .help = "then check this host and start the daemon"};

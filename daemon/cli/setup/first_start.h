@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 
 extern const struct cli_option name_option, address_option, start_option, no_wait_option;
 

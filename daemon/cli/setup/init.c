@@ -9,9 +9,9 @@
 #include "config/value.h"
 #include "daemon/cli/base/prompt.h"
 #include "daemon/cli/commands.h"
-#include "daemon/cli/rollout/versions.h"
 #include "daemon/cli/setup/first_start.h"
 #include "daemon/cli/setup/invitation.h"
+#include "daemon/state/versions.h"
 
 static const struct cli_option members_option = {
     .name = "--members",

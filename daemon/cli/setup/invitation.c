@@ -13,10 +13,10 @@
 #include "config/print.h"
 #include "config/value.h"
 #include "daemon/cli/base/prompt.h"
-#include "daemon/cli/rollout/versions.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/process.h"
 #include "daemon/state/keys.h"
+#include "daemon/state/versions.h"
 
 /* --- composing; values from other hosts are printed from their parsed form, so none can inject a
  * line */

@@ -9,8 +9,8 @@
 
 #include "config/address.h"
 #include "daemon/base/buffer.h"
-#include "daemon/cli/base/options.h"
-#include "daemon/join/inviter.h"
+#include "daemon/cli/join/inviter.h"
+#include "daemon/main/options.h"
 #include "proto/base/error.h"
 #include "proto/wire/join.h"
 

@@ -8,14 +8,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/cli/base/host.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/member.h"
 #include "daemon/cli/rollout/push.h"
-#include "daemon/cli/rollout/versions.h"
 #include "daemon/cli/setup/invitation.h"
 #include "daemon/io/file.h"
+#include "daemon/main/host.h"
 #include "daemon/platform/installation.h"
+#include "daemon/state/versions.h"
 
 struct work {
 	const struct options *options;

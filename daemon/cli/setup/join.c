@@ -7,11 +7,11 @@
 #include "config/value.h"
 #include "daemon/cli/base/prompt.h"
 #include "daemon/cli/commands.h"
-#include "daemon/cli/rollout/versions.h"
+#include "daemon/cli/join/guest.h"
 #include "daemon/cli/setup/first_start.h"
 #include "daemon/cli/setup/invitation.h"
-#include "daemon/join/guest.h"
 #include "daemon/platform/process.h"
+#include "daemon/state/versions.h"
 
 static const struct cli_option witness_option = {.name = "--witness",
                                                  .help = "this host only votes"};

@@ -23,14 +23,14 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
-#include "daemon/cli/base/host.h"
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/push.h"
-#include "daemon/cli/rollout/versions.h"
 #include "daemon/cli/setup/invitation.h"
 #include "daemon/io/file.h"
+#include "daemon/main/host.h"
 #include "daemon/state/keys.h"
+#include "daemon/state/versions.h"
 
 enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES, STEPS = 3 };
 

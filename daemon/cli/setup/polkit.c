@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/cli/base/host.h"
 #include "daemon/cli/commands.h"
+#include "daemon/main/host.h"
 #include "daemon/platform/service_manager.h"
 
 static const char BEGIN[] = "polkit.addRule(function(action, subject) {\n\tvar allowed = [";

@@ -11,12 +11,12 @@
 #include "config/print.h"
 #include "config/value.h"
 #include "config/witness.h"
-#include "daemon/cli/base/host.h"
+#include "daemon/cli/check/witness_trial.h"
 #include "daemon/cli/commands.h"
+#include "daemon/main/host.h"
 #include "daemon/platform/share.h"
 #include "daemon/run/account.h"
 #include "daemon/state/store.h"
-#include "daemon/witness/trial.h"
 
 static const struct cli_option user_option = {
     .name = "--store-user",

@@ -8,7 +8,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/cli/base/options.h"
+#include "daemon/main/options.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/loop.h"
 #include "daemon/replica/status.h"

@@ -2,7 +2,7 @@
 /*
  * What `check --all` and `config diff` conclude from what members answered.
  */
-#include "daemon/check/cluster.h"
+#include "daemon/cli/check/cluster.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  * The versions of a configuration: whatever ends a command, each name stands for a whole file, and
  * the next command finds a way on and a way back.
  */
-#include "daemon/cli/rollout/versions.h"
+#include "daemon/state/versions.h"
 
 #include <check.h>
 #include <signal.h>

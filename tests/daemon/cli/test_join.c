@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "config/value.h"
+#include "daemon/cli/join/guest.h"
+#include "daemon/cli/join/inviter.h"
+#include "daemon/cli/join/link.h"
 #include "daemon/cli/setup/invitation.h"
-#include "daemon/join/guest.h"
-#include "daemon/join/inviter.h"
-#include "daemon/join/link.h"
 #include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/suite.h"
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/observe/journal/why.c: causes that the recorded stories (test_history.py) do not have,
+ * daemon/cli/journal/why.c: causes that the recorded stories (test_history.py) do not have,
  * each from a few entries; and the text form of entries and times. The role is web, this member
  * alpha.
  */
-#include "daemon/observe/journal/why.h"
+#include "daemon/cli/journal/why.h"
 
 #include <check.h>
 #include <stdio.h>

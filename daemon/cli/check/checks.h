@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The checks that the table in check.c lists, and the helpers that they share, by file.
+ */
+#pragma once
+
+#include "daemon/cli/check/check.h"
+
+/* --- host.c */
+
+/* Sets check->guard. */
+void check_find_daemon(struct check *check);
+/* See check_begin. */
+bool check_in_unit(struct check *check, int *result);
+void check_daemon(struct check *check);
+void check_clock(struct check *check);
+void check_rights(struct check *check);
+void check_user(struct check *check);
+void check_own_files(struct check *check);
+void check_groups(struct check *check);
+void check_operators(struct check *check);
+void check_digest_key(struct check *check);
+void check_directories(struct check *check);
+void check_state(struct check *check);
+
+/* --- network.c */
+
+void check_port(struct check *check);
+void check_firewall(struct check *check, const char *subject, bool is_tcp, uint16_t port);
+void check_paths(struct check *check);
+void check_vip(struct check *check, const struct config_resource *resource);
+
+/* --- cloud.c */
+
+void check_cloud(struct check *check);
+
+/* --- running.c */
+
+void check_status(struct check *check);
+void check_witness(struct check *check);
+/* The running daemon's status, which the caller deletes; NULL if it does not answer. */
+cJSON *check_ask_status(const struct check *check);
+/* Whether no daemon runs, or it has the resource down. False if it does not answer. */
+bool check_is_down(const struct check *check, const struct config_resource *resource);
+bool check_is_up(const struct check *check, const struct config_resource *resource);
+/* Whether a daemon runs with the file that is being checked. True if it does not answer. */
+bool check_is_file_in_use(const struct check *check);
+
+/* --- timing.c */
+
+void check_short_lease(struct check *check);
+void check_print_bound(const struct setup *setup);
+
+/* --- fencing.c */
+
+void check_layers(struct check *check);
+void check_fences(struct check *check);
+/* Runs fence agents, and may block for their time-outs. */
+void check_unfencing(struct check *check);
+
+/* --- resource.c */
+
+void check_resources(struct check *check);
+void check_notify(struct check *check);
+
+/* --- trial.c */
+
+/* Checks the commands of a resource. `key` is the name of its `start`. */
+void check_program(struct check *check, const struct config_resource *resource, const char *key);
+void check_probes(struct check *check, const struct config_resource *resource);
+void check_health_port(struct check *check, const struct config_resource *resource);
+void check_matches(struct check *check);
+/* Runs a command of failoverd as the user of the resource. Its line becomes the row, a warning if
+ * it fails. */
+void check_by_helper(struct check *check, const char *row, const struct config_resource *resource,
+                     const struct command *command);
+
+/* --- names.c */
+
+void check_names(struct check *check);
+/* Whether this node may update the record of a resource of type dns at this server. */
+void check_update_right(struct check *check, const struct config_resource *resource,
+                        const char *server);
+
+/* --- service.c */
+
+void check_service(struct check *check, const struct config_resource *config);
+/* Checks who else starts the services that its `start` names. Returns false if it names none. */
+bool check_services(struct check *check, const struct config_resource *resource);
+/* The same for one unit that it may start, if this host has it. */
+void check_unit_of(struct check *check, const struct config_resource *resource, const char *unit);
+/* Warns if the program of its `start` is already running. */
+void check_running(struct check *check, const struct config_resource *resource);
+/* Checks that its stop fits into `release`. */
+void check_stop_time(struct check *check, const struct config_resource *resource);
+/* Checks that the daemon's unit allows for all stops of the role, one after the other. */
+void check_role_stop_time(struct check *check, uint8_t role);

@@ -1,0 +1,445 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Judges a cluster by the facts that its members report, for `check --all`: who did not answer, and
+ * what differs from the member that was asked. Also formats the table of members.
+ */
+#include "daemon/cli/check/cluster.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/text.h"
+#include "daemon/cli/base/document.h"
+#include "proto/base/limits.h"
+#include "proto/explain/version_skew.h"
+
+/* --- the state disk: only the last write is judged, so that a warning ends with its cause */
+
+enum {
+	/* A healthy disk stays far below this, even under load. */
+	SYNC_WARNS_MS = 1000,
+	/* Room for the two files of the journal, twice. */
+	FREE_WARNS_MIB = 16,
+};
+
+void check_disk_text(const cJSON *member, char out[CHECK_DISK_BYTES])
+{
+	const cJSON *disk = json_get(json_get(member, "document"), "disk");
+	const int used =
+	    snprintf(out, CHECK_DISK_BYTES, "sync %.1f ms, slowest %.1f ms",
+	             json_double(disk, "sync_ms"), json_double(disk, "slowest_sync_ms"));
+
+	if (disk == NULL || used >= CHECK_DISK_BYTES)
+		(void)snprintf(out, CHECK_DISK_BYTES, "unknown");
+	else if (cJSON_IsNumber(json_get(disk, "free_mib")))
+		text_append(out, CHECK_DISK_BYTES, ", %.0f MiB free",
+		            json_double(disk, "free_mib"));
+}
+
+const char *check_disk_warning(const cJSON *member)
+{
+	const cJSON *disk = json_get(json_get(member, "document"), "disk");
+	const cJSON *room = json_get(disk, "free_mib");
+
+	if (cJSON_IsNumber(room) && room->valuedouble < FREE_WARNS_MIB)
+		return "the state disk is almost full: journal and recording will have gaps";
+	if (json_double(disk, "sync_ms") > SYNC_WARNS_MS)
+		return "the state disk is slow: commands and some votes wait for it";
+	return NULL;
+}
+
+enum {
+	SENTENCE_BYTES = 512,
+	/* Beyond this, times in the logs of two members cannot be compared. */
+	CLOCK_WARNS_US = 1000000,
+	/* Half of what leases allow for. */
+	RATE_WARNS_PPM = 5000,
+	/* An older check of a host predates this command. */
+	CHECK_WARNS_MS = 10000,
+};
+
+/* --- findings */
+
+struct judge {
+	const cJSON *members;
+	const cJSON *self; /* document of the member that was asked */
+	const char *self_name;
+	cJSON *problems, *warnings;
+};
+
+/* A finding that applies to several members is listed once. */
+static void add(cJSON *list, const char *member, const char *text)
+{
+	cJSON *item;
+
+	cJSON_ArrayForEach(item, list)
+	{
+		if (strcmp(json_string(item, "text", ""), text) == 0)
+			break;
+	}
+	if (item == NULL) {
+		item = cJSON_CreateObject();
+		(void)cJSON_AddStringToObject(item, "text", text);
+		(void)cJSON_AddArrayToObject(item, "members");
+		(void)cJSON_AddItemToArray(list, item);
+	}
+	(void)cJSON_AddItemToArray(cJSON_GetObjectItemCaseSensitive(item, "members"),
+	                           cJSON_CreateString(member));
+}
+
+static bool differs(const cJSON *document, const struct judge *judge, const char *name)
+{
+	return strcmp(json_string(document, name, ""), json_string(judge->self, name, "")) != 0;
+}
+
+static void judge_versions(const cJSON *members, enum version_standing standings[MEMBERS_MAX])
+{
+	const char *versions[MEMBERS_MAX] = {NULL};
+	const cJSON *member;
+	unsigned count = 0;
+
+	cJSON_ArrayForEach(member, members)
+	{
+		if (count < MEMBERS_MAX)
+			versions[count++] =
+			    json_string(json_get(member, "document"), "version", "");
+	}
+	version_judge(versions, standings);
+}
+
+static void judge_sameness(const struct judge *judge, const char *name, const cJSON *document,
+                           enum version_standing standing)
+{
+	char text[SENTENCE_BYTES];
+
+	if (differs(document, judge, "voters")) {
+		(void)snprintf(text, sizeof text,
+		               "the voter set differs from that of %s: their votes do not count "
+		               "for each other",
+		               judge->self_name);
+		add(judge->problems, name, text);
+	}
+	if (differs(document, judge, "config")) {
+		(void)snprintf(text, sizeof text, "the configuration differs from that of %s",
+		               judge->self_name);
+		add(judge->warnings, name, text);
+	}
+	if (standing != VERSION_NEAR) {
+		(void)snprintf(text, sizeof text,
+		               "version %s there is too %s for most members: it owns a role only "
+		               "where no other node can",
+		               json_string(document, "version", "?"),
+		               standing == VERSION_TOO_OLD ? "old" : "new");
+		add(judge->warnings, name, text);
+	} else if (differs(document, judge, "version")) {
+		(void)snprintf(text, sizeof text, "version %s runs there, and %s on %s",
+		               json_string(document, "version", "?"),
+		               json_string(judge->self, "version", "?"), judge->self_name);
+		add(judge->warnings, name, text);
+	}
+}
+
+static void judge_clock(const struct judge *judge, const char *name, const cJSON *member,
+                        const cJSON *document)
+{
+	const double ahead = json_double(member, "clock_ahead_us");
+	const double slow = json_double(document, "clock_slow_ppm");
+	char text[SENTENCE_BYTES];
+
+	if (ahead > CLOCK_WARNS_US || ahead < -CLOCK_WARNS_US) {
+		(void)snprintf(text, sizeof text,
+		               "the time of day is %.1f s %s that of %s: times in their logs do "
+		               "not match (leases do not depend on it)",
+		               (ahead < 0 ? -ahead : ahead) / 1e6,
+		               ahead < 0 ? "behind" : "ahead of", judge->self_name);
+		add(judge->warnings, name, text);
+	}
+	if (slow > RATE_WARNS_PPM || slow < -RATE_WARNS_PPM) {
+		(void)snprintf(text, sizeof text,
+		               "a time daemon makes the clock run %.1f %% too %s; leases allow for "
+		               "1 %%: lower its slew rate",
+		               (slow < 0 ? -slow : slow) / 1e4, slow < 0 ? "fast" : "slow");
+		add(judge->warnings, name, text);
+	}
+}
+
+/* Returns how many of the answering members it should hear on this network; *heard is how many it
+ * does. */
+static int count_heard(const struct judge *judge, const cJSON *document, int network, int *heard)
+{
+	const cJSON *other;
+	int all = 0;
+
+	*heard = 0;
+	cJSON_ArrayForEach(other, json_get(document, "hears"))
+	{
+		const cJSON *path = cJSON_GetArrayItem(json_get(other, "paths"), network);
+
+		if (path == NULL ||
+		    !json_is(json_named(judge->members, json_string(other, "member", "?")), "ok"))
+			continue;
+		all++;
+		*heard += cJSON_IsTrue(path);
+	}
+	return all;
+}
+
+/* A member that hears none of several others is off that network, which is reported once. */
+static bool is_off(const struct judge *judge, const cJSON *document, int network)
+{
+	int heard;
+	const int all = count_heard(judge, document, network, &heard);
+
+	return all > 1 && heard == 0;
+}
+
+static void judge_network(const struct judge *judge, const char *name, const cJSON *document,
+                          int network)
+{
+	const cJSON *other;
+	char text[SENTENCE_BYTES];
+
+	if (is_off(judge, document, network)) {
+		(void)snprintf(text, sizeof text, "no other member is heard there on network %d",
+		               network + 1);
+		add(judge->warnings, name, text);
+		return;
+	}
+	cJSON_ArrayForEach(other, json_get(document, "hears"))
+	{
+		const char *whom = json_string(other, "member", "?");
+		const cJSON *member = json_named(judge->members, whom);
+		const cJSON *path = cJSON_GetArrayItem(json_get(other, "paths"), network);
+
+		if (path == NULL || cJSON_IsTrue(path) || !json_is(member, "ok") ||
+		    is_off(judge, json_get(member, "document"), network))
+			continue;
+		(void)snprintf(text, sizeof text, "%s is not heard there on network %d", whom,
+		               network + 1);
+		add(judge->warnings, name, text);
+	}
+}
+
+/* Whether this member hears the others that answered. */
+static void judge_reachability(const struct judge *judge, const char *name, const cJSON *document)
+{
+	const cJSON *other, *path;
+
+	cJSON_ArrayForEach(other, json_get(document, "hears"))
+	{
+		const char *whom = json_string(other, "member", "?");
+		char text[SENTENCE_BYTES];
+		int heard = 0;
+
+		cJSON_ArrayForEach(path, json_get(other, "paths")) heard += cJSON_IsTrue(path);
+		if (heard > 0 || !json_is(json_named(judge->members, whom), "ok"))
+			continue;
+		(void)snprintf(text, sizeof text, "%s is not heard there", whom);
+		add(judge->problems, name, text);
+	}
+	for (int network = 0; network < PATHS_MAX; network++)
+		judge_network(judge, name, document, network);
+}
+
+static void judge_check(const struct judge *judge, const char *name, const cJSON *document)
+{
+	const cJSON *check = json_get(document, "check"), *item;
+
+	if (cJSON_IsNull(json_get(check, "ago_ms")))
+		add(judge->warnings, name,
+		    "the host has not been checked yet: run `failoverd check` there");
+	else if (json_double(check, "ago_ms") > CHECK_WARNS_MS)
+		add(judge->warnings, name,
+		    "the host was not checked just now, but earlier: run `failoverd check` there");
+	cJSON_ArrayForEach(item, json_get(check, "missing"))
+	{
+		if (cJSON_IsString(item))
+			add(judge->problems, name, cJSON_GetStringValue(item));
+	}
+	cJSON_ArrayForEach(item, json_get(check, "warnings"))
+	{
+		if (cJSON_IsString(item))
+			add(judge->warnings, name, cJSON_GetStringValue(item));
+	}
+}
+
+static void judge_disk(const struct judge *judge, const char *name, const cJSON *member)
+{
+	const char *warning = check_disk_warning(member);
+
+	if (warning != NULL)
+		add(judge->warnings, name, warning);
+}
+
+/* As bad as a member that does not answer. */
+static void judge_witness(const struct judge *judge, const char *name, const cJSON *document)
+{
+	const cJSON *item;
+
+	cJSON_ArrayForEach(item, json_get(document, "witness_problems"))
+	{
+		if (cJSON_IsString(item))
+			add(judge->problems, name, cJSON_GetStringValue(item));
+	}
+}
+
+void findings_all(cJSON *found)
+{
+	struct judge judge = {.members = json_get(found, "members"),
+	                      .self_name = json_string(found, "self", "?"),
+	                      .problems = cJSON_AddArrayToObject(found, "problems"),
+	                      .warnings = cJSON_AddArrayToObject(found, "warnings")};
+	enum version_standing standings[MEMBERS_MAX];
+	const cJSON *member;
+	unsigned count = 0;
+
+	judge_versions(judge.members, standings);
+	judge.self = json_get(json_named(judge.members, judge.self_name), "document");
+	cJSON_ArrayForEach(member, judge.members)
+	{
+		const char *name = json_string(member, "name", "?");
+		const cJSON *document = json_get(member, "document");
+		const enum version_standing standing =
+		    count < MEMBERS_MAX ? standings[count++] : VERSION_NEAR;
+
+		if (!json_is(member, "ok")) {
+			add(judge.problems, name, json_string(member, "error", "no answer"));
+			continue;
+		}
+		judge_sameness(&judge, name, document, standing);
+		judge_clock(&judge, name, member, document);
+		judge_reachability(&judge, name, document);
+		judge_witness(&judge, name, document);
+		judge_disk(&judge, name, member);
+		judge_check(&judge, name, document);
+	}
+}
+
+/* --- the table of members */
+
+enum { MILLION = 1000000 };
+
+const cJSON *check_own_document(const cJSON *found)
+{
+	return json_get(json_named(json_get(found, "members"), json_string(found, "self", "?")),
+	                "document");
+}
+
+double check_takeover_ms(const cJSON *found, const cJSON *role)
+{
+	const cJSON *member;
+	double longest = 0;
+
+	cJSON_ArrayForEach(member, json_get(found, "members"))
+	{
+		const cJSON *theirs = json_named(json_get(json_get(member, "document"), "roles"),
+		                                 json_string(role, "name", "?"));
+		const cJSON *gated = json_get(theirs, "gated_takeover_ms");
+
+		if (!cJSON_IsNumber(gated))
+			return json_double(role, "takeover_ms");
+		if (cJSON_GetNumberValue(gated) > longest)
+			longest = cJSON_GetNumberValue(gated);
+	}
+	return longest;
+}
+
+bool check_config_differs(const cJSON *found, const cJSON *member)
+{
+	const char *ours = json_string(check_own_document(found), "config", "");
+
+	return json_is(member, "ok") &&
+	       strcmp(json_string(json_get(member, "document"), "config", ""), ours) != 0;
+}
+
+void check_members_text(const cJSON *found, const cJSON *finding, char *out, size_t size)
+{
+	const int all = cJSON_GetArraySize(json_get(found, "members"));
+	const cJSON *names = json_get(finding, "members"), *name;
+
+	out[0] = '\0';
+	if (all > 1 && cJSON_GetArraySize(names) == all) {
+		(void)snprintf(out, size, "every member");
+		return;
+	}
+	cJSON_ArrayForEach(name, names)
+	{
+		text_append_item(out, size, ", ", cJSON_GetStringValue(name));
+	}
+}
+
+static void version_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+{
+	(void)found;
+	(void)snprintf(out, VIEW_CELL_BYTES, "%s",
+	               json_string(json_get(member, "document"), "version", "?"));
+}
+
+static void clock_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+{
+	const double ahead = json_double(member, "clock_ahead_us");
+
+	(void)found;
+	if (ahead >= MILLION || ahead <= -MILLION)
+		(void)snprintf(out, VIEW_CELL_BYTES, "%+.1f s", ahead / MILLION);
+	else
+		(void)snprintf(out, VIEW_CELL_BYTES, "%+d ms", (int)ahead / 1000);
+}
+
+/* "5/6": heartbeats arrive on 5 of the 6 paths from the others. */
+static void hears_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+{
+	const cJSON *other, *path;
+	int heard = 0, all = 0;
+
+	(void)found;
+	cJSON_ArrayForEach(other, json_get(json_get(member, "document"), "hears"))
+	{
+		all += cJSON_GetArraySize(json_get(other, "paths"));
+		cJSON_ArrayForEach(path, json_get(other, "paths")) heard += cJSON_IsTrue(path);
+	}
+	(void)snprintf(out, VIEW_CELL_BYTES, "%d/%d", heard, all);
+}
+
+static void config_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+{
+	(void)snprintf(out, VIEW_CELL_BYTES, "%s",
+	               check_config_differs(found, member)                         ? "differs"
+	               : json_is(json_get(member, "document"), "lacks_digest_key") ? "unknown"
+	                                                                           : "same");
+}
+
+static void check_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+{
+	const cJSON *check = json_get(json_get(member, "document"), "check");
+	const int missing = cJSON_GetArraySize(json_get(check, "missing"));
+	const int warnings = cJSON_GetArraySize(json_get(check, "warnings"));
+
+	(void)found;
+	if (missing > 0)
+		(void)snprintf(out, VIEW_CELL_BYTES, "%d lack", missing);
+	else if (warnings > 0)
+		(void)snprintf(out, VIEW_CELL_BYTES, "%d warn", warnings);
+	else
+		(void)snprintf(out, VIEW_CELL_BYTES, "%s",
+		               cJSON_IsNumber(json_get(check, "ago_ms")) ? "ok" : "not yet");
+}
+
+static void layers_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+{
+	const cJSON *layer;
+
+	(void)found;
+	out[0] = '\0';
+	cJSON_ArrayForEach(layer, json_get(json_get(member, "document"), "layers"))
+	{
+		if (cJSON_IsString(layer))
+			text_append_item(out, VIEW_CELL_BYTES, " ", cJSON_GetStringValue(layer));
+	}
+}
+
+const struct check_column check_columns[CHECK_COLUMNS] = {
+    {"VERSION", 8, version_text}, {"CLOCK", 9, clock_text}, {"HEARS", 7, hears_text},
+    {"CONFIG", 7, config_text},   {"CHECK", 9, check_text}, {"LAYERS", 0, layers_text},
+};

@@ -1,0 +1,422 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Checks of fencing: the self-fencing layers (packet gate, address lifetime, watchdog), fence
+ * agents, and unfencing. The watchdog is not opened, since that would arm it. Fabric agents cut a
+ * node off from its storage: nothing may take their "off" for a power-off, this node must have
+ * access, and the disks must be reserved. Agents run only actions that change nothing.
+ */
+#include "daemon/cli/check/checks.h"
+
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/fence.h"
+#include "config/option.h"
+#include "config/print.h"
+#include "config/watchdog.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/enforce/address_lifetime.h"
+#include "daemon/enforce/gatekeeper.h"
+#include "daemon/fence/agent.h"
+#include "daemon/platform/fallback.h"
+#include "daemon/platform/gate.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/watchdog.h"
+
+/* --- self-fencing: each probe describes its layer in `text`, or says why it is unavailable */
+
+static enum code probe_gate(const struct config *config, bool daemon_runs, struct error *text)
+{
+	enum code code;
+
+	(void)daemon_runs;
+	if (!gatekeeper_is_needed(config)) {
+		(void)error_set(text, CODE_OK, "not needed: no role of this host has an address");
+		return CODE_OK;
+	}
+	if (config->gate == USE_OFF) {
+		(void)error_set(
+		    text, CODE_OK, "off: an address becomes silent when the daemon removes it%s",
+		    address_lifetime_is_possible(config->setup.timing) ? ", or expires" : "");
+		return CODE_OK;
+	}
+	code = gate_probe(text);
+	if (code == CODE_OK)
+		(void)error_set(text, CODE_OK,
+		                "supported: the kernel silences addresses and processes when their "
+		                "lease expires");
+	return code;
+}
+
+static enum code probe_lifetime(const struct config *config, bool daemon_runs, struct error *text)
+{
+	const struct timing *timing = &config->setup.timing;
+	char both[SPAN_TEXT_BYTES];
+
+	(void)daemon_runs;
+	span_text(span_plus(timing->lease, timing->release), both);
+	if (address_lifetime_is_possible(*timing))
+		(void)error_set(text, CODE_OK,
+		                "addresses expire in the kernel unless their lease is renewed");
+	else
+		(void)error_set(text, CODE_OK,
+		                "none: the kernel counts whole seconds, and lease + release is %s, "
+		                "less than 2s",
+		                both);
+	return CODE_OK;
+}
+
+static enum code probe_watchdog(const struct config *config, bool daemon_runs, struct error *text)
+{
+	struct watchdog_facts facts;
+	struct span timeout;
+	char limit[SPAN_TEXT_BYTES];
+	enum code code;
+
+	if (config->watchdog == USE_OFF) {
+		(void)error_set(text, CODE_OK, "off: an owner whose kernel hangs is not reset");
+		return CODE_OK;
+	}
+	code = watchdog_fit(config->setup.timing, config->watchdog_timeout, &timeout, text);
+	if (code == CODE_OK)
+		code = platform_watchdog_look(config->watchdog_device, &facts, text);
+	if (code != CODE_OK)
+		return code;
+	span_text(timeout, limit);
+	(void)error_set(
+	    text, CODE_OK, "%s (%s) with %s%s", config->watchdog_device, facts.identity, limit,
+	    facts.is_running && !daemon_runs
+		? "; it is armed although the daemon is not running: another program may use it"
+		: "");
+	return CODE_OK;
+}
+
+/* Only a running daemon knows what works on this host. */
+static void check_fallback(struct check *check)
+{
+	cJSON *status = check_ask_status(check);
+	const cJSON *role, *found = NULL;
+
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		if (found == NULL)
+			found = json_get(json_get(role, "kernel"), "fallback");
+	}
+	for (enum fallback_layer layer = 0; layer < FALLBACK_LAYERS; layer++) {
+		const char *name = fallback_name(layer);
+		const cJSON *one = json_get(found, name);
+
+		if (one == NULL)
+			check_unknown(check, name,
+			              "only a running daemon can tell whether it works here");
+		else
+			(json_is(one, "failed") ? check_warning : check_ok)(
+			    check, name, "%s: %s", json_string(one, "state", "?"),
+			    json_string(one, "detail", "?"));
+	}
+	cJSON_Delete(status);
+}
+
+/* A layer that the configuration requires must be available. */
+void check_layers(struct check *check)
+{
+	const struct {
+		const char *name;
+		enum config_use use;
+		enum code (*look)(const struct config *, bool, struct error *);
+	} layers[] = {
+	    {"gate", check->config->gate, probe_gate},
+	    {"lifetime", USE_AUTO, probe_lifetime},
+	    {"watchdog", check->config->watchdog, probe_watchdog},
+	};
+
+	for (size_t i = 0; i < sizeof layers / sizeof layers[0]; i++) {
+		struct error text;
+
+		if (layers[i].look == probe_lifetime && fallback_exists()) {
+			if (gatekeeper_is_needed(check->config))
+				check_fallback(check);
+			continue;
+		}
+		if (layers[i].look(check->config, check->guard != 0, &text) == CODE_OK)
+			check_ok(check, layers[i].name, "%s", text.text);
+		else if (layers[i].use == USE_REQUIRED)
+			check_missing(check, layers[i].name, "%s", text.text);
+		else
+			check_warning(check, layers[i].name, "%s", text.text);
+	}
+}
+
+/* --- fence agents */
+
+/* Whether this node may have to fence that member, or query its status. */
+static bool may_need(const struct setup *setup, uint8_t member, enum fence_purpose purpose)
+{
+	for (uint8_t r = 0; r < setup->role_count && member != setup->self; r++) {
+		const struct setup_role *role = &setup->roles[r];
+		if ((purpose == FENCE_TO_ASK ? setup_role_uses_agents(role) : role->fences) &&
+		    setup_role_lists(role, setup->self) && setup_role_lists(role, member))
+			return true;
+	}
+	return setup->is_pair && member != setup->self && purpose == FENCE_TO_SWITCH;
+}
+
+static enum code find_agent(const struct config_fence *fence, enum fence_purpose purpose,
+                            bool is_asked, struct error *text)
+{
+	struct fence_commands commands;
+	struct agent_stdin *input = NULL;
+	enum code code = fence_commands_find(fence, purpose, &commands, text);
+
+	if (code == CODE_OK)
+		code = agent_stdin_open(&input, fence, text);
+	if (code != CODE_OK)
+		return code;
+	agent_stdin_close(input);
+	(void)error_set(text, CODE_OK, "%s%s",
+	                purpose == FENCE_TO_ASK ? commands.status.words : commands.off.words,
+	                is_asked ? "; asked as soon as the node is silent" : "");
+	return CODE_OK;
+}
+
+static bool fencing_fails(const struct check *check, uint8_t member)
+{
+	cJSON *status = check_ask_status(check);
+	const cJSON *node =
+	    json_named(json_get(status, "members"), check->config->setup.members[member].name);
+	const bool fails = json_is(json_get(node, "fencing"), "failing");
+
+	cJSON_Delete(status);
+	return fails;
+}
+
+/* Checks each agent for a node whose roles this one may take over. An agent that fails is only a
+ * warning: MISSING would stop the reload that repairs it. That row is not named "fence NAME",
+ * because the status repeats those rows and already reports the failure. */
+void check_fences(struct check *check)
+{
+	const struct config *config = check->config;
+
+	for (uint8_t i = 0; i < config->fence_count; i++) {
+		const struct config_fence *fence = &config->fences[i];
+		const struct check_name name = check_name("fence", fence->name);
+		const bool switches = may_need(&config->setup, fence->member, FENCE_TO_SWITCH);
+		const bool is_asked = may_need(&config->setup, fence->member, FENCE_TO_ASK) &&
+		                      fences_for_status(config, fence->member) == fence;
+		struct error text;
+
+		if (!switches && !is_asked)
+			continue;
+		if (find_agent(fence, switches ? FENCE_TO_SWITCH : FENCE_TO_ASK, is_asked, &text) !=
+		    CODE_OK)
+			check_missing(check, name.text, "%s", text.text);
+		else if (fencing_fails(check, fence->member))
+			check_warning(
+			    check, check_name("fencing", fence->name).text,
+			    "its fence agent failed its last test or run; the log has the reason");
+		else
+			check_ok(check, name.text, "%s", text.text);
+	}
+}
+
+enum { LINE_BYTES = 120 };
+
+/* --- unfencing */
+
+/* Agents whose status omits whether a reservation exists, and the program that shows it. */
+static const struct reader {
+	const char *agent, *option, *program, *arguments;
+} readers[] = {
+    {"fence_scsi", "sg_persist_path", "/usr/bin/sg_persist", "--no-inquiry --in -r -d"},
+    {"fence_mpath", "mpathpersist_path", "/sbin/mpathpersist", "--in -r -d"},
+};
+
+struct reply {
+	struct agent *agent; /* while it runs */
+	struct agent_result result;
+	bool is_reserved;
+	char last_line[LINE_BYTES];
+};
+
+/* The types "registrants only" and "all registrants" keep out exactly those without a key. */
+static void on_line(void *context, const char *line, uint64_t left_out)
+{
+	struct reply *answer = context;
+
+	(void)left_out;
+	answer->is_reserved |= strstr(line, "registrants") != NULL;
+	if (line[strspn(line, " ")] != '\0')
+		(void)snprintf(answer->last_line, sizeof answer->last_line, "%s",
+		               line + strspn(line, " "));
+}
+
+static void on_ended(void *context, const struct agent_result *result)
+{
+	struct reply *answer = context;
+
+	answer->result = *result;
+	agent_close(answer->agent);
+}
+
+/* Blocks for the time-out of the section at most. */
+static void run_agent(const struct config_fence *fence, struct agent_order order,
+                      struct reply *answer)
+{
+	const struct agent_events events = {answer, on_line, on_ended};
+	uv_loop_t loop;
+
+	*answer = (struct reply){.result.text = "out of memory"};
+	if (uv_loop_init(&loop) != 0)
+		return;
+	answer->agent = agent_start(&loop, fence, &order, &events);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	(void)uv_loop_close(&loop);
+}
+
+/* Runs the reader like the `is_off` of a section, with the user and the time-out of this one. */
+static bool is_reserved(const struct config_fence *fence, const struct reader *reader,
+                        const char *device, int length, struct error *why)
+{
+	struct config_fence as = {.agent = "command", .timeout = fence->timeout};
+	char command[CONFIG_COMMAND_BYTES];
+	struct reply answer;
+
+	memcpy(as.user, fence->user, sizeof as.user);
+	(void)snprintf(command, sizeof command, "'%s' %s '%.*s'",
+	               option_find(&fence->options, reader->option, reader->program),
+	               reader->arguments, length, device);
+	if (option_add(&as.options, "is_off", command, why) != CODE_OK)
+		return false;
+	run_agent(&as, (struct agent_order){.purpose = FENCE_TO_ASK}, &answer);
+	if (!answer.is_reserved)
+		(void)error_set(why, CODE_NOT_FOUND,
+		                "%.*s is not reserved for registered nodes, so a fenced node can "
+		                "write to it: %s",
+		                length, device,
+		                answer.last_line[0] != '\0' ? answer.last_line
+		                                            : answer.result.text);
+	return answer.is_reserved;
+}
+
+/* Sets `text` in either case. */
+static bool are_disks_reserved(const struct config_fence *fence, struct error *text)
+{
+	const char *const all = option_find(&fence->options, "devices", "");
+
+	(void)error_set(text, CODE_OK, "%s: this node is unfenced", metadata_agent_name(fence));
+	for (size_t i = 0; i < sizeof readers / sizeof *readers; i++) {
+		if (strcmp(readers[i].agent, metadata_agent_name(fence)) != 0 || all[0] == '\0')
+			continue;
+		for (const char *at = all; *(at += strspn(at, ", ")) != '\0';
+		     at += strcspn(at, ", "))
+			if (!is_reserved(fence, &readers[i], at, (int)strcspn(at, ", "), text))
+				return false;
+		(void)error_set(
+		    text, CODE_OK,
+		    "the key of this node is registered, and a reservation is held on %s", all);
+	}
+	return true;
+}
+
+/* `check` precedes a start or a reload, so it must not demand what only they bring about. */
+static void check_access(struct check *check, const char *row, const struct config_fence *fence)
+{
+	struct reply answer;
+	struct error text;
+
+	if (!fence->verify) {
+		check_warning(check, row,
+		              "with verify = no, nothing proves that this node is unfenced");
+		return;
+	}
+	run_agent(fence, (struct agent_order){.purpose = FENCE_TO_ASK, .method = FENCE_FABRIC},
+	          &answer);
+	if (answer.result.is_on && are_disks_reserved(fence, &text)) {
+		check_ok(check, row, "%s", text.text);
+	} else if (!answer.result.is_on && !answer.result.is_off) {
+		check_missing(check, row, "this node cannot be unfenced: %s %s",
+		              metadata_agent_name(fence), answer.result.text);
+	} else if (!check_is_file_in_use(check)) {
+		check_warning(check, row,
+		              "this node is not unfenced yet: the daemon does that when it has a "
+		              "quorum; run `failoverd check` again then");
+	} else {
+		if (answer.result.is_off)
+			(void)error_set(
+			    &text, CODE_NOT_FOUND,
+			    "this node is not unfenced: %s reports it off, so it has no "
+			    "access to its storage; see `failoverd status`",
+			    metadata_agent_name(fence));
+		check_missing(check, row, "%s", text.text);
+	}
+}
+
+static bool has_fenced_role(const struct setup *setup, uint8_t member)
+{
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (setup->roles[r].fences && setup_role_lists(&setup->roles[r], member))
+			return true;
+	return false;
+}
+
+static void check_fabric(struct check *check, const struct config_fence *fence)
+{
+	const struct config *config = check->config;
+	const char *problem = NULL;
+	char row[ROW_BYTES];
+
+	(void)snprintf(row, sizeof row, "fence %s", fence->name);
+	if (config->setup.is_pair)
+		problem = "two nodes without a third vote need an agent that does; add a witness";
+	else if (fences_for_status(config, fence->member) == fence)
+		problem = "its status proves nothing; remove early_status";
+	else if (!has_fenced_role(&config->setup, fence->member))
+		problem =
+		    "it protects only roles with fence = before-takeover, and that node has none";
+	if (problem != NULL) {
+		check_missing(check, row, "%s needs unfencing and does not power the node off: %s",
+		              metadata_agent_name(fence), problem);
+	} else if (fence->member == config->setup.self) {
+		check_access(check, row, fence);
+	}
+}
+
+/* On Windows no console can run a program as another user, though the service may. */
+static bool is_left_to_service(const struct check *check, const struct config_fence *fence)
+{
+	return fence->user[0] != '\0' &&
+	       platform_check_right(0, RIGHT_USERS, NULL) == CODE_UNSUPPORTED &&
+	       (check->guard == 0 ||
+	        platform_check_right(check->guard, RIGHT_USERS, NULL) == CODE_OK);
+}
+
+void check_unfencing(struct check *check)
+{
+	const struct config *config = check->config;
+	enum fence_method methods[CONFIG_FENCES_MAX] = {FENCE_UNKNOWN};
+
+	if (!config->setup.members[config->setup.self].is_node || sodium_init() < 0)
+		return;
+	for (uint8_t i = 0; i < config->fence_count; i++) {
+		const struct config_fence *fence = &config->fences[i];
+		struct agent_order order = {.purpose = FENCE_TO_IDENTIFY};
+		struct reply answer;
+		char row[ROW_BYTES];
+
+		for (uint8_t j = 0; j < i; j++)
+			if (strcmp(config->fences[j].agent, fence->agent) == 0 &&
+			    config->fences[j].verify == fence->verify)
+				order.method = methods[j];
+		run_agent(fence, order, &answer);
+		methods[i] = answer.result.method;
+		(void)snprintf(row, sizeof row, "fence %s", fence->name);
+		if (methods[i] == FENCE_FABRIC)
+			check_fabric(check, fence);
+		else if (methods[i] == FENCE_UNKNOWN && is_left_to_service(check, fence))
+			check_unknown(check, row, "%s", answer.result.text);
+		else if (methods[i] == FENCE_UNKNOWN && !answer.result.is_missing)
+			check_missing(check, row, "%s", answer.result.text);
+	}
+}

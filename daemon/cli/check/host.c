@@ -1,0 +1,393 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Checks of the host itself: the daemon's privileges, systemd unit, user, directories, state file
+ * and clock. A running daemon is judged by its own privileges, which differ from those of a root
+ * shell.
+ */
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <uv.h>
+
+#include "config/print.h"
+#include "config/resource_type.h"
+#include "config/text.h"
+#include "daemon/cli/check/checks.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/fallback.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/run_as.h"
+#include "daemon/state/store.h"
+
+/* What the resources of this host need. */
+struct needs {
+	bool has_any;
+	bool has_address;
+	bool has_user;
+};
+
+static void add_needs(struct check *check, const struct config_resource *resource, void *context)
+{
+	struct needs *needs = context;
+
+	(void)check;
+	needs->has_any = true;
+	needs->has_address |= type_is_address(resource);
+	needs->has_user |= resource->user[0] != '\0';
+}
+
+enum need { NEED_NONE, NEED_OPTIONAL, NEED_REQUIRED };
+
+static enum need need_of(const struct config *config, const struct needs *needs, enum right right)
+{
+	switch (right) {
+	case RIGHT_ADDRESSES:
+		return needs->has_address ? NEED_REQUIRED : NEED_NONE;
+	case RIGHT_GATE:
+		/* Where no right would give a gate, check_layers says so. */
+		if (!needs->has_address || config->gate == USE_OFF || fallback_exists())
+			return NEED_NONE;
+		return config->gate == USE_REQUIRED ? NEED_REQUIRED : NEED_OPTIONAL;
+	case RIGHT_URGENCY:
+		/* A witness has nothing to release in time. */
+		return needs->has_any ? NEED_OPTIONAL : NEED_NONE;
+	case RIGHT_USERS:
+		return needs->has_user ? NEED_REQUIRED : NEED_NONE;
+	case RIGHT_REBOOT:
+		return config->escalate == ESCALATE_REBOOT ? NEED_REQUIRED : NEED_NONE;
+	case RIGHTS:
+		break;
+	}
+	return NEED_NONE;
+}
+
+static void check_right(struct check *check, enum right right, enum need need)
+{
+	static const struct {
+		const char *name;
+		const char *fine;
+		const char *cost;
+	} rows[RIGHTS] = {
+	    [RIGHT_ADDRESSES] = {"addresses", "can be added, removed and announced",
+	                         "this node cannot have virtual addresses"},
+	    [RIGHT_GATE] = {"packet gate", "can be loaded into the kernel",
+	                    "no address is silenced when the daemon hangs or dies"},
+	    [RIGHT_URGENCY] = {"real-time",
+	                       "the guard can have real-time priority and locked memory",
+	                       "a busy host, or one short of memory, delays the guard"},
+	    [RIGHT_USERS] = {"users", "programs can be run as their users",
+	                     "resources with a `user` cannot start"},
+	    [RIGHT_REBOOT] = {"reboot", "this host can be rebooted",
+	                      "escalate = reboot has no effect"},
+	};
+	struct error error;
+
+	if (platform_check_right(check->guard, right, &error) == CODE_OK) {
+		check_ok(check, rows[right].name, "%s", rows[right].fine);
+		return;
+	}
+	/* On Windows no console has that right, whatever the service will have. */
+	if (error.code == CODE_SYSTEM ||
+	    (right == RIGHT_USERS && error.code == CODE_UNSUPPORTED && check->guard == 0)) {
+		check_unknown(check, rows[right].name, "%s", error.text);
+		return;
+	}
+	(void)error_wrap(&error, "%s", rows[right].cost);
+	if (need == NEED_REQUIRED)
+		check_missing(check, rows[right].name, "%s", error.text);
+	else
+		check_warning(check, rows[right].name, "%s", error.text);
+}
+
+/* Members of the control socket's group may give commands. A unit has more groups than its user, so
+ * a refusal counts only where this process has the daemon's groups. */
+void check_operators(struct check *check)
+{
+	const char *name = check->config->group;
+	struct error error;
+	if (name[0] == '\0')
+		return;
+	const enum code code = platform_check_group(name, &error);
+	if (code == CODE_OK || (code == CODE_DENIED && check->stands_in && check->guard == 0)) {
+		check_ok(check, "group", "%s", name);
+		return;
+	}
+	if (code == CODE_DENIED)
+		(void)error_set(
+		    &error, code,
+		    "the daemon is not in group %s and cannot give it its control socket: "
+		    "SupplementaryGroups=%s in a drop-in of the unit",
+		    name, name);
+	check_missing(check, "group", "%s", error.text);
+}
+
+void check_rights(struct check *check)
+{
+	struct needs needs = {0};
+	struct error error;
+
+	check_each_resource(check, add_needs, &needs);
+	for (enum right right = 0; right < RIGHTS; right++) {
+		enum need need = need_of(check->config, &needs, right);
+
+		if (need != NEED_NONE)
+			check_right(check, right, need);
+	}
+	if (needs.has_any && !needs.has_user && check->guard != 0 &&
+	    platform_check_right(check->guard, RIGHT_USERS, &error) == CODE_UNSUPPORTED)
+		check_warning(check, "users",
+		              "programs run as the daemon, and can read its key: %s", error.text);
+}
+
+/* --- the sandbox of the unit: what the unit cannot see or do is missing, even for root */
+
+enum { ARGUMENTS_MAX = 11 };
+
+bool check_in_unit(struct check *check, int *result)
+{
+	const struct options *options = check->options;
+	const char *words[ARGUMENTS_MAX] = {"check",         "--config",         options->config,
+	                                    "--state-dir",   options->state_dir, "--run-dir",
+	                                    options->run_dir};
+	struct sandbox_call call = {.words = words,
+	                            .state = options->state_dir,
+	                            .run = options->run_dir,
+	                            .file = options->config,
+	                            .stands_in = check->guard != 0};
+	size_t count = 7;
+	int code = -1;
+
+	if (check->is_periodic || sandbox_is_here())
+		return false;
+	/* The unit files must describe the running daemon. */
+	if (check->guard != 0 && (!sandbox_has(check->guard) || sandbox_is_outdated()))
+		return false;
+	/* The unit passes its own key. */
+	if (options->key != options->handed_key &&
+	    strcmp(options->key, platform_places()->key) != 0) {
+		words[count++] = "--key";
+		words[count++] = options->key;
+	}
+	if (check->format != CHECK_TEXT)
+		words[count] = check->format == CHECK_HTML ? "--html" : "--json";
+	/* The unit must be able to read its own configuration; any other file is passed to it. */
+	if (strcmp(options->config, platform_places()->config) == 0)
+		call.file = NULL;
+	const enum code done = sandbox_run(&call, &code, &check->unit);
+	if (done == CODE_OK)
+		*result = code;
+	return done == CODE_OK;
+}
+
+static void check_restart(struct check *check)
+{
+	const char *const words[] = {"version", NULL};
+	const struct sandbox_call call = {.words = words,
+	                                  .state = check->options->state_dir,
+	                                  .run = check->options->run_dir,
+	                                  .is_quiet = true};
+	struct error error;
+	int code = -1;
+	if (sandbox_run(&call, &code, &error) == CODE_SYSTEM) {
+		(void)error_wrap(&error, "do not restart the daemon");
+		check_missing(check, "unit", "%s", error.text);
+		return;
+	}
+	check_warning(check, "unit",
+	              "changed since the daemon was started, which keeps the old sandbox and "
+	              "capabilities: systemctl restart failoverd, which hands its roles over");
+}
+
+/* --- the daemon and its files */
+
+/* Bits of access(2), which libuv accepts on every system. */
+enum { MAY_EXECUTE = 1, MAY_WRITE = 2 };
+
+void check_find_daemon(struct check *check)
+{
+	char path[FILE_PATH_BYTES];
+
+	if (file_path(path, check->run_dir, "lock", &check->lock) == CODE_OK &&
+	    platform_check_lock(path, &check->lock) == CODE_EXISTS)
+		check->guard = platform_lock_holder(path);
+}
+
+void check_daemon(struct check *check)
+{
+	if (check->lock.code == CODE_DENIED)
+		check_warning(check, "daemon",
+		              "cannot tell whether it runs: %s; run this as root or administrator",
+		              check->lock.text);
+	else if (check->guard != 0)
+		check_ok(check, "daemon", "running: %s", check->lock.text);
+	else
+		check_ok(check, "daemon", "not running");
+	if (check->guard != 0 && sandbox_is_outdated())
+		check_restart(check);
+}
+
+/* Returns 0 if files can be created in it, or a libuv error. */
+static int directory_error(const char *path)
+{
+	uv_fs_t request = {0};
+	int failed = uv_fs_stat(NULL, &request, path, NULL);
+	const bool is_directory = failed == 0 && S_ISDIR(request.statbuf.st_mode);
+
+	uv_fs_req_cleanup(&request);
+	if (failed != 0)
+		return failed;
+	if (!is_directory)
+		return UV_ENOTDIR;
+	failed = uv_fs_access(NULL, &request, path, MAY_WRITE | MAY_EXECUTE, NULL);
+	uv_fs_req_cleanup(&request);
+	return failed;
+}
+
+/* StateDirectory= and RuntimeDirectory= of the unit. */
+static bool is_of_unit(const char *path)
+{
+	const struct platform_places *places = platform_places();
+	return strcmp(path, places->state_dir) == 0 || strcmp(path, places->run_dir) == 0;
+}
+
+static void check_directory(struct check *check, const char *option, const char *path)
+{
+	const char *slash = strrchr(path, '/');
+	int failed = directory_error(path);
+
+	if (failed == UV_ENOENT && check->is_in_unit && is_of_unit(path)) {
+		check_ok(check, option, "created when the unit starts");
+		return;
+	}
+	if (failed == UV_ENOENT && strlen(path) < FILE_PATH_BYTES) {
+		char parent[FILE_PATH_BYTES];
+
+		(void)snprintf(parent, sizeof parent, "%.*s",
+		               slash == NULL || slash == path ? 1 : (int)(slash - path),
+		               slash == NULL ? "." : path);
+		failed = directory_error(parent);
+		path = failed == 0 ? "created at the first start" : path;
+	}
+	if (failed == 0) {
+		check_ok(check, option, "%s", path);
+		return;
+	}
+	check_missing(check, option, "%s is not writable: %s", path, uv_strerror(failed));
+}
+
+static void check_copy_on_write(struct check *check)
+{
+	const char *directory = check->options->state_dir;
+	char path[FILE_PATH_BYTES];
+
+	if (platform_file_copies_on_write(directory) ||
+	    (file_path(path, directory, "state", NULL) == CODE_OK &&
+	     platform_file_copies_on_write(path)))
+		check_warning(
+		    check, "--state-dir",
+		    "the file system copies the state on each write, so the daemon cannot "
+		    "start on a full disk: reserve space for %s",
+		    directory);
+}
+
+void check_directories(struct check *check)
+{
+	check_directory(check, "--state-dir", check->options->state_dir);
+	check_copy_on_write(check);
+	check_directory(check, "--run-dir", check->run_dir);
+}
+
+void check_state(struct check *check)
+{
+	const struct setup *setup = &check->config->setup;
+	const struct state_owner owner = {setup->name_hash, setup->members[setup->self].id};
+	struct durable durable = {0};
+	enum store_origin origin = STORE_NONE;
+	struct error text, error;
+	struct voters file = setup_voters(setup);
+
+	if (store_load(check->options->state_dir, &owner, &durable, &origin, &text, &error) !=
+	    CODE_OK) {
+		check_missing(check, "state", "%s", error.text);
+		return;
+	}
+	if (origin == STORE_NONE)
+		check_ok(check, "state", "none yet: this member starts without state");
+	else if (origin != STORE_FOUND)
+		check_warning(check, "state", "%s", text.text);
+	else
+		check_ok(check, "state", "readable");
+	if (origin == STORE_FOUND && voters_digest(&file) != voters_digest(&durable.voters))
+		check_ok(check, "voters",
+		         "not those of the configuration yet: see `failoverd quorum`");
+}
+
+/* Not when standing in for the unit, which gets a control group of its own. */
+void check_groups(struct check *check)
+{
+	struct error error;
+
+	if (!check->stands_in && platform_check_groups(&error) != CODE_OK)
+		check_warning(check, "processes", "%s", error.text);
+}
+
+/* A time daemon may slew the clock by which leases are measured. */
+void check_clock(struct check *check)
+{
+	struct error error;
+
+	if (platform_check_clock(&error) == CODE_OK)
+		check_ok(check, "clock", "no time daemon is known to change its rate too much");
+	else
+		check_warning(check, "clock", "%s", error.text);
+}
+
+/* Root may do what the daemon may not, so the remaining checks run as the daemon's user. */
+void check_user(struct check *check)
+{
+	struct error text;
+
+	if (check->unit.code == CODE_SYSTEM)
+		check_missing(check, "unit", "%s", check->unit.text);
+	if (sandbox_is_here() && check->guard == 0)
+		check_ok(check, "user",
+		         "everything is checked as the user and in the sandbox of the unit");
+	const enum code code = platform_become_daemon(check->guard > 0 ? check->guard : 0, &text);
+	const bool is_outside = check->guard == 0 && check->unit.code == CODE_UNSUPPORTED;
+	if (text.text[0] != '\0' && (code != CODE_OK || is_outside))
+		check_warning(check, "user", "%s", text.text);
+	else if (text.text[0] != '\0')
+		check_ok(check, "user", "%s", text.text);
+	check->stands_in = text.code == CODE_OK && text.text[0] != '\0';
+	check->is_in_unit = check->stands_in || sandbox_is_here() || sandbox_has(check->guard);
+}
+
+/* So far root has read them. The running daemon must be able to read them at its next start. */
+void check_own_files(struct check *check)
+{
+	const struct platform_places *places = platform_places();
+	const char *const files[][2] = {{check->options->config, places->config},
+	                                {check->options->key, places->key}};
+
+	for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+		struct error error;
+
+		if (!check->stands_in || !sandbox_is_here() ||
+		    strcmp(files[i][0], files[i][1]) != 0 ||
+		    platform_may_use(NULL, files[i][0], USE_READ, &error) != CODE_DENIED)
+			continue;
+		(void)error_wrap(&error, "the daemon would not start again: %s", files[i][0]);
+		check_missing(check, "files", "%s", error.text);
+	}
+}
+
+void check_digest_key(struct check *check)
+{
+	if (check->config->setup.member_count > 1 && config_lacks_digest_key(check->config))
+		check_unknown(
+		    check, "digest_key",
+		    "it is not set, so members do not notice if their arguments, variables or "
+		    "parameters differ: set it in [cluster] to what `openssl rand -hex 16` prints");
+}

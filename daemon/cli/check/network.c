@@ -1,0 +1,401 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Checks of the network: the heartbeat port, whether the heartbeat networks are independent on this
+ * host, and the interfaces of virtual addresses.
+ */
+#include <stdio.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/print.h"
+#include "config/text.h"
+#include "daemon/cli/check/checks.h"
+#include "daemon/cli/check/report.h"
+#include "daemon/platform/address_check.h"
+#include "daemon/platform/connections.h"
+#include "daemon/platform/installation.h"
+#include "daemon/platform/network.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/run_as.h"
+#include "daemon/resource/kinds/vip.h"
+
+/* --- heartbeat networks: two addresses on one interface fail together, and a datagram leaves by
+ * the route to its destination, whatever its source address */
+
+struct paths {
+	struct check *check;
+	struct network *network; /* owned */
+	const struct config_member *self;
+	unsigned index[PATHS_MAX]; /* of the interface; 0: not known */
+	struct network_place place[PATHS_MAX];
+};
+
+static void find_interfaces(struct paths *paths)
+{
+	for (uint8_t i = 0; i < paths->self->address_count; i++)
+		if (network_find(paths->network, &paths->self->addresses[i], &paths->place[i],
+		                 NULL) == CODE_OK)
+			paths->index[i] = network_index(paths->network, paths->place[i].interface);
+}
+
+static void check_sharing(struct paths *paths, uint8_t path)
+{
+	for (uint8_t i = 0; i < path; i++) {
+		if (paths->index[i] == 0 || paths->index[i] != paths->index[path])
+			continue;
+		check_warning(paths->check, "address",
+		              "networks %u and %u share the interface %s here: they fail together",
+		              i + 1u, path + 1u, paths->place[path].interface);
+		return;
+	}
+}
+
+static bool leaves_elsewhere(struct paths *paths, uint8_t path, const struct address *to)
+{
+	const struct address *from = &paths->self->addresses[path];
+	struct network_link link;
+	unsigned index = 0;
+	char text[ADDRESS_TEXT_BYTES];
+
+	if (to->family != from->family ||
+	    network_route(paths->network, from, to, &index, NULL) != CODE_OK ||
+	    index == paths->index[path])
+		return false;
+	if (!network_link_of(paths->network, index, &link))
+		return false;
+	address_format(to, text);
+	check_warning(paths->check, "address",
+	              "datagrams over network %u to %s leave through %s, not through %s, which "
+	              "has the address: give each interface a network of its own, or bond them",
+	              path + 1u, text, link.interface, paths->place[path].interface);
+	return true;
+}
+
+static void check_route(struct paths *paths, uint8_t path)
+{
+	const struct config *config = paths->check->config;
+
+	for (uint8_t m = 0; m < config->setup.member_count && paths->index[path] != 0; m++)
+		if (m != config->setup.self && path < config->members[m].address_count &&
+		    leaves_elsewhere(paths, path, &config->members[m].addresses[path]))
+			return;
+}
+
+void check_paths(struct check *check)
+{
+	struct paths paths = {.check = check,
+	                      .self = &check->config->members[check->config->setup.self]};
+
+	if (paths.self->address_count < 2 ||
+	    network_open_unsubscribed(&paths.network, NULL) != CODE_OK)
+		return;
+	find_interfaces(&paths);
+	for (uint8_t i = 0; i < paths.self->address_count; i++) {
+		check_sharing(&paths, i);
+		check_route(&paths, i);
+	}
+	network_close(paths.network);
+}
+
+enum { LIST_BYTES = 128 };
+
+/* --- virtual addresses */
+
+/* An address that is present without a daemon was left by a crash, or belongs to another
+ * program. */
+static void check_leftover(struct check *check, struct network *network,
+                           const struct config_resource *resource)
+{
+	const struct network_address address = vip_address(resource);
+	bool present = false;
+
+	if (check->guard == 0 && network_present(network, &address, &present, NULL) == CODE_OK &&
+	    present)
+		check_warning(check, resource->name,
+		              "its address is on this host although the daemon is not running; the "
+		              "daemon removes it when it starts");
+}
+
+/* Where a role's address lies relative to the interface's own IPv4 addresses. */
+enum place { PLACE_ALONE, PLACE_AMONG, PLACE_ELSEWHERE, PLACE_RESERVED };
+
+/* The first and last addresses of a network (network and broadcast) are reserved. */
+static enum place place_in(const struct address *address, const uv_interface_address_t *own)
+{
+	enum { ROOM = 3 };
+	uint32_t bits, net, mask;
+	memcpy(&bits, address->bytes, sizeof bits);
+	memcpy(&net, &own->address.address4.sin_addr, sizeof net);
+	memcpy(&mask, &own->netmask.netmask4.sin_addr, sizeof mask);
+	const uint32_t hosts = ntohl(~mask), host = ntohl(bits) & hosts;
+	if (hosts == 0)
+		return PLACE_ALONE; /* probably the address of a role */
+	if (((bits ^ net) & mask) != 0)
+		return PLACE_ELSEWHERE;
+	return hosts >= ROOM && (host == 0 || host == hosts) ? PLACE_RESERVED : PLACE_AMONG;
+}
+
+static enum place place_of(const struct address *address, const char *interface)
+{
+	uv_interface_address_t *all = NULL;
+	int count = 0;
+	enum place found = PLACE_ALONE;
+	if (address->family != ADDRESS_IPV4 || uv_interface_addresses(&all, &count) != 0)
+		return PLACE_ALONE;
+	for (int i = 0; i < count; i++) {
+		const bool counts =
+		    all[i].address.address4.sin_family == AF_INET &&
+		    strcmp(all[i].name, interface) == 0 &&
+		    memcmp(&all[i].address.address4.sin_addr, address->bytes, 4) != 0;
+		const enum place place = counts ? place_in(address, &all[i]) : PLACE_ALONE;
+		if (place == PLACE_AMONG || place == PLACE_RESERVED || found == PLACE_ALONE)
+			found = place;
+	}
+	uv_free_interface_addresses(all, count);
+	return found;
+}
+
+static void check_place(struct check *check, const struct config_resource *resource,
+                        const char *interface)
+{
+	char text[ADDRESS_TEXT_BYTES];
+	address_format(&resource->address, text);
+	switch (place_of(&resource->address, interface)) {
+	case PLACE_ALONE:
+	case PLACE_AMONG:
+		check_ok(check, resource->name, "%s", resource->interface);
+		return;
+	case PLACE_ELSEWHERE:
+		check_ok(check, resource->name,
+		         "%s, which has its own addresses in networks other than %s/%u",
+		         resource->interface, text, resource->prefix);
+		return;
+	case PLACE_RESERVED:
+		check_missing(check, resource->name,
+		              "%s is the first or the last address of the network on interface "
+		              "%s, which no host can have",
+		              text, resource->interface);
+		return;
+	}
+}
+
+/* In a VLAN the interface's own addresses are irrelevant. */
+static void check_vlan(struct check *check, const struct config_resource *resource)
+{
+	check_ok(check, resource->name, "%s, VLAN %u", resource->interface,
+	         (unsigned)resource->vlan);
+}
+
+/* A bridge or bond consumes what arrives at its ports, so an address on a port is unreachable. */
+static void check_link(struct check *check, const struct config_resource *resource,
+                       const struct network_link *link)
+{
+	if (!link->is_part && resource->vlan != 0) {
+		check_vlan(check, resource);
+		return;
+	}
+	if (!link->is_part) {
+		check_place(check, resource, link->interface);
+		return;
+	}
+	check_missing(check, resource->name,
+	              "interface %s is a port of a bridge or bond: its role cannot run here; use "
+	              "the bridge or bond instead",
+	              resource->interface);
+}
+
+/* Prints the MAC address, which switch administrators need. */
+static void check_subinterface(struct check *check, struct network *network,
+                               const struct config_resource *resource)
+{
+	const struct network_address address = vip_address(resource);
+	const uint8_t *mac = resource->station;
+	struct error error;
+
+	if (!network_has_subinterface(&address))
+		return;
+	if (network_can_make_subinterface(network, &address, &error) != CODE_OK) {
+		check_missing(check, resource->name, "%s", error.text);
+		return;
+	}
+	if (!resource->mac_is_virtual)
+		return;
+	check_ok(check, resource->name, "its MAC address is %02x:%02x:%02x:%02x:%02x:%02x", mac[0],
+	         mac[1], mac[2], mac[3], mac[4], mac[5]);
+}
+
+/* An interface can be configured to ignore ARP requests for such addresses. */
+static void check_arp(struct check *check, struct network *network,
+                      const struct config_resource *resource)
+{
+	const struct network_address address = vip_address(resource);
+	char why[NETWORK_WHY_BYTES];
+	struct error error;
+
+	if (network_can_announce(network, &address, &error) != CODE_OK)
+		check_warning(check, resource->name,
+		              "neighbours may miss a move of its address: %s", error.text);
+	if (connections_can_reset(address.address.family, &error) != CODE_OK)
+		check_warning(
+		    check, resource->name, "waiting clients do not notice a planned move%s: %s",
+		    resource->tickle ? " at once" : " without `tickle = yes`", error.text);
+	if (network_answers(network, &address, why) == CODE_OK)
+		return;
+	check_warning(
+	    check, resource->name,
+	    "this host would not answer ARP requests for its address on interface %s (%s)",
+	    resource->interface, why);
+}
+
+static void check_interference(struct check *check, struct network *network,
+                               const struct config_resource *resource)
+{
+	struct error error;
+
+	if (address_check_routes(network, &resource->address, &error) == CODE_EXISTS)
+		check_warning(check, check_name(resource->name, "route").text, "%s", error.text);
+	if (address_check_redirects(&resource->address, &error) != CODE_OK)
+		(error.code == CODE_EXISTS ? check_warning : check_unknown)(
+		    check, check_name(resource->name, "redirect").text, "%s", error.text);
+}
+
+/* Lists the interfaces that have an address: "eth0, eth1". */
+static void list_interfaces(char out[LIST_BYTES])
+{
+	uv_interface_address_t *all = NULL;
+	const char *last = "";
+	int count = 0;
+	out[0] = '\0';
+	if (uv_interface_addresses(&all, &count) != 0)
+		return;
+	for (int i = 0; i < count; i++) {
+		const bool counts = all[i].address.address4.sin_family == AF_INET &&
+		                    !all[i].is_internal && strcmp(all[i].name, last) != 0;
+		if (counts)
+			text_append_item(out, LIST_BYTES, ", ", all[i].name);
+		last = counts ? all[i].name : last;
+	}
+	uv_free_interface_addresses(all, count);
+}
+
+/* The further addresses of a list have the same keys. */
+static void check_tracked(struct check *check, struct network *network,
+                          const struct config_resource *resource, unsigned index)
+{
+	const struct config_interfaces *track = &resource->track;
+	struct network_link link;
+
+	if (resource->turn != 0)
+		return;
+	if (track->count == 0 && index != 0 && network_hides_uplink(network, index, &link))
+		check_warning(check, resource->name,
+		              "bridge %s keeps its carrier, and this node the role, if its uplink "
+		              "fails; name the uplink, probably by track = %s",
+		              resource->interface, link.interface);
+	for (uint8_t i = 0; i < track->count; i++) {
+		const enum link_state state = network_link(network, track->names[i], &link);
+		if (state == LINK_ABSENT)
+			check_missing(check, resource->name,
+			              "tracked interface %s does not exist on this host",
+			              track->names[i]);
+		else if (state == LINK_DOWN)
+			check_warning(
+			    check, resource->name,
+			    "tracked interface %s is down or has no carrier: its role cannot "
+			    "run here",
+			    track->names[i]);
+	}
+}
+
+void check_vip(struct check *check, const struct config_resource *resource)
+{
+	struct network *network = NULL;
+	struct error error = {0};
+	struct network_link link;
+	char others[LIST_BYTES];
+
+	if (network_open(&network, &error) != CODE_OK) {
+		check_missing(check, resource->name, "%s", error.text);
+		return;
+	}
+	switch (network_link(network, resource->interface, &link)) {
+	case LINK_ABSENT:
+		list_interfaces(others);
+		check_missing(check, resource->name, "interface %s does not exist on this host%s%s",
+		              resource->interface, others[0] == '\0' ? "" : ", which has ", others);
+		break;
+	case LINK_DOWN:
+		check_warning(
+		    check, resource->name,
+		    "interface %s is down or has no carrier: the address cannot be used here",
+		    resource->interface);
+		break;
+	case LINK_UP:
+		check_link(check, resource, &link);
+		break;
+	}
+	check_tracked(check, network, resource, link.index);
+	check_subinterface(check, network, resource);
+	check_arp(check, network, resource);
+	check_interference(check, network, resource);
+	check_leftover(check, network, resource);
+	network_close(network);
+}
+
+/* --- the heartbeat port */
+
+/* A loopback address works only if all members are on this host, as in a test. */
+static void check_reach(struct check *check, const struct address *own, uint8_t path)
+{
+	const struct config *config = check->config;
+	char text[ADDRESS_TEXT_BYTES];
+
+	for (uint8_t i = 0; i < config->setup.member_count && address_is_loopback(own); i++) {
+		const struct config_member *other = &config->members[i];
+
+		if (path >= other->address_count || address_is_loopback(&other->addresses[path]))
+			continue;
+		address_format(own, text);
+		check_missing(check, "address",
+		              "%s is a loopback address: %s cannot reach it from another host",
+		              text, config->setup.members[i].name);
+		return;
+	}
+}
+
+/* Only a warning: a firewall may pass heartbeats as replies to those of this host. */
+void check_firewall(struct check *check, const char *subject, bool is_tcp, uint16_t port)
+{
+	struct error error;
+	const enum code code = platform_check_firewall(is_tcp, port, &error);
+
+	if (code == CODE_OK)
+		check_ok(check, subject, "%s port %u is allowed", is_tcp ? "TCP" : "UDP", port);
+	else if (code == CODE_DENIED)
+		check_warning(check, subject, "%s", error.text);
+	else if (code != CODE_UNSUPPORTED)
+		check_unknown(check, subject, "%s", error.text);
+}
+
+void check_port(struct check *check)
+{
+	const struct config_member *self = &check->config->members[check->config->setup.self];
+	struct error error;
+	char text[ADDRESS_TEXT_BYTES];
+
+	for (uint8_t i = 0; i < self->address_count; i++) {
+		enum code code = platform_check_port(&self->addresses[i], self->port, &error);
+
+		address_format(&self->addresses[i], text);
+		if (code == CODE_OK || (code == CODE_EXISTS && check->guard != 0))
+			check_ok(check, "address", "%s", text);
+		else
+			check_missing(check, "address", "%s", error.text);
+		check_reach(check, &self->addresses[i], i);
+	}
+	/* A running daemon knows which members it hears. */
+	if (!check->is_periodic && !address_is_loopback(&self->addresses[0])) {
+		check_firewall(check, "firewall", false, self->port);
+		check_firewall(check, "firewall for joining", true, self->port);
+	}
+}

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The resource whose commands are being checked. Each fact gets one row, however many commands
+ * depend on it.
+ */
+#pragma once
+
+#include "daemon/cli/check/report.h"
+#include "daemon/platform/run_as.h"
+
+enum { REPORTED_BYTES = 4096 };
+
+struct check_subject {
+	struct check *check;
+	const char *resource;
+	const char *user_key;          /* the key that names the user; NULL: "user" */
+	const struct user *user;       /* NULL: that of the daemon */
+	char reported[REPORTED_BYTES]; /* the facts, each terminated by NUL */
+	size_t reported_length;
+	bool is_wanting;     /* something that its commands need is missing, or unknown */
+	bool has_privileged; /* one of them runs a program whose privilege the sandbox denies */
+};
+
+/* Reports MISSING, or unknown if the file is on a role's file system that is not mounted here. */
+void subject_miss(struct check_subject *on, const char *what, const char *path, const char *why);
+/* Reports a refusal by platform_may_use: MISSING, unless the commands may have more rights than
+ * this process. */
+void subject_refuse(struct check_subject *on, const char *what, const char *path, enum use use,
+                    const struct error *error);
+/* Reports a usable file or directory, unless the unit hides it from the daemon. */
+void subject_place(struct check_subject *on, const char *what, const char *path);
+
+/* Whether this process can run programs as the user that the daemon would run them as. */
+bool subject_can_act(const struct check_subject *on);
+
+/* `what` is the command's key. A program is reported once, under the first key that runs it. */
+void check_command(struct check_subject *on, const char *what, const struct command *command);
+/* Looks up the commands' user and sets on->user. Reports an unknown user and returns false. */
+bool subject_user(struct check_subject *on, const char *name, struct user *user);
+/* Reports a failure of account_find; unknown if the name service does not answer. */
+void subject_lacks_user(struct check_subject *on, const char *name, const struct error *error);
+/* Whether a program of this name is on the PATH of the daemon's commands. */
+bool subject_looks_up(const struct check_subject *on, const char *name);
+/* Checks the user, the directory and every command. `key` names `start`; on->user may then point to
+ * *user. */
+void check_commands(struct check_subject *on, const struct config_resource *resource,
+                    const char *key, struct user *user);
+/* Checks that the daemon can read each of them. `of` names their section. */
+void check_secret_files(struct check *check, const char *of, const struct command *files);

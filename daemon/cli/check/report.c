@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Adds rows to the result. Text is printed row by row, because checks can be slow. The daemon
+ * parses that text when it checks itself.
+ */
+#include "daemon/cli/check/report.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/digest.h"
+#include "config/redact.h"
+#include "config/text.h"
+#include "daemon/observe/self_check.h"
+
+struct check_name check_name(const char *first, const char *second)
+{
+	struct check_name name;
+
+	(void)snprintf(name.text, sizeof name.text, "%s %s", first, second);
+	return name;
+}
+
+__attribute__((format(__printf__, 5, 0))) static void
+add_row(struct check *check, const char *verdict, const char *label, const char *subject,
+        const char *format, va_list arguments)
+{
+	char name[ROW_BYTES], text[CHECK_TEXT_BYTES];
+	cJSON *row = cJSON_CreateObject();
+
+	(void)snprintf(name, sizeof name, "%s", subject);
+	(void)vsnprintf(text, sizeof text, format, arguments);
+	/* The daemon shows these rows to other members. */
+	if (check->is_periodic && check->config != NULL && strcmp(verdict, "ok") != 0)
+		redact_text(check->config, text);
+	/* File names and the output of programs may contain control characters. */
+	plain_make(name);
+	plain_make(text);
+	(void)cJSON_AddStringToObject(row, "check", check->name);
+	(void)cJSON_AddStringToObject(row, "verdict", verdict);
+	(void)cJSON_AddStringToObject(row, "subject", name);
+	(void)cJSON_AddStringToObject(row, "text", text);
+	if (!cJSON_AddItemToArray(check->rows, row))
+		cJSON_Delete(row);
+	if (check->format == CHECK_TEXT)
+		(void)printf("%-8s %s: %s\n", label, name, text);
+}
+
+void check_ok(struct check *check, const char *subject, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	add_row(check, "ok", "ok", subject, format, arguments);
+	va_end(arguments);
+}
+
+void check_warning(struct check *check, const char *subject, const char *format, ...)
+{
+	va_list arguments;
+
+	check->warnings++;
+	va_start(arguments, format);
+	add_row(check, "warning", "warning", subject, format, arguments);
+	va_end(arguments);
+}
+
+void check_missing(struct check *check, const char *subject, const char *format, ...)
+{
+	va_list arguments;
+
+	if (check->is_periodic && check->resource != NULL && check->format == CHECK_TEXT)
+		(void)printf(SELF_CHECK_PREVENTS "%" PRIx64 "\n", digest_program(check->resource));
+	check->missing++;
+	va_start(arguments, format);
+	add_row(check, "missing", "MISSING", subject, format, arguments);
+	va_end(arguments);
+}
+
+void check_unsafe(struct check *check, const char *subject, const char *format, ...)
+{
+	va_list arguments;
+
+	check->missing++;
+	va_start(arguments, format);
+	add_row(check, "missing", "MISSING", subject, format, arguments);
+	va_end(arguments);
+}
+
+void check_unknown(struct check *check, const char *subject, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	add_row(check, "unknown", "unknown", subject, format, arguments);
+	va_end(arguments);
+}
+
+void check_each_resource(struct check *check,
+                         void (*visit)(struct check *check, const struct config_resource *resource,
+                                       void *context),
+                         void *context)
+{
+	const struct config *config = check->config;
+
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		if (!setup_role_lists(&config->setup.roles[r], config->setup.self))
+			continue;
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
+			visit(check, &config->resources[config->roles[r].resources[i]], context);
+	}
+}

@@ -1,0 +1,564 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Checks of resources, by type, and of notify commands. The meta-data of an OCF agent yields only
+ * warnings, because some agents describe themselves wrongly.
+ */
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/print.h"
+#include "config/redact.h"
+#include "config/resource_type.h"
+#include "config/suggest.h"
+#include "daemon/cli/check/checks.h"
+#include "daemon/cli/check/program.h"
+#include "daemon/cli/check/report.h"
+#include "daemon/platform/child.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/run_as.h"
+#include "daemon/replica/status.h"
+#include "daemon/resource/kinds/dns.h"
+#include "daemon/resource/kinds/ocf.h"
+#include "daemon/resource/kinds/script.h"
+#include "daemon/resource/kinds/table.h"
+#include "daemon/run/account.h"
+#include "daemon/run/output_lines.h"
+
+/* --- scripts */
+
+static bool has_word(const struct command *command, const char *wanted)
+{
+	const char *word = command->words;
+
+	for (uint8_t i = 0; i < command->word_count; i++, word += strlen(word) + 1)
+		if (strcmp(word, wanted) == 0)
+			return true;
+	return false;
+}
+
+/* `systemctl is-active` exits with 3 both for a stopped and a stopping unit; only its output tells
+ * them apart. */
+static bool is_quiet_status(const struct command *status)
+{
+	return has_word(status, "is-active") &&
+	       (has_word(status, "--quiet") || has_word(status, "-q"));
+}
+
+static void check_stop(struct check *check, const struct config_resource *resource)
+{
+	char row[ROW_BYTES];
+
+	(void)snprintf(row, sizeof row, "%s status", resource->name);
+	check_stop_time(check, resource);
+	if (resource->status.word_count == 0)
+		check_warning(
+		    check, row,
+		    "without a status command only a stop that exits with 0 proves that it "
+		    "is down");
+	else if (is_quiet_status(&resource->status))
+		check_warning(
+		    check, row,
+		    "with --quiet a unit that is still stopping seems to be down: remove it "
+		    "from the status command");
+}
+
+static void check_script(struct check *check, const struct config_resource *config)
+{
+	check_program(check, config, "start");
+	(void)check_services(check, config);
+	check_stop(check, config);
+}
+
+enum { LINE_BYTES = 160 };
+
+/* --- OCF agents */
+struct agent {
+	struct check *check;
+	const struct config_resource *resource;
+	const struct user *user; /* NULL: that of the daemon */
+	char row[ROW_BYTES];
+	struct ocf_answer answer;
+	struct ocf_metadata metadata;
+};
+
+/* Packages of Debian and Ubuntu. */
+static const char *package_of(const char *agent)
+{
+	static const struct {
+		const char *provider, *package;
+	} rows[] = {{"ocf:heartbeat:", "resource-agents"},
+	            {"ocf:pacemaker:", "pacemaker-resource-agents"},
+	            {"ocf:linbit:", "drbd-utils"}};
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
+		if (strncmp(agent, rows[i].provider, strlen(rows[i].provider)) == 0)
+			return rows[i].package;
+	return NULL;
+}
+
+static bool is_installed(struct agent *agent)
+{
+	const char *package = package_of(agent->resource->agent);
+	struct error error;
+	if (platform_may_use(NULL, agent->resource->start.words, USE_EXECUTE, &error) !=
+	    CODE_NOT_FOUND)
+		return true;
+	check_missing(agent->check, agent->row, "%s is not installed: there is no %s%s%s",
+	              agent->resource->agent, agent->resource->start.words,
+	              package == NULL ? "" : "; it is in the package ",
+	              package == NULL ? "" : package);
+	return false;
+}
+
+static bool has_parameter(const struct ocf_metadata *metadata, const char *name)
+{
+	for (unsigned i = 0; i < metadata->parameter_count; i++)
+		if (strcmp(metadata->parameters[i].name, name) == 0)
+			return true;
+	return false;
+}
+
+static void check_parameters(struct agent *agent)
+{
+	const struct ocf_metadata *metadata = &agent->metadata;
+	const char *name = NULL, *value;
+	char sentence[GUESS_SENTENCE_BYTES];
+	while (option_next(&agent->resource->parameters, &name, &value)) {
+		struct guess guess = guess_of(name);
+		if (has_parameter(metadata, name))
+			continue;
+		for (unsigned i = 0; i < metadata->parameter_count; i++)
+			guess_offer(&guess, metadata->parameters[i].name);
+		guess_sentence(&guess, sentence);
+		check_warning(agent->check, agent->row,
+		              "the agent does not know the parameter '%s'; %s", name, sentence);
+	}
+	for (unsigned i = 0; i < metadata->parameter_count; i++) {
+		name = metadata->parameters[i].name;
+		if (!metadata->parameters[i].is_required ||
+		    option_find(&agent->resource->parameters, name, NULL) != NULL)
+			continue;
+		check_warning(agent->check, agent->row, "the agent requires a parameter '%s'",
+		              name);
+	}
+}
+
+static void check_time(struct agent *agent, const char *key, struct span is, struct span advised)
+{
+	char ours[SPAN_TEXT_BYTES], theirs[SPAN_TEXT_BYTES];
+	if (is.ns == 0 || advised.ns <= is.ns)
+		return;
+	span_text(is, ours);
+	span_text(advised, theirs);
+	check_warning(agent->check, agent->row, "the agent advises %s = %s; it is %s", key, theirs,
+	              ours);
+}
+
+static void show_times(const struct agent *agent)
+{
+	const struct action_times times = times_of(agent->resource, &agent->metadata.advised);
+	char start[SPAN_TEXT_BYTES], stop[SPAN_TEXT_BYTES];
+	char status[SPAN_TEXT_BYTES], interval[SPAN_TEXT_BYTES];
+	span_text(times.start, start);
+	span_text(times.stop, stop);
+	span_text(times.status, status);
+	span_text(times.interval, interval);
+	check_ok(agent->check, agent->row, "start may take %s, stop %s, monitor %s every %s", start,
+	         stop, status, interval);
+}
+
+/* Only a warning: meta-data does not say whether an agent needs promotion or merely offers it.
+ * Those that are known to need it are refused with the configuration. */
+static void check_promotion(struct agent *agent)
+{
+	static const char *const can_do_without[] = {
+	    "ocf:heartbeat:SAPInstance", "ocf:heartbeat:db2",   "ocf:heartbeat:mysql",
+	    "ocf:heartbeat:pgsql",       "ocf:heartbeat:redis",
+	};
+	if (!agent->metadata.is_promotable)
+		return;
+	for (size_t i = 0; i < sizeof can_do_without / sizeof *can_do_without; i++)
+		if (strcmp(agent->resource->agent, can_do_without[i]) == 0)
+			return;
+	check_warning(agent->check, agent->row,
+	              "the agent has an action promote, which failoverd never runs: use it only if "
+	              "start alone makes its service usable, and not a replica");
+}
+
+static void check_metadata(struct agent *agent)
+{
+	const struct config_resource *resource = agent->resource;
+	const struct ocf_metadata *metadata = &agent->metadata;
+	struct error error;
+	if (ocf_ask(resource, "meta-data", agent->user, &agent->answer, &error) != CODE_OK) {
+		check_warning(agent->check, agent->row, "%s", error.text);
+		return;
+	}
+	ocf_metadata_read(agent->answer.text, agent->answer.length, resource->status_depth,
+	                  &agent->metadata);
+	check_promotion(agent);
+	if (metadata->parameter_count == 0 && metadata->advised.start.ns == 0) {
+		check_warning(agent->check, agent->row, "the agent has no meta-data");
+		return;
+	}
+	check_parameters(agent);
+	check_time(agent, "start_timeout", resource->start_timeout, metadata->advised.start);
+	check_time(agent, "stop_timeout", resource->stop_timeout, metadata->advised.stop);
+	check_time(agent, "status_timeout", resource->status_timeout, metadata->advised.status);
+}
+
+static void ignore_line(void *context, const char *line, uint64_t left_out)
+{
+	(void)context;
+	(void)line;
+	(void)left_out;
+}
+
+/* Only a warning: the files that it needs may be present only on the role's owner. */
+static void check_validation(struct agent *agent)
+{
+	const struct config_resource *resource = agent->resource;
+	const char *(*meaning)(int) = ocf_ops.dialect->meanings[COMMAND_START];
+	enum { NOT_SUPPORTED = 3 };
+	struct output_lines lines;
+	struct error error;
+	if (resource->user[0] != '\0' && agent->user == NULL)
+		return; /* already reported */
+	if (ocf_ask(resource, "validate-all", agent->user, &agent->answer, &error) != CODE_OK ||
+	    !agent->answer.end.exited)
+		return;
+	const int status = agent->answer.end.status;
+	if (meaning(status) == NULL || status == NOT_SUPPORTED)
+		return;
+	output_lines_init(&lines, ignore_line, NULL);
+	output_lines_feed(&lines, agent->answer.text, agent->answer.length, platform_now());
+	output_lines_end(&lines, platform_now());
+	if (agent->check->is_periodic)
+		redact_output(&(struct given){.resource = resource}, lines.last);
+	check_warning(
+	    agent->check, agent->row,
+	    "validate-all exited with status %d (%s): %.160s; ignore this if the agent works, "
+	    "or what it lacks is there only with the role",
+	    status, *meaning(status) == '\0' ? "unknown" : meaning(status), lines.last);
+}
+
+/* Two hosts that both mount a shared disk at boot destroy its data. */
+static void check_fstab(struct agent *agent)
+{
+	const char *directory = option_find(&agent->resource->parameters, "directory", "");
+	char line[LINE_BYTES * 4], place[LINE_BYTES], options[LINE_BYTES];
+	if (strcmp(agent->resource->agent, "ocf:heartbeat:Filesystem") != 0)
+		return;
+	FILE *table = fopen("/etc/fstab", "re");
+	while (table != NULL && fgets(line, sizeof line, table) != NULL) {
+		if (sscanf(line, " %*[^# \t] %159s %*s %159s", place, options) != 2 ||
+		    strcmp(place, directory) != 0 || strstr(options, "noauto") != NULL)
+			continue;
+		check_unsafe(agent->check, agent->row,
+		             "/etc/fstab mounts %s when this host boots, even if another node "
+		             "owns the role: add noauto to its options",
+		             directory);
+	}
+	if (table != NULL)
+		(void)fclose(table);
+}
+
+/* Packages enable their services, and the agent mistakes a running one for its own. */
+static void check_agent_unit(const struct agent *agent)
+{
+	static const struct {
+		const char *agent, *unit;
+	} rows[] = {
+	    {"apache", "apache2.service"},       {"dhcpd", "isc-dhcp-server.service"},
+	    {"mysql", "mariadb.service"},        {"named", "named.service"},
+	    {"nfsserver", "nfs-server.service"}, {"nginx", "nginx.service"},
+	    {"pgsql", "postgresql.service"},     {"postfix", "postfix.service"},
+	    {"redis", "redis-server.service"},   {"slapd", "slapd.service"},
+	    {"squid", "squid.service"},          {"varnish", "varnish.service"},
+	    {"vsftpd", "vsftpd.service"},
+	};
+	const char *name = strrchr(agent->resource->agent, ':') + 1;
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
+		if (strcmp(name, rows[i].agent) == 0)
+			check_unit_of(agent->check, agent->resource, rows[i].unit);
+}
+
+static void check_ocf(struct check *check, const struct config_resource *resource)
+{
+	struct agent agent = {.check = check, .resource = resource};
+	struct user user;
+	(void)snprintf(agent.row, sizeof agent.row, "%s agent", resource->name);
+	if (resource->user[0] != '\0' && platform_user(resource->user, &user, NULL) == CODE_OK)
+		agent.user = &user;
+	if (!is_installed(&agent))
+		return;
+	check_program(check, resource, "agent");
+	if (strcmp(resource->user, "root") == 0 && platform_root_is_limited(check->guard))
+		check_warning(
+		    check, agent.row,
+		    "most agents need full root privileges, which the unit denies: install its "
+		    "drop-in ocf.conf, see failoverd-security(7)");
+	check_stop_time(check, resource);
+	check_fstab(&agent);
+	check_agent_unit(&agent);
+	check_metadata(&agent);
+	show_times(&agent);
+	check_validation(&agent);
+}
+
+/* --- DNS records */
+
+static void check_key(struct check_subject *on, const char *key, const char *path)
+{
+	struct error error;
+	if (path[0] == '\0')
+		return;
+	if (platform_may_use(on->user, path, USE_READ, &error) != CODE_OK)
+		subject_refuse(on, key, path, USE_READ, &error);
+	else
+		subject_place(on, key, path);
+}
+
+static void check_server(struct check *check, const struct config_resource *config,
+                         const struct dns_name *name, const struct dns_server *server)
+{
+	char row[ROW_BYTES], is[DNS_TEXT_BYTES], text[DNS_SERVER_BYTES];
+	struct dns_records found;
+	struct error error;
+	(void)snprintf(row, sizeof row, "%s server", config->name);
+	dns_server_text(server, text);
+	if (name->tsig_key != NULL &&
+	    platform_may_use(NULL, name->tsig_key, USE_READ, &error) != CODE_OK) {
+		check_unknown(check, row, "not asked: tsig_key %s: %s", name->tsig_key, error.text);
+		return;
+	}
+	const enum code code = dns_ask(name, server, &found, &error);
+	if (code == CODE_OK) {
+		dns_records_text(&found, is);
+		check_ok(check, row, "%s points to %s at %s", config->record, is, text);
+		if (dns_needs_programs(name, server))
+			check_update_right(check, config, text);
+		else if (found.count == 0 && check->config->setup.member_count > 1)
+			check_warning(check, check_name(config->name, "update").text, "%s %s",
+			              config->record, DNS_FIRST_OWNS);
+	} else if (code == CODE_INVALID) {
+		check_missing(check, row, "%s", error.text);
+	} else {
+		check_warning(check, row, "%s", error.text); /* the role runs without it */
+	}
+}
+
+/* Checks their keys too. Returns false if a program is missing. */
+static bool check_programs(struct check_subject *on, const struct config_resource *config)
+{
+	static const char *const programs[] = {"dig", "nsupdate"};
+	bool has_programs = true;
+	for (size_t i = 0; i < sizeof programs / sizeof *programs; i++) {
+		if (subject_looks_up(on, programs[i]))
+			continue;
+		subject_miss(on, "program", programs[i],
+		             "not installed; it is in the package bind9-dnsutils");
+		has_programs = false;
+	}
+	check_key(on, "tsig_key", config->tsig_key);
+	check_key(on, "keytab", config->keytab);
+	return has_programs;
+}
+
+static void check_dns(struct check *check, const struct config_resource *config)
+{
+	struct dns_name name = {.record = config->record,
+	                        .tsig_key = config->tsig_key[0] == '\0' ? NULL : config->tsig_key};
+	bool needs_programs = false;
+	struct check_subject on = {.check = check, .resource = config->name};
+	struct user user;
+	struct error error;
+
+	if (config->user[0] != '\0' && account_find(config->user, &user, &error) != CODE_OK) {
+		subject_lacks_user(&on, config->user, &error);
+		return;
+	}
+	on.user = config->user[0] != '\0' ? &user : NULL;
+	(void)dns_servers_read(config->server, &name.servers, NULL); /* the file was valid */
+	for (unsigned i = 0; i < name.servers.count; i++)
+		needs_programs |= dns_needs_programs(&name, &name.servers.at[i]);
+	/* Active Directory leaves no choice, so `status` does not repeat this warning. */
+	if (config->keytab[0] != '\0' && !check->is_periodic)
+		check_warning(check, check_name(config->name, "queries").text,
+		              "keytab signs only updates, so a forged answer to a query can hide a "
+		              "wrong record: use tsig_key if the server accepts one");
+	if (needs_programs && !check_programs(&on, config))
+		return;
+	for (unsigned i = 0; i < name.servers.count; i++)
+		check_server(check, config, &name, &name.servers.at[i]);
+}
+
+/* --- all types */
+
+static void check_process(struct check *check, const struct config_resource *config)
+{
+	const struct child_limits limits = {.memory = config->memory_max,
+	                                    .tasks = config->tasks_max};
+	struct error error;
+
+	check_program(check, config, "command");
+	if ((limits.memory > 0 || limits.tasks > 0) &&
+	    platform_child_can_limit(&limits, check->guard, &error) != CODE_OK)
+		check_missing(check, config->name, "%s", error.text);
+	if (!check_services(check, config))
+		check_running(check, config);
+}
+
+/* --- replicated data */
+
+static void ask_driver(struct check_subject *on, const struct config_resource *config)
+{
+	const struct setup *setup = &on->check->config->setup;
+	const struct check_name row = check_name(config->name, "status");
+	const struct resource_site site = {.node = setup->members[setup->self].name};
+	struct resource resource = {
+	    .config = config, .site = &site, .ops = &replicated_ops, .role = ""};
+	char text[4096], how[PROGRAM_TEXT_BYTES];
+	struct program_result result = {.text = text, .size = sizeof text};
+	struct status_reader reader;
+	struct task_call call;
+	struct error error;
+
+	script_probe_call(&call, &resource, &config->status, on->user);
+	if (program_run(&call.options, config->status_timeout, &result, &error) != CODE_OK) {
+		check_warning(on->check, row.text, "the driver gives no status: %s", error.text);
+		return;
+	}
+	status_reader_begin(&reader, setup);
+	status_reader_feed(&reader, text, result.length);
+	if (status_reader_end(&reader, &error) != CODE_OK) {
+		struct output_lines lines;
+
+		output_lines_init(&lines, ignore_line, NULL);
+		output_lines_feed(&lines, text, result.length, platform_now());
+		output_lines_end(&lines, platform_now());
+		memcpy(result.end.last_line, lines.last, sizeof lines.last);
+		program_describe(&result.end, &(struct given){.resource = config}, how, sizeof how);
+		check_warning(on->check, row.text, "the driver %s, and %s", error.text, how);
+		return;
+	}
+	redact_output(&(struct given){.resource = config}, reader.detail);
+	(reader.status.state == COPY_BROKEN ? check_warning : check_ok)(
+	    on->check, row.text, "the copy is %s%s%s", copy_word(reader.status.state),
+	    reader.detail[0] != '\0' ? ": " : "", reader.detail);
+}
+
+static void check_replicated(struct check *check, const struct config_resource *config)
+{
+	struct check_subject on = {.check = check, .resource = config->name};
+	const unsigned missing = check->missing;
+	struct error error;
+	struct user user;
+
+	if (!value_is_absolute(config->driver) &&
+	    platform_may_use(NULL, config->start.words, USE_EXECUTE, &error) == CODE_NOT_FOUND) {
+		check_missing(check, check_name(config->name, "driver").text,
+		              "%s is not installed: there is no %s; on Linux, see the package "
+		              "failoverd-drivers",
+		              config->driver, config->start.words);
+		return;
+	}
+	check_commands(&on, config, "driver", &user);
+	/* A running daemon asks all the time, and this file may not be the one that it uses. */
+	if (check->missing == missing && !check->is_periodic && check->guard == 0 &&
+	    subject_can_act(&on))
+		ask_driver(&on, config);
+}
+
+static void check_follow(struct check *check, const struct config_resource *config)
+{
+	if (config->start.word_count > 0)
+		check_program(check, config, "command");
+}
+
+static void check_resource(struct check *check, const struct config_resource *resource,
+                           void *context)
+{
+	static void (*const by_type[RESOURCE_TYPES])(struct check *,
+	                                             const struct config_resource *) = {
+	    [RESOURCE_VIP] = check_vip,
+	    [RESOURCE_PROCESS] = check_process,
+	    [RESOURCE_SCRIPT] = check_script,
+	    [RESOURCE_OCF] = check_ocf,
+	    [RESOURCE_SERVICE] = check_service,
+	    [RESOURCE_FOLLOW] = check_follow,
+	    [RESOURCE_DNS] = check_dns,
+	    [RESOURCE_HEALTH_PORT] = check_health_port,
+	    [RESOURCE_REPLICATED] = check_replicated,
+	};
+
+	(void)context;
+	assert(by_type[resource->type] != NULL || type_at(resource->type)->is_inert);
+	/* The daemon follows the interface of an address by itself, without delay. */
+	check->resource = resource->type != RESOURCE_VIP ? resource : NULL;
+	if (by_type[resource->type] != NULL)
+		by_type[resource->type](check, resource);
+	check_secret_files(check, resource->name, &resource->secret_files);
+	/* Probes with a weight only rank the node. */
+	check->resource = resource->probe_weight == 0 ? resource : NULL;
+	check_probes(check, resource);
+	check->resource = NULL;
+}
+
+void check_resources(struct check *check)
+{
+	check_each_resource(check, check_resource, NULL);
+	for (uint8_t r = 0; r < check->config->setup.role_count; r++)
+		if (setup_role_lists(&check->config->setup.roles[r], check->config->setup.self))
+			check_role_stop_time(check, r);
+}
+
+/* The bundled scripts need curl, which the package only suggests. */
+static void check_curl(struct check *check, const char *program)
+{
+	char path[CONFIG_PATH_BYTES];
+
+	if (strstr(program, "/share/failoverd/notify-") == NULL ||
+	    platform_find_program(NULL, "curl", path))
+		return;
+	check_warning(check, "notify", "%s needs curl, which is not installed", program);
+}
+
+static void check_notify_of(struct check_subject *on, const struct command *notify)
+{
+	check_command(on, "notify", notify);
+	if (notify->word_count > 0)
+		check_curl(on->check, notify->words);
+}
+
+void check_notify(struct check *check)
+{
+	const struct config *config = check->config;
+	struct check_subject on = {
+	    .check = check, .resource = "cluster", .user_key = "notify_user"};
+	struct config_resource as = {.type = RESOURCE_PROCESS};
+	unsigned words = (unsigned)config->notify.word_count + config->hook.word_count;
+	struct user user;
+
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		words += (unsigned)config->roles[r].notify.word_count +
+		         config->roles[r].notify_state.word_count +
+		         config->roles[r].hook.word_count;
+	if (words == 0)
+		return;
+	/* It has no commands, so this checks only the user, which all of them share. */
+	(void)snprintf(as.user, sizeof as.user, "%s", config->notify_user);
+	check_commands(&on, &as, "notify", &user);
+	check_secret_files(check, on.resource, &config->secret_files);
+	check_notify_of(&on, &config->notify);
+	if (config->setup.members[config->setup.self].is_node)
+		check_command(&on, "hook", &config->hook);
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		on.resource = config->setup.roles[r].name;
+		check_notify_of(&on, &config->roles[r].notify);
+		if (!setup_role_lists(&config->setup.roles[r], config->setup.self))
+			continue;
+		check_command(&on, "hook", &config->roles[r].hook);
+		check_command(&on, "notify_state", &config->roles[r].notify_state);
+	}
+}

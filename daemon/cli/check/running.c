@@ -1,0 +1,324 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Checks that ask the running daemon: stray and conflicting addresses, whether a reload would be
+ * refused, and the members' versions. Also the store of a passive witness.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/print.h"
+#include "config/witness.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/gather.h"
+#include "daemon/cli/check/checks.h"
+#include "daemon/cli/check/witness_trial.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/share.h"
+#include "daemon/witness/passive.h"
+#include "proto/explain/version_skew.h"
+
+enum { ANSWER_MS = 5000 };
+
+/* NULL: the daemon does not answer. */
+static cJSON *ask_daemon(const struct check *check, const char *action)
+{
+	const struct control_request question = {.action = action};
+	struct client *client = NULL;
+	cJSON *status = NULL;
+	struct error error;
+	enum code code =
+	    client_open(&client, check->options->run_dir, check->options->timeout, &error);
+
+	if (code == CODE_OK)
+		code = client_send(client, &question, &error);
+	if (code == CODE_OK)
+		(void)client_receive(client, &status, &error);
+	client_close(client);
+	return status;
+}
+
+cJSON *check_ask_status(const struct check *check)
+{
+	return check->guard != 0 ? ask_daemon(check, "status") : NULL;
+}
+
+static bool has_state(const struct check *check, const struct config_resource *resource,
+                      const char *state)
+{
+	cJSON *status = check_ask_status(check);
+	const cJSON *item;
+	bool has = false;
+
+	cJSON_ArrayForEach(item, json_get(status, "resources"))
+	{
+		if (strcmp(json_string(item, "name", ""), resource->name) == 0)
+			has = strcmp(json_string(item, "state", ""), state) == 0;
+	}
+	cJSON_Delete(status);
+	return has;
+}
+
+bool check_is_down(const struct check *check, const struct config_resource *resource)
+{
+	return check->guard == 0 || has_state(check, resource, "down");
+}
+
+bool check_is_up(const struct check *check, const struct config_resource *resource)
+{
+	return check->guard != 0 && has_state(check, resource, "up");
+}
+
+bool check_is_file_in_use(const struct check *check)
+{
+	const uint64_t digest = check->config->local_digest;
+
+	return check->guard != 0 &&
+	       client_local_digest(check->run_dir, span_ms(ANSWER_MS), digest) == digest;
+}
+
+static bool daemon_says(const struct check *check, const char *action, const char *flag)
+{
+	cJSON *answer = ask_daemon(check, action);
+	const bool is = json_is(answer, flag);
+
+	cJSON_Delete(answer);
+	return is;
+}
+
+/* The daemon repeats the check itself: this one may have used another file or a newer program. */
+void check_update_daemon(const struct check *check)
+{
+	enum { POLL_MS = 50, PATIENCE_MS = 20000 };
+	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
+
+	if (check->guard == 0 || check->is_periodic ||
+	    (check->missing == 0 && !daemon_says(check, "checking", "doubtful")))
+		return;
+	(void)fflush(stdout);
+	for (bool runs = daemon_says(check, "recheck", "running");
+	     runs && !instant_reached(platform_now(), end);
+	     runs = daemon_says(check, "checking", "running"))
+		uv_sleep(POLL_MS);
+}
+
+static void check_reload(struct check *check, const cJSON *status)
+{
+	char why[CHECK_TEXT_BYTES];
+
+	if (status != NULL && check->would_refuse_reload(check, status, why))
+		check_warning(check, "reload", "%s", why);
+}
+
+/* Warns if this host yields its roles to others because of its version. */
+static void check_version(struct check *check, const cJSON *status)
+{
+	const char *versions[MEMBERS_MAX] = {NULL};
+	enum version_standing standings[MEMBERS_MAX];
+	const cJSON *member;
+	unsigned count = 0, self = 0;
+
+	cJSON_ArrayForEach(member, json_get(status, "members"))
+	{
+		if (count == MEMBERS_MAX)
+			break;
+		if (strcmp(json_string(member, "name", ""), json_string(status, "self", "?")) == 0)
+			self = count;
+		versions[count++] = json_string(member, "version", NULL);
+	}
+	version_judge(versions, standings);
+	if (standings[self] == VERSION_NEAR)
+		return;
+	const bool is_old = standings[self] == VERSION_TOO_OLD;
+	check_warning(check, "version",
+	              "%s is too %s for most members: this host owns a role only where no other "
+	              "node can; upgrade %s",
+	              versions[self], is_old ? "old" : "new", is_old ? "it" : "the others");
+}
+
+/* The owner probes for conflicts every minute, so an older one is obsolete. */
+static void check_conflicts(struct check *check, const cJSON *status)
+{
+	enum { RECENT_MS = 90 * 1000 };
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, json_get(status, "resources"))
+	{
+		const cJSON *conflicts = json_get(resource, "conflicts");
+		const char *station = json_string(conflicts, "station", NULL);
+
+		if (station == NULL || json_double(conflicts, "ago_ms") > RECENT_MS)
+			continue;
+		check_warning(check, "address",
+		              "%s is not free: station %s claims it; remove the address there",
+		              json_string(resource, "name", "?"), station);
+	}
+}
+
+static void check_strays(struct check *check, const cJSON *status)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, json_get(status, "resources"))
+	{
+		const char *stray = json_string(resource, "stray", NULL);
+		const char *network = json_string(resource, "stray_network", NULL);
+
+		if (stray != NULL)
+			check_warning(check, json_string(resource, "name", "?"),
+			              "its address is on interface %s of this host, which does not "
+			              "own its role%s%s: "
+			              "configured by another program or by hand; remove it there",
+			              stray,
+			              network != NULL ? " and so reaches no other host in " : "",
+			              network != NULL ? network : "");
+	}
+}
+
+/* Reports nothing without an answer; another row says that no daemon runs. */
+void check_status(struct check *check)
+{
+	cJSON *status = check_ask_status(check);
+
+	check_strays(check, status);
+	check_conflicts(check, status);
+	check_reload(check, status);
+	check_version(check, status);
+	cJSON_Delete(status);
+}
+
+/* --- the passive witness: reads the votes, and has two processes race for a value beside them */
+
+enum { READS = 10, RACES = 3, SLOW_PART = 4 };
+
+/* What a race has shown, and what it cannot show. */
+static const char promises[] = "; of two concurrent writes, one succeeds; it must never "
+			       "forget a write that it has confirmed";
+
+static enum code try_store(const struct config *config, uint8_t witness, bool races,
+                           struct span *longest, struct store_message *newest, struct error *error)
+{
+	struct trial_times read, written = {0};
+
+	if (trial_read(config, witness, READS, &read, newest, error) != CODE_OK ||
+	    (races && trial_race(config, witness, RACES, &written, error) != CODE_OK))
+		return error->code;
+	*longest = read.longest.ns > written.longest.ns ? read.longest : written.longest;
+	return CODE_OK;
+}
+
+/* Whether a daemon with this configuration would refuse the votes. */
+static bool is_refused(const struct check *check, uint8_t witness,
+                       const struct store_message *newest, struct error *text)
+{
+	struct verified *verified = verified_open(check->options->state_dir, NULL, NULL);
+	struct witness_votes votes;
+	struct error why;
+	bool needs_seal;
+	const bool refuses = verified != NULL && newest->mark.number != 0 &&
+	                     verified_unseal(verified, check->config, witness, newest, &votes,
+	                                     &needs_seal, &why) != CODE_OK;
+
+	verified_close(verified);
+	if (refuses)
+		(void)error_set(text, CODE_OK, "no vote: %s; " VERIFIED_REMEDY, why.text);
+	return refuses;
+}
+
+/* Only the daemon knows whether the votes were rolled back. */
+static bool has_lost_votes(const struct check *check, uint8_t witness, struct error *text)
+{
+	cJSON *status = check_ask_status(check);
+	const char *name = check->config->setup.members[witness].name;
+	const bool has_lost = json_is(json_named(json_get(status, "members"), name), "abstaining");
+
+	cJSON_Delete(status);
+	if (has_lost)
+		(void)error_set(
+		    text, CODE_OK,
+		    "no vote: it has no votes yet, or has lost them; `failoverd status` "
+		    "shows how to restore them");
+	return has_lost;
+}
+
+/* What a file server allows the user of this console says nothing about the service. */
+static void check_access_of_service(struct check *check, uint8_t witness)
+{
+	static const char what[] = "witness access";
+	cJSON *status = check_ask_status(check);
+	const char *name = check->config->setup.members[witness].name;
+	const cJSON *state = json_get(json_named(json_get(status, "members"), name), "witness");
+	const char *health = cJSON_GetStringValue(json_get(state, "health"));
+
+	if (health == NULL)
+		check_unknown(check, what, "`failoverd witness init %s` tries it as the service",
+		              name);
+	else if (strcmp(health, "good") == 0)
+		check_ok(check, what, "the daemon can use %s", name);
+	else
+		check_warning(check, what, "for the daemon, %s is %s: see `failoverd status`", name,
+		              health);
+	cJSON_Delete(status);
+}
+
+static void check_store(struct check *check, uint8_t witness)
+{
+	const struct config *config = check->config;
+	const struct span most = span_divided(config->setup.timing.lease, SLOW_PART);
+	const bool races = !check->is_periodic;
+	char what[ROW_BYTES], longest[SPAN_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
+	struct span took = {0};
+	struct store_message newest;
+	struct error text;
+
+	(void)snprintf(what, sizeof what, "witness %s", config->setup.members[witness].name);
+	const enum code code = try_store(config, witness, races, &took, &newest, &text);
+	if (witness_is_unc(&config->members[witness].store) && platform_share_is_personal() &&
+	    races) {
+		check_access_of_service(check, witness);
+		if (code == CODE_DENIED) {
+			check_unknown(check, what, "cannot be tried as you: %s", text.text);
+			return;
+		}
+	}
+	if (code != CODE_OK) {
+		check_missing(check, what, "%s", text.text);
+		return;
+	}
+	/* Only a warning: MISSING would stop the reload that repairs it. The periodic check skips
+	 * this, as the daemon reports it anyway. */
+	if (races &&
+	    (is_refused(check, witness, &newest, &text) || has_lost_votes(check, witness, &text))) {
+		check_warning(check, what, "%s", text.text);
+		return;
+	}
+	span_text(span_ms(took.ns / 1000000 + 1), longest);
+	span_text(most, limit);
+	(void)error_set(&text, CODE_OK, "answers within %s%s", longest, races ? promises : "");
+	if (took.ns <= most.ns) {
+		check_ok(check, what, "%s", text.text);
+		return;
+	}
+	check_warning(check, what,
+	              "answers take up to %s, more than a quarter of the lease, %s: its vote may "
+	              "come too late%s",
+	              longest, limit, races ? promises : "");
+}
+
+void check_witness(struct check *check)
+{
+	const uint8_t witness = setup_passive(&check->config->setup);
+
+	if (witness == NO_MEMBER)
+		return;
+	const struct config_member *member = &check->config->members[witness];
+	struct error error;
+
+	/* The store is used first, because that makes an automounter mount it. */
+	check_store(check, witness);
+	if (member->type == WITNESS_DIRECTORY &&
+	    platform_share_check_mount(member->store.path, &error) != CODE_OK)
+		check_warning(check, "witness mount", "%s", error.text);
+}

@@ -1,0 +1,392 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A visitor proves that it has a token, then introduces itself. Until then it occupies a slot in a
+ * fixed table for a few seconds, so a flood of strangers displaces only other strangers.
+ */
+#include "daemon/cli/join/inviter.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/cli/join/link.h"
+#include "daemon/platform/platform.h"
+
+enum {
+	BACKLOG = 64,
+	LOOK_EVERY_MS = 100,
+	HANDSHAKE_MS = 10000, /* from the connection to the request */
+	STORE_MS = 20000,     /* at least, until the last guest has written the file */
+	LONGEST = JOIN_KEY_BYTES + JOIN_SEALED_BYTES + JOIN_GUEST_BYTES,
+};
+
+enum stage { VISITOR_FREE, VISITOR_NEW, VISITOR_REPLIED, VISITOR_ACCEPTED, VISITOR_STORED };
+
+struct visitor {
+	struct inviter *inviter;
+	struct link *link; /* owned; NULL: none any more */
+	enum stage stage;
+	struct instant since;
+	uint8_t token;
+	uint8_t hello[JOIN_HELLO_BYTES];
+	struct join_pair pair;
+	struct join_session session;
+	struct join_guest guest;
+};
+
+struct inviter {
+	struct inviter_settings settings;
+	struct join_token tokens[MEMBERS_MAX];
+	uv_tcp_t listener;
+	uv_timer_t timer;
+	unsigned open; /* handles */
+	struct instant until;
+	bool is_complete, is_over;
+	struct visitor visitors[INVITER_VISITORS_MAX];
+};
+
+static void dismiss(struct visitor *visitor)
+{
+	link_close(visitor->link);
+	visitor->link = NULL;
+	sodium_memzero(&visitor->session, sizeof visitor->session);
+	sodium_memzero(&visitor->pair, sizeof visitor->pair);
+	visitor->stage = VISITOR_FREE;
+}
+
+static struct visitor *guest_with(struct inviter *inviter, uint8_t token)
+{
+	for (size_t i = 0; i < INVITER_VISITORS_MAX; i++) {
+		struct visitor *visitor = &inviter->visitors[i];
+		if (visitor->stage >= VISITOR_ACCEPTED && visitor->token == token)
+			return visitor;
+	}
+	return NULL;
+}
+
+/* With `another`, who is not accepted yet. */
+static struct inviter_guests collect(struct inviter *inviter, const struct visitor *another)
+{
+	struct inviter_guests guests = {0};
+	for (uint8_t token = 0; token < inviter->settings.count; token++) {
+		const struct visitor *guest = guest_with(inviter, token);
+		if (guest == NULL && another != NULL && another->token == token)
+			guest = another;
+		if (guest != NULL)
+			guests.items[guests.count++] = guest->guest;
+	}
+	return guests;
+}
+
+static void finish(struct inviter *inviter, enum inviter_end end)
+{
+	const struct inviter_hooks *hooks = &inviter->settings.hooks;
+	if (inviter->is_over)
+		return;
+	inviter->is_over = true;
+	hooks->ended(hooks->context, end);
+}
+
+static void send_message(struct visitor *visitor, enum join_kind kind, const char *text,
+                         size_t length)
+{
+	uint8_t *message = malloc(JOIN_SEALED_BYTES + length);
+	if (message == NULL)
+		return; /* the guest gives up after a while */
+	memcpy(message + JOIN_HEAD_BYTES, text, length);
+	link_send(visitor->link, message, join_seal(&visitor->session, kind, message, length));
+	free(message);
+}
+
+static void refuse(struct visitor *visitor, const char *why)
+{
+	send_message(visitor, JOIN_REFUSED, why, strlen(why));
+	dismiss(visitor);
+}
+
+/* Stored by all that are still there; those that are not were missed when they left. */
+static void look_whether_stored(struct inviter *inviter)
+{
+	size_t stored = 0;
+	for (size_t i = 0; i < INVITER_VISITORS_MAX; i++) {
+		if (inviter->visitors[i].stage == VISITOR_ACCEPTED)
+			return;
+		stored += inviter->visitors[i].stage == VISITOR_STORED;
+	}
+	finish(inviter, stored == inviter->settings.count ? INVITER_DONE : INVITER_PARTLY);
+}
+
+static void send_file(struct inviter *inviter)
+{
+	const struct inviter_hooks *hooks = &inviter->settings.hooks;
+	const struct inviter_guests guests = collect(inviter, NULL);
+	size_t length = 0;
+	if (guests.count < inviter->settings.count)
+		return;
+	const char *text = hooks->complete(hooks->context, &guests, &length);
+	if (text == NULL) {
+		finish(inviter, INVITER_FAILED);
+		return;
+	}
+	inviter->is_complete = true;
+	/* A guest may still wait for a person to confirm its words. */
+	const struct instant stored = instant_plus(platform_now(), span_ms(STORE_MS));
+	if (instant_before(inviter->until, stored))
+		inviter->until = stored;
+	for (uint8_t token = 0; token < inviter->settings.count; token++)
+		send_message(guest_with(inviter, token),
+		             inviter->settings.is_private ? JOIN_PRIVATE_FILE : JOIN_FILE, text,
+		             length);
+}
+
+static void take_hello(struct visitor *visitor, const uint8_t *message, size_t length)
+{
+	struct inviter *inviter = visitor->inviter;
+	uint8_t random[JOIN_KEY_BYTES], reply[JOIN_HELLO_BYTES];
+	uint8_t token = 0;
+	if (length != JOIN_HELLO_BYTES) {
+		dismiss(visitor);
+		return;
+	}
+	while (token < inviter->settings.count &&
+	       !join_hello_matches(&inviter->tokens[token], message))
+		token++;
+	if (token == inviter->settings.count) {
+		dismiss(visitor); /* strangers learn nothing, not even why */
+		return;
+	}
+	visitor->token = token;
+	memcpy(visitor->hello, message, sizeof visitor->hello);
+	randombytes_buf(random, sizeof random);
+	visitor->pair = join_pair_of(random);
+	sodium_memzero(random, sizeof random);
+	join_reply_write(&inviter->tokens[token], &visitor->pair, visitor->hello, reply);
+	link_send(visitor->link, reply, sizeof reply);
+	visitor->stage = VISITOR_REPLIED;
+}
+
+static bool read_request(struct visitor *visitor, uint8_t *message, size_t length)
+{
+	uint8_t kind;
+	size_t said;
+	return length > JOIN_KEY_BYTES &&
+	       join_session_of_host(&visitor->inviter->tokens[visitor->token], &visitor->pair,
+	                            visitor->hello, message, &visitor->session) &&
+	       join_unseal(&visitor->session, message + JOIN_KEY_BYTES, length - JOIN_KEY_BYTES,
+	                   &kind, &said) &&
+	       kind == JOIN_REQUEST &&
+	       join_guest_read(message + JOIN_KEY_BYTES + JOIN_HEAD_BYTES, said, &visitor->guest);
+}
+
+static void take_request(struct visitor *visitor, uint8_t *message, size_t length)
+{
+	struct inviter *inviter = visitor->inviter;
+	const struct inviter_hooks *hooks = &inviter->settings.hooks;
+	struct error error;
+	struct address from;
+	if (!read_request(visitor, message, length) || !link_peer_address(visitor->link, &from)) {
+		dismiss(visitor);
+		return;
+	}
+	const struct visitor *before = guest_with(inviter, visitor->token);
+	if (before != NULL) {
+		char why[ERROR_TEXT_BYTES];
+		(void)snprintf(why, sizeof why,
+		               "%s has used this token; if that is not the host you expect, stop "
+		               "the command that printed the token, and try again",
+		               before->guest.name);
+		refuse(visitor, why);
+		return;
+	}
+	const struct inviter_guests guests = collect(inviter, visitor);
+	if (hooks->fits(hooks->context, &guests, &error) != CODE_OK) {
+		refuse(visitor, error.text);
+		return;
+	}
+	visitor->stage = VISITOR_ACCEPTED;
+	send_message(visitor, JOIN_ACCEPTED, "", 0);
+	hooks->joined(hooks->context, &visitor->guest, &from, visitor->session.words);
+	send_file(inviter);
+}
+
+static void take_stored(struct visitor *visitor, uint8_t *message, size_t length)
+{
+	uint8_t kind;
+	size_t said;
+	if (!visitor->inviter->is_complete ||
+	    !join_unseal(&visitor->session, message, length, &kind, &said) || kind != JOIN_STORED)
+		return; /* not from the guest: it cannot end anything */
+	visitor->stage = VISITOR_STORED;
+	look_whether_stored(visitor->inviter);
+}
+
+static void received(void *context, uint8_t *message, size_t length)
+{
+	struct visitor *visitor = context;
+	switch (visitor->stage) {
+	case VISITOR_NEW:
+		take_hello(visitor, message, length);
+		break;
+	case VISITOR_REPLIED:
+		take_request(visitor, message, length);
+		break;
+	case VISITOR_ACCEPTED:
+		take_stored(visitor, message, length);
+		break;
+	case VISITOR_STORED:
+	case VISITOR_FREE:
+		break;
+	}
+}
+
+static void left(void *context, const char *why)
+{
+	struct visitor *visitor = context;
+	struct inviter *inviter = visitor->inviter;
+	const struct inviter_hooks *hooks = &inviter->settings.hooks;
+	const enum stage stage = visitor->stage;
+	(void)why;
+	if (stage == VISITOR_STORED) {
+		link_close(visitor->link); /* it has what it came for */
+		visitor->link = NULL;
+		return;
+	}
+	dismiss(visitor);
+	if (stage != VISITOR_ACCEPTED)
+		return;
+	if (!inviter->is_complete) {
+		hooks->left(hooks->context, &visitor->guest);
+		return;
+	}
+	hooks->missed(hooks->context, &visitor->guest);
+	look_whether_stored(inviter);
+}
+
+/* A free place, or that of the stranger who has been here for longest. NULL: all are guests. */
+static struct visitor *find_place(struct inviter *inviter)
+{
+	struct visitor *oldest = NULL;
+	for (size_t i = 0; i < INVITER_VISITORS_MAX; i++) {
+		struct visitor *visitor = &inviter->visitors[i];
+		if (visitor->stage == VISITOR_FREE)
+			return visitor;
+		if (visitor->stage < VISITOR_ACCEPTED &&
+		    (oldest == NULL || instant_before(visitor->since, oldest->since)))
+			oldest = visitor;
+	}
+	if (oldest != NULL)
+		dismiss(oldest);
+	return oldest;
+}
+
+static void visited(uv_stream_t *listener, int status)
+{
+	struct inviter *inviter = listener->data;
+	struct visitor *visitor = status == 0 ? find_place(inviter) : NULL;
+	const struct link_hooks hooks = {.context = visitor, .received = received, .ended = left};
+	if (visitor == NULL)
+		return;
+	*visitor = (struct visitor){.inviter = inviter, .since = platform_now()};
+	if (link_accept(&visitor->link, listener, LONGEST, &hooks, NULL) == CODE_OK)
+		visitor->stage = VISITOR_NEW;
+}
+
+static void expire(struct inviter *inviter)
+{
+	const struct inviter_hooks *hooks = &inviter->settings.hooks;
+	for (size_t i = 0; i < INVITER_VISITORS_MAX; i++)
+		if (inviter->is_complete && inviter->visitors[i].stage == VISITOR_ACCEPTED)
+			hooks->missed(hooks->context, &inviter->visitors[i].guest);
+	finish(inviter, inviter->is_complete ? INVITER_PARTLY : INVITER_EXPIRED);
+}
+
+static void look(uv_timer_t *timer)
+{
+	struct inviter *inviter = timer->data;
+	const struct instant now = platform_now();
+	for (size_t i = 0; i < INVITER_VISITORS_MAX; i++) {
+		struct visitor *visitor = &inviter->visitors[i];
+		const bool is_stranger =
+		    visitor->stage == VISITOR_NEW || visitor->stage == VISITOR_REPLIED;
+		if (is_stranger &&
+		    !instant_before(now, instant_plus(visitor->since, span_ms(HANDSHAKE_MS))))
+			dismiss(visitor);
+	}
+	if (!inviter->is_over && !instant_before(now, inviter->until))
+		expire(inviter);
+}
+
+static enum code listen_there(struct inviter *inviter, struct error *error)
+{
+	const struct inviter_settings *settings = &inviter->settings;
+	char text[ADDRESS_TEXT_BYTES];
+	struct sockaddr_storage here;
+	link_address(&settings->address, settings->port, &here);
+	address_format(&settings->address, text);
+	int failed = uv_tcp_bind(&inviter->listener, (const struct sockaddr *)&here, 0);
+	if (failed == 0)
+		failed = uv_listen((uv_stream_t *)&inviter->listener, BACKLOG, visited);
+	if (failed == 0)
+		return CODE_OK;
+	return error_set(error, failed == UV_EADDRINUSE ? CODE_EXISTS : CODE_SYSTEM,
+	                 "%s, TCP port %u: %s", text, settings->port, uv_strerror(failed));
+}
+
+enum code inviter_open(struct inviter **inviter, const struct inviter_settings *settings,
+                       struct error *error)
+{
+	struct inviter *made = calloc(1, sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "no memory for guests");
+	made->settings = *settings;
+	made->until = instant_plus(platform_now(), settings->limit);
+	made->open = 2;
+	randombytes_buf(made->tokens, sizeof made->tokens);
+	(void)uv_tcp_init(settings->loop, &made->listener);
+	(void)uv_timer_init(settings->loop, &made->timer);
+	made->listener.data = made->timer.data = made;
+	(void)uv_timer_start(&made->timer, look, LOOK_EVERY_MS, LOOK_EVERY_MS);
+	const enum code code = listen_there(made, error);
+	if (code == CODE_OK)
+		*inviter = made;
+	else
+		inviter_close(made);
+	return code;
+}
+
+const struct join_token *inviter_token(const struct inviter *inviter, uint8_t index)
+{
+	return &inviter->tokens[index];
+}
+
+uint16_t inviter_port(const struct inviter *inviter)
+{
+	struct sockaddr_storage here;
+	int length = sizeof here;
+	if (uv_tcp_getsockname(&inviter->listener, (struct sockaddr *)&here, &length) != 0)
+		return 0;
+	/* Both families have the port in the same place, in network order. */
+	const uint8_t *port = (const uint8_t *)&((const struct sockaddr_in *)&here)->sin_port;
+	return (uint16_t)(port[0] << 8 | port[1]);
+}
+
+static void closed(uv_handle_t *handle)
+{
+	struct inviter *inviter = handle->data;
+	if (--inviter->open > 0)
+		return;
+	sodium_memzero(inviter, sizeof *inviter);
+	free(inviter);
+}
+
+void inviter_close(struct inviter *inviter)
+{
+	if (inviter == NULL)
+		return;
+	inviter->is_over = true;
+	for (size_t i = 0; i < INVITER_VISITORS_MAX; i++)
+		dismiss(&inviter->visitors[i]);
+	uv_close((uv_handle_t *)&inviter->listener, closed);
+	uv_close((uv_handle_t *)&inviter->timer, closed);
+}

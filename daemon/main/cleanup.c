@@ -1,0 +1,313 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd cleanup`: stops what a dead daemon has left on this host. Needs no valid
+ * configuration, because the run directory records what is up and which packet gate is ours.
+ */
+#include <inttypes.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <uv.h>
+
+#include "daemon/cli/commands.h"
+#include "daemon/enforce/lease_expiry.h"
+#include "daemon/enforce/ledger.h"
+#include "daemon/enforce/validate.h"
+#include "daemon/io/file.h"
+#include "daemon/main/host.h"
+#include "daemon/platform/fallback.h"
+#include "daemon/platform/gate.h"
+#include "daemon/platform/guard_host.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/starter.h"
+#include "daemon/privsep/privsep.h"
+#include "daemon/resource/engine/runner.h"
+
+static const struct cli_option expired_option = {
+    .name = "--expired",
+    .help = "only roles whose lease has expired; the next daemon adopts the rest"};
+
+enum {
+	PAUSE_MS = 5,
+	FORCE_MS = 5000,  /* for the guard: longer than the other nodes wait with common timings */
+	LIMIT_MS = 10000, /* for one step to succeed */
+};
+
+struct cleanup {
+	const struct options *options;
+	struct shared_memory *memory; /* owned; NULL: missing or not trustworthy */
+	unsigned done;                /* things ended */
+	struct host *host;            /* owned; NULL: no configuration was read */
+	struct error doubt; /* about an expired entry that was left alone; CODE_OK: none */
+};
+
+static void print_line(void *context, const char *line)
+{
+	struct cleanup *cleanup = context;
+	cleanup->done++;
+	(void)printf("%s\n", line);
+}
+
+static bool in_time(struct instant since)
+{
+	uv_sleep(PAUSE_MS);
+	return instant_since(platform_now(), since).ns < span_ms(LIMIT_MS).ns;
+}
+
+static void read_config(struct cleanup *cleanup)
+{
+	struct options quiet = *cleanup->options;
+	quiet.only_errors = true;
+	if (host_open(&cleanup->host, &quiet) == EXIT_DONE)
+		return;
+	host_close(cleanup->host);
+	cleanup->host = NULL;
+	(void)fprintf(stderr, "failoverd: cleanup: continuing with the records in %s alone\n",
+	              quiet.run_dir);
+}
+
+/* --- expired leases */
+
+static bool lease_is_over(const struct shared_memory *memory, uint64_t role, struct instant now)
+{
+	return instant_reached(now, shared_memory_end(memory, role, LEDGER_ADDRESS));
+}
+
+static bool may_end(void *context, const struct ledger_entry *entry)
+{
+	struct cleanup *cleanup = context;
+	const struct validation validation = {
+	    cleanup->options->run_dir, cleanup->host == NULL ? NULL : &cleanup->host->config};
+	return lease_is_over(cleanup->memory, entry->role, platform_now()) &&
+	       validate_target(&validation, (enum ledger_kind)entry->kind, entry->resource,
+	                       &entry->child, &cleanup->doubt) == CODE_OK;
+}
+
+/* Finds something that may be up of a role whose lease was over at `now`. */
+static bool find_overdue(struct cleanup *cleanup, struct instant now, struct ledger_entry *entry)
+{
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		if (ledger_read(cleanup->memory, i, entry) && entry->kind != LEDGER_SCRIPT &&
+		    lease_is_over(cleanup->memory, entry->role, now) && may_end(cleanup, entry))
+			return true;
+	return false;
+}
+
+/* Only their `stop` ends them, which may take longer than the caller waits. */
+static void name_scripts(struct cleanup *cleanup, struct instant now)
+{
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++) {
+		struct ledger_entry entry;
+		if (!ledger_read(cleanup->memory, i, &entry) || entry.kind != LEDGER_SCRIPT ||
+		    !lease_is_over(cleanup->memory, entry.role, now))
+			continue;
+		cleanup->done++;
+		(void)printf(
+		    "resource %s: may still run here: its lease has expired, and its stop command "
+		    "has not succeeded; the next daemon or `failoverd cleanup` stops it\n",
+		    entry.resource);
+	}
+}
+
+/* Does the work of the missing guard. Safe beside a running daemon, whose guard would do the same
+ * at the same moment. */
+static enum code end_expired(struct cleanup *cleanup, struct error *error)
+{
+	const struct enforce_filter filter = {may_end, cleanup};
+	struct ledger_entry overdue;
+	struct network *network = NULL;
+	const struct instant now = platform_now();
+	if (cleanup->memory == NULL) {
+		(void)printf(
+		    "no lease is recorded here; the next daemon stops everything that is left\n");
+		return CODE_OK;
+	}
+	if (validation_is_needed(cleanup->options->run_dir))
+		read_config(cleanup);
+	enum code code = network_open_unsubscribed(&network, error);
+	/* Processes are given the time that a release of the role has for its stop commands. */
+	while (code == CODE_OK && find_overdue(cleanup, now, &overdue)) {
+		cleanup->done++;
+		(void)guard_enforce_some(cleanup->memory, network, platform_now(), false, &filter);
+		if (!in_time(now))
+			code = error_set(error, CODE_TIMEOUT,
+			                 "resource %s: still up although its lease has expired",
+			                 overdue.resource);
+	}
+	network_close(network);
+	name_scripts(cleanup, now);
+	if (code == CODE_OK && cleanup->doubt.code != CODE_OK)
+		return error_set(error, cleanup->doubt.code, "%s", cleanup->doubt.text);
+	if (code == CODE_OK && cleanup->done == 0)
+		(void)printf("nothing is up here without a lease\n");
+	return code;
+}
+
+/* --- everything */
+
+static enum code end_worker(struct cleanup *cleanup, struct error *error)
+{
+	struct shared_memory *memory = cleanup->memory;
+	const struct instant since = platform_now();
+	char line[96];
+	if (memory == NULL || atomic_load(&memory->worker_pid) == 0)
+		return CODE_OK;
+	const struct worker_id worker = validate_worker(cleanup->options->run_dir, memory);
+	if (guard_host_end_orphan(&worker))
+		return CODE_OK;
+	while (!guard_host_end_orphan(&worker))
+		if (!in_time(since))
+			return error_set(error, CODE_TIMEOUT,
+			                 "process %" PRId64
+			                 ", a worker without a guard, cannot be killed",
+			                 worker.pid);
+	(void)snprintf(line, sizeof line, "process %" PRId64 ", a worker without a guard: killed",
+	               worker.pid);
+	print_line(cleanup, line);
+	return CODE_OK;
+}
+
+static enum code take_gates_down(struct cleanup *cleanup, struct error *error)
+{
+	unsigned removed = 0;
+	enum code code = gate_remove_others(cleanup->options->run_dir, NULL, &removed, error);
+	if (removed > 0)
+		print_line(cleanup, "packet gate: removed");
+	if (code == CODE_DENIED)
+		(void)fprintf(stderr,
+		              "failoverd: cleanup: the packet gate could not be removed, if there "
+		              "is one: %s\n",
+		              error->text);
+	/* A build without gate support has created none, nor has a user who may not see it. */
+	return code == CODE_UNSUPPORTED || code == CODE_DENIED ? CODE_OK : code;
+}
+
+static enum code take_filter_down(struct cleanup *cleanup, struct error *error)
+{
+	const enum code code = fallback_remove(NULL, cleanup->options->run_dir, error);
+	if (code == CODE_OK)
+		print_line(cleanup, "address filter: removed");
+	if (code == CODE_DENIED)
+		(void)fprintf(stderr, "failoverd: cleanup: %s\n", error->text);
+	return code == CODE_NOT_FOUND || code == CODE_DENIED ? CODE_OK : code;
+}
+
+/* The records are the worker's, so they are followed with no more than its rights. */
+static enum code separate(const struct cleanup *cleanup, struct error *error)
+{
+	if (!permits_are_protected())
+		return CODE_OK;
+	const enum code code = privsep_begin(cleanup->host != NULL ? &cleanup->host->config : NULL,
+	                                     cleanup->options->run_dir, NULL, error);
+	return code == CODE_OK ? confine_finish(error) : code;
+}
+
+/* Without a configuration, the records name everything that was ever up. */
+static enum code end_resources(struct cleanup *cleanup, struct span force_for, struct error *error)
+{
+	read_config(cleanup);
+	if (separate(cleanup, error) != CODE_OK)
+		return error->code;
+	struct config *none = calloc(1, sizeof *none);
+	if (none == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	const struct cleanup_options cleaning = {
+	    .config = cleanup->host != NULL ? &cleanup->host->config : none,
+	    .run_dir = cleanup->options->run_dir,
+	    .memory = cleanup->memory,
+	    .force_for = force_for,
+	    .report = print_line,
+	    .context = cleanup,
+	};
+	const enum code code = cleanup_run(&cleaning, error);
+	free(none);
+	return code;
+}
+
+static enum code end_all(struct cleanup *cleanup, struct error *error)
+{
+	enum code code = end_worker(cleanup, error);
+	if (code == CODE_OK)
+		code = end_resources(cleanup, (struct span){0}, error);
+	if (code == CODE_OK && cleanup->memory != NULL)
+		shared_memory_release(cleanup->memory);
+	/* The gate goes last: until then it silences what could not be stopped. */
+	if (code == CODE_OK)
+		code = take_gates_down(cleanup, error);
+	if (code == CODE_OK)
+		code = take_filter_down(cleanup, error);
+	if (code == CODE_OK && cleanup->done == 0)
+		(void)printf("nothing was left here\n");
+	return code;
+}
+
+/* No daemon may start meanwhile, so the lock stays with this process. */
+static enum code lock_out(const struct options *options, struct error *error)
+{
+	char path[FILE_PATH_BYTES];
+	enum code code = file_path(path, options->run_dir, "lock", error);
+	if (code == CODE_OK)
+		code = platform_lock(path, error);
+	return code == CODE_EXISTS ? error_wrap(error, "stop the daemon first") : code;
+}
+
+static bool is_directory(const char *path)
+{
+	uv_fs_t request;
+	int failed = uv_fs_stat(NULL, &request, path, NULL);
+	bool is = failed == 0 && (request.statbuf.st_mode & S_IFMT) == S_IFDIR;
+	uv_fs_req_cleanup(&request);
+	return is;
+}
+
+static enum exit_code finish(struct cleanup *cleanup, enum code code, const struct error *error)
+{
+	host_close(cleanup->host);
+	shared_memory_close(cleanup->memory);
+	if (code == CODE_OK)
+		return EXIT_DONE;
+	(void)fprintf(stderr, "failoverd: cleanup: %s\n", error->text);
+	return EXIT_REFUSED;
+}
+
+enum exit_code cleanup_for_guard(const struct options *options)
+{
+	struct cleanup cleanup = {.options = options};
+	struct error error;
+	enum code code = shared_memory_find(&cleanup.memory, options->run_dir, &error);
+	if (code == CODE_OK)
+		code = end_resources(&cleanup, span_ms(FORCE_MS), &error);
+	return finish(&cleanup, code, &error);
+}
+
+static enum exit_code run_cleanup(const struct options *options)
+{
+	struct cleanup cleanup = {.options = options};
+	struct error error;
+	const bool has_run_dir = is_directory(options->run_dir);
+	enum code code = CODE_OK;
+	if (has_run_dir && !option_is_set(options, &expired_option))
+		code = lock_out(options, &error);
+	if (code == CODE_OK && has_run_dir) {
+		code = shared_memory_find(&cleanup.memory, options->run_dir, &error);
+		code = code == CODE_NOT_FOUND ? CODE_OK : code;
+	}
+	if (code == CODE_OK)
+		code = option_is_set(options, &expired_option) ? end_expired(&cleanup, &error)
+		                                               : end_all(&cleanup, &error);
+	return finish(&cleanup, code, &error);
+}
+
+const struct subcommand command_cleanup = {
+    .name = "cleanup",
+    .options = {&expired_option, HOST_OPTIONS},
+    .run = run_cleanup,
+    .summary = "stop everything that a dead daemon left running on this host",
+    .details = "Removes addresses, kills processes, runs the stop commands of scripts, removes the "
+	       "packet gate, and prints what it did. Works without a usable configuration. Refused "
+	       "while a daemon runs, except with --expired.\nExit code 1: something is still up, "
+	       "or a daemon runs.",
+};

@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Both files are always read, so that one run reports the mistakes in either.
+ */
+#include "daemon/main/host.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/digest.h"
+#include "config/local.h"
+#include "config/text.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/installation.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/run_as.h"
+#include "daemon/run/account.h"
+#include "daemon/state/keys.h"
+
+static void print_findings(const struct findings *findings, const char *file)
+{
+	char line[FINDING_BYTES + FILE_PATH_BYTES];
+	unsigned kept = findings->count < FINDINGS_MAX ? findings->count : FINDINGS_MAX;
+
+	for (unsigned i = 0; i < kept; i++) {
+		finding_format(&findings->items[i], file, line, sizeof line);
+		plain_make(line);
+		(void)fprintf(stderr, "%s\n", line);
+	}
+	if (findings->count > kept)
+		(void)fprintf(stderr, "%s: and %u more\n", file, findings->count - kept);
+}
+
+/* The daemon advises the administrator; a command advises the user who typed it. */
+static void explain_denied(const char *path, const char *owner, const char *mode,
+                           struct error *error)
+{
+	struct user self = {.name = "?"};
+
+	(void)platform_self(&self, NULL);
+	if (strcmp(self.name, "failoverd") != 0)
+		(void)error_set(error, CODE_DENIED,
+		                "%s: user %s cannot read it: run this as root or administrator",
+		                path, self.name);
+	else
+		(void)error_set(error, CODE_DENIED, "%s: the daemon cannot read it: %s %s && %s %s",
+		                path, owner, path, mode, path);
+}
+
+/* This second look only chooses the advice: the file is refused either way. */
+static void explain_key_denied(const char *path, struct error *error)
+{
+	if (platform_check_secret(path, error) == CODE_OK)
+		explain_denied(path, "chgrp failoverd", "chmod 640", error);
+}
+
+static enum code read_key(struct host *host, const char *path)
+{
+	struct error error;
+	enum code code;
+
+	host->secret = sodium_malloc(sizeof *host->secret);
+	if (host->secret == NULL)
+		code = error_set(&error, CODE_SYSTEM, "no memory for the secret key");
+	else
+		code = key_read(path, host->secret, &host->public, &error);
+	if (code == CODE_DENIED)
+		explain_key_denied(path, &error);
+	if (code != CODE_OK) {
+		(void)fprintf(stderr, "failoverd: %s\n", error.text);
+		host->key_error = error;
+	}
+	return code;
+}
+
+/* Anyone who can write the file decides what is executed here. */
+static enum code check_access(const char *path, const char *place, struct error *error)
+{
+	const char *advice = NULL;
+
+	if (platform_check_config_path(path, error) != CODE_OK)
+		return error->code;
+	switch (platform_writers(place, &advice)) {
+	case WRITERS_TRUSTED:
+		break;
+	case WRITERS_GROUP:
+		(void)fprintf(
+		    stderr,
+		    "%s: warning: its group can change it, and so run programs here as root\n",
+		    path);
+		break;
+	case WRITERS_ALL:
+		return error_set(
+		    error, CODE_DENIED,
+		    "%s: every user can change it, and so run programs here as root: %s %s", path,
+		    advice, path);
+	}
+	return CODE_OK;
+}
+
+static enum code read_text(const char *path, uint8_t *text, size_t *length, struct error *error)
+{
+	const char *place = sandbox_file(path);
+	enum code code = check_access(path, place, error);
+
+	if (code != CODE_OK)
+		return code;
+	code = file_read(place, text, CONFIG_FILE_BYTES, length, error);
+	if (code == CODE_DENIED)
+		explain_denied(path, "chown root", "chmod 644", error);
+	return code;
+}
+
+static enum code read_config(struct host *host, const struct options *options, bool has_key)
+{
+	const char *path = options->config;
+	uint8_t *text = malloc(CONFIG_FILE_BYTES);
+	struct error error;
+	size_t length = 0;
+	enum code code = CODE_SYSTEM;
+
+	if (text == NULL) {
+		(void)fprintf(stderr, "failoverd: out of memory\n");
+	} else if ((code = read_text(path, text, &length, &error)) != CODE_OK) {
+		(void)fprintf(stderr, "failoverd: configuration: %s\n", error.text);
+		host->config_error = error;
+	} else {
+		code = (options->may_lack_id ? config_load_without_id : config_load_into_zeroes)(
+		    (const char *)text, length, has_key ? &host->public : NULL, &host->config,
+		    &host->findings);
+		/* Not a rule of config_load, which also reads copies with local values. */
+		if (code == CODE_OK &&
+		    (code = digest_check_identities(&host->config, &error)) != CODE_OK)
+			findings_error(&host->findings, 0, "%s", error.text);
+		if (code == CODE_OK) {
+			local_apply(&host->config);
+			account_fill(&host->config);
+		}
+		if (code != CODE_OK || !options->only_errors)
+			print_findings(&host->findings, path);
+	}
+	free(text);
+	return code;
+}
+
+static enum exit_code begin(struct host **host)
+{
+	*host = NULL;
+	if (sodium_init() < 0 || !auth_self_test()) {
+		(void)fputs("failoverd: libsodium failed its self-test\n", stderr);
+		return EXIT_REFUSED;
+	}
+	platform_no_core_dumps();
+	*host = calloc(1, sizeof **host);
+	if (*host == NULL) {
+		(void)fputs("failoverd: out of memory\n", stderr);
+		return EXIT_REFUSED;
+	}
+	return EXIT_DONE;
+}
+
+enum exit_code host_open_key(struct host **host, const struct options *options)
+{
+	const enum exit_code result = begin(host);
+
+	if (result != EXIT_DONE)
+		return result;
+	return read_key(*host, options->key) == CODE_OK ? EXIT_DONE : EXIT_CONFIG;
+}
+
+enum exit_code host_open(struct host **host, const struct options *options)
+{
+	const enum exit_code result = begin(host);
+	enum code key, config;
+
+	if (result != EXIT_DONE)
+		return result;
+	key = read_key(*host, options->key);
+	config = read_config(*host, options, key == CODE_OK);
+	if (key == CODE_DENIED && options->may_lack_key) {
+		(void)fputs("failoverd: continuing without the key; the daemon has it\n", stderr);
+		key = CODE_OK;
+	}
+	return key == CODE_OK && config == CODE_OK ? EXIT_DONE : EXIT_CONFIG;
+}
+
+void host_close(struct host *host)
+{
+	if (host == NULL)
+		return;
+	sodium_free(host->secret);
+	free(host);
+}

@@ -1,0 +1,284 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd run`: the guard, in the foreground; or, when a guard has started this process, the
+ * worker.
+ */
+#include <stdio.h>
+#include <uv.h>
+
+#include "daemon/cli/commands.h"
+#include "daemon/cli/rollout/applied.h"
+#include "daemon/enforce/guard.h"
+#include "daemon/enforce/validate.h"
+#include "daemon/io/file.h"
+#include "daemon/main/host.h"
+#include "daemon/platform/guard_host.h"
+#include "daemon/platform/host_log.h"
+#include "daemon/platform/installation.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/starter.h"
+#include "daemon/privsep/privsep.h"
+#include "daemon/resource/stop_time.h"
+#include "daemon/state/store.h"
+#include "daemon/witness/clusters/clusters.h"
+#include "daemon/worker/worker.h"
+
+static const struct cli_option clusters_option = {
+    .name = "--clusters",
+    .value = "DIR",
+    .help = "be a witness of each cluster that has a file there"};
+static const struct cli_option join_option = {
+    .name = "--join", .help = "treat the stored state as lost, as after a restore"};
+
+enum { WORDS = 12 };
+
+/* How many state files are written at a time. One is enough for one member, and each costs memory.
+ * Those of many clusters are written side by side: a file system puts what is synced at the same
+ * time on disk at once. */
+static const char *const WRITERS_OF_ONE = "1", *const WRITERS_OF_MANY = "32";
+
+/* The arguments of the worker, and of a guard that replaces this one. */
+struct words {
+	const char *items[WORDS + 1];
+	unsigned count;
+};
+
+static void add_words(struct words *words, const char *option, const char *value)
+{
+	words->items[words->count++] = option;
+	words->items[words->count++] = value;
+}
+
+/* Adds the files of this daemon to the command in `words`, and returns the arguments. */
+static char *const *add_files(const struct options *options, struct words *words)
+{
+	if (option_is_set(options, &clusters_option))
+		add_words(words, "--clusters", option_text(options, &clusters_option));
+	else
+		add_words(words, "--config", options->config);
+	add_words(words, "--key", options->key);
+	add_words(words, "--state-dir", options->state_dir);
+	add_words(words, "--run-dir", options->run_dir);
+	return (char *const *)(uintptr_t)words->items; /* never written to */
+}
+
+static enum exit_code fail(const struct error *error)
+{
+	(void)fprintf(stderr, "failoverd: run: %s\n", error->text);
+	host_log_write(EVENT_ID_REFUSED, LEVEL_ERROR, error->text);
+	return EXIT_REFUSED;
+}
+
+/* Takes the guard's channel, which is in `settings`, and the secret. */
+static enum exit_code run_witness(struct host *host, const struct options *options,
+                                  const struct daemon_settings *settings)
+{
+	const struct clusters_settings many = {
+	    .directory = option_text(options, &clusters_option),
+	    .state_dir = settings->state_dir,
+	    .run_dir = settings->run_dir,
+	    .secret = host->secret,
+	    .public = &host->public,
+	    .log_level = settings->log_level,
+	    .memory = settings->memory,
+	    .guard = settings->guard,
+	};
+	struct clusters *witness = NULL;
+	struct error error;
+	const enum code code = clusters_open(&witness, &many, &error);
+
+	host_close(host);
+	if (code != CODE_OK)
+		return fail(&error);
+	clusters_run(witness);
+	clusters_close(witness);
+	return EXIT_DONE;
+}
+
+static enum exit_code run_member(struct host *host, struct daemon_settings *settings)
+{
+	struct daemon *daemon = NULL;
+	struct error error;
+	enum exit_code result;
+	enum code code;
+
+	settings->config = &host->config;
+	settings->secret = host->secret;
+	if (settings->is_managed)
+		platform_request_shutdown_limit(stop_time_of_daemon(&host->config));
+	code = daemon_open(&daemon, settings, &error);
+	host_close(host);
+	if (code != CODE_OK)
+		return fail(&error);
+	if (confine_finish(&error) != CODE_OK)
+		result = fail(&error);
+	else
+		result = daemon_run(daemon) ? EXIT_DONE : EXIT_REFUSED;
+	daemon_close(daemon);
+	return result;
+}
+
+static enum exit_code run_worker(struct host *host, const struct options *options,
+                                 struct daemon_settings *settings)
+{
+	struct error error;
+	enum exit_code result;
+	bool fresh = false;
+	enum code code;
+
+	platform_keep_from_children(host->secret, sizeof *host->secret);
+	code = privsep_begin(option_is_set(options, &clusters_option) ? NULL : &host->config,
+	                     options->run_dir, settings->argv, &error);
+	if (code == CODE_OK)
+		code = shared_memory_open(&settings->memory, options->run_dir, &fresh, &error);
+	if (code == CODE_OK && option_is_set(options, &clusters_option))
+		code = confine_finish(&error);
+	(void)uv_os_setenv("UV_THREADPOOL_SIZE", option_is_set(options, &clusters_option)
+	                                             ? WRITERS_OF_MANY
+	                                             : WRITERS_OF_ONE);
+	if (code == CODE_OK && fresh)
+		code = error_set(
+		    &error, CODE_DAMAGED,
+		    "%s: the guard has a different one: was it removed? Restart the daemon",
+		    options->run_dir);
+	if (code != CODE_OK) {
+		host_close(host);
+		guard_channel_close(settings->guard);
+		shared_memory_close(settings->memory);
+		return fail(&error);
+	}
+	result = option_is_set(options, &clusters_option) ? run_witness(host, options, settings)
+	                                                  : run_member(host, settings);
+	shared_memory_close(settings->memory);
+	return result;
+}
+
+/* A guard that has leases to enforce must not wait for the disk. */
+static void keep_configuration(const struct options *options)
+{
+	struct shared_memory *memory = NULL;
+	struct error error;
+
+	if (shared_memory_find(&memory, options->run_dir, &error) != CODE_OK ||
+	    !ledger_is_used(memory))
+		applied_keep(options->config);
+	shared_memory_close(memory);
+}
+
+/* What a worker would refuse, the guard refuses before there is one. */
+static enum exit_code run_guard(struct host *host, const struct options *options,
+                                char *const argv[])
+{
+	struct words reload = {{"failoverd", "internal", "reload"}, 3};
+	const struct guard_settings settings = {
+	    .run_dir = options->run_dir,
+	    .state_dir = options->state_dir,
+	    .argv = argv,
+	    .reload_argv =
+		!option_is_set(options, &clusters_option) ? add_files(options, &reload) : NULL,
+	};
+	char path[FILE_PATH_BYTES];
+	struct error error;
+	int status = EXIT_REFUSED;
+	enum code code = file_make_directory(options->run_dir, 0755, &error);
+
+	if (code == CODE_OK)
+		code = file_path(path, options->run_dir, "lock", &error);
+	/* One guard for each run directory; the lock goes with this process. */
+	if (code == CODE_OK && (code = platform_lock(path, &error)) == CODE_EXISTS)
+		(void)error_wrap(&error, "failoverd is already running");
+	if (code == CODE_OK && !option_is_set(options, &clusters_option))
+		keep_configuration(options);
+	if (code == CODE_OK && option_is_set(options, &join_option))
+		code = join_flag_set(options->state_dir, &error);
+	if (code == CODE_OK)
+		validate_memory(&(struct validation){
+		    options->run_dir,
+		    !option_is_set(options, &clusters_option) ? &host->config : NULL});
+	host_close(host);
+	if (code == CODE_OK)
+		code = guard_run(&settings, &status, &error);
+	return code == CODE_OK ? (enum exit_code)status : fail(&error);
+}
+
+static bool is_to_clean_up(const struct options *options)
+{
+	struct shared_memory *memory = NULL;
+	struct error error;
+	const bool is_so = shared_memory_find(&memory, options->run_dir, &error) == CODE_OK &&
+	                   atomic_load(&memory->worker_task) == WORKER_CLEANS_UP;
+
+	shared_memory_close(memory);
+	return is_so;
+}
+
+static enum exit_code run(const struct options *options)
+{
+	struct words words = {{"failoverd", "run"}, 2};
+	struct host *host = NULL;
+	struct daemon_settings settings = {
+	    .state_dir = options->state_dir,
+	    .run_dir = options->run_dir,
+	    .log_level = options_log_level(options),
+	    .argv = add_files(options, &words),
+	};
+	bool is_worker;
+	struct options quiet = *options;
+	enum exit_code result;
+
+	add_words(&words, "--log-level", option_text(options, &option_log_level));
+	settings.guard = guard_channel_open(&settings.is_managed);
+	is_worker = settings.guard != NULL;
+	if (is_worker && is_to_clean_up(options)) {
+		result = cleanup_for_guard(options);
+		guard_channel_close(settings.guard);
+		return result;
+	}
+	/* The guard has printed the warnings. */
+	quiet.only_errors = is_worker;
+	result = option_is_set(options, &clusters_option) ? host_open_key(&host, &quiet)
+	                                                  : host_open(&host, &quiet);
+	if (result != EXIT_DONE) {
+		if (result == EXIT_CONFIG) {
+			(void)fputs("failoverd: run: refused; nothing was started\n", stderr);
+			host_log_write(EVENT_ID_REFUSED, LEVEL_ERROR,
+			               "configuration or key refused; nothing was started: "
+			               "`failoverd check` says why");
+		}
+		/* Also after a guard became this program, which cannot go back. */
+		if (!is_worker && guard_release(options->run_dir))
+			(void)cleanup_for_guard(options);
+		guard_channel_close(settings.guard);
+		host_close(host);
+		return result;
+	}
+	if (is_worker)
+		return run_worker(host, options, &settings);
+	return run_guard(host, options, settings.argv);
+}
+
+static enum exit_code run_daemon(const struct options *options)
+{
+	enum exit_code result;
+
+	if (option_is_set(options, &join_option) && option_is_set(options, &clusters_option)) {
+		(void)fprintf(
+		    stderr,
+		    "failoverd: run: --join is for one cluster; with --clusters, create the "
+		    "file %s/CLUSTER/join\n",
+		    options->state_dir);
+		return EXIT_USAGE;
+	}
+	result = run(options);
+	host_log_finish();
+	return result;
+}
+
+const struct subcommand command_run = {
+    .name = "run",
+    .options = {HOST_OPTIONS, &option_log_level, &clusters_option, &join_option},
+    .run = run_daemon,
+    .summary = "run the daemon in the foreground",
+    .details = "Logs to standard error. SIGTERM or SIGINT hands over or releases every role and "
+	       "ends the daemon; a second signal forces the release.",
+};

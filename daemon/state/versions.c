@@ -1,0 +1,337 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A switch is three steps, each of them atomic:
+ *
+ *   1. link    failoverd.ini         as  failoverd.ini.leaving
+ *   2. rename  failoverd.ini.staged  to  failoverd.ini
+ *   3. rename  failoverd.ini.leaving to  failoverd.ini.previous, or back to failoverd.ini
+ *
+ * If it ends after the first, `leaving` is what is in use, and is removed; after the second, it is
+ * the only name of what was in use before, and becomes the previous version.
+ */
+#include "daemon/state/versions.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/digest.h"
+#include "config/load.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/process.h"
+
+enum { MODE = 0644, ASK_AGAIN_MS = 100 };
+
+void version_seal(struct version *version)
+{
+	(void)snprintf(version->digest, sizeof version->digest, "%016" PRIx64,
+	               digest_bytes(version->text, version->length));
+}
+
+/* Too large for the stack. */
+struct trial {
+	struct config config;
+	struct findings findings;
+};
+
+static uint64_t meaning_of(const struct version *version, bool is_local)
+{
+	struct trial *trial = calloc(1, sizeof *trial);
+	uint64_t digest = 0;
+
+	if (trial != NULL && config_load(version->text, version->length, NULL, &trial->config,
+	                                 &trial->findings) == CODE_OK)
+		digest = is_local ? trial->config.local_digest : trial->config.setup.config_digest;
+	free(trial);
+	return digest;
+}
+
+uint64_t version_meaning(const struct version *version)
+{
+	return meaning_of(version, false);
+}
+
+uint64_t version_local_meaning(const struct version *version)
+{
+	return meaning_of(version, true);
+}
+
+enum code version_read(const char *path, struct version *version, struct error *error)
+{
+	const enum code code = file_read(path, (uint8_t *)version->text, sizeof version->text,
+	                                 &version->length, error);
+
+	if (code == CODE_OK)
+		version_seal(version);
+	return code;
+}
+
+enum code version_write(const struct versions *versions, const char *path,
+                        const struct version *version, struct error *error)
+{
+	char fresh[FILE_PATH_BYTES + 4];
+
+	(void)snprintf(fresh, sizeof fresh, "%s.new", path);
+	file_remove(fresh);
+	enum code code =
+	    file_create(fresh, 0600, (const uint8_t *)version->text, version->length, error);
+	if (code == CODE_OK && version->is_private && !file_is_private(versions->file))
+		code = platform_secret_share(fresh, error);
+	else if (code == CODE_OK)
+		code = file_take_rights(fresh, versions->file, MODE, error);
+	if (code == CODE_OK)
+		code = file_rename(fresh, path, error);
+	if (code != CODE_OK)
+		file_remove(fresh);
+	return code;
+}
+
+static enum code name(char path[FILE_PATH_BYTES], const char *file, const char *ending,
+                      struct error *error)
+{
+	const int length = snprintf(path, FILE_PATH_BYTES, "%s%s", file, ending);
+
+	return length < FILE_PATH_BYTES
+	           ? CODE_OK
+	           : error_set(error, CODE_TOO_LARGE, "%s: the path is too long", file);
+}
+
+enum code versions_name(struct versions *versions, const char *file, struct error *error)
+{
+	uv_fs_t request;
+	const bool is_there = uv_fs_realpath(NULL, &request, file, NULL) == 0;
+	enum code code =
+	    name(versions->file, is_there ? (const char *)request.ptr : file, "", error);
+
+	uv_fs_req_cleanup(&request);
+	if (code == CODE_OK)
+		code = name(versions->staged, versions->file, ".staged", error);
+	if (code == CODE_OK)
+		code = name(versions->previous, versions->file, ".previous", error);
+	if (code == CODE_OK)
+		code = name(versions->leaving, versions->file, ".leaving", error);
+	if (code == CODE_OK)
+		code = name(versions->applied, versions->file, ".applied", error);
+	return code;
+}
+
+/* CODE_NOT_FOUND: one of them is missing. */
+static enum code compare(const char *one, const char *other, bool *is_same, struct error *error)
+{
+	struct version *versions = calloc(2, sizeof *versions);
+
+	if (versions == NULL)
+		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
+	enum code code = version_read(one, &versions[0], error);
+	if (code == CODE_OK)
+		code = version_read(other, &versions[1], error);
+	*is_same = code == CODE_OK && versions[0].length == versions[1].length &&
+	           memcmp(versions[0].text, versions[1].text, versions[0].length) == 0;
+	free(versions);
+	return code;
+}
+
+/* Only its owner can read the copy, which would not follow a later chmod of the file. */
+static enum code replace_applied(const struct versions *versions, const struct version *version,
+                                 struct error *error)
+{
+	char fresh[FILE_PATH_BYTES + 4];
+
+	(void)snprintf(fresh, sizeof fresh, "%s.new", versions->applied);
+	file_remove(fresh);
+	enum code code =
+	    file_create(fresh, 0600, (const uint8_t *)version->text, version->length, error);
+	if (code == CODE_OK)
+		code = file_rename(versions->applied, versions->previous, error);
+	if (code == CODE_OK || code == CODE_NOT_FOUND)
+		code = file_rename(fresh, versions->applied, error);
+	return code;
+}
+
+enum code versions_keep(const char *file, struct error *error)
+{
+	struct versions versions;
+	bool is_same = false;
+	enum code code = versions_name(&versions, file, error);
+
+	if (code == CODE_OK)
+		code = compare(versions.file, versions.applied, &is_same, error);
+	if (is_same || (code != CODE_OK && code != CODE_NOT_FOUND))
+		return code;
+	struct version *version = calloc(1, sizeof *version);
+	if (version == NULL)
+		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
+	code = version_read(versions.file, version, error);
+	if (code == CODE_OK)
+		code = replace_applied(&versions, version, error);
+	free(version);
+	return code;
+}
+
+/* What a killed command left. */
+static enum code complete(const struct versions *versions, struct error *error)
+{
+	bool is_same = false;
+	const enum code code = compare(versions->leaving, versions->file, &is_same, error);
+
+	if (code == CODE_NOT_FOUND)
+		return CODE_OK;
+	if (code == CODE_OK && is_same)
+		file_remove(versions->leaving);
+	return code == CODE_OK && !is_same ? versions_settle(versions, true, error) : code;
+}
+
+/* A command whose operator was disconnected still runs to its end. */
+static enum code wait_for_lock(const char *lock, struct span patience, struct error *error)
+{
+	const uint64_t end = uv_hrtime() + (uint64_t)patience.ns;
+	enum code code;
+
+	while ((code = platform_lock(lock, error)) == CODE_EXISTS && uv_hrtime() < end)
+		uv_sleep(ASK_AGAIN_MS);
+	if (code != CODE_EXISTS)
+		return code;
+	const struct error holder = *error;
+	return error_set(error, code,
+	                 "another command is changing the configuration: %s; try again later",
+	                 holder.text);
+}
+
+enum code versions_open(struct versions *versions, const char *file, struct span patience,
+                        struct error *error)
+{
+	char lock[FILE_PATH_BYTES];
+	enum code code = versions_name(versions, file, error);
+
+	if (code == CODE_OK)
+		code = name(lock, versions->file, ".lock", error);
+	if (code == CODE_OK)
+		code = wait_for_lock(lock, patience, error);
+	return code == CODE_OK ? complete(versions, error) : code;
+}
+
+enum code versions_try_switch(const struct versions *versions, struct error *error)
+{
+	struct error reason;
+	bool is_same = false;
+	enum code code = compare(versions->file, versions->staged, &is_same, error);
+
+	/* The first configuration of a host replaces none. */
+	if (is_same || code == CODE_NOT_FOUND)
+		return CODE_OK;
+	if (code != CODE_OK)
+		return code;
+	code = file_link(versions->file, versions->leaving, &reason);
+	if (code != CODE_OK)
+		return error_set(error, code,
+		                 "%s; so the file cannot be replaced: it may be mounted by itself, "
+		                 "or immutable (see lsattr(1))",
+		                 reason.text);
+	file_remove(versions->leaving);
+	return CODE_OK;
+}
+
+enum code versions_restrict(const struct versions *versions, struct error *error)
+{
+	bool is_same = false;
+
+	if (file_is_private(versions->file) || !file_is_private(versions->staged))
+		return CODE_OK;
+	const enum code code = compare(versions->file, versions->staged, &is_same, error);
+	return is_same ? file_rename(versions->staged, versions->file, error) : code;
+}
+
+enum code versions_switch(const struct versions *versions, struct error *error)
+{
+	const enum code code = file_link(versions->file, versions->leaving, error);
+
+	/* The first configuration of a host replaces none. */
+	if (code != CODE_OK && code != CODE_NOT_FOUND)
+		return code;
+	return file_rename(versions->staged, versions->file, error);
+}
+
+enum code versions_settle(const struct versions *versions, bool is_kept, struct error *error)
+{
+	const enum code code =
+	    file_rename(versions->leaving, is_kept ? versions->previous : versions->file, error);
+
+	return code == CODE_NOT_FOUND ? CODE_OK : code;
+}
+
+/*
+ * Every user may read the first file, as the daemon has to; it has no secrets. A later one may
+ * have some in its commands, and keeps its rights.
+ */
+
+enum code config_file_is_missing(const char *path, struct error *error)
+{
+	uint8_t first;
+	size_t length;
+	if (file_read(path, &first, sizeof first, &length, NULL) == CODE_NOT_FOUND)
+		return CODE_OK;
+	return error_set(error, CODE_EXISTS,
+	                 "%s already exists and is not overwritten; remove it to start over", path);
+}
+
+/* Too large for the stack. */
+struct load_trial {
+	struct config config;
+	struct findings findings;
+};
+
+enum code config_file_try(const char *text, size_t length, const struct public_key *self,
+                          struct error *error)
+{
+	struct load_trial *trial = calloc(1, sizeof *trial);
+	if (trial == NULL)
+		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
+	enum code code = config_load(text, length, self, &trial->config, &trial->findings);
+	for (unsigned i = 0; code != CODE_OK && i < trial->findings.count; i++)
+		if (trial->findings.items[i].is_error) {
+			(void)error_set(error, code, "%s", trial->findings.items[i].text);
+			break;
+		}
+	free(trial);
+	return code;
+}
+
+enum code config_file_create_private(const char *path, const uint8_t *bytes, size_t length,
+                                     struct error *error)
+{
+	const enum code code = file_create(path, 0600, bytes, length, error);
+
+	return code == CODE_OK ? platform_secret_share(path, error) : code;
+}
+
+enum code config_file_create(const char *path, const uint8_t *bytes, size_t length,
+                             struct error *error)
+{
+	return file_create(path, MODE, bytes, length, error);
+}
+
+enum code config_file_replace(const char *path, const uint8_t *bytes, size_t length,
+                              struct error *error)
+{
+	struct versions versions;
+	char fresh[FILE_PATH_BYTES + 4], old[FILE_PATH_BYTES + 4];
+	enum code code = versions_name(&versions, path, error); /* follows a symbolic link */
+	if (code != CODE_OK)
+		return code;
+	(void)snprintf(fresh, sizeof fresh, "%s.new", versions.file);
+	(void)snprintf(old, sizeof old, "%s.old", versions.file);
+	file_remove(fresh);
+	file_remove(old);
+	(void)file_link(versions.file, old, NULL); /* not every file system has links */
+	code = file_create(fresh, 0600, bytes, length, error);
+	if (code == CODE_OK)
+		code = file_take_rights(fresh, versions.file, MODE, error);
+	if (code == CODE_OK)
+		code = file_rename(fresh, versions.file, error);
+	if (code != CODE_OK)
+		file_remove(fresh);
+	return code;
+}
