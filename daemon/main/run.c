@@ -7,7 +7,6 @@
 #include <uv.h>
 
 #include "daemon/cli/commands.h"
-#include "daemon/cli/rollout/applied.h"
 #include "daemon/enforce/guard.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
@@ -20,6 +19,7 @@
 #include "daemon/privsep/privsep.h"
 #include "daemon/resource/stop_time.h"
 #include "daemon/state/store.h"
+#include "daemon/state/versions.h"
 #include "daemon/witness/clusters/clusters.h"
 #include "daemon/worker/worker.h"
 

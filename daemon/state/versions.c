@@ -171,6 +171,16 @@ enum code versions_keep(const char *file, struct error *error)
 	return code;
 }
 
+void applied_keep(const char *file)
+{
+	struct error error;
+	const enum code code = versions_keep(file, &error);
+
+	if (code != CODE_OK && code != CODE_DENIED)
+		(void)fprintf(stderr, "failoverd: warning: no copy for `config rollback`: %s\n",
+		              error.text);
+}
+
 /* What a killed command left. */
 static enum code complete(const struct versions *versions, struct error *error)
 {

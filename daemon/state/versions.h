@@ -61,6 +61,9 @@ enum code versions_open(struct versions *versions, const char *file, struct span
 /* Copies the file to `applied`; a different text there becomes the previous version. Needs no lock.
  * CODE_DENIED: this user may not. */
 enum code versions_keep(const char *file, struct error *error);
+/* Records that the file is in use now. Does nothing for a user who may not write beside it, and
+ * prints a warning after any other failure. */
+void applied_keep(const char *file);
 
 /* Whether versions_switch would succeed now, to be known before any member switches. */
 enum code versions_try_switch(const struct versions *versions, struct error *error);

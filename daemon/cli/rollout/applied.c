@@ -14,16 +14,6 @@
 
 enum { DIGEST_BASE = 16 };
 
-void applied_keep(const char *file)
-{
-	struct error error;
-	const enum code code = versions_keep(file, &error);
-
-	if (code != CODE_OK && code != CODE_DENIED)
-		(void)fprintf(stderr, "failoverd: warning: no copy for `config rollback`: %s\n",
-		              error.text);
-}
-
 /* What the daemon of this host uses, as a local_digest. CODE_NOT_FOUND: none runs. */
 static enum code ask_daemon(const struct options *options, uint64_t *meaning, struct error *error)
 {

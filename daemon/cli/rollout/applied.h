@@ -13,10 +13,6 @@
 #include "daemon/main/options.h"
 #include "daemon/state/versions.h"
 
-/* Records that the file is in use now. Does nothing for a user who may not write beside it, and
- * prints a warning after any other failure. */
-void applied_keep(const char *file);
-
 /* Finds what a rollback returns to: the previous version or, if the file was edited and is not in
  * use, the one that is. *path points into `versions`. CODE_NOT_FOUND: this host lacks it. */
 enum code applied_choose(const struct options *options, const struct versions *versions,
