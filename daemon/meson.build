@@ -43,6 +43,7 @@ running_sources = files(
   'fence/fencer.c',
   'fence/unfencer.c',
   'io/file.c',
+  'io/handover.c',
   'io/log.c',
   'io/net.c',
   'io/run_file.c',

@@ -245,7 +245,7 @@ static void put(struct log *log, const char *resource, enum event_id id, enum lo
 	size_t head;
 	int body;
 
-	if (level > log->threshold)
+	if (log == NULL || level > log->threshold)
 		return;
 	head = write_head(log->journal, level, line.text, sizeof line.text);
 	body = vsnprintf(line.text + head, sizeof line.text - head, format, arguments);

@@ -21,7 +21,8 @@ struct log;
 enum code log_open(struct log **log, int fd, enum log_level threshold, struct error *error);
 /* Waits at most a second for the queue to drain. Accepts NULL. */
 void log_close(struct log *log);
-/* Never blocks, callable from the loop thread only. A line longer than the limit ends in "...". */
+/* Never blocks, callable from the loop thread only. A line longer than the limit ends in "...".
+ * Accepts NULL for the log. */
 void log_write(struct log *log, enum log_level level, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
 /* The same, of an event that has a number of its own. */

@@ -26,6 +26,7 @@ enum { DETAIL_BYTES = 160 };
 
 struct copies;
 struct gate_processes;
+struct handover;
 struct leftover;
 struct runner_callbacks;
 struct shared;
@@ -54,7 +55,8 @@ struct resource_site {
 	struct address_lifetime *lifetime; /* of addresses */
 	struct shared **shared;            /* what several roles share: the first, see shared.h */
 	struct teardowns *teardowns;
-	struct copies *copies; /* of replicated data; NULL: there are none */
+	struct copies *copies;     /* of replicated data; NULL: there are none */
+	struct handover *handover; /* may be NULL */
 };
 
 /* What a resource reports. */

@@ -13,6 +13,7 @@
  *   ├─ loop                    every handle below belongs to it
  *   │  ├─ wakeup, prepare      follow member_deadline
  *   │  ├─ guard_link           to the guard, this process's parent
+ *   │  ├─ handover             what the parts leave to the next worker
  *   │  ├─ shutdown             signals and the stages of leaving
  *   │  ├─ refused_log          refused datagrams, for the log
  *   │  ├─ realtime             locked memory and scheduling priority
@@ -60,6 +61,7 @@
 #include "daemon/enforce/self_fencing.h"
 #include "daemon/fence/fencer.h"
 #include "daemon/fence/unfencer.h"
+#include "daemon/io/handover.h"
 #include "daemon/io/log.h"
 #include "daemon/io/net.h"
 #include "daemon/observe/fault_news.h"
@@ -126,8 +128,9 @@ struct daemon {
 
 	uv_loop_t loop;
 	bool loop_open;
-	struct renewer *renewer; /* owned */
-	struct wakeup *wakeup;   /* owned */
+	struct handover *handover; /* owned */
+	struct renewer *renewer;   /* owned */
+	struct wakeup *wakeup;     /* owned */
 	uv_prepare_t prepare;
 	struct {
 		bool are_deferred;

@@ -715,6 +715,8 @@ void wiring_close(struct daemon *daemon)
 	guard_link_close(&daemon->guard_link);
 	shutdown_close(&daemon->shutdown);
 	events_close(daemon);
+	handover_close(daemon->handover);
+	daemon->handover = NULL;
 	/* A late signal may stop the loop before everything is closed. */
 	while (uv_run(&daemon->loop, UV_RUN_DEFAULT) != 0)
 		;

@@ -202,6 +202,7 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 	    .guard = daemon->guard_link.settings.channel,
 	    .has_everywhere = daemon->remains.has_everywhere,
 	    .copies = daemon->copies,
+	    .handover = daemon->handover,
 	};
 	enum code code = runner_open(&daemon->runner, &daemon->loop, &settings, &hooks, error);
 	uint64_t adopted[ROLES_MAX] = {0};
@@ -306,6 +307,7 @@ static enum code open_loop(struct daemon *daemon, struct error *error)
 	if (failed != 0)
 		return error_set(error, CODE_SYSTEM, "event loop: %s", uv_strerror(failed));
 	daemon->loop_open = true;
+	daemon->handover = handover_open(daemon->run_dir, &daemon->loop, daemon->log);
 	member_keys_load(&daemon->admission, &daemon->config, daemon->secret);
 	code = open_remains(daemon, kept, error);
 	refused_log_open(&daemon->refused_log, &daemon->loop, daemon->log, &daemon->config.setup,

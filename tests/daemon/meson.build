@@ -17,6 +17,7 @@ daemon_tests = {
     'request': ['pure', 'portable'],
   },
   'io': {
+    'handover': [],
     'log': [],
     'net': [],
     'writer': [],

@@ -623,6 +623,7 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 	made->site.resources.run_dir = settings->run_dir;
 	made->site.resources.memory = settings->memory;
 	made->site.resources.copies = settings->copies;
+	made->site.resources.handover = settings->handover;
 	made->site.resources.shared = &made->shared;
 	made->site.resources.teardowns = &made->teardowns;
 	made->site.resources.node = setup->members[setup->self].name;

@@ -39,6 +39,7 @@ struct runner_settings {
 	struct guard_channel *guard; /* likewise */
 	bool has_everywhere;         /* as in struct cleanup_remains */
 	struct copies *copies;       /* NULL: there are none */
+	struct handover *handover;   /* may be NULL */
 };
 
 struct resource_view {

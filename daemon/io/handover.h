@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The hand-over record: what the parts of a worker leave to the next worker of this boot, as values
+ * by section and key. It is kept in memory, and saved as the file `handover` in the run directory.
+ *
+ * A file that is damaged, or of another boot or version, counts as empty. So "never two copies"
+ * must not depend on the record: votes are in the ledger, and what runs is in the run records. The
+ * checksum detects damage, not forgery: each part validates the values that it reads.
+ *
+ * Every function accepts NULL for the record, which is then empty and stores nothing. All are for
+ * the thread of the loop.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <uv.h>
+
+#include "daemon/base/keyvalue.h"
+#include "proto/base/error.h"
+
+/* The numbers are in the file. A section gets a new number if its values change their meaning. */
+enum handover_section {
+	HANDOVER_RESOURCES = 1,
+	HANDOVER_MAINTENANCE = 2,
+	HANDOVER_STRAYS = 3,
+	HANDOVER_STOP_TIMES = 4,
+	HANDOVER_HOOKS = 5,
+	HANDOVER_PENALTIES = 6,
+	HANDOVER_NOTIFY_STATE = 7,
+	HANDOVER_CONNECTIONS = 8,
+};
+
+enum {
+	HANDOVER_KEY_BYTES = 128, /* with the terminating zero */
+	HANDOVER_ENTRIES_MAX = 2048,
+	HANDOVER_BYTES_MAX = 2 * 1024 * 1024, /* of all entries; connections may take half */
+	/* Changes within this time share one write, which thus follows a takeover or a move. */
+	HANDOVER_DELAY_MS = 20,
+};
+
+struct handover;
+struct log;
+
+/* Reads the record; blocks on a file system in memory. Borrows the arguments until closed. A
+ * command passes NULL for `loop` and `log`, and its changes are never saved. Returns NULL if memory
+ * or the ID of this boot is lacking. */
+struct handover *handover_open(const char *run_dir, uv_loop_t *loop, struct log *log);
+/* Saves the last changes and frees the record. The loop has to run once more afterwards. */
+void handover_close(struct handover *record);
+
+/* Returns the value, or NULL and a length of 0. The bytes are not aligned, and are borrowed until
+ * the next change of the record. */
+const void *handover_find(struct handover *record, enum handover_section section, const char *key,
+                          size_t *length);
+/* Copies a value of exactly `size` bytes. False: there is none, and `value` is unchanged. */
+bool handover_get(struct handover *record, enum handover_section section, const char *key,
+                  void *value, size_t size);
+/* Stores a copy of the value, without I/O; an unchanged value causes no write. A full record first
+ * drops the entries that this worker has never used, such as those of removed roles. If the value
+ * still does not fit, the key is removed and a warning is logged. */
+void handover_put(struct handover *record, enum handover_section section, const char *key,
+                  const void *value, size_t length);
+void handover_remove(struct handover *record, enum handover_section section, const char *key);
+
+/* The same for a struct as text of at most 2 KiB, which other versions can read and whose strings
+ * and flags are valid when loaded. False: no valid value, and `object` may be partly filled. */
+bool handover_load(struct handover *record, enum handover_section section, const char *key,
+                   const struct keyvalue_format *format, void *object);
+void handover_save(struct handover *record, enum handover_section section, const char *key,
+                   const struct keyvalue_format *format, const void *object);
+
+/* Saves pending changes now, for a change that must survive a crash within HANDOVER_DELAY_MS.
+ * Blocks on a file system in memory. A failed write is logged, and repeated every second. */
+void handover_flush(struct handover *record);
