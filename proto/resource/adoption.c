@@ -1,0 +1,231 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Compares each run record with the file. Then the resources that restart with an orphan become
+ * orphans, too, until nothing changes. Both the recorded dependencies and the new ones count.
+ */
+#include "proto/resource/adoption.h"
+
+#include <assert.h>
+#include <stddef.h>
+
+struct adoption {
+	struct instances *table;
+	struct adopted_record *records;
+	uint16_t count;
+	struct instance_set
+	    recorded; /* the instances of the file that have a record by their name */
+	struct instance_set replaced; /* those of them whose record is not kept */
+};
+
+/* A shared resource stays while any role here lists it, and goes if any defines it differently. */
+static bool find_successor(const struct instances *table, struct adopted_record *record)
+{
+	bool is_same = true;
+	record->successor = NO_INSTANCE;
+	for (uint16_t i = 0; i < table->count; i++) {
+		const struct instance *instance = &table->all[i];
+		const bool is_own = record->is.is_everywhere
+		                        ? instance->is.is_everywhere && instance->roles != 0
+		                        : roles_have(instance->roles, record->role);
+		const bool is_sharer = record->is_shared && !record->is.is_everywhere &&
+		                       (instance->roles & table->active) != 0;
+		if (instance->is.name != record->is.name || (!is_own && !is_sharer))
+			continue;
+		/* The guard and the packet gate know only what runs under a lease. */
+		is_same &= instance_set_has(&record->matches, i) &&
+		           instance->is.is_everywhere == record->is.is_everywhere;
+		if (is_own || record->successor == NO_INSTANCE)
+			record->successor = i;
+	}
+	return is_same;
+}
+
+static enum fate judge(const struct instances *table, struct adopted_record *record)
+{
+	const bool is_same = find_successor(table, record);
+	if (!record->is.is_everywhere && record->epoch != table->roles[record->role].epoch)
+		return FATE_STALE;
+	if (record->successor == NO_INSTANCE)
+		return FATE_DROPPED;
+	if (!is_same)
+		return FATE_CHANGED;
+	const struct instance *successor = &table->all[record->successor];
+	for (uint8_t r = 0; !record->is.is_everywhere && r < table->role_count; r++)
+		if (!roles_have(successor->roles, record->role) &&
+		    roles_have(successor->roles & table->active, r))
+			record->role = r;
+	if (record->state == RECORD_STOPPING)
+		return FATE_STOPPING;
+	/* The history may know how the start has ended. */
+	return record->state == RECORD_CONTINUES || successor->now.state == INSTANCE_PENDING ||
+	               successor->now.failure == FAILURE_IGNORED
+	           ? FATE_KEPT
+	           : FATE_INTERRUPTED;
+}
+
+static void set_fate(struct adoption *adoption, struct adopted_record *record, enum fate fate)
+{
+	record->fate = fate;
+	for (uint16_t i = 0; i < adoption->table->count; i++)
+		if (adoption->table->all[i].is.name == record->is.name) {
+			instance_set_add(&adoption->recorded, i);
+			if (fate != FATE_KEPT)
+				instance_set_add(&adoption->replaced, i);
+		}
+}
+
+/* Whether the dependents of a recorded resource have to stop with it. An optional resource whose
+ * start has failed, or is being retried, has let its dependents go on without it. */
+static bool takes_dependents(const struct instances *table, const struct adopted_record *record)
+{
+	if (record->fate != FATE_STOPPING && record->fate != FATE_INTERRUPTED)
+		return record->fate != FATE_KEPT;
+	const struct instance_history *history = &table->all[record->successor].now;
+	return !record->is_optional || history->is_restarting || history->state == INSTANCE_DOWN;
+}
+
+/* Whether the resource loses something in role `r` that it has relied on so far. A retired role is
+ * about to be released, and the file no longer says which roles followed it. */
+static bool loses_need(const struct adoption *adoption, const struct adopted_record *record,
+                       uint8_t r, const struct listing *listing)
+{
+	const struct instances *table = adoption->table;
+	for (uint16_t k = 0; k < adoption->count; k++) {
+		const struct adopted_record *need = &adoption->records[k];
+		const bool leaves = table->roles[need->role].is_retired &&
+		                    !table->roles[r].is_retired && !need->is_shared;
+		/* The record of a shared resource has the needs of all its roles. */
+		const bool is_of_role = !record->is_shared || need->role == r ||
+		                        roles_have(table->roles[r].leaders, need->role) ||
+		                        (need->is_shared && need->successor == NO_INSTANCE);
+		if ((takes_dependents(table, need) || leaves) && is_of_role &&
+		    instance_set_has(&record->restarts_with, table->count + k))
+			return true;
+		if (takes_dependents(table, need) && need->successor != NO_INSTANCE &&
+		    instance_set_has(&listing->restarts_with, need->successor))
+			return true;
+	}
+	return false;
+}
+
+/* A file system that is put before a running database must not be mounted over its files. */
+static bool gains_need(const struct adoption *adoption, const struct adopted_record *record,
+                       const struct listing *listing)
+{
+	for (uint16_t i = 0; i < adoption->table->count; i++)
+		if (instance_set_has(&listing->restarts_with, i) &&
+		    instance_set_has(&listing->needs, i) && !instance_set_has(&record->needs, i) &&
+		    !adoption->table->all[i].is.is_stateless &&
+		    (!instance_set_has(&adoption->recorded, i) ||
+		     instance_set_has(&adoption->replaced, i)))
+			return true;
+	return false;
+}
+
+/* As in a restart in place, a shared resource runs on while one of its roles is undisturbed. A
+ * second record of the same name is a part of the resource that cannot be stopped from here. */
+static bool can_stay(const struct adoption *adoption, const struct adopted_record *record)
+{
+	const struct instances *table = adoption->table;
+	const uint64_t users = instance_users(table, &table->all[record->successor]);
+	if (instance_set_has(&adoption->replaced, record->successor))
+		return false;
+	for (uint8_t r = 0; r < table->role_count; r++)
+		for (uint8_t l = 0; roles_have(users, r) && l < table->roles[r].listing_count;
+		     l++) {
+			const struct listing *listing = &table->roles[r].listings[l];
+			if (listing->instance == record->successor &&
+			    !loses_need(adoption, record, r, listing) &&
+			    !gains_need(adoption, record, listing))
+				return true;
+		}
+	return false;
+}
+
+static void keep(const struct adoption *adoption, const struct adopted_record *record)
+{
+	struct instances *table = adoption->table;
+	table->all[record->successor].role = record->role;
+	/* A critical resource that has crashed may have no record, and the last worker may not have
+	 * stopped all its dependents. */
+	for (uint16_t i = 0; i < table->count; i++)
+		if (instance_set_has(&record->restarts_with, i) && !record->is_shared &&
+		    !instance_set_has(&adoption->recorded, i) && !table->all[i].is.is_stateless &&
+		    table->all[i].now.failure == FAILURE_NONE &&
+		    (table->all[i].critical_for & table->active) != 0)
+			table->all[i].now.is_restarting = true;
+}
+
+static struct instance instance_from(const struct instances *table,
+                                     const struct adopted_record *record, struct instant now)
+{
+	struct instance instance = {
+	    .is = record->is,
+	    .role = record->fate == FATE_KEPT ? instances_node(table) : record->role,
+	    .fate = record->fate,
+	    .now = {.state = record->fate == FATE_KEPT ? INSTANCE_DOWN : INSTANCE_PENDING,
+	            .since = now,
+	            .deadline = INSTANT_NEVER,
+	            .up_at = now,
+	            .maintenance_until = INSTANT_PAST},
+	    .stray.confirm_by = INSTANT_PAST};
+	if (!record->is.is_everywhere &&
+	    (!record->is_optional ||
+	     (record->successor != NO_INSTANCE && table->all[record->successor].critical_for != 0)))
+		instance.critical_for = UINT64_C(1) << record->role;
+	return instance;
+}
+
+/* A shared orphan may be the leader's own, whichever role it is recorded for. */
+static void order_orphan(struct instances *table, uint16_t index,
+                         const struct adopted_record *record, bool by_leaders)
+{
+	const uint64_t leaders = record->is_shared ? 0 : table->roles[record->role].leaders;
+	struct instance_set needs = record->needs;
+	for (uint16_t i = 0; by_leaders && i < table->count; i++)
+		if (roles_have(leaders, table->all[i].role))
+			instance_set_add(&needs, i);
+	instances_order(table, index, &needs, &record->restarts_with);
+}
+
+/* Where the records contradict each other, those of shared resources give way. */
+static void add_orphans(const struct adoption *adoption, struct instant now)
+{
+	struct instances *table = adoption->table;
+	const uint16_t first = table->count;
+	for (uint16_t i = 0; i < first; i++)
+		if (instance_set_has(&adoption->replaced, i) &&
+		    table->all[i].now.state != INSTANCE_DOWN)
+			table->all[i].now.state = INSTANCE_STOPPING; /* INPUT_FOUND ends this. */
+	for (uint16_t k = 0; k < adoption->count; k++)
+		table->all[table->count++] = instance_from(table, &adoption->records[k], now);
+	for (unsigned pass = 0; pass < 2; pass++)
+		for (uint16_t k = 0; k < adoption->count; k++) {
+			const struct adopted_record *record = &adoption->records[k];
+			if (record->fate == FATE_KEPT || (pass == 0 && record->is_shared))
+				continue;
+			order_orphan(table, first + k, record, pass > 0);
+			instances_find_conflicts(table, first + k);
+		}
+}
+
+void adoption_load(struct instances *table, struct adopted_record *records, uint16_t count,
+                   struct instant now)
+{
+	struct adoption adoption = {.table = table, .records = records, .count = count};
+	assert(table->count + count <= INSTANCES_MAX);
+	for (uint16_t k = 0; k < count; k++)
+		set_fate(&adoption, &records[k], judge(table, &records[k]));
+	for (bool has_grown = true; has_grown;) {
+		has_grown = false;
+		for (uint16_t k = 0; k < count; k++)
+			if (records[k].fate == FATE_KEPT && !can_stay(&adoption, &records[k])) {
+				set_fate(&adoption, &records[k], FATE_DEPENDENT);
+				has_grown = true;
+			}
+	}
+	for (uint16_t k = 0; k < count; k++)
+		if (records[k].fate == FATE_KEPT)
+			keep(&adoption, &records[k]);
+	add_orphans(&adoption, now);
+}
