@@ -22,7 +22,6 @@ running_sources = files(
   'base/timer.c',
   'base/utc.c',
   'base/version.c',
-  'cli/commands.c',
   'control/command_log.c',
   'control/control.c',
   'control/dispatch.c',
@@ -48,7 +47,10 @@ running_sources = files(
   'io/net.c',
   'io/run_file.c',
   'io/writer.c',
+  'main/cleanup.c',
+  'main/commands.c',
   'main/host.c',
+  'main/internal.c',
   'main/options.c',
   'main/run.c',
   'observe/fault_news.c',
@@ -100,6 +102,7 @@ running_sources = files(
   'state/slot_file.c',
   'state/state_file.c',
   'state/store.c',
+  'state/versions.c',
   'witness/passive.c',
   'worker/effects.c',
   'worker/events.c',
@@ -113,6 +116,7 @@ running_sources = files(
 )
 # What they run in some clusters.
 optional_sources = files(
+  'io/certificate.c',
   'observe/match/digest.c',
   'observe/match/scanner.c',
   'observe/notify/spool.c',
@@ -141,7 +145,7 @@ optional_sources = files(
   'witness/seal.c',
   'witness/vote_store.c',
 )
-# What only commands run.
+# What only failoverd-tools contains, beside tools/.
 command_sources = files(
   'cli/am_i.c',
   'cli/base/client.c',
@@ -170,6 +174,7 @@ command_sources = files(
   'cli/check/trial.c',
   'cli/check/witness_trial.c',
   'cli/clear.c',
+  'cli/commands.c',
   'cli/copies.c',
   'cli/drain.c',
   'cli/force_quorum.c',
@@ -217,39 +222,35 @@ command_sources = files(
   'cli/status.c',
   'cli/status_screen.c',
   'cli/status_view.c',
-  'cli/tools.c',
+  'cli/web.c',
   'cli/why.c',
-  'io/certificate.c',
-  'main/cleanup.c',
-  'main/internal.c',
-  'state/versions.c',
 )
 
 daemon_lib = static_library('daemon',
   running_sources, platform_sources, resource_sources, fence_sources,
   resource_program_sources, http_sources, optional_sources,
-  command_sources,
   c_pch: platform_headers, override_options: small, c_args: smaller,
   include_directories: root, dependencies: [config, uv, sodium, cjson, curl_headers,
     platform_dependencies])
 daemon_dependencies = [config, uv, sodium, cjson, platform_dependencies]
-tools_lib = static_library('tools', tools_sources, override_options: small, c_args: smaller,
+tools_lib = static_library('tools', command_sources, tools_sources,
+  override_options: small, c_args: smaller,
   include_directories: root, dependencies: daemon_dependencies)
 daemon = declare_dependency(link_with: [tools_lib, daemon_lib], include_directories: root,
   dependencies: daemon_dependencies)
 
 # Beside failoverd, which executes it, in the build directory too.
-tools_exe = executable('failoverd-tools', 'tools/main.c',
+tools_exe = executable('failoverd-tools', 'cli/main.c',
   program_resources.get('failoverd-tools', []), dependencies: daemon,
   link_args: meson.get_external_property('failoverd_link_args', []),
   install: true, install_dir: get_option('sbindir'))
 
 # Whole, so that its parts keep their order: the kernel maps the neighbours of each page that is
-# run, and the daemon locks what is mapped.
-failoverd_exe = executable('failoverd', 'main.c', program_resources.get('failoverd', []),
+# run, and the daemon locks what is mapped. The linker drops what only commands use.
+failoverd_exe = executable('failoverd', 'main/main.c', program_resources.get('failoverd', []),
   link_whole: [proto_lib, config_lib, daemon_lib], include_directories: root,
   dependencies: daemon_dependencies, link_depends: tools_exe,
-  link_args: meson.get_external_property('failoverd_link_args', []),
+  link_args: ['-Wl,--gc-sections', meson.get_external_property('failoverd_link_args', [])],
   install: true, install_dir: get_option('sbindir'))
 
 subdir('tools/web')

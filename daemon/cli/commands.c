@@ -9,9 +9,9 @@
 
 #include "config/ini_lines.h"
 #include "config/suggest.h"
-#include "daemon/base/version.h"
+#include "daemon/cli/web.h"
 #include "daemon/io/file.h"
-#include "proto/wire/wire.h"
+#include "daemon/main/commands.h"
 
 /* Each is defined in the file of its command. */
 extern const struct subcommand command_status, command_why, command_history, command_move,
@@ -20,21 +20,18 @@ extern const struct subcommand command_status, command_why, command_history, com
     command_what_if, command_init, command_invite, command_join, command_keygen, command_key_rotate,
     command_witness_init, command_config_diff, command_config_push, command_config_rollback,
     command_config_polkit, command_config_receive, command_config_switch, command_config_discard,
-    command_config_keep, command_force_quorum, command_cleanup, command_run,
-    command_service_install, command_service_uninstall, command_service_start, command_service_stop,
-    command_service_fix, command_certificate, command_unit, command_dns, command_probe, command_spn,
-    command_reserve_ports, command_health_port, command_witness_store, command_directory,
-    command_seed, command_rebuild, command_reload_for_signal;
+    command_config_keep, command_force_quorum, command_service_install, command_service_uninstall,
+    command_service_start, command_service_stop, command_service_fix, command_reserve_ports,
+    command_directory, command_seed, command_rebuild, command_reload_for_signal,
+    command_import_keepalived, command_import_wsfc, command_bundle, command_replay,
+    command_check_driver;
 
 enum { NAME_WIDTH = 14, CONFIG_BYTES_MAX = 256 * 1024 };
 
-static enum exit_code print_version(const struct options *options);
 static enum exit_code help(const struct options *options);
 static enum exit_code complete(const struct options *options);
 
-/* The footer of the help names these two. */
-static const struct subcommand version_command = {
-    .name = "version", .run = print_version, .summary = "print the version", .is_hidden = true};
+/* The footer of the help names this command and `version`. */
 static const struct subcommand help_command = {
     .name = "help",
     .operands = "[COMMAND]",
@@ -104,24 +101,24 @@ static const struct subcommand internal = {
     .children = internal_commands,
 };
 
-/* A row without a name starts a group in the help. */
+/* A row with an empty name starts a group in the help. */
 /* clang-format off */
 static const struct subcommand *const table[] = {
-    &(const struct subcommand){.summary = "Every day"},
+    &(const struct subcommand){.name = "", .summary = "Every day"},
     &command_status, &command_why, &command_history, &command_move,
     &command_start, &command_stop, &command_restart, &command_clear, &command_am_i,
     &command_standby,
-    &(const struct subcommand){.summary = "Planned work and checks"},
+    &(const struct subcommand){.name = "", .summary = "Planned work and checks"},
     &command_drain, &command_resume, &command_maintenance, &command_roll, &command_rehearse,
     &command_check, &command_quorum, &command_what_if,
-    &(const struct subcommand){.summary = "Setup"},
+    &(const struct subcommand){.name = "", .summary = "Setup"},
     &command_init, &command_invite, &command_join, &command_keygen, &key, &witness, &import,
     &config, &command_reload, &command_seed, &command_run, &command_web, &service,
-    &(const struct subcommand){.summary = "Repair"},
+    &(const struct subcommand){.name = "", .summary = "Repair"},
     &command_rebuild, &command_force_quorum, &command_cleanup, &command_bundle, &command_replay,
-    &command_check_driver, &version_command, &help_command, &internal, NULL};
+    &command_check_driver, &command_version, &help_command, &internal, NULL};
 /* clang-format on */
-static const struct subcommand root = {.children = table};
+static const struct subcommand root = {.name = "", .children = table};
 
 static bool is_listed(const struct subcommand *command)
 {
@@ -271,13 +268,6 @@ static enum exit_code help(const struct options *options)
 	return EXIT_DONE;
 }
 
-static enum exit_code print_version(const struct options *options)
-{
-	(void)options;
-	(void)printf("failoverd %s (protocol %d.%d)\n", failoverd_version, WIRE_MAJOR, WIRE_MINOR);
-	return EXIT_DONE;
-}
-
 /* --- completion; names come from the configuration, so it needs no daemon */
 
 /* What operands are called in a row, and the sections that have such names. */
@@ -304,7 +294,7 @@ static void offer_commands(const struct subcommand *parent, const char *begun)
 	for (const struct subcommand *const *child = parent->children; *child != NULL; child++) {
 		const struct subcommand *one = *child;
 
-		if (is_listed(one) || one == &help_command || one == &version_command)
+		if (is_listed(one) || one == &help_command || one == &command_version)
 			offer(begun, last_word(one),
 			      one->summary != NULL ? one->summary : one->children[0]->summary);
 	}
@@ -420,13 +410,20 @@ int commands_main(int argc, char **argv)
 	}
 	const char *word = argv[1];
 	const struct subcommand *command = find(&root, word);
+	struct options options;
+	struct error error;
 
 	if (strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0)
 		command = &help_command;
 	else if (strcmp(word, "--version") == 0 || strcmp(word, "-V") == 0)
-		command = &version_command;
+		command = &command_version;
 	if (command == NULL)
 		return (int)refuse_unknown(&root, word);
+	/* Help and usage errors do not need the other program. */
+	if (command->program != NULL &&
+	    options_parse(command, argc - 2, argv + 2, &options, &error) == CODE_OK &&
+	    !options.help)
+		return (int)command_pass_on(command->program, argv);
 	return (int)(command->children != NULL ? run_child : subcommand_run)(command, argc - 2,
 	                                                                     argv + 2);
 }

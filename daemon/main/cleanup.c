@@ -11,11 +11,11 @@
 #include <sys/stat.h>
 #include <uv.h>
 
-#include "daemon/cli/commands.h"
 #include "daemon/enforce/lease_expiry.h"
 #include "daemon/enforce/ledger.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
+#include "daemon/main/commands.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/fallback.h"
 #include "daemon/platform/gate.h"
@@ -25,10 +25,6 @@
 #include "daemon/platform/starter.h"
 #include "daemon/privsep/privsep.h"
 #include "daemon/resource/engine/runner.h"
-
-static const struct cli_option expired_option = {
-    .name = "--expired",
-    .help = "only roles whose lease has expired; the next daemon adopts the rest"};
 
 enum {
 	PAUSE_MS = 5,
@@ -283,7 +279,7 @@ enum exit_code cleanup_for_guard(const struct options *options)
 	return finish(&cleanup, code, &error);
 }
 
-static enum exit_code run_cleanup(const struct options *options)
+enum exit_code run_cleanup(const struct options *options)
 {
 	struct cleanup cleanup = {.options = options};
 	struct error error;
@@ -300,14 +296,3 @@ static enum exit_code run_cleanup(const struct options *options)
 		                                               : end_all(&cleanup, &error);
 	return finish(&cleanup, code, &error);
 }
-
-const struct subcommand command_cleanup = {
-    .name = "cleanup",
-    .options = {&expired_option, HOST_OPTIONS},
-    .run = run_cleanup,
-    .summary = "stop everything that a dead daemon left running on this host",
-    .details = "Removes addresses, kills processes, runs the stop commands of scripts, removes the "
-	       "packet gate, and prints what it did. Works without a usable configuration. Refused "
-	       "while a daemon runs, except with --expired.\nExit code 1: something is still up, "
-	       "or a daemon runs.",
-};

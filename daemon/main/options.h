@@ -26,7 +26,7 @@ enum exit_code {
 	EXIT_DEGRADED = 6,    /* status: every role is up, and something needs attention */
 };
 
-enum { OPTIONS_MAX = 14, OPERANDS_MAX = 2 * MEMBERS_MAX, SUBCOMMAND_NAME_BYTES = 24 };
+enum { OPTIONS_MAX = 14, OPERANDS_MAX = 2 * MEMBERS_MAX };
 
 /* An option is identified by its address. */
 struct cli_option {
@@ -42,16 +42,15 @@ struct cli_option {
 struct options;
 
 struct subcommand {
-	/* In full: "config push". Not a pointer, so that finding `run` maps no page of help texts
-	 * into the daemon, which would lock it. */
-	char name[SUBCOMMAND_NAME_BYTES];
+	const char *name;     /* in full: "config push" */
 	const char *operands; /* as usage shows them; NULL: none */
 	int least, most;      /* number of operands */
 	const struct cli_option *options[OPTIONS_MAX];
 	enum exit_code (*run)(const struct options *options);
-	const char *summary;                      /* up to 62 characters */
-	const char *details;                      /* paragraphs, separated by "\n"; may be NULL */
-	bool is_hidden;                           /* operators do not need it */
+	const char *program; /* instead of `run`: the program that has the command */
+	const char *summary; /* up to 62 characters */
+	const char *details; /* paragraphs, separated by "\n"; may be NULL */
+	bool is_hidden;      /* operators do not need it */
 	const struct subcommand *const *children; /* instead of `run`; ends with NULL */
 };
 

@@ -6,10 +6,10 @@
 #include <stdio.h>
 #include <uv.h>
 
-#include "daemon/cli/commands.h"
 #include "daemon/enforce/guard.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
+#include "daemon/main/commands.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
@@ -22,13 +22,6 @@
 #include "daemon/state/versions.h"
 #include "daemon/witness/clusters/clusters.h"
 #include "daemon/worker/worker.h"
-
-static const struct cli_option clusters_option = {
-    .name = "--clusters",
-    .value = "DIR",
-    .help = "be a witness of each cluster that has a file there"};
-static const struct cli_option join_option = {
-    .name = "--join", .help = "treat the stored state as lost, as after a restore"};
 
 enum { WORDS = 12 };
 
@@ -257,7 +250,7 @@ static enum exit_code run(const struct options *options)
 	return run_guard(host, options, settings.argv);
 }
 
-static enum exit_code run_daemon(const struct options *options)
+enum exit_code run_daemon(const struct options *options)
 {
 	enum exit_code result;
 
@@ -273,12 +266,3 @@ static enum exit_code run_daemon(const struct options *options)
 	host_log_finish();
 	return result;
 }
-
-const struct subcommand command_run = {
-    .name = "run",
-    .options = {HOST_OPTIONS, &option_log_level, &clusters_option, &join_option},
-    .run = run_daemon,
-    .summary = "run the daemon in the foreground",
-    .details = "Logs to standard error. SIGTERM or SIGINT hands over or releases every role and "
-	       "ends the daemon; a second signal forces the release.",
-};

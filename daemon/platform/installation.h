@@ -39,15 +39,17 @@ enum code platform_install_directory(const char *path, struct error *error);
  * daemon's account could gain rights by changing it. What cannot be examined passes. */
 enum code platform_check_config_path(const char *path, struct error *error);
 
-/* Whether the firewall of the host lets this program receive on the port. CODE_DENIED: it does not,
- * and the text says what to type. CODE_UNSUPPORTED: there is none to ask. */
-enum code platform_check_firewall(bool is_tcp, uint16_t port, struct error *error);
+/* Whether the firewall of the host lets a program, such as PROGRAM_DAEMON, receive on the port.
+ * CODE_DENIED: it does not, and the text says what to type. CODE_UNSUPPORTED: there is no firewall
+ * to ask. */
+enum code platform_check_firewall(const char *receiver, bool is_tcp, uint16_t port,
+                                  struct error *error);
 
 /* For a program with nothing to save: if a service manager has started it and expects an answer,
  * reports that it runs, and ends the process when the manager asks. */
 void platform_run_as_service(void);
 
-/* From now on the host runs this very file when it starts, and again when it fails. To be repeated
+/* From now on the host runs PROGRAM_DAEMON when it starts, and again when it fails. To be repeated
  * to change the words or the user. CODE_DENIED: only an administrator may do it, and only where no
  * other user can change the program or its places. */
 enum code platform_install(struct installation *installation, struct error *error);

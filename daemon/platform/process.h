@@ -66,9 +66,14 @@ void platform_load_program(void);
  * for the end of that without sleeping. */
 void platform_work_in_background(void);
 
-/* Replaces this process with `program`. `argv` is NULL-terminated. Returns only on failure:
- * CODE_NOT_FOUND, CODE_UNSUPPORTED, CODE_SYSTEM. */
-enum code platform_become(const char *program, const char *const argv[], struct error *error);
+/* The programs of an installation, which are in one directory. */
+#define PROGRAM_DAEMON "failoverd"
+#define PROGRAM_TOOLS  "failoverd-tools"
+#define PROGRAM_WEB    "failoverd-web"
+
+/* Replaces this process with one of those programs, which gets the same command line: `argv` is the
+ * result of platform_words. Returns only on failure: CODE_NOT_FOUND, or another code. */
+enum code platform_become(const char *program, char *const argv[], struct error *error);
 
 /* True: a write to a closed pipe merely fails. False: it may end this process, as is usual for
  * commands. Returns the previous setting. */

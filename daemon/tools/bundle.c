@@ -18,13 +18,13 @@
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/transport.h"
 #include "daemon/main/host.h"
+#include "daemon/main/options.h"
 #include "daemon/observe/journal/journal.h"
 #include "daemon/observe/journal/reader.h"
 #include "daemon/observe/recorder/format.h"
 #include "daemon/observe/recorder/recorder.h"
 #include "daemon/platform/files.h"
 #include "daemon/tools/tar.h"
-#include "daemon/tools/tools.h"
 
 enum { NAME_BYTES_MAX = 100, CONFIG_BYTES_MAX = 256 * 1024, GATHER_MS = 10000 };
 
@@ -315,7 +315,7 @@ static enum exit_code send_here(const struct options *options)
 	return finish(&bundle) ? EXIT_DONE : EXIT_REFUSED;
 }
 
-enum exit_code tool_bundle(const struct options *options)
+static enum exit_code run_bundle(const struct options *options)
 {
 	const struct transport transport = {"bundle", options->operands + 1,
 	                                    options->operand_count - 1};
@@ -349,3 +349,17 @@ enum exit_code tool_bundle(const struct options *options)
 		             "or days:\n    failoverd bundle FILE -- ssh root@%%m\n");
 	return EXIT_DONE;
 }
+
+const struct subcommand command_bundle = {
+    .name = "bundle",
+    .operands = "FILE [-- COMMAND WORD...]",
+    .least = 1,
+    .most = OPERANDS_MAX,
+    .options = {HOST_OPTIONS, &option_timeout},
+    .run = run_bundle,
+    .summary = "collect what helps others to understand an incident",
+    .details =
+	"Writes a tar archive with the status, facts, configurations and journals of all members "
+	"that answer, and the recordings of this host. With a command such as `ssh root@%m`, adds "
+	"the recordings of the others. Contains no secrets. Works without a daemon, too.",
+};

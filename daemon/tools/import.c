@@ -14,12 +14,12 @@
 #include "config/text.h"
 #include "config/value.h"
 #include "daemon/io/file.h"
+#include "daemon/main/options.h"
 #include "daemon/observe/match/digest.h"
 #include "daemon/platform/files.h"
 #include "daemon/tools/import/keepalived/import.h"
 #include "daemon/tools/import/wsfc/cluster.h"
 #include "daemon/tools/import/wsfc/import.h"
-#include "daemon/tools/tools.h"
 
 /* --- includes of keepalived.conf. They may occur anywhere, even within a block, so this works on
  * lines. Names are relative to the including file; only their last part may have wildcards. */
@@ -200,7 +200,7 @@ static enum code import_files(struct work *work, const struct options *options, 
 	return code == CODE_OK ? keepalived_translate(&work->import, error) : code;
 }
 
-enum exit_code tool_import_keepalived(const struct options *options)
+static enum exit_code run_import_keepalived(const struct options *options)
 {
 	struct work *work = calloc(1, sizeof *work);
 	struct error error;
@@ -239,7 +239,7 @@ static enum code import_file(struct wsfc_work *work, const char *path, struct er
 	return code == CODE_OK ? code : error_wrap(error, "%s", path);
 }
 
-enum exit_code tool_import_wsfc(const struct options *options)
+static enum exit_code run_import_wsfc(const struct options *options)
 {
 	struct wsfc_work *work = calloc(1, sizeof *work);
 	struct error error;
@@ -255,3 +255,26 @@ enum exit_code tool_import_wsfc(const struct options *options)
 	free(work);
 	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
 }
+
+const struct subcommand command_import_keepalived = {
+    .name = "import keepalived",
+    .operands = "FILE...",
+    .least = 1,
+    .most = MEMBERS_MAX,
+    .run = run_import_keepalived,
+    .summary = "print a configuration that does what keepalived did",
+    .details =
+	"FILE is the keepalived.conf of a host; give those of all hosts if you have them. What has "
+	"no equivalent is listed at the end, with what to do instead. Changes nothing.",
+};
+
+const struct subcommand command_import_wsfc = {
+    .name = "import wsfc",
+    .operands = "FILE",
+    .least = 1,
+    .most = 1,
+    .run = run_import_wsfc,
+    .summary = "print a configuration that does what a Windows cluster did",
+    .details = "FILE is what export-wsfc.ps1 wrote there; - is standard input. What has no "
+	       "equivalent is listed at the end, with what to do instead. Changes nothing.",
+};

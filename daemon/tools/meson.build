@@ -17,7 +17,7 @@ import_sources = files(
   'import/wsfc/settings.c',
   'import/wsfc/unused.c',
 )
-# failoverd-tools, without its main.
+# The larger commands of failoverd-tools.
 tools_sources = import_sources + files(
   'bundle.c',
   'conformance/course.c',

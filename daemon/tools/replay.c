@@ -15,11 +15,21 @@
 #include "daemon/base/version.h"
 #include "daemon/base/wall_clock.h"
 #include "daemon/cli/base/moment.h"
-#include "daemon/cli/tools.h"
+#include "daemon/main/options.h"
 #include "daemon/observe/recorder/recorder.h"
 #include "daemon/tools/replay/audit.h"
 #include "daemon/tools/replay/merge.h"
-#include "daemon/tools/tools.h"
+
+static const struct cli_option replay_role = {
+    .name = "--role", .value = "NAME", .help = "only decisions about this role"};
+static const struct cli_option replay_since = {
+    .name = "--since", .value = "TIME", .help = "only what happened since then: 10m, 03:12"};
+static const struct cli_option replay_until = {
+    .name = "--until", .value = "TIME", .help = "only what happened until then: 10m, 03:12"};
+static const struct cli_option replay_step = {.name = "--step",
+                                              .help = "wait for Enter after each decision"};
+static const struct cli_option replay_audit = {
+    .name = "--audit", .help = "only check the promises, and print the verdict"};
 
 enum { NS_PER_MS = 1000000 };
 
@@ -347,7 +357,7 @@ static enum exit_code run(struct replay *replay)
 	return is_sound && !replay->differs ? EXIT_DONE : EXIT_REFUSED;
 }
 
-enum exit_code tool_replay(const struct options *options)
+static enum exit_code run_replay(const struct options *options)
 {
 	struct replay *replay = calloc(1, sizeof *replay);
 
@@ -361,3 +371,18 @@ enum exit_code tool_replay(const struct options *options)
 	free(replay);
 	return result;
 }
+
+const struct subcommand command_replay = {
+    .name = "replay",
+    .operands = "[RECORDING...]",
+    .most = OPERANDS_MAX,
+    .options = {&replay_role, &replay_since, &replay_until, &replay_step, &replay_audit,
+                &option_state_dir},
+    .run = run_replay,
+    .summary = "show again what members decided, from their recordings",
+    .details = "Feeds the recorded events to the rules of this program; without operands, those of "
+	       "this host. Ends at the first broken promise. Exit code 1: there was one, or the "
+	       "rules now decide differently.\n--audit, given the recordings of all members, "
+	       "checks that no role had two "
+	       "owners, that epochs grew, and that no acknowledged command was lost.",
+};

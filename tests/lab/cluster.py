@@ -10,6 +10,7 @@ import math
 import shutil
 import signal
 import subprocess
+from pathlib import Path
 
 from . import base, paths, recordings
 from .daemon import Daemon
@@ -115,13 +116,13 @@ class Member(base.Member):
         self.install(program)
 
     def install(self, program=paths.FAILOVERD):
-        """Puts a new file in the place of the program, as a package would."""
+        """Puts new files in the place of the programs, as a package would."""
         fresh = self.directory / "failoverd.new"
+        tools = Path(program).resolve().with_name(paths.TOOLS.name)
+        shutil.copy(tools if tools.exists() else paths.TOOLS, fresh)
+        fresh.rename(self.directory / tools.name)
         shutil.copy(program, fresh)
         fresh.rename(self.binary)
-        tools = self.directory / "failoverd-tools"
-        tools.unlink(missing_ok=True)
-        tools.symlink_to(paths.FAILOVERD.resolve().with_name(tools.name))
         self.is_current = program == paths.FAILOVERD
 
 

@@ -7,6 +7,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(os.environ.get("FAILOVERD_BUILD", ROOT / "build")).resolve()
 FAILOVERD = Path(os.environ.get("FAILOVERD", BUILD / "daemon" / "failoverd"))
+TOOLS = FAILOVERD.resolve().with_name("failoverd-tools")
 DRIVERS = Path(os.environ.get("FAILOVERD_DRIVERS", ROOT / "drivers"))
 
 

@@ -130,6 +130,8 @@ class Site:
     def install(self):
         for server in self.servers.values():
             server.put(INSTALLED, PROGRAM.read_bytes())
+            tools = PROGRAM.with_name("failoverd-tools.exe")
+            server.put(INSTALLED.replace(PROGRAM.name, tools.name), tools.read_bytes())
             server.power_on()
             self.connect(server)
             server.must("failoverd service install")

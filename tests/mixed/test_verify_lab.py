@@ -26,9 +26,8 @@ class SpareHost:
         self.data = self.drive / "ProgramData/failoverd"
         shutil.copytree(paths.ROOT / "scripts/windows", self.programs)
         shutil.copy(BUILD / "scripts/windows/verify-stand-in.exe", self.programs)
-        program = shutil.copy(
-            BUILD / "tests/windows/with_fake_lsa.exe", self.programs / "failoverd.exe"
-        )
+        program = shutil.copy(BUILD / "tests/windows/failoverd.exe", self.programs)
+        shutil.copy(BUILD / "tests/windows/failoverd-tools.exe", self.programs)
         (self.programs / "failoverd.sh").write_text(f'#!/bin/sh\nexec wine "{program}" "$@"\n')
         (self.programs / "failoverd.sh").chmod(0o755)
         (self.drive / "who").mkdir()

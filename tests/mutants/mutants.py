@@ -172,7 +172,7 @@ class Bench:
         name = self.build.command_of(killer)[0]
         if changed is None:
             return str(self.build.directory / name)
-        if name == "daemon/failoverd":  # it executes this one, whose replay needs the same rules
+        if name == "daemon/failoverd":  # it executes this program for most commands
             self.build.link("daemon/failoverd-tools", changed, place)
         return str(self.build.link(name, changed, place))
 

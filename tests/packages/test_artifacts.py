@@ -108,7 +108,7 @@ def test_a_build_elsewhere_gives_the_same_bytes(repository, artifacts, tmp_path)
     compiler writes of them into a program. Without a cache, which might know the first one."""
     source = tmp_path / "a directory with a longer name"
     run("git", "-c", "safe.directory=*", "clone", repository, source, umask=0o077)
-    (source / "daemon/main.c").write_text("not committed")
+    (source / "daemon/main/main.c").write_text("not committed")
     run(
         source / "scripts/package-all",
         tmp_path / "again",

@@ -26,6 +26,8 @@ def test_it_runs_where_nothing_else_is(program, tmp_path):
     assert f"failoverd {VERSION}" in run(
         "unshare", "--map-root-user", "--root", tmp_path, "/failoverd", "version"
     )
+    shutil.copy(program.with_name("failoverd-tools"), tmp_path)
+    assert "usage" in run("unshare", "--map-root-user", "--root", tmp_path, "/failoverd", "help")
 
 
 def test_it_comes_with_its_tools(program):

@@ -139,9 +139,11 @@ POINTS = {
     ),
     "rules of the firewall": (
         f"""$rule = @{{ Enabled = 'True'; Direction = 'Inbound'; Action = 'Allow' }}
-            Fake Get-NetFirewallRule $rule, $rule
+            Fake Get-NetFirewallRule $rule, $rule, $rule
             Fake Get-NetFirewallPortFilter @{{ Protocol = 'UDP' }} @{{ Protocol = 'TCP' }}
-            Fake Get-NetFirewallApplicationFilter @{{ Program = '{SCRIPT.parent}/failoverd.exe' }}
+            $daemonFilter = @{{ Program = '{SCRIPT.parent}/failoverd.exe' }}
+            $toolsFilter = @{{ Program = '{SCRIPT.parent}/failoverd-tools.exe' }}
+            Fake Get-NetFirewallApplicationFilter $daemonFilter $daemonFilter $toolsFilter
          """,
         "True>False",
         "TCP>UDP",

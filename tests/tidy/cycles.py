@@ -11,6 +11,8 @@ also finds calls through tables; callbacks do not count. The rules:
 - Files form no cycle in daemon/, and none of more than 8 files in proto/ or config/. The calls of
   the platform's portable code into the code for one system do not count.
 - proto/lease/ uses nothing of policy, explanations or recordings.
+- The daemon uses nothing of daemon/cli/ and daemon/tools/, and every other file of daemon/ that
+  only these use belongs there. The platform is exempt from the latter.
 - Only the files that wire the worker together include its root object.
 
 Prints each violation and exits 1 if there was one. For a cycle, it prints a small set of
@@ -30,6 +32,8 @@ CYCLE_FILES = {"proto": 8, "config": 8, "daemon": 1}
 PLATFORM = "daemon/platform"
 TRUSTED = "proto/lease/"
 UNTRUSTED = ("proto/policy/", "proto/explain/", "proto/record/")
+COMMANDS = ("daemon/cli/", "daemon/tools/")
+DAEMON_MAIN = "daemon/main/main.c"
 ROOT_HEADER = "daemon/worker/root.h"
 MAY_INCLUDE_ROOT = {f"daemon/worker/{name}.c" for name in ("worker", "wiring", "events", "effects")}
 
@@ -138,6 +142,18 @@ def symbol_violations(edges):
             yield f"{user.split('/')[0]}: {user} must not use {definer}: {', '.join(names)}"
 
 
+def program_violations(edges):
+    graph = collections.defaultdict(set)
+    for (user, definer), names in sorted(edges.items()):
+        graph[user].add(definer)
+        if definer.startswith(COMMANDS) and not user.startswith(COMMANDS):
+            yield f"daemon: {user} must not use {definer}: {', '.join(names)}"
+    used = {definer for user, definer in edges if user.startswith(COMMANDS)}
+    for path in sorted(used - reachable(graph, DAEMON_MAIN)):
+        if path.startswith("daemon/") and not path.startswith((*COMMANDS, PLATFORM)):
+            yield f"daemon: only commands use {path}; move it below {COMMANDS[0]}"
+
+
 def root_violations(root):
     for file in sorted(root.glob("daemon/**/*.[ch]")):
         path = file.relative_to(root).as_posix()
@@ -152,7 +168,9 @@ def violations(root, build):
     if not built:
         yield f"{build}: no objects; build first"
         return
-    yield from symbol_violations(dependencies(built))
+    edges = dependencies(built)
+    yield from symbol_violations(edges)
+    yield from program_violations(edges)
     yield from root_violations(root)
 
 

@@ -27,6 +27,7 @@ test('variables', python, args: [files('symbols.py'), config_lib, daemon_lib, to
   suite: 'tidy')
 if is_hardened
   test('hardening', python, args: [files('hardening.py'), failoverd_exe], suite: 'tidy')
+  test('hardening of tools', python, args: [files('hardening.py'), tools_exe], suite: 'tidy')
 endif
 test('links', python, args: [files('links.py'), meson.project_source_root()], suite: 'tidy')
 test('teeth', python, args: files('test_tidy.py'), suite: 'tidy',

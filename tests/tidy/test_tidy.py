@@ -72,6 +72,11 @@ PLANTED = {
         HEAD + '#include "daemon/a.h"\n',
         "config/a.c:5: includes",
     ),
+    "daemon including a command": (
+        "daemon/a.c",
+        HEAD + '#include "daemon/cli/a.h"\n',
+        "daemon/a.c:5: includes",
+    ),
     "daemon including tests": (
         "daemon/a.c",
         HEAD + '#include "tests/a.h"\n',
@@ -249,6 +254,16 @@ class Cycles(unittest.TestCase):
                     check=True,
                 )
             self.assert_reports(cycles.violations(root, root), "daemon: cycle of 2 files")
+
+    def test_the_folders_show_what_the_daemon_contains(self):
+        main, command, shared = cycles.DAEMON_MAIN, "daemon/cli/a.c", "daemon/io/b.c"
+        for uses, expected in (
+            ([(main, shared), (command, shared)], None),
+            ([(main, command)], f"daemon: {main} must not use {command}"),
+            ([(command, shared)], f"daemon: only commands use {shared}"),
+        ):
+            with self.subTest(uses):
+                self.assert_reports(cycles.program_violations(dict.fromkeys(uses, "f")), expected)
 
     def test_only_the_wiring_includes_the_root(self):
         for path, expected in (

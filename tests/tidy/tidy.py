@@ -54,6 +54,8 @@ INCLUDES = {
     "daemon/": ["<", "proto/", "config/", "daemon/"],
     "tests/": ["<", "proto/", "config/", "daemon/", "tests/"],
 }
+# What failoverd does not contain, so that no other code of the product may include it.
+COMMANDS = ("daemon/cli/", "daemon/tools/")
 
 # Identifier and what to use in its place.
 BANNED = {
@@ -182,6 +184,8 @@ def includes(source):
             for allowed in INCLUDES[rule]
         ):
             yield number, f"{name} may not be included in {rule}"
+        if name.startswith(COMMANDS) and not source.path.startswith((*COMMANDS, "tests/")):
+            yield number, f"{name} is not part of the daemon"
         system = re.match(r"daemon/platform/(\w+)/", name)
         # A fuzzer gives a parser what no contract lets in.
         if system and not source.path.startswith(

@@ -16,12 +16,14 @@ from service import CONFIG, copy_to_drive, run
 
 CLASS = r"HKCR\CLSID\{304CE942-6E39-40D8-943A-B913C40C9CD4}\InprocServer32"
 PROGRAM = r"C:\firewall\failoverd.exe"
+TOOLS = r"C:\firewall\failoverd-tools.exe"
+RECEIVER = {IPPROTO_UDP: PROGRAM, IPPROTO_TCP: TOOLS}
 PORT = 7400
 
 
 def verdicts(*allowed):
     if allowed:
-        os.environ["RULES"] = "".join(f"<{protocol} {PORT} {PROGRAM}>" for protocol in allowed)
+        os.environ["RULES"] = "".join(f"<{each} {PORT} {RECEIVER[each]}>" for each in allowed)
     text = run(
         PROGRAM,
         "check",
@@ -53,7 +55,7 @@ def main(program, fake):
             assert found == ["unknown", "unknown"], text
             found, text = verdicts(IPPROTO_UDP)
             assert found == ["ok", "warning"], text
-            assert f"-Protocol TCP -Program '{PROGRAM}'" in text, text
+            assert f"-Protocol TCP -Program '{TOOLS}'" in text, text
             found, text = verdicts(IPPROTO_TCP)
             assert found == ["warning", "ok"], text
         finally:

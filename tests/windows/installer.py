@@ -212,6 +212,7 @@ def first_time(dashboard):
     log = msiexec("/i", "first", f"DASHBOARD={dashboard}")
     for protocol in "UDP", "TCP":  # the netsh of wine does nothing
         assert f"add {RULE} action=allow protocol={protocol}" in log
+    assert f"add {RULE.replace('.exe', '-tools.exe')} action=allow protocol=TCP" in log
     assert not (PLACE / "failoverd.ini").exists()
     assert services() == {"failoverd", "failoverd-web"}
     run(PROGRAM, "status", expected=NOT_RUNNING)

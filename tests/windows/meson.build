@@ -2,7 +2,7 @@
 # What only a build for Windows shows. On Linux its programs run under wine: see session.
 python = find_program('python3')
 test('one_file', python, args: [files('one_file.py'), find_program('objdump').full_path(),
-  failoverd_exe], suite: 'unit')
+  failoverd_exe, tools_exe], suite: 'unit')
 test('check', python, args: [files('check.py'), failoverd_exe], suite: 'unit')
 test('start', python, args: [files('start.py'), failoverd_exe], suite: 'unit')
 test('service', python, args: [files('service.py'), failoverd_exe, has_web ? web_exe : []],
@@ -48,8 +48,9 @@ test('roles', python, args: [files('roles.py'), failoverd_exe, actor,
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('matches', python, args: [files('matches.py'), failoverd_exe],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
-with_fake_lsa = executable('with_fake_lsa', '../../daemon/main.c', 'fake_lsa.c',
-  dependencies: daemon)
+with_fake_lsa = executable('failoverd', '../../daemon/main/main.c', 'fake_lsa.c',
+  dependencies: daemon, link_depends: executable('failoverd-tools', '../../daemon/cli/main.c',
+    'fake_lsa.c', dependencies: daemon))
 test('share', python, args: [files('share.py'), with_fake_lsa],
   suite: 'unit', is_parallel: false, timeout: 240)
 test('accounts', python, args: [files('accounts.py'), with_fake_lsa, actor, failoverd_exe],

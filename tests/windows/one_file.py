@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""failoverd.exe is all that a member needs: it uses no DLL but those of Windows.
+"""Each program is one file: it uses no DLL but those of Windows.
 
-usage: one_file.py OBJDUMP BINARY
+usage: one_file.py OBJDUMP BINARY...
 """
 
 import re
@@ -36,4 +36,4 @@ def main(objdump, binary):
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:]))
+    sys.exit(max(main(sys.argv[1], binary) for binary in sys.argv[2:]))

@@ -61,8 +61,10 @@ def copy_to_drive(program, directory="programs"):
     """Others may own the directories above the build, and then no service is installed from it."""
     place = Path(os.environ["WINEPREFIX"]) / "drive_c" / directory
     place.mkdir(parents=True, exist_ok=True)
-    (place / "failoverd.exe").unlink(missing_ok=True)
-    return Path(shutil.copy(program, place / "failoverd.exe"))
+    for name in "failoverd.exe", "failoverd-tools.exe":
+        (place / name).unlink(missing_ok=True)
+        shutil.copy(Path(program).with_name(name), place)
+    return place / "failoverd.exe"
 
 
 def prepare(program, more="", timing="lan"):
@@ -98,12 +100,10 @@ def wait_for(predicate, what):
         time.sleep(0.1)
 
 
-def look_at_pages(*programs):
+def look_at_pages(program, web_program):
     """`failoverd web` starts the other program, which ends with it."""
-    place = Path(os.environ["WINEPREFIX"]) / "drive_c" / "web"
-    place.mkdir(exist_ok=True)
-    for program in programs:
-        shutil.copy(program, place)
+    place = copy_to_drive(program, "web").parent
+    shutil.copy(web_program, place)
     port = free_port()
     web = subprocess.Popen(
         ["wine", place / "failoverd.exe", "web", "--listen", f"127.0.0.1:{port}"],

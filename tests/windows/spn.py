@@ -65,6 +65,7 @@ def main(program, library):
     services = {f"spn-{name}": row[0] for name, row in ROWS.items() if row[0]}
     with tempfile.TemporaryDirectory() as place:
         shutil.copy(program, place)
+        shutil.copy(Path(program).with_name("failoverd-tools.exe"), place)
         key = run("./failoverd.exe", "keygen", "--out", "node.key").strip()
         Path(place, "a.ini").write_text(
             f"[cluster]\nname = a\n[node alpha]\naddress = 127.0.0.1\n"

@@ -26,7 +26,8 @@ void check_state(struct check *check);
 /* --- network.c */
 
 void check_port(struct check *check);
-void check_firewall(struct check *check, const char *subject, bool is_tcp, uint16_t port);
+void check_firewall(struct check *check, const char *subject, const char *program, bool is_tcp,
+                    uint16_t port);
 void check_paths(struct check *check);
 void check_vip(struct check *check, const struct config_resource *resource);
 

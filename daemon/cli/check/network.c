@@ -16,6 +16,7 @@
 #include "daemon/platform/installation.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/process.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/resource/kinds/vip.h"
 
@@ -364,10 +365,11 @@ static void check_reach(struct check *check, const struct address *own, uint8_t 
 }
 
 /* Only a warning: a firewall may pass heartbeats as replies to those of this host. */
-void check_firewall(struct check *check, const char *subject, bool is_tcp, uint16_t port)
+void check_firewall(struct check *check, const char *subject, const char *program, bool is_tcp,
+                    uint16_t port)
 {
 	struct error error;
-	const enum code code = platform_check_firewall(is_tcp, port, &error);
+	const enum code code = platform_check_firewall(program, is_tcp, port, &error);
 
 	if (code == CODE_OK)
 		check_ok(check, subject, "%s port %u is allowed", is_tcp ? "TCP" : "UDP", port);
@@ -395,7 +397,7 @@ void check_port(struct check *check)
 	}
 	/* A running daemon knows which members it hears. */
 	if (!check->is_periodic && !address_is_loopback(&self->addresses[0])) {
-		check_firewall(check, "firewall", false, self->port);
-		check_firewall(check, "firewall for joining", true, self->port);
+		check_firewall(check, "firewall", PROGRAM_DAEMON, false, self->port);
+		check_firewall(check, "firewall for joining", PROGRAM_TOOLS, true, self->port);
 	}
 }

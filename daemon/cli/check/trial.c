@@ -18,6 +18,7 @@
 #include "daemon/cli/check/program.h"
 #include "daemon/io/certificate.h"
 #include "daemon/observe/match/digest.h"
+#include "daemon/platform/process.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/resource/probe/builtin.h"
 #include "daemon/resource/task.h"
@@ -224,8 +225,8 @@ void check_health_port(struct check *check, const struct config_resource *resour
 	struct error error;
 
 	if (!check->is_periodic)
-		check_firewall(check, check_name(resource->name, "firewall").text, true,
-		               resource->port);
+		check_firewall(check, check_name(resource->name, "firewall").text, PROGRAM_DAEMON,
+		               true, resource->port);
 	if (resource->user[0] != '\0' && !subject_user(&on, resource->user, &user))
 		return;
 	health_port_command(resource, "try", &command);

@@ -35,8 +35,10 @@ bool platform_is_witness_only(void)
 	return false;
 }
 
-enum code platform_check_firewall(bool is_tcp, uint16_t port, struct error *error)
+enum code platform_check_firewall(const char *receiver, bool is_tcp, uint16_t port,
+                                  struct error *error)
 {
+	(void)receiver;
 	(void)is_tcp;
 	(void)port;
 	return error_set(error, CODE_UNSUPPORTED, "netfilter gives no verdict without a packet");

@@ -5,6 +5,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <link.h>
 #include <linux/capability.h>
 #include <malloc.h>
@@ -14,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -157,10 +159,17 @@ enum code platform_lock(const char *path, struct error *error)
 	return CODE_OK; /* open until this process ends */
 }
 
-enum code platform_become(const char *program, const char *const argv[], struct error *error)
+enum code platform_become(const char *program, char *const argv[], struct error *error)
 {
-	(void)execv(program, (char *const *)(uintptr_t)argv);
-	return error_set(error, errno == ENOENT ? CODE_NOT_FOUND : CODE_SYSTEM, "%s: %s", program,
+	char own[PATH_MAX] = "", path[2 * PATH_MAX];
+
+	/* A chroot may lack /proc. */
+	if (readlink("/proc/self/exe", own, sizeof own - 1) <= 0 &&
+	    realpath((const char *)getauxval(AT_EXECFN), own) == NULL)
+		return failed(program, "find", error);
+	(void)snprintf(path, sizeof path, "%s/%s", dirname(own), program);
+	(void)execv(path, argv);
+	return error_set(error, errno == ENOENT ? CODE_NOT_FOUND : CODE_SYSTEM, "%s: %s", path,
 	                 strerror(errno));
 }
 

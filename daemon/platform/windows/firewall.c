@@ -34,7 +34,8 @@ static HRESULT open_manager(void **manager)
 	return create(&MANAGER_CLASS, NULL, CLSCTX_INPROC_SERVER, &MANAGER_INTERFACE, manager);
 }
 
-enum code platform_check_firewall(bool is_tcp, uint16_t port, struct error *error)
+enum code platform_check_firewall(const char *receiver, bool is_tcp, uint16_t port,
+                                  struct error *error)
 {
 	const char *protocol = is_tcp ? "TCP" : "UDP";
 	struct {
@@ -44,7 +45,8 @@ enum code platform_check_firewall(bool is_tcp, uint16_t port, struct error *erro
 	char path[TEXT_PATH_UNITS];
 	VARIANT allowed = {0}, restricted = {0};
 	void *opened = NULL;
-	HRESULT result = arguments_own_program(program.text) ? open_manager(&opened) : E_FAIL;
+	HRESULT result =
+	    arguments_installed_program(receiver, program.text) ? open_manager(&opened) : E_FAIL;
 	if (SUCCEEDED(result)) {
 		INetFwMgr *manager = opened;
 		program.bytes = (DWORD)(wcslen(program.text) * sizeof *program.text);

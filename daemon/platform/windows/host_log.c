@@ -18,6 +18,8 @@
 
 #include "daemon/platform/files.h"
 #include "daemon/platform/host_log.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
 /* As many lines of as many bytes as log.c has. */
@@ -34,12 +36,11 @@ bool event_log_add_source(void)
 	static const DWORD types =
 	    EVENTLOG_ERROR_TYPE | EVENTLOG_WARNING_TYPE | EVENTLOG_INFORMATION_TYPE;
 	wchar_t program[TEXT_PATH_UNITS];
-	const DWORD length = GetModuleFileNameW(NULL, program, TEXT_PATH_UNITS);
-	if (length == 0 || length >= TEXT_PATH_UNITS)
+	if (!arguments_installed_program(PROGRAM_DAEMON, program))
 		return false;
 	LSTATUS failed =
 	    RegSetKeyValueW(HKEY_LOCAL_MACHINE, KEY, L"EventMessageFile", REG_EXPAND_SZ, program,
-	                    (DWORD)((length + 1) * sizeof *program));
+	                    (DWORD)((wcslen(program) + 1) * sizeof *program));
 	if (failed == ERROR_SUCCESS)
 		failed = RegSetKeyValueW(HKEY_LOCAL_MACHINE, KEY, L"TypesSupported", REG_DWORD,
 		                         &types, sizeof types);

@@ -18,6 +18,7 @@
 #include "config/text.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/process.h"
 #include "daemon/platform/windows/directory_check.h"
 #include "daemon/platform/windows/host_log.h"
 #include "daemon/platform/windows/logon.h"
@@ -321,8 +322,8 @@ static bool make_line(const char *const *given, wchar_t line[ARGUMENTS_UNITS])
 			return false;
 		words[i] = given[i];
 	}
-	return arguments_own_program(own) && text_from_wide(own, program, sizeof program) &&
-	       arguments_join(words, line);
+	return arguments_installed_program(PROGRAM_DAEMON, own) &&
+	       text_from_wide(own, program, sizeof program) && arguments_join(words, line);
 }
 
 bool platform_is_witness_only(void)

@@ -16,6 +16,7 @@
 #undef interface /* a macro of COM; the configuration has fields of that name */
 
 #include "daemon/platform/installation.h"
+#include "daemon/platform/process.h"
 #include "daemon/platform/windows/directory_check.h"
 #include "daemon/platform/windows/system.h"
 
@@ -27,7 +28,7 @@ enum {
 	OLD_FILES_MAX = 100,
 };
 
-static const char *const PROGRAMS[] = {"failoverd", "failoverd-tools", "failoverd-web"};
+static const char *const PROGRAMS[] = {PROGRAM_DAEMON, PROGRAM_TOOLS, PROGRAM_WEB};
 static const wchar_t DAEMON[] = L"failoverd", DASHBOARD[] = L"failoverd-web";
 
 struct setup {
@@ -235,26 +236,29 @@ static bool purge(struct setup *setup)
 /* The firewall. The rules name no port, which the configuration chooses later. A host may have
  * another firewall, so a failure is only logged; `check` reports a closed port. */
 
-static void change_rule(struct setup *setup, const char *verb, const char *more)
+static void change_rule(struct setup *setup, const char *verb, const char *program,
+                        const char *more)
 {
 	char system32[MAX_PATH];
 	if (GetSystemDirectoryA(system32, sizeof system32) > 0)
 		(void)run(setup,
 		          wide("\"%s\\netsh.exe\" advfirewall firewall %s rule name=failoverd "
-		               "dir=in program=\"%sfailoverd.exe\"%s",
-		               system32, verb, setup->directory, more));
+		               "dir=in program=\"%s%s.exe\"%s",
+		               system32, verb, setup->directory, program, more));
 }
 
 static bool open_firewall(struct setup *setup)
 {
-	change_rule(setup, "add", " action=allow protocol=UDP");
-	change_rule(setup, "add", " action=allow protocol=TCP");
+	change_rule(setup, "add", PROGRAM_DAEMON, " action=allow protocol=UDP");
+	change_rule(setup, "add", PROGRAM_DAEMON, " action=allow protocol=TCP");
+	change_rule(setup, "add", PROGRAM_TOOLS, " action=allow protocol=TCP");
 	return true;
 }
 
 static bool close_firewall(struct setup *setup)
 {
-	change_rule(setup, "delete", "");
+	change_rule(setup, "delete", PROGRAM_DAEMON, "");
+	change_rule(setup, "delete", PROGRAM_TOOLS, "");
 	return true;
 }
 

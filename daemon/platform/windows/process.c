@@ -198,11 +198,12 @@ enum code platform_lock(const char *path, struct error *error)
 	return CODE_OK; /* open until this process ends */
 }
 
-/* Returns a job that ends its processes when this process ends. */
+/* Returns a job that ends its processes, but not their children, when this process ends. */
 static HANDLE make_tie(void)
 {
 	JOBOBJECT_EXTENDED_LIMIT_INFORMATION limits = {.BasicLimitInformation.LimitFlags =
-	                                                   JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE};
+	                                                   JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE |
+	                                                   JOB_OBJECT_LIMIT_SILENT_BREAKAWAY_OK};
 	HANDLE job = CreateJobObjectW(NULL, NULL);
 	if (job != NULL)
 		(void)SetInformationJobObject(job, JobObjectExtendedLimitInformation, &limits,
@@ -210,24 +211,35 @@ static HANDLE make_tie(void)
 	return job;
 }
 
-/* A process of Windows stays the program that it is: this one waits for the other, and ends as that
- * does. */
-enum code platform_become(const char *program, const char *const argv[], struct error *error)
+/* The child gets the same event from the console, and decides whether the command ends. */
+static BOOL WINAPI leave_to_child(DWORD event)
 {
-	STARTUPINFOW how = {.cb = sizeof how};
+	return event == CTRL_C_EVENT || event == CTRL_BREAK_EVENT;
+}
+
+/* Windows cannot replace the program of a process. So this process waits for a child, and exits
+ * with the child's exit code. */
+enum code platform_become(const char *program, char *const argv[], struct error *error)
+{
+	wchar_t path[TEXT_PATH_UNITS];
+	char shown[3 * TEXT_PATH_UNITS];
+	/* By default, Windows opens a console for the child of a process that has none. */
+	struct launch launch = {.program = path,
+	                        .line = GetCommandLineW(),
+	                        .flags = GetConsoleCP() == 0 ? DETACHED_PROCESS : 0,
+	                        .job = make_tie()};
 	PROCESS_INFORMATION made;
-	wchar_t line[ARGUMENTS_UNITS], path[TEXT_PATH_UNITS];
-	DWORD code = 0;
-	if (!text_to_wide(program, path, TEXT_PATH_UNITS) || !arguments_join(argv, line))
-		return error_set(error, CODE_INVALID, "%s: the command is too long", program);
-	if (!CreateProcessW(path, line, NULL, NULL, TRUE, CREATE_SUSPENDED, NULL, NULL, &how,
-	                    &made)) {
+	DWORD code = EXIT_FAILURE;
+	(void)argv;
+	if (!arguments_installed_program(program, path) ||
+	    !text_from_wide(path, shown, sizeof shown))
+		return error_set(error, CODE_TOO_LARGE, "%s: the path is too long", program);
+	if (!launch_pass_on(&launch) || !launch_process(&launch, &made)) {
 		const DWORD reason = GetLastError();
-		(void)system_failure(error, reason, "%s", program);
+		(void)system_failure(error, reason, "%s", shown);
 		return reason == ERROR_FILE_NOT_FOUND ? CODE_NOT_FOUND : error->code;
 	}
-	(void)AssignProcessToJobObject(make_tie(), made.hProcess);
-	(void)ResumeThread(made.hThread);
+	(void)SetConsoleCtrlHandler(leave_to_child, TRUE);
 	(void)WaitForSingleObject(made.hProcess, INFINITE);
 	(void)GetExitCodeProcess(made.hProcess, &code);
 	exit((int)code);

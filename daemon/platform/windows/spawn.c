@@ -81,6 +81,14 @@ bool arguments_own_program(wchar_t program[TEXT_PATH_UNITS])
 	return QueryFullProcessImageNameW(GetCurrentProcess(), 0, program, &size);
 }
 
+bool arguments_installed_program(const char *name, wchar_t program[TEXT_PATH_UNITS])
+{
+	char file[MAX_PATH];
+	wchar_t *last = arguments_own_program(program) ? wcsrchr(program, L'\\') : NULL;
+	(void)snprintf(file, sizeof file, "\\%s.exe", name);
+	return last != NULL && text_to_wide(file, last, TEXT_PATH_UNITS - (size_t)(last - program));
+}
+
 /* Scripts. */
 
 static bool has_ending(const char *path, const char *ending)

@@ -35,6 +35,8 @@ bool arguments_join(const char *const *words, wchar_t line[ARGUMENTS_UNITS]);
 
 /* The file that this process runs, even after it was renamed for an upgrade. */
 bool arguments_own_program(wchar_t program[TEXT_PATH_UNITS]);
+/* The path of a program in the same directory, such as PROGRAM_DAEMON. False: it is too long. */
+bool arguments_installed_program(const char *name, wchar_t program[TEXT_PATH_UNITS]);
 
 /* `base` (NULL: our environment), overridden by `words` ("NAME=value", NULL-terminated) and by
  * `more` (likewise, "": nothing). The caller frees it. NULL: out of memory, or a word is not

@@ -10,11 +10,13 @@
 #include "config/command.h"
 #include "config/replicated.h"
 #include "config/value.h"
-#include "daemon/cli/tools.h"
+#include "daemon/main/options.h"
 #include "daemon/platform/platform.h"
 #include "daemon/tools/conformance/trial.h"
-#include "daemon/tools/tools.h"
 #include "proto/member.h"
+
+static const struct cli_option driver_client = {
+    .name = "--client", .value = "PROGRAM", .help = "writes to a copy, and reads from it"};
 
 enum {
 	ASK_AGAIN_MS = 100,
@@ -657,7 +659,7 @@ static enum exit_code take_steps(struct course *course, const struct options *op
 	return EXIT_DONE;
 }
 
-enum exit_code tool_check_driver(const struct options *options)
+static enum exit_code run_check_driver(const struct options *options)
 {
 	const char *client = option_text(options, &driver_client);
 	bool has_scratch = false;
@@ -683,3 +685,16 @@ enum exit_code tool_check_driver(const struct options *options)
 	free(course);
 	return result;
 }
+
+const struct subcommand command_check_driver = {
+    .name = "check-driver",
+    .operands = "DRIVER DIRECTORY NAME=VALUE...",
+    .least = 3,
+    .most = OPERANDS_MAX,
+    .options = {&driver_client, &option_timeout},
+    .run = run_check_driver,
+    .summary = "try a driver for replicated data, without a cluster",
+    .details = "Makes DIRECTORY, and runs two copies in it as this user. In the parameters, %d is "
+	       "the directory of each copy and %a its address. See failoverd-driver(7).",
+    .is_hidden = true,
+};

@@ -16,9 +16,9 @@
 #include "config/address.h"
 #include "config/value.h"
 #include "daemon/cli/base/client.h"
-#include "daemon/cli/commands.h"
-#include "daemon/cli/tools.h"
+#include "daemon/cli/web.h"
 #include "daemon/control/watch.h"
+#include "daemon/main/commands.h"
 #include "daemon/main/options.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/platform.h"
@@ -309,9 +309,11 @@ int main(int argc, char **argv)
 	struct web web = {.heard = INSTANT_PAST};
 	struct error error;
 
-	argv = platform_words(&argc, argv);
-	if (platform_open_standard(&error) != CODE_OK ||
-	    options_parse(&command_web, argc - 1, argv + 1, &options, &error) != CODE_OK)
+	argv = command_begin(&argc, argv);
+	/* `failoverd web` passes its whole command line on. */
+	const int first = argc > 1 && strcmp(argv[1], command_web.name) == 0 ? 2 : 1;
+
+	if (options_parse(&command_web, argc - first, argv + first, &options, &error) != CODE_OK)
 		return complain(&error);
 	if (options.help) {
 		(void)printf("usage: failoverd-web [OPTIONS]\n\n");

@@ -19,9 +19,11 @@ function Test-FirewallRules {
         $rule.Enabled, $rule.Direction, $rule.Action, ($rule | Get-NetFirewallPortFilter).Protocol,
             ($rule | Get-NetFirewallApplicationFilter).Program -join ' '
     }) | Sort-Object
-    $expected = 'TCP', 'UDP' | ForEach-Object { "True Inbound Allow $_ $Failoverd" }
+    $tools = Join-Path $Programs failoverd-tools.exe
+    $expected = "TCP $Failoverd", "UDP $Failoverd", "TCP $tools" |
+        ForEach-Object { "True Inbound Allow $_" } | Sort-Object
     Assert-That ("$found" -eq "$expected") "the rules are: $($found -join '; ')"
-    'TCP and UDP may reach the program'
+    'TCP and UDP may reach the programs'
 }
 
 function Test-FirewallCheck {

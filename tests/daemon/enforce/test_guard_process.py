@@ -548,6 +548,7 @@ def test_a_broken_configuration_is_refused_and_the_daemon_runs_on(alpha):
 def copied_program(tmp_path, monkeypatch):
     program = tmp_path / "failoverd"
     shutil.copy2(BINARY, program)
+    shutil.copy2(f"{BINARY}-tools", tmp_path)
     monkeypatch.setattr("lab.paths.FAILOVERD", str(program))
     return program
 

@@ -61,12 +61,18 @@ def test_an_audit_is_of_everything():
     assert result.code == USAGE and "--audit excludes --role" in result.err
 
 
-@pytest.mark.parametrize("words", ["replay", "bundle -", "import wsfc -", "import keepalived -"])
+@pytest.mark.parametrize("words", ["replay", "bundle -", "import wsfc -", "status", "runs", ""])
 def test_missing_tools_are_named(words, tmp_path):
     alone = shutil.copy(BINARY, tmp_path)
     result = subprocess.run([alone, *words.split()], capture_output=True, text=True, check=False)
     assert result.returncode == REFUSED and f"{tmp_path}/failoverd-tools: " in result.stderr
     assert "reinstall failoverd" in result.stderr
+
+
+@pytest.mark.parametrize("words", ["run", "cleanup", "version", "internal unit", "internal probe"])
+def test_the_daemon_and_its_resources_need_no_tools(words, tmp_path):
+    text = subprocess.check_output([shutil.copy(BINARY, tmp_path), *words.split(), "--help"])
+    assert text.decode().startswith(f"usage: failoverd {words}")
 
 
 def test_an_audit_names_the_members_that_it_does_not_cover():

@@ -21,13 +21,13 @@ if host_machine.system() == 'linux'
   lab_tools += executable('crowd', 'crowd.c', include_directories: root, dependencies: config)
   lab_tools += executable('pulse', 'pulse.c', include_directories: root, dependencies: daemon)
   # The daemon itself, but for what it says.
-  lab_tools += executable('thief', 'thief.c', '../../../daemon/main.c', dependencies: daemon,
+  lab_tools += executable('thief', 'thief.c', '../../../daemon/main/main.c', dependencies: daemon,
     include_directories: root, link_args: ['-Wl,--wrap=member_step',
       '-Wl,--wrap=member_next_page', '-Wl,--wrap=copies_receive',
       '-Wl,--wrap=statement_add', '-Wl,--wrap=net_open',
       '-Wl,--wrap=net_send', '-Wl,--wrap=net_close'])
-  lab_tools += executable('distant', 'distant.c', '../../../daemon/main.c', dependencies: daemon,
-    include_directories: root)
+  lab_tools += executable('distant', 'distant.c', '../../../daemon/main/main.c',
+    dependencies: daemon, include_directories: root)
   lab_tools += executable('stalls', 'stalls.c', dependencies: dependency('threads'))
   lab_tools += shared_library('wallclock', 'wallclock.c', include_directories: root)
   lab_tools += shared_library('netlock', 'netlock.c')

@@ -38,7 +38,7 @@ def machine(tmp_path):
     packages = unpack("agents-kernel", (guest.PACKAGES, *PACKAGES))
     with contextlib.closing(guest.Guest(packages, tmp_path)) as made:
         made.boot()
-        made.must(f"""install {paths.FAILOVERD} /usr/sbin/failoverd
+        made.must(f"""install {paths.FAILOVERD} {paths.TOOLS} /usr/sbin
 printf '[cluster]\\nname = lab\\ntiming = wan\\n[node alpha]\\naddress = 127.0.0.1\\nkey = %s\\n' \\
     $(failoverd keygen --out /root/key) >/root/members""")
         yield made

@@ -100,7 +100,7 @@ def machine(tmp_path):
     packages = unpack("scsi-kernel", (guest.PACKAGES, PACKAGES))
     with contextlib.closing(guest.Guest(packages, tmp_path)) as made:
         made.boot()
-        made.must(f"install {paths.FAILOVERD} /usr/sbin/failoverd")
+        made.must(f"install {paths.FAILOVERD} {paths.TOOLS} /usr/sbin")
         made.must("fence_scsi -o metadata")  # its first run compiles Python's library
         for script in (TARGET, WRITER, CONFIGURATION):
             made.must(FUNCTIONS + script)

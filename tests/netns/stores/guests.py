@@ -74,7 +74,7 @@ def fetch_kernel():
 def make_initrd(member, kernel, init):
     tree, initrd = member.directory / "tree", member.directory / "initrd"
     shutil.copytree(kernel / "modules", tree / "modules")
-    programs = [paths.FAILOVERD, paths.tool("responder")]
+    programs = [paths.FAILOVERD, paths.TOOLS, paths.tool("responder")]
     output(
         "cp",
         "--parents",

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The row of `failoverd web`, which runs in the program failoverd-web.
+ */
+#include "daemon/cli/web.h"
+
+#include <string.h>
+
+#include "daemon/platform/process.h"
+
+const struct cli_option web_listen = {.name = "--listen",
+                                      .value = "ADDRESS:PORT",
+                                      .help = "where to serve",
+                                      .fallback = "127.0.0.1:7361"};
+
+static enum code check_hosts(const char *value, struct error *error)
+{
+	static const char signs[] =
+	    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._";
+
+	for (const char *name = value;; name++) {
+		const size_t length = strcspn(name, ",");
+
+		if (length == 0 || strspn(name, signs) != length || name[length - 1] == '.')
+			return error_set(error, CODE_INVALID,
+			                 "expected host names without ports, such as "
+			                 "alpha,alpha.example.org");
+		name += length;
+		if (*name == '\0')
+			return CODE_OK;
+	}
+}
+
+const struct cli_option web_hosts = {.name = "--hosts",
+                                     .value = "NAME,...",
+                                     .help = "further host names to answer under",
+                                     .check = check_hosts};
+
+const struct subcommand command_web = {
+    .name = "web",
+    .options = {&web_listen, &web_hosts, &option_run_dir},
+    .program = PROGRAM_WEB,
+    .summary = "serve a dashboard, metrics and health checks over HTTP",
+    .details = "Runs until it is stopped. Its clients can read the status but change nothing. See "
+	       "failoverd-web(8).",
+};
