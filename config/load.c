@@ -331,9 +331,9 @@ static void check_rules(const struct draft *draft)
 	    probe_rules,   match_rules,  watchdog_rules, everywhere_rules};
 
 	for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++)
-		rules_apply(draft, tables[i], NULL);
+		config_rules_apply(draft, tables[i], NULL);
 	for (enum resource_type i = 0; i < RESOURCE_TYPES; i++)
-		rules_apply(draft, type_at(i)->rules, &i);
+		config_rules_apply(draft, type_at(i)->rules, &i);
 }
 
 static void find_self(struct config *config, const struct public_key *self)

@@ -155,8 +155,8 @@ static void try_on_sections(const struct draft *draft, const struct rule *rule,
 	}
 }
 
-void rules_apply(const struct draft *draft, const struct rule *rules,
-                 const enum resource_type *only)
+void config_rules_apply(const struct draft *draft, const struct rule *rules,
+                        const enum resource_type *only)
 {
 	for (; rules != NULL && rules->sentence != NULL; rules++)
 		try_on_sections(draft, rules, only);

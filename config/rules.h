@@ -48,8 +48,8 @@ struct rule {
 
 /* Adds a finding for each breach of `rules`, whose last row has no sentence. With `only`, resources
  * of other types are left out. */
-void rules_apply(const struct draft *draft, const struct rule *rules,
-                 const enum resource_type *only);
+void config_rules_apply(const struct draft *draft, const struct rule *rules,
+                        const enum resource_type *only);
 
 /* For rules about a resource `a`; {x} names the roles. */
 static inline bool is_in_several_roles(const struct subject *on, struct evidence *evidence)
