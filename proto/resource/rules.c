@@ -20,7 +20,9 @@ struct survey {
 	 * go on without waiting for these. */
 	struct instance_set tolerated;
 	struct instance_set needed; /* by any instance that is leaving, or that may be a stray */
-	/* The same without strays and tolerated orphans, which must not delay a restart. */
+	/* The same without failed stops: a stray may be a second copy, and cannot wait for long. */
+	struct instance_set needed_briefly;
+	/* The first set without strays and tolerated orphans, which must not delay a restart. */
 	struct instance_set needed_in_place;
 	struct instance_set beneath; /* those of the last set whose restart stops that instance */
 	uint64_t stray_roles;        /* These roles wait for the stop of a stray. */
@@ -161,8 +163,10 @@ static void survey_instance(const struct instances *table, struct survey *survey
 		const bool holds_release = stray_holds_release(table, instance);
 		if (is_pending)
 			survey->stray_roles |= instance->roles | instance->stray.roles;
-		if (is_pending || holds_release)
+		if (is_pending || holds_release) {
 			instance_set_unite(&survey->needed, &instance->needs);
+			instance_set_unite(&survey->needed_briefly, &instance->needs);
+		}
 		survey->of[instance->role].has_instances |=
 		    holds_release && table->roles[instance->role].phase == LOCAL_STOPPING;
 		return;
@@ -175,6 +179,8 @@ static void survey_instance(const struct instances *table, struct survey *survey
 		return;
 	instance_set_add(&survey->leaving, i);
 	instance_set_unite(&survey->needed, &instance->needs);
+	if (instance->stop_trouble == STOP_IS_FINE)
+		instance_set_unite(&survey->needed_briefly, &instance->needs);
 	if (!is_tolerated) {
 		instance_set_unite(&survey->needed_in_place, &instance->needs);
 		instance_set_unite(&survey->beneath, &instance->restarts_with);
@@ -231,7 +237,8 @@ static bool may_stop(struct reconciler *step, const struct survey *survey, uint1
 	if (is_stopping(instance))
 		return false;
 	if (instance->stray.state != STRAY_NONE)
-		return stray_is_due(step, instance) && !instance_set_has(&survey->needed, index);
+		return stray_is_due(step, instance) &&
+		       !instance_set_has(&survey->needed_briefly, index);
 	if (!instance_set_has(&survey->leaving, index))
 		return false;
 	if (instance_users(step->table, instance) == 0)
