@@ -19,7 +19,8 @@ check = declare_dependency(dependencies: dependency('check'), link_args: '-Wl,--
 # more than most tests: each looks for leaks at its end.
 in_one_process = ['CK_FORK=no']
 
-parts = ['proto', 'config', 'daemon', 'certificates', 'import', 'world', 'sim', 'scenario']
+parts = ['proto', 'config', 'daemon', 'certificates', 'import', 'world', 'sim', 'scenario',
+  'reconciler']
 if host_machine.system() == 'linux'
   parts += ['chaos', 'compatibility', 'fuzz', 'lab/tools', 'linux', 'recorded', 'search', 'tidy']
   if get_option('b_sanitize') == 'none'

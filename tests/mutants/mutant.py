@@ -11,6 +11,6 @@ class Mutant(NamedTuple):
     new: str
     rule: str
     #: Of these tests at least one must notice: "sim", "sim:PROFILE", "sim:--sealed";
-    #: "scenario/NAME"; "proto/NAME", "daemon/NAME" and "sim/NAME" for test_NAME.c in or below that
-    #: directory; likewise "netns/FILE.py::TEST".
+    #: "scenario/NAME", "reconciler/NAME"; "proto/NAME", "daemon/NAME" and "sim/NAME" for
+    #: test_NAME.c in or below that directory; likewise "netns/FILE.py::TEST".
     killers: tuple[str, ...] = ("sim",)

@@ -25,7 +25,7 @@ from typing import NamedTuple
 
 sys.dont_write_bytecode = True
 from mutant import Mutant  # noqa: E402  (next to this file)
-from rows import find_test, mutated, source_of, violations  # noqa: E402
+from rows import STORIES, find_test, mutated, source_of, violations  # noqa: E402
 from table import MUTANTS  # noqa: E402
 
 HERE = pathlib.Path(__file__).resolve().parents[2]
@@ -97,8 +97,8 @@ class Build:
             return ["tests/sim/sim"]
         if ".py" in killer:
             return ["daemon/failoverd"]
-        if kind == "scenario":
-            return ["tests/scenario/scenario"]
+        if kind in STORIES:
+            return [f"tests/{kind}/{kind}"]
         if kind == "daemon" and (test := self.test_of(killer)):
             return [f"tests/daemon/{pathlib.Path(test['cmd'][0]).name}", *test["cmd"][1:]]
         return [f"tests/sim/test_{name}" if kind == "sim" else f"tests/{kind}/test_{kind}_{name}"]
@@ -198,7 +198,7 @@ class Bench:
 
     def play(self, killer: str, changed: pathlib.Path | None, place: pathlib.Path) -> str:
         scenario, name = self.program(killer, changed, place), killer.partition("/")[2]
-        ran = run([scenario, str(self.build.root / "tests" / "scenario" / f"{name}.txt")])
+        ran = run([scenario, str(find_test(self.build.root, killer))])
         if ran.returncode == 0:
             return ""
         broken = re.search(r"a promise is broken: (.*)", ran.stdout)
@@ -256,7 +256,7 @@ class Bench:
             return self.simulate(killer.partition(":")[2], changed, place, seeds)
         if ".py" in killer:
             return self.pytest(killer, changed, place), 0, 0
-        if killer.startswith("scenario/"):
+        if killer.startswith(STORIES):
             return self.play(killer, changed, place), 0, 0
         return self.check(killer, changed, place), 0, 0
 

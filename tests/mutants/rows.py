@@ -9,6 +9,9 @@ from collections.abc import Iterable, Iterator
 
 from mutant import Mutant
 
+#: These folders have text files, and a program of the folder's name that plays them.
+STORIES = ("scenario", "reconciler")
+
 
 class Stale(Exception):
     """A row that refers to something that is not there."""
@@ -44,7 +47,7 @@ def find_test(root: pathlib.Path, killer: str) -> pathlib.Path | None:
         return None
     where, _, function = killer.partition("::")
     kind, _, name = where.partition("/")
-    file = name if ".py" in name else f"{name}.txt" if kind == "scenario" else f"test_{name}.c"
+    file = name if ".py" in name else f"{name}.txt" if kind in STORIES else f"test_{name}.c"
     found = list((root / "tests" / kind).rglob(file))
     if len(found) != 1 or function and f"def {function}(" not in found[0].read_text():
         raise Stale(f"there is no test {killer}")

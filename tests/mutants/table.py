@@ -20,6 +20,7 @@ from table_privsep import PRIVSEP
 from table_proofs import PROOFS
 from table_questions import QUESTIONS
 from table_replicas import REPLICAS
+from table_resources import RESOURCES
 from table_secret import SECRET
 from table_stores import STORES
 from table_votes import VOTES
@@ -682,3 +683,4 @@ MUTANTS = [
 MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE + PAIR + REPLICAS + SECRET
 MUTANTS += DRIVERS
 MUTANTS += GATES + GENERATIONS + POLICY + PRIVSEP + PROOFS + QUESTIONS + STORES + VOTES + WIRE
+MUTANTS += RESOURCES

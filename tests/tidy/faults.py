@@ -29,10 +29,10 @@ def numbers(text):
 
 def titles(tests):
     """(number, name of the test) of each title below `tests`."""
-    for file in sorted(tests.glob("scenario/*.txt")):
+    for file in sorted([*tests.glob("scenario/*.txt"), *tests.glob("reconciler/*.txt")]):
         found = re.match(r"# " + TITLE, file.read_text())
         for number in numbers(found[1]) if found else []:
-            yield number, f"scenario/{file.stem}"
+            yield number, f"{file.parent.name}/{file.stem}"
     for file in sorted(tests.rglob("test_*.py")):
         for name, said in PYTHON.findall(file.read_text()):
             for number in numbers(said):

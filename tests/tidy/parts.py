@@ -14,7 +14,7 @@ import re
 import subprocess
 import sys
 
-FILES = ("**/test_*.c", "**/test_*.py", "scenario/*.txt")
+FILES = ("**/test_*.c", "**/test_*.py", "scenario/*.txt", "reconciler/*.txt")
 #: Not in every build. For these it is enough that their meson.build has the name.
 OPTIONAL = re.compile(r"tests/(windows/|daemon/\w+/test_(gate|web))")
 
