@@ -73,7 +73,7 @@ struct instance_history {
 	struct instant deadline;
 	struct instant up_at; /* INSTANT_PAST: it has not been up since its role came here. */
 	struct instant maintenance_until; /* INSTANT_PAST: it has no maintenance of its own. */
-	/* The dependents that restart with the instance stay down until its next start has ended. */
+	/* The dependents that restart with the instance stay down until its next start ends. */
 	bool is_restarting;
 	uint8_t retries; /* counts the attempts after the restarts were used up */
 	uint8_t recent_count;

@@ -182,7 +182,7 @@ void lifecycle_failed(struct reconciler *step, struct instance *instance)
 		stray_stopped(step, instance, false);
 	if (!is_started(instance))
 		return;
-	/* A dependent often dies with what it needs. It was to stop anyway, so that is not counted. */
+	/* A dependent often dies with its need. It was to stop anyway, so that is not counted. */
 	if (!instance_set_has(&step->table->wanted, index_of(step, instance))) {
 		instance->now.is_restarting = true;
 		lifecycle_enter(step, instance, INSTANCE_PENDING);
