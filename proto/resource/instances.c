@@ -47,13 +47,11 @@ static void order_by_listing(struct instances *table, const struct local_role *r
 	instances_order(table, listing->instance, &needs, &listing->restarts_with);
 }
 
-/* The order of a role counts for a shared instance while the role uses it or stops it. A stray has
+/* The order of a role counts for a shared instance until the role is down. A stray has
  * the order of all its roles. What a follower shares with its leader has the leader's order. */
 static bool sets_order(const struct instances *table, uint8_t r, const struct instance *instance)
 {
-	uint64_t roles = instance->roles & table->active;
-	if (roles_have(instance->roles & table->present, instance->role))
-		roles |= UINT64_C(1) << instance->role;
+	uint64_t roles = instance->roles & table->present;
 	if (roles == 0 || instance->is.is_everywhere)
 		roles = instance->roles;
 	return roles_have(roles, r) && (roles & table->roles[r].leaders) == 0;

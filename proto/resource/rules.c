@@ -71,7 +71,6 @@ static void assign(struct reconciler *step, struct instance *instance)
 		if (r != instance->role && roles_have(instance->roles, r) &&
 		    rank_of(table, r, index) > rank_of(table, instance->role, index))
 			instance->role = r;
-	table->is_order_stale |= instance->role != before;
 	if (instance->role != before && !is_down(instance))
 		emit_for_instance(step, ACTION_ASSIGN, instance);
 }
