@@ -132,6 +132,13 @@ static bool wants(const struct instances *table, const struct survey *survey, ui
 	       !instance_sets_meet(&listing->restarts_with, &survey->restarting);
 }
 
+/* Whether the roles that cannot run without the instance have to give up. */
+static bool has_failed_for_good(const struct instance *instance)
+{
+	return instance_has_failed(instance) &&
+	       (instance->now.failure == FAILURE_FINAL || !instance_was_up(instance));
+}
+
 static void find_wanted(struct instances *table, struct survey *survey)
 {
 	uint64_t failed = 0;
@@ -140,7 +147,9 @@ static void find_wanted(struct instances *table, struct survey *survey)
 	for (uint16_t i = 0; i < table->count; i++) {
 		const struct instance *instance = &table->all[i];
 		if (instance->now.state == INSTANCE_PENDING && instance_has_failed(instance) &&
-		    (instance->critical_for & failed) != 0)
+		    (instance->critical_for & failed) != 0 &&
+		    (has_failed_for_good(instance) ||
+		     (instance->roles & table->active & ~failed) == 0))
 			instance_set_add(&survey->frozen, i);
 		else if (instance->now.is_restarting && instance_users(table, instance) != 0)
 			instance_set_add(&survey->restarting, i);
@@ -389,9 +398,7 @@ static bool fail_roles(struct reconciler *step, const struct survey *survey, uin
 {
 	const struct instances *table = step->table;
 	const struct instance *instance = &table->all[index];
-	const bool is_fatal =
-	    instance_has_failed(instance) &&
-	    (instance->now.failure == FAILURE_FINAL || !instance_was_up(instance));
+	const bool is_fatal = has_failed_for_good(instance);
 	const bool is_stuck = instance->stop_trouble == STOP_IS_HOPELESS;
 	bool is_any = false;
 	for (uint8_t r = 0; (is_fatal || is_stuck) && r < table->role_count; r++) {
