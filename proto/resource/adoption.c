@@ -27,8 +27,7 @@ static bool find_successor(const struct instances *table, struct adopted_record 
 		const bool is_own = record->is.is_everywhere
 		                        ? instance->is.is_everywhere && instance->roles != 0
 		                        : roles_have(instance->roles, record->role);
-		const bool is_sharer = record->is_shared && !record->is.is_everywhere &&
-		                       (instance->roles & table->active) != 0;
+		const bool is_sharer = record->is_shared && (instance->roles & table->active) != 0;
 		if (instance->is.name != record->is.name || (!is_own && !is_sharer))
 			continue;
 		/* The guard and the packet gate know only what runs under a lease. */
@@ -163,6 +162,7 @@ static struct instance instance_from(const struct instances *table,
 	    .is = record->is,
 	    .role = record->fate == FATE_KEPT ? instances_node(table) : record->role,
 	    .fate = record->fate,
+	    .was_shared = record->is_shared,
 	    .now = {.state = record->fate == FATE_KEPT ? INSTANCE_DOWN : INSTANCE_PENDING,
 	            .since = now,
 	            .deadline = INSTANT_NEVER,

@@ -132,6 +132,7 @@ struct instance {
 	struct instance_set restarts_with; /* those of `needs` whose restart stops it */
 	struct instance_set conflicts;     /* other versions, which must not run at the same time */
 	enum fate fate;
+	bool was_shared; /* Several roles listed the orphan. */
 
 	struct instance_history now;
 	bool is_unfit; /* The host lacks something that the resource needs. */

@@ -26,6 +26,7 @@ struct survey {
 	struct instance_set needed_in_place;
 	struct instance_set beneath; /* those of the last set whose restart stops that instance */
 	uint64_t stray_roles;        /* These roles wait for the stop of a stray. */
+	bool drops_shared; /* A role waits for an orphan that other roles may have listed, too. */
 	/* For each role and for the node, what runs under its lease. */
 	struct {
 		bool has_instances, has_orphans, awaits_orphans;
@@ -182,6 +183,9 @@ static void survey_instance(const struct instances *table, struct survey *survey
 	survey->of[instance->role].has_instances = true;
 	survey->of[instance->role].has_orphans |= instance->fate != FATE_KEPT;
 	survey->of[instance->role].awaits_orphans |= instance->fate != FATE_KEPT && !is_tolerated;
+	survey->drops_shared |= instance->fate == FATE_DROPPED && instance->was_shared &&
+	                        !is_tolerated &&
+	                        table->roles[instance->role].phase == LOCAL_STARTING;
 	if (instance_set_has(&table->wanted, i) &&
 	    (is_started(instance) || instance_set_has(&survey->frozen, i)))
 		return;
@@ -291,7 +295,8 @@ static bool may_proceed(const struct instances *table, const struct survey *surv
 {
 	const struct local_role *role = &table->roles[r];
 	return (role->phase == LOCAL_UP ||
-	        (role->phase == LOCAL_STARTING && !is_held(table, survey, r))) &&
+	        (role->phase == LOCAL_STARTING && !is_held(table, survey, r) &&
+	         !(role->is_adopted && survey->drops_shared))) &&
 	       !awaits_leader(table, role);
 }
 
