@@ -289,12 +289,13 @@ static enum exit_code check_here(const struct options *options, enum check_forma
 		return code >= 0 ? (enum exit_code)code : EXIT_REFUSED;
 	enum exit_code result = host_open(&host, options);
 	if (result == EXIT_DONE) {
-		print_document(check_host(&check, &host->config, host->findings.warnings), format);
+		print_document(check_host(&check, &host->config, host->findings.warnings),
+		               check.format);
 		check_update_daemon(&check);
 		result = check.missing > 0 ? EXIT_REFUSED : EXIT_DONE;
 	} else {
 		(void)fputs("failoverd: check: this configuration or key cannot be used\n", stderr);
-		if (host != NULL && format != CHECK_TEXT)
+		if (host != NULL && format != CHECK_TEXT && !check.is_periodic)
 			print_document(report_unusable(&check, host), format);
 	}
 	host_close(host);

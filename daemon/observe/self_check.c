@@ -13,6 +13,7 @@
 #include "config/digest.h"
 #include "config/value.h"
 #include "daemon/base/buffer.h"
+#include "daemon/base/json.h"
 #include "daemon/base/timer.h"
 #include "daemon/observe/file_watch.h"
 #include "daemon/platform/files.h"
@@ -94,31 +95,31 @@ static void add_finding(struct self_check *check, bool is_lack, bool is_shown, c
 
 /* The check reads the file on disk. What an edit there would lack says nothing about the resource
  * that this daemon would start, so the definitions have to be equal. */
-static void note_lack(struct self_check *check, const char *text)
+static void note_lack(struct self_check *check, const char *text, uint64_t prevented)
 {
 	const struct config *config = check->settings.config;
 	const uint8_t i = find_resource(config, text);
 
 	if (i < config->resource_count && check->lacks[i][0] == '\0' &&
-	    digest_program(&config->resources[i]) == check->prevented)
+	    digest_program(&config->resources[i]) == prevented)
 		(void)snprintf(check->lacks[i], sizeof check->lacks[i], "%.*s",
 		               HOST_ROLE_WHY_BYTES - 1, text);
 }
 
-/* "VERDICT  WHAT: TEXT" */
+/* Lines that are not JSON come from the standard error of `check`, and are ignored. */
 static void take_line(struct self_check *check)
 {
-	const bool is_lack = strncmp(check->line, "MISSING ", 8) == 0;
-	const char *text = check->line + strcspn(check->line, " ");
+	cJSON *row = cJSON_Parse(check->line);
+	const bool is_lack = json_equals(row, "verdict", "missing");
+	const char *text = json_string(row, "finding", "");
 
-	text += strspn(text, " ");
+	check->row_count += json_get(row, "verdict") != NULL;
 	if (is_lack)
-		note_lack(check, text);
-	if (is_lack || begins_with(check->line, "warning "))
+		note_lack(check, text, strtoull(json_string(row, "prevents", "0"), NULL, 10));
+	if (is_lack || json_equals(row, "verdict", "warning"))
 		add_finding(check, is_lack, is_for_status(check->settings.config, is_lack, text),
 		            text);
-	check->prevented =
-	    begins_with(check->line, SELF_CHECK_PREVENTS) ? strtoull(text, NULL, 16) : 0;
+	cJSON_Delete(row);
 }
 
 /* output_lines.h leaves lines out when there are many, which would lose findings. */
@@ -218,25 +219,28 @@ static void run(struct self_check *check, bool is_asked);
 static void on_ended(void *context, const struct program_end *end)
 {
 	struct self_check *check = context;
+	const bool is_unusable = end->child.exited && end->child.status == STATUS_UNUSABLE;
+	/* A process that cannot execute failoverd-tools exits without a row. */
+	const bool is_complete = end->child.exited && check->row_count > 0;
 
 	program_close(check->program);
 	check->program = NULL;
 	check->tried_at = platform_now();
-	if (end->child.exited && end->child.status == STATUS_UNUSABLE)
+	if (is_unusable)
 		add_finding(check, true, true,
 		            "the configuration file or the key cannot be used, so the daemon would "
 		            "not start again: see `failoverd check` there");
 	/* Earlier findings may have been repaired since. */
-	if (end->child.exited)
+	if (is_complete || is_unusable)
 		check->ended_at = check->tried_at;
 	else
 		add_finding(check, false, true,
 		            "the check of this host did not finish: see `failoverd check` there");
 	check->reported = check->next;
-	judge_roles(check, end->child.exited && end->child.status != STATUS_UNUSABLE);
+	judge_roles(check, is_complete);
 	if (check->is_outdated)
 		run(check, false);
-	else if (end->child.exited && end->child.status == STATUS_UNUSABLE)
+	else if (is_unusable)
 		/* The file watch notices the repair of the configuration or of the key. */
 		timer_set(check->timer, span_ms(WARNING_EVERY_MS));
 	else
@@ -245,7 +249,7 @@ static void on_ended(void *context, const struct program_end *end)
 
 bool self_check_command(struct command *command, char *const *argv)
 {
-	size_t length = sizeof "check";
+	size_t length = sizeof "check --json";
 
 	for (char *const *word = argv; *word != NULL; word++)
 		length += strlen(*word) + 1;
@@ -259,6 +263,7 @@ bool self_check_command(struct command *command, char *const *argv)
 		command_add(command, word[0]);
 		command_add(command, word[1]);
 	}
+	command_add(command, "--json");
 	return true;
 }
 
@@ -283,6 +288,7 @@ static enum code start(struct self_check *check, struct error *error)
 	    .context = check, .output = on_output, .ended = on_ended};
 
 	check->next.count = 0;
+	check->row_count = 0;
 	check->active_roles = find_active_roles(check);
 	memset(check->lacks, 0, check->settings.config->resource_count * sizeof *check->lacks);
 	check->length = 0;

@@ -17,12 +17,10 @@
 #include "proto/base/error.h"
 
 /* In the environment of `check`: it writes nothing to the store of a witness, which may keep every
- * write for ever, or charge for it. */
+ * write for ever, or charge for it. With --json, `check` then prints one object on a line for each
+ * row: "verdict", a "finding" of less than SELF_CHECK_TEXT_BYTES and, if a resource cannot start,
+ * "prevents" with its digest_program. After an upgrade, `check` is newer than the daemon. */
 #define SELF_CHECK_READS_ONLY "FAILOVERD_CHECK_READS_ONLY"
-
-/* That `check` prints this word and a digest_program, in hexadecimal, on the line before each row
- * which says that the resource could not start. */
-#define SELF_CHECK_PREVENTS "prevents "
 
 enum {
 	/* Further findings are dropped. */
@@ -67,13 +65,13 @@ struct self_check {
 	struct instant calm_at;      /* no run begins by itself before */
 	struct self_check_list next; /* by the one under way */
 	struct file_watch *files;    /* owned */
-	uint64_t prevented;          /* the digest on the previous line; 0: it had none */
+	unsigned row_count;          /* of the run under way */
 	uint64_t active_roles; /* those that were active here when the run began, a bit each */
 	/* The resources that once lacked nothing while their role was elsewhere. */
 	bool is_self_contained[CONFIG_RESOURCES_MAX];
 	char lacks[CONFIG_RESOURCES_MAX][HOST_ROLE_WHY_BYTES]; /* found by the run under way */
-	char line[SELF_CHECK_TEXT_BYTES];
-	size_t length; /* of the line so far, also beyond what fits */
+	char line[3 * SELF_CHECK_TEXT_BYTES]; /* escapes can double the length of a finding */
+	size_t length;                        /* of the line so far, also beyond what fits */
 };
 
 enum code self_check_open(struct self_check *check, const struct self_check_settings *settings,

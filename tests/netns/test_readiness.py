@@ -495,6 +495,17 @@ def test_a_file_with_which_the_daemon_would_not_start_degrades_the_cluster(make,
     wait_shown(cluster, 0)
 
 
+def test_a_check_that_cannot_start_does_not_count_as_passed(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    directory = cluster.members["beta"].directory
+    (directory / "failoverd-tools").unlink()
+    cluster.wait_for(
+        lambda: "the check of this host did not finish" in str(cluster.status("beta").json),
+        "the status names the check",
+        30,
+    )
+
+
 def test_a_failed_state_script_degrades_the_cluster_until_it_succeeds(make, tmp_path):
     (tmp_path / "beta").touch()
     cluster = make(

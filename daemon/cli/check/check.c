@@ -48,6 +48,8 @@ static const struct {
 bool check_begin(struct check *check, int *code)
 {
 	check->is_periodic = getenv(SELF_CHECK_READS_ONLY) != NULL;
+	if (check->is_periodic && check->format == CHECK_JSON)
+		check->format = CHECK_JSON_LINES;
 	check_find_daemon(check);
 	return check_in_unit(check, code);
 }

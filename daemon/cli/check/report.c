@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Adds rows to the result. Text is printed row by row, because checks can be slow. The daemon
- * parses that text when it checks itself.
+ * Adds rows to the result. Text is printed row by row, because checks can be slow.
  */
 #include "daemon/cli/check/report.h"
 
-#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,6 +11,7 @@
 #include "config/digest.h"
 #include "config/redact.h"
 #include "config/text.h"
+#include "daemon/base/json.h"
 #include "daemon/observe/self_check.h"
 
 struct check_name check_name(const char *first, const char *second)
@@ -23,9 +22,30 @@ struct check_name check_name(const char *first, const char *second)
 	return name;
 }
 
+/* Prints the line that self_check.h describes. */
+static void print_for_daemon(const char *verdict, const struct config_resource *prevented,
+                             const char *subject, const char *text)
+{
+	char finding[SELF_CHECK_TEXT_BYTES] = "";
+	cJSON *row = cJSON_CreateObject();
+
+	text_append(finding, sizeof finding, "%s: %s", subject, text);
+	(void)cJSON_AddStringToObject(row, "verdict", verdict);
+	(void)cJSON_AddStringToObject(row, "finding", finding);
+	if (prevented != NULL)
+		json_exact(row, "prevents", digest_program(prevented));
+	char *line = cJSON_PrintUnformatted(row);
+
+	(void)puts(line != NULL ? line : "");
+	(void)fflush(stdout); /* standard error goes into the same pipe */
+	cJSON_free(line);
+	cJSON_Delete(row);
+}
+
+/* `prevented` is the resource that cannot start because of this row, or NULL. */
 __attribute__((format(__printf__, 5, 0))) static void
-add_row(struct check *check, const char *verdict, const char *label, const char *subject,
-        const char *format, va_list arguments)
+add_row(struct check *check, const char *verdict, const struct config_resource *prevented,
+        const char *subject, const char *format, va_list arguments)
 {
 	char name[ROW_BYTES], text[CHECK_TEXT_BYTES];
 	cJSON *row = cJSON_CreateObject();
@@ -45,7 +65,10 @@ add_row(struct check *check, const char *verdict, const char *label, const char 
 	if (!cJSON_AddItemToArray(check->rows, row))
 		cJSON_Delete(row);
 	if (check->format == CHECK_TEXT)
-		(void)printf("%-8s %s: %s\n", label, name, text);
+		(void)printf("%-8s %s: %s\n", strcmp(verdict, "missing") == 0 ? "MISSING" : verdict,
+		             name, text);
+	else if (check->format == CHECK_JSON_LINES)
+		print_for_daemon(verdict, prevented, name, text);
 }
 
 void check_ok(struct check *check, const char *subject, const char *format, ...)
@@ -53,7 +76,7 @@ void check_ok(struct check *check, const char *subject, const char *format, ...)
 	va_list arguments;
 
 	va_start(arguments, format);
-	add_row(check, "ok", "ok", subject, format, arguments);
+	add_row(check, "ok", NULL, subject, format, arguments);
 	va_end(arguments);
 }
 
@@ -63,7 +86,7 @@ void check_warning(struct check *check, const char *subject, const char *format,
 
 	check->warnings++;
 	va_start(arguments, format);
-	add_row(check, "warning", "warning", subject, format, arguments);
+	add_row(check, "warning", NULL, subject, format, arguments);
 	va_end(arguments);
 }
 
@@ -71,11 +94,9 @@ void check_missing(struct check *check, const char *subject, const char *format,
 {
 	va_list arguments;
 
-	if (check->is_periodic && check->resource != NULL && check->format == CHECK_TEXT)
-		(void)printf(SELF_CHECK_PREVENTS "%" PRIx64 "\n", digest_program(check->resource));
 	check->missing++;
 	va_start(arguments, format);
-	add_row(check, "missing", "MISSING", subject, format, arguments);
+	add_row(check, "missing", check->resource, subject, format, arguments);
 	va_end(arguments);
 }
 
@@ -85,7 +106,7 @@ void check_unsafe(struct check *check, const char *subject, const char *format, 
 
 	check->missing++;
 	va_start(arguments, format);
-	add_row(check, "missing", "MISSING", subject, format, arguments);
+	add_row(check, "missing", NULL, subject, format, arguments);
 	va_end(arguments);
 }
 
@@ -94,7 +115,7 @@ void check_unknown(struct check *check, const char *subject, const char *format,
 	va_list arguments;
 
 	va_start(arguments, format);
-	add_row(check, "unknown", "unknown", subject, format, arguments);
+	add_row(check, "unknown", NULL, subject, format, arguments);
 	va_end(arguments);
 }
 

@@ -14,7 +14,7 @@
 
 enum { ROW_BYTES = 2 * NAME_BYTES + 64, CHECK_TEXT_BYTES = 2048 };
 
-enum check_format { CHECK_TEXT, CHECK_JSON, CHECK_HTML };
+enum check_format { CHECK_TEXT, CHECK_JSON, CHECK_JSON_LINES, CHECK_HTML };
 
 struct check {
 	/* Set by the caller. */
