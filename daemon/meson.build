@@ -46,6 +46,7 @@ running_sources = files(
   'io/log.c',
   'io/net.c',
   'io/run_file.c',
+  'io/wait.c',
   'io/writer.c',
   'main/cleanup.c',
   'main/commands.c',

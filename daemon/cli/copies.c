@@ -6,10 +6,10 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <uv.h>
 
 #include "config/text.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/io/wait.h"
 #include "daemon/platform/platform.h"
 
 enum {
@@ -159,7 +159,7 @@ void copy_request_make(struct copy_request *request, const struct options *optio
 	                .role = role,
 	                .node = node,
 	                .limit = options->has_timeout ? options->timeout : span_ms(patience)},
-	    .stuck_at = instant_plus(platform_now(), options->timeout)};
+	    .stuck_at = wait_deadline(options->timeout)};
 }
 
 static enum code look_at_target(struct copy_request *request, struct error *error)
@@ -178,7 +178,7 @@ static enum code look_at_target(struct copy_request *request, struct error *erro
 	    !json_equals(copy, "reason", "unreachable") &&
 	    (!json_equals(copy, "reason", "disconnected") ||
 	     json_equals(copy, "state", "rebuilding")))
-		request->stuck_at = instant_plus(platform_now(), options->timeout);
+		request->stuck_at = wait_deadline(options->timeout);
 	else if (code == CODE_OK && instant_reached(platform_now(), request->stuck_at))
 		code = error_set(error, CODE_DENIED, "gave up waiting for %s, whose copy is %s",
 		                 node != NULL ? node : "another node",
@@ -202,23 +202,20 @@ enum code copy_request_receive(struct copy_request *request, struct client *clie
 /* The answer has no text, and may overtake the report that has one. */
 static void print_driver_failure(const struct options *options, const char *role, const char *node)
 {
-	const struct instant end = instant_plus(platform_now(), span_ms(REPEAT_MS));
+	const struct instant end = wait_deadline(span_ms(REPEAT_MS));
+	const char *detail = NULL;
+	cJSON *status = NULL;
+	bool is_over = false;
 
-	for (bool is_over = false; !is_over;) {
-		cJSON *status = NULL;
-
-		uv_sleep(2 * LOOK_EVERY_MS);
-		is_over = client_status(options, &status) != EXIT_DONE ||
-		          instant_reached(platform_now(), end);
-		const char *detail = json_string(
-		    copy_on(json_named(json_get(status, "roles"), role), node), "detail", NULL);
-
-		is_over |= detail != NULL && strstr(detail, " failed: ") != NULL;
-		if (is_over)
-			(void)command_fail(options, "%s",
-			                   detail != NULL ? detail : "see the log there");
+	while (!is_over && wait_again(end, 2 * LOOK_EVERY_MS)) {
 		cJSON_Delete(status);
+		is_over = client_status(options, &status) != EXIT_DONE;
+		detail = json_string(copy_on(json_named(json_get(status, "roles"), role), node),
+		                     "detail", NULL);
+		is_over |= detail != NULL && strstr(detail, " failed: ") != NULL;
 	}
+	(void)command_fail(options, "%s", detail != NULL ? detail : "see the log there");
+	cJSON_Delete(status);
 }
 
 enum exit_code copies_fetch(const struct options *options, const char *action, const char *role,
@@ -284,10 +281,10 @@ static bool is_copying(const cJSON *copy)
 
 enum exit_code copies_await(const struct options *options, const char *name, const char *node)
 {
-	struct instant end = instant_plus(platform_now(), options->timeout);
+	struct instant end = wait_deadline(options->timeout);
 	struct copy_shown shown[COPIES_MAX] = {0};
 
-	for (;; uv_sleep(LOOK_EVERY_MS)) {
+	do {
 		cJSON *status = NULL;
 		const enum exit_code result = client_status(options, &status);
 		const cJSON *role = json_named(json_get(status, "roles"), name);
@@ -299,17 +296,15 @@ enum exit_code copies_await(const struct options *options, const char *name, con
 
 			print_progress("", copy, &shown[i]);
 			if (!options->has_timeout && is_copying(copy))
-				end = instant_plus(platform_now(), options->timeout);
+				end = wait_deadline(options->timeout);
 		}
 		cJSON_Delete(status);
 		if (is_over)
 			return result;
-		if (instant_reached(platform_now(), end))
-			return command_fail(options,
-			                    "timed out: the copies of %s are not in sync; see "
-			                    "`failoverd status %s`",
-			                    name, name);
-	}
+	} while (wait_again(end, LOOK_EVERY_MS));
+	return command_fail(
+	    options, "timed out: the copies of %s are not in sync; see `failoverd status %s`", name,
+	    name);
 }
 
 bool copies_await_node(const struct options *options, const char *node)

@@ -4,12 +4,12 @@
  * voters, and waits until they count.
  */
 #include <stdio.h>
-#include <uv.h>
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/prompt.h"
 #include "daemon/cli/commands.h"
+#include "daemon/io/wait.h"
 
 static const struct cli_option voters_option = {
     .name = "--voters", .value = "MEMBER,...", .help = "the members that are to vote"};
@@ -51,15 +51,16 @@ static void print_plan(const cJSON *plan, bool are_off)
 /* The daemon reports no event for that. */
 static enum exit_code wait_until_open(const struct options *options, double forced_before)
 {
-	const uint64_t end = uv_hrtime() + (uint64_t)options->timeout.ns;
+	const struct instant end = wait_deadline(options->timeout);
 
-	for (;; uv_sleep(ASK_AGAIN_MS)) {
+	for (;;) {
 		cJSON *status = NULL;
 		const enum exit_code result = client_status(options, &status);
 		const cJSON *generation = json_get(status, "generation");
 		const bool is_open = json_double(generation, "forced") > forced_before &&
 		                     json_is(generation, "open");
-		const bool is_late = result == EXIT_DONE && !is_open && uv_hrtime() >= end;
+		const bool is_late =
+		    result == EXIT_DONE && !is_open && !wait_again(end, ASK_AGAIN_MS);
 
 		if (is_open)
 			(void)printf("The new voters count. The others get their votes back when "

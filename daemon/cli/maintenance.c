@@ -6,13 +6,13 @@
  */
 #include <stdio.h>
 #include <string.h>
-#include <uv.h>
 
 #include "config/text.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/commands.h"
+#include "daemon/io/wait.h"
 #include "proto/wire/heartbeat.h"
 
 static const struct cli_option cluster_option = {.name = "--cluster", .help = "the whole cluster"};
@@ -60,31 +60,22 @@ static unsigned list_members(const cJSON *status, bool (*belongs)(const cJSON *,
 
 static enum exit_code wait_for_others(const struct options *options, bool disarmed)
 {
-	const uint64_t end = uv_hrtime() + (uint64_t)PATIENCE_MS * 1000000;
+	const struct instant end = wait_deadline(span_ms(PATIENCE_MS));
+	cJSON *status = NULL;
+	enum exit_code result;
 	char names[512];
 
-	for (;;) {
-		cJSON *status = NULL;
-		const enum exit_code result = client_status(options, &status);
-		const unsigned late = list_members(status, is_late, disarmed, names, sizeof names);
-
-		if (result == EXIT_DONE && late > 0 && uv_hrtime() < end) {
-			cJSON_Delete(status);
-			uv_sleep(ASK_AGAIN_MS);
-			continue;
-		}
-		if (late > 0)
-			(void)fprintf(stderr,
-			              "failoverd: maintenance: not confirmed by %s: is an older "
-			              "version running "
-			              "there?\n",
-			              names);
-		else if (result == EXIT_DONE &&
-		         list_members(status, learns_later, disarmed, names, sizeof names) > 0)
-			(void)printf("not reachable now, will learn of it later: %s\n", names);
+	while ((result = client_status(options, &status)) == EXIT_DONE &&
+	       list_members(status, is_late, disarmed, names, sizeof names) > 0 &&
+	       wait_again(end, ASK_AGAIN_MS))
 		cJSON_Delete(status);
-		return late > 0 ? EXIT_REFUSED : result;
-	}
+	if (list_members(status, is_late, disarmed, names, sizeof names) > 0)
+		result = command_fail(
+		    options, "not confirmed by %s: is an older version running there?", names);
+	else if (list_members(status, learns_later, disarmed, names, sizeof names) > 0)
+		(void)printf("not reachable now, will learn of it later: %s\n", names);
+	cJSON_Delete(status);
+	return result;
 }
 
 static enum exit_code ask(const struct options *options, const struct control_request *request,

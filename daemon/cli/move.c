@@ -17,6 +17,7 @@
 #include "daemon/cli/commands.h"
 #include "daemon/cli/copies.h"
 #include "daemon/cli/procedure.h"
+#include "daemon/io/wait.h"
 #include "proto/base/limits.h"
 
 static const struct cli_option home_option = {.name = "--home",
@@ -289,7 +290,7 @@ static enum exit_code watch_move(struct client *client, struct move *move)
 		verdict = hear(move, answer);
 		cJSON_Delete(answer);
 		if (verdict == MOVE_LATER) {
-			uv_sleep(ASK_AGAIN_MS);
+			(void)wait_again(INSTANT_NEVER, ASK_AGAIN_MS);
 			verdict = MOVE_GOES_ON;
 		} else if (asked || verdict != MOVE_GOES_ON) {
 			continue;

@@ -5,13 +5,12 @@
 #include "daemon/cli/procedure.h"
 
 #include <string.h>
-#include <uv.h>
 
 #include "config/text.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/turns.h"
-#include "daemon/platform/platform.h"
+#include "daemon/io/wait.h"
 
 enum {
 	ASK_AGAIN_MS = 200,
@@ -69,14 +68,14 @@ static bool is_any_starting(const cJSON *status)
 enum exit_code procedure_plan_patiently(struct procedure *procedure, const struct options *options,
                                         const char *caller)
 {
-	const struct instant end = instant_plus(platform_now(), options->timeout);
+	const struct instant end = wait_deadline(options->timeout);
 	const enum procedure_verdict bad =
 	    procedure->loses_last ? PROCEDURE_STOPS : PROCEDURE_UNCERTAIN;
 	/* A node reports a new voter a little later than the voter itself does. */
 	const struct span lag = span_ms(procedure->loses_last ? REPORT_MS : 0);
-	struct instant settled_at = instant_plus(platform_now(), lag);
+	struct instant settled_at = wait_deadline(lag);
 
-	for (;; uv_sleep(ASK_AGAIN_MS)) {
+	for (;;) {
 		cJSON *status = NULL;
 		enum exit_code result = client_status(options, &status);
 		const bool may_pass = procedure->is_unsettled || is_any_starting(status);
@@ -85,9 +84,9 @@ enum exit_code procedure_plan_patiently(struct procedure *procedure, const struc
 		if (result == EXIT_DONE)
 			result = procedure_plan(procedure, options, caller);
 		if (may_pass)
-			settled_at = instant_plus(platform_now(), lag);
+			settled_at = wait_deadline(lag);
 		if (result != EXIT_DONE || procedure_judge(procedure) < bad ||
-		    instant_reached(platform_now(), may_pass ? end : settled_at))
+		    !wait_again(may_pass ? end : settled_at, ASK_AGAIN_MS))
 			return result;
 	}
 }
@@ -263,10 +262,9 @@ static bool are_all_heard(const cJSON *status, const cJSON *role)
 
 void procedure_recover(const struct options *options, const char *role)
 {
-	const struct instant end = instant_plus(platform_now(), options->timeout);
+	const struct instant end = wait_deadline(options->timeout);
 
-	for (; procedure_is_disarmed(options) && !instant_reached(platform_now(), end);
-	     uv_sleep(ASK_AGAIN_MS)) {
+	while (procedure_is_disarmed(options)) {
 		cJSON *status = NULL, *answer = NULL;
 		const bool is_known = client_status(options, &status) == EXIT_DONE;
 		const cJSON *seen = json_named(json_get(status, "roles"), role);
@@ -280,7 +278,7 @@ void procedure_recover(const struct options *options, const char *role)
 			(void)client_fetch(options, &start, &answer);
 		cJSON_Delete(answer);
 		cJSON_Delete(status);
-		if (is_over)
+		if (is_over || !wait_again(end, ASK_AGAIN_MS))
 			return;
 	}
 }
@@ -288,10 +286,10 @@ void procedure_recover(const struct options *options, const char *role)
 enum exit_code procedure_await(const struct options *options, const char *role, const char *from,
                                const char *to)
 {
-	const struct instant end = instant_plus(platform_now(), options->timeout);
+	const struct instant end = wait_deadline(options->timeout);
 	struct instant busy_until = INSTANT_PAST;
 
-	for (;; uv_sleep(LOOK_EVERY_MS)) {
+	for (;;) {
 		cJSON *status = NULL;
 		const enum exit_code result = client_status(options, &status);
 		const cJSON *seen = json_named(json_get(status, "roles"), role);
@@ -300,11 +298,11 @@ enum exit_code procedure_await(const struct options *options, const char *role, 
 		const bool has_failed = has_failed_on(seen, to);
 
 		if (!options->has_timeout && is_any_under_way(status))
-			busy_until = instant_plus(platform_now(), span_ms(GAP_MS));
+			busy_until = wait_deadline(span_ms(GAP_MS));
 		cJSON_Delete(status);
 		if (result != EXIT_DONE || is_up)
 			return result;
-		if (!has_failed && !instant_reached(platform_now(), instant_later(end, busy_until)))
+		if (!has_failed && wait_again(instant_later(end, busy_until), LOOK_EVERY_MS))
 			continue;
 		(void)fprintf(stderr, "failoverd: move: %s %s %s; see `failoverd status %s`\n",
 		              role, has_failed ? "has failed on" : "is not up on",

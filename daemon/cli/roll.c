@@ -9,7 +9,6 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
-#include <uv.h>
 
 #include "daemon/base/wall_clock.h"
 #include "daemon/cli/base/client.h"
@@ -21,6 +20,7 @@
 #include "daemon/cli/copies.h"
 #include "daemon/cli/procedure.h"
 #include "daemon/io/file.h"
+#include "daemon/io/wait.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 #include "daemon/state/roll_lock.h"
@@ -267,7 +267,6 @@ enum {
 	RIVAL_POLL_MS = 1100,
 	/* A roll that begins gives up before a roll that already works on members. */
 	BEGINNER_PATIENCE_MS = ROLL_PATIENCE_MS / 2,
-	NS_PER_MS = 1000000,
 };
 
 enum finding { ALONE, UNKNOWN, RIVAL, RIVAL_BEFORE_US };
@@ -337,11 +336,11 @@ static bool roll_is_alone(const struct options *options, const char *absent, boo
 {
 	const struct gather_question question = {"roll", "facts", NULL, span_ms(ANSWER_MS)};
 	const int patience_ms = has_begun ? ROLL_PATIENCE_MS : BEGINNER_PATIENCE_MS;
-	const uint64_t end = uv_hrtime() + (uint64_t)patience_ms * NS_PER_MS;
+	const struct instant end = wait_deadline(span_ms(patience_ms));
 	struct search search = {.absent = absent, .without = options->without};
 	enum finding finding;
 
-	for (;;) {
+	do {
 		cJSON *found = NULL;
 		struct error error;
 
@@ -350,10 +349,7 @@ static bool roll_is_alone(const struct options *options, const char *absent, boo
 		cJSON_Delete(found);
 		if (finding == ALONE)
 			return true;
-		if (uv_hrtime() >= end || (finding == RIVAL_BEFORE_US && !has_begun))
-			break;
-		uv_sleep(RIVAL_POLL_MS);
-	}
+	} while ((finding != RIVAL_BEFORE_US || has_begun) && wait_again(end, RIVAL_POLL_MS));
 	(void)fprintf(
 	    stderr,
 	    finding == UNKNOWN
@@ -483,10 +479,10 @@ static bool run(const struct options *options, const char *member)
  * meanwhile. */
 static bool wait_until_well(const struct options *options, const char *member)
 {
-	const uint64_t end = uv_hrtime() + (uint64_t)options->timeout.ns;
-	uint64_t since = 0;
+	const struct instant end = wait_deadline(options->timeout);
+	struct instant settled_at = INSTANT_NEVER;
 
-	while (uv_hrtime() < end) {
+	do {
 		const struct control_request request = {.action = "status"};
 		cJSON *status = NULL;
 		struct error error;
@@ -495,11 +491,11 @@ static bool wait_until_well(const struct options *options, const char *member)
 		                  is_well(status, "", false);
 
 		cJSON_Delete(status);
-		since = !well ? 0 : since == 0 ? uv_hrtime() : since;
-		if (since != 0 && uv_hrtime() - since >= SETTLED_MS * UINT64_C(1000000))
+		settled_at = well ? instant_earlier(settled_at, wait_deadline(span_ms(SETTLED_MS)))
+		                  : INSTANT_NEVER;
+		if (instant_reached(platform_now(), settled_at))
 			return true;
-		uv_sleep(ASK_AGAIN_MS);
-	}
+	} while (wait_again(end, ASK_AGAIN_MS));
 	(void)fprintf(stderr,
 	              "failoverd: roll: not all members are healthy again after %s; see "
 	              "`failoverd status`\n",
@@ -536,17 +532,14 @@ static void find_lack(const struct options *options, const char *member, char ou
  * every other node. */
 static bool wait_until_ready(const struct options *options, const char *member)
 {
-	const uint64_t end = uv_hrtime() + (uint64_t)options->timeout.ns;
+	const struct instant end = wait_deadline(options->timeout);
 	char lack[LACK_BYTES];
 
-	for (;;) {
+	do {
 		find_lack(options, member, lack);
 		if (lack[0] == '\0')
 			return true;
-		if (uv_hrtime() >= end)
-			break;
-		uv_sleep(ASK_AGAIN_MS);
-	}
+	} while (wait_again(end, ASK_AGAIN_MS));
 	(void)fprintf(stderr, "failoverd: roll: %s is not ready: %s\n", member, lack);
 	return false;
 }

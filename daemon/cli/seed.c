@@ -5,7 +5,6 @@
  */
 #include <stdio.h>
 #include <string.h>
-#include <uv.h>
 
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/prompt.h"
@@ -13,8 +12,9 @@
 #include "daemon/cli/commands.h"
 #include "daemon/cli/copies.h"
 #include "daemon/cli/procedure.h"
+#include "daemon/io/wait.h"
 
-enum { LOOK_EVERY_MS = 100, LOOKS = 30 };
+enum { LOOK_EVERY_MS = 100, PATIENCE_MS = 3000 };
 
 static const struct cli_option loss_option = {
     .name = "--accept-data-loss",
@@ -121,15 +121,14 @@ static bool lacks_a_report(const cJSON *role)
  * to report their copies. The caller frees *status. */
 static enum exit_code await_reports(const struct options *options, const char *role, cJSON **status)
 {
-	for (int look = 1;; look++) {
-		const enum exit_code result = client_status(options, status);
+	const struct instant end = wait_deadline(span_ms(PATIENCE_MS));
+	enum exit_code result;
 
-		if (look == LOOKS || !lacks_a_report(json_named(json_get(*status, "roles"), role)))
-			return result;
+	while ((result = client_status(options, status)) == EXIT_DONE &&
+	       lacks_a_report(json_named(json_get(*status, "roles"), role)) &&
+	       wait_again(end, LOOK_EVERY_MS))
 		cJSON_Delete(*status);
-		*status = NULL;
-		uv_sleep(LOOK_EVERY_MS);
-	}
+	return result;
 }
 
 /* It looks like the wrong name if only other nodes have data. */

@@ -15,6 +15,7 @@
 #include "daemon/cli/commands.h"
 #include "daemon/cli/status_screen.h"
 #include "daemon/cli/status_view.h"
+#include "daemon/io/wait.h"
 #include "daemon/observe/status/status.h"
 
 static const struct cli_option watch_option = {.name = "--watch",
@@ -207,7 +208,7 @@ static enum exit_code watch(const struct options *options)
 		if (strcmp(watching.failure, error.text) != 0)
 			(void)client_failed("status", &error);
 		memcpy(watching.failure, error.text, sizeof watching.failure);
-		uv_sleep(RETRY_MS);
+		(void)wait_again(INSTANT_NEVER, RETRY_MS);
 	}
 	return EXIT_REFUSED;
 }

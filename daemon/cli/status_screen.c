@@ -15,6 +15,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/status_view.h"
+#include "daemon/io/wait.h"
 #include "daemon/platform/loop.h"
 
 #define ENTER "\033[?1049h\033[?25l\033[?7l" /* another screen, no cursor, lines are cut */
@@ -72,7 +73,7 @@ static void wait_for_daemon(void *context)
 		screen->error = error;
 		uv_mutex_unlock(&screen->lock);
 		(void)uv_async_send(&screen->news);
-		uv_sleep(WATCH_RETRY_MS);
+		(void)wait_again(INSTANT_NEVER, WATCH_RETRY_MS);
 	}
 }
 

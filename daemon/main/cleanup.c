@@ -15,6 +15,7 @@
 #include "daemon/enforce/ledger.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
+#include "daemon/io/wait.h"
 #include "daemon/main/commands.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/fallback.h"
@@ -45,12 +46,6 @@ static void print_line(void *context, const char *line)
 	struct cleanup *cleanup = context;
 	cleanup->done++;
 	(void)printf("%s\n", line);
-}
-
-static bool in_time(struct instant since)
-{
-	uv_sleep(PAUSE_MS);
-	return instant_since(platform_now(), since).ns < span_ms(LIMIT_MS).ns;
 }
 
 static void read_config(struct cleanup *cleanup)
@@ -128,7 +123,7 @@ static enum code end_expired(struct cleanup *cleanup, struct error *error)
 	while (code == CODE_OK && find_overdue(cleanup, now, &overdue)) {
 		cleanup->done++;
 		(void)guard_enforce_some(cleanup->memory, network, platform_now(), false, &filter);
-		if (!in_time(now))
+		if (!wait_again(instant_plus(now, span_ms(LIMIT_MS)), PAUSE_MS))
 			code = error_set(error, CODE_TIMEOUT,
 			                 "resource %s: still up although its lease has expired",
 			                 overdue.resource);
@@ -147,7 +142,7 @@ static enum code end_expired(struct cleanup *cleanup, struct error *error)
 static enum code end_worker(struct cleanup *cleanup, struct error *error)
 {
 	struct shared_memory *memory = cleanup->memory;
-	const struct instant since = platform_now();
+	const struct instant end = wait_deadline(span_ms(LIMIT_MS));
 	char line[96];
 	if (memory == NULL || atomic_load(&memory->worker_pid) == 0)
 		return CODE_OK;
@@ -155,7 +150,7 @@ static enum code end_worker(struct cleanup *cleanup, struct error *error)
 	if (guard_host_end_orphan(&worker))
 		return CODE_OK;
 	while (!guard_host_end_orphan(&worker))
-		if (!in_time(since))
+		if (!wait_again(end, PAUSE_MS))
 			return error_set(error, CODE_TIMEOUT,
 			                 "process %" PRId64
 			                 ", a worker without a guard, cannot be killed",

@@ -20,6 +20,7 @@
 #include "config/digest.h"
 #include "config/load.h"
 #include "daemon/io/file.h"
+#include "daemon/io/wait.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 
@@ -197,11 +198,11 @@ static enum code complete(const struct versions *versions, struct error *error)
 /* A command whose operator was disconnected still runs to its end. */
 static enum code wait_for_lock(const char *lock, struct span patience, struct error *error)
 {
-	const uint64_t end = uv_hrtime() + (uint64_t)patience.ns;
+	const struct instant end = wait_deadline(patience);
 	enum code code;
 
-	while ((code = platform_lock(lock, error)) == CODE_EXISTS && uv_hrtime() < end)
-		uv_sleep(ASK_AGAIN_MS);
+	while ((code = platform_lock(lock, error)) == CODE_EXISTS && wait_again(end, ASK_AGAIN_MS))
+		continue;
 	if (code != CODE_EXISTS)
 		return code;
 	const struct error holder = *error;

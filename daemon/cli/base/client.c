@@ -14,6 +14,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/control/watch.h"
 #include "daemon/io/file.h"
+#include "daemon/io/wait.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 #include "daemon/platform/run_as.h"
@@ -410,14 +411,12 @@ enum exit_code client_fetch(const struct options *options, const struct control_
 enum exit_code client_status(const struct options *options, cJSON **status)
 {
 	const struct control_request request = {.action = "status"};
-	const struct instant until = instant_plus(platform_now(), options->timeout);
+	const struct instant until = wait_deadline(options->timeout);
 	enum exit_code result;
 
 	while ((result = client_fetch(options, &request, status)) == EXIT_DONE &&
-	       json_is(*status, "starting") && instant_before(platform_now(), until)) {
+	       json_is(*status, "starting") && wait_again(until, ASK_AGAIN_MS))
 		cJSON_Delete(*status);
-		uv_sleep(ASK_AGAIN_MS);
-	}
 	return result;
 }
 
@@ -435,13 +434,13 @@ static bool has_guard_exited(const char *run_dir)
 
 void client_await_worker(const struct options *options)
 {
-	const struct instant until = instant_plus(platform_now(), options->timeout);
+	const struct instant until = wait_deadline(options->timeout);
 	struct client *client = NULL;
 	struct error error;
 
 	while (client_open(&client, options->run_dir, options->timeout, &error) == CODE_NOT_FOUND &&
-	       !has_guard_exited(options->run_dir) && instant_before(platform_now(), until))
-		uv_sleep(ASK_AGAIN_MS);
+	       !has_guard_exited(options->run_dir) && wait_again(until, ASK_AGAIN_MS))
+		continue;
 	client_close(client);
 }
 

@@ -6,7 +6,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <uv.h>
 
 #include "config/print.h"
 #include "config/witness.h"
@@ -15,6 +14,7 @@
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/check/checks.h"
 #include "daemon/cli/check/witness_trial.h"
+#include "daemon/io/wait.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/share.h"
 #include "daemon/witness/passive.h"
@@ -92,16 +92,16 @@ static bool daemon_says(const struct check *check, const char *action, const cha
 void check_update_daemon(const struct check *check)
 {
 	enum { POLL_MS = 50, PATIENCE_MS = 20000 };
-	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
+	const struct instant end = wait_deadline(span_ms(PATIENCE_MS));
 
 	if (check->guard == 0 || check->is_periodic ||
 	    (check->missing == 0 && !daemon_says(check, "checking", "doubtful")))
 		return;
 	(void)fflush(stdout);
-	for (bool runs = daemon_says(check, "recheck", "running");
-	     runs && !instant_reached(platform_now(), end);
-	     runs = daemon_says(check, "checking", "running"))
-		uv_sleep(POLL_MS);
+	const char *action = "recheck";
+
+	while (daemon_says(check, action, "running") && wait_again(end, POLL_MS))
+		action = "checking";
 }
 
 static void check_reload(struct check *check, const cJSON *status)

@@ -7,9 +7,9 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <uv.h>
 
 #include "daemon/base/json.h"
+#include "daemon/io/wait.h"
 #include "daemon/observe/journal/reader.h"
 
 /* Times are rounded to milliseconds. */
@@ -86,11 +86,7 @@ bool merge_wait(unsigned *waits)
 {
 	enum { KEPT_MS = 1100, WAITS_MAX = 5 };
 
-	if (*waits == WAITS_MAX)
-		return false;
-	++*waits;
-	uv_sleep(KEPT_MS);
-	return true;
+	return (*waits)++ < WAITS_MAX && wait_again(INSTANT_NEVER, KEPT_MS);
 }
 
 static enum code take(struct entries *entries, const cJSON *member, int64_t after,

@@ -8,12 +8,12 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <uv.h>
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/transport.h"
+#include "daemon/io/wait.h"
 #include "daemon/main/host.h"
 #include "daemon/main/options.h"
 #include "daemon/platform/files.h"
@@ -170,13 +170,13 @@ static enum exit_code poll_status(struct wait *wait)
 	struct instant until =
 	    instant_plus(began, options->has_timeout ? options->timeout : span_ms(LIMIT_MS));
 
-	for (;; uv_sleep(POLL_MS)) {
+	for (;;) {
 		cJSON_Delete(wait->status);
 		const enum exit_code result = client_status(options, &wait->status);
 		const struct instant now = platform_now();
 
-		if (result != EXIT_DONE || instant_reached(now, until) ||
-		    (has_quorum(wait->status) && hears_all(wait->status)))
+		if (result != EXIT_DONE || (has_quorum(wait->status) && hears_all(wait->status)) ||
+		    !wait_again(until, POLL_MS))
 			return result;
 		if (has_quorum(wait->status)) {
 			until = instant_earlier(until, instant_plus(now, span_ms(STARTUP_MS)));

@@ -18,6 +18,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/web.h"
 #include "daemon/control/watch.h"
+#include "daemon/io/wait.h"
 #include "daemon/main/commands.h"
 #include "daemon/main/options.h"
 #include "daemon/platform/installation.h"
@@ -332,6 +333,6 @@ int main(int argc, char **argv)
 		if (instant_since(platform_now(), web.heard).ns > span_ms(RETURN_MS).ns)
 			lose(&web, &error);
 		server_tick(web.server);
-		uv_sleep(WATCH_RETRY_MS);
+		(void)wait_again(INSTANT_NEVER, WATCH_RETRY_MS);
 	}
 }
