@@ -94,12 +94,8 @@ static enum exit_code force(const struct options *options, const cJSON *plan)
 	(void)fflush(stdout);
 	if (options->dry_run)
 		return EXIT_DONE;
-	if (!json_is(plan, "safe") && !request.others_are_off) {
-		(void)fprintf(
-		    stderr, "failoverd: %s: refused: switch them off, then add --others-are-off\n",
-		    ACTION);
-		return EXIT_REFUSED;
-	}
+	if (!json_is(plan, "safe") && !request.others_are_off)
+		return command_fail(options, "refused: switch them off, then add --others-are-off");
 	if (!prompt_confirm("Force quorum?"))
 		return EXIT_REFUSED;
 	result = client_fetch(options, &request, &answer);

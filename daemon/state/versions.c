@@ -288,16 +288,10 @@ enum code config_file_is_missing(const char *path, struct error *error)
 	                 "%s already exists and is not overwritten; remove it to start over", path);
 }
 
-/* Too large for the stack. */
-struct load_trial {
-	struct config config;
-	struct findings findings;
-};
-
 enum code config_file_try(const char *text, size_t length, const struct public_key *self,
                           struct error *error)
 {
-	struct load_trial *trial = calloc(1, sizeof *trial);
+	struct trial *trial = calloc(1, sizeof *trial);
 	if (trial == NULL)
 		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
 	enum code code = config_load(text, length, self, &trial->config, &trial->findings);

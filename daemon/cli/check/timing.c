@@ -326,17 +326,11 @@ enum exit_code check_timing(const struct options *options, struct span duration)
 		result = fetch_sample(options, &now);
 	if (result != EXIT_DONE)
 		return result;
-	if (waits && now.incarnation != before.incarnation) {
-		(void)fputs("failoverd: check: the daemon was restarted meanwhile; measure again\n",
-		            stderr);
-		return EXIT_REFUSED;
-	}
-	if (now.count <= before.count) {
-		(void)fputs("failoverd: check: no lease could have been renewed: this member hears "
-		            "no majority, or its daemon has just started\n",
-		            stderr);
-		return EXIT_REFUSED;
-	}
+	if (waits && now.incarnation != before.incarnation)
+		return command_fail(options, "the daemon was restarted meanwhile; measure again");
+	if (now.count <= before.count)
+		return command_fail(options, "no lease could have been renewed: this member hears "
+		                             "no majority, or its daemon has just started");
 	subtract(&now, &before);
 	print(&now, &pauses, duration);
 	print_disks(options);

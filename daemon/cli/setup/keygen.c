@@ -26,12 +26,8 @@ static enum exit_code run_keygen(const struct options *options)
 	struct error error;
 	enum code code;
 
-	if (sodium_init() < 0) {
-		(void)fputs(
-		    "failoverd: keygen: libsodium cannot be initialized: no random numbers?\n",
-		    stderr);
-		return EXIT_REFUSED;
-	}
+	if (sodium_init() < 0)
+		return command_fail(options, "libsodium cannot be initialized: no random numbers?");
 	platform_no_core_dumps();
 	(void)sodium_mlock(&secret, sizeof secret); /* where allowed */
 	key_make(&secret, &public);
@@ -44,10 +40,8 @@ static enum exit_code run_keygen(const struct options *options)
 		return command_fail(options, "%s", error.text);
 	key_format(&public, text);
 	(void)printf("%s\n", text);
-	if (fflush(stdout) != 0) {
-		(void)fputs("failoverd: keygen: the public key could not be printed\n", stderr);
-		return EXIT_REFUSED;
-	}
+	if (fflush(stdout) != 0)
+		return command_fail(options, "the public key could not be printed");
 	(void)fprintf(stderr,
 	              "The secret key is in %s and never leaves this host. The line above is the "
 	              "public key:\nadd it to the section of this host, as `key = %s`, in the "
