@@ -45,7 +45,7 @@ struct handover {
 	struct boot boot;
 	struct entry *first; /* owned */
 	size_t count, size;  /* the number of entries, and their bytes in the file */
-	enum { FILE_CURRENT, FILE_STALE, FILE_UNWRITABLE } file;
+	enum { FILE_WRITTEN, FILE_STALE, FILE_UNWRITABLE } file;
 };
 
 /* --- entries */
@@ -103,7 +103,7 @@ static struct entry *add(struct handover *record, uint8_t section, const void *k
 
 static void schedule_write(struct handover *record)
 {
-	if (record->timer == NULL || record->file != FILE_CURRENT)
+	if (record->timer == NULL || record->file != FILE_WRITTEN)
 		return;
 	record->file = FILE_STALE;
 	timer_set(record->timer, span_ms(HANDOVER_DELAY_MS));
@@ -217,10 +217,10 @@ static enum code write_file(const struct handover *record, struct error *error)
 void handover_flush(struct handover *record)
 {
 	struct error error;
-	if (record == NULL || record->file == FILE_CURRENT)
+	if (record == NULL || record->file == FILE_WRITTEN)
 		return;
 	if (write_file(record, &error) == CODE_OK) {
-		record->file = FILE_CURRENT;
+		record->file = FILE_WRITTEN;
 		return;
 	}
 	if (record->file != FILE_UNWRITABLE)
