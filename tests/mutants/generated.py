@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Negates and drops every condition and assignment of the trusted files in proto/, and puts it off
 by one. A mutant is caught if a test of proto/ or a scenario fails, crashes or does not end with it.
+The reconciler counts by itself, and only its own stories are run for it.
 Prints the share of each file. Fails below 95 %, and unless survivors/ lists exactly the mutants
 that are not caught. Needs python3-clang.
 """
@@ -27,6 +28,7 @@ TRUSTED = [
     "voters/*.c",
     "fence/*.c",
     "witness/*.c",
+    "resource/*.c",
     "state/*.c",
     "base/*.c",
     "wire/*.c",
@@ -38,6 +40,8 @@ TRUSTED = [
 ]
 ONLY_ASSERTS = "proto/lease/invariants.c"
 TESTS = ["proto/*", "scenario/*"]
+RECONCILER = "proto/resource/"
+RECONCILER_TESTS = ["reconciler/*"]
 WANTED_PERCENT = 95
 SURVIVORS = HERE / "tests/mutants/survivors"
 #: The limit counts processor time, so that a busy machine catches no mutant. A Check program runs
@@ -292,14 +296,8 @@ def parse() -> argparse.Namespace:
     return parser.parse_args()
 
 
-def main() -> int:
-    options, sites = parse(), []
-    files = options.files or [
-        str(path.relative_to(HERE))
-        for pattern in TRUSTED
-        for path in sorted((HERE / "proto").glob(pattern))
-    ]
-    listed = listed_survivors(files)
+def try_files(options: argparse.Namespace, files: list[str], patterns: list[str]) -> int:
+    listed, sites = listed_survivors(files), []
     with (
         tempfile.TemporaryDirectory(prefix="mutants-") as work,
         options.resume.open("a", buffering=1) as notes,
@@ -309,7 +307,7 @@ def main() -> int:
         mutants = compile_all(build, [file for file in files if file != ONLY_ASSERTS], sites, known)
         keys = keys_of(sites)
         hunt = GroupTesting(build, sites, {n for n, key in enumerate(keys) if key not in known})
-        tests = prepare_tests(build, mutants, options.by or TESTS)
+        tests = prepare_tests(build, mutants, options.by or patterns)
         print(
             f"mutants: {len(sites)} for {len(tests)} tests, which take "
             f"{sum(test.seconds for test in tests):.0f} s",
@@ -324,6 +322,20 @@ def main() -> int:
     wrong = differences(hunt, keys, listed)
     print(*wrong, sep="\n")
     return report(sites, [sites[number] for number in hunt.alive]) or bool(wrong)
+
+
+def main() -> int:
+    options = parse()
+    files = options.files or [
+        str(path.relative_to(HERE))
+        for pattern in TRUSTED
+        for path in sorted((HERE / "proto").glob(pattern))
+    ]
+    parts = [
+        ([file for file in files if file.startswith(RECONCILER)], RECONCILER_TESTS),
+        ([file for file in files if not file.startswith(RECONCILER)], TESTS),
+    ]
+    return max(try_files(options, part, patterns) for part, patterns in parts if part)
 
 
 if __name__ == "__main__":
