@@ -369,6 +369,17 @@ static void start_for(struct reconciler *step, const struct survey *survey, uint
 
 /* --- roles */
 
+static bool delays_restart(const struct survey *survey, const struct instance *dependent,
+                           const struct instance *need, uint16_t index)
+{
+	if (is_down(need))
+		return instance_set_has(&dependent->restarts_with, index);
+	return instance_set_has(&survey->leaving, index) &&
+	       instance_set_has(instance_has_failed(need) ? &dependent->restarts_with
+	                                                  : &dependent->needs,
+	                        index);
+}
+
 /* Whether the role would wait for this stop for ever, and count as up meanwhile. */
 static bool is_blocked_by(const struct instances *table, const struct survey *survey, uint8_t r,
                           uint16_t index)
@@ -381,20 +392,19 @@ static bool is_blocked_by(const struct instances *table, const struct survey *su
 		    (listing->instance == index ||
 		     (roles_have(stuck->roles, r) && instance_set_has(&survey->restarting, index) &&
 		      instance_set_has(&listing->restarts_with, index)) ||
-		     (stuck->is.is_everywhere &&
+		     ((stuck->is.is_everywhere || stuck->was_shared) &&
 		      instance_set_has(&stuck->conflicts, listing->instance))))
 			return true;
 	}
 	if (stuck->fate != FATE_KEPT)
 		return stuck->role == r && !instance_set_has(&survey->tolerated, index);
-	for (uint16_t i = 0; roles_have(stuck->roles, r) && i < table->count; i++)
-		if ((table->all[i].critical_for & table->active) != 0 &&
-		    instance_set_has(instance_has_failed(&table->all[i]) || is_down(&table->all[i])
-		                         ? &stuck->restarts_with
-		                         : &stuck->needs,
-		                     i) &&
-		    (instance_set_has(&survey->leaving, i) || is_down(&table->all[i])))
+	for (uint16_t i = 0; i < table->count; i++) {
+		const struct instance *need = &table->all[i];
+		const uint64_t sharers = (need->roles & stuck->roles) != 0 ? need->critical_for : 0;
+		if ((need->critical_for & table->active) != 0 &&
+		    roles_have(stuck->roles | sharers, r) && delays_restart(survey, stuck, need, i))
 			return true;
+	}
 	return false;
 }
 
