@@ -91,7 +91,7 @@ void lifecycle_enter(struct reconciler *step, struct instance *instance, enum in
 		instance->now.since = step->now;
 	instance->now.state = state;
 	instance->now.deadline = state == INSTANCE_DOWN ? INSTANT_PAST : INSTANT_NEVER;
-	if (!is_started(instance) && instance->now.failure < FAILURE_RESTARTS)
+	if (instance->now.failure < FAILURE_RESTARTS)
 		instance->now.failure = FAILURE_NONE;
 }
 

@@ -69,7 +69,7 @@ static void assign(struct reconciler *step, struct instance *instance)
 	    roles_have(table->active, before) || (instance->roles & table->present) == 0)
 		return;
 	for (uint8_t r = 0; r < table->role_count; r++)
-		if (r != instance->role && roles_have(instance->roles, r) &&
+		if (roles_have(instance->roles, r) &&
 		    rank_of(table, r, index) > rank_of(table, instance->role, index))
 			instance->role = r;
 	if (instance->role != before && !is_down(instance))
