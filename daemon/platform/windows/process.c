@@ -223,10 +223,11 @@ enum code platform_become(const char *program, char *const argv[], struct error 
 {
 	wchar_t path[TEXT_PATH_UNITS];
 	char shown[3 * TEXT_PATH_UNITS];
-	/* By default, Windows opens a console for the child of a process that has none. */
+	const bool has_console = GetConsoleCP() != 0;
+	/* By default, Windows opens a window for the child of a process without a console. */
 	struct launch launch = {.program = path,
 	                        .line = GetCommandLineW(),
-	                        .flags = GetConsoleCP() == 0 ? DETACHED_PROCESS : 0,
+	                        .flags = has_console ? 0 : CREATE_NO_WINDOW,
 	                        .job = make_tie()};
 	PROCESS_INFORMATION made;
 	DWORD code = EXIT_FAILURE;
@@ -239,7 +240,8 @@ enum code platform_become(const char *program, char *const argv[], struct error 
 		(void)system_failure(error, reason, "%s", shown);
 		return reason == ERROR_FILE_NOT_FOUND ? CODE_NOT_FOUND : error->code;
 	}
-	(void)SetConsoleCtrlHandler(leave_to_child, TRUE);
+	if (has_console)
+		(void)SetConsoleCtrlHandler(leave_to_child, TRUE);
 	(void)WaitForSingleObject(made.hProcess, INFINITE);
 	(void)GetExitCodeProcess(made.hProcess, &code);
 	exit((int)code);
