@@ -251,7 +251,7 @@ tools_exe = executable('failoverd-tools', 'cli/main.c',
 failoverd_exe = executable('failoverd', 'main/main.c', program_resources.get('failoverd', []),
   link_whole: [proto_lib, config_lib, daemon_lib], include_directories: root,
   dependencies: daemon_dependencies, link_depends: tools_exe,
-  link_args: ['-Wl,--gc-sections', meson.get_external_property('failoverd_link_args', [])],
+  link_args: meson.get_external_property('failoverd_link_args', ['-Wl,--gc-sections']),
   install: true, install_dir: get_option('sbindir'))
 
 subdir('tools/web')
