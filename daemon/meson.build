@@ -205,6 +205,7 @@ command_sources = files(
   'cli/rollout/push.c',
   'cli/rollout/reload.c',
   'cli/rollout/reports.c',
+  'cli/rollout/schedule.c',
   'cli/rollout/target.c',
   'cli/rollout/verify.c',
   'cli/seed.c',

@@ -16,7 +16,6 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
-#include "daemon/cli/base/turns.h"
 #include "daemon/cli/rollout/diff.h"
 #include "daemon/observe/status/facts.h"
 #include "daemon/replica/driver.h"
@@ -24,169 +23,7 @@
 #include "daemon/resource/engine/transition.h"
 #include "daemon/worker/retire.h"
 #include "proto/base/quorum.h"
-#include "proto/wire/heartbeat.h"
-
-/*
- * The nodes report on the file that they use now. What the new file may change does not rule a node
- * out: a constraint is left to the scheduler, and a node whose resources are in doubt comes last.
- */
-
-static bool reports(const cJSON *report, enum unfit unfit)
-{
-	return json_equals(report, "reason", unfit_word(unfit));
-}
-
-/* What keeps the role off the node under any configuration; NULL: nothing. */
-static const char *obstacle_of(const cJSON *member, const cJSON *report)
-{
-	if (!turns_is_up(member))
-		return json_string(member, "state", "?");
-	if (json_is(member, "paused"))
-		return unfit_word(UNFIT_PAUSED);
-	return reports(report, UNFIT_DISK) ? unfit_word(UNFIT_DISK) : NULL;
-}
-
-/* Why the node cannot run the role now, unless the new file affects that; NULL: it can. */
-static const char *doubt_of(const cJSON *report)
-{
-	if (reports(report, UNFIT_CONSTRAINT) || reports(report, UNFIT_UNLISTED) ||
-	    json_equals(report, "reason", "not-heard-of") ||
-	    json_equals(report, "reason", "config-mismatch"))
-		return NULL;
-	return json_string(report, "reason", NULL);
-}
-
-/* `member` NULL: only the new file has it. `report` NULL: only that lists it for the role. */
-static void observe_node(struct candidates *candidates, uint8_t node, const cJSON *member,
-                         const cJSON *report)
-{
-	if (member != NULL && obstacle_of(member, report) != NULL)
-		return;
-	candidates->ready |= member_bit(node);
-	candidates->penalties[node] = cJSON_IsNull(json_get(report, "penalty"))
-	                                  ? PENALTY_UNKNOWN
-	                                  : (uint16_t)json_double(report, "penalty");
-	if (member == NULL || doubt_of(report) != NULL || json_double(report, "failures") > 0)
-		candidates->failed |= member_bit(node);
-}
-
-static void observe_role(struct schedule *s, uint8_t r, const cJSON *status)
-{
-	const struct setup_role *role = &s->setup->roles[r];
-	const cJSON *seen = json_named(json_get(status, "roles"), role->name);
-
-	s->scope |= role_bit(r);
-	s->wanted |= json_equals(seen, "wanted", "stopped") ? 0 : role_bit(r);
-	s->nodes[r] = NO_MEMBER;
-	for (uint8_t i = 0; i < role->node_count; i++) {
-		const uint8_t node = role->nodes[i];
-		const char *name = s->setup->members[node].name;
-
-		observe_node(&s->candidates[r], node, json_named(json_get(status, "members"), name),
-		             view_node(seen, name));
-		if (json_equals(seen, "owner", name))
-			s->nodes[r] = node;
-	}
-	if (s->nodes[r] == NO_MEMBER)
-		return;
-	s->stickiness.claimed |= role_bit(r);
-	if (!json_equals(view_node(seen, json_string(seen, "owner", "")), "phase", "down"))
-		s->stickiness.up |= role_bit(r);
-	s->stickiness.pinned |= view_in_maintenance(seen) ? role_bit(r) : 0;
-}
-
-void reload_schedule_make(struct reload_schedule *out, const struct setup *after,
-                          const cJSON *status)
-{
-	struct schedule *s = &out->schedule;
-
-	scheduler_order(after, out->order);
-	*s = (struct schedule){.setup = after, .order = out->order};
-	out->status = status;
-	for (uint8_t p = 0; p < after->member_count; p++) {
-		const cJSON *member =
-		    json_named(json_get(status, "members"), after->members[p].name);
-
-		s->quarantined |= json_double(member, "quarantine_ms") > 0 ? member_bit(p) : 0;
-		s->paused |= json_is(member, "paused") ? member_bit(p) : 0;
-	}
-	for (uint8_t r = 0; r < after->role_count; r++)
-		observe_role(s, r, status);
-	scheduler_run(s);
-}
-
-static const cJSON *role_seen(const struct reload_schedule *made, uint8_t r)
-{
-	return json_named(json_get(made->status, "roles"), made->schedule.setup->roles[r].name);
-}
-
-/* `role` is an index in after->roles. Whether it has an owner, and will be stopped there. */
-static bool reload_schedule_stops(const struct reload_schedule *made, uint8_t r)
-{
-	const struct schedule *s = &made->schedule;
-	const char *owner = json_string(role_seen(made, r), "owner", NULL);
-
-	if (owner == NULL || (s->wanted & role_bit(r)) == 0)
-		return false;
-	/* A follower stops while its leader is away, even if that then comes to the same node. */
-	return s->nodes[r] == NO_MEMBER || s->constraints[r].kind != CONSTRAINT_NONE ||
-	       strcmp(s->setup->members[s->nodes[r]].name, owner) != 0;
-}
-
-static bool awaits_seed(const struct reload_schedule *made, uint8_t r)
-{
-	return made->schedule.setup->roles[r].copies > 0 &&
-	       !json_is(json_get(role_seen(made, r), "replication"), "seeded");
-}
-
-bool reload_schedule_strands(const struct reload_schedule *made, uint8_t r)
-{
-	if (awaits_seed(made, r) && json_equals(role_seen(made, r), "phase", "up"))
-		return true;
-	const cJSON *seen = role_seen(made, r);
-
-	/* Also while one of its resources is stopped by hand. */
-	return made->schedule.nodes[r] == NO_MEMBER && reload_schedule_stops(made, r) &&
-	       (json_equals(seen, "phase", "up") ||
-	        json_equals(view_node(seen, json_string(seen, "owner", "")), "phase", "up"));
-}
-
-/* Of a role that gets a node, appends a clause if that is not ready with the present file. */
-static void reload_schedule_warn(const struct reload_schedule *made, uint8_t r, struct buffer *out)
-{
-	const char *next = made->schedule.setup->members[made->schedule.nodes[r]].name;
-	const char *doubt = doubt_of(view_node(role_seen(made, r), next));
-
-	if (doubt != NULL)
-		buffer_add(out, "; it may stay down, since %s is not ready now: %s", next, doubt);
-}
-
-void reload_schedule_explain(const struct reload_schedule *made, uint8_t r, struct buffer *out)
-{
-	const struct setup *setup = made->schedule.setup;
-	char constraint[CONSTRAINT_TEXT_BYTES];
-
-	if (awaits_seed(made, r)) {
-		buffer_add(out,
-		           "it has replicated data, and is down until `failoverd seed %s NODE`",
-		           setup->roles[r].name);
-		/* The voters keep the in-sync set of a role that has left the file. */
-		if (!json_is(role_seen(made, r), "configured"))
-			buffer_add(out, ", unless it was seeded under this name before");
-		return;
-	}
-	constraint_text(setup, made->schedule.constraints[r], constraint);
-	buffer_add(out, "no node can take it%s%s", constraint[0] != '\0' ? "; " : "", constraint);
-	for (uint8_t i = 0; i < setup->roles[r].node_count; i++) {
-		const uint8_t node = setup->roles[r].nodes[i];
-		const char *name = setup->members[node].name;
-		const cJSON *member = json_named(json_get(made->status, "members"), name);
-
-		if ((made->schedule.candidates[r].ready & member_bit(node)) == 0)
-			buffer_add(out, "; %s: %s", name,
-			           obstacle_of(member, view_node(role_seen(made, r), name)));
-	}
-}
+#include "daemon/cli/rollout/schedule.h"
 
 enum { NUMBER_BASE = 10, WORD_BYTES = 24 };
 
@@ -305,10 +142,12 @@ static void add_departure(struct plan *plan, const cJSON *role, uint8_t index)
 /* Returns whether the new file makes it wait for its first copy. */
 static bool add_seeding(struct plan *plan, uint8_t index)
 {
+	const cJSON *seen =
+	    json_named(json_get(plan->status, "roles"), plan->after->setup.roles[index].name);
 	struct buffer why = {0};
 
-	if (!awaits_seed(&plan->placed, index) ||
-	    cJSON_IsObject(json_get(role_seen(&plan->placed, index), "replication")))
+	if (!reload_schedule_awaits_seed(&plan->placed, index) ||
+	    cJSON_IsObject(json_get(seen, "replication")))
 		return false;
 	reload_schedule_explain(&plan->placed, index, &why);
 	add_change(plan, "role", plan->after->setup.roles[index].name,

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Where the roles will be once all members have a new file: fills the input of the scheduler from
- * that file and a status document, and runs it.
+ * What a reload of this node changes: roles, resources, members, voters and settings, and whether
+ * another member must go first. Applies the next daemon's rules to the running daemon's state;
+ * changes nothing.
  */
 #pragma once
 
@@ -12,28 +13,6 @@
 #include "daemon/base/buffer.h"
 #include "daemon/cli/rollout/order.h"
 #include "daemon/main/options.h"
-#include "proto/policy/scheduler.h"
-
-struct reload_schedule {
-	struct schedule schedule; /* points to `order`, so it cannot be copied */
-	uint8_t order[ROLES_MAX];
-	const cJSON *status; /* borrowed */
-};
-
-/* `after` and `status` are borrowed by the result. Does not block, and cannot fail. */
-void reload_schedule_make(struct reload_schedule *out, const struct setup *after,
-                          const cJSON *status);
-
-/* Whether it is up, and would be left without a node. */
-bool reload_schedule_strands(const struct reload_schedule *made, uint8_t role);
-/* Of a role that gets no node, appends why: "no node can take it; beta: paused". */
-void reload_schedule_explain(const struct reload_schedule *made, uint8_t role, struct buffer *out);
-
-/*
- * What a reload of this node changes: roles, resources, members, voters and settings, and whether
- * another member must go first. Applies the next daemon's rules to the running daemon's state;
- * changes nothing.
- */
 
 struct reload_plan {
 	bool is_current; /* the daemon has this configuration already */

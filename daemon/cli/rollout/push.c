@@ -29,6 +29,7 @@
 #include "daemon/cli/rollout/verify.h"
 #include "daemon/main/host.h"
 #include "daemon/state/versions.h"
+#include "daemon/cli/rollout/schedule.h"
 
 enum { ASK_AGAIN_MS = 500 };
 

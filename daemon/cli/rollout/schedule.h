@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Where the roles will be once all members have a new file: fills the input of the scheduler from
+ * that file and a status document, and runs it.
+ */
+#pragma once
+
+#include <cjson/cJSON.h>
+
+#include "daemon/base/buffer.h"
+#include "proto/policy/scheduler.h"
+
+struct reload_schedule {
+	struct schedule schedule; /* points to `order`, so it cannot be copied */
+	uint8_t order[ROLES_MAX];
+	const cJSON *status; /* borrowed */
+};
+
+/* `after` and `status` are borrowed by the result. Does not block, and cannot fail. */
+void reload_schedule_make(struct reload_schedule *out, const struct setup *after,
+                          const cJSON *status);
+
+/* Whether it is up, and would be left without a node. */
+bool reload_schedule_strands(const struct reload_schedule *made, uint8_t role);
+/* Of a role that gets no node, appends why: "no node can take it; beta: paused". */
+void reload_schedule_explain(const struct reload_schedule *made, uint8_t role, struct buffer *out);
+/* Whether the role has an owner, and will be stopped there. */
+bool reload_schedule_stops(const struct reload_schedule *made, uint8_t role);
+/* Whether the role has replicated data, and no in-sync set. */
+bool reload_schedule_awaits_seed(const struct reload_schedule *made, uint8_t role);
+/* Of a role that gets a node, appends a clause if that is not ready with the present file. */
+void reload_schedule_warn(const struct reload_schedule *made, uint8_t role, struct buffer *out);
