@@ -10,6 +10,7 @@ config_sources = files(
   'digest.c',
   'dns.c',
   'draft.c',
+  'edit.c',
   'everywhere.c',
   'fence.c',
   'field.c',

@@ -15,7 +15,7 @@
 #include "daemon/cli/check/check.h"
 #include "daemon/cli/check/cluster.h"
 #include "daemon/cli/rollout/diff.h"
-#include "daemon/cli/rollout/order.h"
+#include "daemon/cli/rollout/judge.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/platform.h"
 #include "proto/base/limits.h"
@@ -234,9 +234,11 @@ static enum exit_code check_all(const struct options *options, enum check_format
 static bool would_refuse_reload(const struct check *check, const cJSON *status,
                                 char why[CHECK_TEXT_BYTES])
 {
-	static_assert((int)RELOAD_WHY_BYTES <= (int)CHECK_TEXT_BYTES, "the reason fits");
-	return reload_cuts_off(check->run_dir, check->config, status, why) ||
-	       reload_is_too_early(check->run_dir, check->config, status, why);
+	const struct edit_verdict verdict =
+	    judge_edit(check->options, check->config, status, EDIT_OF_MEMBER & ~EDIT_NO_PROGRAM);
+
+	(void)snprintf(why, CHECK_TEXT_BYTES, "%.*s", CHECK_TEXT_BYTES - 1, verdict.why.text);
+	return verdict.objection != EDIT_ACCEPTED;
 }
 
 /* The same document as that of check_host, with a row for each fault of the two files. */

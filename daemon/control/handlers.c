@@ -525,6 +525,9 @@ void handle_version(const struct call *call)
 	(void)cJSON_AddBoolToObject(json, "ok", true);
 	(void)cJSON_AddStringToObject(json, "version", failoverd_version);
 	(void)cJSON_AddNumberToObject(json, "pid", (double)uv_os_getpid());
+	(void)cJSON_AddBoolToObject(json, "refused",
+	                            call_sources(call).refusal != NULL ||
+	                                call_sources(call).is_reload_refused);
 	(void)cJSON_AddBoolToObject(json, "starting",
 	                            member_is_starting(call->daemon->member, platform_now()));
 	control_reply_json(call->client, json);

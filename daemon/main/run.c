@@ -9,8 +9,8 @@
 #include "daemon/enforce/guard.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
+#include "daemon/main/choice.h"
 #include "daemon/main/commands.h"
-#include "daemon/main/host.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
 #include "daemon/platform/installation.h"
@@ -100,6 +100,10 @@ static enum exit_code run_member(struct host *host, struct daemon_settings *sett
 	if (settings->is_managed)
 		platform_request_shutdown_limit(stop_time_of_daemon(&host->config));
 	code = daemon_open(&daemon, settings, &error);
+	if (code == CODE_OK) {
+		applied_record(settings->state_dir, host->config.local_digest);
+		accepted_remove(settings->run_dir);
+	}
 	host_close(host);
 	if (code != CODE_OK)
 		return fail(&error);
@@ -147,11 +151,13 @@ static enum exit_code run_worker(struct host *host, const struct options *option
 }
 
 /* A guard that has leases to enforce must not wait for the disk. */
-static void keep_configuration(const struct options *options)
+static void keep_configuration(const struct options *options, const struct choice *choice)
 {
 	struct shared_memory *memory = NULL;
 	struct error error;
 
+	if (choice->accepted.digest != 0)
+		(void)accepted_write(options->run_dir, choice->accepted);
 	if (shared_memory_find(&memory, options->run_dir, &error) != CODE_OK ||
 	    !ledger_is_used(memory))
 		applied_keep(options->config);
@@ -160,7 +166,7 @@ static void keep_configuration(const struct options *options)
 
 /* What a worker would refuse, the guard refuses before there is one. */
 static enum exit_code run_guard(struct host *host, const struct options *options,
-                                char *const argv[])
+                                const struct choice *choice, char *const argv[])
 {
 	struct words reload = {{"failoverd", "internal", "reload"}, 3};
 	const struct guard_settings settings = {
@@ -180,8 +186,8 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 	/* One guard for each run directory; the lock goes with this process. */
 	if (code == CODE_OK && (code = platform_lock(path, &error)) == CODE_EXISTS)
 		(void)error_wrap(&error, "failoverd is already running");
-	if (code == CODE_OK && !option_is_set(options, &clusters_option))
-		keep_configuration(options);
+	if (code == CODE_OK && choice->is_file)
+		keep_configuration(options, choice);
 	if (code == CODE_OK && option_is_set(options, &join_option))
 		code = join_flag_set(options->state_dir, &error);
 	if (code == CODE_OK)
@@ -205,6 +211,19 @@ static bool is_to_clean_up(const struct options *options)
 	return is_so;
 }
 
+/* Whether this guard only replaces one that has died. */
+static bool has_live_worker(const struct options *options)
+{
+	struct shared_memory *memory = NULL;
+	const bool is_so =
+	    shared_memory_find(&memory, options->run_dir, &(struct error){0}) == CODE_OK &&
+	    guard_host_worker_lives(&(struct worker_id){atomic_load(&memory->worker_pid),
+	                                                atomic_load(&memory->worker_started)});
+
+	shared_memory_close(memory);
+	return is_so;
+}
+
 static enum exit_code run(const struct options *options)
 {
 	struct words words = {{"failoverd", "run"}, 2};
@@ -216,6 +235,7 @@ static enum exit_code run(const struct options *options)
 	    .argv = add_files(options, &words),
 	};
 	bool is_worker;
+	struct choice choice = {0};
 	struct options quiet = *options;
 	enum exit_code result;
 
@@ -229,8 +249,9 @@ static enum exit_code run(const struct options *options)
 	}
 	/* The guard has printed the warnings. */
 	quiet.only_errors = is_worker;
-	result = option_is_set(options, &clusters_option) ? host_open_key(&host, &quiet)
-	                                                  : host_open(&host, &quiet);
+	result = option_is_set(options, &clusters_option)
+	             ? host_open_key(&host, &quiet)
+	             : choice_open(&host, &quiet, !is_worker && !has_live_worker(options), &choice);
 	if (result != EXIT_DONE) {
 		if (result == EXIT_CONFIG) {
 			(void)fputs("failoverd: run: refused; nothing was started\n", stderr);
@@ -245,9 +266,11 @@ static enum exit_code run(const struct options *options)
 		host_close(host);
 		return result;
 	}
+	settings.accepted = choice.accepted;
+	settings.refusal = choice.refusal.code != CODE_OK ? choice.refusal.text : NULL;
 	if (is_worker)
 		return run_worker(host, options, &settings);
-	return run_guard(host, options, settings.argv);
+	return run_guard(host, options, &choice, settings.argv);
 }
 
 enum exit_code run_daemon(const struct options *options)

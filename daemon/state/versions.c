@@ -70,6 +70,16 @@ enum code version_read(const char *path, struct version *version, struct error *
 	return code;
 }
 
+uint64_t version_read_meaning(const char *path)
+{
+	struct version *version = calloc(1, sizeof *version);
+	const bool is_read = version != NULL && version_read(path, version, NULL) == CODE_OK;
+	const uint64_t meaning = is_read ? version_local_meaning(version) : 0;
+
+	free(version);
+	return meaning;
+}
+
 enum code version_write(const struct versions *versions, const char *path,
                         const struct version *version, struct error *error)
 {
@@ -135,7 +145,7 @@ static enum code compare(const char *one, const char *other, bool *is_same, stru
 	return code;
 }
 
-/* Only its owner can read the copy, which would not follow a later chmod of the file. */
+/* The copy has the rights of the secret key, as it would not follow a later chmod of the file. */
 static enum code replace_applied(const struct versions *versions, const struct version *version,
                                  struct error *error)
 {
@@ -145,6 +155,8 @@ static enum code replace_applied(const struct versions *versions, const struct v
 	file_remove(fresh);
 	enum code code =
 	    file_create(fresh, 0600, (const uint8_t *)version->text, version->length, error);
+	if (code == CODE_OK)
+		code = platform_secret_share(fresh, error);
 	if (code == CODE_OK)
 		code = file_rename(versions->applied, versions->previous, error);
 	if (code == CODE_OK || code == CODE_NOT_FOUND)

@@ -47,6 +47,8 @@ uint64_t version_meaning(const struct version *version);
 uint64_t version_local_meaning(const struct version *version);
 /* CODE_NOT_FOUND: there is no such file. */
 enum code version_read(const char *path, struct version *version, struct error *error);
+/* The version_local_meaning of a file; 0: it cannot be read or used. */
+uint64_t version_read_meaning(const char *path);
 /* Replaces the file as a whole; it gets the rights of the file in use, or fewer if private. */
 enum code version_write(const struct versions *versions, const char *path,
                         const struct version *version, struct error *error);

@@ -105,6 +105,7 @@ struct daemon {
 	struct secret_key *secret; /* owned, in locked memory */
 	const char *state_dir;     /* borrowed from the command line */
 	const char *run_dir;       /* likewise */
+	const char *refusal;       /* as in the settings */
 	struct log *log;           /* owned */
 
 	struct member member;

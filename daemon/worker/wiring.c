@@ -80,6 +80,7 @@ static struct status_sources status_sources(void *context)
 	    .guard_link = &daemon->guard_link,
 	    .state_dir = daemon->state_dir,
 	    .started = daemon->started,
+	    .refusal = daemon->refusal,
 	    .is_reload_refused = daemon->dispatcher.is_reload_refused,
 	};
 }
@@ -609,6 +610,10 @@ static void record_stray(void *context, uint8_t role, uint8_t resource, bool run
 	                                       .resource = daemon->config.resources[resource].name,
 	                                       .text = text};
 
+	if (runs)
+		handover_put(daemon->handover, HANDOVER_RUNNING_STRAYS, change.resource, "", 1);
+	else
+		handover_remove(daemon->handover, HANDOVER_RUNNING_STRAYS, change.resource);
 	journal_resource(daemon->journal, &daemon->config, &change);
 	notifier_send_stray(daemon->notifier,
 	                    &(struct stray_notice){role, change.resource, runs, text});
@@ -629,6 +634,9 @@ static enum code open_strays(struct daemon *daemon, struct error *error)
 	              .record = record_stray},
 	};
 
+	for (uint8_t i = 0; i < daemon->config.resource_count; i++)
+		handover_remove(daemon->handover, HANDOVER_RUNNING_STRAYS,
+		                daemon->config.resources[i].name);
 	return strays_open(&daemon->strays, &settings, error);
 }
 

@@ -35,6 +35,7 @@ static enum code copy_settings(struct daemon *daemon, const struct daemon_settin
 	daemon->settings = settings;
 	daemon->state_dir = settings->state_dir;
 	daemon->run_dir = settings->run_dir;
+	daemon->refusal = settings->refusal;
 	daemon->self_fencing.memory = settings->memory;
 	daemon->started = platform_now();
 	config_copy(&daemon->config, settings->config);
@@ -250,6 +251,7 @@ static enum code open_member(struct daemon *daemon, const struct kept *kept, str
 		return code;
 	if (joins)
 		daemon->durable.state_id = STATE_ID_UNKNOWN;
+	accepted_stop_roles(daemon->settings->accepted, setup, &daemon->durable);
 	randombytes_buf(&seed, sizeof seed);
 	member_init(&daemon->member, setup, remembered ? &daemon->durable : NULL, kept, seed,
 	            platform_now());
@@ -411,6 +413,11 @@ bool daemon_run(struct daemon *daemon)
 	          failoverd_version, setup->members[setup->self].name, daemon->config.cluster,
 	          setup->member_count, setup->member_count == 1 ? "" : "s", setup->role_count,
 	          setup->role_count == 1 ? "" : "s", heartbeat, lease);
+	if (daemon->refusal != NULL)
+		log_write(
+		    daemon->log, LEVEL_ERROR,
+		    "the edited configuration was refused, so the earlier one still applies: %s",
+		    daemon->refusal);
 	journal_begin(daemon->journal, &daemon->config, hands_over);
 	events_resume_maintenance(daemon);
 	events_gates(daemon);

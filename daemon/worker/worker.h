@@ -10,6 +10,7 @@
 #include "config/config.h"
 #include "daemon/enforce/ledger.h"
 #include "daemon/io/log.h"
+#include "daemon/state/applied.h"
 #include "proto/base/error.h"
 
 struct guard_channel;
@@ -23,6 +24,9 @@ struct daemon_settings {
 	struct guard_channel *guard;  /* owned by the daemon from now on; NULL: none watches */
 	bool is_managed;              /* a service manager starts guards */
 	char *const *argv;            /* how else to start one; borrowed, NULL at the end */
+	struct accepted accepted;     /* the edit that this worker applies, if any */
+	/* Why `config` is the applied copy, or NULL; borrowed until daemon_close. */
+	const char *refusal;
 };
 
 struct daemon;

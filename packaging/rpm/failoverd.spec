@@ -117,8 +117,8 @@ fi
 # An upgrade: not %%systemd_postun_with_restart, which would hand the roles over.
 %global reload_failoverd \
 if systemctl --quiet is-active failoverd.service 2>/dev/null; then \
-	systemctl reload failoverd.service || \
-		echo "failoverd continues with the old program; see its log" >&2 \
+	%{_sbindir}/failoverd reload --keep-config >/dev/null || \
+		echo "failoverd continues with the old program" >&2 \
 fi
 
 %posttrans

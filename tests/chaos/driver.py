@@ -35,6 +35,7 @@ class Driver:
     def __init__(self, make, plan, place):
         self.plan, self.place, self.files = plan, place, [plan.first]
         self._diary, self._typed, self._repairs, self._unloaded = [], [], [], []
+        self._with_strays = set()  # the nodes that got one since the last rest
         self._harmed = None
         (place / "copies").mkdir()
         (place / "events").touch()
@@ -223,7 +224,11 @@ class Driver:
             for name in list(self._unloaded):
                 self._write(name)
                 is_down = self.cluster.members[name].daemon is None
+                if is_down and name in self._with_strays:
+                    continue  # its start may refuse the file, so it is reloaded afterwards
                 code, out, err = (0, "", "") if is_down else self.cluster.command(name, "reload")
+                if code == 1 and "would be stopped" in err:  # the operator accepts the outage
+                    code, out, err = self.cluster.command(name, "reload", "--force")
                 self.say(f"reload at {name}: exit code {code}: {out + err!r}")
                 if code == 0:
                     self._unloaded.remove(name)
@@ -267,6 +272,7 @@ class Driver:
         if resource.kind != "process" and not has_twin and standbys and not self._unloaded:
             copy = oracle.Copy(resource.name, standbys[0], resource.tag, "0")
             self.note(f"stray={copy}")
+            self._with_strays.add(copy.node)
             (self.place / "copies" / str(copy)).touch()
 
     def _both(self, name):
@@ -377,4 +383,5 @@ class Driver:
         if self._harmed:
             (self.place / f"hurry-{self._harmed}").unlink(missing_ok=True)
         self._harmed = None
+        self._with_strays.clear()
         self.note("rest")

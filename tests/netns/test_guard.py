@@ -183,7 +183,8 @@ def test_a_worker_that_dies_five_times_moves_nothing_in_a_disarmed_cluster(make)
 def test_the_guard_releases_when_no_worker_can_hand_over(make):
     """Fault 33: each of them fails at its start."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
-    (cluster.members["alpha"].directory / "failoverd.ini").write_text("broken")
+    for file in "failoverd.ini", "failoverd.ini.applied":
+        (cluster.members["alpha"].directory / file).write_text("broken")
     daemon = cluster.members["alpha"].daemon
     daemon.deaths_caused = math.inf
     daemon.kill_worker()
@@ -220,6 +221,7 @@ def test_a_script_is_stopped_although_no_worker_can_start(make, tmp_path, lacks)
     if lacks == "disk":
         cluster.inside("alpha", ["mount", "--bind", "/dev/null", alpha.directory / "state/state"])
     else:
+        (alpha.directory / "failoverd.ini.applied").unlink()
         (alpha.directory / ("node.key" if lacks == "key" else "failoverd.ini")).write_text("broken")
     alpha.daemon.deaths_caused = math.inf
     alpha.daemon.kill_worker()

@@ -273,11 +273,12 @@ def test_a_reload_names_a_role_that_it_displaces_on_another_node(make):
     cluster.roles[0].nodes = [B]
     cluster.write_configuration()
 
-    plan = cluster.must(A, "reload", "--dry-run")
+    plan = cluster.must(A, "reload", "--dry-run", "--force")
 
     assert "role test on beta: stopped: no node can take it; no capacity left next to db\n" in plan
+    assert "role test would be stopped" in cluster.command(C, "reload")[2]
     for name in (C, B, A):
-        cluster.must(name, "reload")
+        cluster.must(name, "reload", "--force")
     cluster.wait_for(lambda: owners(cluster) == {"db": B, "test": None}, "it comes true")
 
 

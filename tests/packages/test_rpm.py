@@ -43,5 +43,5 @@ def test_a_removal_stops_what_a_dead_daemon_has_left(rpms):
 def test_no_upgrade_restarts_the_daemon(rpms):
     for name in ("failoverd", "failoverd-witness"):
         scripts = run("rpm", "-qp", "--scripts", rpms[name])
-        assert "systemctl reload failoverd.service" in scripts
+        assert "failoverd reload --keep-config" in scripts
         assert "restart" not in scripts

@@ -48,6 +48,6 @@ def test_root_keeps_what_the_unit_applies_out_of_reach_of_the_daemon(container, 
 
     shell(f"sed -i 's/sleep infinity/sleep 7777/' {CONFIGURATION}; systemctl {verb} failoverd")
     applied = shell(f"cat {CONFIGURATION}")
-    assert shell(f"stat -c '%U %a' {CONFIGURATION}.applied").split() == ["root", "600"]
+    assert shell(f"stat -c '%U:%G %a' {CONFIGURATION}.applied").split() == ["root:failoverd", "640"]
     shell(f"echo '[cluster' >{CONFIGURATION}; failoverd config rollback")
     assert shell(f"cat {CONFIGURATION}") == applied

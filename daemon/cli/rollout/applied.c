@@ -11,6 +11,8 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/commands.h"
+#include "daemon/platform/run_as.h"
+#include "daemon/state/applied.h"
 
 enum { DIGEST_BASE = 16 };
 
@@ -30,22 +32,11 @@ static enum code ask_daemon(const struct options *options, uint64_t *meaning, st
 	return code;
 }
 
-/* 0: the file cannot be read or used. */
-static uint64_t read_meaning(const char *path)
-{
-	struct version *version = calloc(1, sizeof *version);
-	const bool is_read = version != NULL && version_read(path, version, NULL) == CODE_OK;
-	const uint64_t meaning = is_read ? version_local_meaning(version) : 0;
-
-	free(version);
-	return meaning;
-}
-
 enum code applied_choose(const struct options *options, const struct versions *versions,
                          const char **path, struct error *error)
 {
-	const uint64_t file = read_meaning(versions->file);
-	const uint64_t applied = read_meaning(versions->applied);
+	const uint64_t file = version_read_meaning(versions->file);
+	const uint64_t applied = version_read_meaning(versions->applied);
 	uint64_t in_use = 0;
 	const enum code code = ask_daemon(options, &in_use, error);
 
@@ -54,7 +45,7 @@ enum code applied_choose(const struct options *options, const struct versions *v
 	else if (code != CODE_OK)
 		return code;
 	*path = file != in_use && applied == in_use ? versions->applied : versions->previous;
-	if (file != in_use && read_meaning(*path) != in_use)
+	if (file != in_use && version_read_meaning(*path) != in_use)
 		return error_set(error, CODE_NOT_FOUND,
 		                 "%s was edited, and this host has no copy of the configuration in "
 		                 "use: undo the edit, or push from a node that has it",
@@ -65,10 +56,40 @@ enum code applied_choose(const struct options *options, const struct versions *v
 	return CODE_OK;
 }
 
+enum code applied_find(const struct options *options, const struct versions *versions,
+                       const char **path, struct error *error)
+{
+	struct user user;
+	uint64_t in_use = 0;
+	const enum code code = ask_daemon(options, &in_use, error);
+
+	*path = options->config;
+	if (code != CODE_OK || version_read_meaning(*path) == in_use)
+		return code;
+	*path = versions->applied;
+	if (version_read_meaning(*path) != in_use)
+		return error_set(error, CODE_INVALID,
+		                 "%s is not the configuration in use, and this host has no copy of "
+		                 "that: apply or undo the edit",
+		                 versions->file);
+	/* Earlier versions kept the copy from the daemon's user. */
+	(void)platform_secret_share(*path, error);
+	if (platform_lesser_writer(options->run_dir, &user, error) == CODE_OK &&
+	    platform_may_use(&user, *path, USE_READ, error) != CODE_OK)
+		return error_set(error, CODE_INVALID,
+		                 "user %s cannot read %s: apply or undo the edit", user.name,
+		                 *path);
+	return CODE_OK;
+}
+
 static enum exit_code run_config_keep(const struct options *options)
 {
+	const uint64_t in_use = applied_digest(options->state_dir);
 	struct error error;
 
+	/* The daemon may have started with the copy. */
+	if (in_use != 0 && in_use != version_read_meaning(options->config))
+		return EXIT_DONE;
 	if (versions_keep(options->config, &error) != CODE_OK)
 		return command_fail(options, "%s", error.text);
 	return EXIT_DONE;

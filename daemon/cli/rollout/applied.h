@@ -17,3 +17,8 @@
  * use, the one that is. *path points into `versions`. CODE_NOT_FOUND: this host lacks it. */
 enum code applied_choose(const struct options *options, const struct versions *versions,
                          const char **path, struct error *error);
+
+/* Finds the file from which a new daemon can read the configuration in use. *path points into
+ * `options` or `versions`. CODE_INVALID: there is none. Other codes: the daemon gave no answer. */
+enum code applied_find(const struct options *options, const struct versions *versions,
+                       const char **path, struct error *error);

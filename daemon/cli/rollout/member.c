@@ -10,12 +10,13 @@
 #include <string.h>
 #include <uv.h>
 
-#include "config/load.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/applied.h"
+#include "daemon/cli/rollout/judge.h"
 #include "daemon/cli/rollout/plan.h"
+#include "daemon/cli/rollout/reload.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
@@ -23,58 +24,17 @@
 #include "daemon/state/keys.h"
 #include "daemon/state/versions.h"
 
-/* --- retired keys; the operator edits the file in place, so only the daemon's copy shows what is
- * in use */
+/* --- retired keys */
 
-/* The caller frees it. NULL: it cannot be used. */
-static struct config *load(const char *text, size_t length)
-{
-	struct config *config = malloc(sizeof *config);
-	struct findings *findings = calloc(1, sizeof *findings);
-
-	if (config == NULL || findings == NULL ||
-	    config_load(text, length, NULL, config, findings) != CODE_OK) {
-		free(config);
-		config = NULL;
-	}
-	free(findings);
-	return config;
-}
-
-static struct config *load_file(const char *path, bool is_of_daemon)
-{
-	uint8_t *text = malloc(CONFIG_FILE_BYTES);
-	struct config *config = NULL;
-	size_t length = 0;
-
-	if (text != NULL && (is_of_daemon ? file_read_own : file_read)(
-				path, text, CONFIG_FILE_BYTES, &length, NULL) == CODE_OK)
-		config = load((const char *)text, length);
-	free(text);
-	return config;
-}
-
-/* The configuration of the daemon, or that of the file if none runs; the caller frees it. NULL:
- * neither can be read. */
 static struct config *config_keys_in_use(const struct options *options)
 {
-	char path[FILE_PATH_BYTES];
-	struct client *client = NULL;
-	struct config *config = NULL;
-	struct error error;
-	const enum code code = client_open(&client, options->run_dir, options->timeout, &error);
-
-	client_close(client);
-	if (code != CODE_NOT_FOUND &&
-	    file_path(path, options->run_dir, "running.ini", NULL) == CODE_OK)
-		config = load_file(path, true);
-	return config != NULL ? config : load_file(options->config, false);
+	return config_in_use(options, client_lock_holder(options->run_dir) != 0);
 }
 
 enum code config_keys_check(const struct options *options, const char *text, size_t length,
                             struct error *error)
 {
-	struct config *in_use = config_keys_in_use(options), *after = load(text, length);
+	struct config *in_use = config_keys_in_use(options), *after = config_of_text(text, length);
 	const enum code code = in_use != NULL && after != NULL
 	                           ? known_keys_check(options->state_dir, in_use, after, error)
 	                           : CODE_OK;
@@ -84,11 +44,12 @@ enum code config_keys_check(const struct options *options, const char *text, siz
 	return code;
 }
 
-/* After a return from `undone`, which may be NULL, to the file that is in place now. Prints a
- * warning if it fails. */
-static void config_keys_undo(const struct options *options, const struct config *undone)
+/* After a return from `undone`, which may be NULL, to `version`. Prints a warning if it fails. */
+static void config_keys_undo(const struct options *options, const struct config *undone,
+                             const struct version *version)
 {
-	struct config *restored = undone != NULL ? load_file(options->config, false) : NULL;
+	struct config *restored =
+	    undone != NULL ? config_of_text(version->text, version->length) : NULL;
 	struct error error;
 
 	if (restored != NULL &&
@@ -181,41 +142,28 @@ static enum exit_code open_staged(struct host **host, const struct options *opti
 	return host_open(host, &lenient);
 }
 
-/* Describes the changes; without a daemon there are none. Members switch one at a time, and must
- * stay in contact throughout. */
+/* Judges the edit for this member, and describes the changes; without a daemon there are none. */
 static enum exit_code preview(const struct options *options, const char *staged,
-                              struct buffer *changes)
+                              unsigned objections, struct buffer *changes)
 {
 	struct host *host = NULL;
 	struct reload_plan plan = {0};
-	struct error error;
-	enum exit_code result = EXIT_DONE;
+	struct error error = {0};
 
-	if (open_staged(&host, options, staged) == EXIT_DONE &&
-	    reload_plan_make(&plan, options, &host->config, &error) == CODE_OK) {
-		buffer_add(changes, "%s", plan.changes.text != NULL ? plan.changes.text : "");
-		if (plan.cuts_off || (plan.cannot_start && !plan.is_current)) {
-			(void)error_set(&error, CODE_DENIED, "%s", plan.why);
-			result = fail(&error);
-		}
-	}
+	if (open_staged(&host, options, staged) == EXIT_DONE)
+		(void)reload_plan_make(&plan, options, &host->config,
+		                       EDIT_UNSAFE | (options->force ? 0 : objections),
+		                       &(struct error){0});
+	buffer_add(changes, "%s", plan.changes.text != NULL ? plan.changes.text : "");
+	if (plan.obstacle != NULL && !plan.is_current)
+		(void)error_set(&error, CODE_DENIED, "%s", plan.obstacle);
+	else if (plan.verdict.objection != EDIT_ACCEPTED)
+		(void)error_set(&error, CODE_DENIED, "%s%s", plan.verdict.why.text,
+		                plan.verdict.objection != EDIT_UNSAFE ? " (--force overrides this)"
+		                                                      : "");
 	reload_plan_clear(&plan);
 	host_close(host);
-	return result;
-}
-
-static enum exit_code check_keys(const struct options *options, const struct version *version)
-{
-	struct error error;
-
-	if (options->force ||
-	    config_keys_check(options, version->text, version->length, &error) == CODE_OK)
-		return EXIT_DONE;
-	(void)fprintf(stderr,
-	              "failoverd: config: %s: push a file that does not list it, or add --force "
-	              "if its secret key is still to be trusted\n",
-	              error.text);
-	return EXIT_REFUSED;
+	return error.code == CODE_OK ? EXIT_DONE : fail(&error);
 }
 
 /* A file that becomes private is shared only with the usual group of the daemon. */
@@ -235,12 +183,11 @@ static enum code check_readable(const struct options *options, const struct vers
 }
 
 static enum exit_code stage(const struct options *options, const struct versions *versions,
-                            const struct version *version, struct buffer *changes)
+                            const struct version *version, unsigned objections,
+                            struct buffer *changes)
 {
 	struct error error;
 
-	if (check_keys(options, version) != EXIT_DONE)
-		return EXIT_REFUSED;
 	if (version_write(versions, versions->staged, version, &error) != CODE_OK)
 		return fail(&error);
 	enum exit_code result = check_readable(options, versions, &error) == CODE_OK &&
@@ -248,7 +195,7 @@ static enum exit_code stage(const struct options *options, const struct versions
 	                            ? check(options, versions->staged)
 	                            : fail(&error);
 	if (result == EXIT_DONE)
-		result = preview(options, versions->staged, changes);
+		result = preview(options, versions->staged, objections, changes);
 	if (result != EXIT_DONE)
 		file_remove(versions->staged);
 	return result;
@@ -274,7 +221,8 @@ static enum exit_code run_config_receive(const struct options *options)
 		                      strcmp(options->operands[1], RECEIVE_PRIVATE) == 0;
 		code = read_input(options->operands[0], version, &error);
 	}
-	result = code == CODE_OK ? stage(options, &versions, version, &changes) : fail(&error);
+	result = code == CODE_OK ? stage(options, &versions, version, EDIT_NEEDS_FORCE, &changes)
+	                         : fail(&error);
 	if (result == EXIT_DONE) {
 		(void)printf(ANSWER_STAGED "%s\n", version->digest);
 		print_changes(&changes);
@@ -316,14 +264,6 @@ static enum code find_staged(const struct versions *versions, const char *digest
 	                 versions->staged);
 }
 
-static enum exit_code reload(const struct options *options)
-{
-	struct options really = *options;
-
-	really.dry_run = false;
-	return command_reload.run(&really);
-}
-
 /* Switches the files once the daemon may follow, and back if it still refuses. */
 static enum exit_code take_over(const struct options *options, const struct versions *versions,
                                 bool is_in_use, const char **answer)
@@ -336,20 +276,20 @@ static enum exit_code take_over(const struct options *options, const struct vers
 	enum code code = CODE_OK;
 
 	if (result == EXIT_DONE)
-		code = reload_plan_make(&plan, options, &host->config, &error);
+		code = reload_plan_make(&plan, options, &host->config, EDIT_TOO_EARLY, &error);
 	host_close(host);
 	*answer = code == CODE_OK ? ANSWER_SWITCHED : ANSWER_INSTALLED;
 	if (result == EXIT_DONE && code != CODE_OK && code != CODE_NOT_FOUND)
 		result = fail(&error);
-	if (result == EXIT_DONE && plan.is_too_early) {
-		(void)printf(ANSWER_WAITS "%s\n", plan.why);
+	if (result == EXIT_DONE && plan.verdict.objection == EDIT_TOO_EARLY) {
+		(void)printf(ANSWER_WAITS "%s\n", plan.verdict.why.text);
 		result = EXIT_REFUSED;
 	}
 	if (result == EXIT_DONE && !is_in_use && versions_switch(versions, &error) != CODE_OK)
 		result = fail(&error);
 	else if (result == EXIT_DONE) {
-		if (code == CODE_OK && !plan.is_current)
-			result = reload(options);
+		if (code == CODE_OK && (!plan.is_current || reload_was_refused(options)))
+			result = reload_run(options, EDIT_UNSAFE | EDIT_TOO_EARLY);
 		/* EXIT_NOT_RUNNING: the daemon has accepted it, and does not answer yet. */
 		const bool is_kept = result == EXIT_DONE || result == EXIT_NOT_RUNNING;
 		if (is_kept)
@@ -375,7 +315,7 @@ static enum exit_code switch_to(const struct options *options, const struct vers
 	const enum exit_code result = take_over(options, versions, is_in_use, answer);
 	if (result == EXIT_DONE) {
 		file_remove(versions->staged);
-		config_keys_undo(options, undone);
+		config_keys_undo(options, undone, version);
 	}
 	free(undone);
 	return result;
@@ -414,7 +354,9 @@ enum exit_code config_rollback_here(const struct options *options)
 		code = applied_choose(options, &versions, &path, &error);
 	if (code == CODE_OK)
 		code = version_read(path, version, &error);
-	result = code == CODE_OK ? stage(options, &versions, version, &changes) : fail(&error);
+	result = code == CODE_OK
+	             ? stage(options, &versions, version, EDIT_NEEDS_FORCE | EDIT_OUTAGE, &changes)
+	             : fail(&error);
 	if (result == EXIT_DONE && options->dry_run) {
 		print_changes(&changes);
 		file_remove(versions.staged);

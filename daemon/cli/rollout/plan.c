@@ -12,18 +12,20 @@
 
 #include "config/digest.h"
 #include "config/everywhere.h"
+#include "config/local.h"
 #include "config/replicated.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/rollout/diff.h"
+#include "daemon/cli/rollout/judge.h"
+#include "daemon/cli/rollout/schedule.h"
 #include "daemon/observe/status/facts.h"
 #include "daemon/replica/driver.h"
 #include "daemon/resource/engine/role.h"
 #include "daemon/resource/engine/transition.h"
 #include "daemon/worker/retire.h"
 #include "proto/base/quorum.h"
-#include "daemon/cli/rollout/schedule.h"
 
 enum { NUMBER_BASE = 10, WORD_BYTES = 24 };
 
@@ -403,10 +405,12 @@ static enum exit_code ask_self(const struct options *options, const char *docume
 }
 
 /* systemd shows the key to the daemon alone; that one knows who it is. */
-static void find_self(struct setup *setup, const char *self)
+static void find_self(struct config *config, const char *self)
 {
-	if (setup->self == NO_MEMBER)
-		setup->self = setup_member_of(setup, name_id(self));
+	if (config->setup.self != NO_MEMBER)
+		return;
+	config->setup.self = setup_member_of(&config->setup, name_id(self));
+	local_apply(config);
 }
 
 static void fill(struct reload_plan *made, const struct options *options,
@@ -453,29 +457,20 @@ static const char *find_obstacle(const cJSON *status)
 }
 
 enum code reload_plan_make(struct reload_plan *plan, const struct options *options,
-                           struct config *after, struct error *error)
+                           struct config *after, unsigned objections, struct error *error)
 {
 	const struct control_request request = {.action = "status"};
-	struct client *client = NULL;
 	cJSON *status = NULL;
-	enum code code = client_open(&client, options->run_dir, options->timeout, error);
+	const enum code code =
+	    client_query(options->run_dir, options->timeout, &request, &status, error);
 
 	*plan = (struct reload_plan){0};
-	if (code == CODE_OK)
-		code = client_send(client, &request, error);
-	if (code == CODE_OK)
-		code = client_receive(client, &status, error);
-	client_close(client);
+	find_self(after, json_string(status, "self", ""));
+	if (code == CODE_OK || code == CODE_NOT_FOUND)
+		plan->verdict = judge_edit(options, after, status, objections);
 	if (code != CODE_OK)
 		return code;
-	find_self(&after->setup, json_string(status, "self", ""));
-	plan->cuts_off = reload_cuts_off(options->run_dir, after, status, plan->why);
-	plan->is_too_early =
-	    !plan->cuts_off && reload_is_too_early(options->run_dir, after, status, plan->why);
-	const char *obstacle = find_obstacle(status);
-	plan->cannot_start = obstacle != NULL;
-	if (plan->cannot_start)
-		(void)snprintf(plan->why, sizeof plan->why, "%s", obstacle);
+	plan->obstacle = find_obstacle(status);
 	if (after->setup.self != NO_MEMBER)
 		fill(plan, options, after, status);
 	cJSON_Delete(status);

@@ -23,13 +23,13 @@
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/applied.h"
+#include "daemon/cli/rollout/judge.h"
 #include "daemon/cli/rollout/member.h"
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/cli/rollout/target.h"
 #include "daemon/cli/rollout/verify.h"
 #include "daemon/main/host.h"
 #include "daemon/state/versions.h"
-#include "daemon/cli/rollout/schedule.h"
 
 enum { ASK_AGAIN_MS = 500 };
 
@@ -409,50 +409,23 @@ static enum exit_code commit(struct push *push)
 	return result;
 }
 
-/* The verification would wait for such a role in vain, and go back after an outage. */
-static bool strands_roles(const struct setup *setup, const cJSON *status)
+/* Judges what concerns the whole cluster. Each member judges the rest when it stages the file. */
+static enum exit_code check_roles(const struct push *push, const struct config *config)
 {
-	struct reload_schedule placed;
-	bool is_any = false;
-
-	reload_schedule_make(&placed, setup, status);
-	for (uint8_t r = 0; r < setup->role_count; r++) {
-		struct buffer why = {0};
-
-		if (!reload_schedule_strands(&placed, r))
-			continue;
-		reload_schedule_explain(&placed, r, &why);
-		(void)fprintf(stderr, "failoverd: config: role %s would be stopped: %s\n",
-		              setup->roles[r].name, why.text != NULL ? why.text : "");
-		buffer_clear(&why);
-		is_any = true;
-	}
-	if (is_any)
-		(void)fputs("failoverd: config: nothing was changed on any member; if that is "
-		            "intended, `failoverd stop` such a role first\n",
-		            stderr);
-	return is_any;
-}
-
-/* Roles that exchange resources would make the members wait for each other. */
-static enum exit_code check_roles(const struct push *push, struct config *config)
-{
-	char why[RELOAD_WHY_BYTES];
 	cJSON *status = NULL;
-	enum exit_code result = EXIT_DONE;
+	const enum exit_code result = client_status(push->site.options, &status);
 
-	/* Else it is the configuration in use that returns. */
-	if (push->is_new || !push->site.is_back)
-		result = client_status(push->site.options, &status);
-	if (status != NULL && reload_is_circle(push->site.options->run_dir, config, status, why)) {
-		(void)fprintf(stderr, "failoverd: config: %s; nothing was changed on any member\n",
-		              why);
-		result = EXIT_REFUSED;
-	}
-	if (status != NULL && strands_roles(&config->setup, status))
-		result = EXIT_REFUSED;
+	if (result != EXIT_DONE)
+		return result;
+	const struct edit_verdict verdict =
+	    judge_edit(push->site.options, config, status, EDIT_DEADLOCK | EDIT_OUTAGE);
+
 	cJSON_Delete(status);
-	return result;
+	if (verdict.objection == EDIT_ACCEPTED)
+		return EXIT_DONE;
+	(void)fprintf(stderr, "failoverd: config: %s; nothing was changed on any member\n",
+	              verdict.why.text);
+	return EXIT_REFUSED;
 }
 
 /* `config`: of the site's version. */
@@ -463,7 +436,9 @@ static enum exit_code run(struct push *push, struct config *config)
 	if (result != EXIT_DONE)
 		return result;
 	push->is_new = !is_used_here(push, push->site.version);
-	result = check_roles(push, config);
+	/* Else it is the configuration in use that returns. */
+	if (push->is_new || !push->site.is_back)
+		result = check_roles(push, config);
 	if (result == EXIT_DONE)
 		result = stage_all(push);
 	if (result != EXIT_DONE || push->site.options->dry_run)
@@ -555,7 +530,7 @@ enum exit_code config_prepare(const struct options *options, const char *caller,
 	struct options trial = *options;
 	struct reload_plan plan;
 	struct error error;
-	const enum code code = reload_plan_make(&plan, options, config, &error);
+	const enum code code = reload_plan_make(&plan, options, config, 0, &error);
 	const bool is_current = plan.is_current;
 
 	reload_plan_clear(&plan);

@@ -4,6 +4,8 @@
  * change, asks the daemon to let that program take over, and waits until it answers. With
  * --dry-run, it ends after printing.
  */
+#include "daemon/cli/rollout/reload.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <uv.h>
@@ -15,8 +17,12 @@
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/platform.h"
+#include "daemon/state/applied.h"
 
 enum { LOOK_EVERY_MS = 20 };
+
+static const struct cli_option keep_config_option = {
+    .name = "--keep-config", .help = "switch only the binary, and apply no edit"};
 
 static enum code ask(const struct options *options, const char *action, cJSON **answer,
                      struct error *error)
@@ -29,6 +35,7 @@ static enum code ask(const struct options *options, const char *action, cJSON **
 struct worker {
 	double pid;       /* 0: none answers */
 	bool is_starting; /* it has not heard the other members yet */
+	bool reports_refusal;
 };
 
 static struct worker ask_worker(const struct options *options, struct error *error)
@@ -41,9 +48,15 @@ static struct worker ask_worker(const struct options *options, struct error *err
 
 		worker.pid = cJSON_IsNumber(number) ? cJSON_GetNumberValue(number) : -1;
 		worker.is_starting = json_is(answer, "starting");
+		worker.reports_refusal = json_is(answer, "refused");
 	}
 	cJSON_Delete(answer);
 	return worker;
+}
+
+bool reload_was_refused(const struct options *options)
+{
+	return ask_worker(options, &(struct error){0}).reports_refusal;
 }
 
 /* The next command, or the reload of the next member, must find this one back in the cluster. */
@@ -79,24 +92,40 @@ static enum exit_code wait_for_another(const struct options *options, double bef
 	return EXIT_NOT_RUNNING;
 }
 
-static enum exit_code replace(const struct options *options)
+static enum exit_code replace(const struct options *options, struct accepted accepted)
 {
 	struct error error;
 	cJSON *answer = NULL;
-	enum exit_code result;
-	int64_t guard = client_lock_holder(options->run_dir); /* a reload keeps its process id */
-	double before = ask_worker(options, &error).pid;
-	enum code code = before == 0 ? error.code : ask(options, "reload-binary", &answer, &error);
+	const int64_t guard =
+	    client_lock_holder(options->run_dir); /* a reload keeps its process id */
+	const double before = ask_worker(options, &error).pid;
 
-	if (code != CODE_OK)
+	if (before == 0)
 		return client_failed("reload", &error);
-	result = client_print("reload", answer);
+	if (!accepted_write(options->run_dir, accepted))
+		return command_fail(
+		    options,
+		    "cannot write to %s: run this as root or administrator, or make room there",
+		    options->run_dir);
+	if (ask(options, "reload-binary", &answer, &error) != CODE_OK)
+		return client_failed("reload", &error);
+	enum exit_code result = client_print("reload", answer);
+
 	cJSON_Delete(answer);
 	if (result == EXIT_DONE)
 		result = wait_for_another(options, before, guard);
-	if (result == EXIT_DONE)
+	else
+		accepted_remove(options->run_dir);
+	if (result != EXIT_DONE)
+		return result;
+	if (client_local_digest(options->run_dir, options->timeout, accepted.digest) !=
+	    accepted.digest)
+		return command_fail(options,
+		                    "the daemon has read another file than %s; see its log",
+		                    options->config);
+	if (!option_is_set(options, &keep_config_option))
 		applied_keep(options->config);
-	return result;
+	return EXIT_DONE;
 }
 
 /* Only the status of 0.9.0 has a generation without a cluster id. Its successor would neither adopt
@@ -115,11 +144,46 @@ static bool speaks_first_protocol(const struct options *options)
 }
 
 /* A plan that cannot be made is no obstacle: the daemons prevent a second owner in any order. */
-static enum exit_code plan_and_replace(const struct options *options, struct config *after)
+static enum exit_code plan_and_replace(const struct options *options, struct config *after,
+                                       unsigned objections)
 {
 	struct reload_plan plan;
 	struct error error;
 	enum exit_code result = EXIT_DONE;
+
+	const bool has_answered =
+	    reload_plan_make(&plan, options, after, objections, &error) == CODE_OK;
+
+	if (!has_answered && options->dry_run)
+		result = client_failed("reload", &error);
+	/* If a role has to stop under the configuration in use, the reload is not the cause. */
+	const bool objects = has_answered && plan.verdict.objection != EDIT_ACCEPTED &&
+	                     !(plan.is_current && plan.verdict.objection == EDIT_OUTAGE);
+
+	if (plan.obstacle != NULL)
+		(void)fprintf(stderr, "failoverd: reload: %s\n", plan.obstacle);
+	else if (objects)
+		(void)fprintf(stderr, "failoverd: reload: %s%s\n", plan.verdict.why.text,
+		              options->force ? "" : " (--force overrides this)");
+	if (plan.obstacle != NULL || (objects && !options->force))
+		result = EXIT_REFUSED;
+	const bool is_known = plan.changes.text != NULL && !plan.changes.has_failed;
+	if (result == EXIT_DONE && (is_known || has_answered))
+		(void)fputs(is_known ? plan.changes.text : "cannot tell what changes\n", stdout);
+	(void)fflush(stdout);
+	if (result == EXIT_DONE && !options->dry_run)
+		result =
+		    replace(options, (struct accepted){after->local_digest, plan.verdict.stopped});
+	reload_plan_clear(&plan);
+	return result;
+}
+
+static enum exit_code open_and_replace(const struct options *options, unsigned objections)
+{
+	struct options source = *options;
+	struct versions versions;
+	struct host *host = NULL;
+	struct error error;
 
 	if (speaks_first_protocol(options)) {
 		(void)fputs(
@@ -128,46 +192,38 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 		    stderr);
 		return EXIT_REFUSED;
 	}
-	const bool has_answered = reload_plan_make(&plan, options, after, &error) == CODE_OK;
+	if (option_is_set(options, &keep_config_option) &&
+	    (versions_name(&versions, options->config, &error) != CODE_OK ||
+	     applied_find(options, &versions, &source.config, &error) != CODE_OK))
+		return error.code == CODE_INVALID ? command_fail(options, "%s", error.text)
+		                                  : client_failed("reload", &error);
+	/* This program is the future daemon, so it must be able to read the file. */
+	source.may_lack_key = true; /* systemd shows a credential to the daemon alone */
+	enum exit_code result = host_open(&host, &source);
 
-	if (!has_answered && options->dry_run)
-		result = client_failed("reload", &error);
-	if (plan.cannot_start || plan.is_too_early || plan.cuts_off)
-		(void)fprintf(stderr, "failoverd: reload: %s%s\n", plan.why,
-		              options->force || plan.cannot_start ? ""
-		                                                  : " (--force overrides this)");
-	if (plan.cannot_start || ((plan.is_too_early || plan.cuts_off) && !options->force))
-		result = EXIT_REFUSED;
-	const bool is_known = plan.changes.text != NULL && !plan.changes.has_failed;
-	if (result == EXIT_DONE && (is_known || has_answered))
-		(void)fputs(is_known ? plan.changes.text : "cannot tell what changes\n", stdout);
-	(void)fflush(stdout);
-	if (result == EXIT_DONE && !options->dry_run)
-		result = replace(options);
-	reload_plan_clear(&plan);
+	if (result == EXIT_DONE)
+		result = plan_and_replace(options, &host->config, objections);
+	host_close(host);
 	return result;
 }
 
-static enum exit_code run_reload(const struct options *options)
+enum exit_code reload_run(const struct options *options, unsigned objections)
 {
-	struct host *host = NULL;
-	enum exit_code result;
+	const enum exit_code result = open_and_replace(options, objections);
 
-	/* This program is the future daemon, so it must be able to read the file. */
-	struct options lenient = *options;
-	lenient.may_lack_key = true; /* systemd shows a credential to the daemon alone */
-	result = host_open(&host, &lenient);
-	if (result == EXIT_DONE)
-		result = plan_and_replace(options, &host->config);
-	host_close(host);
 	if (result != EXIT_DONE && result != EXIT_NOT_RUNNING)
 		(void)fputs("failoverd: reload: refused; the daemon continues unchanged\n", stderr);
 	return result;
 }
 
+static enum exit_code run_reload(const struct options *options)
+{
+	return reload_run(options, EDIT_OF_MEMBER);
+}
+
 const struct subcommand command_reload = {
     .name = "reload",
-    .options = {&option_dry_run, &option_force, HOST_OPTIONS, &option_timeout},
+    .options = {&option_dry_run, &option_force, &keep_config_option, HOST_OPTIONS, &option_timeout},
     .run = run_reload,
     .summary = "switch to the installed binary and configuration",
     .details = "Checks the configuration, prints what changes, and lets the installed binary "

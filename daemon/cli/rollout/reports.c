@@ -147,3 +147,29 @@ void report_print_remarks(const cJSON *seen, const char *name)
 			             json_string(resource, "detail", ""));
 	}
 }
+
+void report_print_not_up(const cJSON *status, const char *name, const cJSON *answers)
+{
+	const cJSON *member;
+	const cJSON *role = report_role(status, name), *resource = report_missing(role);
+
+	if (resource == NULL)
+		resource = report_unverified(status, name);
+	(void)fprintf(stderr, "failoverd: config: role %s is not up: ", name);
+	if (resource != NULL)
+		(void)fprintf(stderr, "resource %s on %s: %s", json_string(resource, "name", "?"),
+		              json_string(role, "owner", "?"),
+		              json_string(resource, "detail", json_string(resource, "state", "?")));
+	else
+		(void)fputs(role == NULL ? "the daemon here does not report it" : "no node runs it",
+		            stderr);
+	cJSON_ArrayForEach(member, json_get(answers, "members"))
+	{
+		const cJSON *report = report_own(json_get(member, "document"), name);
+		const char *why = json_string(report, "detail", json_string(report, "reason", ""));
+
+		if (resource == NULL && why[0] != '\0')
+			(void)fprintf(stderr, "; %s: %s", json_string(member, "name", "?"), why);
+	}
+	(void)fputc('\n', stderr);
+}

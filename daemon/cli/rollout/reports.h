@@ -32,3 +32,5 @@ bool report_has_transition(const cJSON *status);
 bool report_is_connected(const cJSON *copy);
 /* Prints that a wanted role is not up, or which resources it runs without, if that is so. */
 void report_print_remarks(const cJSON *seen, const char *name);
+/* Prints why the role is not up. `answers` has the documents of all members. */
+void report_print_not_up(const cJSON *status, const char *name, const cJSON *answers);

@@ -118,16 +118,14 @@ bool reload_schedule_awaits_seed(const struct reload_schedule *made, uint8_t r)
 	       !json_is(json_get(role_seen(made, r), "replication"), "seeded");
 }
 
-bool reload_schedule_strands(const struct reload_schedule *made, uint8_t r)
+uint64_t reload_schedule_unplaced(const struct reload_schedule *made)
 {
-	if (reload_schedule_awaits_seed(made, r) && json_equals(role_seen(made, r), "phase", "up"))
-		return true;
-	const cJSON *seen = role_seen(made, r);
+	uint64_t roles = 0;
 
-	/* Also while one of its resources is stopped by hand. */
-	return made->schedule.nodes[r] == NO_MEMBER && reload_schedule_stops(made, r) &&
-	       (json_equals(seen, "phase", "up") ||
-	        json_equals(view_node(seen, json_string(seen, "owner", "")), "phase", "up"));
+	for (uint8_t r = 0; r < made->schedule.setup->role_count; r++)
+		if (made->schedule.nodes[r] == NO_MEMBER || reload_schedule_awaits_seed(made, r))
+			roles |= role_bit(r);
+	return roles;
 }
 
 void reload_schedule_warn(const struct reload_schedule *made, uint8_t r, struct buffer *out)

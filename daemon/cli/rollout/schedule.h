@@ -20,8 +20,8 @@ struct reload_schedule {
 void reload_schedule_make(struct reload_schedule *out, const struct setup *after,
                           const cJSON *status);
 
-/* Whether it is up, and would be left without a node. */
-bool reload_schedule_strands(const struct reload_schedule *made, uint8_t role);
+/* The roles that no node could start, a bit each. */
+uint64_t reload_schedule_unplaced(const struct reload_schedule *made);
 /* Of a role that gets no node, appends why: "no node can take it; beta: paused". */
 void reload_schedule_explain(const struct reload_schedule *made, uint8_t role, struct buffer *out);
 /* Whether the role has an owner, and will be stopped there. */

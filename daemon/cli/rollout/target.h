@@ -9,7 +9,6 @@
 #include <stdint.h>
 
 #include "daemon/cli/base/transport.h"
-#include "daemon/cli/rollout/order.h"
 #include "daemon/main/options.h"
 #include "daemon/state/versions.h"
 
@@ -28,7 +27,7 @@ struct target {
 	bool is_known; /* to the daemon of this host, which can ask it */
 	bool differs;  /* it was up with another configuration than this host */
 	enum target_state state;
-	char why[RELOAD_WHY_BYTES]; /* another member has to be first */
+	char why[ERROR_TEXT_BYTES]; /* another member has to be first */
 };
 
 /* What all of them have in common. Borrowed. */

@@ -12,6 +12,7 @@
 #include <uv.h>
 
 #include "config/digest.h"
+#include "config/edit.h"
 #include "config/load.h"
 #include "config/print.h"
 #include "config/replicated.h"
@@ -46,6 +47,7 @@ struct node {
 struct watched {
 	char name[NAME_BYTES];
 	bool was_up, is_changed, is_removed;
+	bool is_added; /* the new version adds it, with resources that were up in another role */
 	bool restarts_copies;   /* the new version does, of its replicated data */
 	bool changes_instances; /* it has critical resources that run everywhere, and changes */
 	struct span takeover, limit; /* without an owner; from the stop to the end of the start */
@@ -66,7 +68,7 @@ struct verification {
 	bool is_restoring;
 	bool has_failed; /* verification_wait_member has */
 	unsigned count;
-	struct watched roles[ROLES_MAX];
+	struct watched roles[2 * ROLES_MAX]; /* of both versions */
 	cJSON *found; /* owned: the last answers; NULL: the daemon here gave none */
 };
 
@@ -79,9 +81,8 @@ static cJSON *ask_all(const struct verification *verification, const char *docum
 {
 	const struct gather_question question = {"config", document, NULL, span_ms(ANSWER_MS)};
 	cJSON *found = NULL;
-	struct error error;
 
-	(void)gather_quietly(verification->options->run_dir, &question, &found, &error);
+	(void)gather_quietly(verification->options->run_dir, &question, &found, &(struct error){0});
 	return found;
 }
 
@@ -287,7 +288,7 @@ static bool has_failed(const struct verification *verification, struct watched *
 
 static bool is_wanted(const struct verification *verification, const struct watched *role)
 {
-	return (!role->is_removed || verification->is_restoring) &&
+	return !(verification->is_restoring ? role->is_added : role->is_removed) &&
 	       !json_equals(report_role(status_here(verification), role->name), "wanted",
 	                    "stopped");
 }
@@ -332,32 +333,6 @@ static enum outcome judge(const struct verification *verification, struct watche
 	const bool is_overdue = up_ms >= MONITOR_MS && json_equals(unverified, "detail", "");
 	return up_ms >= SETTLE_MS && (unverified == NULL || is_overdue) ? OUTCOME_UP
 	                                                                : OUTCOME_PENDING;
-}
-
-static void print_not_up(const struct verification *verification, const char *name)
-{
-	const cJSON *status = best_status(verification, name), *member;
-	const cJSON *role = report_role(status, name), *resource = report_missing(role);
-
-	if (resource == NULL)
-		resource = report_unverified(status, name);
-	(void)fprintf(stderr, "failoverd: config: role %s is not up: ", name);
-	if (resource != NULL)
-		(void)fprintf(stderr, "resource %s on %s: %s", json_string(resource, "name", "?"),
-		              json_string(role, "owner", "?"),
-		              json_string(resource, "detail", json_string(resource, "state", "?")));
-	else
-		(void)fputs(role == NULL ? "the daemon here does not report it" : "no node runs it",
-		            stderr);
-	cJSON_ArrayForEach(member, json_get(verification->found, "members"))
-	{
-		const cJSON *report = report_own(json_get(member, "document"), name);
-		const char *why = json_string(report, "detail", json_string(report, "reason", ""));
-
-		if (resource == NULL && why[0] != '\0')
-			(void)fprintf(stderr, "; %s: %s", json_string(member, "name", "?"), why);
-	}
-	(void)fputc('\n', stderr);
 }
 
 static void raise_to(struct span *span, double ms)
@@ -413,7 +388,8 @@ static enum outcome judge_all(struct verification *verification, struct instant 
 		                      instant_reached(now, instant_plus(busy_at, idle));
 
 		if (outcome == OUTCOME_PENDING && (is_late || is_stuck)) {
-			print_not_up(verification, role->name);
+			report_print_not_up(best_status(verification, role->name), role->name,
+			                    verification->found);
 			outcome = OUTCOME_FAILED;
 		}
 		worst = outcome > worst ? outcome : worst;
@@ -429,9 +405,8 @@ static void print_rest(const struct verification *verification)
 	cJSON_ArrayForEach(role, json_get(status_here(verification), "roles"))
 	{
 		const char *name = json_string(role, "name", "?");
-		const cJSON *seen = report_role(best_status(verification, name), name);
 
-		report_print_remarks(seen, name);
+		report_print_remarks(report_role(best_status(verification, name), name), name);
 	}
 }
 
@@ -503,12 +478,11 @@ bool verification_wait(struct verification *verification)
 		if (outcome != OUTCOME_PENDING)
 			break;
 	}
-	if (outcome == OUTCOME_UP && !verification->is_restoring &&
-	    !wait_for_replicas(verification))
+	if (outcome != OUTCOME_UP ||
+	    (!verification->is_restoring && !wait_for_replicas(verification)))
 		return false;
-	if (outcome == OUTCOME_UP)
-		print_rest(verification);
-	return outcome == OUTCOME_UP;
+	print_rest(verification);
+	return true;
 }
 
 bool verification_wait_restored(struct verification *verification)
@@ -727,6 +701,36 @@ static bool runs_everywhere(const struct config *config, uint8_t role)
 	return false;
 }
 
+/* A role that gets a resource which was up has to be up afterwards, whatever its name. */
+static void watch_successor(struct verification *verification, const char *name)
+{
+	struct watched *role = verification->roles, *end = role + verification->count;
+
+	while (role < end && strcmp(role->name, name) != 0)
+		role++;
+	if (role == end) {
+		*role = (struct watched){
+		    .is_added = true, .is_changed = true, .up_since = INSTANT_NEVER};
+		memcpy(role->name, name, sizeof role->name);
+		verification->count++;
+	}
+	role->was_up = true;
+}
+
+static void watch_successors(struct verification *verification, const struct loaded *loaded)
+{
+	uint64_t successors = 0;
+	uint8_t was;
+
+	for (unsigned i = 0; i < verification->count; i++)
+		if (verification->roles[i].was_up &&
+		    find_role(&loaded->before, verification->roles[i].name, &was))
+			successors |= edit_successors(&loaded->before, was, &loaded->after);
+	for (uint8_t r = 0; r < loaded->after.setup.role_count; r++)
+		if (set_has(successors, r))
+			watch_successor(verification, loaded->after.setup.roles[r].name);
+}
+
 static void compare(struct verification *verification, struct loaded *loaded,
                     const struct version *before, const struct version *after)
 {
@@ -753,6 +757,8 @@ static void compare(struct verification *verification, struct loaded *loaded,
 		role->changes_instances = role->was_up && role->is_changed && !role->is_removed &&
 		                          runs_everywhere(&loaded->after, is);
 	}
+	if (is_known)
+		watch_successors(verification, loaded);
 }
 
 struct verification *verification_open(const struct options *options, const struct version *before,

@@ -70,6 +70,7 @@ struct status_sources {
 	const struct guard_link *guard_link;
 	const char *state_dir;
 	struct instant started;
+	const char *refusal;    /* why this worker does not use the configuration file, or NULL */
 	bool is_reload_refused; /* a SIGHUP has failed to replace this worker */
 	/* Only what the overview of `failoverd status` shows; a node that is ready for a role is
 	 * just its name. In a large cluster the rest takes longer to print and parse than to

@@ -329,7 +329,7 @@ static bool add_service(struct setup *setup)
 static bool reload(struct setup *setup)
 {
 	return status_of(setup, DAEMON).dwCurrentState == SERVICE_STOPPED ||
-	       failoverd_as_service(setup, "reload");
+	       failoverd_as_service(setup, "reload --keep-config");
 }
 
 /* Works even if the program is missing. */

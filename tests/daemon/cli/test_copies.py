@@ -290,7 +290,10 @@ def test_a_role_is_stopped_before_it_is_renamed(pair):
     config.write_text(config.read_text().replace("[role web]", "[role shop]"))
     assert "first `failoverd stop web`" in reload_says(alpha, REFUSED)
     pair.must(alpha, "stop", "web")
-    assert re.findall(r"role web: (\w+) has its newest data", pair.reload()) == ["alpha"]
+    assert "without its in-sync set" in reload_says(alpha, REFUSED)
+    plan = pair.reload(options=["--force"])
+    assert re.findall(r"role web: (\w+) has its newest data", plan) == ["alpha"]
+    pair.must(alpha, "start", "shop")
     pair.shows(w1, "shop has no in-sync set, but data on alpha and beta", "status")
 
 

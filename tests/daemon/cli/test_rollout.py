@@ -96,7 +96,7 @@ def test_a_host_keeps_what_it_reloads_and_needs_no_daemon_to_return_to_it(hosts)
     reloaded = edit(hosts)
     assert alpha.command("reload", *alpha.options()).returncode == DONE
     assert file_of(alpha, ".previous").read_text() == hosts.configuration
-    assert file_of(alpha, ".applied").stat().st_mode & 0o777 == 0o600
+    assert file_of(alpha, ".applied").stat().st_mode == alpha.places["key"].stat().st_mode
     alpha.end()
     edit(hosts, "soon")
     done = alpha.command("config", "rollback", *alpha.options())

@@ -722,6 +722,7 @@ def test_a_guard_that_became_a_program_that_refuses_says_so_and_ends(cluster):
     good = cluster.config.with_name("good.ini")
     good.write_text(cluster.config.read_text())
     cluster.config.write_text("[nonsense]\n")
+    cluster.config.with_suffix(".ini.applied").unlink()
     result = alpha.command(
         "reload",
         "--config",

@@ -540,6 +540,7 @@ def test_a_run_that_is_refused_forgets_nothing_that_it_doubts(alpha, bystander, 
     )
     line, text = f"not killing process {bystander[0]}", config.read_text()
     config.write_text("[nonsense]\n")
+    config.with_suffix(".ini.applied").unlink(missing_ok=True)
     until(lambda: line in as_root(alpha, "run").stderr, "root refuses")
     config.write_text(text)
     until(lambda: line in as_root(alpha, "cleanup", "--expired").stderr, "it is still recorded")

@@ -143,9 +143,9 @@ class Pair:
         ]
         return [entry["text"] for entry in entries if entry["event"] == event]
 
-    def reload(self, *members):
+    def reload(self, *members, options=()):
         results = [
-            member.command("reload", *member.options())
+            member.command("reload", *options, *member.options())
             for member in members or self.cluster.members
         ]
         assert all(result.returncode == DONE for result in results), results
@@ -611,7 +611,8 @@ def test_a_reload_that_adds_the_resource_says_so_and_leaves_a_running_database_a
     pair.write()
     push = pair.alpha.command("config", "push", *pair.alpha.options(), "--", "/bin/false", "%m")
     assert push.returncode == REFUSED and "is down until `failoverd seed" in push.stderr, push
-    assert "down until `failoverd seed web NODE`" in pair.reload()
+    assert pair.alpha.command("reload", *pair.alpha.options()).returncode == REFUSED
+    assert "down until `failoverd seed web NODE`" in pair.reload(options=["--force"])
     until(
         lambda: (
             pair.role().get("phase") != "up"
@@ -639,7 +640,7 @@ def test_a_reload_demands_no_seed_of_a_role_that_may_have_had_one(pair):
     config = pair.start().seed().cluster.config
     pair.must(pair.w1, "stop", "web")
     config.write_text(config.read_text().replace("[role web]", "[role www]"))
-    pair.reload()
+    pair.reload(options=["--force"])
     assert "unless it was seeded under this name before" in pair.write().reload()
     pair.must(pair.w1, "start", "web")
     pair.in_sync(pair.alpha)

@@ -91,7 +91,7 @@ def test_a_renamed_role_keeps_its_secret(pair):
     pair.must(pair.w1, "stop", "web")
     config = pair.cluster.config
     config.write_text(config.read_text().replace("[role web]", "[role shop]"))
-    pair.reload()
+    pair.reload(options=["--force"])
     assert common_secret(pair) == first
 
 

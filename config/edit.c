@@ -1,0 +1,633 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The rules for an edit. Each rule returns whether it objects, and then says why.
+ */
+#include "config/edit.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/digest.h"
+#include "config/option.h"
+#include "config/reload.h"
+#include "config/replicated.h"
+#include "config/resource_type.h"
+#include "proto/explain/reload_order.h"
+
+static_assert((int)CUT_OFF_WHY_BYTES <= (int)ERROR_TEXT_BYTES, "the reason fits");
+
+/* Sets the reason, and returns true. */
+__attribute__((format(__printf__, 2, 3))) static bool object(struct edit_verdict *verdict,
+                                                             const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	(void)vsnprintf(verdict->why.text, sizeof verdict->why.text, format, arguments);
+	va_end(arguments);
+	return true;
+}
+
+/* --- following a resource from one configuration to the other */
+
+static const struct config_resource *resource_at(const struct config *config, uint8_t role,
+                                                 uint8_t place)
+{
+	return &config->resources[config->roles[role].resources[place]];
+}
+
+static bool has_role(const struct config *config, uint64_t id)
+{
+	return setup_role_of(&config->setup, id) < config->setup.role_count;
+}
+
+enum likeness { BY_NAME, BY_IDENTITY };
+
+/* The resource of the role with this id that is like `wanted`; NULL: there is none. */
+static const struct config_resource *find_in(const struct config *config, uint64_t role,
+                                             const struct config_resource *wanted, enum likeness by)
+{
+	const uint8_t r = setup_role_of(&config->setup, role);
+
+	for (uint8_t i = 0; r < config->setup.role_count && i < config->roles[r].resource_count;
+	     i++) {
+		const struct config_resource *resource = resource_at(config, r, i);
+
+		if (by == BY_NAME ? strcmp(resource->name, wanted->name) == 0
+		                  : digest_identity(resource) == digest_identity(wanted))
+			return resource;
+	}
+	return NULL;
+}
+
+/* The roles of `after` that list the resource, and did not list it before. */
+static uint64_t find_receivers(const struct config *before, const struct config *after,
+                               const struct config_resource *resource, enum likeness by)
+{
+	uint64_t roles = 0;
+
+	for (uint8_t r = 0; r < after->setup.role_count; r++)
+		if (find_in(after, after->setup.roles[r].id, resource, by) != NULL &&
+		    find_in(before, after->setup.roles[r].id, resource, by) == NULL)
+			roles |= role_bit(r);
+	return roles;
+}
+
+/* The name is tried first, because two resources may have the same command. */
+uint64_t edit_successors(const struct config *before, uint8_t index, const struct config *after)
+{
+	const uint64_t id = before->setup.roles[index].id;
+	uint64_t roles = has_role(after, id) ? role_bit(setup_role_of(&after->setup, id)) : 0;
+
+	for (uint8_t i = 0; i < before->roles[index].resource_count; i++) {
+		const struct config_resource *resource = resource_at(before, index, i);
+
+		if (resource->everywhere || find_in(after, id, resource, BY_NAME) != NULL ||
+		    find_in(after, id, resource, BY_IDENTITY) != NULL)
+			continue;
+		const uint64_t named = find_receivers(before, after, resource, BY_NAME);
+
+		roles |= named != 0 ? named : find_receivers(before, after, resource, BY_IDENTITY);
+	}
+	return roles;
+}
+
+/* --- members and votes */
+
+/* A passive witness cannot be given votes = 0 first: it goes when the others can do without it. */
+static bool is_vote_at_stake(const struct edit *edit, uint8_t member)
+{
+	return set_has(edit->voting, member) &&
+	       !(edit->before->setup.members[member].is_passive && edit->has_spare_vote);
+}
+
+static bool cuts_off(const struct edit *edit, struct edit_verdict *verdict)
+{
+	const struct config *before = edit->before, *after = edit->after;
+	char *why = verdict->why.text;
+
+	if (edit->self[0] != '\0' && cut_off_loses_state(before, after, edit->self, why))
+		return true;
+	for (uint8_t i = 0; i < before->setup.member_count; i++) {
+		const uint64_t id = before->setup.members[i].id;
+		const uint8_t now = setup_member_of(&after->setup, id);
+		struct cut_off_stake stake = {.may_vote = is_vote_at_stake(edit, i)};
+
+		for (uint8_t r = 0; r < ROLES_MAX; r++)
+			stake.owns |= edit->had[r].owner == id || edit->have[r].owner == id;
+		if (set_has(edit->heard, i) &&
+		    (now == NO_MEMBER ? cut_off_is_dropped(before, after, i, stake, why)
+		                      : cut_off_is(before, after, now, why)))
+			return true;
+	}
+	return false;
+}
+
+/* The votes for a node that has left the file expire, as nobody can fence it any more. A vote that
+ * has outlasted its promise waits for fencing, whatever the new file says. */
+static bool skips_fencing(const struct edit *edit, struct edit_verdict *verdict)
+{
+	const struct setup *before = &edit->before->setup, *after = &edit->after->setup;
+
+	for (uint8_t old = 0; old < before->role_count; old++) {
+		const struct edit_role *role = &edit->had[old];
+		const uint8_t holder = setup_member_of(before, role->holder);
+
+		if (holder == NO_MEMBER || setup_member_of(after, role->holder) != NO_MEMBER)
+			continue;
+		const uint64_t successors = edit_successors(edit->before, old, edit->after);
+		const char *name = before->members[holder].name;
+
+		for (uint8_t r = 0; r < after->role_count; r++)
+			if (set_has(successors, r) &&
+			    (after->roles[r].fences || !role->is_promised))
+				return object(
+				    verdict,
+				    "%s may still run %s, and the new file lacks it, so the role "
+				    "would start without fencing: make sure that %s is off",
+				    name, before->roles[old].name, name);
+	}
+	return false;
+}
+
+/* The reservation key that fence_scsi or fence_mpath removes to fence this member. "": the agent
+ * derives it. NULL: the member has no such agent. */
+static const char *reservation_key(const struct config *config, uint64_t member)
+{
+	for (uint8_t i = 0; i < config->fence_count; i++) {
+		const struct config_fence *fence = &config->fences[i];
+
+		if (config->setup.members[fence->member].id == member &&
+		    (strstr(fence->agent, "fence_scsi") != NULL ||
+		     strstr(fence->agent, "fence_mpath") != NULL))
+			return option_find(&fence->options, "key", "");
+	}
+	return NULL;
+}
+
+static bool changes_reservation_key(const struct edit *edit, struct edit_verdict *verdict)
+{
+	const struct setup *before = &edit->before->setup;
+
+	for (uint8_t r = 0; r < before->role_count; r++) {
+		const struct setup_role *role = &before->roles[r];
+
+		if (!role->fences || (edit->had[r].owner == 0 && edit->had[r].holder == 0))
+			continue;
+		/* The role may move to any of its nodes while the files differ. */
+		for (uint8_t i = 0; i < role->node_count; i++) {
+			const struct setup_member *node = &before->members[role->nodes[i]];
+			const char *then = reservation_key(edit->before, node->id);
+			const char *now = reservation_key(edit->after, node->id);
+
+			if (then != NULL && now != NULL && strcmp(then, now) != 0)
+				return object(verdict,
+				              "the reservation key of %s changes, so fencing could "
+				              "remove the wrong key: first `failoverd stop %s`",
+				              node->name, role->name);
+		}
+	}
+	return false;
+}
+
+/* A renamed role would stop under its old name, and get no majority under the new one. */
+static bool outgrows_witness(const struct edit *edit, struct edit_verdict *verdict)
+{
+	const struct setup *before = &edit->before->setup, *after = &edit->after->setup;
+	const uint8_t w = setup_passive(before);
+	unsigned added = 0;
+
+	if (!set_has(edit->heard, w) || !is_vote_at_stake(edit, w))
+		return false;
+	for (uint8_t r = 0; r < after->role_count; r++)
+		if (!has_role(edit->before, after->roles[r].id) && ++added > edit->witness_room)
+			return object(
+			    verdict,
+			    "the new role %s would get no owner: it needs the vote of %s, whose "
+			    "record was rewritten or is full; bring another voter back first",
+			    after->roles[r].name, before->members[w].name);
+	return false;
+}
+
+static bool lists_retired_key(const struct edit *edit, struct edit_verdict *verdict)
+{
+	return edit->retired_key.code != CODE_OK &&
+	       object(verdict,
+	              "%s: use a file that does not list it, unless its secret key is still to be "
+	              "trusted",
+	              edit->retired_key.text);
+}
+
+/* --- resources that could run twice */
+
+/* Whether a role of `after` has the same unit or status command, under any name. */
+static bool can_find(const struct config *after, const struct config_resource *stray)
+{
+	uint64_t (*const digest)(const struct config_resource *) =
+	    stray->unit[0] != '\0' ? digest_unit : digest_status;
+
+	for (uint8_t r = 0; r < after->setup.role_count; r++)
+		for (uint8_t i = 0; i < after->roles[r].resource_count; i++)
+			if (digest(resource_at(after, r, i)) == digest(stray))
+				return true;
+	return false;
+}
+
+static bool forgets_stray(const struct edit *edit, struct edit_verdict *verdict)
+{
+	for (uint8_t i = 0; i < edit->before->resource_count; i++) {
+		const struct config_resource *resource = &edit->before->resources[i];
+
+		/* The daemon never removes a stray address. */
+		if (edit->is_stray[i] && !type_is_address(resource) &&
+		    !can_find(edit->after, resource))
+			return object(
+			    verdict,
+			    "resource %s runs here as a stray, and the new file changes or removes "
+			    "it, so nothing would stop or report it: stop it by hand first, or, if "
+			    "its status is wrong, first set only stray = ignore",
+			    resource->name);
+	}
+	return false;
+}
+
+/* Voters know a command by its name or by its keyed digest, so one of the two has to stay. */
+static bool loses_identity(const struct edit *edit, struct edit_verdict *verdict)
+{
+	const struct config *before = edit->before, *after = edit->after;
+
+	if (strcmp(before->digest_key, after->digest_key) == 0)
+		return false;
+	for (uint8_t r = 0; r < before->setup.role_count; r++)
+		for (uint8_t i = 0; i < before->roles[r].resource_count; i++) {
+			const struct config_resource *resource = resource_at(before, r, i);
+
+			if (find_in(after, before->setup.roles[r].id, resource, BY_IDENTITY) ==
+			        NULL &&
+			    (find_receivers(before, after, resource, BY_IDENTITY) &
+			     ~find_receivers(before, after, resource, BY_NAME)) != 0)
+				return object(verdict,
+				              "resource %s gets another name and another role, and "
+				              "could run twice because the digest_key changes too: "
+				              "make one change at a time",
+				              resource->name);
+		}
+	return false;
+}
+
+/* --- replicated data */
+
+/* NULL: the role has no replicated resource. */
+static const struct config_resource *data_of(const struct config *config, uint8_t role)
+{
+	const uint8_t index =
+	    role < config->setup.role_count ? replicated_of(config, role) : CONFIG_RESOURCES_MAX;
+
+	return index < CONFIG_RESOURCES_MAX ? &config->resources[index] : NULL;
+}
+
+static bool drops_current_copies(const struct edit *edit, struct edit_verdict *verdict)
+{
+	const struct setup *before = &edit->before->setup, *after = &edit->after->setup;
+
+	for (uint8_t r = 0; r < after->role_count; r++) {
+		const char *dropped = NULL;
+		bool keeps_one = data_of(edit->after, r) == NULL;
+
+		for (uint8_t i = 0; i < before->member_count; i++) {
+			if (!set_has(edit->have[r].in_sync, i))
+				continue;
+			dropped = before->members[i].name;
+			keeps_one |= setup_role_lists(
+			    &after->roles[r], setup_member_of(after, before->members[i].id));
+		}
+		if (dropped != NULL && !keeps_one)
+			return object(
+			    verdict,
+			    "%s has the newest data of %s, and no node that the new file lists for "
+			    "that role is in sync: first add a node, and move the role there",
+			    dropped, after->roles[r].name);
+	}
+	return false;
+}
+
+/* The name of another role that gets the seeded data of this role of `before`; NULL: none. */
+static const char *find_receiver_of_data(const struct edit *edit, uint8_t old)
+{
+	const struct config_resource *data = data_of(edit->before, old);
+
+	if (data == NULL || !edit->had[old].is_seeded)
+		return NULL;
+	const uint64_t roles = find_receivers(edit->before, edit->after, data, BY_NAME) |
+	                       (find_receivers(edit->before, edit->after, data, BY_IDENTITY) &
+	                        edit_successors(edit->before, old, edit->after));
+
+	for (uint8_t r = 0; r < edit->after->setup.role_count; r++)
+		if (set_has(roles, r))
+			return edit->after->setup.roles[r].name;
+	return NULL;
+}
+
+/* If the data got another role, the old role would go from node to node while the members switch,
+ * and nothing would tell on which to seed the new one. If the data got another place, the primary
+ * would restart without it, and after a rollback the old place would lack the newest writes. */
+static bool moves_data_in_use(const struct edit *edit, struct edit_verdict *verdict)
+{
+	for (uint8_t r = 0; r < edit->before->setup.role_count; r++) {
+		const struct setup_role *role = &edit->before->setup.roles[r];
+		const struct config_resource *then = data_of(edit->before, r);
+		const struct config_resource *now =
+		    data_of(edit->after, setup_role_of(&edit->after->setup, role->id));
+		const char *receiver = find_receiver_of_data(edit, r);
+
+		if (then == NULL || !edit->had[r].is_seeded || edit->had[r].is_stopped)
+			continue;
+		if (receiver != NULL)
+			return object(
+			    verdict,
+			    "%s will not know which copies of %s are current: first `failoverd "
+			    "stop %s`, and afterwards seed it on a node that was in sync",
+			    receiver, then->name, role->name);
+		if (now != NULL && strcmp(replicated_place(then), replicated_place(now)) != 0)
+			return object(verdict,
+			              "the new file has another place for the data of %s: if that "
+			              "is intended, first `failoverd stop %s`, and move the data",
+			              now->name, role->name);
+	}
+	return false;
+}
+
+/* A member must not copy the in-sync set to the new name: its own may be outdated, and the voters
+ * of the new role would not correct it. */
+static bool loses_in_sync_set(const struct edit *edit, struct edit_verdict *verdict)
+{
+	for (uint8_t r = 0; r < edit->before->setup.role_count; r++) {
+		const char *receiver = find_receiver_of_data(edit, r);
+
+		if (receiver != NULL)
+			return object(verdict,
+			              "%s would get the data of %s without its in-sync set, and "
+			              "would have to be seeded again: keep the name of the role",
+			              receiver, edit->before->setup.roles[r].name);
+	}
+	return false;
+}
+
+/* --- what is stopped stays stopped, and what is up stays up */
+
+/* The new roles that continue a stopped role which the edit removes. *of_started gets the roles
+ * that continue a started one. */
+static uint64_t find_renamed_stopped(const struct edit *edit, uint64_t *of_started)
+{
+	uint64_t roles = 0;
+
+	*of_started = 0;
+	for (uint8_t r = 0; r < edit->before->setup.role_count; r++)
+		if (!edit->had[r].is_stopped)
+			*of_started |= edit_successors(edit->before, r, edit->after);
+		else if (!has_role(edit->after, edit->before->setup.roles[r].id))
+			roles |= edit_successors(edit->before, r, edit->after);
+	for (uint8_t r = 0; r < edit->after->setup.role_count; r++)
+		if (has_role(edit->before, edit->after->setup.roles[r].id))
+			roles &= ~role_bit(r);
+	return roles;
+}
+
+/* A name that has had an owner keeps its own record. If it has an owner now, an operator has
+ * started it since the first member switched. */
+static bool loses_stop(const struct edit *edit, struct edit_verdict *verdict)
+{
+	uint64_t of_started;
+	const uint64_t renamed = find_renamed_stopped(edit, &of_started);
+
+	for (uint8_t r = 0; r < edit->after->setup.role_count; r++) {
+		const struct edit_role *role = &edit->have[r];
+
+		if (set_has(renamed, r) && !role->is_stopped && role->owner == 0 &&
+		    (role->had_owner || set_has(of_started, r)))
+			return object(verdict,
+			              "role %s would start the resources of a stopped role: rename "
+			              "that role by itself, to a name that was never used",
+			              edit->after->setup.roles[r].name);
+	}
+	return false;
+}
+
+/* In a maintenance of the cluster, a role without an owner starts only if its name is new, and only
+ * on the node that ran its resources; see proto/policy/candidacy.c. */
+static bool waits_for_maintenance(const struct edit *edit, uint8_t old, uint8_t r)
+{
+	const struct setup *after = &edit->after->setup;
+	const uint64_t owner = edit->had[old].owner;
+
+	return edit->is_in_maintenance && edit->have[r].owner == 0 && after->roles[r].with == 0 &&
+	       (edit->have[r].had_owner ||
+	        !setup_role_lists(&after->roles[r], setup_member_of(after, owner)) ||
+	        set_has(edit->paused, setup_member_of(&edit->before->setup, owner)));
+}
+
+static bool stops_successor(const struct edit *edit, uint8_t old, uint8_t r,
+                            struct edit_verdict *verdict)
+{
+	const char *from = edit->before->setup.roles[old].name,
+		   *to = edit->after->setup.roles[r].name;
+
+	if (edit->have[r].is_stopped)
+		return object(verdict,
+		              "resources of %s would be stopped, because the last command for "
+		              "their new role was `failoverd stop %s`",
+		              from, to);
+	if (waits_for_maintenance(edit, old, r))
+		return object(verdict,
+		              "resources of %s would be stopped, because no node takes their new "
+		              "role %s while the cluster is in maintenance: end that first",
+		              from, to);
+	if (!set_has(edit->unplaced, r))
+		return false;
+	verdict->unplaced = r;
+	return object(verdict, "role %s would be stopped", from);
+}
+
+static bool causes_outage(const struct edit *edit, struct edit_verdict *verdict)
+{
+	for (uint8_t old = 0; old < edit->before->setup.role_count; old++) {
+		const uint64_t successors =
+		    edit->had[old].is_up ? edit_successors(edit->before, old, edit->after) : 0;
+
+		for (uint8_t r = 0; r < edit->after->setup.role_count; r++)
+			if (set_has(successors, r) && stops_successor(edit, old, r, verdict))
+				return true;
+	}
+	return false;
+}
+
+/* Only the owner can tell, because another resource of the role may provide the program. */
+static bool lacks_program(const struct edit *edit, struct edit_verdict *verdict)
+{
+	for (uint8_t i = 0; i < edit->after->resource_count; i++)
+		for (uint8_t r = 0; edit->lacks_program[i] && r < edit->before->setup.role_count;
+		     r++) {
+			const struct config_resource *now = &edit->after->resources[i];
+			const struct config_resource *then =
+			    find_in(edit->before, edit->before->setup.roles[r].id, now, BY_NAME);
+
+			if (then != NULL && edit->had[r].is_up &&
+			    edit->had[r].owner == name_id(edit->self) &&
+			    strcmp(then->start.words, now->start.words) != 0)
+				return object(verdict,
+				              "resource %s would be stopped, and could not start "
+				              "again: this host has no program %s",
+				              now->name, now->start.words);
+		}
+	return false;
+}
+
+/* --- the order of the members; see proto/explain/reload_order.h */
+
+/* Why a member has to wait: something that is up there. */
+struct delay {
+	const char *resource, *role; /* that has it up */
+	struct order_wait wait;
+};
+
+static void view_roles(struct order_role *view, const struct edit_role *roles,
+                       const struct setup *after, uint32_t switched)
+{
+	for (uint8_t r = 0; r < ROLES_MAX; r++) {
+		view[r].owner = setup_member_of(after, roles[r].owner);
+		view[r].has_read_another =
+		    roles[r].has_owner_switched || set_has(switched, view[r].owner);
+	}
+}
+
+/* A command or a name that two roles have is no identity of either (digest.h). If one of them gives
+ * it up, it has not moved to the other. */
+static bool waits_for(struct order_view then, struct order_view now, uint8_t role,
+                      uint32_t identity, struct delay *delay)
+{
+	const struct setup_role *from = &then.setup->roles[role];
+
+	return identities_have(&from->identities, identity) &&
+	       order_waits_for(then, now, from->id, identity, &delay->wait);
+}
+
+/* Whether after->self has to wait, supposing that the members in `switched` have gone ahead. */
+static bool has_to_wait(const struct edit *edit, const struct setup *after, uint32_t switched,
+                        struct delay *delay)
+{
+	const struct config *before = edit->before;
+	struct order_role had[ROLES_MAX], have[ROLES_MAX];
+	const struct order_view then = {&before->setup, had, 0};
+	const struct order_view now = {after, have, edit->switched | switched};
+
+	view_roles(had, edit->had, after, switched);
+	view_roles(have, edit->have, after, switched);
+	for (uint8_t r = 0; r < before->setup.role_count; r++)
+		for (uint8_t i = 0;
+		     had[r].owner == after->self && i < before->roles[r].resource_count; i++) {
+			const struct config_resource *resource = resource_at(before, r, i);
+
+			delay->role = before->setup.roles[r].name;
+			delay->resource = resource->name;
+			if (waits_for(then, now, r, digest_public_identity(before, resource),
+			              delay) ||
+			    waits_for(then, now, r, digest_name(resource), delay))
+				return true;
+		}
+	return false;
+}
+
+static bool is_too_early(const struct edit *edit, struct edit_verdict *verdict)
+{
+	const struct setup *after = &edit->after->setup;
+	struct delay delay;
+
+	if (after->self == NO_MEMBER || !has_to_wait(edit, after, 0, &delay))
+		return false;
+	const char *owner = after->members[delay.wait.owner].name;
+
+	if (delay.wait.moves == NULL)
+		return object(verdict,
+		              "resource %s, which is up here in role %s, would stay down until "
+		              "another member has the new file: change the file and reload %s "
+		              "first, to avoid an outage",
+		              delay.resource, delay.role, owner);
+	const char *gets = delay.wait.gets->name, *moves = delay.wait.moves->name;
+	const bool is_same = strcmp(gets, moves) == 0;
+
+	return object(verdict,
+	              "resource %s, which is up here in role %s, is in role %s of the new file, "
+	              "which %s has%s%s: change the file and reload %s first, or `failoverd move "
+	              "%s` here, to avoid an outage",
+	              delay.resource, delay.role, gets, owner, is_same ? "" : " as ",
+	              is_same ? "" : moves, owner, moves);
+}
+
+/* Lets each member switch as soon as it may, and objects if one never may. */
+static bool is_deadlock(const struct edit *edit, struct edit_verdict *verdict)
+{
+	struct setup after = edit->after->setup;
+	struct delay delay;
+	const char *stuck = NULL;
+
+	for (uint32_t switched = 0, last = UINT32_MAX; switched != last;) {
+		last = switched;
+		stuck = NULL;
+		for (after.self = 0; after.self < after.member_count; after.self++)
+			if (!set_has(switched, after.self) &&
+			    has_to_wait(edit, &after, switched, &delay))
+				stuck = after.members[after.self].name;
+			else
+				switched |= member_bit(after.self);
+	}
+	if (stuck == NULL)
+		return false;
+	const char *other = after.members[delay.wait.owner].name;
+
+	if (delay.wait.moves == NULL)
+		return object(
+		    verdict,
+		    "role %s goes from %s to %s, and each node would have to switch first: list "
+		    "the old and the new nodes in one change, and remove the old ones in the next",
+		    delay.role, stuck, other);
+	return object(
+	    verdict,
+	    "roles %s on %s and %s on %s exchange resources, and each node would have to switch "
+	    "first: `failoverd move %s %s`, so that one node has both, and try again",
+	    delay.role, stuck, delay.wait.moves->name, other, delay.wait.moves->name, stuck);
+}
+
+struct edit_verdict edit_judge(const struct edit *edit, unsigned objections)
+{
+	static const struct {
+		enum edit_objection objection;
+		bool (*objects)(const struct edit *edit, struct edit_verdict *verdict);
+	} rules[] = {
+	    {EDIT_UNSAFE, cuts_off},
+	    {EDIT_UNSAFE, skips_fencing},
+	    {EDIT_UNSAFE, changes_reservation_key},
+	    {EDIT_UNSAFE, outgrows_witness},
+	    {EDIT_UNSAFE, forgets_stray},
+	    {EDIT_UNSAFE, loses_identity},
+	    {EDIT_UNSAFE, drops_current_copies},
+	    {EDIT_UNSAFE, moves_data_in_use},
+	    {EDIT_NEEDS_FORCE, lists_retired_key},
+	    {EDIT_NEEDS_FORCE, loses_in_sync_set},
+	    {EDIT_NEEDS_FORCE, loses_stop},
+	    {EDIT_TOO_EARLY, is_too_early},
+	    {EDIT_DEADLOCK, is_deadlock},
+	    {EDIT_OUTAGE, causes_outage},
+	    {EDIT_NO_PROGRAM, lacks_program},
+	};
+	struct edit_verdict verdict = {.unplaced = ROLES_MAX};
+	uint64_t of_started;
+
+	verdict.stopped = find_renamed_stopped(edit, &of_started);
+	verdict.stopped &= ~of_started;
+	for (size_t i = 0; i < sizeof rules / sizeof *rules && verdict.objection == EDIT_ACCEPTED;
+	     i++)
+		if ((objections & rules[i].objection) != 0 && rules[i].objects(edit, &verdict))
+			verdict.objection = rules[i].objection;
+	return verdict;
+}

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The applied copy is read only if the file has an edit that no reload has accepted.
+ */
+#include "daemon/main/choice.h"
+
+#include "daemon/state/versions.h"
+
+/* NULL: there is no usable copy with this digest. */
+static struct host *open_applied(const struct options *options, uint64_t digest)
+{
+	struct versions versions;
+	struct options copy = *options;
+	struct host *host = NULL;
+
+	copy.config = versions.applied;
+	copy.only_errors = true;
+	if (digest != 0 && versions_name(&versions, options->config, NULL) == CODE_OK &&
+	    version_read_meaning(versions.applied) == digest &&
+	    host_open(&host, &copy) == EXIT_DONE)
+		return host;
+	host_close(host);
+	return NULL;
+}
+
+/* `file` NULL: it cannot be used. */
+static struct edit_verdict judge(const struct options *options, const struct host *applied,
+                                 const struct host *file)
+{
+	if (file == NULL)
+		return (struct edit_verdict){.objection = EDIT_UNSAFE,
+		                             .why.text =
+		                                 "it has errors, which `failoverd check` lists"};
+	struct edit edit = {.before = &applied->config, .after = &file->config};
+
+	edit_read_facts(&edit, options->state_dir, options->run_dir);
+	return edit_judge(&edit, EDIT_OF_MEMBER);
+}
+
+enum exit_code choice_open(struct host **host, const struct options *options, bool is_start,
+                           struct choice *choice)
+{
+	const enum exit_code result = host_open(host, options);
+	const struct accepted accepted = accepted_read(options->run_dir);
+	const uint64_t file = result == EXIT_DONE ? (*host)->config.local_digest : 0;
+
+	*choice = (struct choice){.is_file = true};
+	if (result == EXIT_DONE && file == accepted.digest) {
+		choice->accepted = accepted;
+		return result;
+	}
+	if (*host == NULL || (*host)->key_error.code != CODE_OK)
+		return result;
+	/* An upgrade accepts the applied configuration itself. */
+	struct host *applied = open_applied(options, accepted.digest);
+	const bool may_apply = is_start && applied == NULL;
+	const uint64_t in_use = applied_digest(options->state_dir);
+
+	/* A file that is missing or open to all users is no edit, and prevents a start. */
+	if (applied == NULL && file != in_use &&
+	    !(is_start && (*host)->config_error.code != CODE_OK))
+		applied = open_applied(options, in_use);
+	if (applied == NULL)
+		return result;
+	const struct edit_verdict verdict =
+	    judge(options, applied, result == EXIT_DONE ? *host : NULL);
+
+	if (verdict.objection != EDIT_ACCEPTED) {
+		(void)error_set(&choice->refusal, CODE_DENIED, "%s", verdict.why.text);
+	} else if (may_apply) {
+		choice->accepted = (struct accepted){file, verdict.stopped};
+		host_close(applied);
+		return result;
+	}
+	host_close(*host);
+	*host = applied;
+	choice->is_file = false;
+	return EXIT_DONE;
+}
