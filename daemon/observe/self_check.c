@@ -17,6 +17,7 @@
 #include "daemon/base/timer.h"
 #include "daemon/observe/file_watch.h"
 #include "daemon/platform/files.h"
+#include "daemon/platform/library.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/run/program.h"
@@ -214,6 +215,20 @@ static void judge_roles(struct self_check *check, bool is_complete)
 			judge_role(check, r, !is_complete || (active >> r & 1) != 0);
 }
 
+/* No other process may inspect the worker, so the command cannot find this out. */
+static void check_own_libraries(struct self_check *check)
+{
+	char file[LIBRARY_PATH_BYTES], text[SELF_CHECK_TEXT_BYTES];
+
+	if (!library_is_replaced_here(file))
+		return;
+	(void)snprintf(
+	    text, sizeof text,
+	    "the daemon still uses %s, which was replaced: run `failoverd reload --keep-config`",
+	    file);
+	add_finding(check, false, true, text);
+}
+
 static void run(struct self_check *check, bool is_asked);
 
 static void on_ended(void *context, const struct program_end *end)
@@ -236,6 +251,7 @@ static void on_ended(void *context, const struct program_end *end)
 	else
 		add_finding(check, false, true,
 		            "the check of this host did not finish: see `failoverd check` there");
+	check_own_libraries(check);
 	check->reported = check->next;
 	judge_roles(check, is_complete);
 	if (check->is_outdated)

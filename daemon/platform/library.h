@@ -7,6 +7,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 struct library_function {
 	const char *name;
@@ -18,3 +19,14 @@ struct library_function {
  * ends. Blocks on the disk. */
 bool library_load(const char *const *files, size_t file_count,
                   const struct library_function *functions, size_t function_count);
+
+/* --- libraries and programs that were replaced on the disk, and are still in use. Windows does not
+ * report them. Both functions name the first such file. */
+
+enum { LIBRARY_PATH_BYTES = 160 };
+struct child_id;
+
+/* Whether this process uses one. Does not block. */
+bool library_is_replaced_here(char file[LIBRARY_PATH_BYTES]);
+/* A process of that child or unit that uses one; 0: none that this process may inspect. Blocks. */
+int64_t library_find_replaced(const struct child_id *child, char file[LIBRARY_PATH_BYTES]);

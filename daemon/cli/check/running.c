@@ -15,8 +15,10 @@
 #include "daemon/cli/check/checks.h"
 #include "daemon/cli/check/witness_trial.h"
 #include "daemon/io/wait.h"
+#include "daemon/platform/library.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/share.h"
+#include "daemon/resource/run_record.h"
 #include "daemon/witness/passive.h"
 #include "proto/explain/version_skew.h"
 
@@ -177,6 +179,24 @@ static void check_strays(struct check *check, const cJSON *status)
 	}
 }
 
+/* An upgrade of a library restarts nothing that the daemon has started. */
+static enum code check_libraries(void *context, const char *name, const struct leftover *record,
+                                 struct error *error)
+{
+	char file[LIBRARY_PATH_BYTES];
+	const bool has_processes = record->child.pid > 0 || record->child.group[0] != '\0';
+	const int64_t pid = has_processes ? library_find_replaced(&record->child, file) : 0;
+
+	(void)name;
+	(void)error;
+	if (pid != 0)
+		check_warning(context, record->resource,
+		              "process %" PRId64
+		              " still uses %s, which was replaced: restart the resource",
+		              pid, file);
+	return CODE_OK;
+}
+
 /* Reports nothing without an answer; another row says that no daemon runs. */
 void check_status(struct check *check)
 {
@@ -186,6 +206,7 @@ void check_status(struct check *check)
 	check_conflicts(check, status);
 	check_reload(check, status);
 	check_version(check, status);
+	(void)run_records_read(check->run_dir, check_libraries, check, &(struct error){0});
 	cJSON_Delete(status);
 }
 

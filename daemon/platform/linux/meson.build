@@ -36,6 +36,7 @@ platform_sources = files(
   'readiness.c',
   'reboot.c',
   'remains.c',
+  'replaced_code.c',
   'run_as.c',
   'service_check.c',
   'service_group.c',

@@ -33,3 +33,16 @@ bool library_load(const char *const *files, size_t file_count,
 	}
 	return library != NULL;
 }
+
+bool library_is_replaced_here(char file[LIBRARY_PATH_BYTES])
+{
+	file[0] = '\0';
+	return false;
+}
+
+int64_t library_find_replaced(const struct child_id *child, char file[LIBRARY_PATH_BYTES])
+{
+	(void)child;
+	file[0] = '\0';
+	return 0;
+}
