@@ -39,6 +39,7 @@ enum service_state {
 	SERVICE_STARTING,
 	SERVICE_LAUNCHED, /* the manager takes it for up, but its program does not run yet */
 	SERVICE_UP,
+	SERVICE_FROZEN, /* its processes are suspended; a start or a stop thaws them first */
 	SERVICE_STOPPING,
 };
 

@@ -14,7 +14,7 @@
 static const char BEGIN[] = "polkit.addRule(function(action, subject) {\n\tvar allowed = [";
 static const char END[] =
     "\n\t];\n"
-    "\tvar verbs = [\"start\", \"stop\", \"reload\", \"reset-failed\", \"ref\"];\n"
+    "\tvar verbs = [\"start\", \"stop\", \"reload\", \"reset-failed\", \"ref\", \"thaw\"];\n"
     "\tif (action.id == \"org.freedesktop.systemd1.manage-units\" &&\n"
     "\t    verbs.indexOf(action.lookup(\"verb\")) >= 0 &&\n"
     "\t    allowed.indexOf(subject.user + \" \" + action.lookup(\"unit\")) >= 0)\n"

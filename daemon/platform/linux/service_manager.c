@@ -407,6 +407,10 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 		                               "ResetFailedUnit", NULL, NULL, "s", manager->unit);
 	if (order == ORDER_RESET)
 		return CODE_OK;
+	/* Newer versions of systemd refuse to stop a frozen unit, and older ones skip ExecStop=. */
+	if (unit_is_frozen(&manager->facts))
+		(void)manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH, MANAGER,
+		                               "ThawUnit", NULL, NULL, "s", manager->unit);
 	static const char *const methods[] = {
 	    [ORDER_START] = "StartUnit", [ORDER_STOP] = "StopUnit", [ORDER_RELOAD] = "ReloadUnit"};
 	/* A reload must not cancel a stop job that is queued. */

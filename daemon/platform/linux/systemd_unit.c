@@ -13,6 +13,7 @@ static const struct unit_property properties[] = {
     {"LoadState", "s", offsetof(struct unit_facts, load_state), UNIT_WORD_BYTES},
     {"ActiveState", "s", offsetof(struct unit_facts, active_state), UNIT_WORD_BYTES},
     {"SubState", "s", offsetof(struct unit_facts, sub_state), UNIT_WORD_BYTES},
+    {"FreezerState", "s", offsetof(struct unit_facts, freezer_state), UNIT_WORD_BYTES},
     {"Result", "s", offsetof(struct unit_facts, result), UNIT_WORD_BYTES},
     {"ConditionTimestampMonotonic", "t", offsetof(struct unit_facts, condition_checked), 8},
     {"ConditionResult", "b", offsetof(struct unit_facts, condition_result), 4},
@@ -58,6 +59,12 @@ static const struct {
     {"failed", "failed-before-auto-restart", SERVICE_RETURNING},
     {"failed", NULL, SERVICE_FAILED},
 };
+
+/* The other states are "running" and "thawing". */
+bool unit_is_frozen(const struct unit_facts *facts)
+{
+	return strstr(facts->freezer_state, "frozen") != NULL || strstr(facts->freezer_state, "freezing") != NULL;
+}
 
 enum service_state unit_state(const struct unit_facts *facts)
 {
@@ -277,6 +284,11 @@ void unit_view(const struct unit_facts *facts, struct service_view *view)
 	if (view->state == SERVICE_ABSENT) {
 		(void)snprintf(view->text, sizeof view->text, "%.100s: %s", facts->id,
 		               phrase_of(loads, facts->load_state));
+		return;
+	}
+	if (view->state == SERVICE_UP && unit_is_frozen(facts)) {
+		view->state = SERVICE_FROZEN;
+		(void)snprintf(view->text, sizeof view->text, "its unit is frozen");
 		return;
 	}
 	reason[0] = '\0';

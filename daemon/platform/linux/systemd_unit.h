@@ -41,6 +41,7 @@ struct unit_facts {
 	char load_state[UNIT_WORD_BYTES];
 	char active_state[UNIT_WORD_BYTES];
 	char sub_state[UNIT_WORD_BYTES];
+	char freezer_state[UNIT_WORD_BYTES];
 	char result[UNIT_WORD_BYTES];
 	uint64_t condition_checked; /* when, by a clock */
 	int condition_result;
@@ -75,6 +76,7 @@ void unit_update(struct unit_facts *facts);
 /* To what began as all zero, for each command in turn. */
 void unit_commands_add(struct unit_commands *commands, const struct unit_command *command);
 
+bool unit_is_frozen(const struct unit_facts *facts);
 enum service_state unit_state(const struct unit_facts *facts);
 /* As in service_view. Changes of the load state are not signalled. */
 bool unit_has_lost_commands(const struct unit_facts *facts);

@@ -81,6 +81,7 @@ static const struct verdicts table[] = {
     [SERVICE_STARTING] = {JUDGED_WAIT, JUDGED_FAILED, JUDGED_WAIT, JUDGED_FAILED},
     [SERVICE_LAUNCHED] = {JUDGED_WAIT, JUDGED_FINE, JUDGED_FINE, JUDGED_FAILED},
     [SERVICE_UP] = {JUDGED_FINE, JUDGED_FINE, JUDGED_FINE, JUDGED_FAILED},
+    [SERVICE_FROZEN] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_FAILED, JUDGED_FAILED},
     [SERVICE_STOPPING] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_WAIT, JUDGED_WAIT},
 };
 
@@ -365,7 +366,7 @@ static bool can_run_stop_command(const struct service_view *view)
 {
 	if (view->has_lost_commands || view->state == SERVICE_ABSENT)
 		return false;
-	return view->state == SERVICE_UP || view->state == SERVICE_LAUNCHED || view->is_ordered;
+	return view->state == SERVICE_UP || view->state == SERVICE_LAUNCHED || view->state == SERVICE_FROZEN || view->is_ordered;
 }
 
 static const char *doubt_of(const struct service_view *view)
@@ -614,6 +615,7 @@ static enum service_sight sight_of(const struct service_view *view)
 	    [SERVICE_STARTING] = SIGHT_STARTING,
 	    [SERVICE_LAUNCHED] = SIGHT_UP,
 	    [SERVICE_UP] = SIGHT_UP,
+	    [SERVICE_FROZEN] = SIGHT_STARTING,
 	    [SERVICE_STOPPING] = SIGHT_STOPPING,
 	};
 	const enum service_sight sight = sights[view->state];

@@ -106,7 +106,7 @@ enum service_sight {
 	SIGHT_DOWN,
 	SIGHT_DOUBTFUL, /* its stop command failed, so its work may continue */
 	SIGHT_STOPPING,
-	SIGHT_STARTING,
+	SIGHT_STARTING, /* or frozen: it has processes, but does not serve */
 	SIGHT_UP, /* or its manager is about to restart it, or has left processes of it behind */
 };
 
