@@ -130,6 +130,7 @@ struct service_link_sink {
 
 struct service_traits {
 	bool is_automatic;   /* it runs without another service that starts it */
+	bool is_mount;       /* starting it mounts a file system */
 	bool ends_by_itself; /* it runs once, or only while another service needs it */
 };
 

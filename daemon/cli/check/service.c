@@ -71,6 +71,7 @@ static void report_dependency(void *context, const struct dependency *dependency
 		"role or `with`",
 	    [DEPENDENCY_TRIGGER] = "which stays active after a move and can start the role's "
 				   "units: ",
+	    [DEPENDENCY_MOUNT] = "which could stay mounted after a move: make it a resource of the role, with everywhere = yes if all nodes may have it",
 	    [DEPENDENCY_BOUND] = "which may be on another node: either role can stop or fail the "
 				 "other",
 	    [DEPENDENCY_LEFT] = "which is in no role and stays active after a move: ",
@@ -95,7 +96,7 @@ static void report_dependency(void *context, const struct dependency *dependency
 	               managed == NULL ? "" : first_role(report->check->config, managed->resource),
 	               early ? "out of order: list that resource first" : consequences[kind],
 	               remedy);
-	if (kind == DEPENDENCY_FOREIGN || kind == DEPENDENCY_TRIGGER) {
+	if (kind == DEPENDENCY_FOREIGN || kind == DEPENDENCY_TRIGGER || kind == DEPENDENCY_MOUNT) {
 		check_unsafe(report->check, report->row, "%s", text);
 	} else if (kind == DEPENDENCY_BOUND || kind == DEPENDENCY_LEFT || early) {
 		check_warning(report->check, report->row, "%s", text);

@@ -99,7 +99,7 @@ struct reading {
 	const struct sd_bus_api *api;
 	sd_bus_message *message;
 	const struct service_link_sink *sink;
-	bool has_starter, is_boot, is_active, is_oneshot;
+	bool has_starter, is_boot, is_active, is_oneshot, is_loaded, is_mount;
 	int remains, stops_unneeded;
 };
 
@@ -133,12 +133,15 @@ static int read_value(struct reading *reading, const char *name)
 		return api->message_read(reading->message, "v", "b", &reading->remains);
 	if (strcmp(name, "StopWhenUnneeded") == 0)
 		return api->message_read(reading->message, "v", "b", &reading->stops_unneeded);
-	if (strcmp(name, "Id") != 0 && strcmp(name, "Type") != 0 &&
+	/* Only mount units have this property. */
+	reading->is_mount |= strcmp(name, "LazyUnmount") == 0;
+	if (strcmp(name, "Id") != 0 && strcmp(name, "LoadState") != 0 && strcmp(name, "Type") != 0 &&
 	    strcmp(name, "ActiveState") != 0)
 		return api->message_skip(reading->message, "v");
 	const int result = api->message_read(reading->message, "v", "s", &text);
-	/* None of the three can have a value of another. */
+	/* None of the four can have a value of another. */
 	reading->is_boot |= is_part_of_boot(text);
+	reading->is_loaded |= strcmp(text, "loaded") == 0;
 	reading->is_oneshot |= strcmp(text, "oneshot") == 0;
 	reading->is_active |= strcmp(text, "active") == 0;
 	return result;
@@ -162,6 +165,7 @@ int unit_links_read(const struct sd_bus_api *api, sd_bus_message *message,
 	}
 	*traits = (struct service_traits){
 	    .is_automatic = reading.is_boot || (reading.is_active && !reading.has_starter),
+	    .is_mount = reading.is_mount && reading.is_loaded,
 	    .ends_by_itself = reading.stops_unneeded || (reading.is_oneshot && !reading.remains),
 	};
 	return result;

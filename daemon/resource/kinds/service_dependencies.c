@@ -61,7 +61,6 @@ struct listing {
 	struct managed *managed;
 	const struct config *config;
 	uint64_t own_roles;
-	bool is_everywhere;
 	uint8_t resource; /* whose units are being added */
 };
 
@@ -74,7 +73,7 @@ static void add(void *context, const char *unit)
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if ((listing->own_roles >> r & 1) != 0 && (companions_of(setup, r) & roles) == 0)
 			made.is_foreign = true;
-	if (listing->is_everywhere && !listing->config->resources[listing->resource].everywhere)
+	if (listing->managed->is_everywhere && !listing->config->resources[listing->resource].everywhere)
 		made.is_foreign = true;
 	if (roles != 0 && listing->managed->count < MANAGED_MAX)
 		listing->managed->units[listing->managed->count++] = made;
@@ -106,7 +105,8 @@ void managed_list(struct managed *managed, const struct config *config,
                   const struct config_resource *from)
 {
 	struct listing listing = {
-	    .managed = managed, .config = config, .is_everywhere = from->everywhere};
+	    .managed = managed, .config = config};
+	managed->is_everywhere = from->everywhere;
 	managed->count = 0;
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		if (strcmp(config->resources[i].name, from->name) == 0)
@@ -132,7 +132,7 @@ const struct managed_unit *managed_find(const struct managed *managed, const cha
 
 void managed_format(const struct managed *managed, char word[MANAGED_WORD_BYTES])
 {
-	(void)snprintf(word, MANAGED_WORD_BYTES, "%s=", MANAGED_VARIABLE);
+	(void)snprintf(word, MANAGED_WORD_BYTES, "%s=%s", MANAGED_VARIABLE, managed->is_everywhere ? "@" : "");
 	for (unsigned i = 0; i < managed->count; i++)
 		text_append(word, MANAGED_WORD_BYTES, "%c%08" PRIx32,
 		            managed->units[i].is_foreign ? '-' : '+', managed->units[i].digest);
@@ -141,6 +141,9 @@ void managed_format(const struct managed *managed, char word[MANAGED_WORD_BYTES]
 void managed_parse(struct managed *managed, const char *value)
 {
 	managed->count = 0;
+	managed->is_everywhere = value != NULL && *value == '@';
+	if (managed->is_everywhere)
+		value++;
 	while (value != NULL && (*value == '+' || *value == '-') && managed->count < MANAGED_MAX) {
 		char *end;
 		managed->units[managed->count++] = (struct managed_unit){
@@ -328,6 +331,9 @@ static enum dependency_kind kind_of(const struct dependencies *all, uint16_t pla
 	const struct unit *unit = &all->units[place];
 	if (unit->managed != NULL)
 		return is_foreign(unit) ? DEPENDENCY_FOREIGN : DEPENDENCY_LOCAL;
+	/* Even if the mount stops with the unit, nothing waits for that or sees it fail. */
+	if (unit->traits.is_mount && !all->managed->is_everywhere)
+		return DEPENDENCY_MOUNT;
 	if (unit->stops || unit->traits.ends_by_itself)
 		return DEPENDENCY_FOLLOWER;
 	return triggers_managed(all, place) ? DEPENDENCY_TRIGGER : DEPENDENCY_LEFT;
@@ -366,12 +372,17 @@ void dependencies_each(struct dependencies *all,
 	}
 }
 
-enum code dependencies_verify(const struct dependencies *all, struct error *error)
+enum code dependencies_verify(struct dependencies *all, struct error *error)
 {
 	const char *name = all->units[0].name;
 	for (uint16_t i = 1; i < all->pulled_count; i++) {
 		const struct unit *unit = &all->units[all->pulled[i]];
 		const enum dependency_kind kind = kind_of(all, all->pulled[i]);
+		bool seen[DEPENDENCIES_UNITS_MAX] = {false}, by_role;
+		if (kind == DEPENDENCY_MOUNT && !is_of_host(all, all->pulled[i], seen, &by_role))
+			return error_set(error, CODE_DENIED,
+			                 "%s pulls in %s, which could stay mounted after a move: see failoverd check",
+			                 name, unit->name);
 		if (kind == DEPENDENCY_FOREIGN)
 			return error_set(error, CODE_DENIED,
 			                 "%s pulls in %s of another role, which may run elsewhere: "

@@ -19,10 +19,11 @@
 
 enum {
 	MANAGED_MAX = 2 * CONFIG_RESOURCES_MAX, /* a script may start several */
-	MANAGED_WORD_BYTES = sizeof MANAGED_VARIABLE + 1 + 9 * MANAGED_MAX,
+	MANAGED_WORD_BYTES = sizeof MANAGED_VARIABLE + 2 + 9 * MANAGED_MAX,
 };
 
 struct managed {
+	bool is_everywhere; /* the given resource runs on every node of its role */
 	unsigned count;
 	struct managed_unit {
 		uint32_t digest;
@@ -48,6 +49,7 @@ enum { DEPENDENCIES_UNITS_MAX = 512, DEPENDENCIES_LINKS_MAX = 4096 };
 enum dependency_kind {
 	DEPENDENCY_FOREIGN, /* it starts a unit of a role that may be elsewhere */
 	DEPENDENCY_TRIGGER, /* it leaves a socket, timer or path active that starts a role's unit */
+	DEPENDENCY_MOUNT, /* it mounts a file system that no resource unmounts */
 	DEPENDENCY_BOUND,   /* it stops with, or conflicts with, a unit of such a role */
 	DEPENDENCY_LEFT,    /* it starts a unit of no role, which does not stop with it */
 	DEPENDENCY_FOLLOWER, /* likewise, but that unit stops with it */
@@ -76,7 +78,7 @@ void dependencies_each(struct dependencies *dependencies,
                        void (*found)(void *context, const struct dependency *dependency),
                        void *context);
 /* CODE_DENIED: starting the unit could make a second copy of a resource; the text explains. */
-enum code dependencies_verify(const struct dependencies *dependencies, struct error *error);
+enum code dependencies_verify(struct dependencies *dependencies, struct error *error);
 
 /* The unit through which the host starts this one, regardless of any role; NULL: there is none.
  * Sets *by_role if a role's unit starts it, or it starts itself. */
