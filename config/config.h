@@ -135,6 +135,9 @@ struct config_network {
 /* What a node does about a resource that runs there although it does not own its role. */
 enum config_stray { STRAY_STOP, STRAY_REPORT, STRAY_IGNORE };
 
+/* Whether killing the processes of a resource ends it; see overlap.h. */
+enum config_kill { KILL_AUTO, KILL_SUFFICES, KILL_DOES_NOT_SUFFICE };
+
 struct config_interfaces {
 	uint8_t count;
 	char names[CONFIG_TRACKED_MAX][CONFIG_INTERFACE_BYTES];
@@ -199,6 +202,8 @@ struct config_resource {
 	char reload_signal[CONFIG_SIGNAL_BYTES];     /* process: "": HUP */
 	struct command reload;                       /* script-like types; no words: none */
 	enum config_stray stray;                     /* likewise */
+	enum config_kill kill_suffices;              /* likewise */
+	bool accepts_overlap;                        /* likewise */
 	struct command standby;                      /* script; no words: none */
 	uint64_t memory_max;     /* process: bytes; 0: no limit, as for the next */
 	uint16_t tasks_max;      /* processes and threads */
@@ -331,6 +336,7 @@ struct config {
 	struct command secret_files;   /* variables of every notify and hook, "NAME=/path" each */
 	bool recording;                /* record the member's input, for `replay` */
 	enum config_escalate escalate; /* when a release does not finish in time */
+	bool accepts_overlap;          /* of every resource */
 	struct span clock_warn;        /* tolerated wall clock offset; 0: CLOCK_WARN_MS */
 	struct span clock_refuse;      /* beyond this it yields its roles; 0: never */
 	struct setup setup; /* what proto/ needs; setup.members[i] belongs to members[i] */

@@ -23,6 +23,7 @@ config_sources = files(
   'member.c',
   'ocf.c',
   'option.c',
+  'overlap.c',
   'print.c',
   'probe.c',
   'ranking.c',

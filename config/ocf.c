@@ -160,10 +160,11 @@ static bool is_for_one(const struct config_resource *resource)
 	return false;
 }
 
-static bool is_on_drbd(const struct subject *on, uint8_t role)
+bool ocf_is_on_drbd(const struct config *config, uint8_t role,
+                    const struct config_resource *resource)
 {
-	const char *device = option_find(&resource_of(on)->parameters, "device", NULL);
-	return replicated_is_drbd(on->draft->config, role) && device != NULL &&
+	const char *device = option_find(&resource->parameters, "device", "");
+	return replicated_is_drbd(config, role) &&
 	       strncmp(device, "/dev/drbd", strlen("/dev/drbd")) == 0;
 }
 
@@ -176,7 +177,7 @@ static bool is_mounted_twice(const struct subject *on, struct evidence *evidence
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
 		const struct config_role *role = &config->roles[r];
 		if (memchr(role->resources, on->a->index, role->resource_count) == NULL ||
-		    config->setup.roles[r].fences || is_on_drbd(on, r))
+		    config->setup.roles[r].fences || ocf_is_on_drbd(config, r, resource_of(on)))
 			continue;
 		evidence_add(evidence, 'x', config->setup.roles[r].name);
 		return true;

@@ -26,6 +26,10 @@ enum code ocf_parameter(struct agent_options *parameters, const char *name, cons
 
 /* For resource_type.h. */
 void ocf_add_commands(struct config_resource *resource, const struct config_member *self);
+/* Whether the agent uses the DRBD device of this role, of which each node has its own copy. */
+bool ocf_is_on_drbd(const struct config *config, uint8_t role,
+                    const struct config_resource *resource);
+
 extern const struct rule ocf_rules[];
 
 /* An agent's XML meta-data (ra-api-1.dtd): its parameters, its advised time-outs, and whether it

@@ -10,7 +10,7 @@
 
 #include "config/config.h"
 
-enum { TYPE_KEYS_MAX = 13, TYPE_DEFAULTS_MAX = 5 };
+enum { TYPE_KEYS_MAX = 15, TYPE_DEFAULTS_MAX = 5 };
 
 /* Defaults that leave the key unset; see times_of. */
 extern const char TYPE_ADVISED[], TYPE_OF_UNIT[];

@@ -37,7 +37,7 @@ static const char *const gated_words[] = {"cluster", "gate", NULL};
 static const char *const mac_words[] = {"interface", "virtual", NULL};
 static const char *const stray_words[] = {"stop", "report", "ignore", NULL};
 static const char *const ready_words[] = {"running", "notify", NULL};
-static const char *const early_words[] = {"auto", "yes", "no", NULL};
+static const char *const auto_words[] = {"auto", "yes", "no", NULL};
 static const char *const compare_words[] = {"fingerprint", "subject", "issuer", "public_key", NULL};
 static const char *const mismatch_words[] = {"warn", "not_ready", NULL};
 
@@ -90,6 +90,9 @@ static const struct row rows[] = {
     {"escalate", IN_CLUSTER, VALUE_CHOICE, false, offsetof(struct config, escalate), ONCE,
      .defaults = {"none"}, .words = escalate_words,
      .help = "what a node does when a release fails"},
+    {"accept_overlap", IN_CLUSTER, VALUE_BOOL, false, offsetof(struct config, accepts_overlap),
+     ONCE, .defaults = {"no"},
+     .help = "whether any resource may run twice until its stop command has succeeded"},
     {"notify", IN_CLUSTER, VALUE_COMMAND, false, offsetof(struct config, notify), ONCE,
      .otherwise = "none", .help = "the command to run for each event"},
     {"notify_user", IN_CLUSTER, VALUE_ACCOUNT, false, offsetof(struct config, notify_user), ONCE,
@@ -312,6 +315,12 @@ static const struct row rows[] = {
     {"stray", IN_RESOURCE, VALUE_CHOICE, false, offsetof(struct config, resources[0].stray),
      RESOURCE, .defaults = {"stop"}, .words = stray_words,
      .help = "what a node does if it runs there without its role"},
+    {"kill_suffices", IN_RESOURCE, VALUE_CHOICE, false,
+     offsetof(struct config, resources[0].kill_suffices), RESOURCE, .defaults = {"auto"},
+     .words = auto_words, .help = "whether killing its processes ends it"},
+    {"accept_overlap", IN_RESOURCE, VALUE_BOOL, false,
+     offsetof(struct config, resources[0].accepts_overlap), RESOURCE, .defaults = {"no"},
+     .help = "whether it may run twice until its stop command has succeeded"},
     {"stop_signal", IN_RESOURCE, VALUE_SIGNAL, false,
      offsetof(struct config, resources[0].stop_signal), RESOURCE, .otherwise = "TERM",
      .help = "the signal that asks it to exit"},
@@ -383,7 +392,7 @@ static const struct row rows[] = {
     {"verify", IN_FENCE, VALUE_BOOL, false, offsetof(struct config, fences[0].verify), FENCE,
      .defaults = {"yes"}, .help = "whether the agent is then asked for the node's status"},
     {"early_status", IN_FENCE, VALUE_CHOICE, false, offsetof(struct config, fences[0].early_status),
-     FENCE, .defaults = {"auto"}, .words = early_words,
+     FENCE, .defaults = {"auto"}, .words = auto_words,
      .help = "whether it is asked as soon as the node is silent"},
     {"user", IN_FENCE, VALUE_ACCOUNT, false, offsetof(struct config, fences[0].user), FENCE,
      .otherwise = "that of the daemon", .help = "the user the agent runs as"},

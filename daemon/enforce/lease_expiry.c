@@ -123,9 +123,11 @@ static struct instant enforce_kind(struct shared_memory *memory, struct network 
 	return next;
 }
 
-static bool is_service(const struct ledger_entry *entry)
+/* A service that needs its stop command is not killed before that command has begun. */
+static bool is_killable(const struct ledger_entry *entry)
 {
-	return entry->kind == LEDGER_SCRIPT && entry->child.group[0] != '\0';
+	return entry->kind == LEDGER_SCRIPT && entry->child.group[0] != '\0' &&
+	       !service_mark_awaits_stop(service_mark_of(&entry->child));
 }
 
 /* Kills services repeatedly, until a worker has stopped them and dropped them from the ledger. */
@@ -135,14 +137,12 @@ static struct instant enforce_services(struct shared_memory *memory, const struc
 	struct ledger_entry entry;
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++) {
 		const bool was_down = ledger_read_released(memory, i, &entry);
-		if ((!was_down && !ledger_read(memory, i, &entry)) || !is_service(&entry) ||
+		if ((!was_down && !ledger_read(memory, i, &entry)) || !is_killable(&entry) ||
 		    !is_due(memory, &entry, round))
 			continue;
 		const struct service_mark mark = service_mark_of(&entry.child);
 		const bool is_down = service_strike(entry.child.group, mark);
-		/* With stop commands and no main process, its work may be anywhere. */
-		const bool is_proof = mark.up_at.ns == 0 || mark.main_pid != 0;
-		if (is_down && !was_down && is_proof)
+		if (is_down && !was_down && mark.stop_limit.ns == 0)
 			mark_released(memory, i, &entry, round);
 		else if (!is_down && was_down)
 			ledger_revive(memory, i);
@@ -206,7 +206,8 @@ static bool has_script(const struct shared_memory *memory, uint64_t role)
 	struct ledger_entry entry;
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
 		if (ledger_read(memory, i, &entry) && entry.role == role &&
-		    entry.kind == LEDGER_SCRIPT && !is_service(&entry))
+		    entry.kind == LEDGER_SCRIPT &&
+		    (!is_killable(&entry) || service_mark_of(&entry.child).stop_limit.ns > 0))
 			return true;
 	return false;
 }

@@ -35,8 +35,9 @@ struct instant guard_enforce_some(struct shared_memory *memory, struct network *
 void guard_enforce_late(struct shared_memory *memory, struct network *network, struct instant now,
                         const struct enforce_filter *filter);
 
-/* Whether the worker has not run since the lease of a script or an agent expired. *grace: how long
- * to wait for it, a quarter of `release` but more than a busy host usually delays it. */
+/* Whether the worker has not run since the lease of a resource expired that needs its stop command.
+ * *grace: how long to wait for the worker, a quarter of `release` but more than a busy host usually
+ * delays it. */
 bool guard_misses_stop(const struct shared_memory *memory, struct instant now, struct span *grace);
 
 /* The guard's escalation state. All zero, except for the path, at first. */

@@ -47,18 +47,33 @@ struct child_id {
 struct service_mark {
 	struct instant up_at;
 	int64_t main_pid; /* at that time; 0: it had none */
+	/* The stop time-out of a service that only its stop command ends; 0: killing ends it. */
+	struct span stop_limit;
+	bool is_stopping; /* its manager has begun to stop it */
 };
 
+/* In a child_id, `pid` has the process in 32 bits, then is_stopping, then the limit in ms. */
 static inline struct service_mark service_mark_of(const struct child_id *id)
 {
 	const bool is_valid = id->started < (uint64_t)INSTANT_NEVER.ns;
-	return (struct service_mark){{is_valid ? (int64_t)id->started : 0}, id->pid};
+	const uint64_t bits = (uint64_t)id->pid;
+	return (struct service_mark){.up_at = {is_valid ? (int64_t)id->started : 0},
+	                             .main_pid = (uint32_t)bits,
+	                             .stop_limit = span_ms((int64_t)(bits >> 33)),
+	                             .is_stopping = (bits >> 32 & 1) != 0};
 }
 
 static inline void service_mark_put(struct service_mark mark, struct child_id *id)
 {
 	id->started = (uint64_t)mark.up_at.ns;
-	id->pid = mark.main_pid;
+	id->pid = (int64_t)((uint32_t)mark.main_pid | (uint64_t)mark.is_stopping << 32 |
+	                    (uint64_t)(mark.stop_limit.ns / 1000000) << 33);
+}
+
+/* Whether killing the service now would make its manager skip a stop command that it needs. */
+static inline bool service_mark_awaits_stop(struct service_mark mark)
+{
+	return mark.stop_limit.ns > 0 && !mark.is_stopping;
 }
 
 /* Of the child and all that it starts, together; 0: no limit. */

@@ -55,15 +55,15 @@ struct service_view {
 	bool is_outdated;            /* the manager has not read its files since they changed */
 
 	bool has_stop_command; /* the manager runs commands to stop it */
-	/* It counts as up without a process, so only its stop command ends its work. The manager
-	 * skips that command if the start is interrupted. */
+	/* By its definition, killing does not end its work, and only a stop command does. */
 	bool needs_stop_command;
-	/* It is up without a process, and the manager has lost its definition, and with it any stop
-	 * command. */
+	/* The manager has lost its definition, and with it any stop command, while it was up. */
 	bool has_lost_commands;
 	bool is_reloading; /* the manager skips the stop command if a reload is interrupted */
-	/* The manager takes it for down, but its stop command failed, was killed or was skipped. */
-	bool may_still_run;
+	/* Its last run has ended, and the stop command failed, was killed or was skipped: a static
+	 * text that says which. Otherwise NULL. */
+	const char *stop_failure;
+	bool has_failed;  /* its last run has failed, and was not reset before the first look */
 	int64_t main_pid; /* 0: it has none, or none is known */
 	/* Its own time-outs, without extensions. 0: it has none to go by. */
 	struct span start_timeout, stop_timeout;
@@ -101,7 +101,8 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 /* For each start from now on; borrowed, and ends with NULL. False: it cannot be given any. */
 bool service_set_parameters(struct service_manager *manager, const char *const *parameters);
 /* During each order from now on, `busy` is called about every SERVICE_BUSY_MS for as long as the
- * manager answers and the service is within its own time-outs, extensions included. */
+ * manager answers and the service is within its own time-outs, extensions included. It is also
+ * called as soon as a stop has begun. */
 enum { SERVICE_BUSY_MS = 5000 };
 void service_watch_jobs(struct service_manager *manager, void (*busy)(void *context),
                         void *context);

@@ -133,7 +133,8 @@ struct resource {
 
 	bool may_run;       /* a stop failed, and nothing has shown since that it is down */
 	bool is_stop_final; /* likewise, and that stop cannot be repeated without an operator */
-	struct service_mark mark; /* of a unit */
+	struct service_mark mark;    /* of a unit */
+	struct instant spared_until; /* see script_kill_unit; 0: no kill has been put off */
 
 	/* For the status only. */
 	struct manual_stop manual_stop;

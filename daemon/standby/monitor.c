@@ -490,7 +490,7 @@ static void on_gone(void *context)
 static void on_late(void *context)
 {
 	struct stray_stop *stop = context;
-	const struct resource *resource = stop->command.resource;
+	struct resource *resource = stop->command.resource;
 	char limit[SPAN_TEXT_BYTES];
 
 	if (stop->strikes++ < STRAY_STRIKES_MAX && script_kill_unit(resource)) {

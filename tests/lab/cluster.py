@@ -96,7 +96,8 @@ class Role:
 
 def section(kind, name, values):
     head = f"[{kind} {name}]" if name else f"[{kind}]"
-    return "\n".join([head, *(f"{key} = {value}" for key, value in values.items())]) + "\n\n"
+    lines = (f"{key} = {value}" for key, value in values.items() if value is not None)
+    return "\n".join([head, *lines]) + "\n\n"
 
 
 class Member(base.Member):
@@ -146,8 +147,9 @@ class Cluster(Faults, base.Cluster):
     ):
         self.lab, self.timing, self.roles = lab, timing, list(roles)
         self._settings = settings or {}
-        # An earlier program may not know this key.
-        self._defaults = {"digest_key": base.DIGEST_KEY} if program == paths.FAILOVERD else {}
+        # Most tests run scripts without fencing. An earlier program may not know these keys.
+        defaults = {"digest_key": base.DIGEST_KEY, "accept_overlap": "yes"}
+        self._defaults = defaults if program == paths.FAILOVERD else {}
         self._sections = sections or {}  # further ones: {(kind, name): {key: value}}
         self.heartbeat, self.lease, self.release = TIMINGS[timing]
         self.promise = (self.lease + self.release) * (1 + DRIFT) / (1 - DRIFT)

@@ -165,6 +165,7 @@ heartbeat = 50ms
 {LEASE_LINE}
 release = 200ms
 digest_key = {base.DIGEST_KEY}
+accept_overlap = yes
 {sections}[role web]
 nodes = alpha, beta
 resources = app

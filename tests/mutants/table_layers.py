@@ -208,6 +208,14 @@ LAYERS = [
         ("netns/test_guard.py::test_a_hung_worker_is_replaced_as_soon_as_a_stop_command_is_due",),
     ),
     Mutant(
+        "skipped-stop-is-down",
+        "daemon/platform/linux/systemd_unit.c",
+        "facts->stop.count == 0 || facts->stop.have_run",
+        "true",
+        "a unit whose stop command was skipped may still run",
+        killers=("linux/unit_facts",),
+    ),
+    Mutant(
         "late-probe-goes-on",
         "daemon/resource/probe/run.c",
         "\tif (is_late)\n\t\ttask_kill(run->task);\n",

@@ -43,6 +43,8 @@ OWN_MACHINES = (
     "test_manuals.py",
     "test_strays.py",
     "test_failed_stop.py",
+    "test_overlap.py",
+    "test_debian_units.py",
     "test_unit_timeouts.py",
     "test_container.py",
     "test_release.py",

@@ -28,6 +28,7 @@ UNITS = {
     "resource-agents-deps.target": "[Unit]\nRequires=storage.service\nAfter=storage.service\n",
     "db.socket": "[Socket]\nListenStream=/run/db\n",
     "front.socket": "[Socket]\nListenStream=/run/front\n",
+    "srv-disk.mount": "[Mount]\nWhat=tmpfs\nWhere=/srv/disk\nType=tmpfs\n",
     "db.timer": "[Timer]\nOnActiveSec=1h\n",
     "srv-my\\x2ddata.mount": "[Mount]\nWhat=tmpfs\nWhere=/srv/my-data\nType=tmpfs\n",
 }
@@ -260,6 +261,55 @@ def test_a_standby_is_not_ready_for_a_unit_that_pulls_in_another_role(edited):
     before = edited.events("alpha")
     assert edited.command("alpha", "move", "front", "beta", "--wait")[0] != 0
     assert edited.events("alpha") == before
+
+
+MOUNT = "srv-my\\x2ddata.mount"
+
+
+def test_a_unit_that_pulls_in_a_mount_of_no_role_is_refused(edited):
+    """Fault 45: the mount would outlive the stop of the unit."""
+    edited.wait_for(lambda: edited.status("alpha").is_ready("front", "beta"), "ready", PATIENCE)
+    edited.edit("beta", {"front.service": "RequiresMountsFor=/srv/my-data"})
+    try:
+        assert edited.command("alpha", "move", "front", "beta", "--wait")[0] != 0
+        assert not edited.is_active("beta", MOUNT)
+        code, out = edited.check("beta", edited.configuration)
+        assert code == 1 and f"{MOUNT} (Requires), which could stay mounted" in out
+    finally:
+        edited.command("alpha", "clear", "front")
+
+
+def test_a_unit_may_pull_in_a_mount_that_the_host_has_anyway(edited):
+    needs = "RequiresMountsFor=/srv/my-data"
+    edited.edit("beta", {"front.service": needs, "local-fs.target": needs})
+    try:
+        edited.bring("front", "beta", PATIENCE)
+        assert edited.check("beta", edited.configuration)[0] == 0
+    finally:
+        edited.bring("front", "alpha")
+        edited.edit("beta", {})
+        edited.systemctl("beta", "stop", MOUNT)
+
+
+@pytest.mark.parametrize("everywhere", ["no", "yes"])
+def test_a_mount_that_is_a_resource_stops_with_the_role_unless_all_may_have_it(edited, everywhere):
+    verbs = {"start": "start", "stop": "stop", "status": "is-active"}
+    disk = {key: f"/bin/systemctl {verb} srv-disk.mount" for key, verb in verbs.items()}
+    resources = {"disk": {"type": "script", "everywhere": everywhere, **disk}, **services("helper")}
+    edited.edit("beta", {"helper.service": "RequiresMountsFor=/srv/disk"})
+    try:
+        role = Role("files", nodes=["beta", "alpha"], resources=resources)
+        edited.configure(edited.configuration + role.text(edited.nodes))
+        edited.wait_up("files", timeout=PATIENCE)
+        edited.bring("files", "beta")
+        edited.bring("files", "alpha")
+        assert edited.is_active("beta", "srv-disk.mount") == (everywhere == "yes")
+    finally:
+        edited.configure(edited.configuration)
+        edited.wait_for(
+            lambda: not any(edited.is_active(name, "srv-disk.mount") for name in edited.nodes),
+            "the removed role has stopped",
+        )
 
 
 def test_a_resource_with_an_alias_leaves_the_unit_of_another_role_alone(cluster):

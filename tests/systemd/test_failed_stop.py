@@ -269,6 +269,99 @@ def test_a_unit_that_has_lost_its_file_keeps_a_move_from_going_on(guests, remedy
     guests.wait_well()
 
 
+KILL_MAIN = "systemctl kill --kill-who=main -s KILL client"
+
+
+@pytest.mark.ci
+def test_a_unit_whose_stop_command_is_skipped_may_still_run(guests):
+    """Fault 45: systemd calls the unit failed, but its work goes on."""
+    guests.type("alpha", KILL_MAIN)
+    guests.wait_blocked("client")
+    guests.systemctl("alpha", "start", "client")  # the daemon stops it properly
+    guests.wait_well()
+
+
+def test_a_skipped_stop_command_is_noticed_although_the_unit_is_reset_first(guests):
+    """Fault 45: the daemon never sees the unit in the failed state."""
+
+    def watchers():
+        return guests.containers["alpha"].run("pgrep", "-f", "unit watch client")[1].split()
+
+    order = ("systemctl", "-q", "is-active", "failoverd-order@client.service.target")
+    guests.wait_for(lambda: guests.containers["alpha"].run(*order)[0] == 0, "the unit is watched")
+    blind = guests.wait_for(watchers, "a process watches the unit")
+    guests.signal("alpha", signal.SIGSTOP, *blind)
+    guests.type(
+        "alpha",
+        f"{KILL_MAIN}; until systemctl -q is-failed client; do :; done; systemctl reset-failed",
+    )
+    guests.signal("alpha", signal.SIGKILL, *blind)
+    guests.wait_blocked("client")
+    guests.stop_by_hand("client")
+
+
+def test_a_unit_may_still_run_if_one_signal_kills_main_process_and_stop_command(guests):
+    guests.type("alpha", "touch /run/hangs-client")
+    guests.must("beta", "move", "client", "beta")
+    guests.wait_for(
+        lambda: guests.systemctl("alpha", "show", "-P", "SubState", "client").strip() == "stop",
+        "the stop command runs",
+    )
+    guests.systemctl("alpha", "kill", "-s", "KILL", "client")
+    guests.wait_blocked("client")
+    guests.stop_by_hand("client")
+
+
+def test_a_unit_with_processes_that_has_lost_its_file_keeps_a_move_from_going_on(guests):
+    guests.type("alpha", "mv /etc/systemd/system/client.service /srv; systemctl daemon-reload")
+    try:
+        guests.must("beta", "move", "client", "beta")
+        guests.wait_blocked("client")
+    finally:
+        guests.type("alpha", "mv /srv/client.service /etc/systemd/system; systemctl daemon-reload")
+    guests.wait_up("client", "beta", timeout=PATIENCE)
+    guests.wait_well()
+
+
+@pytest.mark.parametrize("hung", ["worker", "worker guard"])
+def test_the_stop_command_runs_although_the_daemon_hangs(guests, hung):
+    """Fault 45: the other role leaves first, or the worker would be replaced for its sake."""
+    guests.bring("guest", "beta")
+    guests.signal("alpha", signal.SIGSTOP, *(getattr(guests, who)("alpha") for who in hung.split()))
+    guests.wait_up("client", "beta", seen_by="beta", timeout=PATIENCE)
+    guests.wait_for(lambda: guests.where("client") == ["beta"], "the work ends on alpha", 60)
+    guests.wait_well()
+
+
+def test_a_frozen_unit_is_not_up_and_is_thawed_for_its_stop_command(guests):
+    """Fault 44: systemd calls a frozen unit active, and may refuse to stop it."""
+    guests.must("alpha", "maintenance", "client", "--for", "1m")
+    guests.systemctl("alpha", "freeze", "client")
+    guests.wait_for(lambda: guests.command("alpha", "am-i", "client")[0] == 1, "it is not up")
+    assert "its unit is frozen" in guests.command("alpha", "status", "client")[1]
+    guests.must("beta", "move", "client", "beta")
+    guests.wait_for(lambda: guests.where("client") == ["beta"], "its work has moved", 30)
+    guests.wait_well()
+
+
+@pytest.mark.parametrize("line", ["ExecStopPost=/usr/local/bin/work stop client", "Restart=always"])
+def test_a_crash_needs_no_operator_if_the_stop_command_can_still_run(guests, line):
+    place = "/run/systemd/system/client.service.d"
+    guests.type(
+        "alpha",
+        f"mkdir -p {place}; printf '[Service]\\n{line}\\n' "
+        f">{place}/post.conf; systemctl daemon-reload",
+    )
+    work = ("show", "-P", "MainPID", "client-work")
+    before = guests.systemctl("alpha", *work)
+    try:
+        guests.type("alpha", KILL_MAIN)
+        guests.wait_for(lambda: guests.systemctl("alpha", *work) != before, "the work has ended")
+        guests.wait_well()
+    finally:
+        guests.type("alpha", f"rm -r {place}; systemctl daemon-reload")
+
+
 def test_a_unit_is_watched_again_after_a_maintenance(guests):
     guests.must("alpha", "maintenance", "client", "--for", "8s")
     guests.systemctl("alpha", "stop", "client")

@@ -68,6 +68,7 @@ def role_of(name, nodes=("alpha", "beta"), **settings):
                 "restart_grace": f"{GRACE}s",
                 "stop_timeout": f"{SLOW + 4}s",
                 "restart": "1/1m",
+                **({"kill_suffices": "yes"} if name == "slow" else {}),
             }
         },
     )

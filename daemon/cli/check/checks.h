@@ -92,6 +92,8 @@ bool check_services(struct check *check, const struct config_resource *resource)
 void check_unit_of(struct check *check, const struct config_resource *resource, const char *unit);
 /* Warns if the program of its `start` is already running. */
 void check_running(struct check *check, const struct config_resource *resource);
+/* Warns if the resource may still run when another node starts it; see config/overlap.h. */
+void check_overlap(struct check *check, const struct config_resource *resource);
 /* Checks that its stop fits into `release`. */
 void check_stop_time(struct check *check, const struct config_resource *resource);
 /* Checks that the daemon's unit allows for all stops of the role, one after the other. */

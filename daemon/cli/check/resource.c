@@ -498,6 +498,7 @@ static void check_resource(struct check *check, const struct config_resource *re
 	check->resource = resource->type != RESOURCE_VIP ? resource : NULL;
 	if (by_type[resource->type] != NULL)
 		by_type[resource->type](check, resource);
+	check_overlap(check, resource);
 	check_secret_files(check, resource->name, &resource->secret_files);
 	/* Probes with a weight only rank the node. */
 	check->resource = resource->probe_weight == 0 ? resource : NULL;

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "config/config.h"
+#include "config/overlap.h"
 #include "config/print.h"
 #include "config/resource_type.h"
 #include "config/role.h"
@@ -19,6 +20,7 @@
 #include "daemon/platform/run_as.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/platform/service_manager.h"
+#include "daemon/resource/kinds/service_action.h"
 #include "daemon/resource/kinds/service_dependencies.h"
 #include "daemon/resource/stop_time.h"
 
@@ -71,7 +73,8 @@ static void report_dependency(void *context, const struct dependency *dependency
 		"role or `with`",
 	    [DEPENDENCY_TRIGGER] = "which stays active after a move and can start the role's "
 				   "units: ",
-	    [DEPENDENCY_MOUNT] = "which could stay mounted after a move: make it a resource of the role, with everywhere = yes if all nodes may have it",
+	    [DEPENDENCY_MOUNT] = "which could stay mounted after a move: make it a resource of the "
+				 "role, with everywhere = yes if all nodes may have it",
 	    [DEPENDENCY_BOUND] = "which may be on another node: either role can stop or fail the "
 				 "other",
 	    [DEPENDENCY_LEFT] = "which is in no role and stays active after a move: ",
@@ -538,6 +541,20 @@ void check_stop_time(struct check *check, const struct config_resource *resource
 		              longest, release);
 	else
 		check_ok(check, row.text, "took up to %s; release is %s", longest, release);
+}
+
+void check_overlap(struct check *check, const struct config_resource *resource)
+{
+	char text[OVERLAP_TEXT_BYTES];
+	struct service_view view;
+	struct span unit_stop = {0};
+
+	if (check->is_periodic) /* the status has its own sentence */
+		return;
+	if (resource->unit[0] != '\0' && look_up_unit(resource->unit, &view))
+		unit_stop = service_stop_limit(&view, resource->kill_suffices);
+	if (overlap_find(check->config, resource, unit_stop, text))
+		check_warning(check, check_name(resource->name, "overlap").text, "%s", text);
 }
 
 void check_service(struct check *check, const struct config_resource *config)

@@ -51,3 +51,5 @@ void cgroup_limits_remove(const char *group);
 
 /* Its open directory, which the caller closes; -1: nothing of the unit runs. */
 int service_group_find(const char *unit);
+/* Whether that group has been told to freeze. */
+bool service_group_is_frozen(const char *unit);

@@ -146,6 +146,20 @@ int service_group_find(const char *unit)
 	return open_group(escaped);
 }
 
+bool service_group_is_frozen(const char *unit)
+{
+	char digit = '0';
+	const int group = service_group_find(unit);
+	if (group < 0)
+		return false;
+	const int file = openat(group, "cgroup.freeze", O_RDONLY | O_CLOEXEC);
+	const bool is_frozen = file >= 0 && read(file, &digit, 1) == 1 && digit == '1';
+	if (file >= 0)
+		(void)close(file);
+	(void)close(group);
+	return is_frozen;
+}
+
 static bool is_populated(int group)
 {
 	char text[EVENTS_BYTES];

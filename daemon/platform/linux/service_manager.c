@@ -17,6 +17,8 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "config/digest.h"
+#include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/linux/systemd_bus.h"
 #include "daemon/platform/linux/systemd_unit.h"
@@ -32,6 +34,8 @@ static const char DIRECT[] = "unix:path=/run/systemd/private";
 enum { ANSWER_US = 10 * 1000000 };
 /* How often a stop that has not begun is examined: see systemd_bus.c. */
 enum { BLOCKED_US = 20 * 1000 };
+/* How often an active unit is examined, because systemd 252 does not signal a freeze. */
+static const struct span FREEZE_POLL = {2 * 1000000000LL};
 
 struct service_manager {
 	struct sd_bus_api api;
@@ -42,7 +46,7 @@ struct service_manager {
 	struct unit_facts facts;
 	sd_bus_message *properties;  /* as first read; owned, NULL: not yet */
 	bool is_known;               /* the properties were asked for */
-	bool is_failure_known;       /* and again since facts.has_failed */
+	bool is_end_known;           /* and again since the last run of the unit has ended */
 	char *job;                   /* that was ordered here; owned, NULL: none */
 	bool is_job_done;            /* the result of the last one was "done" */
 	void (*busy)(void *context); /* NULL: nothing follows the orders */
@@ -51,15 +55,25 @@ struct service_manager {
 
 /* Properties. */
 
+/* Reads the program and the arguments of a command into one digest. */
+static int take_words(const struct sd_bus_api *api, sd_bus_message *message, uint64_t *digest)
+{
+	const char *word = "";
+	int result = api->message_read(message, "s", &word);
+	if (result > 0)
+		result = api->message_enter_container(message, 'a', "s");
+	for (*digest = 0; result > 0; result = api->message_read(message, "s", &word))
+		*digest = *digest * 31 + digest_bytes(word, strlen(word));
+	return result < 0 ? result : api->message_exit_container(message);
+}
+
 static int take_command(const struct sd_bus_api *api, sd_bus_message *message,
                         struct unit_commands *commands)
 {
 	struct unit_command command;
 	uint64_t time_of_day;
 	uint32_t pid;
-	int result = api->message_read(message, "s", &command.path);
-	if (result >= 0)
-		result = api->message_skip(message, "as");
+	int result = take_words(api, message, &command.digest);
 	if (result >= 0)
 		result = api->message_read(message, "bttttuii", &command.ignores_failure,
 		                           &time_of_day, &command.began, &time_of_day,
@@ -135,7 +149,7 @@ static int on_changed(sd_bus_message *message, void *context, sd_bus_error *erro
 	if (manager->api.message_read(message, "s", &interface) > 0 &&
 	    take_properties(manager, message) >= 0)
 		unit_update(&manager->facts);
-	manager->is_failure_known &= manager->facts.has_failed;
+	manager->is_end_known &= unit_has_ended(&manager->facts);
 	return 0;
 }
 
@@ -297,7 +311,7 @@ static int ask_properties(struct service_manager *manager)
 	manager->properties = reply;
 	manager->is_known = result >= 0;
 	unit_update(&manager->facts);
-	manager->is_failure_known = manager->facts.has_failed;
+	manager->is_end_known = unit_has_ended(&manager->facts);
 	return result;
 }
 
@@ -329,15 +343,19 @@ void service_spare(struct service_manager *manager)
 	(void)manager; /* a look changes nothing here */
 }
 
-/* How its stop commands ended is not signalled. A failed unit stays loaded; one that was reset may
+/* How its stop commands ended is not signalled. A failed unit stays loaded; any other may
  * not, and is asked only once. */
 static bool is_stale(const struct service_manager *manager)
 {
 	const struct unit_facts *facts = &manager->facts;
-	if (!facts->stop.exist && !facts->stop_post.exist)
+	if (unit_state(facts) == SERVICE_UP &&
+	    unit_is_frozen(facts) != service_group_is_frozen(facts->id))
+		return true;
+	if (facts->stop.count + facts->stop_post.count == 0)
 		return unit_has_lost_commands(facts);
 	return unit_state(facts) == SERVICE_FAILED ||
-	       (facts->has_failed && !manager->is_failure_known);
+	       (unit_has_ended(facts) && facts->became_active >= facts->run_began &&
+	        !manager->is_end_known);
 }
 
 enum code service_look(struct service_manager *manager, struct service_view *view,
@@ -375,11 +393,15 @@ static void report_busy(struct service_manager *manager)
 static enum code wait_for_job(struct service_manager *manager, enum service_order order,
                               struct error *error)
 {
-	bool may_be_blocked = order == ORDER_STOP;
+	bool may_be_blocked = order == ORDER_STOP, is_queued = may_be_blocked;
 	struct instant next = instant_plus(platform_now(), span_ms(SERVICE_BUSY_MS));
 	int result = hear(manager);
 	while (result >= 0 && manager->job != NULL) {
-		may_be_blocked &= unit_state(&manager->facts) != SERVICE_STOPPING;
+		if (is_queued && unit_state(&manager->facts) == SERVICE_STOPPING) {
+			is_queued = may_be_blocked = false;
+			if (manager->busy != NULL)
+				manager->busy(manager->busy_context);
+		}
 		result = manager->api.wait(manager->bus,
 		                           may_be_blocked ? BLOCKED_US : SERVICE_BUSY_MS * 1000);
 		if (result == 0 && may_be_blocked)
@@ -407,7 +429,7 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 		                               "ResetFailedUnit", NULL, NULL, "s", manager->unit);
 	if (order == ORDER_RESET)
 		return CODE_OK;
-	/* Newer versions of systemd refuse to stop a frozen unit, and older ones skip ExecStop=. */
+	/* Newer versions of systemd refuse to stop a frozen unit. */
 	if (unit_is_frozen(&manager->facts))
 		(void)manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH, MANAGER,
 		                               "ThawUnit", NULL, NULL, "s", manager->unit);
@@ -482,6 +504,8 @@ void service_find_requester(const char *name, char *user, size_t size)
 
 void service_wait(struct service_manager *manager, struct span limit)
 {
+	if (unit_state(&manager->facts) == SERVICE_UP && limit.ns > FREEZE_POLL.ns)
+		limit = FREEZE_POLL;
 	(void)manager->api.wait(manager->bus, (uint64_t)(limit.ns / 1000));
 }
 

@@ -135,8 +135,8 @@ static int read_value(struct reading *reading, const char *name)
 		return api->message_read(reading->message, "v", "b", &reading->stops_unneeded);
 	/* Only mount units have this property. */
 	reading->is_mount |= strcmp(name, "LazyUnmount") == 0;
-	if (strcmp(name, "Id") != 0 && strcmp(name, "LoadState") != 0 && strcmp(name, "Type") != 0 &&
-	    strcmp(name, "ActiveState") != 0)
+	if (strcmp(name, "Id") != 0 && strcmp(name, "LoadState") != 0 &&
+	    strcmp(name, "Type") != 0 && strcmp(name, "ActiveState") != 0)
 		return api->message_skip(reading->message, "v");
 	const int result = api->message_read(reading->message, "v", "s", &text);
 	/* None of the four can have a value of another. */

@@ -25,6 +25,8 @@ static const struct unit_property properties[] = {
     {"ExecMainExitTimestampMonotonic", "t", offsetof(struct unit_facts, main_ended), 8},
     {"InactiveExitTimestampMonotonic", "t", offsetof(struct unit_facts, run_began), 8},
     {"ActiveEnterTimestampMonotonic", "t", offsetof(struct unit_facts, became_active), 8},
+    {"ActiveExitTimestampMonotonic", "t", offsetof(struct unit_facts, left_active), 8},
+    {"KillMode", "s", offsetof(struct unit_facts, kill_mode), UNIT_WORD_BYTES},
     {"Type", "s", offsetof(struct unit_facts, type), UNIT_WORD_BYTES},
     {"RemainAfterExit", "b", offsetof(struct unit_facts, remains), 4},
     {"TimeoutStartUSec", "t", offsetof(struct unit_facts, start_timeout), 8},
@@ -63,7 +65,8 @@ static const struct {
 /* The other states are "running" and "thawing". */
 bool unit_is_frozen(const struct unit_facts *facts)
 {
-	return strstr(facts->freezer_state, "frozen") != NULL || strstr(facts->freezer_state, "freezing") != NULL;
+	return strstr(facts->freezer_state, "frozen") != NULL ||
+	       strstr(facts->freezer_state, "freezing") != NULL;
 }
 
 enum service_state unit_state(const struct unit_facts *facts)
@@ -81,9 +84,16 @@ enum service_state unit_state(const struct unit_facts *facts)
 	                                                                        : state;
 }
 
+bool unit_has_ended(const struct unit_facts *facts)
+{
+	const enum service_state state = unit_state(facts);
+	return state == SERVICE_DOWN || state == SERVICE_FAILED || state == SERVICE_RETURNING;
+}
+
 bool unit_has_lost_commands(const struct unit_facts *facts)
 {
-	return strcmp(facts->load_state, "loaded") != 0 && strcmp(facts->sub_state, "exited") == 0;
+	return strcmp(facts->load_state, "loaded") != 0 &&
+	       strcmp(facts->active_state, "inactive") != 0;
 }
 
 void unit_update(struct unit_facts *facts)
@@ -168,90 +178,75 @@ static void write_reason(const struct unit_facts *facts, char *text, size_t size
 		(void)snprintf(text, size, "%s", phrase_of(results, facts->result));
 }
 
-/* Whether a failed unit is down. */
+/* Whether a unit that has ended is down. */
 
-static bool is_client(const char *path)
+/* The exception is a classic daemon: it forks, and its unit asks systemd to kill all that the main
+ * process leaves. Its ExecStop= only makes the end graceful. */
+static bool needs_stop_command(const struct unit_facts *facts)
 {
-	static const char *const clients[] = {"docker", "podman",     "nerdctl", "lxc",
-	                                      "incus",  "machinectl", "virsh"};
-	const char *slash = strrchr(path, '/'), *name = slash == NULL ? path : slash + 1;
-	for (size_t i = 0; i < sizeof clients / sizeof *clients; i++)
-		if (strncmp(name, clients[i], strlen(clients[i])) == 0)
-			return true;
-	return false;
+	if (unit_has_lost_commands(facts))
+		return strcmp(facts->sub_state, "exited") == 0;
+	if (facts->remains)
+		return facts->stop.count + facts->stop_post.count > 0;
+	return facts->stop.count > 0 &&
+	       (strcmp(facts->type, "forking") != 0 || strcmp(facts->kill_mode, "mixed") != 0);
 }
 
 void unit_commands_add(struct unit_commands *commands, const struct unit_command *command)
 {
-	commands->exist = true;
-	commands->is_client |= is_client(command->path);
+	if (commands->count < UNIT_COMMANDS_MAX)
+		commands->first[commands->count] = *command;
+	commands->count++;
 	if (command->began == 0)
 		return;
 	commands->have_run = true;
-	if (command->code == CLD_EXITED && command->status == 0)
-		return;
-	commands->any_failed = true;
 	commands->any_killed |= command->code != CLD_EXITED;
-	if (!command->ignores_failure)
-		commands->failed_at = command->ended != 0 ? command->ended : command->began;
+	commands->any_failed |= command->status != 0 && !command->ignores_failure;
 }
 
-static bool have_succeeded(const struct unit_commands *commands)
+/* Whether all commands of ExecStop= have succeeded as part of ExecStopPost=, which systemd never
+ * skips. */
+static bool is_stop_repeated(const struct unit_facts *facts)
 {
-	return commands->have_run && !commands->any_failed;
+	unsigned found = 0;
+	for (unsigned i = 0; i < facts->stop_post.count && i < UNIT_COMMANDS_MAX; i++) {
+		const struct unit_command *post = &facts->stop_post.first[i];
+		found += post->digest == facts->stop.first[found].digest &&
+		         post->code == CLD_EXITED && post->status == 0;
+	}
+	return found > 0 && found == facts->stop.count;
 }
 
-static bool have_failed(const struct unit_commands *commands)
+/* A daemon-reload forgets that ExecStop= has run, so a skip needs a cause as well. */
+static bool is_stop_skipped(const struct unit_facts *facts)
 {
-	return commands->failed_at != 0 || commands->any_killed;
+	const bool has_crashed =
+	    facts->main_ended <= facts->left_active &&
+	    facts->main_status != (facts->main_code == CLD_EXITED ? 0 : SIGTERM);
+	if (facts->stop.count == 0 || facts->stop.have_run)
+		return false;
+	/* Without a main process nothing was started, and the times may be of an earlier run. */
+	return facts->main_code != 0
+	           ? has_crashed || facts->has_failed || unit_state(facts) == SERVICE_FAILED
+	           : facts->has_failed && facts->run_began == 0;
 }
 
-/* Only its stop commands end the work of a unit that stays active without a process. */
-static const char *doubt_without_process(const struct unit_facts *facts)
+static const char *stop_failure_of(const struct unit_facts *facts)
 {
 	const bool was_active = facts->became_active >= facts->run_began;
-	/* Without a main process nothing was started, and the times may be of an earlier run. */
-	const bool was_skipped = facts->main_code != 0 && facts->stop.exist &&
-	                         !facts->stop.have_run && !have_succeeded(&facts->stop_post);
 	/* An ExecStart= that reports its own failure is trusted to have cleaned up. */
-	const bool start_failed = facts->main_code == CLD_EXITED && facts->main_status != 0;
-	if (!was_active)
-		return was_skipped && !start_failed
-		           ? "its start did not finish, so its ExecStop= did not run"
-		           : NULL;
-	if (have_failed(&facts->stop))
-		return facts->stop.any_killed ? "its ExecStop= was killed" : "its ExecStop= failed";
-	if (have_failed(&facts->stop_post))
+	const bool start_failed = facts->main_code == CLD_EXITED && facts->main_status != 0 &&
+	                          (!was_active || *reason_of_status(facts->main_status) != '\0');
+	if (!unit_has_ended(facts) || start_failed)
+		return NULL;
+	if (was_active && (facts->remains || facts->stop.count == 0) &&
+	    (facts->stop_post.any_failed || facts->stop_post.any_killed))
 		return "its ExecStopPost= failed";
-	return was_skipped ? "its ExecStop= has not succeeded" : NULL;
-}
-
-/* Many stop commands fail when they find the main process gone; that failure means nothing, unless
- * the process was only a client, and was killed. */
-static const char *doubt_with_process(const struct unit_facts *facts)
-{
-	/* systemd collects two processes that end together in any order. */
-	enum { TOGETHER_US = 100 * 1000 };
-	const bool was_killed = facts->main_code == CLD_KILLED && facts->main_status == SIGKILL;
-	const bool was_gone =
-	    facts->main_ended <= facts->stop.failed_at + (was_killed ? TOGETHER_US : 0) &&
-	    strcmp(facts->result, "timeout") != 0;
-	if (have_succeeded(&facts->stop) ||
-	    (facts->stop_post.is_client && have_succeeded(&facts->stop_post)))
+	if (is_stop_repeated(facts))
 		return NULL;
-	if (facts->stop.is_client && was_killed)
-		return "its main process was killed, and its ExecStop= has not succeeded";
-	if (facts->stop.failed_at == 0 || was_gone)
-		return NULL;
-	return facts->stop.any_killed ? "its ExecStop= was killed" : "its ExecStop= failed";
-}
-
-/* Why its work may continue although it has failed; NULL: no reason. */
-static const char *doubt_of(const struct unit_facts *facts)
-{
-	if (unit_state(facts) != SERVICE_FAILED && !facts->has_failed)
-		return NULL;
-	return facts->remains ? doubt_without_process(facts) : doubt_with_process(facts);
+	if (facts->stop.any_killed || facts->stop.any_failed)
+		return facts->stop.any_killed ? "its ExecStop= was killed" : "its ExecStop= failed";
+	return is_stop_skipped(facts) ? "systemd skipped its ExecStop=" : NULL;
 }
 
 static struct span span_of(uint64_t us, struct span infinity)
@@ -263,15 +258,15 @@ static struct span span_of(uint64_t us, struct span infinity)
 void unit_view(const struct unit_facts *facts, struct service_view *view)
 {
 	char reason[SERVICE_TEXT_BYTES / 2];
-	const char *doubt = doubt_of(facts);
 	/* For Type=oneshot infinity is the default, and says nothing of the work that it starts. */
 	const bool is_oneshot = strcmp(facts->type, "oneshot") == 0;
 	*view = (struct service_view){
-	    .has_stop_command = facts->stop.exist || facts->stop_post.exist,
-	    .needs_stop_command = facts->stop.exist && facts->remains,
+	    .has_stop_command = facts->stop.count + facts->stop_post.count > 0,
+	    .needs_stop_command = needs_stop_command(facts),
 	    .has_lost_commands = unit_has_lost_commands(facts),
 	    .is_reloading = strcmp(facts->active_state, "reloading") == 0,
-	    .may_still_run = doubt != NULL,
+	    .stop_failure = stop_failure_of(facts),
+	    .has_failed = facts->has_failed || unit_state(facts) == SERVICE_FAILED,
 	    .main_pid = facts->main_pid,
 	    .start_timeout =
 		span_of(facts->start_timeout, is_oneshot ? (struct span){0} : SERVICE_TIMEOUT_MAX),
@@ -292,9 +287,7 @@ void unit_view(const struct unit_facts *facts, struct service_view *view)
 		return;
 	}
 	reason[0] = '\0';
-	if (doubt != NULL)
-		(void)snprintf(reason, sizeof reason, "%s", doubt);
-	else if (view->state != SERVICE_UP)
+	if (view->state != SERVICE_UP)
 		write_reason(facts, reason, sizeof reason);
 	const bool is_plain = strcmp(facts->active_state, facts->sub_state) == 0;
 	(void)snprintf(view->text, sizeof view->text, is_plain ? "%s%.0s%s%s" : "%s (%s)%s%s",

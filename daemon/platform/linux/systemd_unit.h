@@ -13,13 +13,13 @@
 
 #include "daemon/platform/service_manager.h"
 
-enum { UNIT_WORD_BYTES = 32 };
+enum { UNIT_WORD_BYTES = 32, UNIT_COMMANDS_MAX = 8 };
 
 #define UNIT_COMMAND_TYPE "sasbttttuii"
 
 /* One command of ExecStop= or ExecStopPost=, and its last run. */
 struct unit_command {
-	const char *path;
+	uint64_t digest;       /* of its program and arguments */
 	int ignores_failure;   /* it has the prefix "-" */
 	uint64_t began, ended; /* in microseconds; 0: it has not */
 	int32_t code, status;  /* as main_code and main_status */
@@ -27,12 +27,11 @@ struct unit_command {
 
 /* All commands of one of the two. */
 struct unit_commands {
-	bool exist;
-	bool is_client;  /* one is the client of a manager of containers or guests */
+	unsigned count;
+	struct unit_command first[UNIT_COMMANDS_MAX];
 	bool have_run;   /* in the last run of the unit; a daemon-reload forgets it */
-	bool any_failed; /* or was killed, whether or not that is ignored */
+	bool any_failed; /* and its failure is not ignored */
 	bool any_killed;
-	uint64_t failed_at; /* the end of one whose failure is not ignored; 0: there is none */
 };
 
 /* Properties of org.freedesktop.systemd1(5). "" and 0: not reported. */
@@ -50,8 +49,9 @@ struct unit_facts {
 	uint32_t main_pid;
 	int32_t main_code; /* as the si_code of SIGCHLD */
 	int32_t main_status;
-	uint64_t main_ended, run_began, became_active; /* in microseconds */
+	uint64_t main_ended, run_began, became_active, left_active; /* in microseconds */
 	char type[UNIT_WORD_BYTES];
+	char kill_mode[UNIT_WORD_BYTES];
 	int remains;                          /* RemainAfterExit= */
 	uint64_t start_timeout, stop_timeout; /* in microseconds; UINT64_MAX: infinity */
 	struct unit_commands stop, stop_post; /* changes of these are not signalled */
@@ -78,6 +78,8 @@ void unit_commands_add(struct unit_commands *commands, const struct unit_command
 
 bool unit_is_frozen(const struct unit_facts *facts);
 enum service_state unit_state(const struct unit_facts *facts);
+/* Whether systemd has finished the last run of the unit, including its stop commands. */
+bool unit_has_ended(const struct unit_facts *facts);
 /* As in service_view. Changes of the load state are not signalled. */
 bool unit_has_lost_commands(const struct unit_facts *facts);
 /* All that follows from the properties; whether there are processes does not. */

@@ -261,10 +261,18 @@ bool script_task_has_processes(const struct config_resource *config)
 	return has_killable_unit(config) && !service_is_empty(config->unit);
 }
 
-bool script_kill_unit(const struct resource *resource)
+/* The manager gets a moment to begin a stop command that is needed, but it may hang. */
+bool script_kill_unit(struct resource *resource)
 {
-	const char *unit = resource->config->unit;
-	return has_killable_unit(resource->config) && !service_strike(unit, resource->mark);
+	enum { SPARE_MS = 2000 };
+	if (service_mark_awaits_stop(resource->mark)) {
+		if (resource->spared_until.ns == 0)
+			resource->spared_until = instant_plus(platform_now(), span_ms(SPARE_MS));
+		if (instant_before(platform_now(), resource->spared_until))
+			return script_task_has_processes(resource->config);
+	}
+	return has_killable_unit(resource->config) &&
+	       !service_strike(resource->config->unit, resource->mark);
 }
 
 /* A failed reload is not a failure of the resource: `status` decides that. Processes that it leaves

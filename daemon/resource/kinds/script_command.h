@@ -112,7 +112,7 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 /* Whether a service has processes. For other types, what `start` left to others is unknown. */
 bool script_task_has_processes(const struct config_resource *config);
 /* Kills them, except for the stop commands of its unit. True: something was there. */
-bool script_kill_unit(const struct resource *resource);
+bool script_kill_unit(struct resource *resource);
 
 /* --- the `reload` command */
 

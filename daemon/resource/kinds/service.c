@@ -36,15 +36,28 @@ static void expect(struct resource *resource, struct span limit)
 	script_task_prepare(&script->commands[COMMAND_START], &command, limit);
 }
 
-static_assert(MANAGED_WORD_BYTES + sizeof SERVICE_GRACE_VARIABLE "=9223372036854775807" <=
+static_assert(MANAGED_WORD_BYTES + sizeof SERVICE_GRACE_VARIABLE "=9223372036854775807" +
+                      sizeof SERVICE_KILL_VARIABLE "=0" + sizeof SERVICE_DUE_VARIABLE "=1" <=
                   TASK_KIND_BYTES,
               "the variables fit");
+
+/* A record does not have the key, but its mark has what followed from it. */
+static enum config_kill kill_suffices(const struct resource *resource)
+{
+	if (resource->config->start.word_count > 0 || resource->mark.up_at.ns == 0)
+		return resource->config->kill_suffices;
+	return resource->mark.stop_limit.ns > 0 ? KILL_DOES_NOT_SUFFICE : KILL_SUFFICES;
+}
 
 static void add_variables(struct task_environment *environment, const struct script_task *task)
 {
 	const struct manual_stop *stop = &task->resource->manual_stop;
 	struct managed managed;
 	char word[MANAGED_WORD_BYTES];
+	task_environment_add(environment, SERVICE_KILL_VARIABLE "=%d",
+	                     (int)kill_suffices(task->resource));
+	if (task->resource->mark.stop_limit.ns > 0)
+		task_environment_add(environment, SERVICE_DUE_VARIABLE "=1");
 	if (task->resource->site->config == NULL)
 		return;
 	managed_list(&managed, task->resource->site->config, task->resource->config);
@@ -136,6 +149,9 @@ static bool take(struct resource *resource, enum script_action which, const char
 	}
 	if (!service_report_read(line, &report))
 		return false;
+	const bool begins_stop =
+	    report.mark.is_stopping && service_mark_awaits_stop(resource->mark);
+	resource->mark.is_stopping |= begins_stop;
 	if (script == NULL) /* a leftover is being cleaned up */
 		return true;
 	take_times(script, which, &report);
@@ -146,9 +162,12 @@ static bool take(struct resource *resource, enum script_action which, const char
 		resource->manual_stop.since = (struct instant){0};
 	if (report.is_up && which == COMMAND_STATUS)
 		tracking_observe(resource, true);
-	if (!report.is_up || report.mark.up_at.ns == resource->mark.up_at.ns)
+	if (report.is_up && report.mark.up_at.ns != resource->mark.up_at.ns) {
+		resource->mark = report.mark;
+		resource->spared_until = (struct instant){0};
+	} else if (!begins_stop) {
 		return true;
-	resource->mark = report.mark;
+	}
 	/* For the guard. The end of a start writes the record anyway. */
 	if (script->phase == SCRIPT_RUNNING || script->phase == SCRIPT_STOPPING)
 		(void)script_task_record(

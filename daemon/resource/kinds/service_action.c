@@ -23,28 +23,37 @@
 
 /* --- reports to the daemon: a word and numbers, with times in nanoseconds */
 
-#define LINE_FORMAT "failoverd-unit %" PRId64 " %" PRId64 " %d %" PRId64 " %" PRId64
-#define LINE_SCAN   "failoverd-unit %18" SCNd64 " %18" SCNd64 " %1d %18" SCNd64 " %18" SCNd64
+#define LINE_FORMAT "failoverd-unit %" PRId64 " %" PRId64 " %d %" PRId64 " %" PRId64 " %" PRId64
+#define LINE_SCAN                                                                                  \
+	"failoverd-unit %18" SCNd64 " %18" SCNd64 " %1d %18" SCNd64 " %18" SCNd64 " %18" SCNd64
 
-enum { STATE_OTHER, STATE_UP, STATE_MAY_RUN };
+enum { STATE_OTHER, STATE_UP, STATE_MAY_RUN, STATE_STOPPING };
 
 /* Without the end of the line. */
 static void service_report_write(const struct service_report *report,
                                  char line[SERVICE_REPORT_BYTES])
 {
-	const int state = report->is_up ? STATE_UP : report->may_run ? STATE_MAY_RUN : STATE_OTHER;
+	const int state = report->is_up              ? STATE_UP
+	                  : report->may_run          ? STATE_MAY_RUN
+	                  : report->mark.is_stopping ? STATE_STOPPING
+	                                             : STATE_OTHER;
 	(void)snprintf(line, SERVICE_REPORT_BYTES, LINE_FORMAT, report->start.ns, report->stop.ns,
-	               state, report->mark.up_at.ns, report->mark.main_pid);
+	               state, report->mark.up_at.ns, report->mark.main_pid,
+	               report->mark.stop_limit.ns);
 }
 
 bool service_report_read(const char *line, struct service_report *report)
 {
 	int state = STATE_OTHER;
-	const int count = sscanf(line, LINE_SCAN, &report->start.ns, &report->stop.ns, &state,
-	                         &report->mark.up_at.ns, &report->mark.main_pid);
+	const int count =
+	    sscanf(line, LINE_SCAN, &report->start.ns, &report->stop.ns, &state,
+	           &report->mark.up_at.ns, &report->mark.main_pid, &report->mark.stop_limit.ns);
 	report->is_up = state == STATE_UP;
 	report->may_run = state == STATE_MAY_RUN;
-	return count == 5 && report->mark.up_at.ns >= 0 && report->mark.main_pid >= 0;
+	report->mark.is_stopping = state == STATE_STOPPING;
+	return count == 6 &&
+	       (uint64_t)report->mark.stop_limit.ns <= (uint64_t)SERVICE_TIMEOUT_MAX.ns &&
+	       report->mark.up_at.ns >= 0 && report->mark.main_pid >= 0;
 }
 
 /* As the two above. */
@@ -81,7 +90,7 @@ static const struct verdicts table[] = {
     [SERVICE_STARTING] = {JUDGED_WAIT, JUDGED_FAILED, JUDGED_WAIT, JUDGED_FAILED},
     [SERVICE_LAUNCHED] = {JUDGED_WAIT, JUDGED_FINE, JUDGED_FINE, JUDGED_FAILED},
     [SERVICE_UP] = {JUDGED_FINE, JUDGED_FINE, JUDGED_FINE, JUDGED_FAILED},
-    [SERVICE_FROZEN] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_FAILED, JUDGED_FAILED},
+    [SERVICE_FROZEN] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_WAIT, JUDGED_FAILED},
     [SERVICE_STOPPING] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_WAIT, JUDGED_WAIT},
 };
 
@@ -108,6 +117,48 @@ enum service_judgement service_judge_stop(const struct service_view *view)
 	return judgement == JUDGED_FINE && view->has_processes ? JUDGED_WAIT : judgement;
 }
 
+/* --- whether killing ends it */
+
+struct span service_stop_limit(const struct service_view *view, enum config_kill kill_suffices)
+{
+	const bool is_needed = kill_suffices == KILL_AUTO ? view->needs_stop_command
+	                                                  : kill_suffices == KILL_DOES_NOT_SUFFICE;
+	if (!is_needed && service_can_be_killed(view->name))
+		return (struct span){0};
+	return view->stop_timeout.ns > 0 ? view->stop_timeout : SERVICE_TIMEOUT_MAX;
+}
+
+/* The manager may have forgotten what the daemon remembers. */
+static struct span stop_limit(const struct service_view *view)
+{
+	const char *text = getenv(SERVICE_KILL_VARIABLE);
+	const enum config_kill key =
+	    text == NULL ? KILL_AUTO : (enum config_kill)strtol(text, NULL, 10);
+	const bool is_forgotten =
+	    key == KILL_AUTO && view->has_lost_commands && getenv(SERVICE_DUE_VARIABLE) != NULL;
+	return service_stop_limit(view, is_forgotten ? KILL_DOES_NOT_SUFFICE : key);
+}
+
+static bool lacks_stop_command(const struct service_view *view)
+{
+	return view->has_lost_commands && stop_limit(view).ns > 0;
+}
+
+/* Whether its work may continue although the manager takes it for down. A reset of the unit ends
+ * that doubt only where no daemon waits for the stop command. */
+static bool may_still_run(const struct service_view *view)
+{
+	return view->stop_failure != NULL && stop_limit(view).ns > 0 &&
+	       (view->has_failed || getenv(SERVICE_DUE_VARIABLE) != NULL);
+}
+
+static const char *doubt_of(const struct service_view *view)
+{
+	if (view->has_lost_commands)
+		return "its unit file is gone or masked: restore it";
+	return view->stop_failure != NULL ? view->stop_failure : "its last stop failed";
+}
+
 /* The watching process is replaced this often, in case it hangs. Where starting one is slow, it
  * prints a sign of life this often instead. */
 static const struct span WATCH_FOR = {30 * 1000000000LL};
@@ -116,8 +167,6 @@ static const struct span WATCH_FOR = {30 * 1000000000LL};
 static const struct span LOOK_AGAIN = {10 * 1000000LL};
 /* Polls a service that was stopped from outside, only to notice the end of its grace period. */
 static const struct span LOOK_AWAY = {1000000000LL};
-
-static const char LOST_COMMANDS[] = "its unit file is gone or masked: restore it";
 
 /* After a manager that does not answer. */
 enum { ASK_AGAIN_MS = 1000 };
@@ -186,12 +235,14 @@ static void report(const struct service_view *view, struct span start, struct sp
 	    .start = at_least(view->start_timeout, start),
 	    .stop = at_least(is_stop_endless ? (struct span){0} : view->stop_timeout, stop),
 	    .is_up = view->state == SERVICE_UP && up_at.ns != INSTANT_NEVER.ns,
-	    .may_run = view->may_still_run,
+	    .may_run = may_still_run(view),
+	    .mark.is_stopping = view->state == SERVICE_STOPPING,
 	};
 	if (getenv("FAILOVERD_RESOURCE") == NULL)
 		return;
-	if (made.is_up && view->has_stop_command)
-		made.mark = (struct service_mark){up_at, view->main_pid};
+	if (made.is_up && (view->has_stop_command || stop_limit(view).ns > 0))
+		made.mark = (struct service_mark){
+		    .up_at = up_at, .main_pid = view->main_pid, .stop_limit = stop_limit(view)};
 	service_report_write(&made, line);
 	(void)print_result(SERVICE_IS_FINE, line);
 }
@@ -324,7 +375,7 @@ static enum service_result look_again(struct service_manager *manager, struct se
  * what only that command ends. */
 static bool must_wait(const struct service_view *view)
 {
-	return view->state == SERVICE_STARTING ? view->needs_stop_command
+	return view->state == SERVICE_STARTING ? view->has_stop_command && stop_limit(view).ns > 0
 	                                       : view->is_reloading && view->has_stop_command;
 }
 
@@ -341,16 +392,20 @@ static enum service_result stop(struct service_manager *manager, struct service_
 		result = look_again(manager, view, LOOK_AWAY);
 	}
 	/* Left active, it is stopped properly once its file is back. */
-	if (result == SERVICE_IS_FINE && view->has_lost_commands)
-		return end(manager, print_result(SERVICE_MAY_RUN, LOST_COMMANDS));
+	if (result == SERVICE_IS_FINE && lacks_stop_command(view))
+		return end(manager, print_result(SERVICE_MAY_RUN, doubt_of(view)));
 	/* A unit that the manager does not know cannot be stopped. */
 	if (result != SERVICE_IS_FINE || (view->state == SERVICE_ABSENT && !view->has_processes))
 		return end(manager, result == SERVICE_IS_DOWN ? SERVICE_IS_FINE : result);
 	report_progress(&progress, platform_now());
+	view->state = SERVICE_STOPPING; /* as on_busy reports it */
 	service_watch_jobs(manager, on_busy, &progress);
 	result = carry_out(manager, ORDER_STOP, service_judge_stop, view);
-	if (result == SERVICE_IS_FINE && view->may_still_run)
-		result = print_result(SERVICE_MAY_RUN, view->text);
+	if (result == SERVICE_IS_FINE && may_still_run(view))
+		result = print_result(SERVICE_MAY_RUN, doubt_of(view));
+	/* After a daemon-reload, the stop command of a failed unit would look skipped. */
+	if (result == SERVICE_IS_FINE && view->state == SERVICE_FAILED && stop_limit(view).ns > 0)
+		(void)service_order(manager, ORDER_RESET, NULL);
 	return end(manager, result);
 }
 
@@ -366,14 +421,8 @@ static bool can_run_stop_command(const struct service_view *view)
 {
 	if (view->has_lost_commands || view->state == SERVICE_ABSENT)
 		return false;
-	return view->state == SERVICE_UP || view->state == SERVICE_LAUNCHED || view->state == SERVICE_FROZEN || view->is_ordered;
-}
-
-static const char *doubt_of(const struct service_view *view)
-{
-	if (view->has_lost_commands)
-		return LOST_COMMANDS;
-	return view->may_still_run ? view->text : "its last stop failed";
+	return view->state == SERVICE_UP || view->state == SERVICE_LAUNCHED ||
+	       view->state == SERVICE_FROZEN || view->is_ordered;
 }
 
 /* Only a unit that was up has run its stop command. That it is merely no longer failed may be the
@@ -401,6 +450,7 @@ enum service_result service_clear(const char *name)
 	if (result == SERVICE_IS_FINE)
 		(void)service_order(manager, ORDER_RESET, NULL);
 	view.has_lost_commands = false; /* the operator has done their work */
+	(void)uv_os_unsetenv(SERVICE_DUE_VARIABLE);
 	return stop(manager, &view, result);
 }
 
@@ -428,8 +478,8 @@ enum service_result service_status(const char *name)
 	if (view.state != SERVICE_UP)
 		result =
 		    service_judge_stop(&view) == JUDGED_FINE ? SERVICE_IS_DOWN : SERVICE_IS_NOT;
-	if (result == SERVICE_IS_DOWN && view.may_still_run)
-		result = SERVICE_MAY_RUN;
+	if (result == SERVICE_IS_DOWN && may_still_run(&view))
+		return end(manager, print_result(SERVICE_MAY_RUN, doubt_of(&view)));
 	return end(manager, print_result(result, view.text));
 }
 
@@ -552,9 +602,10 @@ enum service_result service_watch(const char *name, struct span grace)
 		view.is_ordered |= absence.is_inherited;
 		const enum service_judgement judgement = service_judge_up(&view);
 		const struct instant now = platform_now();
-		if ((view.state == SERVICE_UP && !was_up) || (view.may_still_run && !was_doubtful))
+		if ((view.state == SERVICE_UP && !was_up) ||
+		    (may_still_run(&view) && !was_doubtful))
 			report_now(&view);
-		was_doubtful = view.may_still_run;
+		was_doubtful = may_still_run(&view);
 		was_up = view.state == SERVICE_UP;
 		if (judgement == JUDGED_FINE)
 			note_return(&absence, name, now);
@@ -624,7 +675,7 @@ static enum service_sight sight_of(const struct service_view *view)
 	/* The first process of a start can be seen before the manager has announced the start. */
 	if (view->state == SERVICE_DOWN && view->has_processes)
 		return SIGHT_STARTING;
-	return view->has_processes ? SIGHT_UP : view->may_still_run ? SIGHT_DOUBTFUL : SIGHT_DOWN;
+	return view->has_processes ? SIGHT_UP : may_still_run(view) ? SIGHT_DOUBTFUL : SIGHT_DOWN;
 }
 
 /* False: the reader is gone. */
@@ -651,7 +702,8 @@ static enum code watch_connection(struct service_manager *manager, const char *n
 		const struct instant until = instant_plus(
 		    began, span_ms(view.state == SERVICE_ABSENT ? ABSENT_FOR_MS : PRESENT_FOR_MS));
 		const struct instant now = platform_now();
-		if (sight != said && !print_sight(sight, view.text))
+		if (sight != said &&
+		    !print_sight(sight, sight == SIGHT_DOUBTFUL ? doubt_of(&view) : view.text))
 			return error_set(error, CODE_SYSTEM, "standard output is closed");
 		if (instant_reached(now, until))
 			return CODE_OK;

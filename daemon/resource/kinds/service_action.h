@@ -9,6 +9,7 @@
 
 #include <stdbool.h>
 
+#include "config/config.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/service_manager.h"
 #include "proto/base/clock.h"
@@ -24,7 +25,7 @@ static const struct span SERVICE_TIME_AHEAD = {30 * 1000000000LL};
 
 struct service_report {
 	struct span start, stop; /* how long each may take in all */
-	bool is_up;              /* else the mark is unknown */
+	bool is_up;              /* else only mark.is_stopping is known of the mark */
 	bool may_run;            /* it is not up, and its stop command has not succeeded */
 	struct service_mark mark;
 };
@@ -34,6 +35,14 @@ bool service_report_read(const char *line, struct service_report *report);
 
 /* Passes the remaining grace period of a stopped unit to a new watch, in milliseconds. */
 #define SERVICE_GRACE_VARIABLE "FAILOVERD_GRACE_MS"
+
+/* Passes the key kill_suffices to an action, as the number of its value. */
+#define SERVICE_KILL_VARIABLE "FAILOVERD_KILL_SUFFICES"
+/* Is set while the daemon waits for a stop command that the unit needed when it was up. */
+#define SERVICE_DUE_VARIABLE "FAILOVERD_STOP_DUE"
+
+/* The stop time-out of a service that only its stop command ends; 0: killing ends it. */
+struct span service_stop_limit(const struct service_view *view, enum config_kill kill_suffices);
 
 /* The daemon did not stop the unit, and waits for it to return. */
 struct service_absence {

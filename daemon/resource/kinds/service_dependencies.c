@@ -73,7 +73,8 @@ static void add(void *context, const char *unit)
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if ((listing->own_roles >> r & 1) != 0 && (companions_of(setup, r) & roles) == 0)
 			made.is_foreign = true;
-	if (listing->managed->is_everywhere && !listing->config->resources[listing->resource].everywhere)
+	if (listing->managed->is_everywhere &&
+	    !listing->config->resources[listing->resource].everywhere)
 		made.is_foreign = true;
 	if (roles != 0 && listing->managed->count < MANAGED_MAX)
 		listing->managed->units[listing->managed->count++] = made;
@@ -104,8 +105,7 @@ static void add_indirect(struct listing *listing, const struct config_resource *
 void managed_list(struct managed *managed, const struct config *config,
                   const struct config_resource *from)
 {
-	struct listing listing = {
-	    .managed = managed, .config = config};
+	struct listing listing = {.managed = managed, .config = config};
 	managed->is_everywhere = from->everywhere;
 	managed->count = 0;
 	for (uint8_t i = 0; i < config->resource_count; i++)
@@ -132,7 +132,8 @@ const struct managed_unit *managed_find(const struct managed *managed, const cha
 
 void managed_format(const struct managed *managed, char word[MANAGED_WORD_BYTES])
 {
-	(void)snprintf(word, MANAGED_WORD_BYTES, "%s=%s", MANAGED_VARIABLE, managed->is_everywhere ? "@" : "");
+	(void)snprintf(word, MANAGED_WORD_BYTES, "%s=%s", MANAGED_VARIABLE,
+	               managed->is_everywhere ? "@" : "");
 	for (unsigned i = 0; i < managed->count; i++)
 		text_append(word, MANAGED_WORD_BYTES, "%c%08" PRIx32,
 		            managed->units[i].is_foreign ? '-' : '+', managed->units[i].digest);
@@ -381,7 +382,8 @@ enum code dependencies_verify(struct dependencies *all, struct error *error)
 		bool seen[DEPENDENCIES_UNITS_MAX] = {false}, by_role;
 		if (kind == DEPENDENCY_MOUNT && !is_of_host(all, all->pulled[i], seen, &by_role))
 			return error_set(error, CODE_DENIED,
-			                 "%s pulls in %s, which could stay mounted after a move: see failoverd check",
+			                 "%s pulls in %s, which could stay mounted after a move: "
+			                 "see failoverd check",
 			                 name, unit->name);
 		if (kind == DEPENDENCY_FOREIGN)
 			return error_set(error, CODE_DENIED,

@@ -49,7 +49,7 @@ enum { DEPENDENCIES_UNITS_MAX = 512, DEPENDENCIES_LINKS_MAX = 4096 };
 enum dependency_kind {
 	DEPENDENCY_FOREIGN, /* it starts a unit of a role that may be elsewhere */
 	DEPENDENCY_TRIGGER, /* it leaves a socket, timer or path active that starts a role's unit */
-	DEPENDENCY_MOUNT, /* it mounts a file system that no resource unmounts */
+	DEPENDENCY_MOUNT,   /* it mounts a file system that no resource unmounts */
 	DEPENDENCY_BOUND,   /* it stops with, or conflicts with, a unit of such a role */
 	DEPENDENCY_LEFT,    /* it starts a unit of no role, which does not stop with it */
 	DEPENDENCY_FOLLOWER, /* likewise, but that unit stops with it */

@@ -12,6 +12,9 @@ from earlier import FIRST_RELEASE, build, git
 from lab import Role, paths
 from lab.postgresql import PATIENCE, ROLE, PostgresCluster
 
+#: Leaves out a key of the lab that the first release does not know.
+OLD_KEYS = {"accept_overlap": None}
+
 
 @pytest.fixture(scope="module", name="first_release")
 def build_first_release(tmp_path_factory):
@@ -20,7 +23,9 @@ def build_first_release(tmp_path_factory):
 
 @pytest.fixture(name="cluster")
 def make_cluster(make, first_release):
-    cluster = make(roles=[Role("web", "10.77.0.100/24"), Role("batch", "10.77.0.101/24")])
+    cluster = make(
+        roles=[Role("web", "10.77.0.100/24"), Role("batch", "10.77.0.101/24")], settings=OLD_KEYS
+    )
     for member in cluster.members.values():
         member.install(first_release)
         member.is_honest = False  # this version cannot audit its recordings
@@ -76,7 +81,7 @@ def test_postgresql_keeps_its_rows_and_sets_nothing_aside(make, first_release, t
     subprocess.run(
         ["tar", "-xC", tmp_path], check=True, input=git("archive", FIRST_RELEASE, "drivers").stdout
     )
-    cluster = make(PostgresCluster, drivers=tmp_path / "drivers")
+    cluster = make(PostgresCluster, drivers=tmp_path / "drivers", settings=OLD_KEYS)
     for member in cluster.members.values():
         member.install(first_release)
         member.is_honest = False

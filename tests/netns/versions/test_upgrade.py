@@ -17,7 +17,11 @@ def cluster(make, earlier):
     """All members run the earlier version."""
     app = {"type": "process", "command": "/bin/sleep 1000"}
     job = {"type": "script", "start": "/bin/true", "stop": "/bin/true", "status": "/bin/true"}
-    cluster = make(roles=[Role("web", VIP, resources={"app": app, "job": job})])
+    # The earlier version may not know this key.
+    cluster = make(
+        roles=[Role("web", VIP, resources={"app": app, "job": job})],
+        settings={"accept_overlap": None},
+    )
     for member in cluster.members.values():
         member.install(earlier)
     return cluster.boot()

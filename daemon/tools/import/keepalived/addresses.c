@@ -338,4 +338,5 @@ void route_write(struct keepalived *import, const struct keepalived_role *role,
 	script_write(import, role, part, "stop", "", part->action.undo);
 	sheet_key(&import->sheet, "user", "root");
 	sheet_key(&import->sheet, "critical", "no ; as in keepalived, a failure is only logged");
+	sheet_key(&import->sheet, "accept_overlap", "yes");
 }

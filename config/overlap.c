@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Compares what it takes to end a resource with what the configuration provides for that.
+ */
+#include "config/overlap.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "config/ocf.h"
+#include "config/print.h"
+#include "config/resource_type.h"
+
+enum { RELEASE_MAX_MS = 10 * 60 * 1000, GUARD_GRACE_MS = 100 };
+
+/* The shortest `release` that covers a stop. The guard waits for a quarter of `release`, and at
+ * least for GUARD_GRACE_MS, before it replaces a hung worker. */
+static int64_t covering_release_ms(struct span stop)
+{
+	const int64_t ms = stop.ns / 1000000;
+	if (ms == 0) /* only the agent knows its time-out */
+		return INT64_MAX;
+	return ms + (ms / 3 > GUARD_GRACE_MS ? ms / 3 : GUARD_GRACE_MS);
+}
+
+/* A role of the resource that another node can take over without fencing, or NULL. */
+static const char *find_unfenced_role(const struct config *config,
+                                      const struct config_resource *resource)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		const struct setup_role *role = &config->setup.roles[r];
+		if (memchr(config->roles[r].resources, (int)(resource - config->resources),
+		           config->roles[r].resource_count) != NULL &&
+		    role->node_count > 1 && !role->retired && !role->fences &&
+		    !ocf_is_on_drbd(config, r, resource))
+			return role->name;
+	}
+	return NULL;
+}
+
+bool overlap_find(const struct config *config, const struct config_resource *resource,
+                  struct span unit_stop, char text[OVERLAP_TEXT_BYTES])
+{
+	char release[SPAN_TEXT_BYTES] = "";
+	if (type_key(resource->type, "kill_suffices") == NULL ||
+	    resource->kill_suffices == KILL_SUFFICES ||
+	    (resource->type == RESOURCE_SERVICE && unit_stop.ns == 0))
+		return false;
+	if (resource->everywhere || resource->accepts_overlap || config->accepts_overlap ||
+	    config->watchdog == USE_REQUIRED || config->setup.is_pair)
+		return false;
+	const char *role = find_unfenced_role(config, resource);
+	const int64_t needed_ms =
+	    covering_release_ms(resource->stop_timeout.ns > 0 ? resource->stop_timeout : unit_stop);
+	if (role == NULL || needed_ms <= config->setup.timing.release.ns / 1000000)
+		return false;
+	if (needed_ms <= RELEASE_MAX_MS)
+		span_text(span_ms(needed_ms), release);
+	(void)snprintf(
+	    text, OVERLAP_TEXT_BYTES,
+	    "%s may run twice in a partition, as only a stop command ends %s: set fence, "
+	    "watchdog = required, %s%s, accept_overlap or kill_suffices",
+	    role, resource->name, release[0] != '\0' ? "release = " : "stop_timeout and release",
+	    release);
+	return true;
+}
