@@ -46,6 +46,11 @@ void timer_set(struct timer *alarm, struct span delay)
 	assert(failed == 0);
 }
 
+void timer_unref(struct timer *alarm)
+{
+	uv_unref((uv_handle_t *)&alarm->timer);
+}
+
 void timer_stop(struct timer *alarm)
 {
 	uv_timer_stop(&alarm->timer);

@@ -16,5 +16,7 @@ struct timer;
 struct timer *timer_open(uv_loop_t *loop, void (*ring)(void *context), void *context);
 /* Rings once after `delay`; replaces what was set before. */
 void timer_set(struct timer *alarm, struct span delay);
+/* The timer no longer keeps the loop running. */
+void timer_unref(struct timer *alarm);
 void timer_stop(struct timer *alarm);
 void timer_close(struct timer *alarm); /* accepts NULL */

@@ -295,6 +295,8 @@ struct handover *handover_open(const char *run_dir, uv_loop_t *loop, struct log 
 		free(record);
 		return NULL;
 	}
+	if (loop != NULL)
+		timer_unref(record->timer);
 	read_file(record);
 	return record;
 }

@@ -1,18 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Saves stop times in the run directory, and loads them.
+ * Saves stop times in the hand-over record, and loads them.
  */
 #include "daemon/resource/stop_time.h"
-
-#include <stdio.h>
-#include <string.h>
 
 #include "config/digest.h"
 #include "config/resource_type.h"
 #include "config/role.h"
-#include "daemon/io/run_file.h"
-
-enum { FILE_NAME_BYTES = NAME_BYTES + 16 };
+#include "daemon/io/handover.h"
 
 struct saved {
 	uint64_t digest; /* of the command that was measured */
@@ -26,33 +21,24 @@ static const struct keyvalue_field fields[] = {
 };
 static const struct keyvalue_format format = {"failoverd-stop 1", fields, 3, 3};
 
-static void name_of(const struct config_resource *resource, char name[FILE_NAME_BYTES])
+struct stop_time stop_time_find(struct handover *record, const struct config_resource *resource)
 {
-	(void)snprintf(name, FILE_NAME_BYTES, "stopped.%s", resource->name);
-}
-
-struct stop_time stop_time_find(const char *run_dir, const struct config_resource *resource)
-{
-	char name[FILE_NAME_BYTES];
 	struct saved saved = {.time.is_known = true};
-	name_of(resource, name);
-	const bool is_valid = run_file_load(run_dir, name, &format, &saved) &&
-	                      saved.digest == digest_stop(resource) &&
-	                      saved.time.longest.ns >= saved.time.last.ns;
+	const bool is_valid =
+	    handover_load(record, HANDOVER_STOP_TIMES, resource->name, &format, &saved) &&
+	    saved.digest == digest_stop(resource) && saved.time.longest.ns >= saved.time.last.ns;
 	return is_valid ? saved.time : (struct stop_time){0};
 }
 
-void stop_time_add(struct stop_time *time, const char *run_dir,
+void stop_time_add(struct stop_time *time, struct handover *record,
                    const struct config_resource *resource, struct span took)
 {
-	char name[FILE_NAME_BYTES];
 	time->is_known = true;
 	time->last = took;
 	if (took.ns > time->longest.ns)
 		time->longest = took;
-	name_of(resource, name);
-	(void)run_file_save(run_dir, name, &format, &(struct saved){digest_stop(resource), *time},
-	                    NULL);
+	handover_save(record, HANDOVER_STOP_TIMES, resource->name, &format,
+	              &(struct saved){digest_stop(resource), *time});
 }
 
 bool stop_time_is_long(const struct stop_time *time, struct timing timing)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How long a script's `stop` has taken on this host since it booted. The daemon saves it in the run
- * directory, where `check` reads it.
+ * How long a script's `stop` has taken on this host since it booted. The daemon saves it in the
+ * hand-over record, where `check` reads it.
  */
 #pragma once
 
@@ -10,15 +10,17 @@
 #include "config/config.h"
 #include "proto/base/clock.h"
 
+struct handover;
+
 struct stop_time {
 	bool is_known; /* false: not measured, or the stop command has changed */
 	struct span last, longest;
 };
 
-/* Blocks for a read of a file system in memory. */
-struct stop_time stop_time_find(const char *run_dir, const struct config_resource *resource);
-/* Adds a measurement. If it cannot be saved, a later worker measures again. */
-void stop_time_add(struct stop_time *time, const char *run_dir,
+/* `record` may be NULL, here and below. */
+struct stop_time stop_time_find(struct handover *record, const struct config_resource *resource);
+/* Adds a measurement to `time` and to the record. */
+void stop_time_add(struct stop_time *time, struct handover *record,
                    const struct config_resource *resource, struct span took);
 /* Whether it may not fit into `release`, of which a host that was busy or frozen has used some
  * before `stop` begins: it took more than half of that once. */

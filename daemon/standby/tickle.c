@@ -10,8 +10,7 @@
 #include <string.h>
 
 #include "daemon/base/timer.h"
-#include "daemon/io/file.h"
-#include "daemon/io/run_file.h"
+#include "daemon/io/handover.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/kinds/vip.h"
 #include "daemon/standby/connection_list.h"
@@ -22,6 +21,8 @@ enum {
 	/* Where they take long, the pause is so many times their duration. */
 	LISTING_PAUSE = 10,
 	FETCH_PAUSE = 3,
+	/* The lists may be long and change all the time, so not every change is saved. */
+	SAVE_TICKS = 10,
 };
 
 /* Pauses between the rounds of tickles: the first may be lost, or overtake the announcement of the
@@ -52,6 +53,7 @@ struct tickler {
 	uint64_t roles;      /* that have such an address */
 	uint64_t listed;     /* those whose entries were made here, and are current */
 	uint64_t starts;     /* so far; a listing does not outlast one */
+	unsigned ticks;
 	bool is_listing;
 	struct instant list_at;
 	bool was_cut, has_failed; /* the last listing */
@@ -275,6 +277,28 @@ static void fetch(struct tickler *tickler, uint8_t member, struct instant now)
 	}
 }
 
+/* The owner may be lost before the next worker can ask it. */
+static void save(const struct tickler *tickler)
+{
+	struct handover *record = tickler->settings.handover;
+	struct buffer document = {0};
+	const uint64_t here = roles_here(tickler);
+	for (size_t i = 0; i < tickler->count; i++) {
+		const struct tickled *at = &tickler->addresses[i];
+		/* The next worker begins unfinished rounds again when it has adopted the role. */
+		const struct connection_section section =
+		    section_of(&at->config->address,
+		               (here >> at->role & 1) != 0 ? &at->targets : &at->entries);
+		if (section.count > 0)
+			connection_section_add(&document, &section);
+	}
+	if (document.length > 0 && !document.has_failed)
+		handover_put(record, HANDOVER_CONNECTIONS, "", document.text, document.length);
+	else
+		handover_remove(record, HANDOVER_CONNECTIONS, "");
+	buffer_clear(&document);
+}
+
 static void tick(void *context)
 {
 	struct tickler *tickler = context;
@@ -287,6 +311,8 @@ static void tick(void *context)
 	for (uint8_t member = 0; member < setup->member_count; member++)
 		if (member != setup->self)
 			fetch(tickler, member, now);
+	if (++tickler->ticks % SAVE_TICKS == 0)
+		save(tickler);
 	timer_set(tickler->timer, span_ms(INTERVAL_MS));
 }
 
@@ -388,44 +414,6 @@ void tickler_started(struct tickler *tickler, uint8_t role)
 	}
 }
 
-/* --- from one worker to the next: the owner may be lost already, and cannot be asked again */
-
-static const char SAVED[] = "connections";
-
-static void save(const struct tickler *tickler)
-{
-	struct buffer document = {0};
-	const uint64_t here = roles_here(tickler);
-	add_sections(tickler, ~here, &document);
-	/* The next worker begins unfinished rounds again when it has adopted the role. */
-	for (size_t i = 0; i < tickler->count; i++) {
-		const struct tickled *at = &tickler->addresses[i];
-		const struct connection_section section =
-		    section_of(&at->config->address, &at->targets);
-		if ((here >> at->role & 1) != 0 && section.count > 0)
-			connection_section_add(&document, &section);
-	}
-	if (document.length > 0 && !document.has_failed)
-		(void)run_file_replace(tickler->settings.run_dir, SAVED, document.text,
-		                       document.length, NULL);
-	buffer_clear(&document);
-}
-
-/* Only once: a worker that is killed must not leave an older list to the next. */
-static void load(struct tickler *tickler)
-{
-	char path[FILE_PATH_BYTES];
-	size_t length;
-	if (file_path(path, tickler->settings.run_dir, SAVED, NULL) != CODE_OK)
-		return;
-	uint8_t *document = malloc(REPLY_BYTES_MAX);
-	if (document != NULL &&
-	    file_read_own(path, document, REPLY_BYTES_MAX, &length, NULL) == CODE_OK)
-		take_sections(tickler, tickler->roles, document, length);
-	free(document);
-	file_remove(path);
-}
-
 /* --- opening */
 
 /* Fills in addresses[] if `tickler` is not NULL; returns their number. */
@@ -470,7 +458,9 @@ enum code tickler_open(struct tickler **tickler, const struct tickler_settings *
 		tickler_close(made);
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}
-	load(made);
+	size_t length;
+	const uint8_t *saved = handover_find(settings->handover, HANDOVER_CONNECTIONS, "", &length);
+	take_sections(made, made->roles, saved, length);
 	timer_set(made->timer, span_ms(0));
 	*tickler = made;
 	return CODE_OK;

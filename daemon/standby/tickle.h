@@ -22,6 +22,7 @@
 /* For one fetch: fifteen standbys that fetch the longest list at once take 7 s. */
 enum { TICKLE_FETCH_MS = 10000 };
 
+struct handover;
 struct tickler;
 
 struct tickler_hooks {
@@ -36,7 +37,7 @@ struct tickler_hooks {
 struct tickler_settings {
 	const struct config *config; /* this and the others: borrowed until closed */
 	struct log *log;
-	const char *run_dir;
+	struct handover *handover;
 	uv_loop_t *loop;
 	struct tickler_hooks hooks;
 };
@@ -45,7 +46,7 @@ struct tickler_settings {
  * NULL, and none blocks. */
 enum code tickler_open(struct tickler **tickler, const struct tickler_settings *settings,
                        struct error *error);
-/* Leaves the lists of other and previous owners in the run directory, for the next worker. */
+/* Leaves the lists of other and previous owners in the hand-over record, for the next worker. */
 void tickler_close(struct tickler *tickler);
 
 /* The role is up here: tickles the connections of its previous owner. */

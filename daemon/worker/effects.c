@@ -9,8 +9,6 @@
 #include <string.h>
 
 #include "config/text.h"
-#include "daemon/io/file.h"
-#include "daemon/io/run_file.h"
 #include "daemon/observe/journal/events.h"
 #include "daemon/observe/notify/notice.h"
 #include "daemon/observe/status/status.h"
@@ -203,7 +201,8 @@ static void apply_decision(struct daemon *daemon, const struct effect *effect)
 		journal_decision(daemon->journal, &daemon->member, &effect->as.decision, text);
 }
 
-/* The member begins without a penalty, so only a file shows that an earlier worker reported one. */
+/* The member begins without a penalty, so only the hand-over record shows that an earlier worker
+ * reported one. */
 void effects_note_penalty(struct daemon *daemon, uint8_t r, uint16_t before)
 {
 	const struct role *role = &daemon->member.roles[r];
@@ -212,17 +211,17 @@ void effects_note_penalty(struct daemon *daemon, uint8_t r, uint16_t before)
 	                                            .role = role->id,
 	                                            .epoch = role->claim.epoch,
 	                                            .peer = NO_MEMBER}};
-	char name[NAME_BYTES + 8], path[FILE_PATH_BYTES];
+	const char *name = daemon->config.setup.roles[r].name;
 
-	(void)snprintf(name, sizeof name, "penalty.%s", daemon->config.setup.roles[r].name);
-	if (role->penalty == PENALTY_UNKNOWN ||
-	    file_path(path, daemon->run_dir, name, NULL) != CODE_OK)
+	if (role->penalty == PENALTY_UNKNOWN)
 		return;
-	if (role->penalty == 0) {
-		if (platform_file_remove(path) == 0 && (before == 0 || before == PENALTY_UNKNOWN))
+	if (role->penalty != 0) {
+		handover_put(daemon->handover, HANDOVER_PENALTIES, name, "", 0);
+	} else if (handover_find(daemon->handover, HANDOVER_PENALTIES, name, &(size_t){0}) !=
+	           NULL) {
+		handover_remove(daemon->handover, HANDOVER_PENALTIES, name);
+		if (before == 0 || before == PENALTY_UNKNOWN)
 			apply_decision(daemon, &gone);
-	} else if (role->penalty != before) {
-		(void)run_file_replace(daemon->run_dir, name, "\n", 1, NULL);
 	}
 }
 

@@ -368,7 +368,7 @@ static enum code open_states(struct daemon *daemon, struct error *error)
 	                                         .config = &daemon->config,
 	                                         .roles = daemon->roles,
 	                                         .log = daemon->log,
-	                                         .run_dir = daemon->run_dir};
+	                                         .handover = daemon->handover};
 
 	return states_open(&daemon->states, &settings, error);
 }
@@ -505,7 +505,7 @@ static enum code open_tickler(struct daemon *daemon, struct error *error)
 	const struct tickler_settings settings = {
 	    .config = &daemon->config,
 	    .log = daemon->log,
-	    .run_dir = daemon->run_dir,
+	    .handover = daemon->handover,
 	    .loop = &daemon->loop,
 	    .hooks = {.context = daemon, .roles_up = roles_up, .fetch = fetch_connections},
 	};
@@ -674,6 +674,13 @@ static void one_closed(void *context)
 	(void)context;
 }
 
+/* A late signal may stop the loop before everything is closed. */
+static void finish_closing(struct daemon *daemon)
+{
+	while (uv_run(&daemon->loop, UV_RUN_DEFAULT) != 0)
+		;
+}
+
 void wiring_close(struct daemon *daemon)
 {
 	renewer_close(daemon->renewer);
@@ -723,10 +730,9 @@ void wiring_close(struct daemon *daemon)
 	guard_link_close(&daemon->guard_link);
 	shutdown_close(&daemon->shutdown);
 	events_close(daemon);
+	handover_flush(daemon->handover);
+	finish_closing(daemon);
 	handover_close(daemon->handover);
-	daemon->handover = NULL;
-	/* A late signal may stop the loop before everything is closed. */
-	while (uv_run(&daemon->loop, UV_RUN_DEFAULT) != 0)
-		;
+	finish_closing(daemon);
 	(void)uv_loop_close(&daemon->loop);
 }

@@ -57,6 +57,8 @@ if get_option('fuzzers')
       '../../daemon/resource/kinds/sd_notify.c',
       '../../daemon/resource/run_record.c',
       '../../daemon/io/run_file.c',
+      '../../daemon/io/handover.c',
+      '../../daemon/base/timer.c',
       '../../daemon/base/keyvalue.c',
       '../../daemon/standby/connection_list.c',
       '../../daemon/state/slot.c',
@@ -71,7 +73,7 @@ if get_option('fuzzers')
     'config': ['-Wl,--wrap=crypto_core_ed25519_is_valid_point,--wrap=crypto_sign_seed_keypair'],
   }
   foreach name : ['admission',  'config', 'connections', 'control', 'dns', 'door', 'driver',
-      'import', 'join',
+      'handover', 'import', 'join',
       'journal', 'keepalived', 'member', 'memory', 'metadata', 'news', 'output', 'question',
       'recording', 'records', 'renewal', 'says', 'state', 'store', 'tar', 'wire', 'witness']
     executable('fuzz_' + name, 'fuzz_' + name + '.c', include_directories: root, link_with: fuzzed,

@@ -285,6 +285,20 @@ def test_a_standby_that_is_reloaded_after_the_loss_still_tickles(make):
     all_told(*clients)
 
 
+def test_a_standby_whose_worker_is_killed_after_the_loss_still_tickles(make):
+    cluster = boot(make, tickle=True, timing="lan")
+    clients = known(cluster, *(hold(cluster.client, address) for address in (VIP, VIP6)))
+    cluster.must("w1", "maintenance", "--cluster")  # the takeover waits for the next worker
+    cluster.power_off("alpha")
+    cluster.wait_log("beta", "alpha is unreachable")
+    daemon = cluster.members["beta"].daemon
+    _, worker = daemon.wait_both()
+    daemon.kill_worker()
+    daemon.wait_both(other_than=[worker])
+    cluster.must("w1", "maintenance", "--cluster", "--end")
+    all_told(*clients)
+
+
 def test_a_reload_right_after_the_takeover_does_not_end_the_tickles(make):
     cluster = boot(make, tickle=True, timing="lan")
     clients = known(cluster, *(hold(cluster.client, address) for address in (VIP, VIP6)))

@@ -515,7 +515,7 @@ def test_a_failed_state_script_degrades_the_cluster_until_it_succeeds(make, tmp_
     ).boot()
     wait_shown(cluster, DEGRADED, "notify_state for 'standby': exited with status 1")
     cluster.must("beta", "reload", "--force")
-    wait_shown(cluster, DEGRADED, "notify_state for 'standby': failed before the last reload")
+    wait_shown(cluster, DEGRADED, "notify_state for 'standby': exited with status 1")
     (tmp_path / "beta").unlink()
     cluster.must("w1", "clear", "web", "beta")
     wait_shown(cluster, 0)

@@ -16,6 +16,7 @@
 #include "config/role.h"
 #include "daemon/cli/check/checks.h"
 #include "daemon/cli/check/report.h"
+#include "daemon/io/handover.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/platform/service_check.h"
@@ -517,10 +518,20 @@ static void judge_unit(void *context, const struct service *service)
 }
 
 /* The stop is never run for this: the daemon measures it. */
+static struct stop_time measured_stop_time(const struct check *check,
+                                           const struct config_resource *resource)
+{
+	struct handover *record = handover_open(check->run_dir, NULL, NULL);
+	const struct stop_time time = stop_time_find(record, resource);
+
+	handover_close(record);
+	return time;
+}
+
 void check_stop_time(struct check *check, const struct config_resource *resource)
 {
 	const struct timing timing = check->config->setup.timing;
-	const struct stop_time time = stop_time_find(check->run_dir, resource);
+	const struct stop_time time = measured_stop_time(check, resource);
 	const struct check_name row = check_name(resource->name, "stop time");
 	char longest[SPAN_TEXT_BYTES], release[SPAN_TEXT_BYTES];
 
@@ -573,6 +584,6 @@ void check_service(struct check *check, const struct config_resource *config)
 		              "the service manager of this host does not answer: %s", remedy);
 	}
 	/* Measured only for units that cannot be killed. */
-	if (stop_time_find(check->run_dir, config).is_known)
+	if (measured_stop_time(check, config).is_known)
 		check_stop_time(check, config);
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A short queue for each role, and a file in the run directory with the last state of each whose
- * command has ended: the ID of this boot, then a role's ID and a byte for each.
+ * A short queue for each role. The hand-over record has the last state whose command has ended.
  */
 #include "daemon/observe/notify/states.h"
 
@@ -11,8 +10,7 @@
 #include <string.h>
 
 #include "daemon/base/timer.h"
-#include "daemon/io/writer.h"
-#include "daemon/platform/platform.h"
+#include "daemon/io/handover.h"
 #include "daemon/run/account.h"
 #include "daemon/run/program.h"
 #include "proto/state/event.h"
@@ -21,8 +19,6 @@ enum {
 	WAITING_MAX = 32,
 	/* Starting a process takes a millisecond, which would delay a role and the leases. */
 	RUN_AFTER_MS = 20,
-	RECORD_BYTES = sizeof(uint64_t) + 1,
-	FAILED_BIT = 0x80, /* in the byte of a record: the command for that state has failed */
 	FAILURE_BYTES = PROGRAM_TEXT_BYTES + 32,
 	VARIABLES = 7,
 	VARIABLE_BYTES = 128,
@@ -52,10 +48,8 @@ struct lane {
 
 struct states {
 	struct states_settings settings;
-	struct boot boot;
 	struct account account;
-	struct timer *timer;   /* owned */
-	struct writer *writer; /* owned */
+	struct timer *timer; /* owned */
 	unsigned count;
 	struct lane lanes[];
 };
@@ -65,43 +59,27 @@ static const struct setup_role *role_of(const struct lane *lane)
 	return &lane->states->settings.config->setup.roles[lane->role];
 }
 
-/* --- the file */
+/* --- the hand-over record */
 
-static void encode(void *context, struct buffer *content)
+static const struct keyvalue_field fields[] = {
+    {"state", KEYVALUE_NUMBER, offsetof(struct lane, delivered), sizeof(enum state)},
+    {"failure", KEYVALUE_TEXT, offsetof(struct lane, failure), FAILURE_BYTES},
+};
+static const struct keyvalue_format format = {"failoverd-notify-state 1", fields, 2, 2};
+
+static void set_delivered(struct lane *lane, enum state state)
 {
-	const struct states *states = context;
-	buffer_add_bytes(content, &states->boot, sizeof states->boot);
-	for (const struct lane *lane = states->lanes; lane < states->lanes + states->count;
-	     lane++) {
-		const uint8_t state =
-		    (uint8_t)(lane->delivered | (lane->failure[0] != '\0' ? FAILED_BIT : 0u));
-		buffer_add_bytes(content, &role_of(lane)->id, sizeof(uint64_t));
-		buffer_add_bytes(content, &state, 1);
-	}
+	lane->delivered = state;
+	handover_save(lane->states->settings.handover, HANDOVER_NOTIFY_STATE, role_of(lane)->name,
+	              &format, lane);
 }
 
-static void note_failure(struct lane *lane, enum state state, const char *problem)
+static void recall(struct lane *lane)
 {
-	(void)snprintf(lane->failure, sizeof lane->failure, "notify_state for '%s': %.*s",
-	               words[state], PROGRAM_TEXT_BYTES - 1, problem);
-}
-
-static void recall(struct lane *lane, const char *bytes, size_t length)
-{
-	const struct boot *boot = &lane->states->boot;
-	if (length < sizeof *boot || memcmp(bytes, boot, sizeof *boot) != 0)
-		return;
-	for (size_t at = sizeof *boot; at + RECORD_BYTES <= length; at += RECORD_BYTES) {
-		const uint8_t byte = (uint8_t)bytes[at + RECORD_BYTES - 1],
-			      state = byte % FAILED_BIT;
-		if (memcmp(bytes + at, &role_of(lane)->id, sizeof(uint64_t)) != 0 ||
-		    state >= STATES)
-			continue;
-		lane->newest = lane->delivered = (enum state)state;
-		if ((byte & FAILED_BIT) != 0 && state != STATE_UNKNOWN)
-			note_failure(lane, lane->delivered,
-			             "failed before the last reload, as the log says");
-	}
+	if (handover_load(lane->states->settings.handover, HANDOVER_NOTIFY_STATE,
+	                  role_of(lane)->name, &format, lane) &&
+	    (unsigned)lane->delivered < STATES)
+		lane->newest = lane->delivered;
 }
 
 /* --- the command. Only an operator has it repeated, and then for the present state. */
@@ -110,12 +88,12 @@ static void finish(struct lane *lane, const char *problem)
 {
 	lane->failure[0] = '\0';
 	if (problem != NULL) {
-		note_failure(lane, lane->running, problem);
+		(void)snprintf(lane->failure, sizeof lane->failure, "notify_state for '%s': %.*s",
+		               words[lane->running], PROGRAM_TEXT_BYTES - 1, problem);
 		log_write(lane->states->settings.log, LEVEL_WARNING, "%s: %s", role_of(lane)->name,
 		          lane->failure);
 	}
-	lane->delivered = lane->running;
-	writer_save(lane->states->writer);
+	set_delivered(lane, lane->running);
 	timer_set(lane->states->timer, span_ms(RUN_AFTER_MS));
 }
 
@@ -189,8 +167,8 @@ static void on_turn(void *context)
 		const struct entry change = lane->waiting[0];
 		memmove(lane->waiting, lane->waiting + 1, --lane->count * sizeof change);
 		lane->running = change.state;
-		lane->delivered = STATE_UNKNOWN;
-		writer_save(states->writer);
+		set_delivered(lane, STATE_UNKNOWN);
+		handover_flush(states->settings.handover);
 		if (start(lane, change, &error) != CODE_OK)
 			finish(lane, error.text);
 		timer_set(states->timer, span_ms(RUN_AFTER_MS));
@@ -273,36 +251,6 @@ static bool is_wanted(const struct config *config, uint8_t role)
 	       setup_role_lists(&config->setup.roles[role], config->setup.self);
 }
 
-static enum code fill(struct states *states, struct error *error)
-{
-	const struct states_settings *settings = &states->settings;
-	const struct writer_settings file = {.loop = settings->loop,
-	                                     .log = settings->log,
-	                                     .topic = "notify_state",
-	                                     .consequence = "a reload may repeat it",
-	                                     .context = states,
-	                                     .encode = encode};
-	size_t length = 0;
-	enum code code = platform_boot(&states->boot, error);
-	if (code == CODE_OK)
-		code = writer_open(&states->writer, settings->run_dir, "notified", &file, error);
-	if (code != CODE_OK)
-		return code;
-	states->timer = timer_open(settings->loop, on_turn, states);
-	char *bytes =
-	    writer_load(states->writer, sizeof states->boot + ROLES_MAX * RECORD_BYTES, &length);
-	if (bytes == NULL || states->timer == NULL)
-		code = error_set(error, CODE_SYSTEM, "out of memory");
-	for (uint8_t r = 0; code == CODE_OK && r < settings->config->setup.role_count; r++)
-		if (is_wanted(settings->config, r)) {
-			states->lanes[states->count] = (struct lane){.states = states, .role = r};
-			recall(&states->lanes[states->count++], bytes, length);
-		}
-	free(bytes);
-	account_choose(&states->account, settings->config->notify_user, NULL);
-	return code;
-}
-
 enum code states_open(struct states **states, const struct states_settings *settings,
                       struct error *error)
 {
@@ -312,15 +260,19 @@ enum code states_open(struct states **states, const struct states_settings *sett
 	if (count == 0)
 		return CODE_OK;
 	struct states *made = calloc(1, sizeof *made + count * sizeof *made->lanes);
-	if (made == NULL)
+	if (made == NULL || (made->timer = timer_open(settings->loop, on_turn, made)) == NULL) {
+		free(made);
 		return error_set(error, CODE_SYSTEM, "out of memory");
+	}
 	made->settings = *settings;
-	const enum code code = fill(made, error);
-	if (code == CODE_OK)
-		*states = made;
-	else
-		states_close(made);
-	return code;
+	for (uint8_t r = 0; r < settings->config->setup.role_count; r++)
+		if (is_wanted(settings->config, r)) {
+			made->lanes[made->count] = (struct lane){.states = made, .role = r};
+			recall(&made->lanes[made->count++]);
+		}
+	account_choose(&made->account, settings->config->notify_user, NULL);
+	*states = made;
+	return CODE_OK;
 }
 
 void states_close(struct states *states)
@@ -330,6 +282,5 @@ void states_close(struct states *states)
 	timer_close(states->timer);
 	for (unsigned i = 0; i < states->count; i++)
 		program_close(states->lanes[i].program);
-	writer_close(states->writer);
 	free(states);
 }

@@ -13,6 +13,7 @@
 #include "daemon/state/host_role.h"
 #include "proto/base/error.h"
 
+struct handover;
 struct states;
 
 struct states_settings {
@@ -20,11 +21,10 @@ struct states_settings {
 	const struct config *config; /* this and the others: borrowed until closed */
 	const struct host_role *roles;
 	struct log *log;
-	const char *run_dir;
+	struct handover *handover;
 };
 
-/* Blocks to read what the previous worker has delivered. Leaves *states alone if no role of this
- * node has the command. */
+/* Blocks to look up the user. Leaves *states alone if no role of this node has the command. */
 enum code states_open(struct states **states, const struct states_settings *settings,
                       struct error *error);
 /* Looks at the roles. Starts no process and does not block. Accepts NULL. */

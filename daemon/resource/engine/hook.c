@@ -16,8 +16,7 @@
 #include "config/config.h"
 #include "config/print.h"
 #include "daemon/base/timer.h"
-#include "daemon/io/file.h"
-#include "daemon/io/run_file.h"
+#include "daemon/io/handover.h"
 #include "daemon/io/writer.h"
 #include "daemon/resource/callbacks.h"
 #include "daemon/resource/leftover.h"
@@ -25,10 +24,10 @@
 #include "daemon/run/account.h"
 #include "proto/base/backoff.h"
 
-/* Debts. The run directory has a file for each role. The state directory has one file for all, so
- * that the state file, which shares its thread, never waits for more than one write. */
+/* Debts. The state directory has one file for all roles, so that the state file, which shares its
+ * thread, never waits for more than one write. */
 
-enum { LINE_BYTES = 64, FILE_NAME_BYTES = NAME_BYTES + 8 };
+enum { LINE_BYTES = 64 };
 
 static_assert(NAME_BYTES + sizeof "18446744073709551615\n" <= LINE_BYTES, "a debt fits a line");
 
@@ -41,8 +40,7 @@ struct entry {
 };
 
 struct hook_debts {
-	struct log *log;
-	const char *run_dir;
+	struct handover *handover;
 	struct writer *writer; /* owned */
 	uint8_t count;
 	struct entry entries[]; /* one for each role */
@@ -105,7 +103,7 @@ static enum code read_file(struct hook_debts *debts, struct error *error)
 	return CODE_OK;
 }
 
-/* The run directory. */
+/* The hand-over record. */
 
 static const struct keyvalue_field debt_fields[] = {
     {"epoch", KEYVALUE_NUMBER, offsetof(struct hook_debt, epoch), 8},
@@ -113,18 +111,12 @@ static const struct keyvalue_field debt_fields[] = {
 };
 static const struct keyvalue_format debt_format = {"failoverd-hook 1", debt_fields, 2, 2};
 
-static void name_of(const struct entry *entry, char name[FILE_NAME_BYTES])
-{
-	(void)snprintf(name, FILE_NAME_BYTES, "hook.%s", entry->name);
-}
-
-/* Nothing is owed if there is no valid record. */
+/* Without an entry in the hand-over record, as after a reboot, the state directory decides. */
 static struct hook_debt hook_debt_find(struct hook_debts *debts, uint8_t role)
 {
-	char name[FILE_NAME_BYTES];
 	struct hook_debt debt = {0};
-	name_of(&debts->entries[role], name);
-	if (!run_file_load(debts->run_dir, name, &debt_format, &debt))
+	if (!handover_load(debts->handover, HANDOVER_HOOKS, debts->entries[role].name, &debt_format,
+	                   &debt))
 		return (struct hook_debt){.epoch = debts->entries[role].epoch};
 	store(debts, role, debt.epoch); /* the last worker may have exited before its write */
 	return debt;
@@ -133,11 +125,8 @@ static struct hook_debt hook_debt_find(struct hook_debts *debts, uint8_t role)
 /* Does not block; a failure is logged. */
 static void hook_debt_record(struct hook_debts *debts, uint8_t role, struct hook_debt debt)
 {
-	char name[FILE_NAME_BYTES];
-	struct error error;
-	name_of(&debts->entries[role], name);
-	if (run_file_save(debts->run_dir, name, &debt_format, &debt, &error) != CODE_OK)
-		log_write(debts->log, LEVEL_WARNING, "%s", error.text);
+	handover_save(debts->handover, HANDOVER_HOOKS, debts->entries[role].name, &debt_format,
+	              &debt);
 	store(debts, role, debt.epoch);
 }
 
@@ -172,8 +161,7 @@ enum code hook_debts_open(struct hook_debts **debts, const struct resource_site 
 	    calloc(1, sizeof *made + setup->role_count * sizeof(struct entry));
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	made->log = site->log;
-	made->run_dir = site->run_dir;
+	made->handover = site->handover;
 	made->count = setup->role_count;
 	for (uint8_t r = 0; r < made->count; r++)
 		memcpy(made->entries[r].name, setup->roles[r].name, NAME_BYTES);
@@ -418,6 +406,8 @@ static void begin(struct hook *hook)
 		          "%s: the disk is slow: starting although a power cut may lose after-stop",
 		          hook->resource.role);
 	}
+	/* After a crash, an older entry would overrule the disk and cancel after-stop. */
+	handover_flush(hook->options.site->handover);
 	run(hook, BEFORE_START);
 }
 

@@ -13,8 +13,8 @@
 #include "daemon/base/timer.h"
 #include "daemon/resource/resource.h"
 
-/* A debt is an `after-stop` that has yet to run. It is recorded twice: immediately in the run
- * directory, which counts until the next boot, and in the state directory by another thread,
+/* A debt is an `after-stop` that has yet to run. It is recorded twice: in the hand-over
+ * record, which counts until the next boot, and in the state directory by another thread,
  * because a disk may hang. */
 
 struct hook_debt {

@@ -98,7 +98,7 @@ static void measure(struct script *script)
 	struct resource *resource = script->resource;
 	if (script->ends_in_time || resource->is_stop_final)
 		return;
-	stop_time_add(&resource->stop_time, resource->site->run_dir, resource->config,
+	stop_time_add(&resource->stop_time, resource->site->handover, resource->config,
 	              instant_since(platform_now(), script->stop_began));
 }
 

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "daemon/base/timer.h"
 #include "daemon/io/file.h"
 #include "daemon/io/run_file.h"
 #include "tests/daemon/fixtures/place.h"
@@ -36,6 +37,20 @@ static void end(struct worker *worker)
 	handover_close(worker->record);
 	(void)uv_run(&worker->loop, UV_RUN_DEFAULT);
 	ck_assert_int_eq(uv_loop_close(&worker->loop), 0);
+}
+
+static void ignore(void *context)
+{
+	(void)context;
+}
+
+/* Timers ring in the order of their deadlines. */
+static void run_for(struct worker *worker, int64_t ms)
+{
+	struct timer *timer = timer_open(&worker->loop, ignore, NULL);
+	timer_set(timer, span_ms(ms));
+	(void)uv_run(&worker->loop, UV_RUN_DEFAULT);
+	timer_close(timer);
 }
 
 static void put(struct worker *worker, const char *key, int value)
@@ -77,7 +92,7 @@ START_TEST(changes_are_written_later_and_an_equal_value_is_no_change)
 	begin(&worker);
 	put(&worker, "web", 1);
 	ck_assert_int_eq(saved("web"), -1);
-	(void)uv_run(&worker.loop, UV_RUN_DEFAULT);
+	run_for(&worker, HANDOVER_DELAY_MS);
 	ck_assert_int_eq(saved("web"), 1);
 	file_remove(path_of("handover"));
 	put(&worker, "web", 1);
@@ -92,9 +107,9 @@ START_TEST(a_failed_write_is_repeated)
 	begin(&worker);
 	ck_assert_int_eq(mkdir(path_of("handover"), 0700), 0);
 	put(&worker, "web", 1);
-	(void)uv_run(&worker.loop, UV_RUN_ONCE);
+	run_for(&worker, HANDOVER_DELAY_MS);
 	ck_assert_int_eq(rmdir(path_of("handover")), 0);
-	(void)uv_run(&worker.loop, UV_RUN_DEFAULT);
+	run_for(&worker, 1000);
 	ck_assert_int_eq(saved("web"), 1);
 	end(&worker);
 }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/io/handover.h"
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"
 
@@ -189,7 +190,7 @@ END_TEST
 /* The run directory is in memory. */
 static void reboot(struct stage *stage)
 {
-	stage_remove(stage, "hook.role0");
+	handover_remove(stage->handover, HANDOVER_HOOKS, "role0");
 	restart(stage, 0);
 }
 
@@ -283,7 +284,7 @@ END_TEST
 
 static bool has_a_record(struct stage *stage)
 {
-	return *text_of(stage, "hook.role0") != '\0';
+	return handover_find(stage->handover, HANDOVER_HOOKS, "role0", &(size_t){0}) != NULL;
 }
 
 START_TEST(nothing_is_owed_for_a_start_that_only_waited_for_the_disk)
