@@ -30,6 +30,7 @@ enum handover_section {
 	HANDOVER_PENALTIES = 6,
 	HANDOVER_NOTIFY_STATE = 7,
 	HANDOVER_CONNECTIONS = 8,
+	HANDOVER_READINESS = 9,
 	HANDOVER_RUNNING_STRAYS = 20, /* by name, for a start that judges an edit */
 };
 

@@ -14,6 +14,7 @@
 #include "config/redact.h"
 #include "daemon/base/log_throttle.h"
 #include "daemon/base/timer.h"
+#include "daemon/io/handover.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/gate.h"
 #include "daemon/resource/kinds/health_port.h"
@@ -37,6 +38,44 @@ struct process {
 
 /* --- readiness */
 
+/* A program sends each message only once, so the next worker cannot ask for it. */
+struct saved_messages {
+	int64_t pid;
+	bool is_ready;
+	struct sd_notify_state says;
+};
+
+static const struct keyvalue_field fields[] = {
+    {"pid", KEYVALUE_NUMBER, offsetof(struct saved_messages, pid), 8},
+    {"ready", KEYVALUE_FLAG, offsetof(struct saved_messages, is_ready), sizeof(bool)},
+    {"phase", KEYVALUE_NUMBER, offsetof(struct saved_messages, says.phase),
+     sizeof(enum sd_notify_phase)},
+    {"status", KEYVALUE_TEXT, offsetof(struct saved_messages, says.status),
+     sizeof((struct sd_notify_state *)0)->status},
+};
+static const struct keyvalue_format format = {"failoverd-readiness 1", fields, 4, 4};
+
+static void save_messages(const struct process *process)
+{
+	const struct resource *resource = process->resource;
+	if (process->task != NULL && process->readiness != NULL)
+		handover_save(
+		    resource->site->handover, HANDOVER_READINESS, resource->config->name, &format,
+		    &(struct saved_messages){resource->pid, process->is_ready, process->says});
+}
+
+static void load_messages(struct process *process)
+{
+	struct resource *resource = process->resource;
+	struct saved_messages saved;
+	if (!handover_load(resource->site->handover, HANDOVER_READINESS, resource->config->name,
+	                   &format, &saved) ||
+	    saved.pid != resource->pid || (unsigned)saved.says.phase > SD_NOTIFY_STOPPING)
+		return;
+	process->is_ready |= saved.is_ready;
+	process->says = saved.says;
+}
+
 static bool is_ready_at_once(const struct config_resource *config)
 {
 	return !config->tells_ready && config->type != RESOURCE_HEALTH_PORT;
@@ -56,10 +95,13 @@ static void become_ready(struct process *process)
 	if (process->is_ready || task_has_ended(process->task))
 		return;
 	process->is_ready = true;
-	if (process->delay != NULL)
-		timer_set(process->delay, process->resource->config->ready_delay);
-	else
+	if (process->delay == NULL) {
 		come_up(process);
+		return;
+	}
+	timer_set(process->delay, process->resource->config->ready_delay);
+	save_messages(process);
+	handover_flush(process->resource->site->handover);
 }
 
 static void put_behind_gate(struct process *process)
@@ -249,8 +291,12 @@ static void listen_again(struct process *process)
 	if (listen_to(process, &error) != CODE_OK)
 		log_write(process->resource->site->log, LEVEL_WARNING, "resource %s: %s",
 		          process->resource->config->name, error.text);
-	if (process->is_ready)
+	if (process->readiness == NULL)
+		return;
+	load_messages(process);
+	if (process->is_ready && process->says.phase == SD_NOTIFY_NOTHING)
 		process->says.phase = SD_NOTIFY_READY;
+	sd_notify_describe(&process->says, process->resource->says);
 }
 
 static enum group_found resume(struct process *process, const struct leftover *record)
@@ -348,6 +394,7 @@ static void process_reload(struct resource *resource, struct reload_answer answe
 static void process_close(struct resource *resource)
 {
 	struct process *process = resource->kind;
+	save_messages(process);
 	task_close(process->task);
 	readiness_close(process->readiness);
 	timer_close(process->delay);
