@@ -342,6 +342,7 @@ static void notify_manager(struct guard *guard, struct instant now)
 static void worker_is_ready(struct guard *guard)
 {
 	guard->is_ready = true;
+	guard->is_asked_to_end |= guard->owes_end;
 	atomic_store(&guard->memory->failed_starts, 0);
 	if (!guard->manager_knows && !guard->is_asked_to_end)
 		guard_host_notify_manager(guard->host, MANAGER_READY);
@@ -492,6 +493,7 @@ static enum code open_guard(struct guard *guard, const struct guard_settings *se
 	/* With something up here, a worker that fails to start counts as a crash, not as a
 	 * refusal. */
 	guard->has_worked = ledger_is_used(guard->memory);
+	guard->owes_end = atomic_load(&guard->memory->worker_task) == WORKER_WAS_ASKED_TO_END;
 	atomic_store(&guard->memory->guard_pid, (int64_t)uv_os_getpid());
 	atomic_store(&guard->memory->worker_starts, 0);
 	return CODE_OK;

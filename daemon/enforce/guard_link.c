@@ -53,9 +53,14 @@ static void seek_guard(uv_timer_t *timer)
 	(void)uv_timer_start(timer, seek_guard, GUARD_POLL_MS, 0);
 	if (link->settings.is_managed || link->revived != 0 || !is_due)
 		return;
-	if (guard_channel_start_installed(link->settings.argv, &link->revived, &error) != CODE_OK)
-		log_write(link->settings.log, LEVEL_ERROR, "%s; retrying in %d s", error.text,
-		          GUARD_RETRY_MS / 1000);
+	/* The new guard replaces this process, and has to continue the shutdown. */
+	if (link->is_asked_to_end)
+		atomic_store(&link->settings.memory->worker_task, WORKER_WAS_ASKED_TO_END);
+	if (guard_channel_start_installed(link->settings.argv, &link->revived, &error) == CODE_OK)
+		return;
+	atomic_store(&link->settings.memory->worker_task, WORKER_RUNS);
+	log_write(link->settings.log, LEVEL_ERROR, "%s; retrying in %d s", error.text,
+	          GUARD_RETRY_MS / 1000);
 }
 
 static void guard_is_gone(void *context)

@@ -54,10 +54,11 @@ struct guard_link {
 	bool is_open;
 	uv_timer_t timer;
 	bool is_replacing;
-	bool is_orphan;     /* its guard has died */
-	unsigned looks;     /* checks of whether the leases are long enough */
-	unsigned waited_ms; /* for a new guard */
-	int64_t revived;    /* process id of the guard being started; 0: none */
+	bool is_asked_to_end; /* by a signal or the service manager; set by the caller */
+	bool is_orphan;       /* its guard has died */
+	unsigned looks;       /* checks of whether the leases are long enough */
+	unsigned waited_ms;   /* for a new guard */
+	int64_t revived;      /* process id of the guard being started; 0: none */
 };
 
 enum code guard_link_open(struct guard_link *link, const struct guard_link_settings *settings,

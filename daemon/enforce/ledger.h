@@ -79,6 +79,7 @@ enum worker_task {
 	WORKER_HANDS_OVER, /* and exits: its predecessors kept crashing */
 	WORKER_CLEANS_UP,  /* as `failoverd cleanup`: it needs no configuration, key or state */
 	WORKER_SHUTS_DOWN, /* set later: its guard has died, and the next has refused to start */
+	WORKER_WAS_ASKED_TO_END, /* set by a worker that starts a guard during a shutdown */
 };
 
 struct shared_memory {

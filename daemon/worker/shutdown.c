@@ -262,8 +262,10 @@ static void on_request(void *context, enum host_request request)
 	/* A terminal interrupts both processes, and the guard passes it on: counting both would
 	 * force the release. */
 	else if (request != HOST_INTERRUPT ||
-	         !leave->settings.hooks.is_guarded(leave->settings.hooks.context))
+	         !leave->settings.hooks.is_guarded(leave->settings.hooks.context)) {
+		leave->is_requested = true;
 		advance(leave);
+	}
 }
 
 void shutdown_done(struct shutdown *leave)

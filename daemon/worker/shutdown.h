@@ -58,6 +58,7 @@ enum leave_stage {
 struct shutdown {
 	struct shutdown_settings settings;
 	enum leave_stage stage;
+	bool is_requested; /* by a signal or the service manager */
 	bool is_temporary; /* another worker follows, and adopts what runs everywhere */
 	struct host_requests *requests; /* owned */
 	struct instant asked_at, left_at;

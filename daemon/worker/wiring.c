@@ -163,6 +163,7 @@ static void shutdown_begins(void *context)
 {
 	struct daemon *daemon = context;
 
+	daemon->guard_link.is_asked_to_end = daemon->shutdown.is_requested;
 	guard_link_stay(&daemon->guard_link);
 }
 

@@ -85,3 +85,26 @@ def test_a_program_that_reported_readiness_to_a_killed_worker_comes_up(cluster):
     crash(alpha)
     cluster.owned("alpha")
     assert app(alpha)["pid"] == before["pid"]
+
+
+def test_a_shutdown_continues_when_the_guard_is_killed(cluster):
+    may_end, lock = cluster.path / "may-end", cluster.alpha.path / "run" / "lock"
+    wait = f"until test -e {may_end}; do sleep 0.1; done; exit"
+    program = f"/bin/sh -c \"trap '{wait}' TERM; sleep 1000 & wait\"\nstop_timeout = 1h"
+    edit(cluster, "/bin/sleep 1000", program)
+    alpha = cluster.start().owned("alpha").alpha
+    worker = alpha.worker
+    alpha.process.terminate()
+    until(lambda: "shutting down:" in alpha.log, "alpha begins to shut down")
+    alpha.end(signal.SIGKILL)
+    until(lambda: not runs(worker) and alpha.status(), "a new guard has replaced the worker")
+    guard = int(lock.read_text())
+    may_end.touch()
+    try:
+        until(lambda: not runs(guard), "the new guard has finished the shutdown")
+    finally:
+        if runs(guard):
+            os.kill(guard, signal.SIGTERM)
+    cluster.owned("beta")
+    alpha.start().ready()
+    cluster.all_ready()
