@@ -24,7 +24,7 @@ void config_copy(struct config *to, const struct config *from)
 const struct command *hook_command(const struct config *config, uint8_t role)
 {
 	const struct command *own = &config->roles[role].hook;
-	return own->word_count > 0 ? own : &config->hook;
+	return own->word_count > 0 || config->setup.roles[role].retired ? own : &config->hook;
 }
 
 struct span hook_limit(const struct config *config, uint8_t role)

@@ -333,7 +333,11 @@ struct config {
 	struct span notify_timeout;   /* it is killed after this */
 	struct command hook;          /* see hook_command; runs as notify_user */
 	struct span hook_timeout;
-	struct command secret_files;   /* variables of every notify and hook, "NAME=/path" each */
+	struct command secret_files; /* variables of every notify and hook, "NAME=/path" each */
+	/* The commands of retired roles keep the values of their own file: the starter permits no
+	 * other combination. */
+	char retired_notify_user[NAME_BYTES];
+	struct command retired_secret_files;
 	bool recording;                /* record the member's input, for `replay` */
 	enum config_escalate escalate; /* when a release does not finish in time */
 	bool accepts_overlap;          /* of every resource */

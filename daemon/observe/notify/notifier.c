@@ -37,7 +37,7 @@ struct notifier {
 	bool is_first_started;      /* its command runs or has run */
 	unsigned lost;              /* since the queue was last empty */
 
-	struct account account;
+	struct account account, retired_account;
 	struct program *program; /* owned; NULL: none runs */
 	struct timer *retry;     /* owned */
 	struct span delay;       /* before the next try */
@@ -142,20 +142,26 @@ static enum code start(struct notifier *notifier, const struct command *command,
 	struct notice scratch;
 	const char *words[NOTICE_WORDS_MAX + 2];
 	char path[PATH_VARIABLE_BYTES];
-	if (notifier->account.error.code != CODE_OK) {
-		*error = notifier->account.error;
+	const struct config *config = notifier->settings.config;
+	bool is_retired = false;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		is_retired |= command == &config->roles[r].notify && config->setup.roles[r].retired;
+	const struct account *account =
+	    is_retired ? &notifier->retired_account : &notifier->account;
+	if (account->error.code != CODE_OK) {
+		*error = account->error;
 		return error->code;
 	}
 	notice_words(notice, &scratch, words + 1);
 	(void)snprintf(path, sizeof path, "PATH=%s", CHILD_PATH);
 	words[0] = path;
-	const struct child_options options = {.command = command,
-	                                      .environment = words,
-	                                      .secret_files =
-	                                          &notifier->settings.config->secret_files,
-	                                      .directory = "",
-	                                      .user = account_user(&notifier->account),
-	                                      .name = "notify"};
+	const struct child_options options = {
+	    .command = command,
+	    .environment = words,
+	    .secret_files = is_retired ? &config->retired_secret_files : &config->secret_files,
+	    .directory = "",
+	    .user = account_user(account),
+	    .name = "notify"};
 	const struct program_events events = {
 	    .context = notifier, .line = on_line, .ended = on_ended};
 	notifier->given = (struct given){.command = command, .secret_files = options.secret_files};
@@ -216,6 +222,7 @@ enum code notifier_open(struct notifier **notifier, const struct notifier_settin
 		return code;
 	}
 	account_choose(&made->account, settings->config->notify_user, NULL);
+	account_choose(&made->retired_account, settings->config->retired_notify_user, NULL);
 	made->queue = spool_queue(made->spool);
 	if (made->queue->count > 0)
 		timer_set(made->retry, (struct span){0});

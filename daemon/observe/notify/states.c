@@ -48,7 +48,7 @@ struct lane {
 
 struct states {
 	struct states_settings settings;
-	struct account account;
+	struct account account, retired_account;
 	struct timer *timer; /* owned */
 	unsigned count;
 	struct lane lanes[];
@@ -111,6 +111,8 @@ static enum code start(struct lane *lane, struct entry change, struct error *err
 {
 	const struct states *states = lane->states;
 	const struct config *config = states->settings.config;
+	const bool is_retired = role_of(lane)->retired;
+	const struct account *account = is_retired ? &states->retired_account : &states->account;
 	char text[VARIABLES][VARIABLE_BYTES];
 	const char *environment[VARIABLES + 1] = {NULL};
 	(void)snprintf(text[0], VARIABLE_BYTES, "PATH=%s", CHILD_PATH);
@@ -123,16 +125,17 @@ static enum code start(struct lane *lane, struct entry change, struct error *err
 	(void)snprintf(text[6], VARIABLE_BYTES, "FAILOVERD_PENALTY=%u", change.penalty);
 	for (unsigned i = 0; i < VARIABLES; i++)
 		environment[i] = text[i];
-	if (states->account.error.code != CODE_OK) {
-		*error = states->account.error;
+	if (account->error.code != CODE_OK) {
+		*error = account->error;
 		return error->code;
 	}
-	const struct child_options options = {.command = &config->roles[lane->role].notify_state,
-	                                      .environment = environment,
-	                                      .secret_files = &config->secret_files,
-	                                      .directory = "",
-	                                      .user = account_user(&states->account),
-	                                      .name = "notify"};
+	const struct child_options options = {
+	    .command = &config->roles[lane->role].notify_state,
+	    .environment = environment,
+	    .secret_files = is_retired ? &config->retired_secret_files : &config->secret_files,
+	    .directory = "",
+	    .user = account_user(account),
+	    .name = "notify"};
 	const struct program_events events = {.context = lane, .ended = on_ended};
 	lane->given =
 	    (struct given){.command = options.command, .secret_files = options.secret_files};
@@ -271,6 +274,7 @@ enum code states_open(struct states **states, const struct states_settings *sett
 			recall(&made->lanes[made->count++]);
 		}
 	account_choose(&made->account, settings->config->notify_user, NULL);
+	account_choose(&made->retired_account, settings->config->retired_notify_user, NULL);
 	*states = made;
 	return CODE_OK;
 }

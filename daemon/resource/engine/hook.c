@@ -482,13 +482,17 @@ static void make_resource(struct hook *hook)
 	char *name = hook->config.name;
 	if (snprintf(name, NAME_BYTES, "%s@hook", role->name) >= NAME_BYTES)
 		(void)snprintf(name, NAME_BYTES, "%" PRIx64 "@hook", role->id);
-	hook->config.secret_files = site->config->secret_files;
+	hook->config.secret_files =
+	    role->retired ? site->config->retired_secret_files : site->config->secret_files;
 	hook->resource = (struct resource){.config = &hook->config,
 	                                   .site = site,
 	                                   .ops = &ops,
 	                                   .role = role->name,
 	                                   .role_id = role->id};
-	account_choose(&hook->account, site->config->notify_user, site->self);
+	account_choose(&hook->account,
+	               role->retired ? site->config->retired_notify_user
+	                             : site->config->notify_user,
+	               site->self);
 }
 
 enum code hook_open(struct hook **hook, const struct hook_options *options, struct error *error)

@@ -108,3 +108,24 @@ def test_a_shutdown_continues_when_the_guard_is_killed(cluster):
     cluster.owned("beta")
     alpha.start().ready()
     cluster.all_ready()
+
+
+@pytest.mark.skipif(not USER, reason="only root can run commands as other users")
+@pytest.mark.parametrize("key", ["notify_user", "secret_files"])
+def test_a_dropped_role_runs_its_last_commands_as_its_own_file_said(cluster, key):
+    told, secret = cluster.path / "told", cluster.path / "secret"
+    secret.write_text("word\n")
+    secret.chmod(0o600)
+    command = f'/bin/sh -c "echo $FAILOVERD_NODE $FAILOVERD_EVENT $(id -un) >>{told}"'
+    commands = "".join(f"{name} = {command}\n" for name in ("hook", "notify", "notify_state"))
+    edit(cluster, "name = local\n", "name = local\nnotify_user = root\n")
+    edit(cluster, "[role web]\n", f"[role web]\n{commands}")
+    cluster.start().owned("alpha")
+    until(lambda: {"alpha owner root", "alpha up root"} <= set(lines(told)), "alpha has reported")
+    told.unlink()
+    cluster.config.write_text(cluster.configuration.partition("[role web]")[0])
+    value = "nobody" if key == "notify_user" else f"root\nsecret_files = WORD={secret}"
+    edit(cluster, "notify_user = root", f"notify = /bin/true\nnotify_user = {value}")
+    reload(cluster.alpha)
+    last = {f"alpha {event} root" for event in ("after-stop", "released", "standby")}
+    until(lambda: last <= set(lines(told)), "hook, notify and notify_state have run")
