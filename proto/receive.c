@@ -97,13 +97,18 @@ static void hear_none(struct step *step, uint8_t r, const struct role_report *re
 	role->successor_until = instant_plus(step->now, span_times(step->m->timing.heartbeat, 3));
 }
 
-/* When a peer's count of failures was last seen to grow; INSTANT_PAST: not in this incarnation. */
-static struct instant peer_role_failed_at(const struct peer_role_report *before,
-                                          const struct role_report *report, struct instant now)
+/* When a peer's count of failures was last seen to grow; INSTANT_PAST: not known. */
+static struct instant note_peer_failure(struct role *role, uint64_t peer,
+                                        const struct peer_role_report *before,
+                                        const struct role_report *report, struct instant now)
 {
+	struct peer_failure *latest = &role->peer_failure;
 	if (!before->known)
-		return INSTANT_PAST;
-	return report->failures > before->report.failures ? now : before->failed_at;
+		return latest->member == peer ? latest->at : INSTANT_PAST;
+	if (report->failures <= before->report.failures)
+		return before->failed_at;
+	*latest = (struct peer_failure){peer, now};
+	return now;
 }
 
 /* False: something was left out that a member has to learn if it lacks its state, or settles. */
@@ -147,7 +152,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	    .same_since = since,
 	    .promise = gated_promise(page->timing, report),
 	    .vote_free_at = free_at,
-	    .failed_at = peer_role_failed_at(heard, report, step->now),
+	    .failed_at = note_peer_failure(&m->roles[r], page->sender, heard, report, step->now),
 	};
 	const bool has_record = peer_limits_record(step, sender, r, &report->record);
 	if (has_record)

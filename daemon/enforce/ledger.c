@@ -16,7 +16,7 @@
 #include "daemon/platform/files.h"
 
 static const char MAGIC[8] = "FOVDMEM";
-enum { LAYOUT_VERSION = 10 };
+enum { LAYOUT_VERSION = 11 };
 
 static uint64_t layout(void)
 {

@@ -60,6 +60,29 @@ bool member_view_vote(const struct member *m, uint8_t role, uint64_t epoch, uint
 	return true;
 }
 
+static void view_passive(const struct member *m, uint8_t member, struct instant now,
+                         struct peer_view *view)
+{
+	const struct peer *peer = &m->peers[member];
+	view->ever = peer->heard_at.ns != INSTANT_PAST.ns;
+	view->age = view->ever ? instant_since(now, peer->heard_at) : (struct span){0};
+	view->heard = view->ever && !m->passive.is_silent;
+	view->fresh = passive_answers(m, member, now);
+	view->expected = !view->fresh && peers_are_expected(m, now);
+	view->abstaining = view->ever && !m->passive.is_known;
+}
+
+static void view_earlier_contact(const struct last_contact *contact, struct instant now,
+                                 struct peer_view *view)
+{
+	if (view->ever || !contact->is_known)
+		return;
+	view->ever = true;
+	view->age = until(contact->at, now);
+	view->leaving = contact->leaving;
+	view->stray = contact->stray;
+}
+
 void member_view_peer(const struct member *m, uint8_t member, struct instant now,
                       struct peer_view *view)
 {
@@ -85,12 +108,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 		return;
 	}
 	if (m->setup->members[member].is_passive) {
-		view->ever = peer->heard_at.ns != INSTANT_PAST.ns;
-		view->age = view->ever ? instant_since(now, peer->heard_at) : (struct span){0};
-		view->heard = view->ever && !m->passive.is_silent;
-		view->fresh = passive_answers(m, member, now);
-		view->expected = !view->fresh && peers_are_expected(m, now);
-		view->abstaining = view->ever && !m->passive.is_known;
+		view_passive(m, member, now, view);
 		return;
 	}
 	view->ever = peer->heard.incarnation != 0 && peer->heard_at.ns != INSTANT_PAST.ns;
@@ -120,6 +138,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	view->path_count = silent_paths_between(m, member);
 	for (uint8_t i = 0; i < view->path_count; i++)
 		view_path(m, member, i, now, &view->paths[i]);
+	view_earlier_contact(&peer->earlier, now, view);
 }
 
 /* A vote has no phase, and what the owner said last may be long out of date. */

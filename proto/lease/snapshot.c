@@ -120,7 +120,8 @@ static void resume_claim(struct member *m, struct role *role, const struct kept_
 	claim->reason = kept->releasing && instant_before(now, claim->lease_end)
 	                    ? kept->reason
 	                    : RELEASE_RESTARTED;
-	claim->policy.placed = holds && kept->placed;
+	claim->successor = claim->reason != RELEASE_RESTARTED ? kept->successor : 0;
+	claim->policy.placed = (holds || claim->successor != 0) && kept->placed;
 	claim->policy.ignores_penalties = holds && kept->ignores_penalties;
 	claim->policy.is_resumed = true;
 	claim->first_seq = 1;
@@ -237,6 +238,24 @@ static void take_kept_epochs(struct member *m, const struct kept *kept)
 	}
 }
 
+/* A shutdown forgets all this. An edit ends the back-off, because it may have mended the cause. */
+static void take_history(struct member *m, const struct kept *kept)
+{
+	for (uint8_t i = 0; i < kept->peer_count; i++) {
+		const uint8_t peer = member_index(m, kept->peers[i].member);
+		if (peer != NO_MEMBER)
+			m->peers[peer].earlier = kept->peers[i].contact;
+	}
+	for (uint8_t i = 0; i < kept->role_count; i++) {
+		const uint8_t r = roles_find(m, kept->roles[i].role);
+		if (r >= m->setup->role_count || kept->config_digest != m->setup->config_digest)
+			continue;
+		m->roles[r].failed_at = kept->roles[i].failed_at;
+		m->roles[r].peer_failure = kept->roles[i].peer_failure;
+		m->roles[r].retry_at = kept->roles[i].retry_at;
+	}
+}
+
 static void snapshot_take_kept(struct member *m, const struct kept *kept, struct instant now)
 {
 	if (kept->incarnation > m->incarnation)
@@ -259,6 +278,8 @@ static void snapshot_take_kept(struct member *m, const struct kept *kept, struct
 	}
 	for (uint8_t i = 0; i < kept->role_count; i++)
 		take_kept_role(m, &kept->roles[i], now);
+	if (!kept->leaving)
+		take_history(m, kept);
 }
 
 void snapshot_begin(struct member *m, const struct kept *kept, struct instant now)
@@ -333,6 +354,13 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 	return m->write_seq;
 }
 
+static struct last_contact last_contact_of(const struct peer *peer)
+{
+	if (peer->heard_at.ns == INSTANT_PAST.ns)
+		return peer->earlier;
+	return (struct last_contact){true, peer->leaving, peer->stray, peer->heard_at};
+}
+
 void member_keep(const struct member *m, struct kept *out)
 {
 	out->incarnation = m->incarnation;
@@ -345,11 +373,15 @@ void member_keep(const struct member *m, struct kept *out)
 	out->epoch_jump = m->epoch_jump;
 	out->granted = m->granted;
 	out->disarm = m->disarm;
+	out->config_digest = m->setup->config_digest;
+	out->leaving = m->leaving;
 	out->peer_count = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (m->heard[p].newest.incarnation != 0)
-			out->peers[out->peer_count++] = (struct kept_peer){
-			    .member = m->setup->members[p].id, .heard = m->heard[p].newest};
+			out->peers[out->peer_count++] =
+			    (struct kept_peer){.member = m->setup->members[p].id,
+			                       .heard = m->heard[p].newest,
+			                       .contact = last_contact_of(&m->peers[p])};
 	out->role_count = m->role_count;
 	for (uint8_t r = 0; r < m->role_count; r++) {
 		const struct role *role = &m->roles[r];
@@ -371,6 +403,10 @@ void member_keep(const struct member *m, struct kept *out)
 		    .claim = role->claim.state,
 		    .claim_epoch = role->claim.epoch,
 		    .won = role->claim.won,
+		    .successor = role->claim.successor,
+		    .failed_at = role->failed_at,
+		    .retry_at = role->retry_at,
+		    .peer_failure = role->peer_failure,
 		    .covers = role->claim.covers,
 		    .lease_end = slew_kept_lease(m, &role->claim),
 		    .release_limit = role->claim.release_limit,

@@ -235,7 +235,8 @@ struct role {
 	struct ranking ranking;
 	struct read_only read_only;
 	uint8_t failures;
-	struct instant failed_at; /* the last time in this incarnation; INSTANT_PAST: not yet */
+	struct instant failed_at; /* the last failure here; INSTANT_PAST: none is known */
+	struct peer_failure peer_failure;
 	struct instant retry_at;
 	uint8_t short_reigns;          /* leases in a row that ended soon after they were won */
 	struct instant lease_retry_at; /* not before, after such a one */

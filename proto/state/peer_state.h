@@ -9,6 +9,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/limits.h"
+#include "proto/state/snapshot_state.h"
 #include "proto/wire/heartbeat.h"
 #include "proto/wire/page_set.h"
 #include "proto/wire/path.h"
@@ -93,6 +94,7 @@ struct peer {
 	struct stamp heard;         /* newest */
 	struct stamp requests_from; /* page that last spoke of requests */
 	struct instant heard_at;
+	struct last_contact earlier;   /* valid while heard_at is INSTANT_PAST */
 	struct instant first_heard_at; /* since the link was last silent */
 	struct instant fresh_until;
 	enum link link;

@@ -47,6 +47,12 @@ struct durable {
 	struct durable_role roles[ROLES_MAX];
 };
 
+/* The latest failure of a role on another node. Heartbeats report only the count of failures. */
+struct peer_failure {
+	uint64_t member; /* 0: none was seen */
+	struct instant at;
+};
+
 struct kept_role {
 	uint64_t role;
 	/* as voter */
@@ -64,6 +70,9 @@ struct kept_role {
 	uint64_t rewindable[COPIES_MAX]; /* ids or 0: the nodes of an owner's rewind_proof */
 	enum claim_state claim;
 	uint64_t claim_epoch, won;
+	uint64_t successor;                 /* the target of the release under way; 0: none */
+	struct instant failed_at, retry_at; /* the back-off after a failure on this node */
+	struct peer_failure peer_failure;
 	struct instant lease_end;
 	struct span release_limit;  /* promised together with lease_end */
 	bool releasing;             /* a release was under way */
@@ -78,9 +87,17 @@ struct kept_role {
 	struct identities covers;   /* what may be up under the claim */
 };
 
+/* How an earlier incarnation last heard a peer. For display; no decision depends on it. */
+struct last_contact {
+	bool is_known;
+	bool leaving, stray;
+	struct instant at;
+};
+
 struct kept_peer {
 	uint64_t member;
 	struct stamp heard;
+	struct last_contact contact;
 };
 
 /* What this member knows of a suspension of failover. */
@@ -92,6 +109,8 @@ struct disarm {
 
 struct kept {
 	uint64_t cluster_id; /* the state file may have been deleted */
+	uint64_t config_digest;
+	bool leaving; /* the daemon was shut down, not reloaded */
 	uint32_t incarnation;
 	uint32_t state_id;            /* the disk may not have it yet */
 	uint32_t stored_incarnation;  /* `incarnation` if no write was pending; otherwise 0 */

@@ -6,7 +6,7 @@ from lab import Role
 VIP = "10.77.0.100/24"
 
 
-def boot(make, place):
+def boot(make, place, **options):
     """A cluster whose hook hangs while a file NODE-EVENT exists, and what the hooks have done."""
     (place / "hook").write_text(f"""cd {place}
 case $FAILOVERD_EVENT in before-start | after-stop) ;; *) exit 0 ;; esac
@@ -14,7 +14,7 @@ test ! -e $FAILOVERD_NODE-$FAILOVERD_EVENT || sleep 1000
 echo $FAILOVERD_NODE $FAILOVERD_EVENT $FAILOVERD_REASON $FAILOVERD_PREVIOUS_OWNER >>done
 """)
     settings = {"hook": f"/bin/sh {place}/hook", "notify_user": "root", "hook_timeout": "10m"}
-    cluster = make(timing="lan", settings=settings, roles=[Role("web", VIP)]).boot()
+    cluster = make(timing="lan", settings=settings, roles=[Role("web", VIP)], **options).boot()
     return cluster, lambda: (place / "done").read_text().splitlines()
 
 
@@ -44,6 +44,17 @@ def test_a_move_keeps_its_reason_through_a_new_worker(make, tmp_path):
     cluster.must("alpha", "reload", "--force")
     cluster.wait_up("web", "beta")
     assert done()[1] == "alpha after-stop move"
+
+
+def test_a_move_keeps_its_target_through_a_new_worker(make, tmp_path):
+    cluster, _ = boot(make, tmp_path, nodes=3, witnesses=0)
+    (tmp_path / "alpha-after-stop").touch()
+    cluster.must("beta", "move", "web", "gamma")
+    cluster.wait_for(lambda: hangs(cluster, "alpha"), "the hook hangs")
+    (tmp_path / "alpha-after-stop").unlink()
+    cluster.must("alpha", "reload", "--force")
+    assert cluster.wait_up("web") == "gamma"
+    assert cluster.status("gamma").json["roles"][0]["placed"]
 
 
 def test_after_stop_follows_a_power_cut(make, tmp_path):

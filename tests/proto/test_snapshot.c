@@ -382,6 +382,23 @@ START_TEST(a_retired_role_does_not_wait_for_what_the_file_adds)
 }
 END_TEST
 
+START_TEST(a_back_off_outlasts_a_reload_but_no_edit_or_shutdown)
+{
+	enum { RELOAD, EDIT, SHUTDOWN };
+	for (unsigned i = RELOAD; i <= SHUTDOWN; i++) {
+		struct solo *s = solo_new();
+		const struct instant end = instant_plus(s->m.now, span_ms(5000));
+		s->m.roles[0].retry_at = end;
+		s->m.leaving = i == SHUTDOWN;
+		save(s);
+		s->kept.config_digest += i == EDIT;
+		resume(s);
+		ck_assert_int_eq(s->m.roles[0].retry_at.ns == end.ns, i == RELOAD);
+		free(s);
+	}
+}
+END_TEST
+
 START_TEST(a_release_continues_and_keeps_its_reason_while_the_lease_lasts)
 {
 	const struct row {
@@ -462,6 +479,7 @@ int main(void)
 	    an_owner_continues_as_it_was_while_its_lease_lasts,
 	    a_retired_role_does_not_wait_for_what_the_file_adds,
 	    a_release_continues_and_keeps_its_reason_while_the_lease_lasts,
+	    a_back_off_outlasts_a_reload_but_no_edit_or_shutdown,
 	    remains_are_released_at_an_epoch_that_this_member_can_have_used,
 	};
 	return suite_run(&(struct suite){.name = "snapshot"}, tests);
