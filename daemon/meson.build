@@ -109,6 +109,7 @@ running_sources = files(
   'witness/passive.c',
   'worker/effects.c',
   'worker/events.c',
+  'worker/observations.c',
   'worker/realtime.c',
   'worker/refused_log.c',
   'worker/renewer.c',

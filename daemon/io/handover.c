@@ -9,6 +9,7 @@
 
 #include <assert.h>
 #include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -26,7 +27,6 @@ enum {
 	HEAD_BYTES = sizeof MAGIC + sizeof(struct boot),
 	CHECKSUM_BYTES = crypto_onetimeauth_poly1305_BYTES,
 	ENTRY_HEAD_BYTES = 6,
-	TEXT_BYTES = 2048,
 	RETRY_MS = 1000,
 };
 
@@ -168,7 +168,7 @@ void handover_put(struct handover *record, enum handover_section section, const 
 bool handover_load(struct handover *record, enum handover_section section, const char *key,
                    const struct keyvalue_format *format, void *object)
 {
-	char text[TEXT_BYTES], *rest = text;
+	char text[HANDOVER_TEXT_BYTES], *rest = text;
 	size_t length;
 	const void *found = handover_find(record, section, key, &length);
 	if (found == NULL || length >= sizeof text)
@@ -181,10 +181,34 @@ bool handover_load(struct handover *record, enum handover_section section, const
 void handover_save(struct handover *record, enum handover_section section, const char *key,
                    const struct keyvalue_format *format, const void *object)
 {
-	char text[TEXT_BYTES];
+	char text[HANDOVER_TEXT_BYTES];
 	const size_t length = keyvalue_write(format, object, text, sizeof text);
 	assert(length < sizeof text);
 	handover_put(record, section, key, text, length);
+}
+
+void handover_carry(struct handover *record, enum handover_direction direction, const char *subject,
+                    const struct keyvalue_format *format, void *object)
+{
+	char key[HANDOVER_KEY_BYTES];
+	(void)snprintf(key, sizeof key, "%s %s", format->header, subject);
+	if (direction == HANDOVER_SAVE)
+		handover_save(record, HANDOVER_OBSERVATIONS, key, format, object);
+	else
+		(void)handover_load(record, HANDOVER_OBSERVATIONS, key, format, object);
+}
+
+void handover_clear(struct handover *record, enum handover_section section)
+{
+	if (record == NULL)
+		return;
+	for (struct entry **link = &record->first; *link != NULL;)
+		if ((*link)->section == section) {
+			drop(record, link);
+			schedule_write(record);
+		} else {
+			link = &(*link)->next;
+		}
 }
 
 /* --- the file */

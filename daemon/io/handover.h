@@ -31,11 +31,13 @@ enum handover_section {
 	HANDOVER_NOTIFY_STATE = 7,
 	HANDOVER_CONNECTIONS = 8,
 	HANDOVER_READINESS = 9,
+	HANDOVER_OBSERVATIONS = 10, /* see handover_carry */
 	HANDOVER_RUNNING_STRAYS = 20, /* by name, for a start that judges an edit */
 };
 
 enum {
-	HANDOVER_KEY_BYTES = 128, /* with the terminating zero */
+	HANDOVER_KEY_BYTES = 128,    /* with the terminating zero */
+	HANDOVER_TEXT_BYTES = 12288, /* of a struct as text */
 	HANDOVER_ENTRIES_MAX = 2048,
 	HANDOVER_BYTES_MAX = 2 * 1024 * 1024, /* of all entries; connections may take half */
 	/* Changes within this time share one write, which thus follows a takeover or a move. */
@@ -66,12 +68,22 @@ void handover_put(struct handover *record, enum handover_section section, const 
                   const void *value, size_t length);
 void handover_remove(struct handover *record, enum handover_section section, const char *key);
 
-/* The same for a struct as text of at most 2 KiB, which other versions can read and whose strings
+/* The same for a struct as text, which other versions can read and whose strings
  * and flags are valid when loaded. False: no valid value, and `object` may be partly filled. */
 bool handover_load(struct handover *record, enum handover_section section, const char *key,
                    const struct keyvalue_format *format, void *object);
 void handover_save(struct handover *record, enum handover_section section, const char *key,
                    const struct keyvalue_format *format, const void *object);
+
+enum handover_direction { HANDOVER_LOAD, HANDOVER_SAVE };
+
+/* Saves or loads counters and last results, which change too often to be saved each time. A part
+ * saves them when it closes, and loads them when it opens. The worker clears their section once it
+ * has started, and at a shutdown: so they outlast only a reload, and are never out of date. */
+void handover_carry(struct handover *record, enum handover_direction direction, const char *subject,
+                    const struct keyvalue_format *format, void *object);
+/* Removes all entries of the section. */
+void handover_clear(struct handover *record, enum handover_section section);
 
 /* Saves pending changes now, for a change that must survive a crash within HANDOVER_DELAY_MS.
  * Blocks on a file system in memory. A failed write is logged, and repeated every second. */

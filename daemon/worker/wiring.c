@@ -733,6 +733,8 @@ void wiring_close(struct daemon *daemon)
 	events_close(daemon);
 	handover_flush(daemon->handover);
 	finish_closing(daemon);
+	if (!daemon->guard_link.is_replacing)
+		handover_clear(daemon->handover, HANDOVER_OBSERVATIONS);
 	handover_close(daemon->handover);
 	finish_closing(daemon);
 	(void)uv_loop_close(&daemon->loop);

@@ -23,6 +23,7 @@
 #include "daemon/platform/process.h"
 #include "daemon/state/keys.h"
 #include "daemon/state/store.h"
+#include "daemon/worker/observations.h"
 #include "daemon/worker/root.h"
 #include "proto/explain/voters_view.h"
 #include "proto/lease/invariants.h"
@@ -404,6 +405,17 @@ bool daemon_run(struct daemon *daemon)
 	struct shared_memory *memory = daemon->self_fencing.memory;
 	const bool hands_over =
 	    memory != NULL && atomic_load(&memory->worker_task) == WORKER_HANDS_OVER;
+	const struct observed_parts parts = {
+	    .setup = setup,
+	    .handover = daemon->handover,
+	    .admission = &daemon->admission,
+	    .refused_log = &daemon->refused_log,
+	    .roles = daemon->roles,
+	    .reannounce = &daemon->reannounce,
+	    .fencer = &daemon->fencer,
+	    .matcher = daemon->matcher,
+	    .notifier = daemon->notifier,
+	};
 	char lease[SPAN_TEXT_BYTES], heartbeat[SPAN_TEXT_BYTES];
 
 	span_text(setup->timing.lease, lease);
@@ -419,6 +431,8 @@ bool daemon_run(struct daemon *daemon)
 		    "the edited configuration was refused, so the earlier one still applies: %s",
 		    daemon->refusal);
 	journal_begin(daemon->journal, &daemon->config, hands_over);
+	observations_carry(&parts, HANDOVER_LOAD);
+	handover_clear(daemon->handover, HANDOVER_OBSERVATIONS);
 	events_resume_maintenance(daemon);
 	events_gates(daemon);
 	begin_heartbeats(daemon);
@@ -428,6 +442,7 @@ bool daemon_run(struct daemon *daemon)
 	(void)uv_run(&daemon->loop, UV_RUN_DEFAULT);
 	effects_wake_writers(daemon, true);
 	command_log_flush(&daemon->command_log);
+	observations_carry(&parts, HANDOVER_SAVE);
 	note_end(daemon);
 	return daemon->shutdown.stage == LEAVE_DONE || daemon->guard_link.is_replacing;
 }

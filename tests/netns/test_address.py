@@ -67,6 +67,9 @@ def test_an_address_that_is_put_back_forty_times_is_no_outage(make, vip):
         if "restored" in line and role.address in line
     ]
     assert 1 <= len(lines) <= 8, lines
+    cluster.must("alpha", "reload", "--force")
+    repairs = cluster.status("alpha").json["resources"][0]["repairs"]
+    assert repairs | {"ago_ms": 0} == resource["repairs"] | {"ago_ms": 0}
 
 
 def test_who_removes_the_address_all_the_time_fills_neither_log_nor_processor(make):

@@ -112,6 +112,8 @@ def test_a_confirmed_off_ends_the_wait_for_a_silent_owner(plugs):
     status = lab.cluster.status("beta")
     last = status.member("alpha")["fencing"]["last"]
     assert last["off"] and "powered off" in last["text"]
+    lab.cluster.must("beta", "reload", "--force")
+    assert lab.cluster.status("beta").member("alpha")["fencing"]["last"]["text"] == last["text"]
 
 
 @pytest.mark.parametrize("fence", ["before-takeover", "on-proof"])

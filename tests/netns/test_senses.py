@@ -85,6 +85,8 @@ def test_another_station_that_claims_the_address_is_counted_answered_and_shown(m
     assert f"web-ip is not free: station {station.strip()}" in cluster.command("alpha", "check")[1]
     prober.wait_owner("alpha")
     assert cluster.log("alpha").count("claims 10.77.0.100") == 1, "and not each time"
+    cluster.must("alpha", "reload", "--force")
+    assert cluster.status("alpha").resource("web-ip")["conflicts"]["signs"] == 2
 
 
 @pytest.mark.parametrize("vip", [VIP, "fd77::64/64"])

@@ -421,6 +421,11 @@ static void note_troubles(struct matcher *matcher, uint8_t match, const struct c
 		item->troubles[t].nodes = found[t];
 		if (is_new)
 			item->troubles[t].since = now;
+		if (found[t] != 0 && found[t] == item->earlier[t].nodes &&
+		    instant_since(now, matcher->opened_at).ns < span_ms(60 * 1000).ns) {
+			item->troubles[t].since = item->earlier[t].since;
+			item->earlier[t].nodes = 0;
+		}
 		if (found[t] == 0 || (!is_new && !is_daily))
 			continue;
 		item->troubles[t].logged = now;
@@ -752,6 +757,21 @@ void matcher_close(struct matcher *matcher)
 	program_close(matcher->run.program);
 	scanner_close(matcher->scanner);
 	free(matcher);
+}
+
+void matcher_carry(struct matcher *matcher, struct handover *record,
+                   enum handover_direction direction)
+{
+	static const struct keyvalue_field field = {"troubles", KEYVALUE_BYTES, 0,
+	                                            sizeof matcher->items->troubles};
+	static const struct keyvalue_format format = {"match 1", &field, 1, 1};
+
+	for (uint8_t i = 0; matcher != NULL && i < matcher->count; i++) {
+		struct match_item *item = &matcher->items[i];
+
+		handover_carry(record, direction, item->match->name, &format,
+		               direction == HANDOVER_SAVE ? item->troubles : item->earlier);
+	}
 }
 
 const struct match_item *matcher_item(const struct matcher *matcher, uint8_t match)

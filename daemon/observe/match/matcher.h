@@ -12,6 +12,7 @@
 #include <uv.h>
 
 #include "config/config.h"
+#include "daemon/io/handover.h"
 #include "daemon/io/log.h"
 #include "daemon/observe/match/digest.h"
 #include "daemon/platform/platform.h"
@@ -62,7 +63,7 @@ struct match_item {
 	struct {
 		uint16_t nodes;
 		struct instant since, logged;
-	} troubles[MATCH_TROUBLES];
+	} troubles[MATCH_TROUBLES], earlier[MATCH_TROUBLES]; /* `earlier`: before the reload */
 };
 
 struct matcher_settings {
@@ -98,3 +99,7 @@ const struct match_report *matcher_report(const struct matcher *matcher, uint8_t
 /* "match certs: beta differs from alpha"; false: there is no such trouble. */
 bool matcher_sentence(const struct matcher *matcher, uint8_t match, enum match_trouble trouble,
                       char out[MATCH_SENTENCE_BYTES]);
+
+/* Hands over since when each trouble has lasted. Accepts NULL. */
+void matcher_carry(struct matcher *matcher, struct handover *record,
+                   enum handover_direction direction);

@@ -279,6 +279,25 @@ struct notifier_backlog notifier_backlog(const struct notifier *notifier)
 	                                 .why = notifier->why};
 }
 
+void notifier_carry(struct notifier *notifier, struct handover *record,
+                    enum handover_direction direction)
+{
+	static const struct keyvalue_field fields[] = {
+	    {"quorum-lost", KEYVALUE_FLAG, offsetof(struct notifier, past.quorum), sizeof(bool)},
+	    {"dropped", KEYVALUE_NUMBER, offsetof(struct notifier, lost), sizeof(unsigned)},
+	};
+	static const struct keyvalue_field lost = {"lost", KEYVALUE_FLAG, 0, sizeof(bool)};
+	static const struct keyvalue_format own = {"notifier 1", fields, 2, 2};
+	static const struct keyvalue_format member = {"notified 1", &lost, 1, 1};
+	if (notifier == NULL)
+		return;
+	const struct setup *setup = &notifier->settings.config->setup;
+	handover_carry(record, direction, "", &own, notifier);
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		handover_carry(record, direction, setup->members[i].name, &member,
+		               &notifier->past.members[i]);
+}
+
 void notifier_close(struct notifier *notifier)
 {
 	if (notifier == NULL)

@@ -10,6 +10,7 @@
 #include <uv.h>
 
 #include "config/config.h"
+#include "daemon/io/handover.h"
 #include "daemon/io/log.h"
 #include "daemon/observe/notify/notice.h"
 #include "proto/base/error.h"
@@ -47,3 +48,8 @@ void notifier_send_stray(struct notifier *notifier, const struct stray_notice *s
 struct notifier_backlog notifier_backlog(const struct notifier *notifier);
 /* Frees it once its file is written. Accepts NULL. */
 void notifier_close(struct notifier *notifier);
+
+/* Hands over which losses were reported, so that the next worker reports the recoveries. Accepts
+ * NULL. */
+void notifier_carry(struct notifier *notifier, struct handover *record,
+                    enum handover_direction direction);

@@ -12,6 +12,7 @@
 
 #include "config/print.h"
 #include "daemon/enforce/address_lifetime.h"
+#include "daemon/io/handover.h"
 #include "daemon/platform/connections.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/leftover.h"
@@ -666,9 +667,24 @@ static void vip_network(struct resource *resource, const struct network_change *
 	}
 }
 
+static const struct keyvalue_field interference_fields[] = {
+    {"repairs", KEYVALUE_NUMBER, offsetof(struct resource, repairs.total), 4},
+    {"logged", KEYVALUE_NUMBER, offsetof(struct resource, repairs.logged), 4},
+    {"repaired-at", KEYVALUE_NUMBER, offsetof(struct resource, repairs.back_at), 8},
+    {"by", KEYVALUE_TEXT, offsetof(struct resource, repairs.by), REPAIRS_BY_BYTES},
+    {"second", KEYVALUE_NUMBER, offsetof(struct resource, repairs.second), 8},
+    {"counts", KEYVALUE_BYTES, offsetof(struct resource, repairs.counts), 2 * REPAIRS_MINUTE_S},
+    {"conflict", KEYVALUE_BYTES, offsetof(struct resource, conflict),
+     sizeof(struct address_conflict)},
+};
+static const struct keyvalue_format interference = {"interference 1", interference_fields, 7, 7};
+
 static void vip_close(struct resource *resource)
 {
 	struct vip *vip = resource->kind;
+	if (resource->repairs.total > 0 || resource->conflict.signs > 0)
+		handover_carry(resource->site->handover, HANDOVER_SAVE, vip->text, &interference,
+		               resource);
 	timer_close(vip->announcer);
 	timer_close(vip->waiter);
 	timer_close(vip->counter);
@@ -688,6 +704,7 @@ static enum code vip_open(struct resource *resource, struct error *error)
 	vip->resource = resource;
 	vip->address = vip_address(resource->config);
 	address_format(&vip->address.address, vip->text);
+	handover_carry(resource->site->handover, HANDOVER_LOAD, vip->text, &interference, resource);
 	resource->kind = vip;
 	vip->announcer = timer_open(resource->site->loop, vip_send_announcement, vip);
 	vip->waiter = timer_open(resource->site->loop, resume, vip);
