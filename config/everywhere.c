@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Builds the implicit role, and checks the resources that run everywhere.
+ * Checks the resources that run everywhere.
  */
 #include "config/everywhere.h"
 
@@ -8,11 +8,9 @@
 
 #include "config/role.h"
 
-static const char NAME[] = "everywhere";
-
 bool everywhere_is_role(const char *name)
 {
-	return strcmp(name, NAME) == 0;
+	return strcmp(name, EVERYWHERE_ROLE) == 0;
 }
 
 static bool is_ours(const struct setup *setup, uint8_t role)
@@ -28,64 +26,6 @@ bool everywhere_is_used(const struct config *config)
 			if (config->resources[config->roles[r].resources[i]].everywhere)
 				return true;
 	return false;
-}
-
-bool everywhere_has_room(const struct setup *setup)
-{
-	return setup->role_count < ROLES_MAX ||
-	       everywhere_is_role(setup->roles[ROLES_MAX - 1].name);
-}
-
-/* The first role that lists a resource decides what it needs, so no circle can arise. In the
- * implicit role "all that precede it" would include those of other roles. */
-static void take_resources(struct config *config, uint8_t role, struct config_role *to)
-{
-	const struct config_role *from = &config->roles[role];
-	for (uint8_t i = 0; i < from->resource_count; i++) {
-		struct config_resource *resource = &config->resources[from->resources[i]];
-		if (!resource->everywhere ||
-		    memchr(to->resources, from->resources[i], to->resource_count) != NULL)
-			continue;
-		to->resources[to->resource_count++] = from->resources[i];
-		if (resource->has_needs)
-			continue;
-		resource->has_needs = true;
-		resource->need_count = i;
-		memcpy(resource->needs, from->resources, i);
-	}
-}
-
-/* A retired role has copies of its resources. */
-static void replace_copies(struct config *config, struct config_role *retired,
-                           const struct config_role *implicit)
-{
-	for (uint8_t i = 0; i < retired->resource_count; i++) {
-		const struct config_resource *copy = &config->resources[retired->resources[i]];
-		for (uint8_t j = 0; copy->everywhere && j < implicit->resource_count; j++)
-			if (strcmp(copy->name, config->resources[implicit->resources[j]].name) == 0)
-				retired->resources[i] = implicit->resources[j];
-	}
-}
-
-bool everywhere_add_role(struct config *config, uint64_t roles)
-{
-	struct setup *setup = &config->setup;
-	if (setup->role_count == ROLES_MAX)
-		return false;
-	struct config_role *implicit = &config->roles[setup->role_count];
-	struct setup_role *added = &setup->roles[setup->role_count];
-	for (uint8_t r = 0; r < setup->role_count; r++)
-		if (set_has(roles, r) && is_ours(setup, r))
-			take_resources(config, r, implicit);
-	for (uint8_t r = 0; r < setup->role_count; r++)
-		if (setup->roles[r].retired)
-			replace_copies(config, &config->roles[r], implicit);
-	implicit->optional = ~(slot_set)0; /* it has nowhere to fail over to */
-	memcpy(added->name, NAME, sizeof NAME);
-	added->id = name_id(NAME);
-	added->nodes[added->node_count++] = setup->self;
-	setup->role_count++;
-	return true;
 }
 
 /* --- rules */

@@ -9,8 +9,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/everywhere.h"
-
 static bool keeps_address(const struct config_member *before, const struct config_member *after)
 {
 	for (uint8_t i = 0; i < before->address_count; i++)
@@ -224,8 +222,7 @@ bool config_retire(struct config *config, const struct config *before, uint8_t i
 	bool is_known = at < setup->role_count;
 	if (is_known && setup_role_lists(&setup->roles[at], setup->self))
 		return true;
-	/* The implicit role needs the last place. */
-	if (!is_known && at >= (everywhere_is_used(config) ? ROLES_MAX - 1 : ROLES_MAX))
+	if (!is_known && at >= ROLES_MAX)
 		return false;
 	struct setup_role *role = &setup->roles[at];
 	struct setup_role present = *role;

@@ -205,6 +205,7 @@ command_sources = files(
   'cli/rollout/judge.c',
   'cli/rollout/member.c',
   'cli/rollout/plan.c',
+  'cli/rollout/preview.c',
   'cli/rollout/push.c',
   'cli/rollout/reload.c',
   'cli/rollout/reports.c',

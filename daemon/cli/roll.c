@@ -269,7 +269,7 @@ enum {
 	BEGINNER_PATIENCE_MS = ROLL_PATIENCE_MS / 2,
 };
 
-enum finding { ALONE, UNKNOWN, RIVAL, RIVAL_BEFORE_US };
+enum monitor_finding { ALONE, UNKNOWN, RIVAL, RIVAL_BEFORE_US };
 
 struct search {
 	const char *absent, *without;
@@ -284,7 +284,7 @@ static bool may_be_silent(const struct search *search, const char *name)
 	return strcmp(name, search->absent) == 0 || turns_is_listed(search->without, name);
 }
 
-static enum finding judge(struct search *search, const cJSON *member, unsigned place)
+static enum monitor_finding judge(struct search *search, const cJSON *member, unsigned place)
 {
 	const cJSON *document = json_get(member, "document");
 	const double made_ms = json_double(document, "uptime_ms") + 1;
@@ -298,10 +298,10 @@ static enum finding judge(struct search *search, const cJSON *member, unsigned p
 	return json_is(document, "rolls") ? RIVAL : ALONE;
 }
 
-static enum finding look(struct search *search, const cJSON *found)
+static enum monitor_finding look(struct search *search, const cJSON *found)
 {
 	const char *self = json_string(found, "self", "");
-	enum finding worst = found == NULL ? UNKNOWN : ALONE;
+	enum monitor_finding worst = found == NULL ? UNKNOWN : ALONE;
 	bool is_before_us = true;
 	unsigned place = 0;
 	const cJSON *member;
@@ -310,7 +310,7 @@ static enum finding look(struct search *search, const cJSON *found)
 	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
 		const char *name = json_string(member, "name", "?");
-		enum finding finding = ALONE;
+		enum monitor_finding finding = ALONE;
 
 		if (strcmp(name, self) == 0)
 			is_before_us = false;
@@ -338,7 +338,7 @@ static bool roll_is_alone(const struct options *options, const char *absent, boo
 	const int patience_ms = has_begun ? ROLL_PATIENCE_MS : BEGINNER_PATIENCE_MS;
 	const struct instant end = wait_deadline(span_ms(patience_ms));
 	struct search search = {.absent = absent, .without = options->without};
-	enum finding finding;
+	enum monitor_finding finding;
 
 	do {
 		cJSON *found = NULL;

@@ -139,7 +139,7 @@ static enum copy_verb choose(const struct copy *copy, const struct copy_order *o
 		return copy->goal == GOAL_PRIMARY ? VERB_STATUS : VERB_STOP;
 	if (copy->goal == GOAL_PROMOTE)
 		return order->may_promote ? VERB_PROMOTE : order->verb;
-	/* A primary that has ended is the group's to restart, or the operator's in maintenance. */
+	/* The reconciler restarts a primary that has ended; in a maintenance the operator does. */
 	if (order->verb == VERB_START &&
 	    (copy->goal == GOAL_PRIMARY || hooks->is_maintained(hooks->context, copy->role)))
 		return VERB_STATUS;

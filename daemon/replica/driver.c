@@ -64,15 +64,9 @@ struct driver {
 	struct driver_result result;
 };
 
-static enum code clean_copy(const struct cleaning *cleaning, const struct leftover *leftover,
-                            struct error *error)
-{
-	return cleaning->site.kind_of(RESOURCE_REPLICATED)->end_copy(cleaning, leftover, error);
-}
-
 /* After the first, in the order of the slots. */
 const struct resource_part driver_parts[] = {
-    {DRIVER_RECORD, .needs_no_lease = true, .end = clean_copy},
+    {DRIVER_RECORD, .needs_no_lease = true},
     {DRIVER_SERVER, .needs_no_lease = true, .has_output = true, .end = clean_child},
     {"query", .has_output = true, .end = clean_quietly},
     {"demote", .has_output = true, .end = clean_quietly},

@@ -25,18 +25,18 @@ struct cleanup_options {
 	void *context;
 };
 
+struct run_records;
+
 struct cleaning {
 	const struct cleanup_options *asked;
 	const struct config *config;
 	struct resource_site site; /* without a loop and a log */
 	enum leftover_kind kind;   /* of the records in the current pass */
-	bool is_everywhere;        /* likewise: they are of the implicit role */
+	bool is_everywhere;        /* likewise: they run everywhere */
 	bool is_last;              /* likewise: they are of the parts that need no lease */
 	unsigned kinds[2];         /* of those that were seen, a bit each; by is_everywhere */
-	struct error doubt;        /* about a record that was left alone; CODE_OK: none */
-	struct leftover *scripts;  /* with force_for: those to stop at once; owned */
-	size_t script_count;
-	const struct resource_part *script_part;
+	struct error doubt; /* about the last record that had to stay; CODE_OK: none had to */
+	struct run_records *scripts; /* those that the current pass has found; borrowed */
 	size_t adopted_address_count;
 	struct address adopted_addresses[CONFIG_RESOURCES_MAX];
 };

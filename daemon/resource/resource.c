@@ -30,7 +30,7 @@ struct instant resource_failed_at(const struct resource *resource)
 	return resource->unproven_at.ns != 0 ? resource->unproven_at : resource->failed_at;
 }
 
-void resource_report(struct resource *resource, enum group_report report)
+void resource_report(struct resource *resource, enum kind_report report)
 {
 	if (report == REPORT_UP)
 		resource->detail[0] = '\0';
@@ -39,8 +39,8 @@ void resource_report(struct resource *resource, enum group_report report)
 	resource->listener->report(resource, report);
 }
 
-void resource_report_problem(struct resource *resource, enum group_report report,
-                             const char *format, ...)
+void resource_report_problem(struct resource *resource, enum kind_report report, const char *format,
+                             ...)
 {
 	va_list args;
 	va_start(args, format);

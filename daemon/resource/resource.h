@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The contract of a resource kind. A kind starts, stops, kills and monitors one resource, and never
- * starts anything on its own. Order, time-outs and restarts belong to the engine (engine/group.h).
+ * starts anything on its own. Order, time-outs and restarts belong to the reconciler
+ * (proto/resource/reconcile.h).
  */
 #pragma once
 
@@ -20,6 +21,7 @@
 #include "daemon/resource/interference.h"
 #include "daemon/resource/stop_time.h"
 #include "proto/base/error.h"
+#include "proto/resource/reconcile.h"
 #include "proto/wire/heartbeat.h"
 
 enum { DETAIL_BYTES = 160 };
@@ -29,7 +31,6 @@ struct gate_processes;
 struct handover;
 struct leftover;
 struct runner_callbacks;
-struct shared;
 struct teardown;
 
 /* Addresses that are being taken down; see kinds/vip_teardown.c. */
@@ -53,14 +54,13 @@ struct resource_site {
 	const struct resource_ops *(*kind_of)(enum resource_type type);
 	struct shared_memory *memory;      /* the guard's ledger; NULL: there is no guard */
 	struct address_lifetime *lifetime; /* of addresses */
-	struct shared **shared;            /* what several roles share: the first, see shared.h */
 	struct teardowns *teardowns;
 	struct copies *copies;     /* of replicated data; NULL: there are none */
 	struct handover *handover; /* may be NULL */
 };
 
 /* What a resource reports. */
-enum group_report {
+enum kind_report {
 	REPORT_UP, /* answers ACTION_START */
 	/* The start failed, or the running resource broke; remains may be left. Repairs are not
 	 * reported (interference.h). */
@@ -69,34 +69,30 @@ enum group_report {
 	REPORT_DOWN,    /* answers ACTION_STOP and ACTION_KILL: nothing is left */
 };
 
-/* The state in which a resource is adopted from an earlier worker. */
-enum group_found {
-	FOUND_NOTHING,
-	FOUND_UP,
-	FOUND_STARTING, /* it reports as after ACTION_START */
-	FOUND_REMAINS,  /* something that is not as it should be: restarted, with its dependents */
+/* On whose behalf a script is stopped. */
+enum stop_mode {
+	STOP_RECORDED, /* The run record shows the stop, which is repeated until it succeeds. */
+	STOP_CLEANUP,  /* The stop is repeated, but the cleanup sees to the run record. */
+	STOP_STRAY,    /* There is no record. REPORT_DOWN follows one attempt; see stray_problem. */
 };
 
 struct resource;
 
-/* Starts and stops a resource, and receives its reports: its role (role.c), or all roles that share
- * it (shared.c). */
+/* Receives the reports of a resource. */
 struct resource_listener {
-	void (*report)(struct resource *resource, enum group_report report);
+	void (*report)(struct resource *resource, enum kind_report report);
 	void (*fitness)(struct resource *resource); /* is_fit or unfit_why has changed */
 	void (*penalty)(struct resource *resource); /* penalty or penalty_why has changed */
 	bool (*may_act)(const struct resource *resource);
 	uint8_t (*role)(const struct resource *resource);
-	void (*proven)(struct resource *resource);  /* proven_at has changed */
 	void (*retimed)(struct resource *resource); /* resource_times may have changed */
-	/* Without a report, it was seen to stop or to run again: see role_is_left_alone. */
+	/* The resource was seen to stop or to run again without a report, or proven_at has
+	 * changed. */
 	void (*observed)(struct resource *resource);
 	/* A probe failed or `status` was late; see `detail`. `fall` in a row are a failure. */
 	void (*probe_failed)(struct resource *resource, unsigned fall);
 	/* A stop has failed, perhaps not for the first time; `may_run` is set. */
 	void (*stop_failed)(struct resource *resource);
-	/* Only for a proxy (shared.h): another role is restarting it, and waits for this one. */
-	void (*interrupted)(struct resource *resource);
 };
 
 /* Why the commands of a resource run, for their environment. */
@@ -131,6 +127,8 @@ struct resource {
 	struct repairs repairs;           /* of an address that other programs remove */
 	struct log_throttle failures;     /* throttles the log lines of a background resource */
 
+	enum stop_mode stop_mode;
+	char stray_problem[DETAIL_BYTES]; /* why the last stop of a stray failed; "": it did not */
 	bool may_run;       /* a stop failed, and nothing has shown since that it is down */
 	bool is_stop_final; /* likewise, and that stop cannot be repeated without an operator */
 	struct service_mark mark;    /* of a unit */
@@ -155,7 +153,7 @@ struct resource {
 	uint32_t shared_failures; /* numbers those of a shared one, as several roles record each */
 	bool is_found_dead;       /* by `adopt`, and that is about to be reported */
 	bool awaits_probe;        /* it was started, and its probes have not succeeded yet */
-	/* Borrowed; of an outgoing resource (outgoing.h), whose `config` was made from it. */
+	/* The run record from which the `config` of an orphan was made; borrowed. */
 	const struct leftover *recorded;
 	struct probing *probing;         /* between it and its listener; NULL: it has no probes */
 	struct node_probes *node_probes; /* in place of those; see probe/node.h */
@@ -167,7 +165,7 @@ struct resource {
 	/* The listener's side. */
 	const struct resource_listener *listener;
 	void *owner;
-	uint8_t slot;
+	uint16_t instance; /* its row in the reconciler's table */
 	bool is_fit;
 	char unfit_why[DETAIL_BYTES];
 	bool is_elsewhere; /* of kind `follow`: it is unfit because it was seen not to be here */
@@ -196,12 +194,10 @@ struct resource_part {
 	 * thing. Blocks for looking up users. */
 	enum code (*define)(const struct resource_site *site, const struct leftover *leftover,
 	                    struct config_resource *config, struct error *error);
-	/* Ends it and reports that. Blocks until nothing is left. */
+	/* Kills the part and reports that. Blocks until nothing is left. NULL: killing cannot end
+	 * it. */
 	enum code (*end)(const struct cleaning *cleaning, const struct leftover *leftover,
 	                 struct error *error);
-	/* Optional, and of one kind only: as `end`, for `count` of them at once. */
-	enum code (*end_all)(const struct cleaning *cleaning, const struct leftover *leftovers,
-	                     size_t count, bool *are_down, struct error *error);
 };
 
 /* VERDICT_ACCEPTED; VERDICT_FAILED, with the cause in `detail`; VERDICT_UNSUPPORTED;
@@ -233,7 +229,7 @@ struct resource_ops {
 	 * it died unobserved, that is reported from the loop as a failure. Answers through *found,
 	 * not by a report. On failure its state is unknown, and nothing may be started.
 	 */
-	enum code (*adopt)(struct resource *resource, enum group_found *found, struct error *error);
+	enum code (*adopt)(struct resource *resource, enum found *found, struct error *error);
 	/* Whether `adopt` can continue from the state in this record of the first part, which
 	 * matches `config` and is not stopping. NULL: always. */
 	bool (*continues)(const struct resource_site *site, const struct config_resource *config,
@@ -277,17 +273,14 @@ struct resource_ops {
 	/* Ends what is here of it without a record, before the loop runs. NULL: none. */
 	enum code (*sweep)(const struct cleaning *cleaning, const struct config_resource *config,
 	                   struct error *error);
-	/* Only of kind `replicated`: `end` of the first of driver_parts. */
-	enum code (*end_copy)(const struct cleaning *cleaning, const struct leftover *leftover,
-	                      struct error *error);
 };
 
 /* Called by a kind, from its ops or from the loop. A report answers the most recent action; a late
  * one is ignored. */
-void resource_report(struct resource *resource, enum group_report report);
+void resource_report(struct resource *resource, enum kind_report report);
 /* Sets `detail` as well: a sentence part such as "exited with status 1". */
-void resource_report_problem(struct resource *resource, enum group_report report,
-                             const char *format, ...) __attribute__((format(__printf__, 3, 4)));
+void resource_report_problem(struct resource *resource, enum kind_report report, const char *format,
+                             ...) __attribute__((format(__printf__, 3, 4)));
 /* After a failure that had no consequences: whether it is seen to run now. Reports nothing. */
 void resource_observe(struct resource *resource, bool runs);
 /* When it failed, until both its kind and its probes have seen it work again; else 0. */

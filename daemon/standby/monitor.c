@@ -1,26 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Monitors, prerequisites and stops of standby resources. Only a clear answer counts as "running"
+ * Monitors and prerequisites of standby resources. Only a clear answer counts as "running"
  * or as "missing", and a `standby` command must clearly succeed.
  */
 #include "daemon/standby/monitor.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "config/command.h"
-#include "config/digest.h"
-#include "config/print.h"
-#include "daemon/io/file.h"
-#include "daemon/io/run_file.h"
-#include "daemon/resource/kinds/script.h"
 #include "daemon/resource/kinds/script_command.h"
 #include "daemon/resource/kinds/service_action.h"
 #include "daemon/resource/kinds/service_dependencies.h"
 #include "daemon/resource/kinds/table.h"
-#include "daemon/resource/run_record.h"
 #include "daemon/resource/task.h"
 #include "daemon/run/account.h"
 #include "daemon/run/program.h"
@@ -36,11 +29,11 @@ enum {
 
 struct monitor {
 	struct monitor_settings settings;
-	struct program *program;    /* owned; NULL: none runs */
-	bool is_discarded;          /* the answer of `program` */
-	struct instant due;         /* of the next process */
-	struct instant limit;       /* of `program` */
-	struct instant answered_at; /* INSTANT_PAST: not since the last reset */
+	struct program *program; /* owned; NULL: none runs */
+	bool is_discarded;       /* the answer of `program` */
+	struct instant due;      /* of the next process */
+	struct instant limit;    /* of `program` */
+	bool has_answered;       /* since the last reset */
 };
 
 static bool has_unit(const struct monitor *monitor)
@@ -48,15 +41,15 @@ static bool has_unit(const struct monitor *monitor)
 	return monitor->settings.resource->ops->basis == BASIS_UNIT;
 }
 
-static void answer(struct monitor *monitor, enum finding finding)
+static void answer(struct monitor *monitor, enum monitor_finding finding)
 {
-	monitor->answered_at = platform_now();
+	monitor->has_answered = true;
 	monitor->settings.found(monitor->settings.context, finding);
 }
 
 static void on_line(void *context, const char *line)
 {
-	static const enum finding findings[] = {
+	static const enum monitor_finding findings[] = {
 	    [SIGHT_UNKNOWN] = FINDING_UNKNOWN,   [SIGHT_DOWN] = FINDING_DOWN,
 	    [SIGHT_DOUBTFUL] = FINDING_DOUBTFUL, [SIGHT_STOPPING] = FINDING_UNKNOWN,
 	    [SIGHT_STARTING] = FINDING_STARTING, [SIGHT_UP] = FINDING_UP,
@@ -80,7 +73,7 @@ static void on_cut(void *context)
 	monitor->due = INSTANT_PAST;
 }
 
-static void conclude(struct monitor *monitor, enum finding finding)
+static void conclude(struct monitor *monitor, enum monitor_finding finding)
 {
 	struct span pause = resource_times(monitor->settings.resource).interval;
 
@@ -94,9 +87,9 @@ static void conclude(struct monitor *monitor, enum finding finding)
 
 static void on_ended(void *context, const struct program_end *end)
 {
-	static const enum finding findings[] = {[STATUS_INCONCLUSIVE] = FINDING_UNKNOWN,
-	                                        [STATUS_RUNNING] = FINDING_UP,
-	                                        [STATUS_NOT_RUNNING] = FINDING_DOWN};
+	static const enum monitor_finding findings[] = {[STATUS_INCONCLUSIVE] = FINDING_UNKNOWN,
+	                                                [STATUS_RUNNING] = FINDING_UP,
+	                                                [STATUS_NOT_RUNNING] = FINDING_DOWN};
 	struct monitor *monitor = context;
 	const bool exited = end->problem[0] == '\0' && end->child.exited && !has_unit(monitor);
 	const int status = end->child.status;
@@ -151,7 +144,7 @@ void monitor_reset(struct monitor *monitor, struct instant due)
 {
 	monitor->is_discarded = true;
 	monitor->due = due;
-	monitor->answered_at = INSTANT_PAST;
+	monitor->has_answered = false;
 }
 
 void monitor_hasten(struct monitor *monitor)
@@ -165,11 +158,9 @@ bool monitor_is_busy(const struct monitor *monitor)
 	return monitor->program != NULL && !has_unit(monitor);
 }
 
-bool monitor_has_answered(const struct monitor *monitor, struct instant since)
+bool monitor_is_current(const struct monitor *monitor)
 {
-	if (has_unit(monitor))
-		return monitor->answered_at.ns != INSTANT_PAST.ns;
-	return instant_reached(monitor->answered_at, since);
+	return has_unit(monitor) && monitor->has_answered;
 }
 
 struct monitor *monitor_open(const struct monitor_settings *settings)
@@ -435,138 +426,4 @@ void basis_close(struct basis *basis)
 	basis->is_closed = true;
 	if (!basis->is_sought || basis->program != NULL)
 		free(basis);
-}
-
-/* --- stopping; as in a planned release, a service is killed when its stop times out */
-
-/* A process that survives this many kills hangs in the kernel. */
-enum { STRAY_STRIKES_MAX = 250 };
-
-static void note_problem(struct stray_stop *stop, const char *problem)
-{
-	if (problem != NULL && stop->problem[0] == '\0')
-		(void)snprintf(stop->problem, sizeof stop->problem, "%.*s", DETAIL_BYTES - 1,
-		               problem);
-}
-
-static void on_stop_ended(void *context, enum script_action which, const char *problem)
-{
-	struct stray_stop *stop = context;
-
-	(void)which;
-	timer_stop(stop->limit);
-	note_problem(stop, problem);
-	(void)script_task_kill(&stop->command); /* and what it left */
-}
-
-/* The act on a unit passes on the unit's own time-out, and which processes a kill must spare. */
-static bool on_stop_line(void *context, const char *line)
-{
-	struct stray_stop *stop = context;
-	struct resource *resource = stop->command.resource;
-	struct service_report report;
-
-	if (resource->ops->basis != BASIS_UNIT || !service_report_read(line, &report))
-		return false;
-	if (report.is_up)
-		resource->mark = report.mark;
-	if (stop->strikes == 0) {
-		stop->allowed =
-		    times_of(resource->config, &(struct action_times){.stop = report.stop}).stop;
-		timer_set(stop->limit,
-		          instant_since(instant_plus(stop->began, stop->allowed), platform_now()));
-	}
-	return true;
-}
-
-static void on_gone(void *context)
-{
-	struct stray_stop *stop = context;
-
-	stray_stop_close(stop);
-	stop->done(stop->context);
-}
-
-static void on_late(void *context)
-{
-	struct stray_stop *stop = context;
-	struct resource *resource = stop->command.resource;
-	char limit[SPAN_TEXT_BYTES];
-
-	if (stop->strikes++ < STRAY_STRIKES_MAX && script_kill_unit(resource)) {
-		timer_set(stop->limit, STRIKE_AGAIN);
-		return;
-	}
-	span_text(stop->allowed, limit);
-	(void)snprintf(stop->problem, sizeof stop->problem, "took longer than %s", limit);
-	(void)script_task_kill(&stop->command);
-}
-
-bool stray_stop_begin(struct stray_stop *stop, struct resource *resource, const struct user *user,
-                      const struct command *instead)
-{
-	struct error error;
-
-	stop->command = (struct script_task){.resource = resource,
-	                                     .which = COMMAND_STOP,
-	                                     .user = user,
-	                                     .ended = on_stop_ended,
-	                                     .gone = on_gone,
-	                                     .take = on_stop_line,
-	                                     .instead = instead,
-	                                     .context = stop};
-	stop->strikes = 0;
-	stop->began = platform_now();
-	stop->allowed = resource_times(resource).stop;
-	resource->mark = (struct service_mark){0};
-	stop->problem[0] = '\0';
-	stop->limit = timer_open(resource->site->loop, on_late, stop);
-	if (stop->limit != NULL && script_task_run(&stop->command, &error) == CODE_OK) {
-		timer_set(stop->limit, stop->allowed);
-		return true;
-	}
-	note_problem(stop, stop->limit != NULL ? error.text : "out of memory");
-	stray_stop_close(stop);
-	return false;
-}
-
-bool stray_stop_runs(const struct stray_stop *stop)
-{
-	return stop->limit != NULL;
-}
-
-void stray_stop_close(struct stray_stop *stop)
-{
-	script_task_close(&stop->command);
-	timer_close(stop->limit);
-	stop->limit = NULL;
-}
-
-/* After its stop command, so that the resource may be renamed. */
-static void name_failure(const struct resource *unit, char name[LEFTOVER_NAME_BYTES])
-{
-	(void)snprintf(name, LEFTOVER_NAME_BYTES, "stray.%016" PRIx64, digest_stop(unit->config));
-}
-
-void stray_stop_record_failure(const struct resource *unit, bool has_failed)
-{
-	const char *text = unit->config->unit;
-	char name[LEFTOVER_NAME_BYTES];
-
-	name_failure(unit, name);
-	if (has_failed)
-		(void)run_file_replace(unit->site->run_dir, name, text, strlen(text), NULL);
-	else
-		run_record_remove_file(unit->site->run_dir, name);
-}
-
-bool stray_stop_has_failed(const struct resource *unit)
-{
-	char name[LEFTOVER_NAME_BYTES], path[FILE_PATH_BYTES];
-	uint8_t text[CONFIG_UNIT_BYTES];
-	size_t length;
-
-	name_failure(unit, name);
-	return file_path(path, unit->site->run_dir, name, NULL) == CODE_OK &&
-	       file_read_own(path, text, sizeof text, &length, NULL) == CODE_OK;
 }

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The three things that a standby does with one resource: monitor that it is down, check that it
- * could start, and stop it as a stray. Each runs in a process or a thread, never in the loop.
- * standby.c decides when.
+ * The two things that a standby does with one resource: monitor that it is down, and check that it
+ * could start. Each runs in a process or a thread, never in the loop. standby.c decides when.
  */
 #pragma once
 
@@ -11,14 +10,6 @@
 #include "daemon/resource/kinds/script_command.h"
 #include "daemon/resource/resource.h"
 
-enum finding {
-	FINDING_UNKNOWN, /* an error, a time-out, or an answer that proves nothing */
-	FINDING_DOWN,
-	FINDING_DOUBTFUL, /* a unit whose stop failed; another stop would only seem to succeed */
-	FINDING_STARTING,
-	FINDING_UP,
-};
-
 struct monitor;
 
 struct monitor_settings {
@@ -26,7 +17,7 @@ struct monitor_settings {
 	const struct account *account;
 	void *context;
 	/* From the loop, for each answer, and so repeatedly for the same. */
-	void (*found)(void *context, enum finding finding);
+	void (*found)(void *context, enum monitor_finding finding);
 };
 
 /* NULL: out of memory. Starts nothing. */
@@ -41,8 +32,8 @@ void monitor_reset(struct monitor *monitor, struct instant due);
 void monitor_hasten(struct monitor *monitor);
 /* Whether a `status` runs, or is being killed. */
 bool monitor_is_busy(const struct monitor *monitor);
-/* Whether there has been an answer since `since`; a unit that is followed always has one. */
-bool monitor_has_answered(const struct monitor *monitor, struct instant since);
+/* Whether a unit is being followed, so that its last answer still holds. */
+bool monitor_is_current(const struct monitor *monitor);
 /* Kills what runs. Accepts NULL. */
 void monitor_close(struct monitor *monitor);
 
@@ -73,31 +64,3 @@ void basis_reset(struct basis *basis, struct instant due);
 const char *basis_lack(const struct basis *basis);
 /* Kills a search that is under way. Accepts NULL. */
 void basis_close(struct basis *basis);
-
-/* --- one run of a stray's `stop`; it has a run record, so the next worker ends it before a
- * start */
-
-struct stray_stop {
-	struct script_task command;
-	struct timer *limit; /* owned; NULL: it does not run */
-	struct instant began;
-	struct span allowed;
-	unsigned strikes;
-	char problem[DETAIL_BYTES]; /* of the last run; "": it succeeded */
-	void *context;
-	void (*done)(void *context); /* from the loop, when nothing of the command is left */
-};
-
-/* The caller sets `context` and `done` before. `resource` and `user` (NULL: as the daemon) are
- * borrowed until `done`, which comes within about the resource's stop_timeout. False: it could not
- * begin, as `problem` says, and `done` is not called. `instead` as in struct script_task. */
-bool stray_stop_begin(struct stray_stop *stop, struct resource *resource, const struct user *user,
-                      const struct command *instead);
-bool stray_stop_runs(const struct stray_stop *stop);
-/* A command under way is left running. */
-void stray_stop_close(struct stray_stop *stop);
-
-/* systemd forgets a failed stop when the unit is reset, so a file in the run directory keeps it.
- * Both block for a file system in memory. */
-void stray_stop_record_failure(const struct resource *unit, bool has_failed);
-bool stray_stop_has_failed(const struct resource *unit);

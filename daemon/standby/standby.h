@@ -2,12 +2,8 @@
 /*
  * What a node does about the units, scripts and agents of the roles that it does not own.
  *
- * If one runs here, it is a stray (strays.h), and is stopped in the reverse order of its role,
- * unless its key `stray` says otherwise or the node is drained. A role that comes here starts only
- * after those stops; it never waits for a monitor.
- *
- * A resource is watched as soon as a release has stopped it. While an orderly release lasts, that
- * release stops it again instead, and so keeps the lease and the order.
+ * Monitors tell the reconciler whether one runs here, as soon as a release has stopped it. What the
+ * reconciler does about such a stray (proto/resource/stray.c) is reported through strays.h.
  *
  * If a unit or agent is missing, the node is not ready, so no planned move stops the role in vain.
  * This never affects an owner, and never keeps a role down: the last node that is left may always
@@ -31,6 +27,7 @@ struct standby_settings {
 	const struct member *member;
 	struct runner *runner;
 	struct strays *strays;
+	struct handover *handover;
 	struct log *log;
 	const char *run_dir;
 	uv_loop_t *loop;
@@ -44,20 +41,13 @@ enum code standby_open(struct standby **standby, const struct standby_settings *
 /* After strays_update, and before a role is started. Writes to memory and nothing else. Accepts
  * NULL. */
 void standby_update(struct standby *standby);
-/* After a step of a release, which may now wait for a monitor. Writes to memory and nothing else.
- * Accepts NULL. */
-void standby_update_release(struct standby *standby);
 /* Calls the hook `fitness` if results have changed. Call it outside a step. Accepts NULL. */
 void standby_report(struct standby *standby);
-/* Whether the role may start: no stray of it is being stopped, or about to be. Accepts NULL. */
-bool standby_allows(const struct standby *standby, uint8_t role);
 /* For a shutdown: how long the strays may take in all to have one stop each, and its result. Zero:
  * none is still to have that. Accepts NULL. */
 struct span standby_stop_limit(const struct standby *standby);
 /* Logs an error for each stray that the daemon leaves behind as it exits. Accepts NULL. */
 void standby_log_remaining(const struct standby *standby);
-/* An operator vouches that the role's units whose stop failed here are down. Accepts NULL. */
-void standby_clear(struct standby *standby, uint8_t role);
 /* No monitor or search is started before `until`: it would hold up a takeover. Accepts NULL. */
 void standby_pause(struct standby *standby, struct instant until);
 /* Kills the monitors. Accepts NULL. */

@@ -139,7 +139,7 @@ static void look_for(struct strays *strays, uint8_t resource)
 	const struct strays_hooks *hooks = &strays->settings.hooks;
 	struct network_place place;
 	char address[ADDRESS_TEXT_BYTES], detail[STRAY_TEXT_BYTES];
-	if (strays_is_claimed(strays, resource) || hooks->is_outgoing(hooks->context, resource)) {
+	if (strays_is_claimed(strays, resource) || hooks->has_orphan(hooks->context, resource)) {
 		/* It is where it belongs, or is taken away before the claim ends. */
 		memset(&stray->place, 0, sizeof stray->place);
 		stray->state = RESOURCE_DOWN;

@@ -30,7 +30,7 @@ struct strays_hooks {
 	/* Whether the packet gate keeps the addresses of the role silent here. */
 	bool (*is_silent)(void *context, uint8_t role);
 	/* Whether this daemon is still stopping it under an earlier configuration. */
-	bool (*is_outgoing)(void *context, uint8_t resource);
+	bool (*has_orphan)(void *context, uint8_t resource);
 	/* Whether there is any now. Called from the loop, outside of a step of the member. */
 	void (*changed)(void *context, bool is_any);
 	/* For the journal and the notifications: one was found, or is gone. `text` was logged. */

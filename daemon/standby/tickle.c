@@ -118,7 +118,7 @@ static bool end_job(struct tickler *tickler)
 
 /* --- the owner's list */
 
-struct listing {
+struct socket_listing {
 	uv_work_t work;
 	struct tickler *tickler;
 	uint64_t roles, starts;
@@ -134,7 +134,7 @@ struct listing {
 
 static void list_one(void *context, const struct connection *connection)
 {
-	struct listing *listing = context;
+	struct socket_listing *listing = context;
 	/* A client on this host fails with it. */
 	if (memcmp(&connection->local, &connection->remote, sizeof connection->local) == 0)
 		return;
@@ -147,11 +147,11 @@ static void list_one(void *context, const struct connection *connection)
 
 static void list(uv_work_t *work)
 {
-	struct listing *listing = work->data;
+	struct socket_listing *listing = work->data;
 	(void)connections_list(list_one, listing, &listing->error);
 }
 
-static void take_listing(struct tickler *tickler, struct listing *listing)
+static void take_listing(struct tickler *tickler, struct socket_listing *listing)
 {
 	const bool is_cut = listing->total > CONNECTIONS_MAX;
 	const bool has_failed = listing->error.code != CODE_OK;
@@ -179,7 +179,7 @@ static void take_listing(struct tickler *tickler, struct listing *listing)
 
 static void listed(uv_work_t *work, int status)
 {
-	struct listing *listing = work->data;
+	struct socket_listing *listing = work->data;
 	(void)status;
 	if (end_job(listing->tickler))
 		take_listing(listing->tickler, listing);
@@ -190,7 +190,7 @@ static void listed(uv_work_t *work, int status)
 
 static void begin_listing(struct tickler *tickler, uint64_t roles)
 {
-	struct listing *listing =
+	struct socket_listing *listing =
 	    calloc(1, sizeof *listing + tickler->count * sizeof *listing->lists);
 	if (listing == NULL)
 		return;

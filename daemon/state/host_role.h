@@ -35,11 +35,10 @@ enum { FITNESS_SOURCES = FIT_CHECKING + 1 };
 typedef void fitness_hook(void *context, uint8_t role, enum fitness_source source, const char *why);
 
 struct host_role {
-	bool active;      /* started, and not yet released */
-	bool is_up;       /* while it is active: its start has succeeded */
-	bool is_adopting; /* taken over from an earlier worker, and not found up yet */
-	uint64_t epoch;   /* of the last start or release */
-	uint64_t sought;  /* epoch of a request for votes that is not prepared for yet; 0: none */
+	bool active;     /* started, and not yet released */
+	bool is_up;      /* while it is active: its start has succeeded */
+	uint64_t epoch;  /* of the last start or release */
+	uint64_t sought; /* epoch of a request for votes that is not prepared for yet; 0: none */
 	char unfit[FITNESS_SOURCES][HOST_ROLE_WHY_BYTES]; /* of each source; "" when fit */
 	bool stands_back;                                 /* the predictions among them count */
 	bool is_last_resort;                              /* with FIT_MATCH; see matcher_settings */

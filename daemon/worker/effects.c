@@ -250,8 +250,6 @@ static void apply_clear(struct daemon *daemon, const struct effect *effect)
 {
 	runner_clear(daemon->runner, effect->as.resources.role);
 	states_retry(daemon->states, effect->as.resources.role);
-	standby_clear(daemon->standby, effect->as.resources.role);
-	(void)runner_retry(daemon->runner, effect->as.resources.role, RUNNER_WHOLE_ROLE);
 }
 
 static const struct applier {

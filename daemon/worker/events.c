@@ -558,7 +558,6 @@ static void started(void *context, uint8_t role, uint64_t epoch)
 	struct daemon *daemon = context;
 
 	daemon->roles[role].failure[0] = '\0';
-	daemon->roles[role].is_adopting = false;
 	daemon->roles[role].is_up = true;
 	unfencer_started(daemon->unfencer, role);
 	tickler_started(daemon->tickler, role);
@@ -591,8 +590,6 @@ static void stopped(void *context, uint8_t role, slot_set slots)
 
 	strays_set_stopped(&daemon->strays, role, slots);
 	standby_update(daemon->standby);
-	if (slots != 0)
-		standby_update_release(daemon->standby);
 }
 
 static void failed(void *context, uint8_t role, uint64_t epoch, const char *why)
@@ -671,26 +668,13 @@ static void changed(void *context, const struct resource_change *change)
 	journal_resource(daemon->journal, &daemon->config, change);
 }
 
-/* The member remembers the colocated role as up, but the guard may have released it, or a reload
- * may have added resources to it. */
-static bool waits_for_leader(const struct daemon *daemon, uint8_t role)
-{
-	const struct setup *setup = &daemon->config.setup;
-
-	for (uint8_t r = 0; daemon->roles[role].is_adopting && r < setup->role_count; r++)
-		if ((setup->roles[role].with >> r & 1) != 0 && daemon->roles[r].is_adopting)
-			return true;
-	return false;
-}
-
 static bool may_act(void *context, uint8_t role)
 {
 	const struct daemon *daemon = context;
 
 	return member_may_act(&daemon->member, role, platform_now()) &&
 	       self_fencing_allow(&daemon->self_fencing, role) &&
-	       unfencer_allows(daemon->unfencer, role) && standby_allows(daemon->standby, role) &&
-	       retire_allows(&daemon->retire, role) && !waits_for_leader(daemon, role);
+	       unfencer_allows(daemon->unfencer, role);
 }
 
 static bool silence(void *context, const char *resource, uint8_t role,

@@ -268,24 +268,3 @@ void retire_update(struct retire *retire)
 			file_remove(path);
 	}
 }
-
-static bool share_something(const struct config *config, uint8_t a, uint8_t b)
-{
-	if (identities_meet(&config->setup.roles[a].identities, &config->setup.roles[b].identities))
-		return true;
-	for (uint8_t i = 0; i < config->roles[a].resource_count; i++)
-		for (uint8_t j = 0; j < config->roles[b].resource_count; j++)
-			if (strcmp(config->resources[config->roles[a].resources[i]].name,
-			           config->resources[config->roles[b].resources[j]].name) == 0)
-				return true;
-	return false;
-}
-
-bool retire_allows(const struct retire *retire, uint8_t role)
-{
-	const struct config *config = retire->settings.config;
-	for (uint8_t r = 0; retire->roles != 0 && r < config->setup.role_count; r++)
-		if (r != role && is_here(retire, r) && share_something(config, r, role))
-			return false;
-	return true;
-}

@@ -45,7 +45,3 @@ void retire_preview(struct config *config, const char *run_dir, uint64_t role);
 
 /* After each step: forgets the definition of a retired role that is down. */
 void retire_update(struct retire *retire);
-
-/* Whether `role` may start: nothing it would start is a resource of a retired role that is not down
- * yet, or has the name of one. */
-bool retire_allows(const struct retire *retire, uint8_t role);

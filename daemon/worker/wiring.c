@@ -385,7 +385,8 @@ static enum code open_self_check(struct daemon *daemon, struct error *error)
 	    .context = daemon,
 	    .fitness = events_fitness,
 	};
-	const struct standby_settings standby = {.config = &daemon->config,
+	const struct standby_settings standby = {.handover = daemon->handover,
+	                                         .config = &daemon->config,
 	                                         .member = &daemon->member,
 	                                         .runner = daemon->runner,
 	                                         .strays = &daemon->strays,
@@ -587,12 +588,11 @@ static bool is_silent(void *context, uint8_t role)
 	return gatekeeper_silences(&daemon->self_fencing.gatekeeper, role);
 }
 
-static bool is_outgoing(void *context, uint8_t resource)
+static bool has_orphan(void *context, uint8_t resource)
 {
 	const struct daemon *daemon = context;
 
-	return daemon->runner != NULL &&
-	       runner_is_outgoing(daemon->runner, &daemon->config.resources[resource]);
+	return daemon->runner != NULL && runner_has_orphan(daemon->runner, resource);
 }
 
 static void strays_changed(void *context, bool is_any)
@@ -630,7 +630,7 @@ static enum code open_strays(struct daemon *daemon, struct error *error)
 	    .unadopted = daemon->unadopted.code != CODE_OK ? daemon->unadopted.text : NULL,
 	    .hooks = {.context = daemon,
 	              .is_silent = is_silent,
-	              .is_outgoing = is_outgoing,
+	              .has_orphan = has_orphan,
 	              .changed = strays_changed,
 	              .record = record_stray},
 	};

@@ -111,7 +111,6 @@ static void find_remains(struct daemon *daemon, const struct kept *kept)
 
 	cleanup_find_remains(daemon->run_dir, &found);
 	daemon->remains.count = 0;
-	daemon->remains.has_everywhere = found.has_everywhere;
 	for (uint8_t i = 0; i < found.count; i++)
 		if (!has_claim(kept, found.roles[i].role))
 			daemon->remains.roles[daemon->remains.count++] = found.roles[i];
@@ -202,7 +201,6 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 	    .log = daemon->log,
 	    .memory = daemon->self_fencing.memory,
 	    .guard = daemon->guard_link.settings.channel,
-	    .has_everywhere = daemon->remains.has_everywhere,
 	    .copies = daemon->copies,
 	    .handover = daemon->handover,
 	};
@@ -211,23 +209,14 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 
 	for (uint8_t r = 0; r < setup->role_count; r++) {
 		adopted[r] = adopted_epoch(daemon, kept, r);
-		daemon->roles[r].is_adopting = adopted[r] != 0;
+		daemon->roles[r].active = adopted[r] != 0;
+		daemon->roles[r].epoch = adopted[r];
 	}
-	if (code == CODE_OK)
-		code = runner_review(daemon->runner, adopted, error);
-	for (uint8_t r = 0; code == CODE_OK && r < setup->role_count; r++) {
-		uint64_t epoch = adopted_epoch(daemon, kept, r);
-
-		if (epoch == 0)
-			continue;
-		daemon->roles[r].active = true;
-		daemon->roles[r].epoch = epoch;
-		code = runner_adopt(daemon->runner, r, epoch, error);
-	}
+	if (code != CODE_OK)
+		return code;
 	daemon->has_everywhere = everywhere_is_used(&daemon->config);
-	if (code == CODE_OK)
-		events_demand(daemon);
-	return code;
+	events_demand(daemon);
+	return runner_adopt(daemon->runner, adopted, error);
 }
 
 /* Initializes the member and writes its new incarnation to disk unless that is reserved. */

@@ -27,7 +27,8 @@ static bool find_successor(const struct instances *table, struct adopted_record 
 		const bool is_own = record->is.is_everywhere
 		                        ? instance->is.is_everywhere && instance->roles != 0
 		                        : roles_have(instance->roles, record->role);
-		const bool is_sharer = record->is_shared && (instance->roles & table->active) != 0;
+		const bool is_sharer = record->is_shared && !record->is.is_everywhere &&
+		                       (instance->roles & table->active) != 0;
 		if (instance->is.name != record->is.name || (!is_own && !is_sharer))
 			continue;
 		/* The guard and the packet gate know only what runs under a lease. */

@@ -61,7 +61,8 @@ void lifecycle_pass_time(struct reconciler *step, struct instance *instance);
 
 /* --- stray.c */
 
-void stray_observe(struct reconciler *step, struct instance *instance, enum finding finding);
+void stray_observe(struct reconciler *step, struct instance *instance,
+                   enum monitor_finding finding);
 /* Takes the result of a stray's stop. */
 void stray_stopped(struct reconciler *step, struct instance *instance, bool has_succeeded);
 /* Asks the monitors about what the orderly release of the role stopped a while ago. */

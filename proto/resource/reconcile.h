@@ -23,7 +23,7 @@ enum found {
 };
 
 /* What a monitor says about a resource that should be down. */
-enum finding {
+enum monitor_finding {
 	FINDING_UNKNOWN, /* an error, a time-out, or an answer that proves nothing */
 	FINDING_DOWN,
 	FINDING_DOUBTFUL, /* as STRAY_DOUBTFUL */
@@ -85,7 +85,7 @@ struct reconcile_input {
 			struct span start, stop;
 		} timeouts;
 		enum found found;
-		enum finding finding;
+		enum monitor_finding finding;
 		const struct instance_set *instances;   /* borrowed for the step */
 		const struct instance_history *history; /* borrowed for the step */
 	};

@@ -75,7 +75,7 @@ static void close_stray(struct instance *instance, enum stray_outcome outcome)
 
 /* Takes the first answer after a stop, if that answer is not "down". */
 static void judge_stop(const struct reconciler *step, struct instance *instance,
-                       enum finding finding)
+                       enum monitor_finding finding)
 {
 	struct stray_watch *stray = &instance->stray;
 	if (finding == FINDING_UNKNOWN && stray->state == STRAY_STOPPED &&
@@ -89,7 +89,7 @@ static void judge_stop(const struct reconciler *step, struct instance *instance,
 	                                    stray->attempts - 1));
 }
 
-void stray_observe(struct reconciler *step, struct instance *instance, enum finding finding)
+void stray_observe(struct reconciler *step, struct instance *instance, enum monitor_finding finding)
 {
 	struct stray_watch *stray = &instance->stray;
 	stray->confirm_by = INSTANT_PAST;

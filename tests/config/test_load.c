@@ -384,8 +384,8 @@ START_TEST(members_and_roles_with_equal_ids_are_refused)
 	draft->section_count = 4;
 	draft->is_partial = true;
 	memset(&load->findings, 0, sizeof load->findings);
-	rules_apply(draft, member_rules, NULL);
-	rules_apply(draft, role_rules, NULL);
+	config_rules_apply(draft, member_rules, NULL);
+	config_rules_apply(draft, role_rules, NULL);
 	ck_assert_str_eq(load->findings.items[0].text,
 	                 "the names of [node alpha] and [node beta] have the same hash; rename one "
 	                 "of them");

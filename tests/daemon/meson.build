@@ -71,12 +71,8 @@ daemon_tests = {
     'adopt': [],
     'apart': [],
     'clean': [],
-    'consequence': ['pure', 'portable'],
     'dropped': [],
     'follow': [],
-    'group': ['pure', 'portable'],
-    'group_needs': ['pure', 'portable'],
-    'group_restarts': ['pure', 'portable'],
     'hook': [],
     'kinds': ['pure', 'portable'],
     'maintenance': [],
@@ -145,7 +141,7 @@ daemon_tests = {
 on_linux = host_machine.system() == 'linux'
 with_gate = is_variable('gate_is_possible') and gate_is_possible
 fixture_sources = files(
-  'fixtures/durable.c', 'fixtures/loop_fixture.c', 'fixtures/place.c', 'fixtures/play.c')
+  'fixtures/durable.c', 'fixtures/loop_fixture.c', 'fixtures/place.c')
 if on_linux
   fixture_sources += files('../lab/tools/question.c',
     'fixtures/address_fixture.c', 'fixtures/enforce_fixture.c', 'fixtures/fence_fixture.c',

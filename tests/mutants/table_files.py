@@ -14,9 +14,9 @@ FILES = [
     ),
     Mutant(
         "dropped-before-it-is-down",
-        "daemon/resource/engine/role_actions.c",
-        "if (state != SLOT_DOWN && state != SLOT_WAITING && state != SLOT_UP)\n\t\t\treturn;",
-        "",
+        "proto/resource/rules.c",
+        "if (role->has_orphans && !survey->of[r].has_orphans) {",
+        "if (role->has_orphans) {",
         "what the file dropped is covered until it is down",
         killers=("daemon/dropped",),
     ),

@@ -11,7 +11,6 @@
 #include <string.h>
 
 #include "config/digest.h"
-#include "config/everywhere.h"
 #include "config/local.h"
 #include "config/replicated.h"
 #include "daemon/cli/base/client.h"
@@ -19,11 +18,10 @@
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/rollout/diff.h"
 #include "daemon/cli/rollout/judge.h"
+#include "daemon/cli/rollout/preview.h"
 #include "daemon/cli/rollout/schedule.h"
 #include "daemon/observe/status/facts.h"
 #include "daemon/replica/driver.h"
-#include "daemon/resource/engine/role.h"
-#include "daemon/resource/engine/transition.h"
 #include "daemon/worker/retire.h"
 #include "proto/base/quorum.h"
 
@@ -35,10 +33,11 @@ struct plan {
 	const char *self;
 	struct reload_schedule placed;
 	struct buffer *lines;
-	struct buffer acts[ROLES_MAX]; /* of each role of `after` that stays here: "restarts db" */
-	uint8_t implicit;              /* index in `acts`; ROLES_MAX: it has none */
-	bool is_any;                   /* change */
-	bool is_rekeyed;               /* digest_key changes, and with it all digests of values */
+	/* "restarts db", for each role of `after` that stays here; the last is for what runs
+	 * everywhere */
+	struct buffer acts[ROLES_MAX + 1];
+	bool is_any;     /* change */
+	bool is_rekeyed; /* digest_key changes, and with it all digests of values */
 };
 
 static uint8_t role_of(const struct plan *plan, const char *name)
@@ -97,11 +96,8 @@ static void preview(struct plan *plan, const char *run_dir)
 			epochs[index] =
 			    strtoull(json_string(role, "epoch_text", "0"), NULL, NUMBER_BASE);
 	}
-	if (everywhere_add_role(config, ~stopped)) {
-		plan->implicit = (uint8_t)(config->setup.role_count - 1);
-		epochs[plan->implicit] = EVERYWHERE_EPOCH;
-	}
-	if (reload_preview(&asked, note_act, plan, &error) != CODE_OK)
+	if (reload_preview(&asked, stopped, (struct preview_listener){note_act, plan}, &error) !=
+	    CODE_OK)
 		buffer_add(plan->lines, "resources: not known: %s\n", error.text);
 	free(config);
 }
@@ -243,8 +239,8 @@ static void add_roles(struct plan *plan)
 			add_change(plan, "role", setup->roles[r].name, "added");
 			(void)add_seeding(plan, r);
 		}
-	if (plan->implicit < ROLES_MAX && plan->acts[plan->implicit].length > 0)
-		add_change(plan, "resources", "everywhere", plan->acts[plan->implicit].text);
+	if (plan->acts[ROLES_MAX].length > 0)
+		add_change(plan, "resources", "everywhere", plan->acts[ROLES_MAX].text);
 }
 
 /* --- settings */
@@ -416,8 +412,7 @@ static void find_self(struct config *config, const char *self)
 static void fill(struct reload_plan *made, const struct options *options,
                  const struct config *after, const cJSON *status)
 {
-	struct plan plan = {
-	    .after = after, .status = status, .lines = &made->changes, .implicit = ROLES_MAX};
+	struct plan plan = {.after = after, .status = status, .lines = &made->changes};
 	cJSON *configs = NULL, *facts = NULL;
 	const cJSON *config = NULL, *fact = NULL;
 
@@ -433,7 +428,7 @@ static void fill(struct reload_plan *made, const struct options *options,
 		add_settings(&plan, config);
 		add_rest(&plan, fact, made->is_current);
 	}
-	for (unsigned r = 0; r < ROLES_MAX; r++)
+	for (unsigned r = 0; r <= ROLES_MAX; r++)
 		buffer_clear(&plan.acts[r]);
 	cJSON_Delete(configs);
 	cJSON_Delete(facts);

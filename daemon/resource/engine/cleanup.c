@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Startup cleanup: stops what an earlier worker left on this host, before the loop runs. Addresses
- * go first, as in every release. Each kind stops its own leftovers.
+ * and processes go at once, as in a forced release. cleanup_scripts.c then stops the scripts.
  */
 #include "daemon/resource/engine/cleanup.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "config/everywhere.h"
@@ -59,8 +58,7 @@ static void unknown_close(struct resource *resource)
 	(void)resource;
 }
 
-static enum code unknown_adopt(struct resource *resource, enum group_found *found,
-                               struct error *error)
+static enum code unknown_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	(void)resource, (void)error;
 	*found = FOUND_REMAINS;
@@ -181,19 +179,11 @@ uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct leftov
 	uint8_t r = 0;
 	while (r < setup->role_count && strcmp(setup->roles[r].name, leftover->role) != 0)
 		r++;
-	if (adopted == NULL || r == setup->role_count || !is_of_this_boot(cleaning, leftover))
-		return ROLES_MAX;
-	return adopted[r] != 0 && setup_role_lists(&setup->roles[r], setup->self) ? r : ROLES_MAX;
-}
-
-static bool is_adopted(const struct cleaning *cleaning, const struct resource_part *part,
-                       const struct leftover *leftover)
-{
-	if (everywhere_is_role(leftover->role))
-		return part->is_adopted && cleaning->asked->adopted != NULL &&
-		       is_of_this_boot(cleaning, leftover) &&
-		       everywhere_has_room(&cleaning->config->setup);
-	return part->is_adopted && clean_adopting_role(cleaning, leftover) < ROLES_MAX;
+	if (adopted == NULL || !is_of_this_boot(cleaning, leftover))
+		return NOT_ADOPTED;
+	if (r == setup->role_count)
+		return everywhere_is_role(leftover->role) ? r : NOT_ADOPTED;
+	return adopted[r] != 0 && setup_role_lists(&setup->roles[r], setup->self) ? r : NOT_ADOPTED;
 }
 
 /* The type is needed to interpret the results of a script's commands. */
@@ -302,12 +292,28 @@ static enum code leave_unadopted(struct cleaning *cleaning, const char *name,
 	return CODE_OK;
 }
 
+/* One leftover that cannot be stopped does not save the others. */
+static void note_failure(struct cleaning *cleaning, const struct run_record *record,
+                         struct error *why)
+{
+	char name[LEFTOVER_NAME_BYTES];
+	const struct leftover *leftover = &record->leftover;
+	(void)snprintf(name, sizeof name, "left.%s.%s", record->part->what, leftover->resource);
+	if (cleaning->asked->adopted != NULL) {
+		(void)give_up(cleaning, name, leftover->resource, leftover->role, why);
+		return;
+	}
+	if (cleaning->doubt.code != CODE_OK)
+		cleaning->asked->report(cleaning->asked->context, cleaning->doubt.text);
+	cleaning->doubt = *why;
+}
+
 static enum code clean_record(void *context, const char *name, const struct leftover *leftover,
                               struct error *error)
 {
 	struct cleaning *cleaning = context;
 	const struct resource_part *part = clean_part_of(name, leftover);
-	enum code code = CODE_OK;
+	struct error why;
 	if (part == NULL)
 		return clean_unknown(cleaning, name, leftover, error);
 	const bool is_everywhere = everywhere_is_role(leftover->role);
@@ -315,35 +321,33 @@ static enum code clean_record(void *context, const char *name, const struct left
 	cleaning->kinds[is_everywhere] |= 1U << leftover->kind;
 	if ((enum leftover_kind)leftover->kind != cleaning->kind ||
 	    is_everywhere != cleaning->is_everywhere || is_last != cleaning->is_last ||
-	    is_in_doubt(cleaning, name, part, leftover) || is_adopted(cleaning, part, leftover))
+	    is_in_doubt(cleaning, name, part, leftover) ||
+	    (part->is_adopted && clean_adopting_role(cleaning, leftover) != NOT_ADOPTED))
 		return CODE_OK;
-	if (is_of_this_boot(cleaning, leftover) && part->end == NULL)
-		return leave_unadopted(cleaning, name, leftover, error);
-	if (is_of_this_boot(cleaning, leftover) && part->end_all != NULL &&
-	    cleaning->scripts != NULL && cleaning->script_count < CONFIG_RESOURCES_MAX) {
-		cleaning->scripts[cleaning->script_count++] = *leftover;
-		cleaning->script_part = part;
-		return CODE_OK;
-	}
-	if (is_of_this_boot(cleaning, leftover))
-		code = part->end(cleaning, leftover, error);
-	if (code == CODE_OK)
+	if (!is_of_this_boot(cleaning, leftover) ||
+	    (part->end != NULL && part->end(cleaning, leftover, &why) == CODE_OK))
 		tracking_remove_part(&cleaning->site, part, leftover->resource);
-	else if (cleaning->asked->adopted != NULL)
-		return give_up(cleaning, name, leftover->resource, leftover->role, error);
-	return code;
+	else if (part->end != NULL)
+		note_failure(cleaning, &(struct run_record){*leftover, part, 0}, &why);
+	else if (part == unknown_parts)
+		return leave_unadopted(cleaning, name, leftover, error);
+	else
+		return records_add(cleaning->scripts, leftover, part,
+		                   cleaning->config->setup.role_count, error);
+	return CODE_OK;
 }
 
-static enum code stop_scripts(struct cleaning *cleaning, struct error *error)
+/* Ends the leftovers that the fields of *cleaning select. */
+static enum code run_pass(struct cleaning *cleaning, struct error *error)
 {
-	bool are_down[CONFIG_RESOURCES_MAX] = {false};
-	const size_t count = cleaning->script_count;
-	const struct resource_part *part = cleaning->script_part;
-	const enum code code = part->end_all(cleaning, cleaning->scripts, count, are_down, error);
-	for (size_t i = 0; i < count; i++)
-		if (are_down[i])
-			tracking_remove_part(&cleaning->site, part, cleaning->scripts[i].resource);
-	cleaning->script_count = 0;
+	struct run_records scripts = {0};
+	cleaning->scripts = &scripts;
+	enum code code = run_records_read(cleaning->site.run_dir, clean_record, cleaning, error);
+	if (scripts.count > 0 &&
+	    cleanup_scripts(cleaning, &scripts, note_failure, error) != CODE_OK)
+		code = error->code;
+	records_clear(&scripts);
+	cleaning->scripts = NULL;
 	return code;
 }
 
@@ -353,7 +357,7 @@ static enum code note_address(void *context, const char *name, const struct left
 	struct cleaning *cleaning = context;
 	(void)name, (void)error;
 	if (leftover->kind == LEFTOVER_ADDRESS &&
-	    clean_adopting_role(cleaning, leftover) < ROLES_MAX &&
+	    clean_adopting_role(cleaning, leftover) != NOT_ADOPTED &&
 	    cleaning->adopted_address_count < CONFIG_RESOURCES_MAX)
 		cleaning->adopted_addresses[cleaning->adopted_address_count++] =
 		    leftover->address.address;
@@ -396,12 +400,8 @@ static enum code note_role(void *context, const char *name, const struct leftove
 	uint8_t at = 0;
 	(void)error;
 	if (part == NULL || part->matches == NULL || leftover->kind == LEFTOVER_ADDRESS ||
-	    !is_of_this_boot(&search->cleaning, leftover))
+	    everywhere_is_role(leftover->role) || !is_of_this_boot(&search->cleaning, leftover))
 		return CODE_OK;
-	if (everywhere_is_role(leftover->role)) {
-		remains->has_everywhere = true;
-		return CODE_OK;
-	}
 	while (at < remains->count && remains->roles[at].role != role)
 		at++;
 	if (at < remains->count || at == ROLES_MAX)
@@ -451,7 +451,6 @@ void cleanup_find_remains(const char *run_dir, struct cleanup_remains *remains)
 	struct search search = {.cleaning.site.run_dir = run_dir, .remains = remains};
 	struct error error;
 	remains->count = 0;
-	remains->has_everywhere = false;
 	if (platform_boot(&search.cleaning.site.boot, &error) == CODE_OK)
 		(void)run_records_read(run_dir, note_role, &search, &error);
 }
@@ -488,8 +487,7 @@ static enum code clean_copies(struct cleaning *cleaning, enum code code, struct 
 	cleaning->is_everywhere = false;
 	for (size_t i = 0; i < sizeof order / sizeof order[0]; i++) {
 		cleaning->kind = order[i];
-		const enum code one = run_records_read(cleaning->site.run_dir, clean_record,
-		                                       cleaning, code == CODE_OK ? error : &later);
+		const enum code one = run_pass(cleaning, code == CODE_OK ? error : &later);
 		code = code != CODE_OK ? code : one;
 	}
 	return code;
@@ -503,8 +501,6 @@ enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 	static const enum leftover_kind order[LEFTOVER_KINDS] = {LEFTOVER_ADDRESS, LEFTOVER_CHILD,
 	                                                         LEFTOVER_SCRIPT, LEFTOVER_UNKNOWN};
 	enum code code = clean_begin(&cleaning, asked, error);
-	if (asked->force_for.ns > 0) /* without the memory they are stopped one by one */
-		cleaning.scripts = calloc(CONFIG_RESOURCES_MAX, sizeof *cleaning.scripts);
 	run_file_discard_all(asked->run_dir);
 	/* A damaged record is reported below, when the addresses are gone. */
 	(void)run_records_read(asked->run_dir, note_address, &cleaning, &(struct error){0});
@@ -517,13 +513,10 @@ enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 		cleaning.is_everywhere = i >= LEFTOVER_KINDS;
 		/* The first pass has seen them all. */
 		if (i == 0 || (cleaning.kinds[cleaning.is_everywhere] & 1U << cleaning.kind) != 0)
-			code = run_records_read(asked->run_dir, clean_record, &cleaning, error);
-		if (cleaning.script_count > 0 && stop_scripts(&cleaning, error) != CODE_OK)
-			code = error->code;
+			code = run_pass(&cleaning, error);
 	}
 	if (cleaning.site.network != NULL && asked->adopted == NULL && asked->force_for.ns == 0)
 		code = clean_copies(&cleaning, code, error);
-	free(cleaning.scripts);
 	clean_end(&cleaning);
 	if (code == CODE_OK && cleaning.doubt.code != CODE_OK)
 		return error_set(error, cleaning.doubt.code, "%s", cleaning.doubt.text);

@@ -435,16 +435,15 @@ void hook_start(struct hook *hook, uint64_t epoch, struct occasion occasion)
 	settle(hook);
 }
 
-bool hook_adopt(struct hook *hook, uint64_t epoch, struct occasion occasion, bool has_begun)
+bool hook_adopt(struct hook *hook, uint64_t epoch, bool has_begun)
 {
 	const bool is_same = hook->debt.epoch == epoch;
 	if (has_begun || (is_same && hook->debt.is_prepared)) {
 		set_debt(hook, (struct hook_debt){epoch, true});
-		return false;
+		return true;
 	}
 	hook->is_due = hook->is_due && !is_same;
-	hook_start(hook, epoch, occasion);
-	return true;
+	return false;
 }
 
 void hook_release(struct hook *hook, struct occasion occasion, bool forced)

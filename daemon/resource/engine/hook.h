@@ -59,9 +59,8 @@ const char *hook_obstacle(const struct hook *hook);
 /* The role is to start. */
 void hook_start(struct hook *hook, uint64_t epoch, struct occasion occasion);
 /* Adopts the role from an earlier worker. `has_begun`: some of its resources were started. Returns
- * true if `prepared` will be called, as after hook_start; false if `before-start` has already
- * finished. */
-bool hook_adopt(struct hook *hook, uint64_t epoch, struct occasion occasion, bool has_begun);
+ * whether `before-start` has finished. If it has not, hook_start is still to come. */
+bool hook_adopt(struct hook *hook, uint64_t epoch, bool has_begun);
 /* A release begins, or becomes a forced one. hook_start is no longer answered. */
 void hook_release(struct hook *hook, struct occasion occasion, bool forced);
 /* All resources are down. */

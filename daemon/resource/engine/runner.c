@@ -1,396 +1,110 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The runner: opens the roles of this node, passes requests and network events to them, runs their
- * callbacks from the loop, and describes their state.
+ * The runner: opens the resources of this node, adopts what an earlier worker left running, and
+ * turns the worker's requests into inputs of the reconciler.
  */
-#include "daemon/resource/engine/runner.h"
-
 #include <assert.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/config.h"
-#include "config/everywhere.h"
-#include "config/resource_type.h"
-#include "config/text.h"
-#include "daemon/enforce/address_lifetime.h"
+#include "config/print.h"
 #include "daemon/platform/fallback.h"
-#include "daemon/resource/engine/hook.h"
-#include "daemon/resource/engine/role.h"
-#include "daemon/resource/engine/shared.h"
+#include "daemon/resource/engine/runner_state.h"
+#include "daemon/resource/kinds/script.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/kinds/vip.h"
+#include "daemon/resource/probe/probe.h"
 #include "daemon/resource/tracking.h"
 
-struct runner {
-	struct role_site site; /* first: schedule_callbacks finds the runner by it */
-	struct config *copy;   /* owned: site.config, with the implicit role; NULL: there is none */
-	struct user self;
-	struct shared *shared; /* the list of shared.c */
-	struct teardowns teardowns;
-	struct network_listener *listener; /* owned */
-	uv_idle_t idle;
-	bool is_open;     /* the handle */
-	bool has_remains; /* of an earlier configuration, or has had some */
-	bool has_demand;
-	bool has_more; /* callbacks of later roles are pending */
-	void (*closed)(void *context);
-	void *closed_context;
-	uint8_t role_count;
-	struct local_role roles[]; /* those of config, in its order */
-};
-
-static void on_idle(uv_idle_t *idle)
+/* Returns NULL after the last place of the role. */
+static struct resource *resource_in(const struct runner *runner, uint8_t role, uint8_t place)
 {
-	struct runner *runner = idle->data;
-	uint8_t last = 0;
-	uv_idle_stop(idle); /* a hook may start it again */
-	if (runner->site.followers_are_due) {
-		runner->site.followers_are_due = false;
-		role_followers_update(runner->roles, runner->role_count);
-	}
-	role_everywhere_update(runner->roles, runner->site.implicit);
-	for (uint8_t i = 0; i < runner->role_count; i++)
-		last = role_has_pending(&runner->roles[i]) ? i : last;
-	for (uint8_t i = 0; i < runner->role_count; i++) {
-		runner->has_more = i < last;
-		role_run_callbacks(&runner->roles[i]);
-	}
+	const struct local_role *local = role_at(runner, role);
+	assert(role < runner->table.instances.role_count);
+	return roles_have(runner->table.listed, role) && place < local->listing_count
+	           ? runner->resources[local->listings[place].instance]
+	           : NULL;
 }
 
-static void schedule_callbacks(struct role_site *site)
-{
-	struct runner *runner = (struct runner *)site;
-	/* An idle handle runs before the loop sleeps again, so this adds no measurable delay. */
-	uv_idle_start(&runner->idle, on_idle);
-}
-
-bool runner_has_pending(const struct runner *runner)
-{
-	return runner->has_more || uv_is_active((const uv_handle_t *)&runner->idle) != 0;
-}
-
-static void on_network(void *context, const struct network_change *change)
-{
-	struct runner *runner = context;
-	const struct runner_callbacks *hooks = &runner->site.hooks;
-	if (hooks->network != NULL)
-		hooks->network(hooks->context, change);
-	for (uint8_t i = 0; i < runner->role_count; i++)
-		role_network_changed(&runner->roles[i], change);
-}
+/* --- the member's orders */
 
 void runner_explain(struct runner *runner, uint8_t role, const char *reason,
                     const char *previous_owner)
 {
-	assert(role < runner->role_count);
 	runner->roles[role].occasion = (struct occasion){reason, previous_owner};
 }
 
-static bool may_expect(const struct runner *runner, uint8_t role, struct instant now)
-{
-	unsigned others = 0;
-	for (uint8_t i = 0; i < runner->role_count; i++)
-		if (i != role && instant_before(now, runner->roles[i].expected_until))
-			others++;
-	return others < RUNNER_EXPECTED_MAX;
-}
-
-/* One resource only: the loop waits while a process is made. */
+/* Only one resource of the role is prepared, because the loop waits while a process is made. */
 void runner_expect(struct runner *runner, uint8_t role, struct span limit)
 {
 	const struct instant now = platform_now();
-	assert(role < runner->role_count);
-	if (!may_expect(runner, role, now))
-		return;
-	for (uint8_t i = 0; i < runner->roles[role].group.count; i++) {
-		struct resource *resource = &runner->roles[role].resources[i];
-		if (resource->ops->expect != NULL) {
+	struct resource *resource;
+	unsigned others = 0;
+	for (uint8_t r = 0; r < runner->table.instances.role_count; r++)
+		others += r != role && instant_before(now, runner->roles[r].expected_until);
+	for (uint8_t l = 0;
+	     others < RUNNER_EXPECTED_MAX && (resource = resource_in(runner, role, l)) != NULL; l++)
+		if (resource->ops->expect != NULL && !resource->config->everywhere &&
+		    instance_at(runner, resource->instance)->roles == UINT64_C(1) << role) {
 			runner->roles[role].expected_until = instant_plus(now, limit);
 			resource->ops->expect(resource, limit);
 			return;
 		}
-	}
 }
 
 void runner_prepare(struct runner *runner, uint8_t role, uint64_t epoch)
 {
-	assert(role < runner->role_count);
-	for (uint8_t i = 0; i < runner->roles[role].group.count; i++) {
-		struct resource *resource = &runner->roles[role].resources[i];
+	struct resource *resource;
+	for (uint8_t l = 0; (resource = resource_in(runner, role, l)) != NULL; l++)
 		if (resource->ops->prepare != NULL)
 			resource->ops->prepare(resource, epoch);
-	}
-}
-
-/* The maintenance of a shared resource also holds for a role that arrives later. */
-static void join_maintenance(const struct runner *runner, struct local_role *role)
-{
-	for (uint8_t r = 0; r < runner->role_count; r++) {
-		const struct local_role *other = &runner->roles[r];
-		for (uint8_t i = 0; !other->is_implicit && i < other->group.count; i++) {
-			if (!role_is_maintained(other, i))
-				continue;
-			const uint8_t slot = role_slot_of(role, other->resources[i].config);
-			if (slot != GROUP_NO_SLOT && !role_is_maintained(role, slot))
-				role_maintain(role, slot, &other->maintenance[i]);
-		}
-	}
 }
 
 void runner_start(struct runner *runner, uint8_t role, uint64_t epoch)
 {
-	assert(role < runner->role_count);
-	role_start(&runner->roles[role], epoch);
-	join_maintenance(runner, &runner->roles[role]);
+	assert(roles_have(runner->table.listed, role));
+	runner->roles[role].news &= ~(1U << NEWS_RELEASED);
+	runner->roles[role].service = SERVICE_STARTING;
+	runner->roles[role].proven_at = INSTANT_NEVER;
+	runner_step(runner,
+	            (struct reconcile_input){.kind = INPUT_START, .role = role, .epoch = epoch});
 }
 
-/* Records and the guard's ledger know a resource by its name. */
-static bool is_name_retiring(const struct runner *runner, const struct resource *resource)
+void runner_release(struct runner *runner, uint8_t r, uint64_t epoch, bool forced,
+                    struct span limit)
 {
-	for (uint8_t r = 0; r < runner->role_count; r++)
-		for (uint8_t i = 0;
-		     runner->roles[r].is_retiring && i < runner->roles[r].group.count; i++) {
-			const struct resource *other = &runner->roles[r].resources[i];
-			if (shared_instance(other) != shared_instance(resource) &&
-			    strcmp(other->config->name, resource->config->name) == 0)
-				return true;
-		}
-	return false;
-}
-
-/* The resource would start beneath them, unless it already runs for another role. */
-static bool has_outgoing_dependents(const struct role_site *site, const struct resource *resource)
-{
-	return !shared_runs(resource) &&
-	       outgoing_restarts_with(site->outgoing, resource->config->name);
-}
-
-static bool is_blocked(struct role_site *site, uint8_t index)
-{
-	const struct runner *runner = (struct runner *)site;
-	const struct local_role *role = &runner->roles[index];
-	if (role->is_retiring || outgoing_holds_role(site->outgoing, index))
-		return true;
-	if (role_everywhere_waits(runner->roles, role))
-		return true;
-	/* Resources that replace the role's own outgoing ones are waiting, not down. */
-	for (uint8_t i = 0; outgoing_has_role(site->outgoing, index) && i < role->group.count; i++)
-		if (role->group.slots[i].state == SLOT_WAITING &&
-		    !role->group.slots[i].is_omitted &&
-		    outgoing_collides(site->outgoing, role->resources[i].config))
-			return true;
-	for (uint8_t i = 0; runner->has_remains && i < role->group.count; i++)
-		if (role->group.slots[i].state == SLOT_DOWN &&
-		    ((outgoing_collides(site->outgoing, role->resources[i].config) &&
-		      !(role->group.slots[i].is_omitted &&
-		        outgoing_failed(site->outgoing, index) != NULL)) ||
-		     has_outgoing_dependents(site, &role->resources[i]) ||
-		     is_name_retiring(runner, &role->resources[i])))
-			return true;
-	return false;
-}
-
-static void resume_all(struct role_site *site)
-{
-	struct runner *runner = (struct runner *)site;
-	for (uint8_t i = 0; i < runner->role_count; i++)
-		role_resume(&runner->roles[i]);
-}
-
-static void on_outgoing_gone(void *context)
-{
-	resume_all(context);
-}
-
-static void on_outgoing_stopping(void *context)
-{
-	struct runner *runner = context;
-	for (uint8_t i = 0; i < runner->role_count; i++)
-		role_track_outage(&runner->roles[i]);
-}
-
-static void on_outgoing_failed(void *context, const struct resource *resource, bool is_fatal)
-{
-	struct runner *runner = context;
-	role_on_outgoing_failed(&runner->roles[resource_role(resource)], resource, is_fatal);
-	if (runner->site.implicit != NULL)
-		role_resume(runner->site.implicit);
-}
-
-/* As for other resources, only a release that hangs is escalated. */
-static void on_outgoing_stuck(void *context, uint8_t role)
-{
-	const struct runner *runner = context;
-	const struct runner_callbacks *hooks = role_hooks(&runner->roles[role]);
-	if (hooks->stuck != NULL && runner->roles[role].is_release_due &&
-	    !role_is_maintained(&runner->roles[role], MAINTENANCE_ROLE))
-		hooks->stuck(hooks->context, role);
-}
-
-/* A shared resource that ran for a role which does not have it any more. */
-static void hand_over(struct runner *runner, struct transition_step *step, uint64_t epoch)
-{
-	const struct setup_role *role = &runner->site.config->setup.roles[step->role];
-	if (strcmp(step->record.role, role->name) == 0)
-		return;
-	tracking_hand_over(&(struct resource){.config = step->config,
-	                                      .site = &runner->site.resources,
-	                                      .ops = resource_kind(step->config->type),
-	                                      .role = role->name,
-	                                      .role_id = role->id,
-	                                      .epoch = epoch});
-	memcpy(step->record.role, role->name, sizeof step->record.role);
-	step->record.epoch = epoch;
-}
-
-enum code runner_review(struct runner *runner, const uint64_t *epochs, struct error *error)
-{
-	struct role_site *site = &runner->site;
-	uint64_t adopted[ROLES_MAX] = {0};
-	for (uint8_t r = 0; r < runner->role_count; r++)
-		adopted[r] = runner->roles[r].is_implicit ? EVERYWHERE_EPOCH : epochs[r];
-	const struct cleanup_options asked = {.adopted = adopted};
-	const struct cleaning cleaning = {
-	    .asked = &asked, .config = site->config, .site = site->resources};
-	const struct outgoing_events events = {runner, on_outgoing_gone, on_outgoing_failed,
-	                                       on_outgoing_stuck, on_outgoing_stopping};
-	struct transition transition;
-	assert(site->outgoing == NULL);
-	enum code code = transition_make(&transition, &cleaning, error);
-	for (size_t i = 0; code == CODE_OK && i < transition.count; i++)
-		hand_over(runner, &transition.steps[i], adopted[transition.steps[i].role]);
-	if (code == CODE_OK)
-		code =
-		    outgoing_open(&site->outgoing, &site->resources, &transition, &events, error);
-	transition_clear(&transition);
-	for (uint8_t r = 0; r < runner->role_count; r++) {
-		runner->roles[r].is_retiring =
-		    adopted[r] != 0 && site->config->setup.roles[r].retired;
-		runner->has_remains |= runner->roles[r].is_retiring || site->outgoing != NULL;
-	}
-	return code == CODE_OK && site->implicit != NULL
-	           ? role_everywhere_adopt(site->implicit, error)
-	           : code;
+	struct runner_role *role = &runner->roles[r];
+	role->news &= ~(1U << NEWS_STARTED | 1U << NEWS_FAILED | 1U << NEWS_DROPPED);
+	role->release_epoch = epoch;
+	if (role->hook != NULL)
+		hook_release(role->hook, role->occasion, forced);
+	runner_step(runner, (struct reconcile_input){.kind = forced ? INPUT_FORCE : INPUT_RELEASE,
+	                                             .role = r,
+	                                             .limit = limit});
 }
 
 void runner_demand(struct runner *runner, struct role_demand demand)
 {
-	if (memcmp(&demand, &runner->site.demand, sizeof demand) == 0 && runner->has_demand)
+	if (memcmp(&demand, &runner->demand, sizeof demand) == 0)
 		return;
-	runner->site.demand = demand;
-	if (!runner->has_demand) /* a failure that was adopted is reported before any callback */
-		role_everywhere_update(runner->roles, runner->site.implicit);
-	runner->has_demand = true;
-	schedule_callbacks(&runner->site);
+	runner->demand = demand;
+	runner_step_soon(runner,
+	                 (struct reconcile_input){.kind = INPUT_ENABLE,
+	                                          .roles = demand.started & runner->table.listed});
 }
 
 struct span runner_leave(struct runner *runner, bool forced, struct span limit)
 {
-	struct local_role *implicit = runner->site.implicit;
-	if (implicit == NULL)
-		return (struct span){0};
-	implicit->occasion.reason = "shutdown";
-	if (implicit->is_releasing ? forced : group_is_active(&implicit->group))
-		role_release(implicit, EVERYWHERE_EPOCH, forced, limit);
-	return implicit->is_releasing ? runner_times(runner, implicit->index).stop
-	                              : (struct span){0};
-}
-
-bool runner_is_outgoing(const struct runner *runner, const struct config_resource *resource)
-{
-	return outgoing_collides(runner->site.outgoing, resource);
-}
-
-const char *runner_unstopped(const struct runner *runner, uint8_t role)
-{
-	const struct resource *failed = outgoing_failed(runner->site.outgoing, role);
-	return failed == NULL || runner->roles[role].is_releasing ? NULL : failed->config->name;
-}
-
-enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, struct error *error)
-{
-	assert(role < runner->role_count);
-	return role_adopt(&runner->roles[role], epoch, error);
-}
-
-void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool forced,
-                    struct span limit)
-{
-	assert(role < runner->role_count);
-	role_release(&runner->roles[role], epoch, forced, limit);
-}
-
-static uint8_t slot_of(const struct local_role *role, uint8_t resource)
-{
-	return role_slot_of(role, &role->site->config->resources[resource]);
-}
-
-void runner_watch(struct runner *runner, uint8_t resource)
-{
-	for (uint8_t r = 0; r < runner->role_count; r++)
-		runner->roles[r].group.watched |= slot_bit(slot_of(&runner->roles[r], resource));
-}
-
-enum release_need runner_release_need(const struct runner *runner, uint8_t resource)
-{
-	enum release_need need = RELEASE_NEEDS_NOTHING;
-	for (uint8_t r = 0; r < runner->role_count; r++) {
-		const struct group *group = &runner->roles[r].group;
-		const uint8_t slot = group->phase == GROUP_STOPPING
-		                         ? slot_of(&runner->roles[r], resource)
-		                         : GROUP_NO_SLOT;
-		if (slot == GROUP_NO_SLOT || group->slots[slot].state != SLOT_DOWN)
-			continue;
-		if ((group->unconfirmed >> slot & 1) != 0)
-			return RELEASE_NEEDS_CONFIRMATION;
-		need = RELEASE_NEEDS_IT_DOWN;
-	}
-	return need;
-}
-
-void runner_confirm(struct runner *runner, uint8_t resource, bool is_down)
-{
-	for (uint8_t r = 0; r < runner->role_count; r++) {
-		struct local_role *role = &runner->roles[r];
-		const uint8_t slot = slot_of(role, resource);
-		if (slot == GROUP_NO_SLOT || role->group.phase != GROUP_STOPPING)
-			continue;
-		group_confirm(&role->group, slot, is_down, platform_now());
-		role_run_actions(role);
-	}
-}
-
-enum code runner_restart(struct runner *runner, uint8_t role, uint8_t slot, struct error *error)
-{
-	assert(role < runner->role_count);
-	return role_restart(&runner->roles[role], slot, error);
-}
-
-unsigned runner_retry(struct runner *runner, uint8_t role, uint8_t slot)
-{
-	assert(role < runner->role_count);
-	return role_retry(&runner->roles[role], slot);
-}
-
-void runner_maintain(struct runner *runner, uint8_t role, uint8_t scope,
-                     const struct maintenance *maintenance)
-{
-	assert(role < runner->role_count);
-	role_maintain(&runner->roles[role], scope, maintenance);
-}
-
-const struct maintenance *runner_maintenance(const struct runner *runner, uint8_t role,
-                                             uint8_t scope)
-{
-	assert(role < runner->role_count);
-	return &runner->roles[role].maintenance[scope];
+	const uint8_t node = instances_node(&runner->table.instances);
+	runner->roles[node].occasion.reason = "shutdown";
+	if (role_is_releasing(runner, node) ? forced : role_at(runner, node)->phase == LOCAL_UP)
+		runner_release(runner, node, 0, forced, limit);
+	return role_is_releasing(runner, node) ? runner_times(runner, node).stop : (struct span){0};
 }
 
 void runner_lease(struct runner *runner, uint8_t role, struct lifetime_lease lease)
 {
-	const struct resource_site *site = &runner->site.resources;
+	const struct resource_site *site = &runner->site;
 	struct error error;
 	address_lifetime_update(site->lifetime, role, lease);
 	if (address_lifetime_trouble(site->lifetime, &error))
@@ -400,139 +114,333 @@ void runner_lease(struct runner *runner, uint8_t role, struct lifetime_lease lea
 
 unsigned runner_announce(struct runner *runner, uint8_t role)
 {
-	assert(role < runner->role_count);
-	return role_announce(&runner->roles[role]);
+	struct resource *resource;
+	unsigned count = 0;
+	for (uint8_t l = 0; (resource = resource_in(runner, role, l)) != NULL; l++)
+		if (resource->ops->announce != NULL)
+			count += resource->ops->announce(resource);
+	return count;
 }
+
+/* --- strays */
+
+void runner_set_monitors(struct runner *runner, struct stray_monitors monitors)
+{
+	runner->monitors = monitors;
+}
+
+void runner_watch(struct runner *runner, uint8_t resource, bool is_on, uint64_t roles)
+{
+	const struct reconcile_input input = {
+	    .kind = INPUT_WATCH, .instance = resource, .is_so = is_on, .roles = roles};
+	const struct stray_watch *stray = &instance_at(runner, resource)->stray;
+	if (stray->state != STRAY_NONE || stray->confirm_by.ns != INSTANT_PAST.ns)
+		runner_step_soon(runner, input);
+	else /* Nothing follows from it now, and a takeover should not wait for a step. */
+		table_record(&runner->table, input);
+}
+
+void runner_observe(struct runner *runner, uint8_t resource, enum monitor_finding finding)
+{
+	runner_step(runner, (struct reconcile_input){
+				.kind = INPUT_FINDING, .instance = resource, .finding = finding});
+}
+
+void runner_drain(struct runner *runner, bool is_drained)
+{
+	if (is_drained != runner->table.instances.is_drained)
+		runner_step(runner,
+		            (struct reconcile_input){.kind = INPUT_DRAIN, .is_so = is_drained});
+}
+
+/* --- an operator's commands */
 
 void runner_clear(struct runner *runner, uint8_t role)
 {
-	assert(role < runner->role_count);
-	for (uint8_t i = 0; i < runner->roles[role].group.count; i++) {
-		struct resource *resource = &runner->roles[role].resources[i];
-		if (resource->ops->clear != NULL)
+	for (uint16_t i = 0; i < runner->table.instances.count; i++) {
+		const struct instance *instance = instance_at(runner, i);
+		struct resource *resource = runner->resources[i];
+		/* A run record does not say which roles listed an orphan that ran everywhere. */
+		const bool is_own = instance->fate == FATE_KEPT
+		                        ? roles_have(instance->roles, role)
+		                        : instance->role == role || instance->is.is_everywhere;
+		if (is_own && resource->may_run && resource->ops->clear != NULL)
 			resource->ops->clear(resource);
 	}
-	struct resource *outgoing;
-	for (size_t at = 0; (outgoing = outgoing_next(runner->site.outgoing, &at)) != NULL;)
-		if ((resource_role(outgoing) == role || everywhere_is_role(outgoing->role)) &&
-		    outgoing->ops->clear != NULL)
-			outgoing->ops->clear(outgoing);
-	role_everywhere_clear(&runner->roles[role], runner->site.implicit);
+	runner_step(runner, (struct reconcile_input){.kind = INPUT_CLEAR, .role = role});
 }
 
-struct role_times runner_times(const struct runner *runner, uint8_t role)
+void runner_maintain(struct runner *runner, uint8_t role, uint8_t scope,
+                     const struct maintenance *maintenance)
+{
+	const struct resource *resource = resource_in(runner, role, scope);
+	const uint16_t index = resource != NULL ? resource->instance : NO_INSTANCE;
+	const struct span left = instant_since(maintenance->until, platform_now());
+	char span[SPAN_TEXT_BYTES];
+	span_text(span_ms((left.ns / span_ms(1000).ns + 1) * 1000), span);
+	if (left.ns > span_ms(1).ns)
+		log_write(runner->site.log, LEVEL_WARNING,
+		          "%s %s: in maintenance for %s: failures are ignored%s%s",
+		          resource != NULL ? "resource" : "role",
+		          resource != NULL ? resource->config->name : role_name(runner, role), span,
+		          maintenance->reason[0] != '\0' ? ": " : "", maintenance->reason);
+	if (resource != NULL) {
+		runner->histories.of_instance[index] = *maintenance;
+	} else {
+		runner->histories.of_role[role] = *maintenance;
+		history_save_role(&runner->histories, &runner->table, runner->site.handover, role);
+	}
+	news_add(runner, UINT64_C(1) << role, NEWS_MAINTENANCE);
+	runner_step(runner, (struct reconcile_input){.kind = INPUT_MAINTAIN,
+	                                             .role = role,
+	                                             .instance = index,
+	                                             .until = maintenance->until});
+	handover_flush(runner->site.handover);
+}
+
+static void answer(void *context, enum verdict verdict)
+{
+	struct runner_role *role = context;
+	role->verdict = verdict;
+	news_add(role->runner, UINT64_C(1) << (role - role->runner->roles), NEWS_ANSWERED);
+}
+
+/* `named` NULL restarts the whole role. A list of addresses has an instance for each. */
+static void restart(struct runner *runner, uint8_t role, const struct resource *named)
+{
+	struct instance_set instances = {0};
+	const struct resource *part;
+	for (uint8_t l = 0; named != NULL && (part = resource_in(runner, role, l)) != NULL; l++)
+		if (part == named ||
+		    (part->config->turn != 0 && part->config->whole == named->instance))
+			instance_set_add(&instances, part->instance);
+	log_write(runner->site.log, LEVEL_INFO, "%s %s: restarting on request",
+	          named != NULL ? "resource" : "role",
+	          named != NULL ? named->config->name : role_name(runner, role));
+	runner_step(runner,
+	            (struct reconcile_input){.kind = INPUT_RESTART,
+	                                     .role = role,
+	                                     .instances = named != NULL ? &instances : NULL});
+	if (role_at(runner, role)->phase != LOCAL_FAILED)
+		runner->roles[role].news &= ~(1U << NEWS_FAILED);
+}
+
+void runner_command(struct runner *runner, uint8_t r, uint64_t name, bool reloads)
+{
+	struct runner_role *role = &runner->roles[r];
+	struct resource *resource;
+	for (uint8_t l = 0; (resource = resource_in(runner, r, l)) != NULL; l++)
+		if (name_id(resource->config->name) == name)
+			break;
+	if (resource == NULL && (name != 0 || reloads)) {
+		answer(role, VERDICT_MISMATCH);
+	} else if (!reloads) {
+		restart(runner, r, resource);
+	} else if (resource->ops->reload == NULL) {
+		answer(role, VERDICT_UNSUPPORTED);
+	} else if (instance_at(runner, resource->instance)->now.state != INSTANCE_UP) {
+		answer(role, VERDICT_NOT_UP);
+	} else {
+		log_write(runner->site.log, LEVEL_INFO, "resource %s: reloading on request",
+		          resource->config->name);
+		resource->ops->reload(resource, (struct reload_answer){answer, role});
+	}
+}
+
+/* --- opening resources */
+
+/* An orphan has its definition with it. The resource comes first, and is freed in its place. */
+struct orphan {
+	struct resource resource;
+	struct leftover record;
+	struct config_resource config;
+};
+
+/* Takes ownership of `resource`, whose `config` and `ops` are set. */
+static enum code open_resource(struct runner *runner, struct resource *resource, uint16_t index,
+                               enum code (*open)(struct resource *, struct error *),
+                               struct error *error)
+{
+	resource->site = &runner->site;
+	resource->listener = &runner_listener;
+	resource->owner = runner;
+	resource->instance = index;
+	resource->is_fit = true;
+	resource->proven_at = INSTANT_NEVER;
+	runner_assign(runner, resource, instance_at(runner, index)->role);
+	runner->resources[index] = resource;
+	if (open(resource, error) == CODE_OK)
+		return CODE_OK;
+	const enum code code = error_wrap(error, "resource %s", resource->config->name);
+	runner->resources[index] = NULL;
+	free(resource);
+	return code;
+}
+
+/* A resource that can only be a stray here needs neither its probes nor its agent's advice. */
+static enum code open_configured(struct runner *runner, uint8_t index, struct error *error)
+{
+	const uint64_t roles = instance_at(runner, index)->roles;
+	struct resource *resource = roles != 0 ? calloc(1, sizeof *resource) : NULL;
+	if (resource == NULL)
+		return roles == 0 ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
+	resource->config = &runner->site.config->resources[index];
+	resource->ops = resource_kind(resource->config->type);
+	return open_resource(runner, resource, index,
+	                     (roles & runner->table.listed) != 0 ? probing_open : script_open,
+	                     error);
+}
+
+/* --- adoption */
+
+/* A stop that has begun is repeated as the file describes it now, which may be its repair. It
+ * cannot wait for the advice of an OCF agent, but the record has that. */
+static void define_by_file(struct orphan *orphan, const struct config_resource *file)
+{
+	const struct action_times times =
+	    times_of(file, &(struct action_times){.stop = orphan->record.stop_timeout,
+	                                          .status = orphan->record.status_timeout});
+	orphan->config = *file;
+	if (resource_kind(file->type)->basis != BASIS_AGENT)
+		return;
+	orphan->config.start_timeout = times.start;
+	orphan->config.stop_timeout = times.stop;
+	orphan->config.status_timeout = times.status;
+	orphan->config.status_interval = times.interval;
+}
+
+static enum code adopt_orphan(struct runner *runner, const struct run_record *record,
+                              const struct adopted_record *adopted, uint16_t index,
+                              struct error *error)
+{
+	static const char *const reasons[] = {
+	    [FATE_DROPPED] = "its role no longer has it",
+	    [FATE_CHANGED] = "its configuration has changed",
+	    [FATE_STALE] = "it is left over from an earlier ownership",
+	    [FATE_STOPPING] = "its stop was under way",
+	    [FATE_INTERRUPTED] = "the result of its start is unknown",
+	    [FATE_DEPENDENT] = "it needs a resource that stops or starts",
+	};
+	struct orphan *orphan = calloc(1, sizeof *orphan);
+	if (orphan == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	struct resource *resource = &orphan->resource;
+	orphan->record = record->leftover;
+	if (adopted->fate == FATE_STOPPING) {
+		define_by_file(orphan, &runner->site.config->resources[adopted->successor]);
+	} else if (record_define(record, &runner->site, &orphan->config, error) != CODE_OK) {
+		free(orphan);
+		return error_wrap(error, "resource %s", record->leftover.resource);
+	}
+	resource->config = &orphan->config;
+	resource->recorded = &orphan->record;
+	resource->ops =
+	    record->part == unknown_parts ? &unknown_ops : resource_kind(orphan->config.type);
+	if (open_resource(runner, resource, index, resource->ops->open, error) != CODE_OK)
+		return error->code;
+	if (adopted->role != record->role)
+		tracking_hand_over(resource);
+	else
+		resource->epoch = orphan->record.epoch;
+	runner_listener.retimed(resource);
+	if (record->part != unknown_parts)
+		log_write(runner->site.log, LEVEL_INFO, "resource %s: %s: stopping it",
+		          orphan->config.name, reasons[adopted->fate]);
+	return resource->ops->adopt(resource, &(enum found){0}, error);
+}
+
+static enum code adopt_configured(struct runner *runner, const struct run_records *records,
+                                  uint8_t index, struct error *error)
+{
+	const struct instance *instance = instance_at(runner, index);
+	struct resource *resource = runner->resources[index];
+	struct reconcile_input input = {.kind = INPUT_FOUND, .instance = index};
+	if (resource == NULL)
+		return CODE_OK;
+	memcpy(resource->last_failure, runner->histories.saved[index].last_failure, DETAIL_BYTES);
+	if (instance->now.state != INSTANCE_UP && resource->detail[0] == '\0')
+		memcpy(resource->detail, runner->histories.saved[index].detail, DETAIL_BYTES);
+	if (table_keeps(&runner->table, records, index)) {
+		runner_assign(runner, resource, instance->role);
+		for (uint16_t k = 0; k < records->count; k++)
+			if (records->adopted[k].successor == index &&
+			    records->adopted[k].role != records->all[k].role)
+				tracking_hand_over(resource);
+		if (resource->ops->adopt(resource, &input.found, error) != CODE_OK)
+			return error_wrap(error, "continuing with resource %s",
+			                  resource->config->name);
+		tracking_update(resource, MARK_UNCHANGED);
+		if (resource->is_found_dead && input.found == FOUND_UP)
+			input.found = FOUND_DEAD;
+	}
+	table_record(&runner->table, input);
+	return CODE_OK;
+}
+
+/* A shared resource may be up without the role, so it does not show that the hook has run. */
+static void adopt_hook(struct runner *runner, const struct run_records *records, uint8_t role)
+{
+	bool has_begun = false;
+	for (uint16_t k = 0; k < records->count; k++)
+		has_begun |=
+		    records->all[k].role == role &&
+		    (!records->adopted[k].is_shared || records->adopted[k].fate != FATE_KEPT);
+	if (hook_adopt(runner->roles[role].hook, role_at(runner, role)->epoch, has_begun))
+		table_record(&runner->table,
+		             (struct reconcile_input){.kind = INPUT_PREPARED, .role = role});
+}
+
+enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct error *error)
 {
 	const struct config *config = runner->site.config;
-	struct role_times all = {.start = hook_limit(config, role),
-	                         .stop = hook_limit(config, role)};
-	assert(role < runner->role_count);
-	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
-		const struct action_times times =
-		    times_of(&config->resources[config->roles[role].resources[i]],
-		             runner->roles[role].resources[i].advised);
-		all.start = span_plus(all.start, times.start);
-		all.stop = span_plus(all.stop, times.stop);
-		all.is_blocked |= shared_instance(&runner->roles[role].resources[i])->is_stop_final;
-	}
-	const struct resource *outgoing;
-	for (size_t at = 0; (outgoing = outgoing_next(runner->site.outgoing, &at)) != NULL;)
-		if (resource_role(outgoing) == role) {
-			all.stop = span_plus(all.stop, resource_times(outgoing).stop);
-			all.is_blocked |= outgoing->is_stop_final;
-		}
-	return all;
-}
-
-const struct action_times *runner_advice(const struct runner *runner, uint8_t resource)
-{
-	const struct config_resource *wanted = &runner->site.config->resources[resource];
-	for (uint8_t i = 0; i < runner->role_count; i++)
-		for (uint8_t j = 0; j < runner->roles[i].group.count; j++)
-			if (runner->roles[i].resources[j].config == wanted)
-				return runner->roles[i].resources[j].advised;
-	return NULL;
-}
-
-/* A shared resource is shown as seen by a role that is here, and one that runs everywhere as seen
- * by the implicit role, which only borrows its maintenance. */
-void runner_view(const struct runner *runner, uint8_t resource, struct resource_view *view)
-{
-	const struct config_resource *wanted = &runner->site.config->resources[resource];
-	const uint8_t own = role_slot_of(runner->site.implicit, wanted);
-	memset(view, 0, sizeof *view);
-	view->state = RESOURCE_DOWN;
-	if (own != GROUP_NO_SLOT)
-		role_describe(runner->site.implicit, own, view);
-	for (uint8_t i = 0; i < runner->role_count; i++) {
-		const struct local_role *role = &runner->roles[i];
-		const uint8_t slot = role_slot_of(role, wanted);
-		if (slot == GROUP_NO_SLOT || role->is_implicit)
+	const struct cleaning cleaning = {.asked = &(struct cleanup_options){.adopted = epochs},
+	                                  .config = config,
+	                                  .site = runner->site};
+	struct run_records records = {0};
+	assert(runner->table.instances.count == config->resource_count);
+	runner->is_busy = true; /* No rule may see a table that is half loaded. */
+	enum code code =
+	    history_adopt(&runner->histories, &runner->table, &cleaning, &records, error);
+	for (uint8_t r = 0; code == CODE_OK && r < config->setup.role_count; r++) {
+		if (!role_is_active(runner, r))
 			continue;
-		if (own == GROUP_NO_SLOT && view->state == RESOURCE_DOWN)
-			role_describe(role, slot, view);
-		else if (own != GROUP_NO_SLOT && group_is_active(&role->group))
-			role_describe_maintenance(role, slot, view);
+		/* Missing resources are restarted, and the previous owner is no longer known. */
+		runner->roles[r].occasion = (struct occasion){"restart", ""};
+		runner->roles[r].service = SERVICE_ADOPTED;
+		runner->roles[r].interrupted_at = platform_now();
+		if (runner->roles[r].hook != NULL)
+			adopt_hook(runner, &records, r);
 	}
-	const struct resource *outgoing = outgoing_find(runner->site.outgoing, wanted->name);
-	if (outgoing == NULL)
-		return;
-	const bool is_released = runner->roles[resource_role(outgoing)].is_release_due;
-	view->state = outgoing->may_run && !is_released ? RESOURCE_FAILED : RESOURCE_STOPPING;
-	view->action = NULL;
-	view->has_pid = outgoing->pid != 0;
-	view->pid = outgoing->pid;
-	memcpy(view->detail, outgoing->detail, sizeof view->detail);
+	for (uint16_t k = 0; code == CODE_OK && k < records.count; k++)
+		if (records.adopted[k].fate != FATE_KEPT)
+			code = adopt_orphan(runner, &records.all[k], &records.adopted[k],
+			                    config->resource_count + k, error);
+	for (uint8_t i = 0; code == CODE_OK && i < config->resource_count; i++)
+		code = adopt_configured(runner, &records, i, error);
+	records_clear(&records);
+	runner->is_busy = code != CODE_OK;
+	runner_step_soon(runner, (struct reconcile_input){.kind = INPUT_TIME});
+	return code;
 }
 
-bool runner_only_follows(const struct runner *runner, uint8_t index)
+/* --- opening and closing */
+
+static void on_alarm(void *runner)
 {
-	const struct local_role *role = &runner->roles[index];
-	for (uint8_t i = 0; i < role->group.count; i++)
-		if (!role->resources[i].is_fit && !role->group.slots[i].is_omitted &&
-		    !shared_instance(&role->resources[i])->is_elsewhere)
-			return false;
-	return hook_obstacle(role->hook) == NULL;
+	runner_step(runner, (struct reconcile_input){.kind = INPUT_TIME});
 }
 
-const char *runner_missing(const struct runner *runner, uint8_t index)
+static void on_network(void *context, const struct network_change *change)
 {
-	const struct local_role *role = &runner->roles[index];
-	for (uint8_t i = 0; group_is_active(&role->group) && i < role->group.count; i++)
-		if (role->group.slots[i].options.critical &&
-		    (role->group.slots[i].state != SLOT_UP || role_is_left_alone(role, i)))
-			return role->resources[i].config->name;
-	return NULL;
+	struct runner *runner = context;
+	if (runner->hooks.network != NULL)
+		runner->hooks.network(runner->hooks.context, change);
+	for (uint8_t i = 0; i < runner->site.config->resource_count; i++)
+		if (runner->resources[i] != NULL && runner->resources[i]->ops->network != NULL)
+			runner->resources[i]->ops->network(runner->resources[i], change);
 }
 
-void runner_command(struct runner *runner, uint8_t role, uint64_t resource, bool reloads)
-{
-	assert(role < runner->role_count);
-	role_command(&runner->roles[role], resource, reloads);
-}
-
-static void list_one(char *out, size_t size, const char *name, const char *detail)
-{
-	text_append(out, size, "%s%s%s%s", out[0] != '\0' ? ", " : "", name,
-	            detail[0] != '\0' ? ": " : "", detail);
-}
-
-void runner_list_up(const struct runner *runner, uint8_t index, char *out, size_t size)
-{
-	const struct local_role *role = &runner->roles[index];
-	const struct resource *outgoing;
-	out[0] = '\0';
-	for (uint8_t i = 0; i < role->group.count; i++) {
-		struct resource_view view;
-		role_describe(role, i, &view);
-		if (view.state != RESOURCE_DOWN)
-			list_one(out, size, role->resources[i].config->name, view.detail);
-	}
-	for (size_t at = 0; (outgoing = outgoing_next(runner->site.outgoing, &at)) != NULL;)
-		if (resource_role(outgoing) == index)
-			list_one(out, size, outgoing->config->name, outgoing->detail);
-}
-
-/* Includes roles that never run here: their addresses may be here by mistake. */
+/* Roles that never run here count as well, because their addresses may be here by mistake. */
 static bool follows_network(const struct config *config)
 {
 	for (uint8_t i = 0; i < config->resource_count; i++)
@@ -541,65 +449,56 @@ static bool follows_network(const struct config *config)
 	return false;
 }
 
-static enum code open_handles(struct runner *runner, struct error *error)
+static enum code open_site(struct runner *runner, const struct runner_settings *settings,
+                           struct error *error)
 {
-	uv_loop_t *loop = runner->site.resources.loop;
-	uv_idle_init(loop, &runner->idle); /* cannot fail */
-	runner->idle.data = runner;
-	runner->is_open = true;
-	const enum code code = network_listen(&runner->listener, runner->site.resources.network,
-	                                      loop, on_network, runner, error);
-	if (code == CODE_OK && !follows_network(runner->site.config))
+	struct resource_site *site = &runner->site;
+	enum code code = platform_boot(&site->boot, error);
+	site->self = platform_self(&runner->self, NULL) == CODE_OK ? &runner->self : NULL;
+	if (code == CODE_OK)
+		code = hook_debts_open(&runner->debts, site, settings->state_dir, error);
+	if (code == CODE_OK)
+		code = network_open(&site->network, error);
+	if (code != CODE_OK)
+		return code;
+	network_share(site->network, settings->guard);
+	code = address_lifetime_open(&site->lifetime,
+	                             address_lifetime_is_possible(site->config->setup.timing) ||
+	                                 fallback_was_measured(site->config),
+	                             error);
+	if (code == CODE_OK)
+		code = network_listen(&runner->listener, site->network, site->loop, on_network,
+		                      runner, error);
+	if (code == CODE_OK && !follows_network(site->config))
 		network_listener_rest(runner->listener);
 	return code;
 }
 
-static enum code open_all(struct runner *runner, struct guard_channel *guard, struct error *error)
+static enum code open_all(struct runner *runner, const struct runner_settings *settings,
+                          struct error *error)
 {
-	struct resource_site *site = &runner->site.resources;
-	enum code code = platform_boot(&site->boot, error);
-	site->hooks = &runner->site.hooks;
-	site->self = platform_self(&runner->self, NULL) == CODE_OK ? &runner->self : NULL;
+	const struct config *config = settings->config;
+	runner->alarm = timer_open(runner->site.loop, on_alarm, runner);
+	runner->roles[config->setup.role_count].occasion = (struct occasion){"start", ""};
+	enum code code = runner->alarm != NULL ? table_open(&runner->table, config, error)
+	                                       : error_set(error, CODE_SYSTEM, "out of memory");
 	if (code == CODE_OK)
-		code = network_open(&site->network, error);
+		code = history_open(&runner->histories, &runner->table, error);
 	if (code == CODE_OK)
-		network_share(site->network, guard);
+		code = open_site(runner, settings, error);
 	if (code == CODE_OK)
-		code = address_lifetime_open(
-		    &site->lifetime,
-		    address_lifetime_is_possible(runner->site.config->setup.timing) ||
-			fallback_was_measured(runner->site.config),
-		    error);
-	if (code == CODE_OK)
-		code = open_handles(runner, error);
-	uint8_t count = runner->site.config->setup.role_count;
-	for (uint8_t i = 0; code == CODE_OK && i < count; i++) {
-		code = role_open(&runner->roles[i], &runner->site, i, error);
-		runner->role_count = (uint8_t)(code == CODE_OK ? i + 1 : i);
+		runner_step_soon(runner, (struct reconcile_input){.kind = INPUT_TIME});
+	for (uint8_t i = 0; code == CODE_OK && i < config->resource_count; i++)
+		code = open_configured(runner, i, error);
+	for (uint8_t r = 0; code == CODE_OK && r < config->setup.role_count; r++) {
+		runner->roles[r].runner = runner;
+		runner->roles[r].proven_at = INSTANT_NEVER;
+		if (role_at(runner, r)->has_hook)
+			code = runner_open_hook(runner, r, error);
 	}
-	if (code == CODE_OK)
-		schedule_callbacks(&runner->site);
+	news_add(runner, runner->table.listed, NEWS_FITNESS);
+	news_add(runner, runner->table.listed, NEWS_PENALTY);
 	return code;
-}
-
-static enum code add_implicit(struct runner *runner, const struct runner_settings *settings,
-                              struct error *error)
-{
-	const bool adopts =
-	    settings->has_everywhere && everywhere_has_room(&settings->config->setup);
-	if (!adopts && !everywhere_is_used(settings->config))
-		return CODE_OK;
-	runner->copy = calloc(1, sizeof *runner->copy);
-	if (runner->copy == NULL)
-		return error_set(error, CODE_SYSTEM, "out of memory");
-	config_copy(runner->copy, settings->config);
-	if (!everywhere_add_role(runner->copy, UINT64_MAX))
-		return error_set(error, CODE_TOO_LARGE,
-		                 "%d roles leave no room for the resources that run everywhere",
-		                 ROLES_MAX);
-	runner->site.config = runner->site.resources.config = runner->copy;
-	runner->site.implicit = &runner->roles[settings->config->setup.role_count];
-	return CODE_OK;
 }
 
 enum code runner_open(struct runner **runner, uv_loop_t *loop,
@@ -608,31 +507,24 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 {
 	const struct setup *setup = &settings->config->setup;
 	struct runner *made =
-	    calloc(1, sizeof *made + (setup->role_count + 1U) * sizeof(struct local_role));
+	    calloc(1, sizeof *made + (setup->role_count + 1U) * sizeof made->roles[0]);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	made->site.config = settings->config;
-	made->site.hooks = *hooks;
-	made->site.schedule_callbacks = schedule_callbacks;
-	made->site.is_blocked = is_blocked;
-	made->site.retired = resume_all;
-	made->site.resources.loop = loop;
-	made->site.resources.kind_of = resource_kind;
-	made->site.resources.config = settings->config;
-	made->site.resources.log = settings->log;
-	made->site.resources.run_dir = settings->run_dir;
-	made->site.resources.memory = settings->memory;
-	made->site.resources.copies = settings->copies;
-	made->site.resources.handover = settings->handover;
-	made->site.resources.shared = &made->shared;
-	made->site.resources.teardowns = &made->teardowns;
-	made->site.resources.node = setup->members[setup->self].name;
-	enum code code =
-	    hook_debts_open(&made->site.debts, &made->site.resources, settings->state_dir, error);
-	if (code == CODE_OK)
-		code = add_implicit(made, settings, error);
-	if (code == CODE_OK)
-		code = open_all(made, settings->guard, error);
+	made->hooks = *hooks;
+	made->site = (struct resource_site){.config = settings->config,
+	                                    .loop = loop,
+	                                    .log = settings->log,
+	                                    .hooks = &made->hooks,
+	                                    .run_dir = settings->run_dir,
+	                                    .node = setup->members[setup->self].name,
+	                                    .kind_of = resource_kind,
+	                                    .memory = settings->memory,
+	                                    .teardowns = &made->teardowns,
+	                                    .handover = settings->handover,
+	                                    .copies = settings->copies};
+	(void)uv_idle_init(loop, &made->idle); /* cannot fail */
+	made->idle.data = made;
+	const enum code code = open_all(made, settings, error);
 	if (code != CODE_OK)
 		runner_close(made, NULL, NULL);
 	else
@@ -640,37 +532,35 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 	return code;
 }
 
-static void finish_close(struct runner *runner)
+static void on_closed(uv_handle_t *handle)
 {
+	struct runner *runner = handle->data;
 	void (*closed)(void *context) = runner->closed;
 	void *context = runner->closed_context;
-	address_lifetime_close(runner->site.resources.lifetime);
-	network_close(runner->site.resources.network);
-	free(runner->copy);
+	address_lifetime_close(runner->site.lifetime);
+	network_close(runner->site.network);
+	for (uint16_t i = 0; i < INSTANCES_MAX; i++)
+		free(runner->resources[i]);
+	history_close(&runner->histories);
+	table_close(&runner->table);
 	free(runner);
 	if (closed != NULL)
 		closed(context);
-}
-
-static void on_handle_closed(uv_handle_t *handle)
-{
-	finish_close(handle->data);
 }
 
 void runner_close(struct runner *runner, void (*closed)(void *context), void *context)
 {
 	runner->closed = closed;
 	runner->closed_context = context;
-	for (uint8_t i = 0; i < runner->role_count; i++)
-		role_close(&runner->roles[i]);
-	runner->role_count = 0;
-	outgoing_close(runner->site.outgoing);
-	runner->site.outgoing = NULL;
+	runner->is_busy = true; /* Nothing is executed any more. */
+	for (uint16_t i = 0; i < INSTANCES_MAX; i++)
+		if (runner->resources[i] != NULL)
+			runner->resources[i]->ops->close(runner->resources[i]);
+	for (uint8_t r = 0; r < runner->site.config->setup.role_count; r++)
+		hook_close(runner->roles[r].hook);
+	timer_close(runner->alarm);
 	vip_abandon_teardowns(&runner->teardowns);
-	hook_debts_close(runner->site.debts);
+	hook_debts_close(runner->debts);
 	network_listener_close(runner->listener);
-	if (runner->is_open)
-		uv_close((uv_handle_t *)&runner->idle, on_handle_closed);
-	else
-		finish_close(runner); /* it was never open */
+	uv_close((uv_handle_t *)&runner->idle, on_closed);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The runner manages all resources of this node: it starts those of a role in order, stops them in
- * reverse, monitors them, restarts them in place, and reports when a role is up, down, failed or
- * unfit. Its only link to leases is the `may_act` callback.
+ * The runner connects the reconciler (proto/resource/reconcile.h) to the world: to the worker,
+ * which starts and releases roles, and to the kinds, which operate the resources. It decides
+ * nothing about their order. Its only link to leases is the `may_act` callback.
  */
 #pragma once
 
@@ -37,7 +37,6 @@ struct runner_settings {
 	struct shared_memory
 	    *memory; /* what is up is entered in its ledger; NULL: there is no guard */
 	struct guard_channel *guard; /* likewise */
-	bool has_everywhere;         /* as in struct cleanup_remains */
 	struct copies *copies;       /* NULL: there are none */
 	struct handover *handover;   /* may be NULL */
 };
@@ -87,27 +86,21 @@ void runner_expect(struct runner *runner, uint8_t role, struct span limit);
 void runner_prepare(struct runner *runner, uint8_t role, uint64_t epoch);
 /* Answered by one of started, failed; never if a release comes first. */
 void runner_start(struct runner *runner, uint8_t role, uint64_t epoch);
-/*
- * Once, between runner_open and runner_adopt; `adopted` as in struct cleanup_options. Adopts what
- * runs for these roles and cannot be kept (transition.h), and stops it in order (outgoing.h). Until
- * that is down, its role starts nothing and is not released. Fails like runner_adopt.
- */
-enum code runner_review(struct runner *runner, const uint64_t *adopted, struct error *error);
-/* For the resources that run everywhere, which runner_review has adopted: once after the last
- * runner_adopt, and after each change. Does not block. */
+/* For the resources that run everywhere: before runner_adopt, and after each change. */
 void runner_demand(struct runner *runner, struct role_demand demand);
 /* Stops those for good; `forced` and `limit` as for runner_release. May be repeated. Returns how
  * long they may take to stop; 0: they are down. */
 struct span runner_leave(struct runner *runner, bool forced, struct span limit);
 /* Whether the resource still runs here under an earlier configuration, by whatever name. */
-bool runner_is_outgoing(const struct runner *runner, const struct config_resource *resource);
+bool runner_has_orphan(const struct runner *runner, uint8_t resource);
 /*
- * Replaces runner_start; call it right after runner_review, before any other request for the role.
- * Continues with what an earlier worker left up under this epoch: no address is touched, and no
- * correct process is started or stopped. Missing resources are started. Answered like runner_start.
- * On failure something may be up unmanaged: the caller must exit and leave the rest to the guard.
+ * Replaces runner_start for each role that has an epoch in `epochs`, which is indexed by role. Call
+ * it once, before the loop runs. What still matches the file goes on untouched, the rest is stopped
+ * in order, and what is missing is started. Each role is answered as after runner_start. Blocks on
+ * the run directory. On failure something may be up unmanaged: the caller must exit and leave the
+ * rest to the guard.
  */
-enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, struct error *error);
+enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct error *error);
 /* Answered by released. forced: addresses are removed before this returns, processes killed at
  * once, scripts run their stop command for most of `limit` and are killed then; may follow a
  * graceful release that is under way. Graceful: each resource has its own stop_timeout and is
@@ -116,33 +109,40 @@ enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, stru
 void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool forced,
                     struct span limit);
 
-/* From now on, an orderly release waits for runner_confirm if it stopped this resource a while
- * ago. `resource` is an index of config->resources, here and in the next two. */
-void runner_watch(struct runner *runner, uint8_t resource);
-enum release_need {
-	RELEASE_NEEDS_NOTHING, /* no orderly release that has stopped it is under way */
-	RELEASE_NEEDS_IT_DOWN,
-	RELEASE_NEEDS_CONFIRMATION, /* and waits for runner_confirm */
-};
-enum release_need runner_release_need(const struct runner *runner, uint8_t resource);
-/* Such a release continues if `is_down`, and otherwise stops the resource again. */
-void runner_confirm(struct runner *runner, uint8_t resource, bool is_down);
+/* --- strays; `resource` is an index of config->resources */
 
-/* In place of the slot of one resource, which is its place in the role's list. */
-enum { RUNNER_WHOLE_ROLE = MAINTENANCE_ROLE };
-/*
- * Restarts a resource or the whole role in place: what needs it stops first and starts last. Counts
- * as no failure; a resource that is down is started. Does not block. CODE_OK: answered once by the
- * hook `restarted`. CODE_NOT_FOUND: the role does not run here. CODE_EXISTS: an earlier restart in
- * this role has not been answered yet. A role that has failed and is not released yet starts again
- * with what made it fail, and the callback `started` or `failed` is called once more.
- */
-enum code runner_restart(struct runner *runner, uint8_t role, uint8_t slot, struct error *error);
-/* Starts again what was given up of a resource or the whole role, with all its restarts. Returns
- * the number of such resources; 0 if the role is not here. Does not block. */
-unsigned runner_retry(struct runner *runner, uint8_t role, uint8_t slot);
-/* An operator confirms that resources of the role whose stop failed are down. Those that are seen
- * to run stay as they are. */
+enum monitor_request {
+	MONITOR_HASTEN, /* A stop waits for the next finding. */
+	MONITOR_PAUSE,  /* The stop of the stray begins. */
+	MONITOR_RESUME, /* That stop has ended, and only a new finding counts. */
+};
+struct stray_monitors {
+	/* May be called from inside any runner_ function, and must not call one. NULL: nobody
+	 * asks. */
+	void (*ask)(void *context, uint8_t resource, enum monitor_request request);
+	void *context;
+};
+void runner_set_monitors(struct runner *runner, struct stray_monitors monitors);
+/* These pass on INPUT_WATCH, INPUT_FINDING and INPUT_DRAIN. The first only writes to memory. */
+void runner_watch(struct runner *runner, uint8_t resource, bool is_on, uint64_t roles);
+void runner_observe(struct runner *runner, uint8_t resource, enum monitor_finding finding);
+void runner_drain(struct runner *runner, bool is_drained);
+
+/* The pointers are borrowed until the runner is closed. */
+struct stray_view {
+	const struct stray_watch *watch;
+	bool is_pending;  /* Its first stop is to come, or any stop runs. */
+	bool is_stopping; /* A stop runs. */
+	bool is_released; /* An orderly release of its role is under way. */
+	struct span stop_timeout;
+	const char *problem; /* why the last stop failed; "": it did not */
+};
+struct stray_view runner_stray(const struct runner *runner, uint8_t resource);
+
+/* --- commands and questions */
+
+/* An operator confirms that the role's resources whose stop failed are down, unless they are seen
+ * to run. What was given up is started again, with all its restarts. */
 void runner_clear(struct runner *runner, uint8_t role);
 
 /* Whether the role is unfit here only because a system that it follows is active elsewhere. */

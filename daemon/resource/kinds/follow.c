@@ -145,8 +145,7 @@ static void follow_kill(struct resource *resource, struct span limit)
 }
 
 /* The next check shows whether it is still here. */
-static enum code follow_adopt(struct resource *resource, enum group_found *found,
-                              struct error *error)
+static enum code follow_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	(void)resource, (void)error;
 	*found = FOUND_UP;

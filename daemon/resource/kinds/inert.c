@@ -15,8 +15,7 @@ static void inert_close(struct resource *resource)
 	(void)resource;
 }
 
-static enum code inert_adopt(struct resource *resource, enum group_found *found,
-                             struct error *error)
+static enum code inert_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	(void)resource, (void)error;
 	*found = FOUND_UP;

@@ -299,7 +299,7 @@ static void listen_again(struct process *process)
 	sd_notify_describe(&process->says, process->resource->says);
 }
 
-static enum group_found resume(struct process *process, const struct leftover *record)
+static enum found resume(struct process *process, const struct leftover *record)
 {
 	const struct config_resource *config = process->resource->config;
 	process->was_asked = record->is_stopping;
@@ -318,8 +318,7 @@ static enum group_found resume(struct process *process, const struct leftover *r
 
 /* A process that died unobserved is adopted like a live one; its exit is then reported at once, as
  * an ordinary failure. */
-static enum code process_adopt(struct resource *resource, enum group_found *found,
-                               struct error *error)
+static enum code process_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct process *process = resource->kind;
 	const struct task_options options = options_of(process);

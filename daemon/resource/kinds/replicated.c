@@ -227,8 +227,7 @@ static void replicated_look(struct resource *resource)
 	primary->has_failed = false;
 }
 
-static enum code replicated_adopt(struct resource *resource, enum group_found *found,
-                                  struct error *error)
+static enum code replicated_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct primary *primary = resource->kind;
 	struct leftover record;
@@ -289,11 +288,8 @@ static enum script_verdict verdict(bool exited, int number, const char *last_lin
 	return state == COPY_PRIMARY ? STATUS_RUNNING : STATUS_NOT_RUNNING;
 }
 
-static const struct dialect dialect = {.add_variables = add_variables,
-                                       .take = take,
-                                       .verdict = verdict,
-                                       .is_stop_confirmed = true,
-                                       .is_driver = true};
+static const struct dialect dialect = {
+    .add_variables = add_variables, .take = take, .verdict = verdict, .is_stop_confirmed = true};
 
 const struct resource_ops replicated_ops = {
     .open = replicated_open,
@@ -308,5 +304,4 @@ const struct resource_ops replicated_ops = {
     .may_provide = true,
     .dialect = &dialect,
     .parts = script_parts,
-    .end_copy = script_clean_copy,
 };

@@ -285,6 +285,8 @@ static void on_limit(void *context)
 		script_stop_timed_out(script);
 		return;
 	}
+	if (script->phase == SCRIPT_ENDING)
+		script_task_kill(&script->commands[COMMAND_STOP]);
 	if (script_task_kill(&script->commands[COMMAND_STATUS]) || script->phase != SCRIPT_RUNNING)
 		return;
 	script->is_status_late = true;
@@ -341,7 +343,7 @@ bool script_continues(const struct resource_site *site, const struct config_reso
 	        run_record_find(site->run_dir, "start", config->name, &start, NULL) == CODE_OK);
 }
 
-static enum group_found find_state(const struct resource *resource, const struct leftover *record)
+static enum found find_state(const struct resource *resource, const struct leftover *record)
 {
 	if (record->is_stopping ||
 	    !tracking_same_program(resource->site, resource->config, record) ||
@@ -351,7 +353,7 @@ static enum group_found find_state(const struct resource *resource, const struct
 }
 
 /* Processes left by `start` are killed after `stop`, as usual. */
-enum code script_adopt(struct resource *resource, enum group_found *found, struct error *error)
+enum code script_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct script *script = resource->kind;
 	struct leftover record;
@@ -361,8 +363,11 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 		return CODE_OK;
 	if (code == CODE_OK)
 		code = script_task_adopt(&script->commands[COMMAND_START], error);
+	if (code == CODE_OK)
+		code = script_task_adopt(&script->commands[COMMAND_STOP], error);
 	if (code != CODE_OK)
 		return code;
+	script->is_stop_adopted = script->commands[COMMAND_STOP].task != NULL;
 	resource->mark = service_mark_of(&record.child);
 	resource->is_stop_final = record.is_stop_final && dialect_of(script)->final_stop != NULL;
 	resource->may_run = resource->is_stop_final && !record.is_up;
@@ -408,6 +413,7 @@ static void look_after_start(struct script *script)
 		resource_report(script->resource, REPORT_FAILED);
 		return;
 	}
+	script->phase = SCRIPT_STARTING; /* A new worker has not run that start itself. */
 	script->is_start_adopted = true;
 	ask_after_start(script);
 }
@@ -470,14 +476,33 @@ void script_kill(struct resource *resource, struct span limit)
 			script_stop_begin(script);
 		break;
 	case SCRIPT_STOPPING:
-		if (limit.ns == 0 && !resource->is_stop_final) /* it has had its time */
+		/* The command has had its time, unless it is a repetition with a time of its
+		 * own. */
+		if (limit.ns == 0 && !resource->is_stop_final && !script->is_stop_adopted)
 			script_stop_timed_out(script);
 		break;
 	case SCRIPT_ENDING:
+		script_task_kill(&script->commands[COMMAND_STOP]);
+		break;
 	case SCRIPT_CLEANING:
 	case SCRIPT_VERIFYING:
 		break;
 	}
+}
+
+enum code script_clean_up(struct resource *resource, struct error *error)
+{
+	if (script_open(resource, error) != CODE_OK)
+		return error->code;
+	struct script *script = resource->kind;
+	script->is_left_over = true;
+	resource->stop_mode = STOP_CLEANUP;
+	resource->mark = service_mark_of(&resource->recorded->child);
+	/* A second stop of such a unit would only seem to succeed. */
+	resource->is_stop_final =
+	    resource->recorded->is_stop_final && dialect_of(script)->final_stop != NULL;
+	script_kill(resource, STRIKE_AGAIN);
+	return CODE_OK;
 }
 
 void script_close(struct resource *resource)
@@ -522,13 +547,12 @@ enum code script_open(struct resource *resource, struct error *error)
 	return CODE_OK;
 }
 
-/* A running `status` is not adopted but run again. For `stop`, see outgoing.c. `stop` is not in the
+/* A running `status` is not adopted but run again. `stop` is not in the
  * ledger: the guard would kill it just when nothing else can undo what the script set up. Nor is
  * `probe`, the `status` after it, which is the only proof of that. */
 const struct resource_part script_parts[] = {
     {"script", .is_in_ledger = true, .kind = LEDGER_SCRIPT, .is_adopted = true,
-     .matches = tracking_same_program, .define = script_define, .end = script_clean,
-     .end_all = script_clean_all},
+     .matches = tracking_same_program, .define = script_define},
     {"start", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true, .is_adopted = true,
      .end = clean_child},
     {"status", .is_in_ledger = true, .kind = LEDGER_COMMAND, .has_output = true,

@@ -43,6 +43,7 @@ struct script {
 	bool was_down;         /* it is stopped as a precaution: there is no sign that it runs */
 	bool is_left_over;     /* by an earlier worker: it may run, although its phase is away */
 	bool is_start_adopted; /* from an earlier worker: its exit status is lost */
+	bool is_stop_adopted;  /* An earlier worker's `stop` may finish, and is then run again. */
 	bool is_forced;
 	bool is_status_late; /* the last `status` was killed for that, and its end means nothing */
 	bool is_observed;    /* it has failed, and `status` only observes it */
@@ -89,14 +90,16 @@ void script_stop_ended(struct script *script, const char *problem);
 void script_stop_timed_out(struct script *script);
 /* The stop time-out has changed: applies it to a `stop` under way. */
 void script_stop_retime(struct script *script);
+/* Says why the last attempt has not proved that the script is down. */
+void script_describe_stop(const struct resource *resource, char *out, size_t size);
 /* See `clear` in struct resource_ops. */
 void script_stop_clear(struct script *script);
 
-/* --- script.c and script_cleanup.c */
+/* --- script.c and script_record.c */
 
 enum code script_open(struct resource *resource, struct error *error);
 void script_close(struct resource *resource);
-enum code script_adopt(struct resource *resource, enum group_found *found, struct error *error);
+enum code script_adopt(struct resource *resource, enum found *found, struct error *error);
 bool script_continues(const struct resource_site *site, const struct config_resource *config,
                       const struct leftover *record);
 void script_start(struct resource *resource);
@@ -122,14 +125,9 @@ extern const struct resource_part script_parts[];
  * the user who can write the record has. */
 enum code script_define(const struct resource_site *site, const struct leftover *leftover,
                         struct config_resource *config, struct error *error);
-/* As script_clean, for one or more at once. are_down[i] is set once their commands have run. The
- * error is that of the first that may still be up; those of the others are reported. */
-enum code script_clean_all(const struct cleaning *cleaning, const struct leftover *leftovers,
-                           size_t count, bool *are_down, struct error *error);
-/* Stops a script resource left by an earlier worker. Blocks for up to its stop_timeout, and
- * interprets the result in the dialect it was started with. On failure it may still be up. */
-enum code script_clean(const struct cleaning *cleaning, const struct leftover *leftover,
-                       struct error *error);
-/* The same for the copy of a replicated resource, by the verb `stop`. */
-enum code script_clean_copy(const struct cleaning *cleaning, const struct leftover *leftover,
+/* CODE_DENIED: the recorded unit may be forged, so script_define leaves it out. */
+enum code script_check_unit(const struct resource_site *site, const struct leftover *leftover,
                             struct error *error);
+/* Opens a recorded script that no lease covers, and begins to stop it with STOP_CLEANUP. The
+ * processes of a unit are killed at once. On success script_close has to follow. */
+enum code script_clean_up(struct resource *resource, struct error *error);

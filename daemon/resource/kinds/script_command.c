@@ -88,8 +88,6 @@ static bool on_line(void *context, const char *line)
 {
 	struct script_task *task = context;
 	const struct dialect *dialect = task->resource->ops->dialect;
-	if (task->take != NULL)
-		return task->take(task->context, line);
 	return dialect->take != NULL && dialect->take(task->resource, task->which, line);
 }
 
@@ -242,6 +240,8 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 {
 	struct leftover leftover;
 	const struct config_resource *config = resource->config;
+	if (resource->stop_mode != STOP_RECORDED)
+		return CODE_OK;
 	tracking_init_record(resource, LEFTOVER_SCRIPT, &leftover);
 	leftover.is_up = moment == SCRIPT_IS_UP;
 	leftover.is_stopping = moment == SCRIPT_ENDS;

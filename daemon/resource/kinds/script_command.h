@@ -42,8 +42,7 @@ struct script_task {
 	/* From the loop. `problem` as in struct task_events. */
 	void (*ended)(void *context, enum script_action which, const char *problem);
 	void (*gone)(void *context);
-	void (*heard)(void *context);                  /* as in struct task_events */
-	bool (*take)(void *context, const char *line); /* likewise; NULL: that of the dialect */
+	void (*heard)(void *context); /* as in struct task_events */
 	void *context;
 };
 
@@ -67,8 +66,6 @@ struct dialect {
 	/* Whether a `stop` that exits with 0 is believed only when `status` agrees; the type has a
 	 * `status` then. */
 	bool is_stop_confirmed;
-	/* For the cleanup: only `status` counts, and `stop` runs with the reason lease-over. */
-	bool is_driver;
 	/* Its commands are all that runs of it: it is down when they have ended, without `stop`. */
 	bool ends_with_commands;
 	/* The status by which `stop` reports that it failed and that a repetition would only appear

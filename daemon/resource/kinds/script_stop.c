@@ -15,6 +15,7 @@
 #include "daemon/resource/kinds/script.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "config/print.h"
 #include "daemon/resource/tracking.h"
@@ -96,7 +97,7 @@ static void enter_stop(struct script *script)
 static void measure(struct script *script)
 {
 	struct resource *resource = script->resource;
-	if (script->ends_in_time || resource->is_stop_final)
+	if (script->ends_in_time || resource->is_stop_final || resource->stop_mode != STOP_RECORDED)
 		return;
 	stop_time_add(&resource->stop_time, resource->site->handover, resource->config,
 	              instant_since(platform_now(), script->stop_began));
@@ -130,13 +131,14 @@ static void finish(struct script *script)
 	script->clearance = NOT_CLEARED;
 	resource->may_run = resource->is_stop_final = false;
 	resource->mark = (struct service_mark){0};
-	script->was_down = script->is_left_over = false;
+	script->was_down = script->is_left_over = script->is_stop_adopted = false;
 	script->attempts = script->not_up = 0;
 	script->rest = REST_FIRST;
 	timer_stop(script->next);
 	timer_stop(script->limit);
 	timer_stop(script->sweep);
-	tracking_remove(resource, "script");
+	if (resource->stop_mode == STOP_RECORDED)
+		tracking_remove(resource, "script");
 	resource_report(resource, REPORT_DOWN);
 }
 
@@ -216,10 +218,23 @@ static void check_clearance(struct script *script)
 		finish(script);
 }
 
+/* The monitor that found the stray also finds out whether this attempt has helped. */
+static void finish_stray(struct script *script)
+{
+	struct resource *resource = script->resource;
+	(void)snprintf(resource->stray_problem, DETAIL_BYTES, "%s",
+	               script->stop_failed ? resource->detail : "");
+	resource->detail[0] = '\0';
+	script->clearance = NOT_CLEARED;
+	finish(script);
+}
+
 static void leave_cleaning(struct script *script)
 {
 	const struct dialect *dialect = dialect_of(script);
-	if (script->clearance == CLEAR_ASKED)
+	if (script->resource->stop_mode == STOP_STRAY)
+		finish_stray(script);
+	else if (script->clearance == CLEAR_ASKED)
 		check_clearance(script);
 	else if (!script->stop_failed && !dialect->is_stop_confirmed)
 		finish(script);
@@ -285,11 +300,13 @@ void script_stop_proceed(struct script *script)
 		start_gone = (script->start_ended && needs_stop) ||
 		             script_task_kill(&script->commands[COMMAND_START]);
 		status_gone = script_task_kill(&script->commands[COMMAND_STATUS]);
-		if (start_gone && status_gone && !needs_stop)
+		if (!start_gone || !status_gone || script->commands[COMMAND_STOP].task != NULL)
+			break;
+		if (!needs_stop)
 			finish(script);
-		else if (start_gone && status_gone && has_failed_before(script))
+		else if (has_failed_before(script))
 			skip_stop(script);
-		else if (start_gone && status_gone)
+		else
 			enter_stop(script);
 		break;
 	case SCRIPT_CLEANING:
@@ -327,8 +344,11 @@ static void note_stop_failure(struct script *script, const char *problem)
 
 void script_stop_ended(struct script *script, const char *problem)
 {
-	if (script->phase != SCRIPT_STOPPING)
+	if (script->phase != SCRIPT_STOPPING) {
+		/* The exit status of an earlier worker's command is lost. */
+		script_task_kill(&script->commands[COMMAND_STOP]);
 		return;
+	}
 	script->stop_failed = problem != NULL;
 	script->grace_end = instant_plus(platform_now(), GRACE);
 	script->is_sparing = problem == NULL && script->resource->ops->dialect->is_stop_confirmed &&
@@ -371,7 +391,26 @@ void script_stop_begin(struct script *script)
 	script->phase = SCRIPT_ENDING;
 	timer_stop(script->next);
 	timer_stop(script->limit);
+	/* The replacement for a final stop only waits for an operator, so it gets no time. */
+	if (script->commands[COMMAND_STOP].task != NULL)
+		timer_set(script->limit, script->is_forced || script->resource->is_stop_final
+		                             ? (struct span){0}
+		                             : resource_times(script->resource).stop);
 	script_stop_proceed(script);
+}
+
+void script_describe_stop(const struct resource *resource, char *out, size_t size)
+{
+	static const char prefix[] = "stop ";
+	const struct script *script = resource->kind;
+	if (strncmp(resource->detail, prefix, strlen(prefix)) != 0)
+		(void)snprintf(out, size, "%s", resource->detail);
+	else if (script->stop_failed)
+		(void)snprintf(out, size, "its stop command %s", resource->detail + strlen(prefix));
+	else
+		(void)snprintf(out, size, "its stop command succeeded, but %s",
+		               script->verdict == STATUS_RUNNING ? "it still runs"
+		                                                 : "its status is unknown");
 }
 
 void script_stop_retry(struct script *script)
@@ -384,6 +423,11 @@ void script_stop_retry(struct script *script)
 
 void script_stop_clear(struct script *script)
 {
+	if (script->resource->stop_mode == STOP_STRAY) {
+		script->resource->is_stop_final = true;
+		check_clearance(script);
+		return;
+	}
 	if (!script->resource->may_run || script->phase == SCRIPT_RUNNING)
 		return;
 	script->clearance = CLEAR_ASKED;

@@ -249,7 +249,7 @@ static enum code find_address(struct vip *vip, bool *is_present, bool *is_here, 
 
 /* A recorded address that is absent was removed by the guard, or never added. A start brings it
  * back; without a lease there is none, and no stop either that would clear what is left of it. */
-static enum code vip_adopt(struct resource *resource, enum group_found *found, struct error *error)
+static enum code vip_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct vip *vip = resource->kind;
 	const struct resource_site *site = resource->site;

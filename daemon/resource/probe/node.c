@@ -92,8 +92,7 @@ static void on_answered(void *context, const char *reason)
 	conclude(entry->all);
 }
 
-static enum code probed_adopt(struct resource *resource, enum group_found *found,
-                              struct error *error)
+static enum code probed_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	resource->node_probes->is_adopted = true;
 	return resource->node_probes->kind->adopt(resource, found, error);

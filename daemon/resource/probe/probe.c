@@ -95,7 +95,7 @@ static bool all_are_up(const struct probing *probing)
 }
 
 /* Passes on a report that the resource is no longer up. */
-static void report_end(struct probing *probing, enum group_report report)
+static void report_end(struct probing *probing, enum kind_report report)
 {
 	end_all(probing);
 	probing->listener->report(probing->resource, report);
@@ -218,7 +218,7 @@ static void prove(const struct probing *probing)
 	for (uint8_t i = 0; i < probing->count; i++)
 		at = instant_earlier(at, probing->entries[i].proven_at);
 	resource->proven_at = at;
-	probing->listener->proven(resource);
+	probing->listener->observed(resource);
 }
 
 static void take_success(struct entry *entry)
@@ -282,10 +282,10 @@ static void withdraw_proof(const struct probing *probing)
 	if (!resource->config->probe_lease)
 		return;
 	resource->proven_at = INSTANT_NEVER;
-	probing->listener->proven(resource);
+	probing->listener->observed(resource);
 }
 
-static void on_report(struct resource *resource, enum group_report report)
+static void on_report(struct resource *resource, enum kind_report report)
 {
 	if (report == REPORT_FAILED && resource->probing->is_confirmed)
 		withdraw_proof(resource->probing);
@@ -323,8 +323,7 @@ static void on_fitness(struct resource *resource)
 	report_fitness(probing);
 }
 
-static enum code probed_adopt(struct resource *resource, enum group_found *found,
-                              struct error *error)
+static enum code probed_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct probing *probing = resource->probing;
 	struct leftover record;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The probes of one resource. Its listener learns that it is up when all of them have succeeded,
- * and that it has failed when one has; the group decides what follows.
+ * and that it has failed when one has; the reconciler decides what follows.
  *
  * Each probe runs in its own process every probe_interval, one run at a time. A run that exceeds
  * probe_timeout is killed with its children, counts as failed, and is repeated at once. So a hung

@@ -370,7 +370,7 @@ START_TEST(a_role_that_is_to_be_released_is_released_after_all)
 	stage->roles[0].may_act = false; /* its lease is over */
 	clean(stage, report);
 	stage_again(stage);
-	ck_assert_int_eq(runner_adopt(stage->runner, 0, 1, &error), CODE_OK);
+	ck_assert_int_eq(runner_adopt(stage->runner, (uint64_t[STAGE_ROLES]){1}, &error), CODE_OK);
 	stage->roles[0].started = 0;
 	stage_release(stage, 0, 1, true);
 	ck_assert_uint_eq(stage->roles[0].started, 0);

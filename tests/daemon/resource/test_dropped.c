@@ -35,7 +35,7 @@ START_TEST(what_goes_on_as_it_was_leaves_nothing_to_wait_for)
 	stage_forget(stage);
 	ck_assert_uint_eq(stage->roles[0].dropped, 0);
 	stage_again(stage);
-	ck_assert_int_eq(runner_adopt(stage->runner, 0, 1, NULL), CODE_OK);
+	ck_assert_int_eq(runner_adopt(stage->runner, (uint64_t[STAGE_ROLES]){1}, NULL), CODE_OK);
 	stage_until(stage, was_dropped, "all that is up is in the file");
 	stage_release(stage, 0, 1, false);
 	ck_assert_uint_eq(stage->roles[0].dropped, 1);
@@ -60,7 +60,7 @@ START_TEST(what_left_the_file_is_reported_down_once_it_is)
 	/* Nothing may be started, as when the file adds what is up elsewhere still. */
 	stage->roles[0].may_act = false;
 	stage_again(stage);
-	ck_assert_int_eq(runner_adopt(stage->runner, 0, 1, NULL), CODE_OK);
+	ck_assert_int_eq(runner_adopt(stage->runner, (uint64_t[STAGE_ROLES]){1}, NULL), CODE_OK);
 	stage_for(stage, 200);
 	ck_assert_uint_eq(stage->roles[0].dropped, 0);
 	ck_assert(stage_is_alive(pid));

@@ -409,7 +409,7 @@ def test_what_was_repaired_in_a_maintenance_is_not_restarted_but_watched(farm):
     farm.shows(alpha="failed", beta="up")
     farm.file(farm.alpha).touch()
     farm.up().must(farm.alpha, "maintenance", "httpd", "--end")
-    until(lambda: farm.alpha.log.count("the maintenance is over") == 2, "it is over")
+    until(lambda: farm.alpha.log.count("the maintenance is over") == 1, "it is over")
     farm.up().must(farm.w1, "restart", "app")
     farm.did(farm.alpha, "stop app", "start app", after=2)
     farm.file(farm.alpha).unlink()

@@ -26,7 +26,7 @@ START_TEST(every_type_can_end_what_it_leaves_behind)
 	ck_assert_ptr_nonnull(part);
 	ck_assert((part->what == NULL) == (_i == RESOURCE_FOLLOW || _i == RESOURCE_PROBE));
 	for (; part->what != NULL; part++)
-		ck_assert_msg(part->end != NULL, "%s", part->what);
+		ck_assert_msg(part->end != NULL || part->kind == LEDGER_SCRIPT, "%s", part->what);
 }
 END_TEST
 

@@ -139,18 +139,19 @@ START_TEST(the_next_daemon_goes_on_with_it)
 }
 END_TEST
 
-START_TEST(maintenance_of_another_boot_is_over)
+START_TEST(maintenance_of_another_epoch_is_over)
 {
 	struct stage *stage = stage_new();
-	const struct maintenance long_one = {.until = {INT64_MAX / 4}};
-	const struct boot before = {{1}}, now = {{2}};
-	struct error error;
-	ck_assert_int_eq(maintenance_record(&long_one, stage->directory, &before, "web", &error),
-	                 CODE_OK);
-	ck_assert_int_eq(maintenance_find(stage->directory, &before, "web").until.ns,
-	                 long_one.until.ns);
-	ck_assert_int_eq(maintenance_find(stage->directory, &now, "web").until.ns, INSTANT_PAST.ns);
+	stage_process(stage, 0, "db", "/bin/sleep 60");
 	stage_open(stage);
+	stage_start(stage, 0, 1);
+	maintain(stage, 3600 * 1000);
+	stage_forget(stage);
+	stage_again(stage);
+	stage_adopt(stage, 0, 2);
+	ck_assert_int_eq(runner_maintenance(stage->runner, 0, MAINTENANCE_ROLE)->until.ns,
+	                 INSTANT_PAST.ns);
+	stage_release(stage, 0, 9, false);
 	stage_close(stage);
 }
 END_TEST
@@ -184,7 +185,7 @@ int main(void)
 	    a_script_that_is_up_again_at_the_end_is_left_alone,
 	    maintenance_of_a_resource_spares_no_other_and_ends_at_its_own_time,
 	    the_next_daemon_goes_on_with_it,
-	    maintenance_of_another_boot_is_over,
+	    maintenance_of_another_epoch_is_over,
 	    a_stop_that_never_ends_is_not_escalated_meanwhile,
 	};
 	return suite_run(&(struct suite){.name = "maintenance", .seconds = 60}, tests);

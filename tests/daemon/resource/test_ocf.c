@@ -305,7 +305,8 @@ static void replace_worker(struct stage *stage, uint64_t adopted_epoch)
 	stage_again(stage);
 	if (adopted_epoch == 0)
 		return;
-	ck_assert_int_eq(runner_adopt(stage->runner, 0, adopted_epoch, &error), CODE_OK);
+	ck_assert_int_eq(
+	    runner_adopt(stage->runner, (uint64_t[STAGE_ROLES]){adopted_epoch}, &error), CODE_OK);
 	stage_release(stage, 0, adopted_epoch, false);
 	ck_assert(!has_doubts(stage));
 }

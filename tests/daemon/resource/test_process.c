@@ -246,7 +246,7 @@ START_TEST(the_next_daemon_waits_for_a_process_that_was_not_ready)
 	stage_forget(stage);
 	stage->config.resources[0].start_timeout = span_ms(is_lost ? 3000 : 20000);
 	stage_again(stage);
-	ck_assert_int_eq(runner_adopt(stage->runner, 0, 1, NULL), CODE_OK);
+	ck_assert_int_eq(runner_adopt(stage->runner, (uint64_t[STAGE_ROLES]){1}, NULL), CODE_OK);
 	ck_assert_int_eq(stage_view(stage, "db").state, RESOURCE_STARTING);
 	close(open(path_of(stage, is_lost ? "done" : "next"), O_CREAT | O_WRONLY, 0600));
 	stage_until(stage, is_started, "it is ready");

@@ -2,7 +2,7 @@
 /*
  * One resource in two roles of this node, with real processes.
  */
-#include "daemon/resource/engine/shared.h"
+#include "daemon/resource/engine/runner.h"
 
 #include <check.h>
 #include <signal.h>
@@ -127,9 +127,10 @@ START_TEST(a_restart_on_request_in_one_role_restarts_it_for_both)
 {
 	struct stage *stage = start_both("/bin/sleep 60");
 	const int64_t pid = pid_of(stage, "ssis"), two = pid_of(stage, "two");
-	ck_assert_int_eq(runner_restart(stage->runner, SQL_ONE, 1, NULL), CODE_OK);
-	ck_assert_int_eq(runner_restart(stage->runner, SQL_ONE, 1, NULL), CODE_EXISTS);
+	runner_command(stage->runner, SQL_ONE, name_id("ssis"), false);
+	runner_command(stage->runner, SQL_ONE, name_id("ssis"), false);
 	stage_until(stage, is_restarted, "the restart is answered");
+	ck_assert_int_eq(stage->roles[SQL_ONE].verdict, VERDICT_BUSY);
 	ck_assert(!stage_is_alive(pid) && stage_is_alive(pid_of(stage, "ssis")) &&
 	          stage_is_alive(two));
 	ck_assert_uint_eq(stage_view(stage, "ssis").restarts, 0);
@@ -147,7 +148,7 @@ START_TEST(a_restart_on_request_is_answered_when_the_follower_is_up_again)
 	stage_start(stage, SQL_ONE, 1);
 	stage_start(stage, SQL_TWO, 7);
 	const int64_t pid = pid_of(stage, "ssis"), two = pid_of(stage, "two");
-	ck_assert_int_eq(runner_restart(stage->runner, SQL_ONE, RUNNER_WHOLE_ROLE, NULL), CODE_OK);
+	runner_command(stage->runner, SQL_ONE, 0, false);
 	stage_until(stage, is_restarted, "the restart is answered");
 	ck_assert(!stage_is_alive(pid) && !stage_is_alive(two));
 	ck_assert_int_eq(stage_view(stage, "two").state, RESOURCE_UP);
@@ -202,6 +203,11 @@ static void clean(struct stage *stage, uint64_t one, uint64_t two)
 	ck_assert_msg(stage_clean(stage, adopted, report, &error) == CODE_OK, "%s", error.text);
 }
 
+static bool both_are_up_again(struct stage *stage)
+{
+	return stage->roles[SQL_ONE].started == 2 && stage->roles[SQL_TWO].started == 2;
+}
+
 START_TEST(the_next_worker_goes_on_with_it_for_both_roles)
 {
 	struct stage *stage = start_both("/bin/sleep 60");
@@ -209,8 +215,8 @@ START_TEST(the_next_worker_goes_on_with_it_for_both_roles)
 	stage_forget(stage);
 	clean(stage, 1, 7);
 	stage_again(stage);
-	stage_adopt(stage, SQL_TWO, 7);
-	stage_adopt(stage, SQL_ONE, 1);
+	ck_assert_int_eq(runner_adopt(stage->runner, (uint64_t[STAGE_ROLES]){1, 7}, NULL), CODE_OK);
+	stage_until(stage, both_are_up_again, "both roles are adopted");
 	ck_assert_int_eq(pid_of(stage, "ssis"), pid);
 	stage_release(stage, SQL_TWO, 9, false);
 	ck_assert(stage_is_alive(pid));

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The preview of a reload: what the next worker will start and stop on this node.
+ */
+#pragma once
+
+#include "daemon/resource/leftover.h"
+
+enum preview_change {
+	PREVIEW_KEPT,
+	PREVIEW_RESTARTED,
+	PREVIEW_STARTED, /* The resource is not up now. */
+	PREVIEW_STOPPED, /* Its role does not list the resource any more. */
+};
+
+struct preview_listener {
+	/* `role` is ROLES_MAX for the node's own view of the resources that run everywhere. */
+	void (*each)(void *context, uint8_t role, const char *resource, enum preview_change what);
+	void *context;
+};
+
+/*
+ * Reports the resources of every role that `asked` has an epoch for and that may stay on this node,
+ * first those of the configuration, in its order. `asked->config` is the configuration to come, and
+ * an operator has stopped its roles in `stopped`. Blocks on the disk, and changes nothing.
+ * CODE_SYSTEM, CODE_DENIED: the run directory cannot be read.
+ */
+enum code reload_preview(const struct cleanup_options *asked, uint64_t stopped,
+                         struct preview_listener listener, struct error *error);

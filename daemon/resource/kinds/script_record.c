@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Makes the definition of a script from its run record, for stopping it. The record is distrusted:
+ * what the configuration does not confirm gains no rights.
+ */
+#include "daemon/resource/kinds/script.h"
+
+#include <string.h>
+
+#include "config/digest.h"
+#include "config/resource_type.h"
+#include "daemon/enforce/validate.h"
+
+/* Whether the configuration has these very commands. Its nodes then replace the recorded ones. */
+static bool is_configured(const struct config *config, struct config_resource *recorded)
+{
+	for (uint8_t i = 0; i < config->resource_count; i++) {
+		const struct config_resource *resource = &config->resources[i];
+		if (strcmp(resource->name, recorded->name) == 0 &&
+		    resource->type == recorded->type &&
+		    digest_stop(resource) == digest_stop(recorded) &&
+		    (recorded->status.word_count == 0 ||
+		     digest_status(resource) == digest_status(recorded))) {
+			recorded->peers = resource->peers;
+			return true;
+		}
+	}
+	return false;
+}
+
+/* The daemon's user writes the records, and must not be able to run commands as root when root
+ * cleans up. Commands that the configuration does not confirm run as the user who could write the
+ * record, and get no secrets, as it could name any file. CODE_NOT_FOUND: run as the recorded
+ * user. */
+static enum code find_writer(const struct resource_site *site, struct config_resource *recorded,
+                             struct user *user, struct error *error)
+{
+	const enum code code = is_configured(site->config, recorded)
+	                           ? CODE_NOT_FOUND
+	                           : platform_lesser_writer(site->run_dir, user, error);
+	if (code != CODE_NOT_FOUND)
+		recorded->secret_files = (struct command){0};
+	return code;
+}
+
+enum code script_check_unit(const struct resource_site *site, const struct leftover *leftover,
+                            struct error *error)
+{
+	const struct validation validation = {site->run_dir, site->config};
+	return validate_target(&validation, LEDGER_SCRIPT, leftover->resource, &leftover->child,
+	                       error);
+}
+
+/* Without its unit, only the stop command ends a service. Fails if the unit is left out. */
+static enum code read_record(const struct resource_site *site, const struct leftover *leftover,
+                             struct config_resource *config, struct error *error)
+{
+	memcpy(config->directory, leftover->directory, sizeof config->directory);
+	memcpy(config->user, leftover->user, sizeof config->user);
+	config->stop = leftover->stop;
+	config->environment = leftover->environment;
+	config->secret_files = leftover->secret_files;
+	config->status = leftover->status;
+	config->status_timeout = leftover->status_timeout;
+	config->parameters = leftover->parameters;
+	config->peers = leftover->peers;
+	config->type = RESOURCE_SCRIPT;
+	(void)type_find(leftover->type, &config->type);
+	const enum code code = script_check_unit(site, leftover, error);
+	if (code == CODE_OK)
+		memcpy(config->unit, leftover->child.group, sizeof config->unit);
+	return code;
+}
+
+enum code script_define(const struct resource_site *site, const struct leftover *leftover,
+                        struct config_resource *config, struct error *error)
+{
+	struct user writer;
+	struct error why;
+	if (read_record(site, leftover, config, &why) != CODE_OK)
+		log_write(site->log, LEVEL_WARNING, "%s", why.text);
+	/* A unit reports its own time-out while it stops, and may extend it. */
+	if (leftover->is_timeout_advised && site->kind_of(config->type)->basis == BASIS_UNIT)
+		config->stop_timeout = (struct span){0};
+	const enum code code = find_writer(site, config, &writer, error);
+	if (code != CODE_OK)
+		return code == CODE_NOT_FOUND ? CODE_OK : code;
+	/* An empty name would mean this process's user. */
+	if (writer.name[0] == '\0' || strlen(writer.name) >= sizeof config->user)
+		return error_set(error, CODE_DENIED, "the owner of %s has no usable name",
+		                 site->run_dir);
+	memcpy(config->user, writer.name, strlen(writer.name) + 1);
+	return CODE_OK;
+}
