@@ -256,7 +256,10 @@ def upgrades(dashboard):
     verify(*PROGRAMS.glob("*.exe"), PROGRAMS / "verify.ps1")  # so they were replaced
     (PLACE / "failoverd.ini").write_text("[cluster]")
     until(lambda: "cannot be used" in run(client, "status", expected=None))
+    applied = PLACE / "failoverd.ini.applied"  # with which the upgrade would succeed
+    aside = applied.rename(PLACE / "aside")
     refuse(client, "newer", "the daemon continues unchanged")
+    aside.rename(applied)
     (PLACE / "failoverd.ini").write_text(config)
     register_again("signed")
     upgrade(client, "newer")
