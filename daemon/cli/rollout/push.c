@@ -16,7 +16,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <uv.h>
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
@@ -28,6 +27,7 @@
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/cli/rollout/target.h"
 #include "daemon/cli/rollout/verify.h"
+#include "daemon/io/wait.h"
 #include "daemon/main/host.h"
 #include "daemon/state/versions.h"
 
@@ -237,8 +237,7 @@ static enum exit_code switch_some(struct push *push, const struct target **waits
 /* A waiting member learns that the other has switched a heartbeat later. */
 static enum exit_code switch_all(struct push *push)
 {
-	const uint64_t patience = (uint64_t)push->site.options->timeout.ns;
-	uint64_t end = uv_hrtime() + patience;
+	struct instant end = wait_deadline(push->site.options->timeout);
 	const struct target *waits = NULL;
 	bool is_any = false;
 
@@ -246,12 +245,11 @@ static enum exit_code switch_all(struct push *push)
 		if (waits == NULL)
 			return EXIT_DONE;
 		if (is_any)
-			end = uv_hrtime() + patience;
-		if (uv_hrtime() >= end) {
+			end = wait_deadline(push->site.options->timeout);
+		if (!wait_again(end, ASK_AGAIN_MS)) {
 			(void)fprintf(stderr, "%s: %s\n", waits->name, waits->why);
 			break;
 		}
-		uv_sleep(ASK_AGAIN_MS);
 	}
 	return EXIT_REFUSED;
 }

@@ -15,8 +15,8 @@
 #include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/applied.h"
 #include "daemon/cli/rollout/plan.h"
+#include "daemon/io/wait.h"
 #include "daemon/main/host.h"
-#include "daemon/platform/platform.h"
 #include "daemon/state/applied.h"
 
 enum { LOOK_EVERY_MS = 20 };
@@ -62,29 +62,29 @@ bool reload_was_refused(const struct options *options)
 /* The next command, or the reload of the next member, must find this one back in the cluster. */
 static enum exit_code wait_for_another(const struct options *options, double before, int64_t guard)
 {
-	const struct instant until = instant_plus(platform_now(), options->timeout);
+	const struct instant until = wait_deadline(options->timeout);
 	struct error error;
+	struct worker now;
+	bool is_new;
 
-	for (bool is_late = false; !is_late; uv_sleep(LOOK_EVERY_MS)) {
-		const struct worker now = ask_worker(options, &error);
-
-		is_late = instant_reached(platform_now(), until);
-		if (now.pid > 0 && now.pid != before && (!now.is_starting || is_late)) {
-			(void)printf("process %.0f replaced process %.0f\n", now.pid, before);
-			return EXIT_DONE;
-		}
-		if (now.pid == before && is_late) {
-			(void)fputs(
-			    "failoverd: reload: not finished: the daemon keeps its roles, and "
-			    "switches when its disk answers and no role starts or stops\n",
-			    stderr);
-			return EXIT_NOT_RUNNING;
-		}
+	do {
+		now = ask_worker(options, &error);
+		is_new = now.pid > 0 && now.pid != before;
 		if (now.pid == 0 && guard > 0 && uv_kill((int)guard, 0) == UV_ESRCH) {
 			(void)fputs("failoverd: reload: the daemon has exited; see its log\n",
 			            stderr);
 			return EXIT_NOT_RUNNING;
 		}
+	} while ((!is_new || now.is_starting) && wait_again(until, LOOK_EVERY_MS));
+	if (is_new) {
+		(void)printf("process %.0f replaced process %.0f\n", now.pid, before);
+		return EXIT_DONE;
+	}
+	if (now.pid == before) {
+		(void)fputs("failoverd: reload: not finished: the daemon keeps its roles, and "
+		            "switches when its disk answers and no role starts or stops\n",
+		            stderr);
+		return EXIT_NOT_RUNNING;
 	}
 	(void)fputs("failoverd: reload: the daemon has ended, and its replacement does not respond "
 	            "yet; see its log\n",

@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <uv.h>
 
 #include "config/print.h"
 #include "config/text.h"
@@ -17,6 +16,7 @@
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/rollout/member.h"
 #include "daemon/io/file.h"
+#include "daemon/io/wait.h"
 
 enum { ASK_AGAIN_MS = 200, FIXED_WORDS = 6, MORE_WORDS = 2 };
 
@@ -146,17 +146,17 @@ bool target_uses(const struct target_site *site, const struct target *target, ui
 /* Over the network of the cluster: the others hear it, and it them. */
 static bool wait_until_used(const struct target_site *site, const struct target *target)
 {
-	const uint64_t end = uv_hrtime() + (uint64_t)site->options->timeout.ns;
-	bool is_used = false;
+	const struct instant end = wait_deadline(site->options->timeout);
 
-	while (!(is_used = target_uses(site, target, site->config_digest)) && uv_hrtime() < end)
-		uv_sleep(ASK_AGAIN_MS);
-	if (!is_used)
-		(void)fprintf(stderr,
-		              "%s: switched, but the daemon here does not hear that from it; see "
-		              "`failoverd status %s`\n",
-		              target->name, target->name);
-	return is_used;
+	do {
+		if (target_uses(site, target, site->config_digest))
+			return true;
+	} while (wait_again(end, ASK_AGAIN_MS));
+	(void)fprintf(stderr,
+	              "%s: switched, but the daemon here does not hear that from it; see "
+	              "`failoverd status %s`\n",
+	              target->name, target->name);
+	return false;
 }
 
 static enum target_answer read_answer(const struct target_site *site, struct target *target,

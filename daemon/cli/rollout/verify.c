@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <uv.h>
 
 #include "config/digest.h"
 #include "config/edit.h"
@@ -20,6 +19,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/rollout/reports.h"
+#include "daemon/io/wait.h"
 #include "daemon/platform/platform.h"
 #include "proto/wire/heartbeat.h"
 
@@ -443,12 +443,12 @@ static const cJSON *find_disconnected(const struct verification *verification,
 /* Replicas can be expected to reach their primary only when all members use the same file. */
 static bool wait_for_replicas(struct verification *verification)
 {
-	const struct instant end = instant_plus(platform_now(), verification->options->timeout);
+	const struct instant end = wait_deadline(verification->options->timeout);
 	const cJSON *copy;
 
 	for (unsigned i = 0; i < verification->count; i++)
 		while ((copy = find_disconnected(verification, &verification->roles[i])) != NULL) {
-			if (instant_reached(platform_now(), end)) {
+			if (!wait_again(end, POLL_MS)) {
 				(void)fprintf(stderr,
 				              "failoverd: config: role %s: the copy on %s does not "
 				              "reach its primary; it is %s\n",
@@ -457,7 +457,6 @@ static bool wait_for_replicas(struct verification *verification)
 				              json_string(copy, "text", "not reported"));
 				return false;
 			}
-			uv_sleep(POLL_MS);
 			refresh(verification);
 		}
 	return true;
@@ -470,14 +469,12 @@ bool verification_wait(struct verification *verification)
 
 	read_limits(verification);
 	const struct instant began = busy_at;
-	for (;; uv_sleep(POLL_MS)) {
+	do {
 		refresh(verification);
 		if (report_has_transition(status_here(verification)))
 			busy_at = platform_now();
 		outcome = judge_all(verification, busy_at, is_overdue(verification, began));
-		if (outcome != OUTCOME_PENDING)
-			break;
-	}
+	} while (outcome == OUTCOME_PENDING && wait_again(INSTANT_NEVER, POLL_MS));
 	if (outcome != OUTCOME_UP ||
 	    (!verification->is_restoring && !wait_for_replicas(verification)))
 		return false;
@@ -584,10 +581,9 @@ bool verification_wait_member(struct verification *verification, const char *mem
 		if (!has_replica && !has_instances)
 			continue;
 		do {
-			uv_sleep(POLL_MS);
-			refresh(verification);
-			const bool is_late = instant_reached(platform_now(), end);
+			const bool is_late = !wait_again(end, POLL_MS);
 
+			refresh(verification);
 			outcome = has_replica ? judge_replica(verification, role, member, is_late)
 			                      : OUTCOME_UP;
 			if (has_instances && outcome == OUTCOME_UP)
