@@ -245,18 +245,18 @@ tools_lib = static_library('tools', command_sources, tools_sources,
 daemon = declare_dependency(link_with: [tools_lib, daemon_lib], include_directories: root,
   dependencies: daemon_dependencies)
 
+# Whole libraries, so that their parts keep their order: the kernel maps the neighbours of each page
+# that is run, and the daemon locks what is mapped. The linker drops what a program does not use.
+linking = {
+  'link_whole': [proto_lib, config_lib, daemon_lib],
+  'link_args': meson.get_external_property('failoverd_link_args', ['-Wl,--gc-sections']),
+  'include_directories': root, 'dependencies': daemon_dependencies,
+  'install': true, 'install_dir': get_option('sbindir'),
+}
 # Beside failoverd, which executes it, in the build directory too.
 tools_exe = executable('failoverd-tools', 'cli/main.c',
-  program_resources.get('failoverd-tools', []), dependencies: daemon,
-  link_args: meson.get_external_property('failoverd_link_args', []),
-  install: true, install_dir: get_option('sbindir'))
-
-# Whole, so that its parts keep their order: the kernel maps the neighbours of each page that is
-# run, and the daemon locks what is mapped. The linker drops what only commands use.
+  program_resources.get('failoverd-tools', []), link_with: tools_lib, kwargs: linking)
 failoverd_exe = executable('failoverd', 'main/main.c', program_resources.get('failoverd', []),
-  link_whole: [proto_lib, config_lib, daemon_lib], include_directories: root,
-  dependencies: daemon_dependencies, link_depends: tools_exe,
-  link_args: meson.get_external_property('failoverd_link_args', ['-Wl,--gc-sections']),
-  install: true, install_dir: get_option('sbindir'))
+  link_depends: tools_exe, kwargs: linking)
 
 subdir('tools/web')
