@@ -16,6 +16,14 @@ static struct instance *instance_of(const struct reconciler *step,
 	return &step->table->all[input->instance];
 }
 
+static void restart_in_place(struct reconciler *step, struct instance *instance)
+{
+	if (!is_started(instance))
+		return;
+	instance->now.is_restarting = true;
+	lifecycle_enter(step, instance, INSTANCE_PENDING);
+}
+
 /* --- the member's orders */
 
 /* An instance that no role has asked for begins with all its restarts. */
@@ -41,6 +49,10 @@ static void take_start(struct reconciler *step, const struct reconcile_input *in
 		if (role->listings[l].is_critical &&
 		    (instance->now.failure == FAILURE_FINAL || !instance_was_up(instance)))
 			lifecycle_retry(instance);
+		/* The role must not start on top of what a maintenance has left down. */
+		if (input->instances != NULL && role->listings[l].is_critical &&
+		    instance_set_has(input->instances, role->listings[l].instance))
+			restart_in_place(step, instance);
 	}
 	role->epoch = input->epoch;
 	role->is_adopted = role->has_orphans = input->kind == INPUT_ADOPT;
@@ -173,10 +185,7 @@ static void take_restart(struct reconciler *step, const struct reconcile_input *
 			continue;
 		instance_set_add(&role->awaited, role->listings[l].instance);
 		forgive(instance);
-		if (is_started(instance)) {
-			instance->now.is_restarting = true;
-			lifecycle_enter(step, instance, INSTANCE_PENDING);
-		}
+		restart_in_place(step, instance);
 	}
 	await_dependents(step->table, input->role);
 	if (!instance_sets_meet(&role->awaited, &role->awaited))

@@ -36,7 +36,9 @@ enum input_kind {
 	INPUT_TIME, /* is due at the table's deadline, and harmless at any time */
 
 	/* The member's orders for `role`. */
-	INPUT_START,   /* epoch. The role must be down or finishing. */
+	/* epoch; instances: those whose ignored failure is seen to last. The role must be down or
+	 * finishing. */
+	INPUT_START,
 	INPUT_ADOPT,   /* epoch. Replaces INPUT_START in a new worker; see adoption.h. */
 	INPUT_RELEASE, /* Stops the role in order. It never softens a forced release. */
 	INPUT_FORCE,   /* limit. Kills all resources of the role at once, each time. */
@@ -77,6 +79,7 @@ struct reconcile_input {
 	uint8_t role;
 	uint16_t instance;
 	bool is_so;
+	const struct instance_set *instances; /* borrowed for the step; may be NULL */
 	union {
 		uint64_t epoch, roles;
 		struct span limit;
@@ -86,7 +89,6 @@ struct reconcile_input {
 		} timeouts;
 		enum found found;
 		enum monitor_finding finding;
-		const struct instance_set *instances;   /* borrowed for the step */
 		const struct instance_history *history; /* borrowed for the step */
 	};
 };

@@ -58,3 +58,16 @@ def test_a_reload_does_not_give_the_restarts_back(farm):
     farm.cluster.owned("alpha").all_ready()
     farm.crash(farm.alpha)
     farm.cluster.owned("beta")
+
+
+def test_a_role_that_arrives_does_not_start_on_what_a_maintenance_has_left_down(farm):
+    roles = role("web", "httpd, app") + role("api", "httpd, job")
+    farm.write(roles, "script", httpd="", job="").start()
+    until(lambda: "start job" in farm.calls(farm.alpha), "api is up on alpha")
+    farm.must(farm.w1, "move", "api", "beta", "--wait")
+    farm.must(farm.alpha, "maintenance", "httpd")
+    farm.file(farm.alpha).unlink()
+    until(lambda: "ignored until the maintenance" in farm.alpha.log, "the failure is seen")
+    before = len(farm.calls(farm.alpha))
+    farm.must(farm.w1, "move", "api", "alpha", "--wait")
+    assert farm.calls(farm.alpha)[before : before + 2] == ["stop app", "start httpd"]
