@@ -30,10 +30,6 @@ CHANGED_BY_A_RELOAD = (
     # A new worker runs the status commands at once.
     "unverified_ms",
 )
-#: The history of a resource, which the engine does not put into the hand-over record yet.
-LOST_BY_THE_ENGINE = ("resources.restarts", "resources.since_ms", "resources.last_failure")
-#: Likewise: why a resource that is down here has failed.
-LOST_BY_THE_ENGINE += ("resources[3].detail",)
 #: Counters and maxima, which may grow at any time but must not fall.
 GROWING = ("pauses", "announced_again", "refused")
 
@@ -199,7 +195,7 @@ def assert_same_after_reload(member):
         found[:] = [
             (member.name, path, before.get(path), after.get(path))
             for path in sorted(before.keys() | after.keys())
-            if not is_among(path, CHANGED_BY_A_RELOAD + LOST_BY_THE_ENGINE)
+            if not is_among(path, CHANGED_BY_A_RELOAD)
             and not agrees(path, before.get(path), after.get(path), elapsed_ms)
         ]
         return not found

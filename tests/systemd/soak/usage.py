@@ -30,7 +30,7 @@ DIRECTORIES = (
 ROTATED = {"journal.jsonl": 2 * 4096, "recording": 2 * (32768 + 640)}
 SEGMENT_MIB = 16
 #: In the run directory: one of each for every role or resource, from when it is first needed.
-NOTES = ("maintenance.", "handover")
+NOTES = ("handover",)
 #: The packet gate has one for each control group. The kernel frees a removed group late, and its
 #: file goes with a later change of the gate. Before a measurement a service starts three times.
 GROUP_LINK, GROUP_LINKS_MAX = "program-link-", 3 * len(SERVICES)
