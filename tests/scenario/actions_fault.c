@@ -311,7 +311,7 @@ static void stall_now(const struct target *target)
 static void set_broken(const struct target *target, bool broken)
 {
 	struct world *world = target->stage->world;
-	world->hosts[target->host].stubs[target->role].broken = broken;
+	world->hosts[target->host].behaviour[target->role].broken = broken;
 	story_tell(world, target->host, broken ? "(%s cannot start from now on)" : "(%s can start)",
 	           story_role(world, target->role));
 }
@@ -348,7 +348,7 @@ static void regains(const struct target *target)
 	set_fit(target, true);
 }
 
-static const struct stub_change {
+static const struct resource_change {
 	const char *word;
 	void (*make)(const struct target *target);
 } changes[] = {
@@ -356,16 +356,16 @@ static const struct stub_change {
     {"works", works},     {"unfit", lacks},     {"fit", regains},
 };
 
-static bool change_time(struct stub *stub, const char *word)
+static bool change_time(struct behaviour *behaviour, const char *word)
 {
 	const struct {
 		const char *key;
 		int64_t *time;
 	} times[] = {
-	    {"start", &stub->start_time},
-	    {"stop", &stub->stop_time},
-	    {"kill", &stub->forced_time},
-	    {"script", &stub->script_time},
+	    {"start", &behaviour->start_time},
+	    {"stop", &behaviour->stop_time},
+	    {"kill", &behaviour->forced_time},
+	    {"script", &behaviour->script_time},
 	};
 	for (unsigned i = 0; i < sizeof times / sizeof times[0]; i++) {
 		const char *value = word_value(word, times[i].key);
@@ -395,7 +395,7 @@ static bool change(const struct target *target, const char *word)
 	}
 	if (word_value(word, "penalty") != NULL)
 		return change_penalty(target, word_value(word, "penalty"));
-	return change_time(&world->hosts[target->host].stubs[target->role], word);
+	return change_time(&world->hosts[target->host].behaviour[target->role], word);
 }
 
 bool action_resource(struct stage *stage, const struct words *words)

@@ -274,10 +274,10 @@ static void begin(struct stage *stage, const struct draft *draft)
 		world->agents[h].time = (int64_t)AGENT_MS * MS;
 		world->agents[h].status_time = (int64_t)STATUS_MS * MS;
 		for (uint8_t r = 0; r < draft->plan.role_count; r++) {
-			struct stub *stub = &world->hosts[h].stubs[r];
-			stub->start_time = 20 * MS;
-			stub->stop_time = 30 * MS;
-			stub->forced_time = 5 * MS;
+			struct behaviour *behaviour = &world->hosts[h].behaviour[r];
+			behaviour->start_time = 20 * MS;
+			behaviour->stop_time = 30 * MS;
+			behaviour->forced_time = 5 * MS;
 		}
 		int64_t after = draft->together ? 0 : (int64_t)h * BOOT_STEP_MS * MS;
 		if ((off >> h & 1) == 0)

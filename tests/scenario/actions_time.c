@@ -37,7 +37,7 @@ bool action_record(struct stage *stage, const struct words *words)
 static bool is_up(const struct world *world, uint8_t h, uint8_t r)
 {
 	const struct host *host = &world->hosts[h];
-	return host->stubs[r].state == STUB_UP && host->state == HOST_RUNNING &&
+	return host->presence[r].state == RUN_UP && host->state == HOST_RUNNING &&
 	       host->member->roles[r].claim.state == CLAIM_HOLDING &&
 	       host->member->roles[r].phase == PHASE_UP;
 }
@@ -101,8 +101,8 @@ static bool is_settled(struct stage *stage, const struct words *words)
 	const struct world *world = stage->world;
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
 		for (uint8_t r = 0; r < world->plan.role_count; r++)
-			if (world->hosts[h].stubs[r].state == STUB_STARTING ||
-			    world->hosts[h].stubs[r].state == STUB_STOPPING)
+			if (world->hosts[h].presence[r].state == RUN_STARTING ||
+			    world->hosts[h].presence[r].state == RUN_STOPPING)
 				return false;
 	return is_answered(stage, words) && is_quiet(stage, words);
 }
@@ -165,7 +165,7 @@ bool action_settle(struct stage *stage, const struct words *words)
 			stage_say(stage, "%s is down", story_role(world, r));
 		else
 			stage_say(stage, "%s is up on %s, epoch %" PRIu64, story_role(world, r),
-			          story_host(world, owner), world->hosts[owner].stubs[r].epoch);
+			          story_host(world, owner), world->hosts[owner].presence[r].epoch);
 	}
 	return settled;
 }

@@ -56,10 +56,10 @@ void cluster_begin(struct world *world, const struct cluster *cluster)
 	world_reset(world, &plan);
 	world->check.voters.may_change = true;
 	for (uint8_t h = 0; h < plan.member_count; h++) {
-		struct stub *stub = &world->hosts[h].stubs[0];
-		stub->start_time = 10 * MS;
+		struct behaviour *behaviour = &world->hosts[h].behaviour[0];
+		behaviour->start_time = 10 * MS;
 		/* Nearly all of the release, so that an early successor meets it. */
-		stub->stop_time = stub->forced_time = HEARTBEAT - 10 * MS;
+		behaviour->stop_time = behaviour->forced_time = HEARTBEAT - 10 * MS;
 		world->agents[h].time = HEARTBEAT / 2;
 		world->hosts[h].voters.votes = (uint16_t)((1u << plan.member_count) - 1);
 	}

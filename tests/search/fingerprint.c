@@ -98,7 +98,7 @@ static void add_host(struct fingerprint *print, const struct world *world, uint8
 	add(print, host->state);
 	add(print, host->powered);
 	add(print, host->halt.is_on);
-	add(print, host->stubs[0].state);
+	add(print, host->presence[0].state);
 	add(print, host->disk.has);
 	add(print, host->disk.writing);
 	add(print, host->voters.votes);

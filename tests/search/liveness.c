@@ -35,7 +35,7 @@ static const char *lacks_owner(const struct world *world, uint8_t h)
 	struct member_view self;
 	struct role_view role;
 	for (uint8_t p = 0; p < world->plan.member_count; p++)
-		if (world->hosts[p].stubs[0].state == STUB_UP && !world->hosts[p].halt.is_on)
+		if (world->hosts[p].presence[0].state == RUN_UP && !world->hosts[p].halt.is_on)
 			return NULL;
 	if (host->state != HOST_RUNNING || host->halt.is_on || !world->plan.members[h].is_node)
 		return NULL;

@@ -68,7 +68,7 @@ void chaos_break(struct run *run)
 	uint8_t h = world_owner(world, role);
 	if (h == NO_MEMBER)
 		return;
-	world->hosts[h].stubs[role].broken = rng_chance(&run->rng, 300);
+	world->hosts[h].behaviour[role].broken = rng_chance(&run->rng, 300);
 	world_plan(world, 0, &(struct happening){.kind = HAPPEN_BREAKS, .host = h, .role = role});
 }
 

@@ -89,13 +89,13 @@ bool constraints_bar(const struct world *world, uint8_t role, uint8_t h)
 	unsigned load = plan->load, capacity = world->plan.members[h].capacity;
 	const bool has_failed_twice = world->hosts[h].member->roles[role].failures >= 2;
 	for (uint8_t r = 0; r < world->plan.role_count; r++) {
-		enum stub_state state = world->hosts[h].stubs[r].state;
+		enum run_state state = world->hosts[h].presence[r].state;
 		/* A lower priority gives way, but not to a role that has failed twice there. */
-		bool stays = r != role && state != STUB_DOWN &&
+		bool stays = r != role && state != RUN_DOWN &&
 		             (has_failed_twice || world->plan.roles[r].priority >= plan->priority);
 		load += stays ? world->plan.roles[r].load : 0;
 		if (((plan->never_with & bit(r)) != 0 && stays) ||
-		    ((plan->with & bit(r)) != 0 && state != STUB_UP))
+		    ((plan->with & bit(r)) != 0 && state != RUN_UP))
 			return true;
 	}
 	return capacity != 0 && load > capacity;
@@ -115,7 +115,7 @@ unsigned constraints_starts(const struct world *world)
 	unsigned starts = 0;
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
 		for (uint8_t r = 0; r < world->plan.role_count; r++)
-			starts += world->hosts[h].stubs[r].starts;
+			starts += world->hosts[h].presence[r].starts;
 	return starts;
 }
 

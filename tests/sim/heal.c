@@ -142,7 +142,7 @@ static void heal_host(struct run *run, uint8_t h)
 		world_plan(world, rng_between(&run->rng, 0, run->lease / 4),
 		           &(struct happening){.kind = HAPPEN_BOOT, .host = h});
 	for (uint8_t r = 0; r < world->plan.role_count; r++) {
-		host->stubs[r].broken = false;
+		host->behaviour[r].broken = false;
 		host->unfit[r] = false;
 		world_plan(world, 0,
 		           &(struct happening){
@@ -302,10 +302,10 @@ static bool role_is_settled(const struct run *run, uint8_t role)
 	if (!agreed_wanted(run, role, &wanted))
 		return false;
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
-		const struct stub *stub = &world->hosts[h].stubs[role];
-		up += stub->state == STUB_UP;
-		busy += stub->state == STUB_STARTING || stub->state == STUB_STOPPING;
-		if (stub->state == STUB_UP)
+		const struct role_presence *presence = &world->hosts[h].presence[role];
+		up += presence->state == RUN_UP;
+		busy += presence->state == RUN_STARTING || presence->state == RUN_STOPPING;
+		if (presence->state == RUN_UP)
 			owner = h;
 	}
 	if (busy > 0 || up > 1)

@@ -136,7 +136,7 @@ static void revive(struct run *run, uint8_t h)
 	story_tell(world, h, "(links heal, and this node is attended to)");
 	net_heal(&world->net);
 	disk_fill(world, chaos_host(run), false);
-	host->stubs[DATA_ROLE].broken = host->unfit[DATA_ROLE] = false;
+	host->behaviour[DATA_ROLE].broken = host->unfit[DATA_ROLE] = false;
 	world_plan(world, 0,
 	           &(struct happening){.kind = HAPPEN_FITNESS, .host = h, .as.fit = true});
 	replicas_resume(world, h);
@@ -162,7 +162,7 @@ static bool hunt(struct run *run)
 	const uint8_t primary = world->check.data.primary, other = some_node(run);
 	const struct host *host = &world->hosts[primary];
 	const struct record record = check_stored_record(world, primary);
-	const bool is_up = host->state == HOST_RUNNING && host->stubs[DATA_ROLE].state == STUB_UP;
+	const bool is_up = host->state == HOST_RUNNING && host->presence[DATA_ROLE].state == RUN_UP;
 	const bool is_new = host->member->roles[DATA_ROLE].claim.epoch > run->struck_epoch;
 	const bool is_late = world->now - run->struck_at > 3 * run->lease;
 	if (rng_chance(&run->rng, 40))

@@ -32,7 +32,7 @@ static bool is_whole(const struct world *world, int64_t since)
 	const struct data_check *data = &world->check.data;
 	const struct host *primary = &world->hosts[data->primary];
 	const uint8_t left = nodes_left(world), copies = role->copies < left ? role->copies : left;
-	if (data->acknowledged_at <= since || primary->stubs[DATA_ROLE].state != STUB_UP)
+	if (data->acknowledged_at <= since || primary->presence[DATA_ROLE].state != RUN_UP)
 		return false;
 	for (uint8_t i = 0; i < role->node_count; i++) {
 		const uint8_t h = role->nodes[i];

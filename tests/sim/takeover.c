@@ -158,7 +158,7 @@ static uint64_t roles_to_follow(const struct run *run, uint8_t owner)
 	const struct world *world = run->world;
 	uint64_t roles = 0;
 	for (uint8_t r = 0; r < world->plan.role_count; r++)
-		if (world->hosts[owner].stubs[r].state == STUB_UP && !is_tied(world, r) &&
+		if (world->hosts[owner].presence[r].state == RUN_UP && !is_tied(world, r) &&
 		    has_successor(run, owner, r))
 			roles |= UINT64_C(1) << r;
 	return roles;
@@ -285,7 +285,7 @@ static int64_t script_wait(const struct world *world, const struct loss *loss, u
 	    (loss->kind != LOSS_DEAF && !is_back))
 		return 0;
 	/* One whose end is not known yet has not ended. */
-	const int64_t ends_at = host->stubs[role].ends_at;
+	const int64_t ends_at = host->presence[role].ends_at;
 	const int64_t end = ends_at == INT64_MAX ? world->now : ends_at;
 	const int64_t wait = longer(end - loss->plain_at + loss->election, 0);
 	return is_back ? wait

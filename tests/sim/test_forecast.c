@@ -272,7 +272,7 @@ static void damage(struct trial *t)
 static uint8_t up_on(const struct world *world, uint8_t r)
 {
 	const uint8_t h = world_owner(world, r);
-	return h != NO_MEMBER && world->hosts[h].stubs[r].state == STUB_UP ? h : NO_MEMBER;
+	return h != NO_MEMBER && world->hosts[h].presence[r].state == RUN_UP ? h : NO_MEMBER;
 }
 
 static void fail_member(struct world *world, uint8_t member)

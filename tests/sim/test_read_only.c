@@ -39,7 +39,7 @@ static unsigned reader_starts(void)
 {
 	unsigned starts = 0;
 	for (uint8_t h = 0; h < MEMBERS; h++)
-		starts += world->hosts[h].stubs[READER].starts;
+		starts += world->hosts[h].presence[READER].starts;
 	return starts;
 }
 
@@ -120,7 +120,7 @@ static void expect_fallback(enum harm harm, bool is_async)
 	set_harm(harm, false);
 	expect_after(BACK_OFF_MS + SETTLE_MS, A, B);
 	ck_assert_uint_eq(reader_starts(), starts + 2);
-	ck_assert_uint_eq(world->hosts[A].stubs[DATA_ROLE].starts, 1);
+	ck_assert_uint_eq(world->hosts[A].presence[DATA_ROLE].starts, 1);
 	world_close(world);
 }
 

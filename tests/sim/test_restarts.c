@@ -72,9 +72,9 @@ static void expect_unnoticed(struct timing timing, enum script_action which, int
 {
 	struct world *world = owned_world(timing);
 	uint8_t owner = world_owner(world, 0);
-	const struct stub *stub = &world->hosts[owner].stubs[0];
-	uint64_t epoch = stub->epoch, starts = world->check.starts;
-	uint32_t serial = stub->serial;
+	const struct role_presence *presence = &world->hosts[owner].presence[0];
+	uint64_t epoch = presence->epoch, starts = world->check.starts;
+	uint32_t serial = world->hosts[owner].programs[0].serial;
 	int64_t least = INT64_MAX;
 	for (unsigned i = 0; i < RESTARTS; i++) {
 		for (uint8_t h = 0; h < 3; h++)
@@ -86,8 +86,8 @@ static void expect_unnoticed(struct timing timing, enum script_action which, int
 		least = left < least ? left : least;
 	}
 	ck_assert_uint_eq(world->check.starts, starts);
-	ck_assert_uint_eq(stub->serial, serial);
-	ck_assert_uint_eq(stub->epoch, epoch);
+	ck_assert_uint_eq(world->hosts[owner].programs[0].serial, serial);
+	ck_assert_uint_eq(presence->epoch, epoch);
 	ck_assert_uint_eq(world->hosts[owner].member->roles[0].claim.epoch, epoch);
 	*worst = timing.lease.ns - least;
 	world_close(world);

@@ -134,13 +134,12 @@ static bool has_in(const struct setup *file, uint32_t id)
 	return false;
 }
 
-static bool is_up(const struct world *world, uint32_t id)
+static bool is_up(struct world *world, uint32_t id)
 {
+	const uint8_t program = catalog_program(world, id);
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
-		for (uint8_t r = 0; r < ROLES; r++)
-			if (world->hosts[h].stubs[r].state == STUB_UP &&
-			    identities_have(&world->hosts[h].stubs[r].what, id))
-				return true;
+		if (world->hosts[h].programs[program].state == RUN_UP)
+			return true;
 	return false;
 }
 
@@ -302,14 +301,16 @@ static bool is_as_file(struct roll *roll, uint8_t r, char *why, size_t size)
 	struct world *world = roll->world;
 	const struct setup_role *file = &roll->after.roles[r];
 	unsigned owners = 0;
+	uint64_t programs = 0;
+	for (uint8_t i = 0; i < file->identities.count; i++)
+		programs |= bit_of(catalog_program(world, file->identities.ids[i]));
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
-		const struct stub *stub = &world->hosts[h].stubs[r];
-		if (stub->state == STUB_DOWN)
+		const struct role_presence *presence = &world->hosts[h].presence[r];
+		if (presence->state == RUN_DOWN)
 			continue;
 		owners++;
-		if (!world->hosts[h].setup.roles[r].retired && stub->state == STUB_UP &&
-		    identities_cover(&stub->what, &file->identities) &&
-		    identities_cover(&file->identities, &stub->what))
+		if (!world->hosts[h].setup.roles[r].retired && presence->state == RUN_UP &&
+		    presence->programs == programs)
 			continue;
 		snprintf(why, size, "%s is not on %s what the file says", story_role(world, r),
 		         story_host(world, h));

@@ -192,8 +192,8 @@ START_TEST(a_second_owner_is_reported)
 	check_start(world, owner == 0 ? 1 : 0, 0, world->check.last_epoch[0] + 1);
 	expect(world, "without a valid lease");
 	world = owned_world(&owner);
-	world->hosts[owner == 0 ? 1 : 0].stubs[0].state = STUB_STOPPING;
-	world->hosts[owner].stubs[0].state = STUB_DOWN;
+	world->hosts[owner == 0 ? 1 : 0].presence[0].state = RUN_STOPPING;
+	world->hosts[owner].presence[0].state = RUN_DOWN;
 	check_start(world, owner, 0, world->check.last_epoch[0] + 1);
 	expect(world, "two owners");
 }
@@ -203,7 +203,7 @@ START_TEST(an_epoch_that_is_used_again_is_reported)
 {
 	uint8_t owner;
 	struct world *world = owned_world(&owner);
-	world->hosts[owner].stubs[0].state = STUB_DOWN;
+	world->hosts[owner].presence[0].state = RUN_DOWN;
 	world->check.last_owner[0] = owner == 0 ? 1 : 0;
 	check_start(world, owner, 0, world->check.last_epoch[0]);
 	expect(world, "does not grow");
@@ -282,14 +282,14 @@ START_TEST(a_daemon_that_takes_a_killed_stop_for_an_end_is_reported)
 	struct world *world = owned_world(&owner);
 	struct host *host = &world->hosts[owner];
 	world->plan.gate = true;
-	host->stubs[0].script_time = INT64_C(60000) * 1000000;
+	host->behaviour[0].script_time = INT64_C(60000) * 1000000;
 	for (uint8_t h = 0; h < 3; h++) {
 		net_cut(&world->net, owner, h, true);
 		net_cut(&world->net, h, owner, true);
 	}
 	ck_assert(world_run(world, world->now + INT64_C(5000) * 1000000));
-	ck_assert_int_eq(host->stubs[0].state, STUB_STOPPING);
-	ck_assert_int_eq(world->hosts[owner == 0 ? 1 : 0].stubs[0].state, STUB_UP);
+	ck_assert_int_eq(host->presence[0].state, RUN_STOPPING);
+	ck_assert_int_eq(world->hosts[owner == 0 ? 1 : 0].presence[0].state, RUN_UP);
 	ck_assert(host->member->roles[0].claim.may_run);
 	struct event believed = {.kind = EVENT_RELEASED,
 	                         .as.resources = {.epoch = host->member->roles[0].claim.epoch}};
@@ -366,8 +366,8 @@ START_TEST(a_daemon_that_overlooks_what_its_guard_did_is_reported)
 {
 	uint8_t owner;
 	struct world *world = owned_world(&owner);
-	world->hosts[owner].stubs[0].state = STUB_DOWN;
-	world->hosts[owner].stubs[0].is_ended = true;
+	world->hosts[owner].presence[0].state = RUN_DOWN;
+	world->hosts[owner].presence[0].is_ended = true;
 	world->hosts[owner].has_ended = true;
 	ck_assert(!world_run(world, world->now + INT64_C(1000) * 1000000));
 	expect(world, "which its guard has ended");

@@ -72,7 +72,7 @@ static struct span longest_heartbeat(const struct world *world)
 
 static bool is_up(const struct world *world, uint8_t h)
 {
-	return world->hosts[h].stubs[0].state == STUB_UP;
+	return world->hosts[h].presence[0].state == RUN_UP;
 }
 
 static uint8_t other_owner(const struct world *world, uint8_t owner)

@@ -15,8 +15,9 @@ enum happening_kind {
 	HAPPEN_WAKE,       /* the timer of a process */
 	HAPPEN_PAGE,       /* a page arrives at a host */
 	HAPPEN_WRITTEN,    /* a write of the state file is through */
-	HAPPEN_UP,         /* the resources of a role are through with starting */
-	HAPPEN_DOWN,       /* the resources of a role are released */
+	HAPPEN_UP,         /* the start of program `role` ends */
+	HAPPEN_DOWN,       /* the stop of program `role` ends */
+	HAPPEN_ENGINE,     /* as.number: an enum engine_wake */
 	HAPPEN_GUARD,      /* the guard looks at the lease of a role */
 	HAPPEN_WATCHDOG,   /* nobody may have fed it for the lease of a role */
 	HAPPEN_GUARD_BOOT, /* the guard is started again */
@@ -56,7 +57,7 @@ struct happening {
 	union {
 		bool fit; /* FITNESS, OFF, FENCED */
 		struct span limit;
-		uint64_t number; /* WRITTEN: the write_seq; DOWN: the epoch that is answered */
+		uint64_t number; /* WRITTEN: the write_seq */
 		struct {
 			enum request_kind kind;
 			uint8_t target; /* index of a host, NO_MEMBER: none */

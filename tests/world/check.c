@@ -61,10 +61,10 @@ static bool is_overdue(const struct world *world, uint8_t h, uint8_t role)
 	const struct host *host = &world->hosts[h];
 	const struct layer_role *layer = &host->layers.roles[role];
 	struct instant end = instant_plus(layer->lease_end, layer->limit);
-	if (!stub_is_script(world, h, role) ||
+	if (!programs_have_script(world, h, role) ||
 	    instant_before(clock_show(&host->clock, world->now), end))
 		return false;
-	return host->state != HOST_RUNNING || (host->stubs[role].state == STUB_STOPPING &&
+	return host->state != HOST_RUNNING || (host->presence[role].state == RUN_STOPPING &&
 	                                       claims(host, world->setup.roles[role].id));
 }
 
@@ -99,7 +99,7 @@ static void check_alone(struct world *world, uint8_t h, uint8_t role)
 		const struct host *host = &world->hosts[other];
 		if (other == h || is_held(world, other, role) || is_outdated(world, other, role))
 			continue;
-		if (host->stubs[role].state != STUB_DOWN && !is_excused(world, other, role))
+		if (host->presence[role].state != RUN_DOWN && !is_excused(world, other, role))
 			check_violation(world, "two owners: %s starts on %s while it is up on %s",
 			                name, story_host(world, h), story_host(world, other));
 		/* What a frozen daemon still believes is the guard's business. */
@@ -132,7 +132,7 @@ static void count_overlap(struct world *world, uint8_t h, uint8_t role)
 	for (uint8_t other = 0; other < world->plan.member_count; other++) {
 		const bool is_forced =
 		    voters->is_outdated[h][role] || voters->is_outdated[other][role];
-		if (other != h && world->hosts[other].stubs[role].state != STUB_DOWN)
+		if (other != h && world->hosts[other].presence[role].state != RUN_DOWN)
 			assumption_count(world,
 			                 is_forced ? ASSUMPTION_FORCE : ASSUMPTION_OWNER_STOPS);
 	}
@@ -150,7 +150,7 @@ void check_start(struct world *world, uint8_t h, uint8_t role, uint64_t epoch)
 		                where);
 	if (!member_may_act(host->member, role, clock_show(&host->clock, world->now)))
 		check_violation(world, "%s starts on %s without a valid lease", name, where);
-	if (host->stubs[role].state != STUB_DOWN)
+	if (host->presence[role].state != RUN_DOWN)
 		check_violation(world, "%s starts on %s before it was released there", name, where);
 	check_constraints(world, h, role);
 	if (world->plan.roles[role].copies > 0)
@@ -215,12 +215,12 @@ void check_belief(struct world *world, uint8_t h)
 	struct host *host = &world->hosts[h];
 	host->has_ended = false;
 	for (uint8_t r = 0; r < host->setup.role_count; r++) {
-		if (!host->stubs[r].is_ended)
+		if (!host->presence[r].is_ended)
 			continue;
 		host->has_ended = true;
-		if (host->stubs[r].state != STUB_DOWN ||
+		if (host->presence[r].state != RUN_DOWN ||
 		    host->member->roles[r].claim.state != CLAIM_HOLDING)
-			host->stubs[r].is_ended = false;
+			host->presence[r].is_ended = false;
 		else if (host->member->roles[r].phase == PHASE_UP)
 			check_violation(world, "%s takes %s for up, which its guard has ended",
 			                story_host(world, h), story_role(world, r));
@@ -259,14 +259,11 @@ static void check_role(struct world *world, uint8_t role)
 /* The same address or process is up for one role here and for another one there. */
 static void check_pair(struct world *world, uint8_t a, uint8_t role_a, uint8_t b, uint8_t role_b)
 {
-	const struct stub *one = &world->hosts[a].stubs[role_a];
-	const struct stub *other = &world->hosts[b].stubs[role_b];
-	if (other->state == STUB_DOWN || role_a == role_b ||
-	    !identities_meet(&one->what, &other->what) || is_excused(world, a, role_a) ||
+	const struct role_presence *one = &world->hosts[a].presence[role_a];
+	const struct role_presence *other = &world->hosts[b].presence[role_b];
+	if (other->state == RUN_DOWN || role_a == role_b ||
+	    (one->programs & other->programs) == 0 || is_excused(world, a, role_a) ||
 	    is_excused(world, b, role_b))
-		return;
-	/* On one host a start waits, without an act, until the other has stopped. */
-	if (a == b && (one->state != STUB_UP || other->state != STUB_UP))
 		return;
 	check_violation(world, "two owners: something of %s on %s is up for %s on %s, too",
 	                story_role(world, role_a), story_host(world, a), story_role(world, role_b),
@@ -278,7 +275,7 @@ static void check_identities(struct world *world)
 	for (uint8_t a = 0; a < world->plan.member_count; a++)
 		for (uint8_t r = 0; r < world->plan.role_count; r++)
 			for (uint8_t b = a; b < world->plan.member_count &&
-			                    world->hosts[a].stubs[r].state != STUB_DOWN;
+			                    world->hosts[a].presence[r].state != RUN_DOWN;
 			     b++)
 				for (uint8_t s = 0; s < world->plan.role_count; s++)
 					check_pair(world, a, r, b, s);
@@ -312,23 +309,23 @@ void check_adoption(struct world *world, uint8_t h)
 	const struct host *host = &world->hosts[h];
 	struct instant now = clock_show(&host->clock, world->now);
 	for (uint8_t r = 0; r < host->setup.role_count; r++) {
-		const struct stub *stub = &host->stubs[r];
+		const struct role_presence *presence = &host->presence[r];
 		const struct claim *claim = &host->member->roles[r].claim;
 		bool valid = instant_before(now, host->layers.roles[r].lease_end);
-		if (stub->state != STUB_DOWN && claim->state == CLAIM_NONE)
+		if (presence->state != RUN_DOWN && claim->state == CLAIM_NONE)
 			check_violation(world,
 			                "%s is up on %s, whose new daemon knows nothing of it",
 			                story_role(world, r), story_host(world, h));
 		/* One whose clock stood still may have found out, and died before the layers knew.
 		 */
-		if (stub->state != STUB_UP || !valid || host->halt.stops_clock ||
+		if (presence->state != RUN_UP || !valid || host->halt.stops_clock ||
 		    had_given_up(host, r, now))
 			continue;
-		if (claim->epoch != stub->epoch || claim->lease_end.ns < now.ns)
+		if (claim->epoch != presence->epoch || claim->lease_end.ns < now.ns)
 			check_violation(world,
 			                "%s is up on %s at epoch %" PRIu64
 			                ", whose new daemon goes on with %" PRIu64,
-			                story_role(world, r), story_host(world, h), stub->epoch,
+			                story_role(world, r), story_host(world, h), presence->epoch,
 			                claim->epoch);
 	}
 }
@@ -336,7 +333,7 @@ void check_adoption(struct world *world, uint8_t h)
 void check_left(struct world *world, uint8_t h)
 {
 	for (uint8_t r = 0; r < world->plan.role_count; r++)
-		if (world->hosts[h].stubs[r].state != STUB_DOWN)
+		if (world->hosts[h].presence[r].state != RUN_DOWN)
 			check_violation(world, "%s left with %s up", story_host(world, h),
 			                story_role(world, r));
 }

@@ -14,7 +14,7 @@ static bool has(uint64_t roles, uint8_t role)
 static void remember_up(struct world *world, uint8_t r)
 {
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
-		if (world->hosts[h].stubs[r].state == STUB_UP)
+		if (world->hosts[h].presence[r].state == RUN_UP)
 			world->check.up_at[r] = world->now;
 }
 
@@ -30,7 +30,7 @@ void check_constraints(struct world *world, uint8_t h, uint8_t role)
 	const struct plan_role *plan = &world->plan.roles[role];
 	int64_t waited = world->now - world->check.taken_at[role];
 	for (uint8_t r = 0; r < world->plan.role_count; r++) {
-		if (has(plan->with, r) && world->hosts[h].stubs[r].state != STUB_UP)
+		if (has(plan->with, r) && world->hosts[h].presence[r].state != RUN_UP)
 			check_violation(world, "%s starts on %s without %s",
 			                story_role(world, role), story_host(world, h),
 			                story_role(world, r));
@@ -46,7 +46,7 @@ void check_stop(struct world *world, uint8_t h, uint8_t role)
 {
 	for (uint8_t r = 0; r < world->plan.role_count; r++)
 		if (has(world->plan.roles[r].with, role) &&
-		    world->hosts[h].stubs[r].state != STUB_DOWN)
+		    world->hosts[h].presence[r].state != RUN_DOWN)
 			check_violation(world, "%s is stopped on %s before %s",
 			                story_role(world, role), story_host(world, h),
 			                story_role(world, r));
@@ -56,7 +56,7 @@ static void check_capacity(struct world *world, uint8_t h)
 {
 	unsigned load = 0, capacity = world->plan.members[h].capacity;
 	for (uint8_t r = 0; r < world->plan.role_count; r++)
-		if (world->hosts[h].stubs[r].state != STUB_DOWN)
+		if (world->hosts[h].presence[r].state != RUN_DOWN)
 			load += world->plan.roles[r].load;
 	if (capacity != 0 && load > capacity)
 		check_violation(world, "roles with a load of %u are up on %s, which has %u", load,

@@ -198,9 +198,9 @@ void check_promoted(struct world *world, uint8_t h, uint64_t epoch)
 	const struct database *db = &world->hosts[h].database;
 	const uint16_t number = number_of(data, db->id);
 	story_tell(world, h, "(is the primary from %" PRIu64 " on)", db->log.position);
-	const struct stub *stub = &world->hosts[h].stubs[DATA_ROLE];
-	const bool is_owner =
-	    (stub->state == STUB_STARTING || stub->state == STUB_UP) && stub->epoch == epoch;
+	const struct role_presence *presence = &world->hosts[h].presence[DATA_ROLE];
+	const bool is_owner = (presence->state == RUN_STARTING || presence->state == RUN_UP) &&
+	                      presence->epoch == epoch;
 	if (epoch < data->epoch && !(is_owner && check_may_forget(world)))
 		return;
 	if (number == 0 || (number < data->id_number && !data->may_reseed && !was_split(world) &&

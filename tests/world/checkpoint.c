@@ -48,8 +48,20 @@ static void save(struct checkpoint *checkpoint, void *from, const void *end)
 	append(checkpoint, from, size);
 }
 
+static void save_engine(struct checkpoint *checkpoint, struct engine *engine)
+{
+	const struct instances *table = &engine->table;
+	save(checkpoint, engine, engine->news + engine->news_count);
+	save(checkpoint, engine->lists, engine->lists + table->role_count);
+	save(checkpoint, engine->of_role, engine->of_role + table->role_count);
+	save(checkpoint, engine->roles, engine->roles + table->role_count + 1);
+	save(checkpoint, engine->of_instance, engine->of_instance + table->count);
+	save(checkpoint, engine->instances, engine->instances + table->count);
+}
+
 static void save_host(struct checkpoint *checkpoint, struct host *host, uint8_t member_count)
 {
+	save_engine(checkpoint, host->engine);
 	if (!host_is_up(host))
 		return;
 	save(checkpoint, host->member, &host->member->peers[member_count]);

@@ -223,13 +223,13 @@ bool driver_holds_start(const struct world *world, uint8_t h, uint8_t role)
 	        host->member->roles[role].replication.status.state != COPY_PRIMARY);
 }
 
-bool driver_holds_release(struct world *world, uint8_t h, const struct happening *item)
+bool driver_holds_release(struct world *world, uint8_t h, uint8_t role, uint64_t epoch)
 {
 	struct driver *driver = &world->hosts[h].driver;
-	if (item->role != DATA_ROLE || driver->state == DRIVER_OFF)
+	if (role != DATA_ROLE || driver->state == DRIVER_OFF)
 		return false;
 	driver->is_releasing = true;
-	driver->released_epoch = item->as.number;
+	driver->released_epoch = epoch;
 	driver_attend(world, h);
 	return true;
 }

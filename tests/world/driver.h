@@ -45,4 +45,4 @@ void driver_wake(struct world *world, uint8_t host, const struct happening *item
 /* Whether the start of a role has to wait for the promotion. */
 bool driver_holds_start(const struct world *world, uint8_t host, uint8_t role);
 /* HAPPEN_DOWN; true: the event is delivered after the demotion. */
-bool driver_holds_release(struct world *world, uint8_t host, const struct happening *item);
+bool driver_holds_release(struct world *world, uint8_t host, uint8_t role, uint64_t epoch);

@@ -47,6 +47,15 @@ static void retire(struct setup_role *role, const struct setup_role *was, uint8_
 	role->forgotten = !is_known;
 }
 
+/* A role that the file has dropped stays with its leader, unless that closes a circle. */
+static void restore_leader(struct setup *setup, uint8_t r, uint64_t with)
+{
+	for (uint64_t next = with; next != 0; next = setup->roles[__builtin_ctzll(next)].with)
+		if (next == bit_of(r) || setup->roles[__builtin_ctzll(next)].node_count == 0)
+			return;
+	setup->roles[r].with = with;
+}
+
 void file_follow(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];
@@ -57,6 +66,9 @@ void file_follow(struct world *world, uint8_t h)
 	for (uint8_t r = 0; r < before.role_count; r++)
 		if (is_kept(host, before.roles[r].id) && !lists(&host->setup.roles[r], h))
 			retire(&host->setup.roles[r], &before.roles[r], h);
+	for (uint8_t r = 0; r < before.role_count; r++)
+		if (host->setup.roles[r].forgotten)
+			restore_leader(&host->setup, r, before.roles[r].with);
 }
 
 void file_replace(struct world *world, uint8_t h, const struct setup *file)

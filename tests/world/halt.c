@@ -58,6 +58,7 @@ bool halt_defers(struct world *world, const struct happening *item)
 	case HAPPEN_WAKE:
 	case HAPPEN_PAGE:
 	case HAPPEN_UP:
+	case HAPPEN_ENGINE:
 	case HAPPEN_BREAKS:
 	case HAPPEN_STALLS:
 	case HAPPEN_FITNESS:

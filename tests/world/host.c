@@ -52,18 +52,6 @@ static void shutdown_done(struct world *world, uint8_t h)
 	host->leaving = false;
 }
 
-/* The member remembers a leader as up that the guard has ended, and learns that later in the same
- * adoption. The daemon holds the follower back: awaits_leader in daemon/resource/engine/role.h. A
- * start whose leader the member knows to be down is still carried out, and is a violation. */
-static bool awaits_leader(const struct host *host, uint8_t role)
-{
-	for (uint8_t r = 0; host->is_adopting && r < host->setup.role_count; r++)
-		if ((host->setup.roles[role].with >> r & 1) != 0 &&
-		    host->member->roles[r].phase == PHASE_UP && host->stubs[r].state != STUB_UP)
-			return true;
-	return false;
-}
-
 /* What of a step is done, and when. */
 enum manner {
 	AT_ONCE,
@@ -71,23 +59,121 @@ enum manner {
 	SOME, /* the process dies in the middle; in which order it goes about it is free */
 };
 
+bool host_may_act(struct world *world, uint8_t h, uint8_t role)
+{
+	const struct host *host = &world->hosts[h];
+	return host->state == HOST_RUNNING &&
+	       member_may_act(host->member, role, clock_show(&host->clock, world->now));
+}
+
+static void order(struct world *world, uint8_t h, struct reconcile_input input, uint64_t epoch)
+{
+	engine_take(world, h,
+	            &(struct stimulus){.kind = STIMULUS_INPUT, .input = input, .epoch = epoch});
+}
+
+static void count_start(struct world *world, uint8_t h, uint8_t role, uint64_t epoch)
+{
+	check_start(world, h, role, epoch);
+	world->hosts[h].presence[role].starts++;
+	story_tell(world, h, "(%s starts, epoch %" PRIu64 ")", story_role(world, role), epoch);
+}
+
+void host_begins_start(struct world *world, uint8_t h, uint8_t role)
+{
+	struct host *host = &world->hosts[h];
+	if (bits_have(host->unchecked, role) && host->presence[role].state == RUN_DOWN)
+		count_start(world, h, role, host->engine->of_role[role].epoch);
+	host->unchecked &= ~bit_of(role);
+}
+
+/* Whether the member, which has just begun, remembers a leader as up that the guard has ended. */
+static bool mistakes_leader(const struct host *host, uint8_t role)
+{
+	for (uint8_t r = 0; host->is_adopting && r < host->setup.role_count; r++)
+		if (bits_have(host->setup.roles[role].with, r) &&
+		    host->member->roles[r].phase == PHASE_UP && host->presence[r].state != RUN_UP)
+			return true;
+	return false;
+}
+
+/* The order itself is checked, unless the member could not know better. Then the start is. */
+static void order_start(struct world *world, uint8_t h, const struct effect *effect,
+                        enum manner manner)
+{
+	struct host *host = &world->hosts[h];
+	const uint8_t role = effect->as.resources.role;
+	const uint64_t epoch = effect->as.resources.epoch;
+	host->unchecked &= ~bit_of(role);
+	if ((manner == LATE && !host_may_act(world, h, role)) || mistakes_leader(host, role))
+		host->unchecked |= bit_of(role);
+	else
+		count_start(world, h, role, epoch);
+	if (!world->check.violated)
+		order(world, h,
+		      (struct reconcile_input){.kind = INPUT_START, .role = role, .epoch = epoch},
+		      epoch);
+}
+
+static void order_release(struct world *world, uint8_t h, const struct effect *effect)
+{
+	const uint8_t role = effect->as.resources.role;
+	const bool is_forced = effect->as.resources.forced;
+	if (!is_forced)
+		check_stop(world, h, role);
+	if (world->hosts[h].presence[role].state != RUN_DOWN)
+		story_tell(world, h,
+		           is_forced && !programs_have_script(world, h, role) ? "(%s is killed)"
+		                                                              : "(%s stops)",
+		           story_role(world, role));
+	order(world, h,
+	      (struct reconcile_input){.kind = is_forced ? INPUT_FORCE : INPUT_RELEASE,
+	                               .role = role,
+	                               .limit = effect->as.resources.limit},
+	      effect->as.resources.epoch);
+}
+
+static uint64_t enabled_roles(const struct host *host)
+{
+	uint64_t roles = 0;
+	for (uint8_t r = 0; r < host->setup.role_count; r++)
+		if (host->member->roles[r].record.wanted == WANTED_STARTED &&
+		    !host->setup.roles[r].retired &&
+		    setup_role_lists(&host->setup.roles[r], host->setup.self))
+			roles |= bit_of(r);
+	return roles;
+}
+
+/* Tells the reconciler which roles an operator has stopped, and whether the node is drained. */
+static void pass_on_wishes(struct world *world, uint8_t h)
+{
+	const struct host *host = &world->hosts[h];
+	const struct engine *engine = host->engine;
+	if (engine->has_everywhere && engine->table.enabled != enabled_roles(host))
+		order(world, h,
+		      (struct reconcile_input){.kind = INPUT_ENABLE, .roles = enabled_roles(host)},
+		      0);
+	if (engine->has_monitors && engine->table.is_drained != host->member->paused)
+		order(world, h,
+		      (struct reconcile_input){.kind = INPUT_DRAIN, .is_so = host->member->paused},
+		      0);
+}
+
 static void apply_one(struct world *world, uint8_t h, const struct effect *effect,
                       enum manner manner)
 {
-	struct host *host = &world->hosts[h];
-	uint8_t role = effect->as.resources.role;
 	switch (effect->kind) {
 	case EFFECT_START:
-		if (manner == LATE &&
-		    !member_may_act(host->member, role, clock_show(&host->clock, world->now)))
-			return;
-		if (!awaits_leader(host, role))
-			stub_start(world, h, role, effect->as.resources.epoch);
+		order_start(world, h, effect, manner);
 		break;
 	case EFFECT_RELEASE:
-		if (!effect->as.resources.forced)
-			check_stop(world, h, role);
-		stub_release(world, h, effect);
+		order_release(world, h, effect);
+		break;
+	case EFFECT_CLEAR:
+		order(world, h,
+		      (struct reconcile_input){.kind = INPUT_CLEAR,
+		                               .role = effect->as.resources.role},
+		      0);
 		break;
 	case EFFECT_ANSWER:
 		check_answer(world, h, effect->as.answer.handle, &effect->as.answer.answer);
@@ -103,7 +189,6 @@ static void apply_one(struct world *world, uint8_t h, const struct effect *effec
 		break;
 	case EFFECT_RESTART: /* no world asks for one */
 	case EFFECT_MAINTAIN:
-	case EFFECT_CLEAR:
 	case EFFECT_DECISION:
 	case EFFECT_LEFT:
 		break;
@@ -123,6 +208,7 @@ static void apply(struct world *world, uint8_t h, const struct effects *effects,
 			apply_one(world, h, &effects->items[i], manner);
 		left |= effects->items[i].kind == EFFECT_LEFT;
 	}
+	pass_on_wishes(world, h);
 	if (effects->send && is_done(world, manner))
 		send_pages(world, h);
 	if (effects->persist && is_done(world, manner))
@@ -236,60 +322,85 @@ void host_step(struct world *world, uint8_t h, struct event *event)
 	driver_attend(world, h);
 }
 
-static void report(struct world *world, uint8_t h, uint8_t role, enum event_kind kind)
-{
-	struct host *host = &world->hosts[h];
-	uint64_t epoch = host->member->roles[role].claim.epoch;
-	host_step(world, h,
-	          &(struct event){.kind = kind, .as.resources = {.role = role, .epoch = epoch}});
-}
-
 void host_notices_ends(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];
 	host->is_adopting = true;
 	for (uint8_t r = 0; r < host->setup.role_count && host->state == HOST_RUNNING; r++) {
 		const struct role *role = &host->member->roles[r];
-		struct stub *stub = &host->stubs[r];
-		if (!stub->is_struck_early || stub->state != STUB_DOWN)
+		struct role_presence *presence = &host->presence[r];
+		if (!presence->is_struck_early || presence->state != RUN_DOWN)
 			continue;
-		stub->is_struck_early = false;
+		presence->is_struck_early = false;
 		if (role->claim.state == CLAIM_HOLDING && role->phase == PHASE_UP)
-			report(world, h, r, EVENT_FAILED);
+			engine_look(world, h, r);
 	}
 	host->is_adopting = false;
 }
 
-/* Then may_act of daemon/worker/events.c refuses the start. */
-static bool lacks_leader(const struct host *host, uint8_t role)
+static void open_engine(struct world *world, uint8_t h, struct opening opening)
 {
-	for (uint8_t r = 0; r < host->setup.role_count; r++)
-		if ((host->setup.roles[role].with >> r & 1) != 0 && host->stubs[r].state != STUB_UP)
-			return true;
-	return false;
+	struct role_list lists[WORLD_ROLES_MAX];
+	catalog_read(world, h, lists);
+	opening.role_count = world->hosts[h].setup.role_count;
+	opening.lists = lists;
+	engine_take(world, h, &(struct stimulus){.kind = STIMULUS_OPEN, .opening = opening});
 }
 
-/* What a member believes that goes on with a claim, and what is really up, may differ by the step
- * in which its earlier incarnation died. A start that stopped half way goes on or has failed. */
-static void adopt_one(struct world *world, uint8_t h, uint8_t r)
+/* The worker adopts the roles that its member has asked to start, and not yet seen released. */
+static void adopt(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];
-	const struct role *role = &host->member->roles[r];
-	enum stub_state state = host->stubs[r].state;
-	if (role->claim.state != CLAIM_HOLDING || role->phase == PHASE_DOWN)
-		return;
-	bool starts = role->phase == PHASE_STARTING;
-	if (state == STUB_UP && stub_differs(world, h, r))
-		stub_adapt(world, h, r);
-	else if (state == STUB_UP && starts)
-		report(world, h, r, EVENT_STARTED);
-	else if (starts && state == STUB_STARTING && rng_chance(&world->rng, 500))
-		stub_start_on(world, h, r);
-	else if (starts && state == STUB_DOWN && rng_chance(&world->rng, 500) &&
-	         !lacks_leader(host, r))
-		stub_start(world, h, r, role->claim.epoch);
-	else if (state != STUB_UP)
-		report(world, h, r, EVENT_FAILED);
+	uint64_t epochs[WORLD_ROLES_MAX] = {0};
+	host->unchecked = 0;
+	for (uint8_t r = 0; r < host->setup.role_count; r++) {
+		const struct role *role = &host->member->roles[r];
+		if (role->claim.state == CLAIM_RELEASING ||
+		    (role->claim.state == CLAIM_HOLDING && role->phase != PHASE_DOWN))
+			epochs[r] = role->claim.epoch;
+		if (role->phase == PHASE_STARTING && host->presence[r].state == RUN_DOWN &&
+		    host->lists == NULL)
+			host->unchecked |= bit_of(r);
+	}
+	open_engine(world, h,
+	            (struct opening){.epochs = epochs,
+	                             .enabled = enabled_roles(host),
+	                             .is_drained = host->member->paused});
+}
+
+/* The reconciler takes its first step, and the member hears what the guard has ended meanwhile. */
+static void finish_adoption(struct world *world, uint8_t h)
+{
+	struct host *host = &world->hosts[h];
+	if (host->state == HOST_RUNNING)
+		order(world, h, (struct reconcile_input){.kind = INPUT_TIME}, 0);
+	for (uint8_t r = 0; r < host->setup.role_count && host->state == HOST_RUNNING; r++)
+		if (host->presence[r].is_ended)
+			engine_look(world, h, r);
+	engine_tell(world, h);
+	host->is_adopting = false;
+}
+
+/* A daemon without memory releases by force every role of which something runs. */
+static void clean(struct world *world, uint8_t h)
+{
+	struct host *host = &world->hosts[h];
+	uint64_t epochs[WORLD_ROLES_MAX] = {0};
+	uint64_t roles = 0;
+	for (uint8_t r = 0; r < host->setup.role_count; r++)
+		if (host->presence[r].state != RUN_DOWN) {
+			epochs[r] = host->presence[r].epoch;
+			roles |= bit_of(r);
+		}
+	if (roles != 0)
+		open_engine(world, h, (struct opening){.epochs = epochs});
+	for (; roles != 0; roles &= roles - 1)
+		order(world, h,
+		      (struct reconcile_input){.kind = INPUT_FORCE,
+		                               .more_follows = (roles & (roles - 1)) != 0,
+		                               .role = (uint8_t)__builtin_ctzll(roles),
+		                               .limit = host->setup.timing.release},
+		      0);
 }
 
 static void begin(struct world *world, uint8_t h)
@@ -305,7 +416,7 @@ static void begin(struct world *world, uint8_t h)
 	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
 		host->runs[i].is_on = false;
 	for (uint8_t r = 0; r < WORLD_ROLES_MAX; r++)
-		host->stubs[r].is_struck_early = false;
+		host->presence[r].is_struck_early = false;
 	host->disk.before = host->disk.now;
 	host->disk.had_before = host->disk.has;
 	layers_attend(world, h);
@@ -328,16 +439,14 @@ static void begin(struct world *world, uint8_t h)
 		host->member->roles_id = 1u + h; /* unlike any other, so no report is brief */
 	if (had_kept)
 		check_adoption(world, h);
+	adopt(world, h);
 	host->is_adopting = true;
 	if (reserved_write != 0)
 		disk_write(world, h);
 	host_step(world, h,
 	          &(struct event){.kind = reserved_write != 0 ? EVENT_PERSISTED : EVENT_DEADLINE,
 	                          .as.write_seq = reserved_write});
-	for (uint8_t r = 0; had_kept && r < host->setup.role_count && host->state == HOST_RUNNING;
-	     r++)
-		adopt_one(world, h, r);
-	host->is_adopting = false;
+	finish_adoption(world, h);
 	if (world->plan.watchdog && host->state == HOST_RUNNING)
 		host_step(world, h,
 		          &(struct event){.kind = EVENT_WATCHDOG, .as.has_watchdog = true});
@@ -378,7 +487,7 @@ void host_cleaned(struct world *world, uint8_t h)
 	if (host->state != HOST_CLEANING)
 		return;
 	for (uint8_t r = 0; r < world->plan.role_count; r++)
-		if (host->stubs[r].state != STUB_DOWN)
+		if (host->presence[r].state != RUN_DOWN)
 			return;
 	begin(world, h);
 }
@@ -405,8 +514,7 @@ void host_boot(struct world *world, uint8_t h)
 	}
 	host->state = HOST_CLEANING;
 	layers_attend(world, h);
-	for (uint8_t r = 0; r < world->plan.role_count; r++)
-		stub_clean(world, h, r);
+	clean(world, h);
 	host_cleaned(world, h);
 }
 
@@ -463,8 +571,8 @@ void host_crash(struct world *world, uint8_t h, bool power, bool damage)
 	host->inbox_count = 0;
 	check_crash(world, h);
 	disk_crash(world, h, power, damage);
-	for (uint8_t r = 0; r < world->plan.role_count; r++)
-		stub_crash(world, h, r, power);
+	engine_take(world, h,
+	            &(struct stimulus){.kind = power ? STIMULUS_POWER_OFF : STIMULUS_CLOSE});
 	layers_attend(world, h);
 	guard_restarts_worker(world, h);
 }
@@ -492,8 +600,7 @@ void host_thaw(struct world *world, uint8_t h)
 	uint32_t life = host->life;
 	host->state = HOST_RUNNING;
 	layers_attend(world, h);
-	for (uint8_t r = 0; r < world->plan.role_count; r++)
-		stub_go_on(world, h, r);
+	programs_go_on(world, h);
 	if (host->is_unkept && world->sealing != NULL)
 		layers_keep(world, h);
 	if (host->is_unkept)
@@ -539,7 +646,7 @@ static void follow_rate(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];
 	for (uint8_t r = 0; r < world->plan.role_count; r++)
-		if (host->stubs[r].state != STUB_DOWN)
+		if (host->presence[r].state != RUN_DOWN)
 			layers_watch(world, h, r);
 	if (host->state == HOST_RUNNING)
 		arm_timer(world, h);

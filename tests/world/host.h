@@ -17,10 +17,10 @@
 #include "tests/world/database.h"
 #include "tests/world/disk.h"
 #include "tests/world/driver.h"
+#include "tests/world/engine.h"
 #include "tests/world/halt.h"
 #include "tests/world/layers.h"
 #include "tests/world/plan.h"
-#include "tests/world/stub.h"
 #include "tests/world/voters.h"
 
 struct world;
@@ -54,7 +54,7 @@ struct host {
 	uint32_t life; /* number of this process */
 	bool powered;
 	bool leaving;
-	bool has_ended; /* some stub may be `is_ended` */
+	bool has_ended; /* some presence may be `is_ended` */
 	struct setup setup;
 	bool has_file;     /* and `file` is what its next process reads */
 	struct setup file; /* tests/world/file.h */
@@ -68,7 +68,13 @@ struct host {
 	bool is_unkept;        /* layers.kept is of before the step that the process is in */
 	bool is_suspended;     /* the whole machine stands still, and its clock with it */
 	int64_t resumed_until; /* it may not have heard of the world since it was resumed */
-	struct stub stubs[WORLD_ROLES_MAX];
+	const struct role_list
+	    *lists;            /* borrowed: the resources of `file`; NULL: see catalog_read */
+	struct engine *engine; /* owned */
+	struct program programs[PROGRAMS_MAX];
+	struct role_presence presence[WORLD_ROLES_MAX];
+	struct behaviour behaviour[WORLD_ROLES_MAX];
+	uint64_t unchecked; /* roles whose start is checked when their first program starts */
 	struct database database;
 	struct driver driver;
 	bool unfit[WORLD_ROLES_MAX];
@@ -101,13 +107,18 @@ void host_boot(struct world *world, uint8_t host);
 void host_crash(struct world *world, uint8_t host, bool power, bool damage);
 void host_freeze(struct world *world, uint8_t host, int64_t duration);
 void host_thaw(struct world *world, uint8_t host);
-/* Of resources that were struck early (stub.h) and are down now. */
+/* Of resources that were struck early (programs.h) and are down now. */
 void host_notices_ends(struct world *world, uint8_t host);
 
 /* What is for the process: handled, or put into the inbox of a frozen one, or dropped. */
 void host_tell(struct world *world, uint8_t host, const struct happening *item);
 /* The last leftover of an earlier incarnation is gone? Then the daemon begins. */
 void host_cleaned(struct world *world, uint8_t host);
+
+/* Whether the worker runs, and its member may act for the role now. */
+bool host_may_act(struct world *world, uint8_t host, uint8_t role);
+/* The worker is about to start a program of the role. */
+void host_begins_start(struct world *world, uint8_t host, uint8_t role);
 
 /* One event: stamped with the host's clock here. */
 void host_step(struct world *world, uint8_t host, struct event *event);

@@ -64,7 +64,7 @@ void layers_toggle_gate(struct world *world, uint8_t h, uint8_t role)
 	story_tell(world, h, has_gate(world, h, role) ? "(%s has a gate)" : "(%s has no gate)",
 	           story_role(world, role));
 	layers_tell_gates(world, h);
-	if (world->hosts[h].stubs[role].state != STUB_DOWN)
+	if (world->hosts[h].presence[role].state != RUN_DOWN)
 		layers_watch(world, h, role);
 }
 
@@ -72,7 +72,7 @@ bool layers_answer(const struct world *world, uint8_t h, uint8_t role)
 {
 	const struct host *host = &world->hosts[h];
 	const struct layer_role *layer = &host->layers.roles[role];
-	if (host->stubs[role].state == STUB_DOWN || host->is_suspended)
+	if (host->presence[role].state == RUN_DOWN || host->is_suspended)
 		return false;
 	struct instant now = clock_show(&host->clock, world->now);
 	if (has_gate(world, h, role) && !instant_before(now, layer->gate_end))
@@ -130,12 +130,12 @@ void layers_guard_looks(struct world *world, uint8_t h, uint8_t role)
 	if (world->now != layer->guard_at)
 		return; /* of an earlier guard, or of an earlier start */
 	layer->guard_at = INT64_MAX;
-	if (host->layers.guard != GUARD_RUNNING || host->stubs[role].state == STUB_DOWN)
+	if (host->layers.guard != GUARD_RUNNING || host->presence[role].state == RUN_DOWN)
 		return;
 	if (instant_before(clock_show(&host->clock, world->now), layer->lease_end))
 		plan_look(world, h, role, HAPPEN_GUARD, layer->lease_end, &layer->guard_at);
 	else
-		stub_strike(world, h, role);
+		programs_strike(world, h, role);
 }
 
 void layers_watchdog_looks(struct world *world, uint8_t h, uint8_t role)
@@ -145,7 +145,7 @@ void layers_watchdog_looks(struct world *world, uint8_t h, uint8_t role)
 	if (world->now != layer->watchdog_at)
 		return;
 	layer->watchdog_at = INT64_MAX;
-	if (host->stubs[role].state == STUB_DOWN || !host->powered)
+	if (host->presence[role].state == RUN_DOWN || !host->powered)
 		return;
 	if (instant_before(clock_show(&host->clock, world->now), reset_by(layer))) {
 		plan_look(world, h, role, HAPPEN_WATCHDOG, reset_by(layer), &layer->watchdog_at);
@@ -181,10 +181,10 @@ void layers_attend(struct world *world, uint8_t h)
 	bool was = host->layers.unattended;
 	host->layers.unattended = unattended;
 	for (uint8_t r = 0; r < world->plan.role_count; r++) {
-		if (host->stubs[r].state == STUB_DOWN)
+		if (host->presence[r].state == RUN_DOWN)
 			continue;
 		if (host->layers.guard != GUARD_RUNNING)
-			stub_lose_guard(world, h, r);
+			programs_lose_guard(world, h, r);
 		if (was && !unattended)
 			come_back(world, h, r);
 	}
@@ -196,7 +196,7 @@ static void guard_look_at_all(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];
 	for (uint8_t r = 0; r < world->plan.role_count; r++)
-		if (host->stubs[r].state != STUB_DOWN)
+		if (host->presence[r].state != RUN_DOWN)
 			layers_watch(world, h, r);
 }
 
@@ -280,8 +280,8 @@ void guard_restarts_worker(struct world *world, uint8_t h)
 	if (rng_chance(&world->rng, world->plan.too_often_permille)) {
 		story_tell(world, h, "(it dies too often: the guard releases all and waits)");
 		for (uint8_t r = 0; r < world->plan.role_count; r++)
-			if (host->stubs[r].state != STUB_DOWN)
-				stub_strike(world, h, r);
+			if (host->presence[r].state != RUN_DOWN)
+				programs_strike(world, h, r);
 		after *= 100;
 	}
 	world_plan(world, after, &(struct happening){.kind = HAPPEN_BOOT, .host = h});

@@ -85,28 +85,29 @@ static void wake(struct world *world, uint8_t h)
 
 static void breaks(struct world *world, uint8_t h, uint8_t role)
 {
-	const struct stub *stub = &world->hosts[h].stubs[role];
-	if (stub->state != STUB_UP)
+	const struct role_presence *presence = &world->hosts[h].presence[role];
+	if (presence->state != RUN_UP)
 		return;
 	story_tell(world, h, "(%s fails)", story_role(world, role));
-	host_step(world, h,
-	          &(struct event){.kind = EVENT_FAILED,
-	                          .as.resources = {.role = role, .epoch = stub->epoch}});
+	engine_take(world, h,
+	            &(struct stimulus){.kind = STIMULUS_BREAK,
+	                               .program = (uint8_t)__builtin_ctzll(presence->programs)});
+	engine_look(world, h, role);
 }
 
 /* As of the last step: of one that waits for them, that is when they last did something. */
 static void stalls(struct world *world, uint8_t h, uint8_t role)
 {
 	const struct host *host = &world->hosts[h];
-	const struct stub *stub = &host->stubs[role];
-	if (stub->state != STUB_UP)
+	const struct role_presence *presence = &host->presence[role];
+	if (presence->state != RUN_UP)
 		return;
 	story_tell(world, h, "(%s hangs)", story_role(world, role));
 	host_step(
 	    world, h,
 	    &(struct event){
 		.kind = EVENT_WORKS,
-		.as.resources = {.role = role, .epoch = stub->epoch, .at = host->member->now}});
+		.as.resources = {.role = role, .epoch = presence->epoch, .at = host->member->now}});
 }
 
 static void fitness(struct world *world, uint8_t h, const struct happening *item)
@@ -157,12 +158,17 @@ static void written(struct world *world, uint8_t h, uint64_t write_seq)
 		disk_write(world, h);
 }
 
-static void released(struct world *world, uint8_t h, const struct happening *item)
+/* A worker that has overslept its lease hears of that before it hears what the guard has done. */
+static void hear_of_resources(struct world *world, uint8_t h, const struct happening *item)
 {
-	struct event event = {.kind = EVENT_RELEASED,
-	                      .as.resources = {.role = item->role, .epoch = item->as.number}};
-	if (!driver_holds_release(world, h, item))
-		host_step(world, h, &event);
+	const struct host *host = &world->hosts[h];
+	if (item->kind == HAPPEN_DOWN && world->observer == NULL &&
+	    !bits_have(host->engine->stopping, item->role))
+		host_step(world, h, &(struct event){.kind = EVENT_DEADLINE});
+	if (host->state == HOST_RUNNING)
+		engine_handle(world, h, item);
+	else
+		host_tell(world, h, item);
 }
 
 void process_handle(struct world *world, uint8_t h, const struct happening *item)
@@ -179,10 +185,9 @@ void process_handle(struct world *world, uint8_t h, const struct happening *item
 		written(world, h, item->as.number);
 		break;
 	case HAPPEN_UP:
-		stub_up(world, h, item);
-		break;
 	case HAPPEN_DOWN:
-		released(world, h, item);
+	case HAPPEN_ENGINE:
+		hear_of_resources(world, h, item);
 		break;
 	case HAPPEN_DRIVER:
 		driver_wake(world, h, item);

@@ -29,7 +29,9 @@ struct world *world_open(void)
 		host->member = malloc(sizeof *host->member);
 		host->parked = malloc(sizeof *host->parked);
 		host->inbox = malloc(HOST_INBOX_SIZE * sizeof *host->inbox);
-		assert(host->member != NULL && host->parked != NULL && host->inbox != NULL);
+		host->engine = calloc(1, sizeof *host->engine);
+		assert(host->engine != NULL && host->member != NULL && host->parked != NULL &&
+		       host->inbox != NULL);
 	}
 	return world;
 }
@@ -42,6 +44,7 @@ void world_close(struct world *world)
 		free(world->hosts[h].member);
 		free(world->hosts[h].parked);
 		free(world->hosts[h].inbox);
+		free(world->hosts[h].engine);
 	}
 	net_close(&world->net);
 	sealing_close(world->sealing);
@@ -136,7 +139,10 @@ static void host_reset(struct world *world, uint8_t h)
 	struct member *member = host->member;
 	struct effects *parked = host->parked;
 	struct happening *inbox = host->inbox;
+	struct engine *engine = host->engine;
 	memset(host, 0, sizeof *host);
+	host->engine = engine;
+	engine_reset(engine);
 	host->member = member;
 	host->parked = parked;
 	host->inbox = inbox;
@@ -147,9 +153,9 @@ static void host_reset(struct world *world, uint8_t h)
 	host->disk.write_min = world->plan.write_min;
 	host->disk.write_max = world->plan.write_max;
 	for (uint8_t r = 0; r < WORLD_ROLES_MAX; r++) {
-		struct stub *stub = &host->stubs[r];
-		stub->start_time = stub->stop_time = stub->forced_time = -1;
-		stub->script_time = -1;
+		struct behaviour *behaviour = &host->behaviour[r];
+		behaviour->start_time = behaviour->stop_time = behaviour->forced_time = -1;
+		behaviour->script_time = -1;
 	}
 	if (world->plan.formed) {
 		host->disk.has = true;
@@ -169,6 +175,7 @@ void world_reset(struct world *world, const struct plan *plan)
 	world->agenda.count = 0;
 	world->agenda.next_order = 0;
 	world->steps = 0;
+	world->identities.count = 0;
 	net_reset(&world->net, &plan->network);
 	sealing_reset(world->sealing);
 	world->story.count = 0;
@@ -241,16 +248,19 @@ static void written(struct world *world, const struct happening *item)
 
 static void down(struct world *world, struct happening *item)
 {
-	if (stub_down(world, item->host, item))
-		host_tell(world, item->host, item);
+	if (!program_stop_ends(world, item->host, item))
+		return;
 	host_notices_ends(world, item->host);
+	if (world->hosts[item->host].state == HOST_CLEANING)
+		engine_handle(world, item->host, item);
+	else
+		host_tell(world, item->host, item);
 	host_cleaned(world, item->host);
 }
 
 static void happen(struct world *world, struct happening *item)
 {
 	uint8_t h = item->host;
-	struct host *host = &world->hosts[h];
 	switch (item->kind) {
 	case HAPPEN_PAGE:
 	case HAPPEN_BREAKS:
@@ -263,6 +273,7 @@ static void happen(struct world *world, struct happening *item)
 		break;
 	case HAPPEN_WAKE:
 	case HAPPEN_UP:
+	case HAPPEN_ENGINE:
 	case HAPPEN_FENCED:
 	case HAPPEN_STORED:
 	case HAPPEN_DRIVER:
@@ -283,7 +294,7 @@ static void happen(struct world *world, struct happening *item)
 		break;
 	case HAPPEN_GUARD_BOOT:
 	case HAPPEN_GUARD_THAW:
-		if (item->life == host->layers.guard_incarnation)
+		if (item->life == world->hosts[h].layers.guard_incarnation)
 			(item->kind == HAPPEN_GUARD_BOOT ? guard_boot : guard_thaw)(world, h);
 		break;
 	case HAPPEN_RESUME:
@@ -350,7 +361,7 @@ uint64_t world_request(struct world *world, uint8_t h, enum request_kind kind, u
 uint8_t world_owner(const struct world *world, uint8_t role)
 {
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
-		if (world->hosts[h].stubs[role].state != STUB_DOWN)
+		if (world->hosts[h].presence[role].state != RUN_DOWN)
 			return h;
 	return NO_MEMBER;
 }

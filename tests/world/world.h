@@ -38,6 +38,10 @@ struct world {
 	struct store store;
 	uint16_t
 	    up[WORLD_ROLES_MAX]; /* hosts whose resources of the role are not down: bit per host */
+	struct identities identities; /* of the programs so far, with plan.edits */
+	const struct observer
+	    *observer;          /* borrowed; NULL: programs follow their host's behaviour */
+	void *observer_context; /* borrowed */
 	struct story story;
 	struct check check;
 	uint64_t steps;
