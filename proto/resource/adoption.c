@@ -12,9 +12,11 @@ struct adoption {
 	struct instances *table;
 	struct adopted_record *records;
 	uint16_t count;
+	uint16_t order[INSTANCES_MAX]; /* the records by identity, so that no name breaks a tie */
 	struct instance_set
 	    recorded; /* the instances of the file that have a record by their name */
-	struct instance_set replaced; /* those of them whose record is not kept */
+	struct instance_set replaced;   /* those of them whose record is not kept */
+	struct instance_set restarting; /* those that start anew, and take their dependents along */
 };
 
 /* A shared resource stays while any role here lists it, and goes if any defines it differently. */
@@ -27,13 +29,16 @@ static bool find_successor(const struct instances *table, struct adopted_record 
 		const bool is_own = record->is.is_everywhere
 		                        ? instance->is.is_everywhere && instance->roles != 0
 		                        : roles_have(instance->roles, record->role);
-		const bool is_sharer = record->is_shared && !record->is.is_everywhere &&
+		const bool is_sharer = (record->is_shared || record->is.is_everywhere) &&
 		                       (instance->roles & table->active) != 0;
 		if (instance->is.name != record->is.name || (!is_own && !is_sharer))
 			continue;
 		/* The guard and the packet gate know only what runs under a lease. */
-		is_same &= instance_set_has(&record->matches, i) &&
-		           instance->is.is_everywhere == record->is.is_everywhere;
+		const bool matches = instance_set_has(&record->matches, i) &&
+		                     instance->is.is_everywhere == record->is.is_everywhere;
+		if (!matches && !instance_is_current(table, instance))
+			continue; /* That definition is from an earlier file. */
+		is_same &= matches;
 		if (is_own || record->successor == NO_INSTANCE)
 			record->successor = i;
 	}
@@ -50,10 +55,6 @@ static enum fate judge(const struct instances *table, struct adopted_record *rec
 	if (!is_same)
 		return FATE_CHANGED;
 	const struct instance *successor = &table->all[record->successor];
-	for (uint8_t r = 0; !record->is.is_everywhere && r < table->role_count; r++)
-		if (!roles_have(successor->roles, record->role) &&
-		    roles_have(successor->roles & table->active, r))
-			record->role = r;
 	if (record->state == RECORD_STOPPING)
 		return FATE_STOPPING;
 	/* The history may know how the start has ended. */
@@ -61,17 +62,6 @@ static enum fate judge(const struct instances *table, struct adopted_record *rec
 	               successor->now.failure == FAILURE_IGNORED
 	           ? FATE_KEPT
 	           : FATE_INTERRUPTED;
-}
-
-static void set_fate(struct adoption *adoption, struct adopted_record *record, enum fate fate)
-{
-	record->fate = fate;
-	for (uint16_t i = 0; i < adoption->table->count; i++)
-		if (adoption->table->all[i].is.name == record->is.name) {
-			instance_set_add(&adoption->recorded, i);
-			if (fate != FATE_KEPT)
-				instance_set_add(&adoption->replaced, i);
-		}
 }
 
 /* Whether the dependents of a recorded resource have to stop with it. An optional resource whose
@@ -84,6 +74,21 @@ static bool takes_dependents(const struct instances *table, const struct adopted
 	return !record->is_optional || history->is_restarting || history->state == INSTANCE_DOWN;
 }
 
+static void set_fate(struct adoption *adoption, struct adopted_record *record, enum fate fate)
+{
+	record->fate = fate;
+	for (uint16_t i = 0; i < adoption->table->count; i++)
+		if (adoption->table->all[i].is.name == record->is.name) {
+			instance_set_add(&adoption->recorded, i);
+			if (fate != FATE_KEPT)
+				instance_set_add(&adoption->replaced, i);
+			if (takes_dependents(adoption->table, record) ||
+			    (adoption->table->roles[record->role].is_retired &&
+			     i != record->successor))
+				instance_set_add(&adoption->restarting, i);
+		}
+}
+
 /* Whether the resource loses something in role `r` that it has relied on so far. A retired role is
  * about to be released, and the file no longer says which roles followed it. */
 static bool loses_need(const struct adoption *adoption, const struct adopted_record *record,
@@ -92,20 +97,22 @@ static bool loses_need(const struct adoption *adoption, const struct adopted_rec
 	const struct instances *table = adoption->table;
 	for (uint16_t k = 0; k < adoption->count; k++) {
 		const struct adopted_record *need = &adoption->records[k];
-		const bool leaves = table->roles[need->role].is_retired &&
-		                    !table->roles[r].is_retired && !need->is_shared;
+		const bool leaves = table->roles[need->role].is_retired && need->role != r &&
+		                    !need->is_shared &&
+		                    !(table->roles[r].is_retired &&
+		                      roles_have(table->roles[r].leaders, need->role));
 		/* The record of a shared resource has the needs of all its roles. */
-		const bool is_of_role = !record->is_shared || need->role == r ||
-		                        roles_have(table->roles[r].leaders, need->role) ||
-		                        (need->is_shared && need->successor == NO_INSTANCE);
+		const bool is_of_role =
+		    !record->is_shared || need->role == r ||
+		    roles_have(table->roles[r].leaders, need->role) ||
+		    (need->successor == NO_INSTANCE
+		         ? need->is_shared || need->is.is_everywhere
+		         : need->is.is_everywhere && !table->all[need->successor].is.is_everywhere);
 		if ((takes_dependents(table, need) || leaves) && is_of_role &&
 		    instance_set_has(&record->restarts_with, table->count + k))
 			return true;
-		if (takes_dependents(table, need) && need->successor != NO_INSTANCE &&
-		    instance_set_has(&listing->restarts_with, need->successor))
-			return true;
 	}
-	return false;
+	return instance_sets_meet(&listing->restarts_with, &adoption->restarting);
 }
 
 /* A file system that is put before a running database must not be mounted over its files. */
@@ -142,16 +149,22 @@ static bool can_stay(const struct adoption *adoption, const struct adopted_recor
 	return false;
 }
 
-static void keep(const struct adoption *adoption, const struct adopted_record *record)
+static void keep(const struct adoption *adoption, struct adopted_record *record)
 {
 	struct instances *table = adoption->table;
-	table->all[record->successor].role = record->role;
+	struct instance *successor = &table->all[record->successor];
+	for (uint8_t r = 0; !record->is.is_everywhere && r < table->role_count; r++)
+		if (!roles_have(successor->roles, record->role) &&
+		    roles_have(successor->roles & table->active, r))
+			record->role = r;
+	successor->role = record->role;
 	/* A critical resource that has crashed may have no record, and the last worker may not have
 	 * stopped all its dependents. */
 	for (uint16_t i = 0; i < table->count; i++)
 		if (instance_set_has(&record->restarts_with, i) && !record->is_shared &&
 		    !instance_set_has(&adoption->recorded, i) && !table->all[i].is.is_stateless &&
 		    table->all[i].now.failure == FAILURE_NONE &&
+		    (!table->all[i].has_history || table->all[i].now.state != INSTANCE_DOWN) &&
 		    (table->all[i].critical_for & table->active) != 0)
 			table->all[i].now.is_restarting = true;
 }
@@ -184,9 +197,32 @@ static void order_orphan(struct instances *table, uint16_t index,
 	const uint64_t leaders = record->is_shared ? 0 : table->roles[record->role].leaders;
 	struct instance_set needs = record->needs;
 	for (uint16_t i = 0; by_leaders && i < table->count; i++)
-		if (roles_have(leaders, table->all[i].role))
+		if ((table->all[i].roles & leaders) != 0 || roles_have(leaders, table->all[i].role))
 			instance_set_add(&needs, i);
 	instances_order(table, index, &needs, &record->restarts_with);
+}
+
+/* If a kept resource has to stop, too, it does so before the old versions of its needs. */
+static void order_kept(struct instances *table, const struct adopted_record *record)
+{
+	struct instance_set orphans = {0};
+	for (uint16_t i = 0; i < table->count; i++)
+		if (!instance_is_current(table, &table->all[i]) &&
+		    instance_set_has(&record->needs, i))
+			instance_set_add(&orphans, i);
+	instances_order(table, record->successor, &orphans, &(struct instance_set){0});
+}
+
+/* To its dependents, the replacement of a resource is a restart. That matters to a shared one,
+ * which has to stop if its undisturbed role leaves meanwhile. */
+static void begin_replacement(struct instance_history *successor)
+{
+	if (successor->is_restarting || successor->failure >= FAILURE_RESTARTS)
+		return;
+	successor->state = INSTANCE_DOWN;
+	successor->failure = FAILURE_NONE;
+	successor->deadline = INSTANT_PAST;
+	successor->is_restarting = true;
 }
 
 /* Where the records contradict each other, those of shared resources give way. */
@@ -200,14 +236,40 @@ static void add_orphans(const struct adoption *adoption, struct instant now)
 			table->all[i].now.state = INSTANCE_STOPPING; /* INPUT_FOUND ends this. */
 	for (uint16_t k = 0; k < adoption->count; k++)
 		table->all[table->count++] = instance_from(table, &adoption->records[k], now);
-	for (unsigned pass = 0; pass < 2; pass++)
-		for (uint16_t k = 0; k < adoption->count; k++) {
+	for (unsigned pass = 0; pass < 3; pass++)
+		for (uint16_t n = 0; n < adoption->count; n++) {
+			const uint16_t k = adoption->order[n];
 			const struct adopted_record *record = &adoption->records[k];
-			if (record->fate == FATE_KEPT || (pass == 0 && record->is_shared))
-				continue;
-			order_orphan(table, first + k, record, pass > 0);
-			instances_find_conflicts(table, first + k);
+			if (record->fate != FATE_KEPT && (pass > 0 || !record->is_shared))
+				order_orphan(table, first + k, record, pass > 1);
+			if (record->fate == FATE_KEPT && pass == 2)
+				order_kept(table, record);
 		}
+	for (uint16_t i = first; i < table->count; i++)
+		if (table->all[i].fate != FATE_KEPT)
+			instances_find_conflicts(table, i);
+	for (uint16_t i = 0; i < first; i++)
+		if (instance_set_has(&adoption->restarting, i))
+			begin_replacement(&table->all[i].now);
+}
+
+/* The record of a shared resource also has the needs of roles that are not here. Where two records
+ * need each other, the order of the roles that are here decides. */
+static void resolve_contradictions(const struct adoption *adoption, uint16_t k)
+{
+	const struct instances *table = adoption->table;
+	struct adopted_record *record = &adoption->records[k];
+	for (uint16_t o = 0; o < adoption->count && record->successor != NO_INSTANCE; o++) {
+		const struct adopted_record *other = &adoption->records[o];
+		if (other->successor == NO_INSTANCE ||
+		    !instance_set_has(&other->needs, table->count + k) ||
+		    !instance_set_has(&table->all[other->successor].needs, record->successor))
+			continue;
+		instance_set_remove(&record->needs, table->count + o);
+		instance_set_remove(&record->needs, other->successor);
+		instance_set_remove(&record->restarts_with, table->count + o);
+		instance_set_remove(&record->restarts_with, other->successor);
+	}
 }
 
 void adoption_load(struct instances *table, struct adopted_record *records, uint16_t count,
@@ -215,8 +277,18 @@ void adoption_load(struct instances *table, struct adopted_record *records, uint
 {
 	struct adoption adoption = {.table = table, .records = records, .count = count};
 	assert(table->count + count <= INSTANCES_MAX);
-	for (uint16_t k = 0; k < count; k++)
+	instances_reorder(table);
+	for (uint16_t k = 0; k < count; k++) {
+		uint16_t at = k;
+		for (;
+		     at > 0 && records[adoption.order[at - 1]].is.identity > records[k].is.identity;
+		     at--)
+			adoption.order[at] = adoption.order[at - 1];
+		adoption.order[at] = k;
 		set_fate(&adoption, &records[k], judge(table, &records[k]));
+	}
+	for (uint16_t k = 0; k < count; k++)
+		resolve_contradictions(&adoption, k);
 	for (bool has_grown = true; has_grown;) {
 		has_grown = false;
 		for (uint16_t k = 0; k < count; k++)

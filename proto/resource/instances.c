@@ -42,7 +42,8 @@ static void order_by_listing(struct instances *table, const struct local_role *r
 	const struct instance *instance = &table->all[listing->instance];
 	struct instance_set needs = listing->needs;
 	for (uint16_t i = 0; role->leaders != 0 && i < table->count; i++)
-		if ((table->all[i].roles & role->leaders) != 0 && !instance->is.is_everywhere)
+		if ((table->all[i].roles & role->leaders) != 0 && !instance->is.is_everywhere &&
+		    (instance->roles & role->leaders) == 0)
 			instance_set_add(&needs, i);
 	instances_order(table, listing->instance, &needs, &listing->restarts_with);
 }
@@ -70,11 +71,16 @@ static void order_all(struct instances *table, bool shared)
 
 void instances_reorder(struct instances *table)
 {
+	struct instance_set listed = {0};
 	table->is_order_stale = false;
 	for (uint16_t i = 0; i < table->count; i++)
-		if (is_shared(&table->all[i]))
-			table->all[i].needs = table->all[i].restarts_with =
-			    (struct instance_set){0};
+		if (instance_is_current(table, &table->all[i]))
+			instance_set_add(&listed, i);
+	for (uint16_t i = 0; i < table->count; i++)
+		if (is_shared(&table->all[i])) {
+			instance_set_subtract(&table->all[i].needs, &listed);
+			instance_set_subtract(&table->all[i].restarts_with, &listed);
+		}
 	order_all(table, true);
 }
 
@@ -139,7 +145,6 @@ static void link_role(struct instances *table, uint8_t r)
 
 void instances_link(struct instances *table)
 {
-	uint64_t retired = 0;
 	assert(table->count <= INSTANCES_MAX && table->role_count <= ROLES_MAX);
 	table->starts_from = INSTANT_PAST;
 	table->deadline = INSTANT_NEVER;
@@ -155,7 +160,7 @@ void instances_link(struct instances *table)
 		table->roles[r].maintenance_until = INSTANT_PAST;
 	for (uint8_t r = 0; r < table->role_count; r++) {
 		link_role(table, r);
-		retired |= (uint64_t)table->roles[r].is_retired << r;
+		table->retired |= (uint64_t)table->roles[r].is_retired << r;
 	}
 	for (uint8_t f = 0; f < table->role_count; f++)
 		for (uint8_t r = 0; r < table->role_count; r++)
@@ -163,7 +168,7 @@ void instances_link(struct instances *table)
 				inherit_restarts(table, &table->roles[f], &table->roles[r]);
 	/* A retired role has the resources of an earlier file. */
 	for (uint16_t i = 0; i < table->count; i++)
-		if (table->all[i].roles != 0 && (table->all[i].roles & ~retired) == 0)
+		if (table->all[i].roles != 0 && !instance_is_current(table, &table->all[i]))
 			instances_find_conflicts(table, i);
 	order_all(table, false);
 	order_all(table, true);

@@ -135,7 +135,9 @@ struct instance {
 	bool was_shared; /* Several roles listed the orphan. */
 
 	struct instance_history now;
-	bool is_unfit; /* The host lacks something that the resource needs. */
+	bool has_history;     /* An earlier worker has left `now`. */
+	uint64_t refused_for; /* These roles have had no valid lease for the last start. */
+	bool is_unfit;        /* The host lacks something that the resource needs. */
 	enum stop_trouble stop_trouble;
 	uint32_t times_stuck; /* counts the reports that the last kill has not ended it */
 	struct stray_watch stray;
@@ -189,6 +191,7 @@ struct instances {
 	struct local_role *roles; /* has role_count + 1 entries; see instances_node */
 	uint8_t role_count;
 
+	uint64_t retired;    /* the roles with is_retired */
 	uint64_t active;     /* the roles that are starting, up or failed */
 	uint64_t present;    /* the roles that are not down */
 	uint64_t enabled;    /* the roles that list this node and that no operator has stopped */
@@ -209,6 +212,13 @@ static inline uint8_t instances_node(const struct instances *table)
 static inline bool roles_have(uint64_t roles, uint8_t role)
 {
 	return role < ROLES_MAX && (roles >> role & 1) != 0;
+}
+
+/* Whether the instance is from the worker's own file, and not from an earlier one. */
+static inline bool instance_is_current(const struct instances *table,
+                                       const struct instance *instance)
+{
+	return (instance->roles & ~table->retired) != 0;
 }
 
 /* Completes a table whose given fields are filled in. Every instance and role is then down. */

@@ -100,6 +100,8 @@ void lifecycle_enter(struct reconciler *step, struct instance *instance, enum in
 void lifecycle_start(struct reconciler *step, struct instance *instance)
 {
 	assert(instance->now.state == INSTANCE_DOWN && instance->fate == FATE_KEPT);
+	if (instant_reached(step->now, instance->now.deadline))
+		instance->refused_for = 0;
 	lifecycle_enter(step, instance, INSTANCE_STARTING);
 	set_deadline(step, instance, instance->is.start_timeout);
 	emit_for_instance(step, ACTION_START, instance);
@@ -145,6 +147,8 @@ void lifecycle_refused(struct reconciler *step, struct instance *instance)
 		return;
 	lifecycle_enter(step, instance, INSTANCE_DOWN);
 	set_deadline(step, instance, span_ms(REFUSED_MS));
+	if (!instance->is.is_everywhere)
+		instance->refused_for |= UINT64_C(1) << instance->role;
 }
 
 /* A critical resource that has never been up here is no better after a second try, and another
@@ -210,6 +214,7 @@ static void rest(struct reconciler *step, struct instance *instance)
 	const unsigned restarts =
 	    now->failure == FAILURE_RESTARTS ? instance_recent_restarts(instance, step->now) : 0;
 	lifecycle_enter(step, instance, INSTANCE_DOWN);
+	instance->refused_for = 0;
 	if (now->failure != FAILURE_FINAL) {
 		if (now->is_restarting || now->failure == FAILURE_RESTARTS)
 			set_deadline(step, instance,
@@ -242,6 +247,11 @@ void lifecycle_down(struct reconciler *step, struct instance *instance)
 	rest(step, instance);
 	instance->stop_trouble = STOP_IS_FINE;
 	instance->stray.seen_at = step->now;
+	if (instance->fate !=
+	    FATE_KEPT) { /* Its old order must not overrule the file's any more. */
+		instance->needs = instance->restarts_with = (struct instance_set){0};
+		step->table->is_order_stale = true;
+	}
 	stray_doubt_release(step, instance->role);
 }
 
@@ -263,8 +273,9 @@ void lifecycle_found(struct reconciler *step, struct instance *instance, enum fo
 {
 	struct instance_history *now = &instance->now;
 	instance_set_add(&step->table->wanted, index_of(step, instance));
-	if (now->state == INSTANCE_PENDING ||
-	    (now->state == INSTANCE_STARTING && now->failure == FAILURE_IGNORED))
+	if ((now->state == INSTANCE_PENDING ||
+	     (now->state == INSTANCE_STARTING && now->failure == FAILURE_IGNORED)) &&
+	    (found != FOUND_NOTHING || !rules_has_conflict(step->table, instance)))
 		return;
 	if (found == FOUND_NOTHING) {
 		if (now->state != INSTANCE_DOWN)

@@ -72,7 +72,8 @@ static void distrust_down(struct reconciler *step, uint8_t r, bool has_begun)
 		                        : roles_have(instance->roles, r);
 		if (is_own && instance->now.state == INSTANCE_DOWN &&
 		    instance->stray.state == STRAY_NONE && instance_users(table, instance) == 0 &&
-		    (has_begun || instance->now.failure != FAILURE_NONE) &&
+		    (has_begun || instance->now.failure != FAILURE_NONE ||
+		     (instance_was_up(instance) && !table->roles[r].is_retired)) &&
 		    !rules_has_conflict(table, instance))
 			lifecycle_enter(step, instance, INSTANCE_UNKNOWN);
 	}
@@ -281,6 +282,7 @@ static void take_history(struct reconciler *step, const struct reconcile_input *
 {
 	struct instance *instance = instance_of(step, input);
 	instance->now = *input->history;
+	instance->has_history = true;
 	if (!input->is_so)
 		return;
 	instance->now.restarts = 0;

@@ -26,10 +26,11 @@ struct survey {
 	struct instance_set needed_in_place;
 	struct instance_set beneath; /* those of the last set whose restart stops that instance */
 	uint64_t stray_roles;        /* These roles wait for the stop of a stray. */
+	uint64_t orphan_roles;       /* These roles wait for an orphan, and not in vain. */
 	bool drops_shared; /* A role waits for an orphan that other roles may have listed, too. */
 	/* For each role and for the node, what runs under its lease. */
 	struct {
-		bool has_instances, has_orphans, awaits_orphans;
+		bool has_instances, has_orphans, awaits_orphans, is_stuck;
 	} of[ROLES_MAX + 1];
 };
 
@@ -60,20 +61,41 @@ static unsigned rank_of(const struct instances *table, uint8_t r, uint16_t index
 }
 
 /* A role that leaves passes a shared instance on, unless it has begun to stop that instance. */
-static void assign(struct reconciler *step, struct instance *instance)
+static uint8_t next_role(const struct instances *table, uint16_t index)
+{
+	const struct instance *instance = &table->all[index];
+	uint8_t best = instance->role;
+	if (instance->is.is_everywhere || roles_have(table->active, best) ||
+	    (instance->roles & table->present) == 0 ||
+	    (is_stopping(instance) && instance->stray.state == STRAY_NONE))
+		return best;
+	for (uint8_t r = 0; r < table->role_count; r++)
+		if (r != best && roles_have(instance->roles, r) &&
+		    rank_of(table, r, index) > rank_of(table, best, index))
+			best = r;
+	return best;
+}
+
+/* An instance follows its dependents. All move at once, whatever their order in the table. */
+static void assign(struct reconciler *step)
 {
 	struct instances *table = step->table;
-	const uint16_t index = index_of(step, instance);
-	const uint8_t before = instance->role;
-	if (instance->is.is_everywhere || is_stopping(instance) ||
-	    roles_have(table->active, before) || (instance->roles & table->present) == 0)
-		return;
-	for (uint8_t r = 0; r < table->role_count; r++)
-		if (roles_have(instance->roles, r) &&
-		    rank_of(table, r, index) > rank_of(table, instance->role, index))
-			instance->role = r;
-	if (instance->role != before && !is_down(instance))
-		emit_for_instance(step, ACTION_ASSIGN, instance);
+	struct instance_set moved = {0};
+	uint8_t roles[INSTANCES_MAX];
+	for (bool has_moved = true; has_moved;) {
+		has_moved = false;
+		for (uint16_t i = 0; i < table->count; i++)
+			roles[i] = next_role(table, i);
+		for (uint16_t i = 0; i < table->count; i++)
+			if (table->all[i].role != roles[i]) {
+				table->all[i].role = roles[i];
+				instance_set_add(&moved, i);
+				has_moved = true;
+			}
+	}
+	for (uint16_t i = 0; i < table->count; i++)
+		if (instance_set_has(&moved, i) && !is_down(&table->all[i]))
+			emit_for_instance(step, ACTION_ASSIGN, &table->all[i]);
 }
 
 /* --- what is wanted, and what has to stop */
@@ -87,9 +109,9 @@ static bool has_conflict(const struct instances *table, const struct instance *i
 	for (uint16_t i = 0; i < table->count; i++) {
 		const struct instance *other = &table->all[i];
 		if (instance_set_has(&instance->conflicts, i) && !instance_set_has(ignored, i) &&
-		    (!is_down(other) ||
-		     (other->role != instance->role && table->roles[other->role].is_retired &&
-		      roles_have(table->present, other->role))))
+		    (!is_down(other) || (other->role != instance->role && !other->was_shared &&
+		                         table->roles[other->role].is_retired &&
+		                         roles_have(table->present, other->role))))
 			return true;
 	}
 	return false;
@@ -183,6 +205,7 @@ static void survey_instance(const struct instances *table, struct survey *survey
 	survey->of[instance->role].has_instances = true;
 	survey->of[instance->role].has_orphans |= instance->fate != FATE_KEPT;
 	survey->of[instance->role].awaits_orphans |= instance->fate != FATE_KEPT && !is_tolerated;
+	survey->of[instance->role].is_stuck |= instance->stop_trouble == STOP_IS_HOPELESS;
 	survey->drops_shared |= instance->fate == FATE_DROPPED && instance->was_shared &&
 	                        !is_tolerated &&
 	                        table->roles[instance->role].phase == LOCAL_STARTING;
@@ -211,6 +234,9 @@ static void make_survey(struct instances *table, struct survey *survey)
 	find_wanted(table, survey);
 	for (uint16_t i = 0; i < table->count; i++)
 		survey_instance(table, survey, i);
+	for (uint8_t r = 0; r < table->role_count; r++)
+		survey->orphan_roles |=
+		    (uint64_t)(survey->of[r].awaits_orphans && !survey->of[r].is_stuck) << r;
 }
 
 static bool is_up(const struct instances *table, uint16_t index)
@@ -323,16 +349,30 @@ static bool holds_up(const struct instances *table, const struct survey *survey,
 	        instance->stop_trouble != STOP_IS_HOPELESS);
 }
 
-/* A critical resource is tried even if it is unfit: its failure then moves the role. */
-static bool may_start(struct reconciler *step, const struct survey *survey,
+/* Whether the start waits for an orphan that runs under another role, but may have been this
+ * role's, too. The restart of a resource that has nothing to do with that role does not. */
+static bool awaits_others(const struct local_role *role, const struct survey *survey,
+                          const struct instance *instance)
+{
+	const bool may_replace = role->is_adopted && survey->drops_shared;
+	if ((instance->roles & survey->orphan_roles) != 0)
+		return may_replace || instance->is.is_everywhere;
+	return may_replace && !instance_has_failed(instance);
+}
+
+/* A critical resource is tried even if it is unfit: its failure then moves the role. A start
+ * that one role had no lease for is tried at once for the next. */
+static bool may_start(struct reconciler *step, const struct survey *survey, uint8_t r,
                       const struct listing *listing)
 {
 	const struct instance *instance = &step->table->all[listing->instance];
+	const bool is_next = instance->refused_for != 0 && !roles_have(instance->refused_for, r);
 	return (!instance->is_unfit || (listing->is_critical && !instance->is.is_everywhere)) &&
 	       instance->stray.state == STRAY_NONE && !rules_has_conflict(step->table, instance) &&
 	       !instance_set_has(&survey->beneath, listing->instance) &&
-	       reconciler_reached(step,
-	                          instant_later(instance->now.deadline, step->table->starts_from));
+	       !awaits_others(&step->table->roles[r], survey, instance) &&
+	       (is_next || reconciler_reached(step, instance->now.deadline)) &&
+	       reconciler_reached(step, step->table->starts_from);
 }
 
 /* A shared instance starts as soon as it has its turn in any one of its roles. */
@@ -359,7 +399,7 @@ static void start_for(struct reconciler *step, const struct survey *survey, uint
 		                         : proceeds && role->before_start == BEFORE_START_DONE;
 		if (!is_free || !is_down(instance) || !wants(table, survey, r, listing) ||
 		    instance_sets_meet(&listing->needs, &missing) ||
-		    !may_start(step, survey, listing))
+		    !may_start(step, survey, r, listing))
 			continue;
 		if (!instance->is.is_everywhere)
 			instance->role = r;
@@ -477,10 +517,13 @@ static bool finish_release(struct reconciler *step, const struct survey *survey,
 	    survey->of[r].has_instances)
 		return false;
 	local_role_enter(step, r, role->has_hook ? LOCAL_FINISHING : LOCAL_DOWN);
+	uint64_t staying = table->present;
+	for (uint8_t other = 0; other < table->role_count; other++)
+		staying &= ~((uint64_t)(table->roles[other].phase == LOCAL_FINISHING) << other);
 	role->maintenance_until = instant_earlier(role->maintenance_until, step->now);
 	for (uint8_t l = 0; l < role->listing_count; l++) {
 		struct instance *instance = &table->all[role->listings[l].instance];
-		if ((instance->roles & table->active) == 0)
+		if ((instance->roles & staying) == 0)
 			instance->now.maintenance_until =
 			    instant_earlier(instance->now.maintenance_until, step->now);
 	}
@@ -501,8 +544,8 @@ static bool update(struct reconciler *step, struct survey *survey)
 			emit_for_role(step, NOTICE_MAINTENANCE_OVER, r, NO_INSTANCE);
 		}
 	}
+	assign(step);
 	for (uint16_t i = 0; i < table->count; i++) {
-		assign(step, &table->all[i]);
 		lifecycle_pass_time(step, &table->all[i]);
 		stray_update(step, &table->all[i]);
 	}
