@@ -100,3 +100,5 @@ test('forecast', executable('test_forecast', 'test_forecast.c', dependencies: [s
   suite: ['sim', 'release'], timeout: 600)
 
 executable('step_cost', 'step_cost.c', dependencies: world, link_args: '-Wl,--wrap=member_step')
+
+subdir('resources')
