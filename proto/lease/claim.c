@@ -363,7 +363,6 @@ void claim_started(struct step *step, uint8_t r, uint64_t epoch)
 	struct role *role = &step->m->roles[r];
 	if (role->claim.state != CLAIM_HOLDING || role->claim.epoch != epoch)
 		return;
-	sharing_settle(step, r);
 	role->claim.policy.failure_due = false;
 	if (role->phase != PHASE_STARTING)
 		return;

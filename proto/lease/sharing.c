@@ -157,12 +157,6 @@ void sharing_dropped(struct step *step, uint8_t r, uint64_t epoch)
 		drop(step, r);
 }
 
-void sharing_settle(struct step *step, uint8_t r)
-{
-	if (!step->m->roles[r].claim.grows)
-		drop(step, r);
-}
-
 static void begin_to_grow(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;

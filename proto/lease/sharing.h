@@ -24,6 +24,4 @@ void sharing_resume(struct claim *claim, const struct identities *kept,
                     const struct identities *file, struct instant now);
 /* EVENT_DROPPED, whether or not what the file adds may be started yet. */
 void sharing_dropped(struct step *step, uint8_t role, uint64_t epoch);
-/* The resources are as the file describes them: what it dropped is down. */
-void sharing_settle(struct step *step, uint8_t role);
 void sharing_update(struct step *step, uint8_t role);

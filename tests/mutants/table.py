@@ -489,8 +489,8 @@ MUTANTS = [
     Mutant(
         "started-at-any-epoch",
         "proto/lease/claim.c",
-        "role->claim.epoch != epoch)\n\t\treturn;\n\tsharing_settle(step, r);",
-        "epoch == UINT64_MAX)\n\t\treturn;\n\tsharing_settle(step, r);",
+        "role->claim.epoch != epoch)\n\t\treturn;\n\trole->claim.policy.failure_due",
+        "epoch == UINT64_MAX)\n\t\treturn;\n\trole->claim.policy.failure_due",
         "word of an earlier start does not count for this one",
         killers=("proto/election",),
     ),

@@ -158,6 +158,11 @@ START_TEST(what_a_file_adds_waits_until_the_other_file_has_dropped_it)
 	    .kind = EVENT_STARTED,
 	    .as.resources = {.role = 0, .epoch = c->members[ALPHA].roles[0].claim.epoch}};
 	cluster_run(c, span_ms(400));
+	/* A role is up even while the stop of an optional resource that it has dropped fails. */
+	cluster_step(c, ALPHA, told);
+	cluster_run(c, span_ms(4000));
+	ck_assert(!member_may_act(&c->members[BETA], 0, c->now));
+	told.kind = EVENT_DROPPED;
 	cluster_step(c, ALPHA, told);
 	cluster_run(c, span_ms(4000));
 	ck_assert(member_may_act(&c->members[BETA], 0, c->now));
