@@ -114,10 +114,10 @@ static void execute(struct run *run, const struct reconcile_action *action)
 	if (orphan->progress != NOT_BEGUN)
 		return;
 	orphan->progress = UNDER_WAY;
-	if (begin(run, orphan, &orphan->error) == CODE_OK) {
-		orphan->error.code = CODE_OK;
+	struct error error; /* The stop may fail at once, which sets orphan->error. */
+	if (begin(run, orphan, &error) == CODE_OK)
 		return;
-	}
+	orphan->error = error;
 	orphan->resource = (struct resource){.owner = run};
 	on_report(&orphan->resource, REPORT_FAILED);
 }
