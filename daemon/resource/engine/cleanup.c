@@ -308,6 +308,15 @@ static void note_failure(struct cleaning *cleaning, const struct run_record *rec
 	cleaning->doubt = *why;
 }
 
+/* The stop command of a stray has no epoch. It is no part of the role, which would start the
+ * resource while that command runs. */
+static bool is_adopted(const struct cleaning *cleaning, const struct resource_part *part,
+                       const struct leftover *leftover)
+{
+	return part->is_adopted && (part->matches != NULL || leftover->epoch != 0) &&
+	       clean_adopting_role(cleaning, leftover) != NOT_ADOPTED;
+}
+
 static enum code clean_record(void *context, const char *name, const struct leftover *leftover,
                               struct error *error)
 {
@@ -321,8 +330,7 @@ static enum code clean_record(void *context, const char *name, const struct left
 	cleaning->kinds[is_everywhere] |= 1U << leftover->kind;
 	if ((enum leftover_kind)leftover->kind != cleaning->kind ||
 	    is_everywhere != cleaning->is_everywhere || is_last != cleaning->is_last ||
-	    is_in_doubt(cleaning, name, part, leftover) ||
-	    (part->is_adopted && clean_adopting_role(cleaning, leftover) != NOT_ADOPTED))
+	    is_in_doubt(cleaning, name, part, leftover) || is_adopted(cleaning, part, leftover))
 		return CODE_OK;
 	if (!is_of_this_boot(cleaning, leftover) ||
 	    (part->end != NULL && part->end(cleaning, leftover, &why) == CODE_OK))
