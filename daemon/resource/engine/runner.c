@@ -366,8 +366,8 @@ static enum code adopt_configured(struct runner *runner, const struct run_record
 	memcpy(resource->last_failure, runner->histories.saved[index].last_failure, DETAIL_BYTES);
 	if (instance->now.state != INSTANCE_UP && resource->detail[0] == '\0')
 		memcpy(resource->detail, runner->histories.saved[index].detail, DETAIL_BYTES);
+	runner_assign(runner, resource, instance->role);
 	if (table_keeps(&runner->table, records, index)) {
-		runner_assign(runner, resource, instance->role);
 		for (uint16_t k = 0; k < records->count; k++)
 			if (records->adopted[k].successor == index &&
 			    records->adopted[k].role != records->all[k].role)
@@ -380,6 +380,7 @@ static enum code adopt_configured(struct runner *runner, const struct run_record
 			input.found = FOUND_DEAD;
 	}
 	table_record(&runner->table, input);
+	history_save(&runner->histories, &runner->table, resource);
 	return CODE_OK;
 }
 
@@ -421,6 +422,9 @@ enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct err
 		if (records.adopted[k].fate != FATE_KEPT)
 			code = adopt_orphan(runner, &records.all[k], &records.adopted[k],
 			                    config->resource_count + k, error);
+	/* A resource that has left the file must not find its history when it returns. */
+	if (code == CODE_OK)
+		handover_clear(runner->site.handover, HANDOVER_RESOURCES);
 	for (uint8_t i = 0; code == CODE_OK && i < config->resource_count; i++)
 		code = adopt_configured(runner, &records, i, error);
 	records_clear(&records);

@@ -1,16 +1,26 @@
 # SPDX-License-Identifier: Apache-2.0
 """A resource has one lifecycle: its name, sharing it and a new worker change nothing about it."""
 
+import os
+import re
+import shutil
+import signal
+
 import pytest
 from test_everywhere import make_farm  # noqa: F401 (a fixture)
 
-from lab.loopback import DONE, REFUSED, until
+from lab.loopback import DONE, REFUSED, runs, until
+from lab.status import named
 
 pytestmark = pytest.mark.ci
 
 
 def role(name, resources):
     return f"[role {name}]\nnodes = alpha, beta\nresources = {resources}\n"
+
+
+def state_of(node, name):
+    return named(until(node.status, "the node answers")["resources"], name)["state"]
 
 
 @pytest.mark.parametrize("disk", ["aaa", "zzz"])
@@ -71,3 +81,67 @@ def test_a_role_that_arrives_does_not_start_on_what_a_maintenance_has_left_down(
     before = len(farm.calls(farm.alpha))
     farm.must(farm.w1, "move", "api", "alpha", "--wait")
     assert farm.calls(farm.alpha)[before : before + 2] == ["stop app", "start httpd"]
+
+
+def test_cleanup_does_not_take_a_stop_that_cannot_be_run_for_a_success(farm):
+    farm.write(role("web", "app"), "script", httpd=None).start()
+    farm.alpha.kill()
+    output = farm.alpha.places["run-dir"] / "output"
+    shutil.rmtree(output)
+    output.touch()  # No command can be run without a file for its output.
+    result = farm.alpha.command("cleanup", *farm.alpha.options())
+    output.unlink()
+    assert result.returncode == REFUSED and "resource app" in result.stderr, result
+    assert farm.alpha.command("cleanup", *farm.alpha.options()).returncode == DONE
+    assert farm.calls(farm.alpha) == ["start app", "stop app"]
+
+
+def test_a_resource_that_is_removed_and_added_again_has_no_history(farm):
+    def write_with_job():
+        keys = "critical = no\nrestart = none\n"
+        return farm.write(role("web", "app, job"), "script", httpd=None, job=keys)
+
+    farm.file(farm.alpha, ".broken", "job").touch()
+    write_with_job().start()
+    until(lambda: state_of(farm.alpha, "job") == "failed", "job is given up")
+    farm.write(role("web", "app"), "script", httpd=None).reload()
+    farm.file(farm.alpha, ".broken", "job").unlink()
+    write_with_job().reload()
+    farm.did(farm.alpha, "start app", "start job")
+
+
+def test_a_new_worker_starts_nothing_beside_the_stop_command_of_a_stray(farm):
+    farm.write(role("web", "app"), "script", httpd=None, app="stop_timeout = 1m\n").start()
+    stuck = farm.file(farm.beta, ".stuck", "app")
+    stuck.touch()
+    farm.file(farm.beta, name="app").touch()
+    record = farm.beta.places["run-dir"] / "left.stop.app"
+    until(record.exists, "the stop of the stray has begun")
+    pid = int(re.search(r"^pid (\d+)", record.read_text(), re.M)[1])
+    farm.alpha.end()
+    until(lambda: farm.role(farm.beta).get("phase") == "starting", "beta has the role")
+    os.kill(farm.beta.worker, signal.SIGKILL)
+    farm.did(farm.beta, "start app")
+    still_stops = runs(pid)
+    stuck.unlink()
+    assert not still_stops
+
+
+def test_a_start_by_hand_after_a_failed_start_in_a_maintenance_outlasts_reloads(farm):
+    farm.write(role("web", "app"), "script", httpd=None)
+    start = farm.path / "start"
+    start.symlink_to(farm.program)
+    farm.cluster.config.write_text(
+        farm.cluster.configuration.replace(f"start = {farm.program}", f"start = {start}")
+    )
+    farm.start().must(farm.alpha, "maintenance", "web")
+    start.unlink()
+    assert farm.alpha.ask("restart", "app").returncode != DONE
+    start.symlink_to(farm.program)
+    farm.reload()
+    farm.file(farm.alpha, name="app").touch()
+    farm.must(farm.alpha, "maintenance", "web", "--end")
+    until(lambda: state_of(farm.alpha, "app") == "up", "the start by hand is seen")
+    farm.reload()
+    until(lambda: state_of(farm.alpha, "app") == "up", "the new worker has app")
+    assert farm.calls(farm.alpha) == ["start app", "stop app"]
