@@ -53,6 +53,9 @@ endif
 small = get_option('optimization') in ['2', '3'] ? ['optimization=s'] : []
 # Smaller yet, for code that mostly waits for the system: not the protocol, nor the libraries.
 smaller = cc.get_supported_arguments(meson.get_external_property('failoverd_size_args', []))
+# With a section for each function, the linker keeps what only commands use out of the daemon.
+sections = host_machine.system() == 'windows' ? [] : ['-ffunction-sections']
+smaller += sections
 
 root = include_directories('.')
 sodium = dependency('libsodium')

@@ -122,5 +122,5 @@ proto_sources += custom_target('schema', input: 'record/schema.py', output: 'sch
 # The tests spend most of their time in this library, and more so under the sanitizers.
 proto_options = get_option('b_sanitize') == 'none' ? small : ['optimization=1']
 proto_lib = static_library('proto', proto_sources, override_options: proto_options,
-  include_directories: root, dependencies: sodium)
+  c_args: sections, include_directories: root, dependencies: sodium)
 proto = declare_dependency(link_with: proto_lib, include_directories: root, dependencies: sodium)
