@@ -152,7 +152,7 @@ enum code shared_memory_find(struct shared_memory **memory, const char *run_dir,
 		code = platform_shared_find(path, sizeof **memory, &mapped, error);
 	if (code != CODE_OK)
 		return code;
-	if (!is_ours(mapped, &boot)) {
+	if (mapped == NULL || !is_ours(mapped, &boot)) {
 		shared_memory_close(mapped);
 		return error_set(error, CODE_NOT_FOUND, "%s: not usable", path);
 	}
