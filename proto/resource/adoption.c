@@ -123,8 +123,7 @@ static bool gains_need(const struct adoption *adoption, const struct adopted_rec
 		if (instance_set_has(&listing->restarts_with, i) &&
 		    instance_set_has(&listing->needs, i) && !instance_set_has(&record->needs, i) &&
 		    !adoption->table->all[i].is.is_stateless &&
-		    (!instance_set_has(&adoption->recorded, i) ||
-		     instance_set_has(&adoption->replaced, i)))
+		    !instance_set_has(&adoption->recorded, i))
 			return true;
 	return false;
 }
@@ -230,10 +229,6 @@ static void add_orphans(const struct adoption *adoption, struct instant now)
 {
 	struct instances *table = adoption->table;
 	const uint16_t first = table->count;
-	for (uint16_t i = 0; i < first; i++)
-		if (instance_set_has(&adoption->replaced, i) &&
-		    table->all[i].now.state != INSTANCE_DOWN)
-			table->all[i].now.state = INSTANCE_STOPPING; /* INPUT_FOUND ends this. */
 	for (uint16_t k = 0; k < adoption->count; k++)
 		table->all[table->count++] = instance_from(table, &adoption->records[k], now);
 	for (unsigned pass = 0; pass < 3; pass++)

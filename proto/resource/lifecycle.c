@@ -247,8 +247,8 @@ void lifecycle_down(struct reconciler *step, struct instance *instance)
 	rest(step, instance);
 	instance->stop_trouble = STOP_IS_FINE;
 	instance->stray.seen_at = step->now;
-	if (instance->fate !=
-	    FATE_KEPT) { /* Its old order must not overrule the file's any more. */
+	/* The recorded order of an orphan must not overrule that of the file any more. */
+	if (instance->fate != FATE_KEPT) {
 		instance->needs = instance->restarts_with = (struct instance_set){0};
 		step->table->is_order_stale = true;
 	}

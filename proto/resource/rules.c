@@ -70,7 +70,7 @@ static uint8_t next_role(const struct instances *table, uint16_t index)
 	    (is_stopping(instance) && instance->stray.state == STRAY_NONE))
 		return best;
 	for (uint8_t r = 0; r < table->role_count; r++)
-		if (r != best && roles_have(instance->roles, r) &&
+		if (roles_have(instance->roles, r) &&
 		    rank_of(table, r, index) > rank_of(table, best, index))
 			best = r;
 	return best;
@@ -321,8 +321,7 @@ static bool may_proceed(const struct instances *table, const struct survey *surv
 {
 	const struct local_role *role = &table->roles[r];
 	return (role->phase == LOCAL_UP ||
-	        (role->phase == LOCAL_STARTING && !is_held(table, survey, r) &&
-	         !(role->is_adopted && survey->drops_shared))) &&
+	        (role->phase == LOCAL_STARTING && !is_held(table, survey, r))) &&
 	       !awaits_leader(table, role);
 }
 
