@@ -40,7 +40,8 @@ unsigned story_name(struct story *story, const char *word)
 uint32_t story_names(struct story *story, const char *list)
 {
 	const char *comma = strchr(list, ',');
-	return 1U << story_name(story, list) | (comma != NULL ? story_names(story, comma + 1) : 0);
+	const uint32_t first = 1U << story_name(story, list);
+	return first | (comma != NULL ? story_names(story, comma + 1) : 0);
 }
 
 uint8_t story_role(const struct story *story, unsigned name)
