@@ -431,6 +431,7 @@ void script_stop_clear(struct script *script)
 	if (!script->resource->may_run || script->phase == SCRIPT_RUNNING)
 		return;
 	script->clearance = CLEAR_ASKED;
+	script->rest = REST_FIRST; /* The operator may have repaired the stop command. */
 	script->is_sparing = false;
 	timer_stop(script->next);
 	enter_cleaning(script);

@@ -145,3 +145,19 @@ def test_a_start_by_hand_after_a_failed_start_in_a_maintenance_outlasts_reloads(
     farm.reload()
     until(lambda: state_of(farm.alpha, "app") == "up", "the new worker has app")
     assert farm.calls(farm.alpha) == ["start app", "stop app"]
+
+
+def test_clear_does_not_postpone_the_next_attempt_to_stop(farm):
+    def pauses():
+        return re.findall(r"repeating the stop in (\w+)", farm.alpha.log)
+
+    farm.write(role("web", "app"), "script", httpd=None, app="stop_timeout = 1s\n").start()
+    stuck = farm.file(farm.alpha, ".stuck", "app")
+    stuck.touch()
+    farm.must(farm.w1, "move", "web", "beta")
+    until(lambda: "4s" in pauses(), "the stop has failed three times")
+    farm.alpha.ask("clear", "web")
+    until(lambda: len(pauses()) > 3, "the status command overrules the operator")
+    stuck.unlink()
+    assert "1s" in pauses()[3:]
+    farm.cluster.owned("beta")
