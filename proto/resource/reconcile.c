@@ -139,7 +139,8 @@ static uint64_t family_of(const struct instances *table, uint8_t leader)
 }
 
 /* The restart of a whole role does not disturb other roles. Any restart includes the critical
- * resources that have failed, or it would wait for them for ever. */
+ * resources that wait after a failure, or it could never end. It leaves out one that broke during
+ * a maintenance, because the operator is working on that. */
 static bool is_to_restart(const struct instances *table, const struct reconcile_input *input,
                           const struct listing *listing)
 {

@@ -65,7 +65,8 @@ enum input_kind {
 	INPUT_TIMEOUTS,    /* timeouts, which also apply to the operation under way */
 	INPUT_HISTORY,     /* history; is_so: its role has been edited since. See adoption.h. */
 	INPUT_FOUND,       /* found. See adoption.h. */
-	/* The reports of the monitor of `instance`. */
+	/* The reports of the monitor of `instance`. It runs unless this node claims one of its
+	 * roles. */
 	INPUT_WATCH,   /* is_so: the monitor runs; roles: as in struct stray_watch */
 	INPUT_FINDING, /* finding */
 };

@@ -12,21 +12,30 @@
 
 /* What one step derives from the table. */
 struct survey {
-	/* A failed role is left as it is until its release, which the member may defer for long. */
+	/* These instances have made a role fail. They and their dependents are left as they are
+	 * until the release, which the member may defer for long. */
 	struct instance_set frozen;
-	struct instance_set restarting; /* Their dependents are not wanted. */
-	struct instance_set leaving;    /* They may run, and have to stop. */
+	struct instance_set restarting; /* The dependents of these instances are not wanted. */
+	struct instance_set leaving;    /* These instances may run, and have to stop. */
 	/* Optional orphans whose stop has failed, with the orphans that wait for them. The roles
 	 * go on without waiting for these. */
 	struct instance_set tolerated;
-	struct instance_set needed; /* by any instance that is leaving, or that may be a stray */
-	/* The same without failed stops: a stray may be a second copy, and cannot wait for long. */
+
+	/* The next four sets have the instances that must not stop yet, because a dependent has to
+	 * stop first. may_stop chooses the set by the reason for the stop. */
+	/* A release waits for every dependent that is leaving or may be a stray. */
+	struct instance_set needed;
+	/* A stray may be a second copy, so it does not wait for a dependent whose stop has
+	 * failed. */
 	struct instance_set needed_briefly;
-	/* The first set without strays and tolerated orphans, which must not delay a restart. */
+	/* A restart in place does not wait for strays or for tolerated orphans. */
 	struct instance_set needed_in_place;
-	struct instance_set beneath; /* those of the last set whose restart stops that instance */
-	uint64_t stray_roles;        /* These roles wait for the stop of a stray. */
-	uint64_t orphan_roles;       /* These roles wait for an orphan, and not in vain. */
+	/* A restart after a failure waits only for the dependents that restart with the instance.
+	 * No instance starts beneath such a dependent either. */
+	struct instance_set beneath;
+
+	uint64_t stray_roles;  /* These roles wait for the stop of a stray. */
+	uint64_t orphan_roles; /* These roles wait for an orphan, and not in vain. */
 	bool drops_shared; /* A role waits for an orphan that other roles may have listed, too. */
 	/* For each role and for the node, what runs under its lease. */
 	struct {
@@ -419,7 +428,12 @@ static bool delays_restart(const struct survey *survey, const struct instance *d
 	                        index);
 }
 
-/* Whether the role would wait for this stop for ever, and count as up meanwhile. */
+/*
+ * Whether the role would wait for this stop for ever, and count as up meanwhile. That is so if the
+ * stuck instance is critical for the role, keeps a critical dependent down, is the old version of a
+ * critical resource that the role shares, is an orphan of the role, or delays the restart of a
+ * critical need. A leader does not fail for its follower, without which it could not move anyway.
+ */
 static bool is_blocked_by(const struct instances *table, const struct survey *survey, uint8_t r,
                           uint16_t index)
 {

@@ -3,7 +3,7 @@
  * Strays: instances that a monitor finds running although no role of this node asks for them.
  * rules.c stops them in the same order as any other instance. But only a status command says that
  * a stray runs, and that command may be wrong. So a stray holds up its role and its needs for one
- * stop, and no longer.
+ * stop, and no longer. Only an orderly release, which still has the lease, insists on the stop.
  */
 #include "proto/base/backoff.h"
 #include "proto/resource/lifecycle.h"
