@@ -244,14 +244,22 @@ void act_at_random(struct trial *trial)
 		struct aim aim = {.trial = trial, .world = trial->world};
 		aim.node = (uint8_t)rng_below(rng, NODES);
 		aim.role = (uint8_t)rng_below(rng, ROLES);
+		uint8_t place = (uint8_t)rng_below(rng, 60);
+		if (rng_chance(rng,
+		               150)) { /* Acts cross more often if they hit the same resource. */
+			aim.node = trial->last.node;
+			aim.role = trial->last.role;
+			place = trial->last.place;
+		}
 		const struct known_node *known = &trial->known[aim.node];
 		const struct role_list *list = &known->lists[aim.role];
 		if (list->count == 0 || !rng_chance(rng, acts[act].permille) ||
 		    (!bits_have(known->present, aim.role) && rng_chance(rng, 700)))
 			continue;
-		aim.section = list->entries[rng_below(rng, list->count)].is;
+		aim.section = list->entries[place % list->count].is;
 		if (acts[act].make(&aim)) {
 			trial->acts[act]++;
+			trial->last = (struct place){aim.node, aim.role, place};
 			return;
 		}
 	}

@@ -138,6 +138,7 @@ static void begin(struct trial *trial, uint64_t seed)
 	world_reset(trial->world, &plan);
 	trial->setup = trial->world->hosts[0].setup;
 	trial->file_count = 1;
+	trial->last = (struct place){0};
 	file_draw(trial->files, &trial->rng, trial->scratch);
 	file_to_setup(trial->files, &trial->setup);
 	acts_spread_file(trial);

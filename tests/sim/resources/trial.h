@@ -115,6 +115,9 @@ struct trial {
 	struct rng rng;
 	unsigned trouble_permille; /* So many commands fail or hang. */
 	int64_t calm_from;         /* None that begins later does. */
+	struct place {
+		uint8_t node, role, place;
+	} last; /* what the last act has hit */
 	unsigned file_count;
 	struct file files[TRIAL_ACTS_MAX + 1];
 	struct setup setup; /* of the last file */
