@@ -192,6 +192,9 @@ void sharing_update(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	struct claim *claim = &m->roles[r].claim;
+	/* A role that has not started has nothing to stop, so no EVENT_DROPPED comes. */
+	if (claim->state == CLAIM_HOLDING && m->roles[r].phase == PHASE_DOWN)
+		drop(step, r);
 	if (!claim->grows || claim->crowded || claim->state != CLAIM_HOLDING)
 		return;
 	if (claim->grow_seq == 0) {

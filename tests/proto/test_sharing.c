@@ -230,6 +230,21 @@ START_TEST(what_another_epoch_dropped_says_nothing)
 }
 END_TEST
 
+/* No worker adopts such a role, so none reports that it has dropped anything. */
+START_TEST(a_role_that_has_not_started_lets_go_at_once)
+{
+	struct cluster *c = settled();
+	c->members[ALPHA].roles[0].phase = PHASE_DOWN;
+	c->up[ALPHA] = false;
+	c->setups[ALPHA].roles[0].identities = (struct identities){.count = 1, .ids = {6}};
+	read_again(c, ALPHA);
+	cluster_run(c, span_ms(400));
+	ck_assert_uint_eq(c->members[ALPHA].roles[0].claim.state, CLAIM_HOLDING);
+	ck_assert(!identities_have(&c->members[ALPHA].roles[0].claim.covers, 77));
+	cluster_free(c);
+}
+END_TEST
+
 /* The owner has valid votes, but all of them are for pages without the new resource. */
 START_TEST(what_a_file_adds_waits_for_votes_that_cover_it)
 {
@@ -270,6 +285,7 @@ static struct solo *growing(void)
 	s->m.quorum_seen = true;
 	claim->state = CLAIM_HOLDING;
 	claim->epoch = 5;
+	s->m.roles[0].phase = PHASE_UP;
 	sharing_resume(claim, &ADDRESS, &RESOURCE, s->now);
 	return s;
 }
@@ -508,6 +524,7 @@ int main(void)
 	    what_a_file_adds_waits_until_the_other_file_has_dropped_it,
 	    two_roles_change_places,
 	    what_another_epoch_dropped_says_nothing,
+	    a_role_that_has_not_started_lets_go_at_once,
 	    what_a_file_adds_waits_for_votes_that_cover_it,
 	    a_claim_without_identities_has_those_of_the_local_file,
 	    a_promise_hinders_other_roles_of_other_nodes_until_it_ends,
