@@ -29,8 +29,10 @@ static bool find_successor(const struct instances *table, struct adopted_record 
 		const bool is_own = record->is.is_everywhere
 		                        ? instance->is.is_everywhere && instance->roles != 0
 		                        : roles_have(instance->roles, record->role);
-		const bool is_sharer = (record->is_shared || record->is.is_everywhere) &&
-		                       (instance->roles & table->active) != 0;
+		const bool is_sharer =
+		    record->is.is_everywhere
+			? instance_is_current(table, instance)
+			: record->is_shared && (instance->roles & table->active) != 0;
 		if (instance->is.name != record->is.name || (!is_own && !is_sharer))
 			continue;
 		/* The guard and the packet gate know only what runs under a lease. */
@@ -164,7 +166,8 @@ static void keep(const struct adoption *adoption, struct adopted_record *record)
 		    !instance_set_has(&adoption->recorded, i) && !table->all[i].is.is_stateless &&
 		    table->all[i].now.failure == FAILURE_NONE &&
 		    (!table->all[i].has_history || table->all[i].now.state != INSTANCE_DOWN) &&
-		    (table->all[i].critical_for & table->active) != 0)
+		    (table->all[i].critical_for & table->active &
+		     (successor->roles | table->roles[record->role].leaders)) != 0)
 			table->all[i].now.is_restarting = true;
 }
 

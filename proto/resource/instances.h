@@ -73,6 +73,7 @@ struct instance_history {
 	struct instant deadline;
 	struct instant up_at; /* INSTANT_PAST: it has not been up since its role came here. */
 	struct instant maintenance_until; /* INSTANT_PAST: it has no maintenance of its own. */
+	uint64_t refused_for; /* These roles have had no valid lease for the last start. */
 	/* The dependents that restart with the instance stay down until its next start ends. */
 	bool is_restarting;
 	uint8_t retries; /* counts the attempts after the restarts were used up */
@@ -135,9 +136,8 @@ struct instance {
 	bool was_shared; /* Several roles listed the orphan. */
 
 	struct instance_history now;
-	bool has_history;     /* An earlier worker has left `now`. */
-	uint64_t refused_for; /* These roles have had no valid lease for the last start. */
-	bool is_unfit;        /* The host lacks something that the resource needs. */
+	bool has_history; /* An earlier worker has left `now`. */
+	bool is_unfit;    /* The host lacks something that the resource needs. */
 	enum stop_trouble stop_trouble;
 	uint32_t times_stuck; /* counts the reports that the last kill has not ended it */
 	struct stray_watch stray;

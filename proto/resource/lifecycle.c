@@ -101,7 +101,7 @@ void lifecycle_start(struct reconciler *step, struct instance *instance)
 {
 	assert(instance->now.state == INSTANCE_DOWN && instance->fate == FATE_KEPT);
 	if (instant_reached(step->now, instance->now.deadline))
-		instance->refused_for = 0;
+		instance->now.refused_for = 0;
 	lifecycle_enter(step, instance, INSTANCE_STARTING);
 	set_deadline(step, instance, instance->is.start_timeout);
 	emit_for_instance(step, ACTION_START, instance);
@@ -148,7 +148,7 @@ void lifecycle_refused(struct reconciler *step, struct instance *instance)
 	lifecycle_enter(step, instance, INSTANCE_DOWN);
 	set_deadline(step, instance, span_ms(REFUSED_MS));
 	if (!instance->is.is_everywhere)
-		instance->refused_for |= UINT64_C(1) << instance->role;
+		instance->now.refused_for |= UINT64_C(1) << instance->role;
 }
 
 /* A critical resource that has never been up here is no better after a second try, and another
@@ -176,7 +176,8 @@ static void count_failure(const struct reconciler *step, struct instance *instan
 static bool is_ignored(const struct reconciler *step, const struct instance *instance)
 {
 	return instant_before(step->now, instance_maintained_until(step->table, instance)) &&
-	       (instance_was_up(instance) || (instance->critical_for & step->table->active) == 0);
+	       (instance_was_up(instance) || instance->now.failure == FAILURE_IGNORED ||
+	        (instance->critical_for & step->table->active) == 0);
 }
 
 void lifecycle_failed(struct reconciler *step, struct instance *instance)
@@ -214,7 +215,7 @@ static void rest(struct reconciler *step, struct instance *instance)
 	const unsigned restarts =
 	    now->failure == FAILURE_RESTARTS ? instance_recent_restarts(instance, step->now) : 0;
 	lifecycle_enter(step, instance, INSTANCE_DOWN);
-	instance->refused_for = 0;
+	instance->now.refused_for = 0;
 	if (now->failure != FAILURE_FINAL) {
 		if (now->is_restarting || now->failure == FAILURE_RESTARTS)
 			set_deadline(step, instance,

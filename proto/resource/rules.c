@@ -338,11 +338,15 @@ bool rules_has_begun(struct reconciler *step, uint8_t r)
 {
 	const struct local_role *role = &step->table->roles[r];
 	struct survey survey;
+	bool was_up = true; /* A new worker knows that only from the critical resources. */
 	if (role->phase == LOCAL_UP)
 		return true;
+	for (uint8_t l = 0; l < role->listing_count; l++)
+		was_up &= !role->listings[l].is_critical ||
+		          instance_was_up(&step->table->all[role->listings[l].instance]);
 	make_survey(step->table, &survey);
 	return role->before_start == BEFORE_START_DONE && !is_held(step->table, &survey, r) &&
-	       !awaits_leader(step->table, role);
+	       (was_up || !awaits_leader(step->table, role));
 }
 
 /* An optional resource holds up its dependents only until it has failed once. */
@@ -374,7 +378,8 @@ static bool may_start(struct reconciler *step, const struct survey *survey, uint
                       const struct listing *listing)
 {
 	const struct instance *instance = &step->table->all[listing->instance];
-	const bool is_next = instance->refused_for != 0 && !roles_have(instance->refused_for, r);
+	const bool is_next =
+	    instance->now.refused_for != 0 && !roles_have(instance->now.refused_for, r);
 	return (!instance->is_unfit || (listing->is_critical && !instance->is.is_everywhere)) &&
 	       instance->stray.state == STRAY_NONE && !rules_has_conflict(step->table, instance) &&
 	       !instance_set_has(&survey->beneath, listing->instance) &&
