@@ -39,6 +39,7 @@ static const char *const sentences[TALLIES] = {
     [EXCUSED_SCRIPT] = "second copies beside a script that had outlasted its lease",
     [EXCUSED_BY_HAND] = "second copies beside one that was started by hand",
     [EXCUSED_CYCLE] = "stops out of order, where roles or files demand opposite orders",
+    [EXCUSED_RETIRED] = "stops out of order between a retired role and a current one",
     [EXCUSED_STUCK] = "restarts did not wait for an optional orphan that could not stop",
     [EXCUSED_STRAY] = "strays stayed, because the file does not ask for their stop",
     [EXCUSED_CLEAR] = "histories got `clear`, because they took 15 s to converge",

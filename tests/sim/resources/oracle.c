@@ -121,7 +121,8 @@ static void allow_restart(const struct view *view, uint8_t p)
 	view->known->disturbed |= bit_of(view->programs[p].is.name);
 }
 
-/* The names of which a retired role lists another version than the one that runs. */
+/* The names of which a retired role lists another version than the one that runs, or which
+ * another role waits to start anew. */
 static uint64_t superseded(const struct view *view)
 {
 	uint64_t names = 0;
@@ -132,21 +133,36 @@ static uint64_t superseded(const struct view *view)
 			if (role_list_find(list, is->name) != entry_in(list, is) &&
 			    is_recorded(&view->programs[p]))
 				names |= bit_of(is->name);
+			if (is_recorded(&view->programs[p]) &&
+			    !view->programs[p].record.is_shared &&
+			    view->programs[p].role == list - view->known->lists &&
+			    (users_of(view->known, is) & ~bit_of(view->programs[p].role)) != 0)
+				names |= bit_of(is->name);
 		}
 	return names;
+}
+
+/* The roles that ask for this very program, and not for a copy of their own after its stop. */
+static uint64_t sharers_of(const struct known_node *known, const struct program *program)
+{
+	uint64_t users = users_of(known, &program->is);
+	for (uint8_t r = 0; r < ROLES && !program->is.is_everywhere; r++)
+		if (r != program->role && bits_have(users, r) &&
+		    (!program->record.is_shared ||
+		     (known->lists[r].is_retired &&
+		      !entry_in(&known->lists[r], &program->is)->is_shared)))
+			users &= ~bit_of(r);
+	return users;
 }
 
 /* Whether the program's role lets go of it, and no other may take it over without a stop. */
 static bool is_abandoned(const struct known_node *known, const struct program *program,
                          uint64_t disturbed)
 {
-	const uint64_t users = users_of(known, &program->is);
+	const uint64_t users = sharers_of(known, program);
 	const uint8_t own = program->role;
-	for (uint8_t r = 0; r < ROLES && program->record.is_shared; r++)
-		if (r != own && bits_have(users, r) &&
-		    (!known->lists[r].is_retired ||
-		     entry_in(&known->lists[r], &program->is)->is_shared))
-			return false;
+	if ((users & ~bit_of(own)) != 0)
+		return false;
 	return !bits_have(users, own) ||
 	       (known->lists[own].is_retired && (causes_of(known->lists, own, &program->is) &
 	                                         (disturbed | bit_of(program->is.name))) != 0);
@@ -166,7 +182,7 @@ static void find_reasons(const struct view *view)
 		if (program->record.state == RUN_STARTING &&
 		    view->world->now - known->started_at >=
 		        (int64_t)program->is.timeout_s * SECOND) {
-			known->may_stop = true;
+			known->may_stop = known->has_timed_out = true;
 			view->known->troubled |= bit_of(program->is.name);
 		}
 		known->may_stop =
@@ -178,7 +194,7 @@ static bool is_maintained(const struct view *view, uint8_t p)
 {
 	const struct known_node *known = view->known;
 	const struct instant now = clock_show(&view->world->hosts[view->h].clock, view->world->now);
-	const uint64_t users = users_of(known, &view->programs[p].is);
+	const uint64_t users = sharers_of(known, &view->programs[p]);
 	for (uint8_t r = 0; r < ROLES; r++)
 		if (bits_have(users, r) &&
 		    instant_before(now, instant_later(known->maintenance_until[r],
@@ -243,6 +259,28 @@ static bool is_outdated(const struct view *view, const struct program *program)
 	        !bits_have(users, program->role));
 }
 
+/* The critical resources of the roles that ask for the resource, and of their leaders. */
+static uint64_t critical_names(const struct known_node *known, const struct resource_keys *is)
+{
+	uint64_t roles = users_of(known, is), names = 0;
+	for (uint8_t r = 0; r < ROLES; r++)
+		roles |= bits_have(roles, r) ? catalog_leaders(known->lists, r) : 0;
+	for (uint8_t r = 0; r < ROLES; r++)
+		for (uint8_t e = 0; bits_have(roles, r) && e < known->lists[r].count; e++)
+			if (known->lists[r].entries[e].is_critical)
+				names |= bit_of(known->lists[r].entries[e].is.name);
+	return names;
+}
+
+/* A retired role's shared resource has the keys of the new file. */
+static void update_keys(struct role_list *lists, struct role_list *retired)
+{
+	for (struct entry *e = retired->entries; e < retired->entries + retired->count; e++)
+		for (uint8_t r = 0; r < ROLES && (e->is_shared || e->is.is_everywhere); r++)
+			if (!lists[r].is_retired && entry_in(&lists[r], &e->is) != NULL)
+				e->is = entry_in(&lists[r], &e->is)->is;
+}
+
 /* An edit also restarts what gets a need that is not there yet, and what loses an old one. */
 static void see_edit(const struct view *view)
 {
@@ -257,6 +295,14 @@ static void see_edit(const struct view *view)
 			allow_restart(view, p);
 		if (!program->is.is_everywhere && known->lists[program->role].is_retired)
 			retired |= bit_of(program->is.name);
+	}
+	for (uint8_t p = 0; p < PROGRAMS; p++) {
+		const struct program *program = &view->programs[p];
+		known->programs[p].agreed_needs &= program->record.needs | ~retired;
+		/* A critical need that has no record may have crashed. */
+		if (is_recorded(program) && !program->record.is_shared)
+			known->disturbed |= program->record.restarts_with & absent &
+			                    critical_names(known, &program->is);
 	}
 	for (uint64_t before = ~known->disturbed; before != known->disturbed;) {
 		before = known->disturbed;
@@ -289,6 +335,9 @@ static void see_opening(const struct view *view, const struct opening *opening)
 		known->prepared |= (uint64_t)!opening->lists[r].has_hook << r;
 		view->trial->tallies[SEEN_RETIRED] += opening->lists[r].is_retired;
 	}
+	for (uint8_t r = 0; r < ROLES; r++)
+		if (known->lists[r].is_retired)
+			update_keys(known->lists, &known->lists[r]);
 	known->present = known->active;
 	view->trial->tallies[SEEN_ADOPTION] += known->active != 0;
 	see_edit(view);
@@ -471,6 +520,7 @@ static void check_start_of(const struct view *view, const struct resource_keys *
 	}
 	program->is_left_over = program->may_stop = program->has_failed = false;
 	program->was_shared = entry->is_shared;
+	program->has_timed_out = false;
 	program->started_at = view->world->now;
 	program->agreed_needs = UINT64_MAX;
 	for (uint8_t p = 0; p < PROGRAMS; p++)
@@ -500,11 +550,8 @@ static bool stops_first(const struct view *view, uint8_t d, const struct program
 		return false;
 	if (users_of(known, &dependent->is) == 0)
 		return users_of(known, &program->is) == 0;
-	/* Under that name, a role of the new file means its own resource, not a retired role's. */
-	if (!program->is.is_everywhere && known->lists[program->role].is_retired &&
-	    dependent->record.is_shared)
-		return false;
 	return program->record.state == RUN_UP &&
+	       !known->programs[program->is.program].has_timed_out &&
 	       bits_have(dependent->record.restarts_with, program->is.name) &&
 	       goes_with(known, &dependent->is, bit_of(program->is.name));
 }
@@ -516,6 +563,32 @@ static bool is_in_cycle(const struct view *view, uint8_t name)
 		if (is_recorded(&view->programs[p]))
 			needs[view->programs[p].is.name] |= view->programs[p].record.needs;
 	return bits_have(names_in_cycles(view->known->lists, needs), name);
+}
+
+/* What a follower shares with its leader has the leader's order, not the follower's. */
+static bool is_leaders(const struct view *view, const struct program *program)
+{
+	const struct role_list *lists = view->known->lists;
+	for (uint8_t r = 0; r < ROLES && !program->is.is_everywhere; r++)
+		if (bits_have(catalog_leaders(lists, program->role), r) &&
+		    role_list_find(&lists[r], program->is.name) != NULL)
+			return true;
+	return false;
+}
+
+/* A retired role has its own instance of a name, so a restart in place does not cross between it
+ * and the roles of the new file. */
+static bool crosses_files(const struct view *view, const struct program *need,
+                          const struct program *dependent)
+{
+	const struct role_list *lists = view->known->lists;
+	if (need->is.is_everywhere || dependent->is.is_everywhere ||
+	    users_of(view->known, &dependent->is) == 0)
+		return false;
+	const struct entry *own = role_list_find(&lists[dependent->role], need->is.name);
+	return (lists[need->role].is_retired && dependent->record.is_shared) ||
+	       (lists[dependent->role].is_retired && need->role != dependent->role && own != NULL &&
+	        !own->is_shared);
 }
 
 static void check_stop_of(const struct view *view, const struct resource_keys *is)
@@ -531,8 +604,11 @@ static void check_stop_of(const struct view *view, const struct resource_keys *i
 		if (d == is->program || !is_recorded(&view->programs[d]) ||
 		    view->programs[d].state == RUN_DOWN || !stops_first(view, d, program))
 			continue;
-		if (is_in_cycle(view, is->name))
+		if (is_in_cycle(view, is->name) || is_leaders(view, program) ||
+		    is_leaders(view, &view->programs[d]))
 			view->trial->tallies[EXCUSED_CYCLE]++;
+		else if (crosses_files(view, program, &view->programs[d]))
+			view->trial->tallies[EXCUSED_RETIRED]++;
 		else if (view->known->programs[d].is_left_over &&
 		         view->programs[d].record.is_optional && has_stuck_stop(view) &&
 		         users_of(view->known, is) != 0)

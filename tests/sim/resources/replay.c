@@ -253,6 +253,23 @@ static bool is_listed(const struct role_list *lists, uint8_t name)
 	return false;
 }
 
+/* Adoption stops only an unshared resource when it moves to another role, or when it is unknown
+ * why its need has no record. And a release waits only for what is recorded for its own role. */
+static bool is_treated_apart(const struct replay *replay, const struct program *shared,
+                             const struct role_list *lists, const uint64_t *epochs)
+{
+	const struct program *programs = replay->world->hosts[0].programs;
+	uint64_t missing = shared->record.restarts_with;
+	if (replay->variant != VARIANT_SHARED)
+		return !shared->is.is_everywhere && epochs[shared->role] == 0;
+	for (uint8_t p = 0; p < PROGRAMS; p++)
+		if (programs[p].record.state != RUN_DOWN)
+			missing &= ~bit_of(programs[p].is.name);
+	return missing != 0 || (!shared->is.is_everywhere &&
+	                        role_list_find(&lists[shared->role], shared->is.name) == NULL &&
+	                        is_listed(lists, shared->is.name));
+}
+
 static void play_opening(struct replay *replay, const struct opening *from)
 {
 	const uint8_t count = ROLES + (replay->variant == VARIANT_SHARED);
@@ -280,12 +297,10 @@ static void play_opening(struct replay *replay, const struct opening *from)
 		const struct entry *entry =
 		    count > ROLES ? role_list_find(&lists[ADDED], program->is.name) : NULL;
 		has_other_needs |=
-		    entry != NULL && (entry->needs != program->record.needs ||
-		                      entry->restarts_with != program->record.restarts_with);
-		/* Only an unshared resource is stopped when it moves to another role. */
-		if (count > ROLES && !program->is.is_everywhere &&
-		    role_list_find(&lists[program->role], program->is.name) == NULL &&
-		    is_listed(lists, program->is.name))
+		    entry != NULL &&
+		    (lists[ADDED].with != 0 || entry->needs != program->record.needs ||
+		     entry->restarts_with != program->record.restarts_with);
+		if (is_treated_apart(replay, program, lists, epochs))
 			excuse(replay, EXCUSED_REPLAY_ORPHAN);
 	}
 	if (names_in_cycles(from->lists, (uint64_t[NAMES]){0}) != 0)
@@ -312,7 +327,9 @@ static void play_input(struct replay *replay, struct stimulus stimulus)
 		input->roles = roles_in_replay(replay, input->roles);
 	if (is_doubled && input->kind == INPUT_RESTART && stimulus.name == NO_NAME)
 		excuse(replay, EXCUSED_REPLAY_RESTART);
-	if (is_doubled) {
+	const struct instance_set *awaited =
+	    &replay->world->hosts[0].engine->roles[input->role].awaited;
+	if (is_doubled && (input->kind != INPUT_RESTART || !instance_sets_meet(awaited, awaited))) {
 		struct stimulus added = stimulus;
 		added.input.role = ADDED;
 		added.input.more_follows = true;

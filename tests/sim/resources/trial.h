@@ -42,6 +42,7 @@ enum tally {
 	EXCUSED_SCRIPT,
 	EXCUSED_BY_HAND,
 	EXCUSED_CYCLE,
+	EXCUSED_RETIRED,
 	EXCUSED_STUCK,
 	EXCUSED_STRAY,
 	EXCUSED_CLEAR,
@@ -55,9 +56,10 @@ enum { TALLIES = EXCUSED_REPLAY_ORPHAN + 1 };
 
 /* What the oracle knows of a program on a node. */
 struct known_program {
-	bool may_stop;     /* Since its start there has been a reason to stop it. */
-	bool has_failed;   /* The worker has been told so, outside a maintenance. */
-	bool is_left_over; /* There was such a reason when the worker began. */
+	bool may_stop;      /* Since its start there has been a reason to stop it. */
+	bool has_failed;    /* The worker has been told so, outside a maintenance. */
+	bool is_left_over;  /* There was such a reason when the worker began. */
+	bool has_timed_out; /* Its start counts as failed, even if it succeeds later. */
 	bool was_shared;
 	int64_t started_at;
 	uint64_t agreed_needs; /* the names that it needs in all files that its stop may follow */
