@@ -169,7 +169,7 @@ struct config_resource {
 	uint16_t probe_weight;           /* the penalty while one fails; 0: they do not rank */
 	bool probe_standby;              /* asked while it is down, too */
 	bool probe_lease;                /* its role keeps the lease only while they succeed */
-	bool restart_dependents;         /* see needs_dependents */
+	bool restart_dependents;         /* see needs_restarted_by */
 	bool has_needs;                  /* false: it needs all that precede it */
 	uint8_t need_count;
 	uint8_t needs[CONFIG_ROLE_RESOURCES_MAX]; /* indexes, all of them in its roles */

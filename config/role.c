@@ -578,18 +578,6 @@ slot_set needs_restarted_by(const struct config *config, uint8_t role, uint8_t p
 	return causes;
 }
 
-slot_set needs_dependents(const struct config *config, uint8_t role, uint8_t place)
-{
-	const struct config_role *of = &config->roles[role];
-	slot_set dependents = 0;
-	if (!config->resources[of->resources[place]].restart_dependents)
-		return 0;
-	for (uint8_t i = 0; i < of->resource_count; i++)
-		if (set_has(needs_restarted_by(config, role, i), place))
-			dependents |= slot_bit(i);
-	return dependents;
-}
-
 static const char *name_at(const struct config *config, const struct config_role *role,
                            uint8_t place)
 {

@@ -37,11 +37,9 @@ bool format_needs(const void *at, const struct config *config, struct text *out)
 /* The positions, as bits, that the resource at `place` needs directly or indirectly. Without a
  * `needs` key it needs all that precede it. */
 slot_set needs_of(const struct config *config, uint8_t role, uint8_t place);
-/* The places, as bits, that stop before the resource at `place` restarts in place and start after
- * it. Those in turn restart their own dependents. A resource that is not critical restarts a
+/* The places, as bits, whose restart in place stops the resource at `place` before and starts it
+ * afterwards. That in turn restarts its own dependents. A resource that is not critical restarts a
  * critical one only if that names it in `needs`. */
-slot_set needs_dependents(const struct config *config, uint8_t role, uint8_t place);
-/* The reverse, which costs less: those that have it among their dependents. */
 slot_set needs_restarted_by(const struct config *config, uint8_t role, uint8_t place);
 
 extern const struct rule role_rules[];

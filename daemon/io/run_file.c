@@ -13,8 +13,6 @@
 #include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 
-enum { TEXT_BYTES = 2048 };
-
 static const char BESIDE[] = "new-left"; /* a file that is being written */
 static const char DRAFT[] = "draft-";    /* prefix of the name of a draft */
 
@@ -66,27 +64,6 @@ enum code run_file_replace(const char *run_dir, const char *name, const char *by
 		                 "cannot record what runs in %s: %s; make room, or set --run-dir",
 		                 path, uv_strerror(result));
 	return CODE_OK;
-}
-
-enum code run_file_save(const char *run_dir, const char *name, const struct keyvalue_format *format,
-                        const void *object, struct error *error)
-{
-	char text[TEXT_BYTES];
-	const size_t length = keyvalue_write(format, object, text, sizeof text);
-	assert(length < sizeof text);
-	return run_file_replace(run_dir, name, text, length, error);
-}
-
-bool run_file_load(const char *run_dir, const char *name, const struct keyvalue_format *format,
-                   void *object)
-{
-	char path[FILE_PATH_BYTES], text[TEXT_BYTES], *rest = text;
-	size_t length;
-	if (file_path(path, run_dir, name, NULL) != CODE_OK ||
-	    file_read_own(path, (uint8_t *)text, sizeof text - 1, &length, NULL) != CODE_OK)
-		return false;
-	text[length] = '\0';
-	return keyvalue_read(format, &rest, object);
 }
 
 static bool draft_path(char path[FILE_PATH_BYTES], const char *run_dir, const char *name)

@@ -7,7 +7,6 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "daemon/base/keyvalue.h"
 #include "proto/base/error.h"
 
 /* Replaces a file as a whole. Does not wait for a disk: run directories do not outlive the boot. */
@@ -21,10 +20,3 @@ bool run_file_commit(const char *run_dir, const char *name);
 void run_file_discard(const char *run_dir, const char *name);
 /* Those that a killed process has left. */
 void run_file_discard_all(const char *run_dir);
-
-/* Replaces a file with `object` in that format; the text must fit into 2 KiB. */
-enum code run_file_save(const char *run_dir, const char *name, const struct keyvalue_format *format,
-                        const void *object, struct error *error);
-/* False: the file is missing or invalid, and `object` may be partly filled. */
-bool run_file_load(const char *run_dir, const char *name, const struct keyvalue_format *format,
-                   void *object);

@@ -50,8 +50,6 @@ struct resource_site {
 	const char *node;        /* this member's name */
 	const struct user *self; /* whose rights the daemon has; NULL: unknown */
 	struct boot boot;
-	/* resource_kind, for kinds that clean up after others; the table is above them. */
-	const struct resource_ops *(*kind_of)(enum resource_type type);
 	struct shared_memory *memory;      /* the guard's ledger; NULL: there is no guard */
 	struct address_lifetime *lifetime; /* of addresses */
 	struct teardowns *teardowns;

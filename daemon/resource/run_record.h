@@ -128,5 +128,5 @@ bool place_is_same(const struct config_resource *a, const struct config_resource
  * never shared. */
 bool place_is_shared(const struct config *config, const struct config_resource *resource);
 bool place_needs(const struct leftover_place *place, const char *resource);
-/* Whether it stops and starts with that resource; see needs_dependents. */
+/* Whether it stops and starts with that resource; see needs_restarted_by. */
 bool place_restarts_with(const struct leftover_place *place, const char *resource);

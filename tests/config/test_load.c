@@ -312,8 +312,9 @@ START_TEST(the_largest_role_has_all_its_needs_and_identities)
 	add_largest_role(load);
 	ck_assert_int_eq(finish(load), CODE_OK);
 	ck_assert_uint_eq(needs_of(&load->config, 0, 0), UINT64_MAX - 1);
-	ck_assert_uint_eq(needs_dependents(&load->config, 0, CONFIG_ROLE_RESOURCES_MAX - 1),
-	                  UINT64_MAX >> 1);
+	const uint8_t last = CONFIG_ROLE_RESOURCES_MAX - 1;
+	for (uint8_t i = 0; i <= last; i++)
+		ck_assert_int_eq(set_has(needs_restarted_by(&load->config, 0, i), last), i != last);
 	ck_assert_uint_eq(load->config.setup.roles[0].identities.count, IDENTITIES_MAX);
 	free(load);
 }

@@ -471,7 +471,6 @@ enum code clean_begin(struct cleaning *cleaning, const struct cleanup_options *a
 	    .asked = asked,
 	    .config = asked->config,
 	    .site = {.config = asked->config,
-	             .kind_of = resource_kind,
 	             .run_dir = asked->run_dir,
 	             .memory = asked->memory,
 	             .node = setup->members[setup->self].name},

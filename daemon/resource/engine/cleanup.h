@@ -12,8 +12,6 @@
 #include "daemon/resource/run_record.h"
 #include "proto/base/error.h"
 
-struct shared_memory;
-
 /* The roles of which a process or a script may run on this host. */
 struct cleanup_remains {
 	uint8_t count;

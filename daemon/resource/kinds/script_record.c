@@ -80,7 +80,7 @@ enum code script_define(const struct resource_site *site, const struct leftover 
 	if (read_record(site, leftover, config, &why) != CODE_OK)
 		log_write(site->log, LEVEL_WARNING, "%s", why.text);
 	/* A unit reports its own time-out while it stops, and may extend it. */
-	if (leftover->is_timeout_advised && site->kind_of(config->type)->basis == BASIS_UNIT)
+	if (leftover->is_timeout_advised && config->type == RESOURCE_SERVICE)
 		config->stop_timeout = (struct span){0};
 	const enum code code = find_writer(site, config, &writer, error);
 	if (code != CODE_OK)

@@ -130,7 +130,7 @@ static bool take(struct resource *resource, enum script_action which, const char
 	struct script *script = resource->kind;
 	struct service_report report;
 	struct service_absence absence;
-	if (script != NULL && script->is_observed && which == COMMAND_STATUS &&
+	if (script->is_observed && which == COMMAND_STATUS &&
 	    !script->commands[COMMAND_STATUS].is_probe) {
 		const enum service_sight sight = service_sight_read(line);
 		take_doubt(resource, sight == SIGHT_UP, sight == SIGHT_DOUBTFUL);
@@ -141,9 +141,9 @@ static bool take(struct resource *resource, enum script_action which, const char
 	if (which == COMMAND_STATUS && service_absence_read(line, &absence)) {
 		take_absence(resource, &absence);
 		/* For a reload, and for the next worker. */
-		if (script != NULL && script->phase == SCRIPT_RUNNING)
+		if (script->phase == SCRIPT_RUNNING)
 			(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
-		if (script != NULL && absence.grace.ns > 0)
+		if (absence.grace.ns > 0)
 			resource->listener->observed(resource);
 		return true;
 	}
@@ -152,8 +152,6 @@ static bool take(struct resource *resource, enum script_action which, const char
 	const bool begins_stop =
 	    report.mark.is_stopping && service_mark_awaits_stop(resource->mark);
 	resource->mark.is_stopping |= begins_stop;
-	if (script == NULL) /* a leftover is being cleaned up */
-		return true;
 	take_times(script, which, &report);
 	if (which == COMMAND_STATUS)
 		take_doubt(resource, report.is_up, report.may_run);
