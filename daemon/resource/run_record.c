@@ -362,7 +362,9 @@ bool place_is_same(const struct config_resource *a, const struct config_resource
 	                  strcmp(a->name, b->name) == 0 && digest_program(a) == digest_program(b));
 }
 
-bool place_is_shared(const struct config *config, const struct config_resource *resource)
+/* Whether more than one role lists the resource, or shared it before it was retired. An address is
+ * never shared. */
+static bool place_is_shared(const struct config *config, const struct config_resource *resource)
 {
 	unsigned roles = 0;
 	for (uint8_t r = 0; r < config->setup.role_count; r++)

@@ -124,9 +124,6 @@ void place_find(const struct config *config, const struct config_resource *resou
                 struct leftover_place *place);
 /* Whether two roles that list these have one resource between them. */
 bool place_is_same(const struct config_resource *a, const struct config_resource *b);
-/* Whether more than one role lists the resource, or shared it before it was retired. An address is
- * never shared. */
-bool place_is_shared(const struct config *config, const struct config_resource *resource);
 bool place_needs(const struct leftover_place *place, const char *resource);
 /* Whether it stops and starts with that resource; see needs_restarted_by. */
 bool place_restarts_with(const struct leftover_place *place, const char *resource);

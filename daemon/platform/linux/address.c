@@ -156,8 +156,11 @@ static int remove_and_restore(struct network *network, struct nlmsghdr *request,
 	return reason;
 }
 
-int netlink_remove_first(struct network *network, struct nlmsghdr *request, unsigned index,
-                         struct netlink_loss *loss)
+/* Sends `request`, which removes the first IPv4 address of its network at the interface, so that
+ * the others stay. Where they cannot be made to, it is sent all the same, they are added again, and
+ * `loss` grows. Returns as netlink_ask. */
+static int netlink_remove_first(struct network *network, struct nlmsghdr *request, unsigned index,
+                                struct netlink_loss *loss)
 {
 	/* The request may fail although the setting is on, so read it back. */
 	(void)netlink_set(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES, 1);

@@ -88,12 +88,6 @@ struct netlink_loss {
 	unsigned lost, restored;
 };
 
-/* Sends `request`, which removes the first IPv4 address of its network at the interface, so that
- * the others stay. Where they cannot be made to, it is sent all the same, they are added again, and
- * `loss` grows. Returns as netlink_ask. */
-int netlink_remove_first(struct network *network, struct nlmsghdr *request, unsigned index,
-                         struct netlink_loss *loss);
-
 /* For how many seconds the host still reaches the neighbours of an IPv6 address over the interface
  * without a gateway; 0: it does not, or for ever. */
 uint32_t netlink_on_link_for(struct network *network, const struct network_address *address,

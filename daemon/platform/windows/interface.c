@@ -81,7 +81,8 @@ enum code ip_api_refuse(struct error *error)
 
 enum { GUID_BYTES = 39 };
 
-bool link_is_filter(const MIB_IF_ROW2 *row)
+/* Whether it is none that people would call one: a filter in the stack of another one. */
+static bool link_is_filter(const MIB_IF_ROW2 *row)
 {
 	return row->InterfaceAndOperStatusFlags.FilterInterface != 0;
 }
@@ -110,7 +111,8 @@ static bool is_up(const MIB_IF_ROW2 *row)
 	       row->MediaConnectState != MediaConnectStateDisconnected;
 }
 
-void link_read(const struct ip_api *api, const MIB_IF_ROW2 *row, struct network_link *link)
+/* Reads the state of an interface. */
+static void link_read(const struct ip_api *api, const MIB_IF_ROW2 *row, struct network_link *link)
 {
 	memset(link, 0, sizeof *link);
 	link->index = row->InterfaceIndex;
@@ -426,7 +428,8 @@ void network_news_read(struct network *network,
 	memcpy(&picture->last, &picture->now, sizeof picture->last);
 }
 
-enum code news_open(struct network *network, struct error *error)
+/* Takes a snapshot, to report later what has changed. */
+static enum code news_open(struct network *network, struct error *error)
 {
 	struct picture *made = calloc(1, sizeof *made);
 	if (made == NULL)

@@ -68,13 +68,5 @@ struct network {
 enum code network_open_by(struct network **network, const struct ip_api *api, bool has_news,
                           struct error *error);
 
-/* Takes a snapshot, to report later what has changed. */
-enum code news_open(struct network *network, struct error *error);
-
-/* Reads the state of an interface. */
-void link_read(const struct ip_api *api, const MIB_IF_ROW2 *row, struct network_link *link);
-/* Whether it is none that people would call one: a filter in the stack of another one. */
-bool link_is_filter(const MIB_IF_ROW2 *row);
-
 /* Whether the host's own connections may start from the address: see network_has_own. */
 bool address_is_own(const MIB_UNICASTIPADDRESS_ROW *row);

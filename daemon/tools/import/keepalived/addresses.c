@@ -22,7 +22,9 @@ static const char OTHER_MAC[] =
 
 /* --- parts */
 
-bool role_take_slot(struct keepalived *import, struct keepalived_role *role, struct block *line)
+/* Makes room for one more resource or address. False: there is none, and `line` says so. */
+static bool role_take_slot(struct keepalived *import, struct keepalived_role *role,
+                           struct block *line)
 {
 	if (role->slots == CONFIG_ROLE_RESOURCES_MAX ||
 	    import->slot_count == CONFIG_RESOURCES_MAX) {
@@ -34,8 +36,9 @@ bool role_take_slot(struct keepalived *import, struct keepalived_role *role, str
 	return true;
 }
 
-struct part *role_add(struct keepalived *import, struct keepalived_role *role, enum part_kind kind,
-                      const char *source, const char *ending)
+/* The part for a slot that was taken. */
+static struct part *role_add(struct keepalived *import, struct keepalived_role *role,
+                             enum part_kind kind, const char *source, const char *ending)
 {
 	char name[2 * NAME_BYTES] = "";
 	/* Leaves room for the numbers of this name and of further addresses. */

@@ -65,11 +65,6 @@ static inline int instance_priority(const struct block *instance)
 
 /* --- addresses.c */
 
-/* Makes room for one more resource or address. False: there is none, and `line` says so. */
-bool role_take_slot(struct keepalived *import, struct keepalived_role *role, struct block *line);
-/* The part for a slot that was taken. */
-struct part *role_add(struct keepalived *import, struct keepalived_role *role, enum part_kind kind,
-                      const char *source, const char *ending);
 /* Has this host take part in an action, which may be new. NULL: there is no room. */
 struct part *role_add_action(struct keepalived *import, struct keepalived_role *role,
                              enum part_kind kind, const struct action *action, unsigned host,

@@ -56,9 +56,6 @@ void import_group(struct import *import, const struct wsfc_object *group);
 /* The interface of a node in a network, or NULL. */
 const struct wsfc_object *import_interface(const struct import *import,
                                            const struct import_node *node, const char *network);
-/* Whether a node has an interface in a network; true if that is unknown. */
-bool import_reaches(const struct import *import, const struct import_node *node,
-                    const char *network);
 
 /* --- types of resources */
 

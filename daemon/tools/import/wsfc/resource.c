@@ -553,8 +553,9 @@ const struct wsfc_object *import_interface(const struct import *import,
 	return at;
 }
 
-bool import_reaches(const struct import *import, const struct import_node *node,
-                    const char *network)
+/* Whether a node has an interface in a network; true if that is unknown. */
+static bool import_reaches(const struct import *import, const struct import_node *node,
+                           const char *network)
 {
 	return import->wsfc->interfaces == NULL || *network == '\0' ||
 	       import_interface(import, node, network) != NULL;
