@@ -14,6 +14,7 @@
 
 #include "config/print.h"
 #include "daemon/io/log.h"
+#include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/watchdog.h"
 #include "proto/member.h"
@@ -90,7 +91,7 @@ enum code reboot_reason_and_reboot(const char *path, const char *why, struct err
 
 static enum code read_reason(struct reboot_reason *reason, const char *path)
 {
-	uv_fs_t request = {0};
+	uv_stat_t facts;
 	size_t length = 0;
 	time_t at;
 	const struct tm *utc;
@@ -101,9 +102,8 @@ static enum code read_reason(struct reboot_reason *reason, const char *path)
 		return code;
 	reason->text[length] = '\0';
 	reason->text[strcspn(reason->text, "\n")] = '\0';
-	if (uv_fs_stat(NULL, &request, path, NULL) == 0)
-		reason->written_at = request.statbuf.st_mtim.tv_sec;
-	uv_fs_req_cleanup(&request);
+	if (file_stat(path, &facts) == 0)
+		reason->written_at = facts.st_mtim.tv_sec;
 	at = (time_t)reason->written_at;
 	utc = gmtime(&at);
 	if (utc == NULL ||

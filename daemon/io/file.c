@@ -73,6 +73,19 @@ void file_remove(const char *path)
 	(void)platform_file_remove(path);
 }
 
+void file_remove_in(const char *directory, const char *name)
+{
+	char path[FILE_PATH_BYTES];
+
+	if (file_path(path, directory, name, NULL) == CODE_OK)
+		file_remove(path);
+}
+
+bool file_exists(const char *path)
+{
+	return file_stat(path, &(uv_stat_t){0}) == 0;
+}
+
 static enum code read_all(int fd, const char *path, uint8_t *bytes, size_t size, size_t *length,
                           struct error *error)
 {

@@ -69,6 +69,9 @@ static inline bool file_has_room(const char *directory)
 	return file_room(directory) > FILE_RESERVE_BYTES;
 }
 
+/* Follows symbolic links. Also false if the file cannot be examined. */
+bool file_exists(const char *path);
+
 /* Whether it exists, and is closed to other users. That is all of a file's rights that travels with
  * it, since hosts differ in their users and groups. */
 bool file_is_private(const char *path);
@@ -78,6 +81,7 @@ enum code file_rename(const char *from, const char *to, struct error *error);
 /* Gives the file a second name, which must be free. */
 enum code file_link(const char *path, const char *name, struct error *error);
 void file_remove(const char *path); /* harmless if there is none */
+void file_remove_in(const char *directory, const char *name);
 /* Gives `path` the owner, the group and the mode of the file `from`, or the mode `otherwise` if
  * there is no such file. */
 enum code file_take_rights(const char *path, const char *from, int otherwise, struct error *error);

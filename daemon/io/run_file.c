@@ -42,8 +42,7 @@ static int write_new(const char *path, const char *bytes, size_t length)
 	uv_buf_t buffer = uv_buf_init((char *)bytes, (unsigned)length);
 	const int written = uv_fs_write(NULL, &request, fd, &buffer, 1, 0, NULL);
 	uv_fs_req_cleanup(&request);
-	uv_fs_close(NULL, &request, fd, NULL);
-	uv_fs_req_cleanup(&request);
+	file_close(fd);
 	return written >= 0 && (size_t)written != length ? UV_ENOSPC : written;
 }
 

@@ -247,11 +247,9 @@ static enum code lock_out(const struct options *options, struct error *error)
 
 static bool is_directory(const char *path)
 {
-	uv_fs_t request;
-	int failed = uv_fs_stat(NULL, &request, path, NULL);
-	bool is = failed == 0 && (request.statbuf.st_mode & S_IFMT) == S_IFDIR;
-	uv_fs_req_cleanup(&request);
-	return is;
+	uv_stat_t facts;
+
+	return file_stat(path, &facts) == 0 && (facts.st_mode & S_IFMT) == S_IFDIR;
 }
 
 static enum exit_code finish(struct cleanup *cleanup, enum code code, const struct error *error)

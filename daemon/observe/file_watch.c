@@ -30,16 +30,6 @@ struct file_watch {
 	char paths[];
 };
 
-static int read_metadata(const char *path, uv_stat_t *metadata)
-{
-	uv_fs_t request;
-	const int result = uv_fs_stat(NULL, &request, path, NULL);
-
-	*metadata = result == 0 ? request.statbuf : (uv_stat_t){0};
-	uv_fs_req_cleanup(&request);
-	return result;
-}
-
 /* A file in a directory that this process may not enter is represented by that directory, whose
  * time changes when an entry is added or removed. The entries of other directories do not
  * matter. */
@@ -47,12 +37,12 @@ static uint64_t hash_file(uint64_t hash, const char *path, bool *is_any_missing)
 {
 	char ancestor[FILE_PATH_BYTES], *slash;
 	uv_stat_t found;
-	const int result = read_metadata(path, &found);
+	const int result = file_stat(path, &found);
 
 	(void)snprintf(ancestor, sizeof ancestor, "%s", path);
 	for (int last = result; last == UV_EACCES && (slash = strrchr(ancestor, '/')) != NULL;) {
 		*slash = '\0';
-		last = read_metadata(ancestor, &found);
+		last = file_stat(ancestor, &found);
 	}
 	if (result == 0 && (found.st_mode & S_IFMT) == S_IFDIR)
 		found.st_ctim = (uv_timespec_t){0};
@@ -87,7 +77,7 @@ static void add_interpreters(struct buffer *paths, const char *script)
 	char line[256] = "", program[sizeof line], operand[sizeof line], found[CONFIG_PATH_BYTES];
 	uv_stat_t metadata;
 
-	if (read_metadata(script, &metadata) != 0 || (metadata.st_mode & ANY_EXECUTES) == 0)
+	if (file_stat(script, &metadata) != 0 || (metadata.st_mode & ANY_EXECUTES) == 0)
 		return;
 	/* A longer file is an error, but its beginning has been read. */
 	(void)file_read(script, (uint8_t *)line, sizeof line - 1, &(size_t){0}, NULL);

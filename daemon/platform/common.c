@@ -157,7 +157,7 @@ int file_stat(const char *path, uv_stat_t *facts)
 	uv_fs_t request;
 	int failed = uv_fs_stat(NULL, &request, path, NULL);
 
-	*facts = request.statbuf;
+	*facts = failed == 0 ? request.statbuf : (uv_stat_t){0};
 	uv_fs_req_cleanup(&request);
 	return failed;
 }

@@ -129,7 +129,7 @@ enum { FILE_PATH_BYTES = 512 };
 enum code file_failure(struct error *error, const char *path, const char *what, int failed);
 /* The directory of `path`, without the last separator. */
 void file_directory_of(const char *path, char directory[FILE_PATH_BYTES]);
-/* As stat(2). Returns 0 or an error of libuv. */
+/* As stat(2). Returns 0, or an error of libuv with *facts zeroed. */
 int file_stat(const char *path, uv_stat_t *facts);
 /* Returns `file` if it is an error or a regular file. Otherwise closes it and returns an error: the
  * name may have been replaced since it was checked. */

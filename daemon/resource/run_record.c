@@ -185,13 +185,6 @@ void run_record_discard(const char *run_dir, const char *what, const char *resou
 	run_file_discard(run_dir, name);
 }
 
-void run_record_remove_file(const char *run_dir, const char *name)
-{
-	char path[FILE_PATH_BYTES];
-	if (file_path(path, run_dir, name, NULL) == CODE_OK)
-		file_remove(path);
-}
-
 bool run_record_has_name(const char *name, const char *what, const char *resource)
 {
 	char expected[LEFTOVER_NAME_BYTES];
@@ -203,7 +196,7 @@ void run_record_remove(const char *run_dir, const char *what, const char *resour
 {
 	char name[LEFTOVER_NAME_BYTES];
 	record_name(name, what, resource);
-	run_record_remove_file(run_dir, name);
+	file_remove_in(run_dir, name);
 }
 
 /* "left.process.db" is of resource db. */

@@ -96,7 +96,7 @@ void run_record_remove(const char *run_dir, const char *what, const char *resour
 enum code run_record_find(const char *run_dir, const char *what, const char *resource,
                           struct leftover *leftover, struct error *error);
 
-/* Calls `each` for every record until it fails; `name` is the file's, for run_record_remove_file.
+/* Calls `each` for every record until it fails; `name` is the file's, for file_remove_in.
  * A missing directory is not an error. CODE_DAMAGED: a record cannot be understood; the
  * sentence names the file. */
 enum code run_records_read(const char *run_dir,
@@ -111,7 +111,6 @@ enum code run_records_scan(const char *run_dir,
                            enum code (*damaged)(void *context, const char *name,
                                                 const char *resource, struct error *error),
                            void *context, struct error *error);
-void run_record_remove_file(const char *run_dir, const char *name);
 /* Whether this is the name of the record of that task. */
 bool run_record_has_name(const char *name, const char *what, const char *resource);
 

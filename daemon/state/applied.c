@@ -33,14 +33,6 @@ static bool write_record(const char *directory, const char *name, struct accepte
 	       run_file_commit(directory, name);
 }
 
-static void remove_record(const char *directory, const char *name)
-{
-	char path[FILE_PATH_BYTES];
-
-	if (file_path(path, directory, name, NULL) == CODE_OK)
-		file_remove(path);
-}
-
 uint64_t applied_digest(const char *state_dir)
 {
 	return read_record(state_dir, APPLIED).digest;
@@ -50,7 +42,7 @@ void applied_record(const char *state_dir, uint64_t digest)
 {
 	if (applied_digest(state_dir) == digest)
 		return;
-	remove_record(state_dir, APPLIED);
+	file_remove_in(state_dir, APPLIED);
 	(void)write_record(state_dir, APPLIED, (struct accepted){.digest = digest});
 }
 
@@ -66,7 +58,7 @@ bool accepted_write(const char *run_dir, struct accepted accepted)
 
 void accepted_remove(const char *run_dir)
 {
-	remove_record(run_dir, ACCEPTED);
+	file_remove_in(run_dir, ACCEPTED);
 }
 
 /* The index of the role with this id, or role_count. */

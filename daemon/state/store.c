@@ -503,8 +503,5 @@ bool join_flag_is_set(const char *directory)
 
 void join_flag_clear(const char *directory)
 {
-	char path[FILE_PATH_BYTES];
-
-	if (file_path(path, directory, JOIN, NULL) == CODE_OK)
-		file_remove(path);
+	file_remove_in(directory, JOIN);
 }

@@ -15,6 +15,7 @@
 #include "daemon/base/version.h"
 #include "daemon/base/wall_clock.h"
 #include "daemon/cli/base/moment.h"
+#include "daemon/io/file.h"
 #include "daemon/main/options.h"
 #include "daemon/observe/recorder/recorder.h"
 #include "daemon/tools/replay/audit.h"
@@ -33,15 +34,6 @@ static const struct cli_option replay_audit = {
 
 enum { NS_PER_MS = 1000000 };
 
-static bool exists(const char *path)
-{
-	uv_fs_t request;
-	const bool found = uv_fs_stat(NULL, &request, path, NULL) == 0;
-
-	uv_fs_req_cleanup(&request);
-	return found;
-}
-
 /* Opens the named recordings, or those of this host. The caller closes *merge. */
 static enum code recordings_open(struct merge *merge, const struct options *options,
                                  struct error *error)
@@ -55,7 +47,7 @@ static enum code recordings_open(struct merge *merge, const struct options *opti
 	if (file_path(before, options->state_dir, RECORDING_OLD, error) != CODE_OK ||
 	    file_path(now, options->state_dir, RECORDING, error) != CODE_OK)
 		return error->code;
-	return merge_open(merge, own, exists(before) ? 2 : 1, error);
+	return merge_open(merge, own, file_exists(before) ? 2 : 1, error);
 }
 
 /* `at_ns` counts from 1970. */

@@ -125,10 +125,9 @@ static uint64_t number_of(const struct directory *directory, const char *name)
 /* When the file was written, by the clock of the store, in seconds; or an error of libuv. */
 static int64_t time_of(const char *name)
 {
-	uv_fs_t request;
-	const int failed = uv_fs_stat(NULL, &request, name, NULL);
-	const int64_t written = request.statbuf.st_mtim.tv_sec;
-	uv_fs_req_cleanup(&request);
+	uv_stat_t facts;
+	const int failed = file_stat(name, &facts);
+	const int64_t written = facts.st_mtim.tv_sec;
 	return failed < 0 ? failed : written < 0 ? 0 : written;
 }
 
@@ -474,9 +473,7 @@ static enum code identify(struct vote_store *store, bool *is_new, struct error *
 
 static void disown(struct vote_store *store)
 {
-	char file[FILE_PATH_BYTES];
-	if (file_path(file, store->place.at.path, identity_name, NULL) == CODE_OK)
-		file_remove(file);
+	file_remove_in(store->place.at.path, identity_name);
 }
 
 /* --- opening */

@@ -72,12 +72,9 @@ static void find_place(const struct config_resource *resource, char place[FILE_P
 /* 0: not known. */
 static uint64_t device_of(const char *path)
 {
-	uv_fs_t request;
-	const uint64_t device =
-	    uv_fs_stat(NULL, &request, path, NULL) == 0 ? request.statbuf.st_dev : 0;
+	uv_stat_t facts;
 
-	uv_fs_req_cleanup(&request);
-	return device;
+	return file_stat(path, &facts) == 0 ? facts.st_dev : 0;
 }
 
 /* A bind mount within one file system is not noticed. */
@@ -388,11 +385,10 @@ static void read_start(struct file_info *file_info)
 static void read_info(void *data)
 {
 	struct file_info *file_info = data;
-	uv_fs_t request;
+	uv_stat_t facts;
 
-	if (uv_fs_stat(NULL, &request, file_info->path, NULL) == 0)
-		file_info->kind = (unsigned)request.statbuf.st_mode & S_IFMT;
-	uv_fs_req_cleanup(&request);
+	if (file_stat(file_info->path, &facts) == 0)
+		file_info->kind = (unsigned)facts.st_mode & S_IFMT;
 	file_info->privilege = platform_privilege_of(file_info->path);
 	if (file_info->kind == S_IFREG)
 		read_start(file_info);

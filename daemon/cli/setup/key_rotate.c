@@ -53,14 +53,6 @@ static bool pushes(const struct options *options)
 	return options->operand_count > 0;
 }
 
-static bool is_there(const char *path)
-{
-	uv_fs_t request;
-	const int failed = uv_fs_stat(NULL, &request, path, NULL);
-	uv_fs_req_cleanup(&request);
-	return failed == 0;
-}
-
 static bool lists(const cJSON *document, const char *key)
 {
 	const cJSON *line;
@@ -287,7 +279,7 @@ static bool is_half_put(const struct rotation *rotation)
 	struct public_key public;
 	char old[KEY_TEXT_BYTES];
 	struct error error;
-	return is_there(rotation->fresh) &&
+	return file_exists(rotation->fresh) &&
 	       read_public(rotation->old, &public, old, &error) == CODE_OK &&
 	       strcmp(old, rotation->own_key) == 0;
 }
@@ -304,12 +296,12 @@ static enum exit_code take_step(const struct options *options, bool *is_under_wa
 		key_format(&rotation.own, rotation.own_key);
 		if (is_half_put(&rotation))
 			file_remove(rotation.old);
-		result = is_there(rotation.old)     ? end(&rotation)
-		         : is_there(rotation.fresh) ? change(&rotation)
-		                                    : begin(&rotation);
+		result = file_exists(rotation.old)     ? end(&rotation)
+		         : file_exists(rotation.fresh) ? change(&rotation)
+		                                       : begin(&rotation);
 	}
 	host_close(rotation.host);
-	*is_under_way = is_there(rotation.old) || is_there(rotation.fresh);
+	*is_under_way = file_exists(rotation.old) || file_exists(rotation.fresh);
 	return result;
 }
 

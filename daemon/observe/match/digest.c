@@ -76,12 +76,10 @@ static enum code explain(int failed, const char *path, struct error *error)
 /* Adds its size and times to the mark. */
 static enum code mark_file(struct round *round, const char *path, struct error *error)
 {
-	uv_fs_t request;
-	const int failed = uv_fs_stat(NULL, &request, path, NULL);
-	const uv_stat_t stat = request.statbuf;
+	uv_stat_t stat;
+	const int failed = file_stat(path, &stat);
 	char text[FILE_PATH_BYTES + 128];
 	uint8_t mark[CONTENT_BYTES];
-	uv_fs_req_cleanup(&request);
 	if (failed < 0)
 		return explain(failed, path, error);
 	if ((stat.st_mode & S_IFMT) != S_IFREG)

@@ -282,7 +282,7 @@ enum code recorder_open(struct recorder **recorder, const struct recorder_settin
                         struct error *error)
 {
 	struct recorder *made = calloc(1, sizeof *made);
-	uv_fs_t request;
+	uv_stat_t facts;
 
 	if (made != NULL) {
 		made->filling = malloc(sizeof *made->filling);
@@ -299,10 +299,8 @@ enum code recorder_open(struct recorder **recorder, const struct recorder_settin
 		free_recorder(made);
 		return error->code;
 	}
-	if (uv_fs_stat(NULL, &request, made->path, NULL) == 0 &&
-	    request.statbuf.st_size < RECORDING_BYTES_MAX)
-		made->file_bytes = request.statbuf.st_size;
-	uv_fs_req_cleanup(&request);
+	if (file_stat(made->path, &facts) == 0 && facts.st_size < RECORDING_BYTES_MAX)
+		made->file_bytes = facts.st_size;
 	made->flushed_at = settings->member->now;
 	begin(made->filling);
 	put_image(made);

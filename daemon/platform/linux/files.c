@@ -315,8 +315,7 @@ int platform_sync_name(const char *path, const char *directory)
 		return fd;
 	const int failed = uv_fs_fsync(NULL, &request, fd, NULL);
 	uv_fs_req_cleanup(&request);
-	(void)uv_fs_close(NULL, &request, fd, NULL);
-	uv_fs_req_cleanup(&request);
+	file_close(fd);
 	return failed;
 }
 

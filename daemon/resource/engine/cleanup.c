@@ -229,7 +229,7 @@ static enum code clean_unknown(const struct cleaning *cleaning, const char *name
 		    "%s/%s: this version does not know such a record; stop by hand what "
 		    "resource %s has running on this host, then delete the file",
 		    cleaning->site.run_dir, name, leftover->resource);
-	run_record_remove_file(cleaning->site.run_dir, name);
+	file_remove_in(cleaning->site.run_dir, name);
 	return CODE_OK;
 }
 

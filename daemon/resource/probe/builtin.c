@@ -70,10 +70,9 @@ static enum code probe_ask_tcp(const struct probe_question *question, struct err
 static enum code probe_ask_file(const struct probe_question *question, struct error *error)
 {
 	char age[SPAN_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
-	uv_fs_t request;
-	const int failed = uv_fs_stat(NULL, &request, question->path, NULL);
-	const int64_t changed = (int64_t)request.statbuf.st_mtim.tv_sec;
-	uv_fs_req_cleanup(&request);
+	uv_stat_t facts;
+	const int failed = file_stat(question->path, &facts);
+	const int64_t changed = (int64_t)facts.st_mtim.tv_sec;
 	if (failed != 0)
 		return error_set(error, CODE_NOT_FOUND, "%s", uv_strerror(failed));
 	if (question->newer.ns == 0)

@@ -77,29 +77,27 @@ static void look_at(struct config_dir *files, const char *name)
 {
 	char path[FILE_PATH_BYTES];
 	struct file *file;
-	uv_fs_t request;
+	uv_stat_t facts;
 	uint64_t changed_ns;
 
 	if (file_path(path, files->directory, name, NULL) != CODE_OK)
 		return;
-	const int failed = uv_fs_stat(NULL, &request, path, NULL);
+	const int failed = file_stat(path, &facts);
 	if (failed != 0 && failed != UV_ENOENT && (file = take(files, name)) != NULL)
 		file->is_there = true; /* assume so */
 	if (failed == 0 && (file = take(files, name)) != NULL) {
-		const uv_stat_t *facts = &request.statbuf;
 
 		changed_ns =
-		    (uint64_t)facts->st_mtim.tv_sec * 1000000000 + (uint64_t)facts->st_mtim.tv_nsec;
+		    (uint64_t)facts.st_mtim.tv_sec * 1000000000 + (uint64_t)facts.st_mtim.tv_nsec;
 		file->is_there = true;
 		/* What was refused may be right by now: its port was taken, for instance. */
 		file->is_new = file->refusal[0] != '\0' || file->is_new ||
-		               file->changed_ns != changed_ns || file->size != facts->st_size ||
-		               file->number != facts->st_ino;
+		               file->changed_ns != changed_ns || file->size != facts.st_size ||
+		               file->number != facts.st_ino;
 		file->changed_ns = changed_ns;
-		file->size = facts->st_size;
-		file->number = facts->st_ino;
+		file->size = facts.st_size;
+		file->number = facts.st_ino;
 	}
-	uv_fs_req_cleanup(&request);
 }
 
 static void forget_gone(struct config_dir *files)

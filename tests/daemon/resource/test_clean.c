@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "config/option.h"
+#include "daemon/io/file.h"
 #include "daemon/resource/run_record.h"
 #include "tests/daemon/fixtures/net_fixture.h"
 #include "tests/daemon/fixtures/stage.h"
@@ -253,7 +254,7 @@ END_TEST
 static enum code rename_record(void *context, const char *name, const struct leftover *leftover,
                                struct error *error)
 {
-	run_record_remove_file(context, name);
+	file_remove_in(context, name);
 	return run_record_write(context, "unheard-of", leftover, error);
 }
 

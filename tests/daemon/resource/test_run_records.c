@@ -14,6 +14,7 @@
 
 #include "config/command.h"
 #include "config/value.h"
+#include "daemon/io/file.h"
 #include "tests/suite.h"
 
 enum { FOUND_MAX = 8 };
@@ -35,7 +36,7 @@ static enum code collect(void *context, const char *name, const struct leftover 
 	snprintf(found->names[found->count], LEFTOVER_NAME_BYTES, "%s", name);
 	found->items[found->count++] = *leftover;
 	if (found->forgets)
-		run_record_remove_file(found->directory, name);
+		file_remove_in(found->directory, name);
 	return CODE_OK;
 }
 
