@@ -139,14 +139,31 @@ bool json_is(const cJSON *from, const char *name)
 	return cJSON_IsTrue(json_get(from, name));
 }
 
-const cJSON *json_named(const cJSON *list, const char *name)
+const cJSON *json_find(const cJSON *list, const char *name, const char *text)
 {
 	const cJSON *item;
 
 	cJSON_ArrayForEach(item, list)
 	{
-		if (strcmp(json_string(item, "name", ""), name) == 0)
+		if (json_equals(item, name, text))
 			return item;
 	}
 	return NULL;
+}
+
+const cJSON *json_named(const cJSON *list, const char *name)
+{
+	return json_find(list, "name", name);
+}
+
+bool json_lists(const cJSON *list, const char *text)
+{
+	const cJSON *item;
+
+	cJSON_ArrayForEach(item, list)
+	{
+		if (cJSON_IsString(item) && strcmp(item->valuestring, text) == 0)
+			return true;
+	}
+	return false;
 }

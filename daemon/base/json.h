@@ -42,5 +42,9 @@ double json_double(const cJSON *from, const char *name); /* 0: there is none */
 bool json_is(const cJSON *from, const char *name);       /* true is there */
 /* Whether the string of that name is `text`; a missing one is "". False if `text` is NULL. */
 bool json_equals(const cJSON *from, const char *name, const char *text);
+/* The first object of an array for which json_equals holds; NULL: there is none. */
+const cJSON *json_find(const cJSON *list, const char *name, const char *text);
 /* The one object of an array whose `name` is this; NULL: there is none. */
 const cJSON *json_named(const cJSON *list, const char *name);
+/* Whether an array has this string. */
+bool json_lists(const cJSON *list, const char *text);

@@ -22,14 +22,8 @@ static bool has_given_up(const cJSON *role, const char *node)
 		    json_equals(resource, "state", "failed"))
 			return true;
 	}
-	if (!json_equals(role, "owner", node))
-		return false;
-	cJSON_ArrayForEach(resource, json_get(role, "resources"))
-	{
-		if (json_equals(resource, "state", "failed"))
-			return true;
-	}
-	return false;
+	return json_equals(role, "owner", node) &&
+	       json_find(json_get(role, "resources"), "state", "failed") != NULL;
 }
 
 /* The role of that name, or else one that has an owner and such a resource: best one in which it

@@ -106,15 +106,9 @@ static bool may_be_seeded(const cJSON *role, const char *except)
 
 static bool lacks_a_report(const cJSON *role)
 {
-	const cJSON *copy;
-
-	cJSON_ArrayForEach(copy, copies_of(role))
-	{
-		if (json_equals(copy, "reason", "unreachable") ||
-		    json_equals(copy, "reason", "no-status"))
-			return !json_is(json_get(role, "replication"), "seeded");
-	}
-	return false;
+	return !json_is(json_get(role, "replication"), "seeded") &&
+	       (json_find(copies_of(role), "reason", "unreachable") != NULL ||
+	        json_find(copies_of(role), "reason", "no-status") != NULL);
 }
 
 /* A script runs `seed` right after it has started or reloaded the daemons, so nodes get a moment

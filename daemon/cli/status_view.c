@@ -558,15 +558,7 @@ static void print_owner(const cJSON *role, const struct paint *paint)
 /* Another member has nothing of the role, and no address to silence. */
 static bool may_own(const cJSON *status, const cJSON *role)
 {
-	const char *self = json_string(status, "self", "");
-	const cJSON *node;
-
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		if (strcmp(json_string(node, "member", "?"), self) == 0)
-			return true;
-	}
-	return false;
+	return view_node(role, json_string(status, "self", "")) != NULL;
 }
 
 static void print_rehearsed(const cJSON *rehearsed, const struct paint *paint)

@@ -89,14 +89,7 @@ const char *view_missing(const cJSON *role)
 
 const cJSON *view_node(const cJSON *role, const char *member)
 {
-	const cJSON *node;
-
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		if (json_equals(node, "member", member))
-			return node;
-	}
-	return NULL;
+	return json_find(json_get(role, "nodes"), "member", member);
 }
 
 bool view_in_maintenance(const cJSON *role)
@@ -188,14 +181,7 @@ const cJSON *copies_of(const cJSON *role)
 
 const cJSON *copy_on(const cJSON *role, const char *node)
 {
-	const cJSON *copy;
-
-	cJSON_ArrayForEach(copy, copies_of(role))
-	{
-		if (json_equals(copy, "member", node))
-			return copy;
-	}
-	return NULL;
+	return json_find(copies_of(role), "member", node);
 }
 
 bool copy_is_in_sync(const cJSON *copy)

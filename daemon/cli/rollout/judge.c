@@ -121,18 +121,6 @@ static void observe_members(struct edit *edit, const cJSON *members)
 	}
 }
 
-static bool lists(const cJSON *names, const char *name)
-{
-	const cJSON *item;
-
-	cJSON_ArrayForEach(item, names)
-	{
-		if (cJSON_IsString(item) && strcmp(item->valuestring, name) == 0)
-			return true;
-	}
-	return false;
-}
-
 static void observe(struct edit *edit, const cJSON *status)
 {
 	const struct config *before = edit->before, *after = edit->after;
@@ -149,8 +137,8 @@ static void observe(struct edit *edit, const cJSON *status)
 	for (uint8_t r = 0; r < after->setup.role_count; r++)
 		observe_role(edit, json_named(roles, after->setup.roles[r].name), &edit->have[r]);
 	for (uint8_t i = 0; i < before->resource_count; i++)
-		edit->is_stray[i] = lists(json_get(json_named(members, edit->self), "strays"),
-		                          before->resources[i].name);
+		edit->is_stray[i] = json_lists(json_get(json_named(members, edit->self), "strays"),
+		                               before->resources[i].name);
 }
 
 /* Only new programs are looked for, so that a file system that hangs holds up no other edit. */

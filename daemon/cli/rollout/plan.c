@@ -317,14 +317,7 @@ static void add_setting(struct plan *plan, const cJSON *head, const char *line)
 
 static bool has_section(const cJSON *document, const char *head)
 {
-	const cJSON *line;
-
-	cJSON_ArrayForEach(line, json_get(document, "lines"))
-	{
-		if (strcmp(cJSON_GetStringValue(line), head) == 0)
-			return true;
-	}
-	return false;
+	return json_lists(json_get(document, "lines"), head);
 }
 
 static void add_settings(struct plan *plan, const cJSON *before)

@@ -93,7 +93,7 @@ static bool is_in_phase(const struct sample *sample)
 
 static bool role_is_up(const struct sample *sample)
 {
-	return strcmp(json_string(sample->object, "phase", ""), "up") == 0;
+	return json_equals(sample->object, "phase", "up");
 }
 
 static bool is_in_maintenance(const struct sample *sample)

@@ -195,8 +195,7 @@ static bool has_lease(const cJSON *status, const cJSON *role, struct instant now
 {
 	const double until = json_double(status, "clock_ms") + json_double(role, "lease_left_ms");
 
-	return strcmp(json_string(role, "claim", ""), "holding") == 0 &&
-	       (double)(now.ns / span_ms(1).ns) < until;
+	return json_equals(role, "claim", "holding") && (double)(now.ns / span_ms(1).ns) < until;
 }
 
 unsigned verdicts_role(const cJSON *status, const char *name, struct instant now,
