@@ -128,30 +128,22 @@ static bool min_voters_is_idle(const struct subject *on, struct evidence *eviden
 	       on->draft->config->min_voters != MIN_VOTERS_DEFAULT;
 }
 
-static unsigned count_kind(const struct draft *draft, unsigned kinds)
-{
-	unsigned count = 0;
-	for (unsigned i = 0; i < draft->section_count; i++)
-		count += kinds >> draft->sections[i].kind & 1;
-	return count;
-}
-
 static bool has_no_cluster(const struct subject *on, struct evidence *evidence)
 {
 	(void)evidence;
-	return count_kind(on->draft, IN_CLUSTER) == 0;
+	return draft_count(on->draft, IN_CLUSTER) == 0;
 }
 
 static bool has_no_node(const struct subject *on, struct evidence *evidence)
 {
 	(void)evidence;
-	return count_kind(on->draft, IN_NODE) == 0;
+	return draft_count(on->draft, IN_NODE) == 0;
 }
 
 static bool has_no_role(const struct subject *on, struct evidence *evidence)
 {
 	(void)evidence;
-	return count_kind(on->draft, IN_ROLE) == 0;
+	return draft_count(on->draft, IN_ROLE) == 0;
 }
 
 static bool lease_is_too_short(const struct subject *on, struct evidence *evidence)

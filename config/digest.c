@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "config/resource_type.h"
+#include "config/role.h"
 
 void digest_write(void *context, const char *text, size_t length)
 {
@@ -179,15 +180,6 @@ uint32_t digest_name(const struct config_resource *resource)
 	return (uint32_t)name_id(resource->name);
 }
 
-static bool is_shared(const struct config *config, uint8_t role, uint8_t resource)
-{
-	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		if (r != role && memchr(config->roles[r].resources, resource,
-		                        config->roles[r].resource_count) != NULL)
-			return true;
-	return false;
-}
-
 /* At most two for each resource, so there is room. */
 static void add_identity(struct setup_role *role, uint32_t id)
 {
@@ -221,7 +213,8 @@ void digest_identities(struct config *config)
 			add_identity(
 			    role, is_in_another(config, ids, r, id) ? id ^ (uint32_t)role->id : id);
 			/* An address is identified by its value alone, not by its name. */
-			if (!type_is_address(resource) && !is_shared(config, r, index))
+			if (!type_is_address(resource) &&
+			    roles_listing(config, index) == role_bit(r))
 				add_identity(role, digest_name(resource));
 		}
 	}

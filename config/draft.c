@@ -222,11 +222,11 @@ static const struct section *namesake(const struct draft *draft, const struct se
 	return NULL;
 }
 
-static unsigned count_alike(const struct draft *draft, enum section_kind kind)
+unsigned draft_count(const struct draft *draft, unsigned kinds)
 {
 	unsigned count = 0;
 	for (unsigned i = 0; i < draft->section_count; i++)
-		count += groups[kind].alike >> draft->sections[i].kind & 1;
+		count += kinds >> draft->sections[i].kind & 1;
 	return count;
 }
 
@@ -265,7 +265,7 @@ void outline_section(struct draft *draft, unsigned line, const char *inside)
 	struct section section = {.kind = (enum section_kind)kind, .line = line};
 	section.stray = !read_name(draft, &section, rest, name) || !is_new(draft, &section, name);
 	draft->is_partial = draft->is_partial || section.stray;
-	if (count_alike(draft, section.kind) < groups[kind].limit) {
+	if (draft_count(draft, groups[section.kind].alike) < groups[kind].limit) {
 		section.index = groups[kind].add(draft->config, name);
 		draft->sections[draft->section_count++] = section;
 	} else if (section.kind != SECTION_CLUSTER) {

@@ -54,3 +54,5 @@ void outline_section(struct draft *draft, unsigned line, const char *inside);
 
 /* Resolves references between headers, after the last one. */
 void outline_finish(struct draft *draft);
+/* The number of sections of these kinds, a bit for each. */
+unsigned draft_count(const struct draft *draft, unsigned kinds);

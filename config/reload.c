@@ -9,6 +9,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/role.h"
+
 static bool keeps_address(const struct config_member *before, const struct config_member *after)
 {
 	for (uint8_t i = 0; i < before->address_count; i++)
@@ -156,15 +158,6 @@ static void translate_needs(struct config_resource *resource, const struct confi
 	}
 }
 
-static unsigned count_roles(const struct config *config, uint8_t resource)
-{
-	unsigned count = 0;
-	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		count += memchr(config->roles[r].resources, resource,
-		                config->roles[r].resource_count) != NULL;
-	return count;
-}
-
 static void take_resources(struct config *config, const struct config *before,
                            const struct config_role *from, struct config_role *to)
 {
@@ -183,7 +176,7 @@ static void take_resources(struct config *config, const struct config *before,
 	for (uint8_t i = 0; i < from->resource_count; i++) {
 		struct config_resource *resource = &config->resources[config->resource_count];
 		*resource = before->resources[from->resources[i]];
-		resource->was_alone = count_roles(before, from->resources[i]) == 1;
+		resource->was_alone = set_size(roles_listing(before, from->resources[i])) == 1;
 		translate_needs(resource, from, first);
 		to->resources[to->resource_count++] = config->resource_count++;
 	}

@@ -337,16 +337,21 @@ static bool gate_is_not_enough(const struct subject *on, struct evidence *eviden
 	return *evidence->text[0] != '\0';
 }
 
+uint64_t roles_listing(const struct config *config, uint8_t resource)
+{
+	uint64_t roles = 0;
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		const struct config_role *role = &config->roles[r];
+		if (memchr(role->resources, resource, role->resource_count) != NULL)
+			roles |= role_bit(r);
+	}
+	return roles;
+}
+
 static bool resource_is_unlisted(const struct subject *on, struct evidence *evidence)
 {
-	const struct config *config = on->draft->config;
 	(void)evidence;
-	for (uint8_t i = 0; i < config->setup.role_count; i++) {
-		const struct config_role *role = &config->roles[i];
-		if (memchr(role->resources, on->a->index, role->resource_count) != NULL)
-			return false;
-	}
-	return true;
+	return roles_listing(on->draft->config, on->a->index) == 0;
 }
 
 static const char OPTIONAL = '?';

@@ -27,6 +27,9 @@ enum code take_role_resource(const struct field *field, void *at, const char *te
 
 bool format_role_resources(const void *at, const struct config *config, struct text *out);
 
+/* The roles, as bits, that list config->resources[resource]. */
+uint64_t roles_listing(const struct config *config, uint8_t resource);
+
 /* Gives each role without a `nodes` key all nodes, ordered to spread these roles evenly. */
 void spread_roles(struct setup *setup);
 

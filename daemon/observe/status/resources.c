@@ -24,11 +24,7 @@ static bool is_ours(const struct status_sources *from, uint8_t role, struct inst
 		member_view_role(from->member, role, now, &view);
 		return view.claim != CLAIM_NONE;
 	}
-	for (uint8_t i = 0; i < setup->roles[role].node_count; i++) {
-		if (setup->roles[role].nodes[i] == setup->self)
-			return true;
-	}
-	return false;
+	return setup_role_lists(&setup->roles[role], setup->self);
 }
 
 /* Whether another host has claimed the address. */

@@ -12,6 +12,7 @@
 
 #include "config/command.h"
 #include "config/option.h"
+#include "config/role.h"
 #include "config/service.h"
 #include "config/text.h"
 #include "daemon/platform/service_check.h"
@@ -32,16 +33,6 @@ static uint32_t digest_of(const char *unit)
 	for (const char *at = title.text; *at != '\0';)
 		digest = (digest ^ unit_fold(&at)) * 16777619U;
 	return digest;
-}
-
-/* Each role that lists it, as a set. */
-static uint64_t roles_of(const struct config *config, uint8_t resource)
-{
-	uint64_t roles = 0;
-	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		if (memchr(config->roles[r].resources, resource, config->roles[r].resource_count))
-			roles |= 1ULL << r;
-	return roles;
 }
 
 /* The roles that are on the node of this one whenever it runs, including itself. */
@@ -68,7 +59,7 @@ static void add(void *context, const char *unit)
 {
 	const struct listing *listing = context;
 	const struct setup *setup = &listing->config->setup;
-	const uint64_t roles = roles_of(listing->config, listing->resource);
+	const uint64_t roles = roles_listing(listing->config, listing->resource);
 	struct managed_unit made = {.digest = digest_of(unit), .resource = listing->resource};
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if ((listing->own_roles >> r & 1) != 0 && (companions_of(setup, r) & roles) == 0)
@@ -110,7 +101,7 @@ void managed_list(struct managed *managed, const struct config *config,
 	managed->count = 0;
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		if (strcmp(config->resources[i].name, from->name) == 0)
-			listing.own_roles |= roles_of(config, i);
+			listing.own_roles |= roles_listing(config, i);
 	/* Services first: there is room for all of them. */
 	for (listing.resource = 0; listing.resource < config->resource_count; listing.resource++)
 		if (config->resources[listing.resource].unit[0] != '\0')
