@@ -5,7 +5,6 @@
  */
 #include "config/cluster.h"
 
-#include "config/value.h"
 #include "proto/base/quorum.h"
 
 enum {

@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "config/command.h"
-#include "config/print.h"
 #include "config/rules.h"
 #include "config/text.h"
 #include "config/value.h"

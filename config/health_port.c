@@ -5,7 +5,6 @@
 #include "config/health_port.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "config/command.h"
 

@@ -8,11 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/print.h"
-#include "config/suggest.h"
 #include "config/text.h"
 #include "config/value.h"
-#include "config/vip.h"
 
 enum code take_member_address(const struct field *field, void *at, const char *text,
                               struct error *error)

@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "config/command.h"
-#include "config/print.h"
 #include "config/resource_type.h"
 #include "config/suggest.h"
 #include "config/text.h"

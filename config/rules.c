@@ -4,15 +4,12 @@
  */
 #include "config/rules.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "config/config.h"
-#include "config/fence.h"
 #include "config/probe.h"
 #include "config/resource_type.h"
 #include "config/text.h"
-#include "config/watchdog.h"
 
 struct trial {
 	const struct rule *rule;

@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "config/command.h"
-#include "config/print.h"
 #include "config/text.h"
 #include "config/value.h"
 

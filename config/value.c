@@ -12,7 +12,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/print.h"
 #include "config/text.h"
 
 enum {

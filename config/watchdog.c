@@ -6,7 +6,6 @@
 
 #include <assert.h>
 
-#include "config/print.h"
 #include "config/value.h"
 
 static const struct span SECOND = {1000000000};

@@ -6,7 +6,6 @@
 #include "proto/member.h"
 
 #include <assert.h>
-#include <string.h>
 
 #include "proto/explain/silent_paths.h"
 #include "proto/fence/fence.h"

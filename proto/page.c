@@ -21,7 +21,6 @@
 #include "proto/state/disarm.h"
 #include "proto/state/listed.h"
 #include "proto/state/peers.h"
-#include "proto/state/step.h"
 #include "proto/state/voter_set.h"
 #include "proto/voters/membership.h"
 #include "proto/wire/heartbeat.h"

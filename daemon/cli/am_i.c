@@ -8,7 +8,6 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/commands.h"
 #include "proto/base/limits.h"
 
 static const struct cli_option watch_option = {.name = "--watch",

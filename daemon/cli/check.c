@@ -3,7 +3,6 @@
  * `failoverd check`: checks this host, or with --all compares all members as their daemons see
  * them, or with --timing measures which lease this host can keep. The checks are in check/.
  */
-#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 

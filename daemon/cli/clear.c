@@ -9,7 +9,6 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/commands.h"
 #include "daemon/cli/copies.h"
 
 static bool has_given_up(const cJSON *role, const char *node)

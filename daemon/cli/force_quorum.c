@@ -8,7 +8,6 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/prompt.h"
-#include "daemon/cli/commands.h"
 #include "daemon/io/wait.h"
 
 static const struct cli_option voters_option = {

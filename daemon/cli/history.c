@@ -11,7 +11,6 @@
 #include "daemon/base/json.h"
 #include "daemon/base/wall_clock.h"
 #include "daemon/cli/base/client.h"
-#include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/moment.h"
 #include "daemon/cli/journal/merge.h"

@@ -11,7 +11,6 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/turns.h"
-#include "daemon/cli/commands.h"
 #include "daemon/io/wait.h"
 #include "proto/wire/heartbeat.h"
 

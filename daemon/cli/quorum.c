@@ -12,7 +12,6 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/paint.h"
 #include "daemon/cli/base/turns.h"
-#include "daemon/cli/commands.h"
 #include "proto/base/limits.h"
 
 enum {

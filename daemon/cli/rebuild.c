@@ -6,7 +6,6 @@
 
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/prompt.h"
-#include "daemon/cli/commands.h"
 #include "daemon/cli/copies.h"
 
 static int count_other_current_copies(const cJSON *role, const char *node)

@@ -10,7 +10,6 @@
 #include "config/dns.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/commands.h"
 #include "daemon/cli/move.h"
 #include "daemon/cli/procedure.h"
 #include "proto/base/clock.h"

@@ -3,12 +3,10 @@
  * `failoverd internal reserve-ports`: finds the UDP ports of this host in its configurations, and
  * reserves them for the daemon's user. failoverd-port.service runs it early in the boot.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/cli/commands.h"
 #include "daemon/io/file.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/port_reservation.h"

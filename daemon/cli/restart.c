@@ -3,7 +3,6 @@
  * `failoverd restart`. The daemon replies when the owner has a result.
  */
 #include "daemon/cli/base/client.h"
-#include "daemon/cli/commands.h"
 #include "daemon/cli/restart_copies.h"
 
 static const struct cli_option reload_option = {.name = "--reload",

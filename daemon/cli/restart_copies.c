@@ -4,8 +4,6 @@
  */
 #include "daemon/cli/restart_copies.h"
 
-#include <stdio.h>
-
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/copies.h"
 

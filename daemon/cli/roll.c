@@ -22,7 +22,6 @@
 #include "daemon/io/file.h"
 #include "daemon/io/wait.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/process.h"
 #include "daemon/state/roll_lock.h"
 
 /*

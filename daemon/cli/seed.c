@@ -9,7 +9,6 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/prompt.h"
 #include "daemon/cli/base/turns.h"
-#include "daemon/cli/commands.h"
 #include "daemon/cli/copies.h"
 #include "daemon/cli/procedure.h"
 #include "daemon/io/wait.h"

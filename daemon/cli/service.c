@@ -6,7 +6,6 @@
 #include <stdio.h>
 
 #include "daemon/cli/check/report.h"
-#include "daemon/cli/commands.h"
 #include "daemon/enforce/ledger.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/fallback.h"

@@ -7,7 +7,6 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/commands.h"
 
 static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON *node);
 

@@ -6,7 +6,6 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/commands.h"
 #include "daemon/cli/procedure.h"
 
 static enum exit_code run_start(const struct options *options)

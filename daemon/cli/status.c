@@ -12,7 +12,6 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/paint.h"
-#include "daemon/cli/commands.h"
 #include "daemon/cli/status_screen.h"
 #include "daemon/cli/status_view.h"
 #include "daemon/io/wait.h"

@@ -10,12 +10,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/print.h"
 #include "daemon/base/control_request.h"
-#include "daemon/base/version.h"
 #include "daemon/control/handlers.h"
 #include "daemon/control/watch.h"
-#include "daemon/observe/self_check.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
 #include "daemon/platform/platform.h"

@@ -24,13 +24,11 @@
 #include "daemon/platform/platform.h"
 #include "proto/base/error.h"
 #include "proto/explain/copies_view.h"
-#include "proto/explain/view.h"
 #include "proto/explain/voters_view.h"
 #include "proto/member.h"
 #include "proto/policy/maintenance.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/read_only.h"
-#include "proto/policy/readiness.h"
 #include "proto/state/event.h"
 
 /* --- names */

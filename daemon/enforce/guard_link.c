@@ -4,8 +4,6 @@
  */
 #include "daemon/enforce/guard_link.h"
 
-#include <inttypes.h>
-
 #include "daemon/enforce/ledger.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/guard_host.h"

@@ -5,7 +5,6 @@
  */
 #include "daemon/enforce/watchdog.h"
 
-#include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>

@@ -12,7 +12,7 @@
 #include "daemon/http/libcurl.h"
 
 /* The first that takes the hash of the content from the header that object stores demand. */
-enum { SIGNING_VERSION = 0x075700, /* 7.87.0 */ HEADER_BYTES = 1024 };
+enum { SIGNING_VERSION = 0x075700 }; /* 7.87.0 */
 
 struct http {
 	struct http_settings settings;

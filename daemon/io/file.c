@@ -13,7 +13,6 @@
 
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/process.h"
 
 enum { STANDARD_INPUT = 0, OTHERS_READ = 0004 };
 

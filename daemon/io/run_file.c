@@ -5,7 +5,6 @@
  */
 #include "daemon/io/run_file.h"
 
-#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 #include <uv.h>

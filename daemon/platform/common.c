@@ -6,7 +6,6 @@
 #include <assert.h>
 #include <fcntl.h>
 #include <sodium.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <uv.h>

@@ -6,7 +6,6 @@
 
 #include "config/digest.h"
 #include "config/resource_type.h"
-#include "config/role.h"
 #include "daemon/io/handover.h"
 
 struct saved {

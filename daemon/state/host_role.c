@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "proto/explain/view.h"
 #include "proto/member.h"
 
 static bool is_prediction(unsigned source)

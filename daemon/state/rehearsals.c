@@ -11,7 +11,6 @@
 #include <string.h>
 
 #include "daemon/base/wall_clock.h"
-#include "daemon/io/log.h"
 
 enum { NS_PER_MS = 1000000, FILE_BYTES = ROLES_MAX * (NAME_BYTES + 48) };
 

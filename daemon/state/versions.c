@@ -21,7 +21,6 @@
 #include "config/load.h"
 #include "daemon/io/file.h"
 #include "daemon/io/wait.h"
-#include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 
 enum { MODE = 0644, ASK_AGAIN_MS = 100 };

@@ -4,7 +4,6 @@
  * only wakes the loop; the member's time is read from the lease clock right before each step.
  */
 #include <assert.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -15,7 +15,6 @@
 #include "daemon/replica/copies.h"
 #include "daemon/resource/engine/runner.h"
 #include "daemon/standby/standby.h"
-#include "daemon/state/host_role.h"
 #include "proto/state/event.h"
 
 enum {

@@ -5,18 +5,14 @@
  */
 #include "daemon/worker/worker.h"
 
-#include <inttypes.h>
 #include <sodium.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "config/everywhere.h"
 #include "config/print.h"
 #include "daemon/base/version.h"
-#include "daemon/io/file.h"
 #include "daemon/observe/journal/events.h"
-#include "daemon/observe/journal/journal.h"
 #include "daemon/observe/status/facts.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/platform.h"

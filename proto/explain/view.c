@@ -19,7 +19,6 @@
 #include "proto/replica/copy.h"
 #include "proto/state/disarm.h"
 #include "proto/state/peers.h"
-#include "proto/state/step.h"
 #include "proto/voters/membership.h"
 #include "proto/wire/path.h"
 #include "proto/wire/sent.h"

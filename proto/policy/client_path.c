@@ -15,7 +15,6 @@
  */
 #include "proto/policy/client_path.h"
 
-#include "proto/explain/silent_paths.h"
 #include "proto/policy/fitness.h"
 #include "proto/policy/rank.h"
 #include "proto/state/peers.h"

@@ -6,7 +6,6 @@
 
 #include <stddef.h>
 
-#include "proto/state/margin.h"
 #include "proto/state/step.h"
 
 uint8_t member_index(const struct member *m, uint64_t id)

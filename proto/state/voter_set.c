@@ -5,7 +5,6 @@
 #include "proto/state/voter_set.h"
 
 #include "proto/state/peers.h"
-#include "proto/state/step.h"
 
 bool voters_include(const struct member *m, uint8_t member)
 {

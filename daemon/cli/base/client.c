@@ -15,7 +15,6 @@
 #include "daemon/control/watch.h"
 #include "daemon/io/file.h"
 #include "daemon/io/wait.h"
-#include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/platform/sockets.h"

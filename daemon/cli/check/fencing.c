@@ -7,7 +7,6 @@
  */
 #include "daemon/cli/check/checks.h"
 
-#include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>

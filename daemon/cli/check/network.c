@@ -3,11 +3,9 @@
  * Checks of the network: the heartbeat port, whether the heartbeat networks are independent on this
  * host, and the interfaces of virtual addresses.
  */
-#include <stdio.h>
 #include <string.h>
 #include <uv.h>
 
-#include "config/print.h"
 #include "config/text.h"
 #include "daemon/cli/check/checks.h"
 #include "daemon/cli/check/report.h"
@@ -17,7 +15,6 @@
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
-#include "daemon/platform/run_as.h"
 #include "daemon/resource/kinds/vip.h"
 
 /* --- heartbeat networks: two addresses on one interface fail together, and a datagram leaves by

@@ -16,7 +16,6 @@
 #include "daemon/cli/check/witness_trial.h"
 #include "daemon/io/wait.h"
 #include "daemon/platform/library.h"
-#include "daemon/platform/platform.h"
 #include "daemon/platform/share.h"
 #include "daemon/resource/run_record.h"
 #include "daemon/witness/passive.h"

@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <uv.h>
 
-#include "config/print.h"
 #include "config/schema.h"
 #include "config/value.h"
 #include "daemon/cli/base/client.h"

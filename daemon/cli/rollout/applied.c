@@ -5,12 +5,10 @@
  */
 #include "daemon/cli/rollout/applied.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/commands.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/state/applied.h"
 

@@ -12,8 +12,6 @@
 #include "config/config.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
-#include "daemon/cli/commands.h"
-#include "proto/base/limits.h"
 
 static const char *text_of(const cJSON *line)
 {

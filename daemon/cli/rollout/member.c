@@ -8,11 +8,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <uv.h>
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/transport.h"
-#include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/applied.h"
 #include "daemon/cli/rollout/judge.h"
 #include "daemon/cli/rollout/plan.h"

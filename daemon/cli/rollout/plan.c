@@ -23,7 +23,6 @@
 #include "daemon/observe/status/facts.h"
 #include "daemon/replica/driver.h"
 #include "daemon/worker/retire.h"
-#include "proto/base/quorum.h"
 
 enum { NUMBER_BASE = 10, WORD_BYTES = 24 };
 

@@ -20,7 +20,6 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/turns.h"
-#include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/applied.h"
 #include "daemon/cli/rollout/judge.h"
 #include "daemon/cli/rollout/member.h"

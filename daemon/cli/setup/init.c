@@ -8,7 +8,6 @@
 
 #include "config/value.h"
 #include "daemon/cli/base/prompt.h"
-#include "daemon/cli/commands.h"
 #include "daemon/cli/setup/first_start.h"
 #include "daemon/cli/setup/invitation.h"
 #include "daemon/state/versions.h"

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/member.h"
 #include "daemon/cli/rollout/push.h"
 #include "daemon/cli/setup/invitation.h"

@@ -6,7 +6,6 @@
 
 #include "config/value.h"
 #include "daemon/cli/base/prompt.h"
-#include "daemon/cli/commands.h"
 #include "daemon/cli/join/guest.h"
 #include "daemon/cli/setup/first_start.h"
 #include "daemon/cli/setup/invitation.h"

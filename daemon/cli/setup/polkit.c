@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/cli/commands.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/service_manager.h"
 

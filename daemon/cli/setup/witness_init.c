@@ -8,11 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/print.h"
 #include "config/value.h"
 #include "config/witness.h"
 #include "daemon/cli/check/witness_trial.h"
-#include "daemon/cli/commands.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/share.h"
 #include "daemon/run/account.h"

@@ -16,7 +16,6 @@
 #include <uv.h>
 
 #include "config/command.h"
-#include "config/match.h"
 #include "config/probe.h"
 #include "config/text.h"
 #include "daemon/base/wall_clock.h"

@@ -13,7 +13,6 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 
 enum {

@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "config/overlap.h"
-#include "config/print.h"
 #include "daemon/base/json.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"

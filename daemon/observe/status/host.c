@@ -3,9 +3,7 @@
  * The sections of the status document about this host and process: matches, clocks and versions,
  * recent journal entries, guard, watchdog, pauses, addresses in use and the disk.
  */
-#include <stdio.h>
 
-#include "config/print.h"
 #include "config/schema.h"
 #include "daemon/base/json.h"
 #include "daemon/observe/journal/dates.h"

@@ -3,9 +3,7 @@
  * The "members" of the status document: the state of each member and of the networks to it, its
  * fencing, its strays, and the store of a passive witness.
  */
-#include <stdio.h>
 
-#include "config/print.h"
 #include "config/schema.h"
 #include "config/witness.h"
 #include "daemon/base/json.h"

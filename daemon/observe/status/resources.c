@@ -5,7 +5,6 @@
  */
 #include <stdio.h>
 
-#include "config/print.h"
 #include "config/resource_type.h"
 #include "config/text.h"
 #include "daemon/base/json.h"

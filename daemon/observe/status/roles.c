@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/print.h"
 #include "daemon/base/json.h"
 #include "daemon/base/wall_clock.h"
 #include "daemon/observe/status/sections.h"

@@ -8,7 +8,6 @@
 
 #include <stdio.h>
 
-#include "config/print.h"
 #include "daemon/base/json.h"
 #include "daemon/base/version.h"
 #include "daemon/observe/status/sections.h"

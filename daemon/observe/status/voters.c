@@ -5,7 +5,6 @@
  */
 #include "daemon/observe/status/sections.h"
 
-#include "config/print.h"
 #include "daemon/base/buffer.h"
 #include "daemon/base/json.h"
 #include "daemon/observe/status/status.h"

@@ -20,7 +20,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/print.h"
 #include "daemon/platform/linux/netlink.h"
 #include "daemon/platform/linux/sockets.h"
 

@@ -20,7 +20,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "config/print.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/gate_attach.h"

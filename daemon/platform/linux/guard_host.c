@@ -29,7 +29,6 @@
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/guard_channel.h"
 #include "daemon/platform/linux/procfs.h"
-#include "daemon/platform/process.h"
 
 enum { MANAGER_OWED_MAX = 2 }; /* a reload begins and ends */
 

@@ -12,7 +12,6 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "config/print.h"
 #include "config/text.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/sockets.h"

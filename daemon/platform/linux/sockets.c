@@ -17,7 +17,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "config/print.h"
 #include "config/text.h"
 #include "daemon/platform/linux/discard.h"
 #include "daemon/platform/linux/files.h"

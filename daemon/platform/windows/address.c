@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/print.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/windows/sockets.h"
 #include "daemon/platform/windows/system.h"

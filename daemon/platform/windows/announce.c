@@ -11,7 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/print.h"
 #include "daemon/platform/windows/sockets.h"
 #include "daemon/platform/windows/system.h"
 

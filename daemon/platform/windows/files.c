@@ -12,7 +12,6 @@
 #include <sodium.h>
 #include <stdint.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <uv.h>
 #undef interface /* a macro of COM; the configuration has fields of that name */

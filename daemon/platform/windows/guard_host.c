@@ -11,7 +11,6 @@
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/process.h"
 #include "daemon/platform/windows/child.h"
 #include "daemon/platform/windows/guard_channel.h"
 #include "daemon/platform/windows/host_log.h"

@@ -9,7 +9,6 @@
 
 #include <inttypes.h>
 
-#include "config/print.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/windows/lsa.h"
 #include "daemon/platform/windows/network.h"

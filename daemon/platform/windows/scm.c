@@ -4,7 +4,6 @@
  */
 #include "daemon/platform/windows/scm.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <assert.h>

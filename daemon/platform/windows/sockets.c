@@ -16,7 +16,6 @@
 #include <sddl.h>
 #include <stdio.h>
 
-#include "config/print.h"
 #include "config/text.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/port_reservation.h"

@@ -4,7 +4,6 @@
  * kinds and the hooks into its inputs. The reconciler decides when; the kinds know how.
  */
 #include <stdio.h>
-#include <string.h>
 
 #include "config/everywhere.h"
 #include "daemon/resource/engine/runner_state.h"

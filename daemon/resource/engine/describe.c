@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "config/everywhere.h"
-#include "config/print.h"
 #include "config/text.h"
 #include "daemon/resource/engine/runner_state.h"
 #include "daemon/resource/probe/probe.h"

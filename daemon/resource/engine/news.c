@@ -3,7 +3,6 @@
  * Tells the worker about its roles (callbacks.h). The callbacks run in the next turn of the loop,
  * because most of them step the member, from inside whose step the runner may have been called.
  */
-#include <stdio.h>
 #include <string.h>
 
 #include "config/text.h"

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/print.h"
 #include "daemon/platform/fallback.h"
 #include "daemon/resource/engine/runner_state.h"
 #include "daemon/resource/kinds/script.h"

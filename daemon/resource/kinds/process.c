@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/digest.h"
 #include "config/redact.h"
 #include "daemon/base/log_throttle.h"
 #include "daemon/base/timer.h"

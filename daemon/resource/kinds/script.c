@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/digest.h"
 #include "config/print.h"
 #include "daemon/platform/gate.h"
 #include "daemon/resource/kinds/table.h"

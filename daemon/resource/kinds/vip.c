@@ -8,9 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <uv.h>
 
-#include "config/print.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/io/handover.h"
 #include "daemon/platform/connections.h"

@@ -5,8 +5,6 @@
  */
 #include "daemon/resource/kinds/vip.h"
 
-#include <stdio.h>
-
 /* Pauses between the announcements of a burst: at 0, 100 ms, 500 ms, 1 s and 3 s. A switch may be
  * learning, a neighbour asleep, a frame lost. */
 static const struct span BURST[] = {

@@ -5,7 +5,6 @@
 #include "daemon/resource/probe/builtin.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <uv.h>
 
 #include "config/print.h"

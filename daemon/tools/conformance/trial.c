@@ -13,7 +13,6 @@
 #include "config/option.h"
 #include "config/replicated.h"
 #include "config/text.h"
-#include "config/value.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/replica/environment.h"

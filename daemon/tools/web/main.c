@@ -23,7 +23,6 @@
 #include "daemon/main/options.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/process.h"
 #include "daemon/tools/web/site.h"
 
 enum {

@@ -27,9 +27,7 @@
 #include "daemon/state/keys.h"
 #include "daemon/state/store.h"
 #include "daemon/witness/clusters/ports.h"
-#include "proto/explain/voters_view.h"
 #include "proto/wire/mtu.h"
-#include "proto/wire/wire.h"
 
 enum {
 	/* The delay of a restart after a broken invariant. */

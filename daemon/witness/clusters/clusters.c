@@ -20,7 +20,6 @@
 #include "daemon/witness/clusters/ports.h"
 #include "daemon/witness/clusters/status.h"
 #include "daemon/worker/realtime.h"
-#include "proto/wire/wire.h"
 
 struct reading {
 	struct config config; /* of the file that was read last */

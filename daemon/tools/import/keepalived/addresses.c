@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/print.h"
 #include "config/text.h"
 #include "config/value.h"
 #include "daemon/tools/import/keepalived/role.h"

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/print.h"
 #include "config/text.h"
 #include "config/value.h"
 #include "daemon/tools/import/keepalived/role.h"

@@ -3,7 +3,6 @@
  * Reports each line that the translation has noted, and each that has a word which it has not used.
  * Nothing here decides what is used: the tables only give advice.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

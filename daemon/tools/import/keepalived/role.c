@@ -8,11 +8,9 @@
  */
 #include "daemon/tools/import/keepalived/role.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/print.h"
 #include "config/text.h"
 
 enum { DELAY_MAX_S = 1000, SUM_MAX = 4 * PRIORITY_OWNER };

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "config/command.h"
-#include "config/print.h"
 #include "config/text.h"
 #include "config/value.h"
 #include "daemon/tools/import/keepalived/role.h"

@@ -11,7 +11,6 @@
 
 #include "config/command.h"
 #include "config/dns.h"
-#include "config/print.h"
 #include "config/service.h"
 #include "config/text.h"
 #include "config/value.h"

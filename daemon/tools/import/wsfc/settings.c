@@ -5,7 +5,6 @@
  */
 #include "daemon/tools/import/wsfc/settings.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
