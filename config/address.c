@@ -182,6 +182,13 @@ void address_format(const struct address *address, char out[ADDRESS_TEXT_BYTES])
 		write_v6(address->bytes, out);
 }
 
+struct address_string address_string(const struct address *address)
+{
+	struct address_string string;
+	address_format(address, string.text);
+	return string;
+}
+
 bool address_read_authority(const char *text, struct address *address)
 {
 	const bool has_brackets = text[0] == '[';

@@ -38,3 +38,8 @@ bool address_is_link_local(const struct address *address);
 
 /* Prints IPv6 as in RFC 5952. The family must be valid. */
 void address_format(const struct address *address, char out[ADDRESS_TEXT_BYTES]);
+/* The same as a value. Unless it is stored, its text lasts to the end of the expression. */
+struct address_string {
+	char text[ADDRESS_TEXT_BYTES];
+};
+struct address_string address_string(const struct address *address);

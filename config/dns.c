@@ -265,15 +265,13 @@ static_assert((int)FREE_WORDS_BYTES >= (int)CONFIG_HOST_BYTES, "and so does ever
 static void act_on(const struct config_resource *resource, const char *target, const char *act,
                    struct command *command)
 {
-	char ttl[SPAN_TEXT_BYTES];
-	span_text(resource->ttl, ttl);
 	command_begin_self(command, "dns", act);
 	command_add(command, resource->record);
 	command_add(command, target);
 	command_add(command, "--server");
 	command_add(command, resource->server);
 	command_add(command, "--ttl");
-	command_add(command, ttl);
+	command_add(command, span_string(resource->ttl).text);
 	if (resource->tsig_key[0] != '\0') {
 		command_add(command, "--tsig-key");
 		command_add(command, resource->tsig_key);

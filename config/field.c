@@ -262,11 +262,9 @@ static enum code take_span(const struct field *field, void *at, const char *text
 
 static bool format_span(const void *at, const struct config *config, struct text *out)
 {
-	char text[SPAN_TEXT_BYTES];
 	const struct span *span = at;
 	(void)config;
-	span_text(*span, text);
-	text_add(out, text);
+	text_add(out, span_string(*span).text);
 	return true;
 }
 
@@ -341,9 +339,8 @@ static enum code take_restart(const struct field *field, void *at, const char *t
 
 static void add_times(uint8_t times, struct span within, struct text *out)
 {
-	char window[SPAN_TEXT_BYTES], text[SPAN_TEXT_BYTES + 8];
-	span_text(within, window);
-	snprintf(text, sizeof text, "%u/%s", times, window);
+	char text[SPAN_TEXT_BYTES + 8];
+	snprintf(text, sizeof text, "%u/%s", times, span_string(within).text);
 	text_add(out, times == 0 ? "none" : text);
 }
 

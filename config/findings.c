@@ -104,14 +104,10 @@ void evidence_number(struct evidence *evidence, char slot, unsigned number)
 
 void evidence_span(struct evidence *evidence, char slot, struct span span)
 {
-	char text[SPAN_TEXT_BYTES];
-	span_text(span, text);
-	evidence_add(evidence, slot, text);
+	evidence_add(evidence, slot, span_string(span).text);
 }
 
 void evidence_address(struct evidence *evidence, char slot, const struct address *address)
 {
-	char text[ADDRESS_TEXT_BYTES];
-	address_format(address, text);
-	evidence_add(evidence, slot, text);
+	evidence_add(evidence, slot, address_string(address).text);
 }

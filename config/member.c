@@ -35,9 +35,7 @@ bool format_member_addresses(const void *at, const struct config *config, struct
 	const size_t start = out->length;
 	(void)config;
 	for (uint8_t i = 0; i < member->address_count; i++) {
-		char text[ADDRESS_TEXT_BYTES];
-		address_format(&member->addresses[i], text);
-		text_add_item(out, start, text);
+		text_add_item(out, start, address_string(&member->addresses[i]).text);
 	}
 	return member->address_count > 0;
 }

@@ -210,9 +210,7 @@ static bool has_unknown_parameter(const struct subject *on, struct evidence *evi
 static bool lag_cannot_be_measured(const struct subject *on, struct evidence *evidence)
 {
 	const struct span least = span_times(resource_of(on)->status_interval, 2);
-	char text[SPAN_TEXT_BYTES];
-	span_text(least, text);
-	evidence_add(evidence, 'x', text);
+	evidence_add(evidence, 'x', span_string(least).text);
 	return resource_of(on)->max_lag.ns <= least.ns;
 }
 

@@ -149,7 +149,6 @@ void unit_start_command(struct command *command, const struct config_resource *r
 
 void unit_add_commands(struct config_resource *resource, const struct config_member *self)
 {
-	char grace[SPAN_TEXT_BYTES];
 	(void)self;
 	if (resource->unit[0] == '\0')
 		return;
@@ -161,9 +160,8 @@ void unit_add_commands(struct config_resource *resource, const struct config_mem
 	act_on(&resource->watch, resource->unit, "watch");
 	const bool has_grace = resource->restart_grace.ns > 0;
 	if (has_grace) {
-		span_text(resource->restart_grace, grace);
 		command_add(&resource->watch, "--timeout");
-		command_add(&resource->watch, grace);
+		command_add(&resource->watch, span_string(resource->restart_grace).text);
 	}
 	resource->watch_timeout =
 	    span_plus(WATCH_TIME, has_grace ? resource->restart_grace : UNIT_GRACE);

@@ -491,6 +491,13 @@ void span_text(struct span span, char out[SPAN_TEXT_BYTES])
 		         scales[unit].word);
 }
 
+struct span_string span_string(struct span span)
+{
+	struct span_string string;
+	span_text(span, string.text);
+	return string;
+}
+
 void wait_text(struct span wait, char out[WAIT_TEXT_BYTES])
 {
 	const long long second = span_ms(1000).ns, seconds = (wait.ns + second - 1) / second;

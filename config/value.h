@@ -49,6 +49,11 @@ enum { SPAN_TEXT_BYTES = 32, KEY_TEXT_BYTES = 48, DSCP_WORD_BYTES = 8 };
 void span_text(struct span span, char out[SPAN_TEXT_BYTES]);             /* "200ms", "2s", "15m" */
 void key_format(const struct public_key *key, char out[KEY_TEXT_BYTES]); /* base64 */
 void dscp_text(uint8_t dscp, char out[DSCP_WORD_BYTES]); /* "CS6", "EF", "AF41", "63" */
+/* span_text as a value. Unless it is stored, its text lasts to the end of the expression. */
+struct span_string {
+	char text[SPAN_TEXT_BYTES];
+};
+struct span_string span_string(struct span span);
 /* The time until something happens, rounded up, for people only: "41 s", "10 min". */
 enum { WAIT_TEXT_BYTES = 28 };
 void wait_text(struct span wait, char out[WAIT_TEXT_BYTES]);

@@ -144,9 +144,8 @@ enum code take_network(const struct field *field, void *at, const char *text, st
 static void add_network(struct text *out, size_t start, const struct address *address,
                         uint8_t prefix)
 {
-	char alone[ADDRESS_TEXT_BYTES], text[ADDRESS_TEXT_BYTES + 4];
-	address_format(address, alone);
-	snprintf(text, sizeof text, "%s/%u", alone, prefix);
+	char text[ADDRESS_TEXT_BYTES + 4];
+	snprintf(text, sizeof text, "%s/%u", address_string(address).text, prefix);
 	text_add_item(out, start, text);
 }
 

@@ -38,36 +38,28 @@ static struct span least_release(struct span timeout)
 
 static enum code refuse_lease(struct timing timing, struct error *error)
 {
-	char lease[SPAN_TEXT_BYTES];
-	span_text(timing.lease, lease);
 	return error_set(error, CODE_INVALID,
 	                 "no watchdog is fast enough for a lease of %s, because devices count in "
 	                 "seconds; lease + release/2 - heartbeat must be at least 1s",
-	                 lease);
+	                 span_string(timing.lease).text);
 }
 
 static enum code refuse_timeout(struct span timeout, struct span longest, struct error *error)
 {
-	char text[SPAN_TEXT_BYTES], most[SPAN_TEXT_BYTES];
-	span_text(timeout, text);
-	span_text(longest, most);
 	return error_set(error, CODE_INVALID,
 	                 "a time-out of %s resets a host too late, when another may have started; "
 	                 "at most %s (lease + release/2 - heartbeat) is allowed",
-	                 text, most);
+	                 span_string(timeout).text, span_string(longest).text);
 }
 
 static enum code refuse_release(struct timing timing, struct span timeout, struct error *error)
 {
-	char release[SPAN_TEXT_BYTES], text[SPAN_TEXT_BYTES], least[SPAN_TEXT_BYTES];
-	span_text(timing.release, release);
-	span_text(timeout, text);
-	span_text(least_release(timeout), least);
 	return error_set(
 	    error, CODE_INVALID,
 	    "a release of %s leaves too little room for a watchdog of %s that is late; "
 	    "at least %s is needed",
-	    release, text, least);
+	    span_string(timing.release).text, span_string(timeout).text,
+	    span_string(least_release(timeout)).text);
 }
 
 enum code watchdog_fit(struct timing timing, struct span wanted, struct span *timeout,

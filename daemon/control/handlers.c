@@ -675,13 +675,12 @@ static const char *why_not_up(const struct call *call, const struct role_view *v
 static void reply_maintenance(const struct call *call, const struct maintenance_survey *found)
 {
 	const struct control_request *request = call->request;
-	char text[ERROR_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
+	char text[ERROR_TEXT_BYTES];
 	const bool remains = request->ends && found->remains != NULL;
 
-	span_text(request->limit, limit);
 	if (!request->ends)
 		(void)snprintf(text, sizeof text, "failures of %s are ignored for %s",
-		               request->role, limit);
+		               request->role, span_string(request->limit).text);
 	else if (found->was_on)
 		(void)snprintf(text, sizeof text, "the maintenance of %s ends now", request->role);
 	else

@@ -47,15 +47,13 @@ static void begin_trouble(struct watchdog_feeder *feeder, const struct error *er
 
 static void end_trouble(struct watchdog_feeder *feeder)
 {
-	char timeout[SPAN_TEXT_BYTES];
-
-	span_text(feeder->policy.timeout, timeout);
 	if (!feeder->proven)
 		log_message(
 		    feeder, LEVEL_INFO,
 		    "watchdog: %s (%s), resets this host %s after it was last fed; armed while "
 		    "this node owns a role",
-		    feeder->device.path, feeder->facts.identity, timeout);
+		    feeder->device.path, feeder->facts.identity,
+		    span_string(feeder->policy.timeout).text);
 	else if (feeder->trouble[0] != '\0')
 		log_message(feeder, LEVEL_INFO, "watchdog: %s works again", feeder->device.path);
 	feeder->proven = true;
@@ -157,54 +155,43 @@ static enum code carry_out(struct watchdog_feeder *feeder, enum watchdog_action 
 
 static void log_silence(const struct watchdog_feeder *feeder, struct span silent)
 {
-	char passed[SPAN_TEXT_BYTES], left[SPAN_TEXT_BYTES];
 	const struct span rest = {feeder->policy.armed.ns - silent.ns};
 
-	span_text(span_ms(silent.ns / 1000000), passed);
-	span_text(span_ms(rest.ns < 0 ? 0 : rest.ns / 1000000), left);
 	log_message(
 	    feeder, LEVEL_WARNING,
 	    "watchdog: not fed for %s, because no majority has confirmed this owner: this host is "
 	    "reset in %s unless a majority does or all of its roles are down",
-	    passed, left);
+	    span_string(span_ms(silent.ns / 1000000)).text,
+	    span_string(span_ms(rest.ns < 0 ? 0 : rest.ns / 1000000)).text);
 }
 
 static void log_slow(struct watchdog_feeder *feeder, struct instant after, struct span took)
 {
-	char text[SPAN_TEXT_BYTES];
-
 	if (took.ns <= feeder->heartbeat.ns / 2 ||
 	    instant_since(after, feeder->slow_logged_at).ns < span_ms(SLOW_LOG_EVERY_MS).ns)
 		return;
 	feeder->slow_logged_at = after;
-	span_text(span_ms(took.ns / 1000000), text);
 	log_message(feeder, LEVEL_WARNING,
 	            "watchdog: %s took %s to respond, and blocked the daemon that long",
-	            feeder->device.path, text);
+	            feeder->device.path, span_string(span_ms(took.ns / 1000000)).text);
 }
 
 static void log_late(const struct watchdog_feeder *feeder, struct span late)
 {
-	char text[SPAN_TEXT_BYTES];
-
-	span_text(late, text);
 	if (late.ns > 0)
 		log_message(
 		    feeder, LEVEL_ERROR,
 		    "watchdog: fed %s late: this process was delayed, and a reset would come that "
 		    "much too late",
-		    text);
+		    span_string(late).text);
 }
 
 /* Arming and disarming at once, as at startup, is not logged. */
 static void log_done(const struct watchdog_feeder *feeder, enum watchdog_action action,
                      struct span armed)
 {
-	char timeout[SPAN_TEXT_BYTES];
-
-	span_text(armed, timeout);
 	if (action == WATCHDOG_ARM && owns_any(feeder))
-		log_message(feeder, LEVEL_INFO, "watchdog: armed with %s", timeout);
+		log_message(feeder, LEVEL_INFO, "watchdog: armed with %s", span_string(armed).text);
 	if (action == WATCHDOG_DISARM && feeder->feedings > 0)
 		log_message(feeder, LEVEL_INFO, "watchdog: disarmed: this node owns no role");
 }

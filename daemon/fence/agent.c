@@ -507,11 +507,9 @@ bool agent_would_run(const struct config_fence *fence, const struct child_option
 static const char *describe_end(const struct agent *agent, const struct program_end *end,
                                 char text[AGENT_TEXT_BYTES], int *status)
 {
-	char limit[SPAN_TEXT_BYTES];
-	span_text(agent->fence.timeout, limit);
 	if (end->is_late)
 		snprintf(text, AGENT_TEXT_BYTES, "%s: timed out after %s, %s",
-		         stage_words[agent->stage], limit,
+		         stage_words[agent->stage], span_string(agent->fence.timeout).text,
 		         end->is_stuck ? "and cannot be killed" : "killed");
 	else if (end->problem[0] != '\0')
 		snprintf(text, AGENT_TEXT_BYTES, "%s", end->problem);
@@ -671,10 +669,9 @@ static void on_timeout(void *context)
 		return;
 	}
 	if (agent->program == NULL) {
-		char text[AGENT_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
-		span_text(agent->fence.timeout, limit);
+		char text[AGENT_TEXT_BYTES];
 		snprintf(text, sizeof text, "%s: timed out after %s", stage_words[agent->stage],
-		         limit);
+		         span_string(agent->fence.timeout).text);
 		finish(agent, false, text);
 		return;
 	}

@@ -435,17 +435,16 @@ static void proceed(struct driver *driver)
 static void on_timer(void *context)
 {
 	struct driver *driver = context;
-	char limit[SPAN_TEXT_BYTES], reason[DETAIL_BYTES];
+	char reason[DETAIL_BYTES];
 	if (driver->stage == STAGE_ENDING) {
 		finish(driver);
 		return;
 	}
-	span_text(limit_of(driver), limit);
 	(void)snprintf(reason, sizeof reason, "%s %s",
 	               driver->stage == STAGE_WAITING ? "waited for an earlier run to die for"
 	               : driver->verb == VERB_REBUILD ? "printed nothing for"
 	                                              : "took longer than",
-	               limit);
+	               span_string(limit_of(driver)).text);
 	driver->is_adopting = false;
 	fail(driver, reason);
 }

@@ -159,16 +159,15 @@ int program_status(const struct program_end *end)
 void program_describe(const struct program_end *end, const struct given *given, char *text,
                       size_t size)
 {
-	char limit[SPAN_TEXT_BYTES], line[OUTPUT_LINE_BYTES];
+	char line[OUTPUT_LINE_BYTES];
 	const char *detail = end->problem[0] != '\0' ? end->problem : line;
 	memcpy(line, end->last_line, sizeof line);
 	redact_output(given, line);
-	span_text(end->limit, limit);
 	text[0] = '\0';
 	if (end->problem[0] != '\0')
 		text_append(text, size, "could not be run");
 	else if (end->is_late)
-		text_append(text, size, "was killed after %s", limit);
+		text_append(text, size, "was killed after %s", span_string(end->limit).text);
 	else if (end->child.exited)
 		text_append(text, size, "exited with status %d", end->child.status);
 	else
@@ -206,7 +205,6 @@ enum code program_run(const struct child_options *options, struct span limit,
 	struct run run = {.result = result};
 	const struct program_events events = {
 	    .context = &run, .output = keep_output, .ended = keep_end};
-	char time[SPAN_TEXT_BYTES];
 	uv_loop_t loop;
 	if (uv_loop_init(&loop) != 0)
 		return error_set(error, CODE_SYSTEM, "out of memory");
@@ -215,6 +213,5 @@ enum code program_run(const struct child_options *options, struct span limit,
 	(void)uv_loop_close(&loop);
 	if (code != CODE_OK || !result->end.is_late)
 		return code;
-	span_text(limit, time);
-	return error_set(error, CODE_TIMEOUT, "took longer than %s", time);
+	return error_set(error, CODE_TIMEOUT, "took longer than %s", span_string(limit).text);
 }

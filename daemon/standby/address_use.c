@@ -102,12 +102,11 @@ static bool is_down(const struct member *member, uint8_t role, uint64_t *epoch)
 
 static void describe(const struct sought *sought, char text[ADDRESS_USE_TEXT_BYTES])
 {
-	char address[ADDRESS_TEXT_BYTES], station[STATION_TEXT_BYTES];
+	char station[STATION_TEXT_BYTES];
 
-	address_format(&sought->address.address, address);
 	station_format(sought->finding.station, station);
-	(void)snprintf(text, ADDRESS_USE_TEXT_BYTES, "%s is in use by station %s", address,
-	               station);
+	(void)snprintf(text, ADDRESS_USE_TEXT_BYTES, "%s is in use by station %s",
+	               address_string(&sought->address.address).text, station);
 }
 
 static void report(const struct address_use *use, const struct sought *sought)

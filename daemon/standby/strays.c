@@ -138,7 +138,7 @@ static void look_for(struct strays *strays, uint8_t resource)
 	struct stray *stray = &strays->of[resource];
 	const struct strays_hooks *hooks = &strays->settings.hooks;
 	struct network_place place;
-	char address[ADDRESS_TEXT_BYTES], detail[STRAY_TEXT_BYTES];
+	char detail[STRAY_TEXT_BYTES];
 	if (strays_is_claimed(strays, resource) || hooks->has_orphan(hooks->context, resource)) {
 		/* It is where it belongs, or is taken away before the claim ends. */
 		memset(&stray->place, 0, sizeof stray->place);
@@ -152,9 +152,8 @@ static void look_for(struct strays *strays, uint8_t resource)
 		return;
 	stray->place = place;
 	stray->is_unrecorded = true;
-	address_format(&of->address, address);
-	(void)snprintf(detail, sizeof detail, "remove %s from interface %s there", address,
-	               place.interface);
+	(void)snprintf(detail, sizeof detail, "remove %s from interface %s there",
+	               address_string(&of->address).text, place.interface);
 	change(stray, place.interface[0] != '\0', place.interface[0] != '\0' ? detail : "");
 }
 

@@ -226,7 +226,7 @@ static void judge_time(struct passive_witness *witness)
 {
 	const struct span lease = witness->settings.config->setup.timing.lease;
 	const struct span took = most_took(witness);
-	char text[SPAN_TEXT_BYTES], why[WITNESS_WHY_BYTES];
+	char why[WITNESS_WHY_BYTES];
 
 	if (passive_witness_refuses(witness)) {
 		set_health(witness, HEALTH_READ_ONLY, witness->refusal);
@@ -236,11 +236,10 @@ static void judge_time(struct passive_witness *witness)
 		set_health(witness, HEALTH_GOOD, "");
 		return;
 	}
-	span_text(span_ms(took.ns / 1000000), text);
 	(void)snprintf(why, sizeof why,
 	               "answers take up to %s, more than a quarter of the lease: its vote may come "
 	               "too late",
-	               text);
+	               span_string(span_ms(took.ns / 1000000)).text);
 	set_health(witness, HEALTH_SLOW, why);
 }
 

@@ -401,15 +401,13 @@ bool daemon_run(struct daemon *daemon)
 	    .matcher = daemon->matcher,
 	    .notifier = daemon->notifier,
 	};
-	char lease[SPAN_TEXT_BYTES], heartbeat[SPAN_TEXT_BYTES];
 
-	span_text(setup->timing.lease, lease);
-	span_text(setup->timing.heartbeat, heartbeat);
 	log_write(daemon->log, LEVEL_INFO,
 	          "failoverd %s: %s of cluster %s, %u member%s, %u role%s, heartbeat %s, lease %s",
 	          failoverd_version, setup->members[setup->self].name, daemon->config.cluster,
 	          setup->member_count, setup->member_count == 1 ? "" : "s", setup->role_count,
-	          setup->role_count == 1 ? "" : "s", heartbeat, lease);
+	          setup->role_count == 1 ? "" : "s", span_string(setup->timing.heartbeat).text,
+	          span_string(setup->timing.lease).text);
 	if (daemon->refusal != NULL)
 		log_write(
 		    daemon->log, LEVEL_ERROR,

@@ -52,10 +52,8 @@ static enum code probe_gate(const struct config *config, bool daemon_runs, struc
 static enum code probe_lifetime(const struct config *config, bool daemon_runs, struct error *text)
 {
 	const struct timing *timing = &config->setup.timing;
-	char both[SPAN_TEXT_BYTES];
 
 	(void)daemon_runs;
-	span_text(span_plus(timing->lease, timing->release), both);
 	if (address_lifetime_is_possible(*timing))
 		(void)error_set(text, CODE_OK,
 		                "addresses expire in the kernel unless their lease is renewed");
@@ -63,7 +61,7 @@ static enum code probe_lifetime(const struct config *config, bool daemon_runs, s
 		(void)error_set(text, CODE_OK,
 		                "none: the kernel counts whole seconds, and lease + release is %s, "
 		                "less than 2s",
-		                both);
+		                span_string(span_plus(timing->lease, timing->release)).text);
 	return CODE_OK;
 }
 
@@ -71,7 +69,6 @@ static enum code probe_watchdog(const struct config *config, bool daemon_runs, s
 {
 	struct watchdog_facts facts;
 	struct span timeout;
-	char limit[SPAN_TEXT_BYTES];
 	enum code code;
 
 	if (config->watchdog == USE_OFF) {
@@ -83,9 +80,9 @@ static enum code probe_watchdog(const struct config *config, bool daemon_runs, s
 		code = platform_watchdog_look(config->watchdog_device, &facts, text);
 	if (code != CODE_OK)
 		return code;
-	span_text(timeout, limit);
 	(void)error_set(
-	    text, CODE_OK, "%s (%s) with %s%s", config->watchdog_device, facts.identity, limit,
+	    text, CODE_OK, "%s (%s) with %s%s", config->watchdog_device, facts.identity,
+	    span_string(timeout).text,
 	    facts.is_running && !daemon_runs
 		? "; it is armed although the daemon is not running: another program may use it"
 		: "");

@@ -53,7 +53,6 @@ static bool leaves_elsewhere(struct paths *paths, uint8_t path, const struct add
 	const struct address *from = &paths->self->addresses[path];
 	struct network_link link;
 	unsigned index = 0;
-	char text[ADDRESS_TEXT_BYTES];
 
 	if (to->family != from->family ||
 	    network_route(paths->network, from, to, &index, NULL) != CODE_OK ||
@@ -61,11 +60,11 @@ static bool leaves_elsewhere(struct paths *paths, uint8_t path, const struct add
 		return false;
 	if (!network_link_of(paths->network, index, &link))
 		return false;
-	address_format(to, text);
 	check_warning(paths->check, "address",
 	              "datagrams over network %u to %s leave through %s, not through %s, which "
 	              "has the address: give each interface a network of its own, or bond them",
-	              path + 1u, text, link.interface, paths->place[path].interface);
+	              path + 1u, address_string(to).text, link.interface,
+	              paths->place[path].interface);
 	return true;
 }
 
@@ -346,17 +345,15 @@ void check_vip(struct check *check, const struct config_resource *resource)
 static void check_reach(struct check *check, const struct address *own, uint8_t path)
 {
 	const struct config *config = check->config;
-	char text[ADDRESS_TEXT_BYTES];
 
 	for (uint8_t i = 0; i < config->setup.member_count && address_is_loopback(own); i++) {
 		const struct config_member *other = &config->members[i];
 
 		if (path >= other->address_count || address_is_loopback(&other->addresses[path]))
 			continue;
-		address_format(own, text);
 		check_missing(check, "address",
 		              "%s is a loopback address: %s cannot reach it from another host",
-		              text, config->setup.members[i].name);
+		              address_string(own).text, config->setup.members[i].name);
 		return;
 	}
 }
@@ -380,14 +377,12 @@ void check_port(struct check *check)
 {
 	const struct config_member *self = &check->config->members[check->config->setup.self];
 	struct error error;
-	char text[ADDRESS_TEXT_BYTES];
 
 	for (uint8_t i = 0; i < self->address_count; i++) {
 		enum code code = platform_check_port(&self->addresses[i], self->port, &error);
 
-		address_format(&self->addresses[i], text);
 		if (code == CODE_OK || (code == CODE_EXISTS && check->guard != 0))
-			check_ok(check, "address", "%s", text);
+			check_ok(check, "address", "%s", address_string(&self->addresses[i]).text);
 		else
 			check_missing(check, "address", "%s", error.text);
 		check_reach(check, &self->addresses[i], i);

@@ -145,26 +145,18 @@ static void check_parameters(struct agent *agent)
 
 static void check_time(struct agent *agent, const char *key, struct span is, struct span advised)
 {
-	char ours[SPAN_TEXT_BYTES], theirs[SPAN_TEXT_BYTES];
 	if (is.ns == 0 || advised.ns <= is.ns)
 		return;
-	span_text(is, ours);
-	span_text(advised, theirs);
-	check_warning(agent->check, agent->row, "the agent advises %s = %s; it is %s", key, theirs,
-	              ours);
+	check_warning(agent->check, agent->row, "the agent advises %s = %s; it is %s", key,
+	              span_string(advised).text, span_string(is).text);
 }
 
 static void show_times(const struct agent *agent)
 {
 	const struct action_times times = times_of(agent->resource, &agent->metadata.advised);
-	char start[SPAN_TEXT_BYTES], stop[SPAN_TEXT_BYTES];
-	char status[SPAN_TEXT_BYTES], interval[SPAN_TEXT_BYTES];
-	span_text(times.start, start);
-	span_text(times.stop, stop);
-	span_text(times.status, status);
-	span_text(times.interval, interval);
-	check_ok(agent->check, agent->row, "start may take %s, stop %s, monitor %s every %s", start,
-	         stop, status, interval);
+	check_ok(agent->check, agent->row, "start may take %s, stop %s, monitor %s every %s",
+	         span_string(times.start).text, span_string(times.stop).text,
+	         span_string(times.status).text, span_string(times.interval).text);
 }
 
 /* Only a warning: meta-data does not say whether an agent needs promotion or merely offers it.

@@ -206,10 +206,8 @@ static void print_preset(const struct sample *sample, const struct pauses *pause
 	const uint64_t late = is_known ? losses(sample, heartbeat, lease) : 0;
 	const uint64_t paused = losses(&pauses->sample, heartbeat, lease);
 	const uint64_t lost = late > paused ? late : paused;
-	char text[SPAN_TEXT_BYTES];
 
-	span_text(lease, text);
-	(void)printf("  %-7s  %-7s  ", preset_word(preset), text);
+	(void)printf("  %-7s  %-7s  ", preset_word(preset), span_string(lease).text);
 	if (!is_known && lost == 0)
 		(void)printf("unknown: measure it with a shorter heartbeat\n");
 	else

@@ -42,9 +42,7 @@ static void finish(struct guest *guest, const struct error *error)
 static void fail(struct guest *guest, enum code code, const char *why)
 {
 	struct error error;
-	char host[ADDRESS_TEXT_BYTES];
-	address_format(&guest->settings.address, host);
-	(void)error_set(&error, code, "%s: %s", host, why);
+	(void)error_set(&error, code, "%s: %s", address_string(&guest->settings.address).text, why);
 	finish(guest, &error);
 }
 

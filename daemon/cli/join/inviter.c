@@ -320,17 +320,16 @@ static void look(uv_timer_t *timer)
 static enum code listen_there(struct inviter *inviter, struct error *error)
 {
 	const struct inviter_settings *settings = &inviter->settings;
-	char text[ADDRESS_TEXT_BYTES];
 	struct sockaddr_storage here;
 	link_address(&settings->address, settings->port, &here);
-	address_format(&settings->address, text);
 	int failed = uv_tcp_bind(&inviter->listener, (const struct sockaddr *)&here, 0);
 	if (failed == 0)
 		failed = uv_listen((uv_stream_t *)&inviter->listener, BACKLOG, visited);
 	if (failed == 0)
 		return CODE_OK;
 	return error_set(error, failed == UV_EADDRINUSE ? CODE_EXISTS : CODE_SYSTEM,
-	                 "%s, TCP port %u: %s", text, settings->port, uv_strerror(failed));
+	                 "%s, TCP port %u: %s", address_string(&settings->address).text,
+	                 settings->port, uv_strerror(failed));
 }
 
 enum code inviter_open(struct inviter **inviter, const struct inviter_settings *settings,

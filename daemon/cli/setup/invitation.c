@@ -34,11 +34,9 @@ enum code compose_check(const struct join_guest *guest, struct error *error)
 static void add_addresses(struct buffer *out, const struct join_guest *member)
 {
 	for (size_t i = 0; i < member->address_count; i++) {
-		char text[ADDRESS_TEXT_BYTES];
 		struct address read = {.family = member->addresses[i].family};
 		memcpy(read.bytes, member->addresses[i].bytes, sizeof read.bytes);
-		address_format(&read, text);
-		buffer_add(out, "%s%s", i > 0 ? ", " : "", text);
+		buffer_add(out, "%s%s", i > 0 ? ", " : "", address_string(&read).text);
 	}
 }
 
@@ -121,11 +119,9 @@ static void joined(void *context, const struct join_guest *guest, const struct a
 	const struct waiting *waiting = context;
 	const bool has_vote = guest->is_witness || waiting->invitation->nodes_vote;
 	struct buffer addresses = {0};
-	char source[ADDRESS_TEXT_BYTES];
-	address_format(from, source);
 	add_addresses(&addresses, guest);
 	(void)printf("%s has joined from %s: %s at %s, %s a vote\n    It must show the words %s\n",
-	             guest->name, source, guest->is_witness ? "witness" : "node",
+	             guest->name, address_string(from).text, guest->is_witness ? "witness" : "node",
 	             addresses.text != NULL ? addresses.text : "?", has_vote ? "with" : "without",
 	             words);
 	buffer_clear(&addresses);
@@ -191,15 +187,15 @@ static void ended(void *context, enum inviter_end end)
 
 static void print_commands(const struct invitation *invitation, const struct inviter *inviter)
 {
-	char address[ADDRESS_TEXT_BYTES], token[JOIN_TOKEN_TEXT_BYTES];
-	address_format(&invitation->address, address);
+	char token[JOIN_TOKEN_TEXT_BYTES];
 	(void)printf(
 	    "Within %d minutes, type one of these on each other host, as root or administrator\n"
 	    "(add --witness where it only votes, unless it has the witness package):\n\n",
 	    JOIN_MINUTES);
 	for (uint8_t i = 0; i < invitation->count; i++) {
 		join_token_format(inviter_token(inviter, i), token);
-		(void)printf("    failoverd join %s %s%s\n", address, token,
+		(void)printf("    failoverd join %s %s%s\n",
+		             address_string(&invitation->address).text, token,
 		             invitation->starts ? " --start" : "");
 	}
 	(void)printf(

@@ -55,13 +55,13 @@ static void add_role(cJSON *risks, const struct status_sources *from, uint8_t r)
 static void add_repairs(cJSON *risks, const struct config_resource *config,
                         const struct repairs *repairs, struct instant now)
 {
-	char text[REPAIRS_TEXT_BYTES], address[ADDRESS_TEXT_BYTES];
+	char text[REPAIRS_TEXT_BYTES];
 
 	if (repairs_last_minute(repairs, now) < 2)
 		return;
-	address_format(&config->address, address);
 	repairs_text(repairs, now, text);
-	json_sentence(risks, "%s: %s was %s", config->name, address, text);
+	json_sentence(risks, "%s: %s was %s", config->name, address_string(&config->address).text,
+	              text);
 }
 
 static void add_address(const struct status_health *health, const struct status_sources *from,

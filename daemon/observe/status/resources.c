@@ -41,16 +41,13 @@ static void add_conflicts(cJSON *to, const struct address_conflict *conflict, st
 static void warn_of_stop_time(cJSON *warnings, const struct config_resource *config,
                               const struct stop_time *time, struct timing timing)
 {
-	char longest[SPAN_TEXT_BYTES], release[SPAN_TEXT_BYTES];
-
 	if (!stop_time_is_long(time, timing) || config->everywhere)
 		return;
-	span_text(timing.release, release);
-	span_text(span_ms(time->longest.ns / 1000000 + 1), longest);
 	json_sentence(warnings,
 	              "%s: its stop took %s here, and release is %s: after a lost lease another "
 	              "node may start it before it is down",
-	              config->name, longest, release);
+	              config->name, span_string(span_ms(time->longest.ns / 1000000 + 1)).text,
+	              span_string(timing.release).text);
 }
 
 /* How often another program removed the address and it was put back. */

@@ -435,7 +435,7 @@ static void warn_of_exposure(cJSON *outages, const struct setup *setup,
 	const bool lacks_votes =
 	    exposure->example != view->owner || exposure->result.readiness == READINESS_QUORUM;
 	const bool is_uncertain = exposure->result.is_uncertain;
-	char reason[FORECAST_TEXT_BYTES], span[SPAN_TEXT_BYTES];
+	char reason[FORECAST_TEXT_BYTES];
 
 	if (exposure->fatal == 0 || self->disarmed_for.ns > 0 || (lacks_votes && is_last_voter))
 		return;
@@ -448,10 +448,10 @@ static void warn_of_exposure(cJSON *outages, const struct setup *setup,
 		return;
 	}
 	status_forecast_reason(setup, &exposure->result, reason);
-	span_text(exposure->result.wait, span);
 	if (exposure->result.wait.ns > 0 && !is_uncertain)
 		json_sentence(outages, "losing %s would take %s down for %s: %s",
-		              setup->members[exposure->example].name, name, span, reason);
+		              setup->members[exposure->example].name, name,
+		              span_string(exposure->result.wait).text, reason);
 	else if (exposure->example != view->owner)
 		json_sentence(outages, "losing %s %s take %s down%s%s",
 		              setup->members[exposure->example].name,

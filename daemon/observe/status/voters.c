@@ -89,15 +89,14 @@ static void describe_hindrance(const struct setup *setup, const struct membershi
 	const uint8_t passive = setup_passive(setup);
 	const bool is_named =
 	    view->hindrance == HINDRANCE_FILES || view->hindrance == HINDRANCE_ABSENT;
-	char probation[SPAN_TEXT_BYTES];
 
 	buffer_add(out, "the voters differ from the configuration: ");
 	if (is_named)
 		buffer_add(out, "%s ",
 		           view->who == NO_MEMBER ? "a member" : setup->members[view->who].name);
-	span_text(view->probation, probation);
 	if (view->hindrance == HINDRANCE_ABSENT && view->probation.ns > 0)
-		buffer_add(out, "gets its vote when it has been reachable for %s", probation);
+		buffer_add(out, "gets its vote when it has been reachable for %s",
+		           span_string(view->probation).text);
 	else
 		buffer_add(out, "%s", hindrances[view->hindrance].text);
 	if (view->hindrance == HINDRANCE_NO_QUORUM && passive != NO_MEMBER)

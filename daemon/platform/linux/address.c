@@ -208,8 +208,6 @@ static struct nlmsghdr *begin_address(void *buffer, uint16_t type, uint16_t flag
 static enum code failure(const struct network_address *address, const char *what, int reason,
                          struct error *error)
 {
-	char text[ADDRESS_TEXT_BYTES];
-	address_format(&address->address, text);
 	enum code code = CODE_SYSTEM;
 	const char *advice = "";
 	if (reason == EPERM) {
@@ -223,8 +221,9 @@ static enum code failure(const struct network_address *address, const char *what
 	} else if (reason == ENODEV || reason == ENXIO) {
 		code = CODE_NOT_FOUND;
 	}
-	return error_set(error, code, "cannot %s %s/%u on interface %s: %s%s", what, text,
-	                 address->prefix, address->interface, strerror(reason), advice);
+	return error_set(error, code, "cannot %s %s/%u on interface %s: %s%s", what,
+	                 address_string(&address->address).text, address->prefix,
+	                 address->interface, strerror(reason), advice);
 }
 
 static int collect(const struct nlmsghdr *message, void *context)
@@ -457,13 +456,11 @@ static int remove_one(struct network *network, const struct network_address *add
 static enum code report_loss(const struct network_address *address, struct netlink_loss loss,
                              struct error *error)
 {
-	char text[ADDRESS_TEXT_BYTES];
-	address_format(&address->address, text);
 	return error_set(
 	    error, CODE_DAMAGED,
 	    "promote_secondaries cannot be set, so removing %s affected other addresses "
 	    "of this host: %u of %u are restored; check its addresses and routes",
-	    text, loss.restored, loss.lost);
+	    address_string(&address->address).text, loss.restored, loss.lost);
 }
 
 enum code network_remove(struct network *network, const struct network_address *address,
@@ -518,14 +515,13 @@ enum code network_is_in_place(struct network *network, const struct network_addr
 static void report_swallowed(const struct address *address, unsigned index, uint8_t prefix,
                              struct network_place *place)
 {
-	char text[ADDRESS_TEXT_BYTES];
 	struct address around = *address;
 	if (index != LOOPBACK_INDEX || address->family != AF_INET || prefix >= SINGLE_BITS)
 		return;
 	for (unsigned bit = prefix; bit < SINGLE_BITS; bit++)
 		around.bytes[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
-	address_format(&around, text);
-	snprintf(place->swallowed, sizeof place->swallowed, "%s/%u", text, (unsigned)prefix);
+	snprintf(place->swallowed, sizeof place->swallowed, "%s/%u", address_string(&around).text,
+	         (unsigned)prefix);
 }
 
 enum code network_find(struct network *network, const struct address *address,

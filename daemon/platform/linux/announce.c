@@ -327,10 +327,9 @@ enum code network_announce(struct network *network, const struct network_address
 	}
 	if (reason == 0)
 		return CODE_OK;
-	char text[ADDRESS_TEXT_BYTES];
-	address_format(&address->address, text);
-	return error_set(error, CODE_SYSTEM, "announcement of %s on %s was lost: %s", text,
-	                 address->interface, strerror(reason));
+	return error_set(error, CODE_SYSTEM, "announcement of %s on %s was lost: %s",
+	                 address_string(&address->address).text, address->interface,
+	                 strerror(reason));
 }
 
 /* The address from which the kernel itself would ask. Unlike a list of the interface's addresses,

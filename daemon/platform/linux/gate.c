@@ -249,9 +249,8 @@ enum code gate_guard(struct gate *gate, const struct network_address *address, u
 	const struct gate_key key = key_of(&address->address);
 	enum code code = put_address(gate, &key, slot, error);
 	if (code != CODE_OK) {
-		char text[ADDRESS_TEXT_BYTES];
-		address_format(&address->address, text);
-		return error_wrap(error, "the packet gate cannot guard %s", text);
+		return error_wrap(error, "the packet gate cannot guard %s",
+		                  address_string(&address->address).text);
 	}
 	unsigned index = address->index;
 	if (index == 0)

@@ -64,11 +64,9 @@ static struct search look_up(const struct network *network, const struct address
 static enum code failure(const struct network_address *address, const char *what, DWORD reason,
                          struct error *error)
 {
-	char text[ADDRESS_TEXT_BYTES];
-	address_format(&address->address, text);
 	return system_failure(
-	    error, reason, "cannot %s %s/%u on interface %s%s", what, text, address->prefix,
-	    address->interface,
+	    error, reason, "cannot %s %s/%u on interface %s%s", what,
+	    address_string(&address->address).text, address->prefix, address->interface,
 	    reason == ERROR_ACCESS_DENIED ? " (the daemon has to run as an administrator)" : "");
 }
 

@@ -255,10 +255,8 @@ static enum code announce_v6(const struct network *network, const struct network
 		(void)closesocket(by);
 	if (failed == 0)
 		return CODE_OK;
-	char text[ADDRESS_TEXT_BYTES];
-	address_format(&address->address, text);
-	return system_failure(error, (uint32_t)failed, "announcement of %s on %s was lost", text,
-	                      address->interface);
+	return system_failure(error, (uint32_t)failed, "announcement of %s on %s was lost",
+	                      address_string(&address->address).text, address->interface);
 }
 
 /* Windows is not known to need it. */

@@ -330,9 +330,9 @@ static void on_gone(void *context)
 static void on_limit(void *context)
 {
 	struct hook *hook = context;
-	char limit[SPAN_TEXT_BYTES], problem[DETAIL_BYTES];
-	span_text(limit_of(hook), limit);
-	(void)snprintf(problem, sizeof problem, "took longer than %s (hook_timeout)", limit);
+	char problem[DETAIL_BYTES];
+	(void)snprintf(problem, sizeof problem, "took longer than %s (hook_timeout)",
+	               span_string(limit_of(hook)).text);
 	timer_set(hook->limit, limit_of(hook));
 	if (!hook->is_over)
 		on_ended(hook, problem);

@@ -252,10 +252,9 @@ static void explain_timeout(struct runner *runner, const struct reconcile_action
 {
 	struct resource *resource = runner->resources[action->instance];
 	const char *problem = probing_give_up(resource);
-	char limit[SPAN_TEXT_BYTES];
-	span_text(resource_times(resource).start, limit);
 	resource->detail[0] = '\0';
-	text_append(resource->detail, DETAIL_BYTES, "did not start within %s%s%s%s", limit, problem,
+	text_append(resource->detail, DETAIL_BYTES, "did not start within %s%s%s%s",
+	            span_string(resource_times(resource).start).text, problem,
 	            resource->says[0] != '\0' ? ": " : "", resource->says);
 	plain_make(resource->detail); /* The text may have been cut within a character. */
 }
@@ -338,13 +337,12 @@ static void log_stop(struct runner *runner, const struct reconcile_action *actio
 
 static void log_kill(struct runner *runner, const struct reconcile_action *action)
 {
-	char limit[SPAN_TEXT_BYTES];
 	if (role_at(runner, action->role)->phase == LOCAL_FORCING)
 		return;
-	span_text(instance_at(runner, action->instance)->is.stop_timeout, limit);
 	log_write(runner->site.log, LEVEL_WARNING,
 	          "resource %s: did not stop within %s: killing it",
-	          name_at(runner, action->instance), limit);
+	          name_at(runner, action->instance),
+	          span_string(instance_at(runner, action->instance)->is.stop_timeout).text);
 }
 
 static void log_stuck(struct runner *runner, const struct reconcile_action *action)

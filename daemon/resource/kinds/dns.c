@@ -302,16 +302,15 @@ static bool is_computer(const char *account)
 bool dns_try(const struct dns_name *name)
 {
 	const struct dns_server *first = &name->servers.at[0];
-	char text[DNS_UPDATE_BYTES], address[ADDRESS_TEXT_BYTES], why[DNS_WHY_BYTES];
+	char text[DNS_UPDATE_BYTES], why[DNS_WHY_BYTES];
 	char server[DNS_SERVER_BYTES];
 	struct dns_records found;
 	struct reply reply;
 	struct error error;
-	address_format(&first->address, address);
 	dns_server_text(first, server);
 	(void)snprintf(text, sizeof text,
-	               "server %s %u\nupdate delete %s. A 0.0.0.0\nsend\nanswer\n", address,
-	               first->port, name->record);
+	               "server %s %u\nupdate delete %s. A 0.0.0.0\nsend\nanswer\n",
+	               address_string(&first->address).text, first->port, name->record);
 	if (dns_ask(name, first, &found, &error) != CODE_OK ||
 	    run_nsupdate(name, text, &reply, &error) != CODE_OK)
 		return print_result(false, error.text);

@@ -174,9 +174,7 @@ void dns_update_write(const char *name, const struct dns_records *wanted, struct
                       const struct address *server, uint16_t port, char out[DNS_UPDATE_BYTES])
 {
 	static const char *const types[] = {"A", "AAAA", "CNAME"};
-	char address[ADDRESS_TEXT_BYTES];
-	address_format(server, address);
-	(void)snprintf(out, DNS_UPDATE_BYTES, "server %s %u\n", address, port);
+	(void)snprintf(out, DNS_UPDATE_BYTES, "server %s %u\n", address_string(server).text, port);
 	for (size_t i = 0; i < sizeof types / sizeof *types; i++)
 		text_append(out, DNS_UPDATE_BYTES, "update delete %s. %s\n", name, types[i]);
 	for (unsigned i = 0; i < wanted->count; i++)

@@ -60,12 +60,11 @@ static void look_for_address(struct follow *follow)
 	const struct address *address = &follow->resource->config->address;
 	struct network_place place;
 	struct error error;
-	char text[ADDRESS_TEXT_BYTES], why[DETAIL_BYTES];
+	char why[DETAIL_BYTES];
 	const enum code code =
 	    network_find(follow->resource->site->network, address, &place, &error);
-	address_format(address, text);
 	if (code == CODE_NOT_FOUND)
-		snprintf(why, sizeof why, "%s is not on this host", text);
+		snprintf(why, sizeof why, "%s is not on this host", address_string(address).text);
 	else
 		snprintf(why, sizeof why, "%.*s", DETAIL_BYTES - 1, error.text);
 	conclude(follow, code == CODE_OK, code == CODE_NOT_FOUND, why);

@@ -157,12 +157,10 @@ static void enter_resting(struct script *script, const char *why)
 {
 	struct resource *resource = script->resource;
 	const struct span rest = script->rest;
-	char pause[SPAN_TEXT_BYTES];
-	span_text(rest, pause);
 	log_write(resource->site->log, LEVEL_ERROR,
 	          "resource %s: may still run here: %s%s%s; repeating the stop in %s",
 	          resource->config->name, resource->detail, resource->detail[0] == '\0' ? "" : "; ",
-	          why, pause);
+	          why, span_string(rest).text);
 	script->rest = backoff(script->rest, REST_LIMIT, 1);
 	rest_for(script, rest);
 }
@@ -363,7 +361,6 @@ void script_stop_ended(struct script *script, const char *problem)
 void script_stop_timed_out(struct script *script)
 {
 	struct resource *resource = script->resource;
-	char limit[SPAN_TEXT_BYTES];
 	/* `stop` sees it, and ends by itself. */
 	if (script->strikes < STRIKES_MAX && script_kill_unit(resource)) {
 		if (script->strikes++ == 0)
@@ -373,8 +370,8 @@ void script_stop_timed_out(struct script *script)
 		timer_set(script->limit, STRIKE_AGAIN);
 		return;
 	}
-	span_text(resource_times(resource).stop, limit);
-	snprintf(resource->detail, sizeof resource->detail, "stop took longer than %s", limit);
+	snprintf(resource->detail, sizeof resource->detail, "stop took longer than %s",
+	         span_string(resource_times(resource).stop).text);
 	script->stop_failed = script->stop_was_killed = true;
 	script->was_down = false;
 	measure(script);

@@ -548,13 +548,11 @@ static void note_return(struct absence *absence, const char *name, struct instan
 static void announce_absence(const char *name, struct span left, bool is_new)
 {
 	struct service_absence made = {.grace = left};
-	char grace[SPAN_TEXT_BYTES];
 	service_find_requester(name, made.by, sizeof made.by);
 	report_absence(&made);
-	span_text(left, grace);
 	if (is_new)
 		(void)printf("%s is being stopped or restarted by %s; it has %s to return\n", name,
-		             made.by[0] != '\0' ? made.by : "hand", grace);
+		             made.by[0] != '\0' ? made.by : "hand", span_string(left).text);
 	(void)fflush(stdout);
 }
 

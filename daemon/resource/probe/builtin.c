@@ -68,7 +68,6 @@ static enum code probe_ask_tcp(const struct probe_question *question, struct err
 
 static enum code probe_ask_file(const struct probe_question *question, struct error *error)
 {
-	char age[SPAN_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
 	uv_stat_t facts;
 	const int failed = file_stat(question->path, &facts);
 	const int64_t changed = (int64_t)facts.st_mtim.tv_sec;
@@ -79,9 +78,8 @@ static enum code probe_ask_file(const struct probe_question *question, struct er
 	const struct span since = {(wall_clock_s() - changed) * 1000000000};
 	if (since.ns <= question->newer.ns)
 		return CODE_OK;
-	span_text(since, age);
-	span_text(question->newer, limit);
-	return error_set(error, CODE_INVALID, "last changed %s ago, more than %s", age, limit);
+	return error_set(error, CODE_INVALID, "last changed %s ago, more than %s",
+	                 span_string(since).text, span_string(question->newer).text);
 }
 
 /* --- key */

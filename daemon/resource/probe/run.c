@@ -148,7 +148,7 @@ static void begin(struct probe_run *run)
 static void on_timer(void *context)
 {
 	struct probe_run *run = context;
-	char limit[SPAN_TEXT_BYTES], reason[REASON_BYTES];
+	char reason[REASON_BYTES];
 	if (run->task == NULL) {
 		begin(run);
 		return;
@@ -160,9 +160,9 @@ static void on_timer(void *context)
 		task_kill(run->task);
 	if (!is_late && !was_due)
 		return;
-	span_text(limit_of(run), limit);
 	(void)snprintf(reason, sizeof reason,
-	               is_late ? "no answer within %s" : "killed, and still there after %s", limit);
+	               is_late ? "no answer within %s" : "killed, and still there after %s",
+	               span_string(limit_of(run)).text);
 	answer(run, reason);
 }
 

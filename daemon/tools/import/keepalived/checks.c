@@ -347,19 +347,18 @@ void check_write(struct keepalived *import, const struct keepalived_role *role,
 	const struct action *action = &part->action;
 	const bool is_idle = action->weight != 0 && role->are_weights_idle;
 	struct sheet *sheet = &import->sheet;
-	char script[CONFIG_COMMAND_BYTES], interval[SPAN_TEXT_BYTES];
+	char script[CONFIG_COMMAND_BYTES];
 	const bool is_wrapped = is_idle || action->is_reversed;
 	(void)snprintf(script, sizeof script, "%s%s%s%s", action->is_reversed ? "! " : "",
 	               is_wrapped ? "(" : "", action->script,
 	               is_idle      ? "); true"
 	               : is_wrapped ? ")"
 	                            : "");
-	span_text(span_ms(action->interval_ms), interval);
 	sheet_key(sheet, "type", "probe");
 	script_write(import, role, part, "probe", "exec ", script);
 	if (*action->user != '\0')
 		sheet_key(sheet, "probe_user", "%s", action->user);
-	sheet_key(sheet, "probe_interval", "%s", interval);
+	sheet_key(sheet, "probe_interval", "%s", span_string(span_ms(action->interval_ms)).text);
 	sheet_key(sheet, "probe_timeout", "%us", action->timeout_s);
 	sheet_key(sheet, "probe_rise", "%u", action->is_reversed ? action->fall : action->rise);
 	sheet_key(sheet, "probe_fall", "%u",

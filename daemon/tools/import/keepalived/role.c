@@ -127,7 +127,6 @@ static double preempts_after(const struct block *instance)
  * preempt. The last host has nobody to preempt. */
 static void write_failback(struct keepalived *import, const struct keepalived_role *role)
 {
-	char text[SPAN_TEXT_BYTES];
 	const double delay = preempts_after(instance_on(role, role->nodes[0]));
 	const int last = top_of(import, role, role->nodes[role->node_count - 1]);
 	for (unsigned n = 0; n + 1 < role->node_count; n++) {
@@ -146,8 +145,8 @@ static void write_failback(struct keepalived *import, const struct keepalived_ro
 	}
 	if (delay < 0 || role->node_count < 2)
 		return;
-	span_text(span_ms((int64_t)(delay * 1000)), text);
-	sheet_key(&import->sheet, "failback", "%s ; %s", text,
+	sheet_key(&import->sheet, "failback", "%s ; %s",
+	          span_string(span_ms((int64_t)(delay * 1000))).text,
 	          delay > 0 ? "preempt_delay"
 	                    : "it preempted; without this line it stays where it is");
 }

@@ -110,8 +110,6 @@ static void write_cluster(struct import *import, const struct networks *networks
 	const double lease = patience > LEASE_MAX_S ? LEASE_MAX_S
 	                     : patience < least     ? least
 	                                            : patience;
-	char text[SPAN_TEXT_BYTES];
-	span_text(span_ms((int64_t)(lease * 1000)), text);
 	sheet_gap(sheet);
 	sheet_comment(
 	    sheet,
@@ -121,7 +119,7 @@ static void write_cluster(struct import *import, const struct networks *networks
 	    lease == patience ? "keeps" : "is the nearest advisable to");
 	sheet_cluster(sheet, names_add(&names, import->wsfc->cluster.name));
 	sheet_key(sheet, "timing", "%s", is_wan ? "wan" : "lan");
-	sheet_key(sheet, "lease", "%s", text);
+	sheet_key(sheet, "lease", "%s", span_string(span_ms((int64_t)(lease * 1000))).text);
 }
 
 static void write_key(struct sheet *sheet, const char *name)

@@ -462,7 +462,6 @@ static void write_restarts(struct sheet *sheet, const struct wsfc_setting *setti
 	const double action = wsfc_number(settings, "RestartAction", NULL, MAY_FAIL_OVER);
 	double times = wsfc_number(settings, "RestartThreshold", NULL, RESTARTS_DEFAULT);
 	double ms = wsfc_number(settings, "RestartPeriod", NULL, RESTART_PERIOD_DEFAULT_MS);
-	char text[SPAN_TEXT_BYTES];
 	times = times > CONFIG_TIMES_MAX ? CONFIG_TIMES_MAX : times;
 	ms = ms > MS_MAX ? MS_MAX : ms < 1000 ? 1000 : ms;
 	const bool restarts = action != DONT_RESTART && times >= 1;
@@ -477,9 +476,8 @@ static void write_restarts(struct sheet *sheet, const struct wsfc_setting *setti
 	if (!restarts) {
 		sheet_key(sheet, "restart", "none ; RestartAction, RestartThreshold");
 	} else if (times != RESTARTS_DEFAULT || ms != RESTART_PERIOD_DEFAULT_MS) {
-		span_text(span_ms((int64_t)ms), text);
 		sheet_key(sheet, "restart", "%.0f/%s ; RestartThreshold, RestartPeriod", times,
-		          text);
+		          span_string(span_ms((int64_t)ms)).text);
 	}
 }
 
