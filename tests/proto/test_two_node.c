@@ -39,7 +39,8 @@ static void fill(struct node *n, bool is_current, struct change accepted)
 		    (struct succession){.promised = 16, .accepted = 16, .change = accepted};
 	n->kept.is_current = is_current;
 	n->kept.granted = setup->timing;
-	n->kept.peers[n->kept.peer_count++] = (struct kept_peer){PARTNER, {1, 1}};
+	n->kept.peers[n->kept.peer_count++] =
+	    (struct kept_peer){.member = PARTNER, .heard = {1, 1}};
 }
 
 enum memory { NOT_CURRENT, CURRENT, CURRENT_BUT_LEAVING, CURRENT_WITH_SLOW_PARTNER };
