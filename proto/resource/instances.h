@@ -52,7 +52,7 @@ enum { INSTANCE_STATES = INSTANCE_KILLING + 1 };
 /* The last failure of an instance. It is forgotten when the instance comes up. */
 enum failure {
 	FAILURE_NONE,
-	FAILURE_SUSPECTED, /* Adoption found the process dead, and the report is about to come. */
+	FAILURE_SUSPECTED, /* The resource was last seen down, and its kind is about to report. */
 	FAILURE_IGNORED,   /* A maintenance defers the reaction, so the state has not changed. */
 	FAILURE_RESTARTS,  /* The instance is restarted in place. */
 	FAILURE_FINAL,     /* No restarts are left. */

@@ -292,8 +292,8 @@ void lifecycle_found(struct reconciler *step, struct instance *instance, enum fo
 	} else {
 		if (now->state != INSTANCE_UP)
 			come_up(step, instance);
-		if (found == FOUND_DEAD && now->failure == FAILURE_NONE)
-			now->failure = FAILURE_SUSPECTED;
+		if (now->failure != FAILURE_IGNORED)
+			now->failure = found == FOUND_DEAD ? FAILURE_SUSPECTED : FAILURE_NONE;
 	}
 }
 

@@ -19,7 +19,7 @@ enum found {
 	FOUND_UP,
 	FOUND_STARTING, /* The kind will answer as after ACTION_START. */
 	FOUND_REMAINS,  /* Something is left that has to be stopped before a start. */
-	FOUND_DEAD,     /* The resource was up, and the kind is about to report its failure. */
+	FOUND_DEAD,     /* It was up but is seen down; INPUT_FAILED or FOUND_UP follows. */
 };
 
 /* What a monitor says about a resource that should be down. */
@@ -64,7 +64,7 @@ enum input_kind {
 	INPUT_FITNESS,     /* is_so: the host has what the resource needs */
 	INPUT_TIMEOUTS,    /* timeouts, which also apply to the operation under way */
 	INPUT_HISTORY,     /* history; is_so: its role has been edited since. See adoption.h. */
-	INPUT_FOUND,       /* found. See adoption.h. */
+	INPUT_FOUND,       /* found. See adoption.h. It may also answer ACTION_RECHECK. */
 	/* The reports of the monitor of `instance`. It runs unless this node claims one of its
 	 * roles. */
 	INPUT_WATCH,   /* is_so: the monitor runs; roles: as in struct stray_watch */

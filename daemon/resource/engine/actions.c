@@ -83,6 +83,13 @@ static void do_kill(struct runner *runner, const struct reconcile_action *action
 	resource->ops->kill(resource, action->span);
 }
 
+static void report_found(const struct resource *resource, enum found found)
+{
+	runner_step_soon(resource->owner, (struct reconcile_input){.kind = INPUT_FOUND,
+	                                                           .instance = resource->instance,
+	                                                           .found = found});
+}
+
 static void do_recheck(struct runner *runner, const struct reconcile_action *action)
 {
 	struct resource *resource = runner->resources[action->instance];
@@ -95,6 +102,8 @@ static void do_recheck(struct runner *runner, const struct reconcile_action *act
 	}
 	if (state == INSTANCE_UP && resource_failed_at(resource).ns == 0)
 		resource->detail[0] = '\0'; /* The resource has recovered. */
+	else if (state == INSTANCE_UP)
+		report_found(resource, FOUND_DEAD); /* No dependent starts before the answer. */
 	resource->ops->look(resource);
 }
 
@@ -360,11 +369,14 @@ static void on_retimed(struct resource *resource)
 	                                          .timeouts = {times.start, times.stop}});
 }
 
-/* The table has not changed, but what the worker and the journal are told may have. */
+/* An observation may end a suspicion, and change what the worker and the journal are told. */
 static void on_observed(struct resource *resource)
 {
 	struct runner *runner = resource->owner;
 	const uint64_t roles = instance_of(resource)->roles & runner->table.listed;
+	if (instance_of(resource)->now.failure == FAILURE_SUSPECTED && !resource->is_found_dead &&
+	    resource_failed_at(resource).ns == 0)
+		report_found(resource, FOUND_UP);
 	for (uint8_t r = 0; !runner->is_step_due && r < runner->table.instances.role_count; r++)
 		if (roles_have(roles, r)) {
 			journal_track_outage(runner, r);

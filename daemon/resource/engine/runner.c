@@ -375,7 +375,9 @@ static enum code adopt_configured(struct runner *runner, const struct run_record
 			return error_wrap(error, "continuing with resource %s",
 			                  resource->config->name);
 		tracking_update(resource, MARK_UNCHANGED);
-		if (resource->is_found_dead && input.found == FOUND_UP)
+		const bool is_suspected = instance->now.failure == FAILURE_SUSPECTED &&
+		                          resource_failed_at(resource).ns != 0;
+		if ((resource->is_found_dead || is_suspected) && input.found == FOUND_UP)
 			input.found = FOUND_DEAD;
 	}
 	table_record(&runner->table, input);

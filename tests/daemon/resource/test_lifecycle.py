@@ -161,3 +161,19 @@ def test_clear_does_not_postpone_the_next_attempt_to_stop(farm):
     stuck.unlink()
     assert "1s" in pauses()[3:]
     farm.cluster.owned("beta")
+
+
+@pytest.mark.parametrize("is_repaired", [False, True])
+def test_after_a_maintenance_nothing_starts_on_a_resource_last_seen_down(farm, is_repaired):
+    slow_status = 'status) test ! -e "$it.slow" || sleep 2;'
+    farm.program.write_text(farm.program.read_text().replace("status)", slow_status))
+    farm.write(role("web", "disk, app"), "script", httpd=None, disk="").start()
+    farm.must(farm.alpha, "maintenance", "web")
+    for name in ("app", "disk"):
+        farm.file(farm.alpha, name=name).unlink()
+        until(lambda n=name: state_of(farm.alpha, n) == "failed", "the stop by hand is seen")
+    farm.file(farm.alpha, ".slow", "disk").touch()
+    if is_repaired:
+        farm.file(farm.alpha, name="disk").touch()
+    farm.must(farm.alpha, "maintenance", "web", "--end")
+    farm.did(farm.alpha, *["start disk"] * (not is_repaired), "start app", after=2)
