@@ -397,7 +397,8 @@ static void start_for(struct reconciler *step, const struct survey *survey, uint
 	const bool proceeds_everywhere = !role->is_retired && !survey->of[r].awaits_orphans &&
 	                                 !survey->of[instances_node(table)].awaits_orphans;
 	struct instance_set missing = {0};
-	if (proceeds && role->before_start == BEFORE_START_DUE) {
+	if (proceeds && role->before_start == BEFORE_START_DUE &&
+	    !(role->is_adopted && survey->drops_shared)) {
 		role->before_start = BEFORE_START_RUNS;
 		emit_for_role(step, ACTION_BEFORE_START, r, NO_INSTANCE);
 	}
