@@ -56,3 +56,23 @@ def test_an_owner_whose_service_hangs_loses_its_lease_although_it_cannot_be_stop
     cluster.wait_log("alpha", "its resources have not answered for")
     cluster.wait_up("web", "beta")
     cluster.probe("web").wait_owner("beta")
+
+
+def test_with_probe_lease_a_maintenance_keeps_the_lease_until_it_ends(make, tmp_path):
+    deaf = tmp_path / "deaf"
+    app = {
+        "type": "process",
+        "command": "/bin/sh -c 'trap : TERM; while true; do sleep 0.1; done'",
+        "probe": f"exec /bin/sh -c 'test ! -e {deaf}-$FAILOVERD_NODE'",
+        "probe_interval": "500ms",
+        "probe_lease": "yes",
+        "stop_timeout": "1h",
+    }
+    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": app})]).boot()
+    cluster.must("alpha", "maintenance", "app")
+    (tmp_path / "deaf-alpha").touch()
+    cluster.wait_log("alpha", "ignored until the maintenance")
+    assert cluster.holds_for(2 * cluster.promise, lambda: not cluster.said_anywhere("web: releas"))
+    cluster.must("alpha", "maintenance", "app", "--end")
+    cluster.wait_log("alpha", "its resources have not answered for")
+    cluster.wait_up("web", "beta")

@@ -180,10 +180,10 @@ def test_a_host_that_cannot_stop_a_failed_resource_reboots_if_that_helps(make, t
     cluster.wait_for(lambda: not alpha.host.is_on(), "alpha reboots", 30)
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta")
-    assert (
-        (alpha.directory / "state" / "last-escalation")
-        .read_text()
-        .startswith("web: cannot be stopped, so no other node can take it over: ")
+    # The guard may have started one more worker as the namespace ended, which renames the file.
+    (reason,) = (alpha.directory / "state").glob("last-escalation*")
+    assert reason.read_text().startswith(
+        "web: cannot be stopped, so no other node can take it over: "
     )
     assert cluster.said_anywhere("lease expired") == []
 
