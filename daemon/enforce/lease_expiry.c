@@ -201,13 +201,13 @@ void guard_enforce_late(struct shared_memory *memory, struct network *network, s
 	(void)enforce_all(memory, network, &round);
 }
 
+/* A service counts even if killing ends it, because its manager may start it again. */
 static bool has_script(const struct shared_memory *memory, uint64_t role)
 {
 	struct ledger_entry entry;
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
 		if (ledger_read(memory, i, &entry) && entry.role == role &&
-		    entry.kind == LEDGER_SCRIPT &&
-		    (!is_killable(&entry) || service_mark_of(&entry.child).stop_limit.ns > 0))
+		    entry.kind == LEDGER_SCRIPT)
 			return true;
 	return false;
 }

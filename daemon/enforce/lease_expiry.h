@@ -35,7 +35,7 @@ struct instant guard_enforce_some(struct shared_memory *memory, struct network *
 void guard_enforce_late(struct shared_memory *memory, struct network *network, struct instant now,
                         const struct enforce_filter *filter);
 
-/* Whether the worker has not run since the lease of a resource expired that needs its stop command.
+/* Whether the worker has not run since the lease of a script, an agent or a service expired.
  * *grace: how long to wait for the worker, a quarter of `release` but more than a busy host usually
  * delays it. */
 bool guard_misses_stop(const struct shared_memory *memory, struct instant now, struct span *grace);

@@ -274,11 +274,16 @@ def test_services_of_an_owner_that_is_cut_off_end_before_others_start(services):
 
 
 def test_services_of_an_owner_whose_worker_hangs_end_before_others_start(services):
-    """Fault 3: the guard kills them; and systemd starts one of them again, until it is stopped."""
+    """Fault 3: a kill is not enough, because systemd would start one of them again."""
+    replaced = "the worker is unresponsive, and stop commands are due"
+    before = services.log("alpha").count(replaced)
     worker = services.worker("alpha")
     services.signal("alpha", signal.SIGSTOP, worker)
     for unit in UNITS:
         services.wait_up(unit, "beta", seen_by="beta", timeout=PATIENCE)
+    services.wait_for(
+        lambda: services.log("alpha").count(replaced) > before, "a new worker stops the units"
+    )
 
 
 def test_services_of_an_owner_without_power_start_elsewhere(services):
