@@ -137,7 +137,10 @@ struct instance {
 
 	struct instance_history now;
 	bool has_history; /* An earlier worker has left `now`. */
-	bool is_unfit;    /* The host lacks something that the resource needs. */
+	/* The instance counts as up or starting, but does not run. A maintenance, or the grace
+	 * period of a service that was stopped by hand, defers the reaction. */
+	bool is_seen_down;
+	bool is_unfit; /* The host lacks something that the resource needs. */
 	enum stop_trouble stop_trouble;
 	uint32_t times_stuck; /* counts the reports that the last kill has not ended it */
 	struct stray_watch stray;

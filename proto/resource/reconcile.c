@@ -50,8 +50,7 @@ static void take_start(struct reconciler *step, const struct reconcile_input *in
 		    (instance->now.failure == FAILURE_FINAL || !instance_was_up(instance)))
 			lifecycle_retry(instance);
 		/* The role must not start on top of what a maintenance has left down. */
-		if (input->instances != NULL && role->listings[l].is_critical &&
-		    instance_set_has(input->instances, role->listings[l].instance))
+		if (role->listings[l].is_critical && instance->is_seen_down)
 			restart_in_place(step, instance);
 	}
 	role->epoch = input->epoch;
@@ -264,6 +263,11 @@ static void take_fitness(struct reconciler *step, const struct reconcile_input *
 	instance_of(step, input)->is_unfit = !input->is_so;
 }
 
+static void take_observed(struct reconciler *step, const struct reconcile_input *input)
+{
+	instance_of(step, input)->is_seen_down = input->is_so;
+}
+
 static void take_timeouts(struct reconciler *step, const struct reconcile_input *input)
 {
 	struct instance *instance = instance_of(step, input);
@@ -312,18 +316,19 @@ void reconcile_step(struct instances *table, const struct reconcile_input *input
 {
 	static void (*const takers[INPUT_KINDS])(struct reconciler *,
 	                                         const struct reconcile_input *) = {
-	    [INPUT_START] = take_start,     [INPUT_ADOPT] = take_start,
-	    [INPUT_RELEASE] = take_release, [INPUT_FORCE] = take_release,
-	    [INPUT_PREPARED] = take_hook,   [INPUT_NOT_PREPARED] = take_hook,
-	    [INPUT_FINISHED] = take_hook,   [INPUT_RESTART] = take_restart,
-	    [INPUT_CLEAR] = take_clear,     [INPUT_MAINTAIN] = take_maintain,
-	    [INPUT_ENABLE] = take_enable,   [INPUT_DRAIN] = take_drain,
-	    [INPUT_PAUSE] = take_pause,     [INPUT_UP] = take_report,
-	    [INPUT_FAILED] = take_report,   [INPUT_REFUSED] = take_report,
-	    [INPUT_DOWN] = take_report,     [INPUT_STOP_FAILED] = take_stop_failed,
-	    [INPUT_FITNESS] = take_fitness, [INPUT_TIMEOUTS] = take_timeouts,
-	    [INPUT_HISTORY] = take_history, [INPUT_FOUND] = take_found,
-	    [INPUT_WATCH] = take_watch,     [INPUT_FINDING] = take_finding,
+	    [INPUT_START] = take_start,       [INPUT_ADOPT] = take_start,
+	    [INPUT_RELEASE] = take_release,   [INPUT_FORCE] = take_release,
+	    [INPUT_PREPARED] = take_hook,     [INPUT_NOT_PREPARED] = take_hook,
+	    [INPUT_FINISHED] = take_hook,     [INPUT_RESTART] = take_restart,
+	    [INPUT_CLEAR] = take_clear,       [INPUT_MAINTAIN] = take_maintain,
+	    [INPUT_ENABLE] = take_enable,     [INPUT_DRAIN] = take_drain,
+	    [INPUT_PAUSE] = take_pause,       [INPUT_UP] = take_report,
+	    [INPUT_FAILED] = take_report,     [INPUT_REFUSED] = take_report,
+	    [INPUT_DOWN] = take_report,       [INPUT_STOP_FAILED] = take_stop_failed,
+	    [INPUT_FITNESS] = take_fitness,   [INPUT_OBSERVED] = take_observed,
+	    [INPUT_TIMEOUTS] = take_timeouts, [INPUT_HISTORY] = take_history,
+	    [INPUT_FOUND] = take_found,       [INPUT_WATCH] = take_watch,
+	    [INPUT_FINDING] = take_finding,
 	};
 	struct reconciler step = {table, now, actions};
 	assert(input->role <= table->role_count);

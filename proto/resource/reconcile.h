@@ -36,9 +36,7 @@ enum input_kind {
 	INPUT_TIME, /* is due at the table's deadline, and harmless at any time */
 
 	/* The member's orders for `role`. */
-	/* epoch; instances: those whose ignored failure is seen to last. The role must be down or
-	 * finishing. */
-	INPUT_START,
+	INPUT_START,   /* epoch. The role must be down or finishing. */
 	INPUT_ADOPT,   /* epoch. Replaces INPUT_START in a new worker; see adoption.h. */
 	INPUT_RELEASE, /* Stops the role in order. It never softens a forced release. */
 	INPUT_FORCE,   /* limit. Kills all resources of the role at once, each time. */
@@ -62,6 +60,7 @@ enum input_kind {
 	INPUT_DOWN,        /* answers ACTION_STOP and ACTION_KILL: nothing is left */
 	INPUT_STOP_FAILED, /* is_so: only an operator can help. INPUT_DOWN is still to come. */
 	INPUT_FITNESS,     /* is_so: the host has what the resource needs */
+	INPUT_OBSERVED,    /* is_so: the new value of `is_seen_down` */
 	INPUT_TIMEOUTS,    /* timeouts, which also apply to the operation under way */
 	INPUT_HISTORY,     /* history; is_so: its role has been edited since. See adoption.h. */
 	INPUT_FOUND,       /* found. See adoption.h. It may also answer ACTION_RECHECK. */

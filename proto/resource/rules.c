@@ -16,6 +16,7 @@ struct survey {
 	 * until the release, which the member may defer for long. */
 	struct instance_set frozen;
 	struct instance_set restarting; /* The dependents of these instances are not wanted. */
+	struct instance_set seen_down;  /* A failed dependent is not restarted on top of these. */
 	struct instance_set leaving;    /* These instances may run, and have to stop. */
 	/* Optional orphans whose stop has failed, with the orphans that wait for them. The roles
 	 * go on without waiting for these. */
@@ -211,6 +212,8 @@ static void survey_instance(const struct instances *table, struct survey *survey
 		    holds_release && table->roles[instance->role].phase == LOCAL_STOPPING;
 		return;
 	}
+	if (instance->is_seen_down)
+		instance_set_add(&survey->seen_down, i);
 	survey->of[instance->role].has_instances = true;
 	survey->of[instance->role].has_orphans |= instance->fate != FATE_KEPT;
 	survey->of[instance->role].awaits_orphans |= instance->fate != FATE_KEPT && !is_tolerated;
@@ -383,6 +386,8 @@ static bool may_start(struct reconciler *step, const struct survey *survey, uint
 	return (!instance->is_unfit || (listing->is_critical && !instance->is.is_everywhere)) &&
 	       instance->stray.state == STRAY_NONE && !rules_has_conflict(step->table, instance) &&
 	       !instance_set_has(&survey->beneath, listing->instance) &&
+	       !(instance_has_failed(instance) &&
+	         instance_sets_meet(&listing->restarts_with, &survey->seen_down)) &&
 	       !awaits_others(&step->table->roles[r], survey, instance) &&
 	       (is_next || reconciler_reached(step, instance->now.deadline)) &&
 	       reconciler_reached(step, step->table->starts_from);

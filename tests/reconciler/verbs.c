@@ -76,8 +76,6 @@ static void restart(struct story *story, const char *const *words, struct reconc
 {
 	struct instance_set instances = {0};
 	input.role = role_of(story, *words);
-	if (input.kind == INPUT_START)
-		input.epoch = ++story->epochs[input.role];
 	input.instances = words[1] != NULL ? &instances : NULL;
 	while (*++words != NULL)
 		instance_set_add(&instances, instance_of(story, *words));
@@ -191,7 +189,6 @@ static const struct verb {
     {"reload", reload, {.kind = INPUT_TIME}},
     {"wait", pass_time, {.kind = INPUT_TIME}},
     {"start", for_roles, {.kind = INPUT_START}},
-    {"start-on", restart, {.kind = INPUT_START}},
     {"running", running, {.kind = INPUT_START}},
     {"release", for_roles, {.kind = INPUT_RELEASE}},
     {"force", force, {.kind = INPUT_FORCE}},
@@ -212,6 +209,8 @@ static const struct verb {
     {"down", for_instances, {.kind = INPUT_DOWN}},
     {"stop-failed", for_instances, {.kind = INPUT_STOP_FAILED}},
     {"stop-hopeless", for_instances, {.kind = INPUT_STOP_FAILED, .is_so = true}},
+    {"absent", for_instances, {.kind = INPUT_OBSERVED, .is_so = true}},
+    {"present", for_instances, {.kind = INPUT_OBSERVED}},
     {"fit", for_instances, {.kind = INPUT_FITNESS, .is_so = true}},
     {"unfit", for_instances, {.kind = INPUT_FITNESS}},
     {"timeouts", timeouts, {.kind = INPUT_TIMEOUTS}},

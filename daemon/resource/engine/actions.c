@@ -258,6 +258,18 @@ static void execute_all(struct runner *runner)
 	actions->count = 0;
 }
 
+static void update_observation(struct runner *runner, uint16_t index)
+{
+	const struct instance *instance = instance_at(runner, index);
+	const bool is_down = instance->now.state == INSTANCE_UP
+	                         ? instance_is_left_alone(runner, index)
+	                         : instance->now.failure == FAILURE_IGNORED;
+	if (is_down != instance->is_seen_down)
+		runner_step_soon(runner, (struct reconcile_input){.kind = INPUT_OBSERVED,
+		                                                  .instance = index,
+		                                                  .is_so = is_down});
+}
+
 static void publish(struct runner *runner)
 {
 	for (uint8_t r = 0; r < runner->table.instances.role_count; r++)
@@ -282,6 +294,8 @@ void runner_step(struct runner *runner, struct reconcile_input input)
 	runner->is_busy = true;
 	execute_all(runner);
 	while (runner->is_step_due) {
+		for (uint8_t i = 0; i < table->config->resource_count; i++)
+			update_observation(runner, i);
 		runner->is_step_due = false;
 		reconcile_step(&table->instances, &(struct reconcile_input){.kind = INPUT_TIME},
 		               platform_now(), &table->actions);
@@ -377,6 +391,7 @@ static void on_observed(struct resource *resource)
 	if (instance_of(resource)->now.failure == FAILURE_SUSPECTED && !resource->is_found_dead &&
 	    resource_failed_at(resource).ns == 0)
 		report_found(resource, FOUND_UP);
+	update_observation(runner, resource->instance);
 	for (uint8_t r = 0; !runner->is_step_due && r < runner->table.instances.role_count; r++)
 		if (roles_have(roles, r)) {
 			journal_track_outage(runner, r);

@@ -61,18 +61,12 @@ void runner_prepare(struct runner *runner, uint8_t role, uint64_t epoch)
 
 void runner_start(struct runner *runner, uint8_t role, uint64_t epoch)
 {
-	struct instance_set broken = {0};
 	assert(roles_have(runner->table.listed, role));
-	for (uint8_t i = 0; i < runner->site.config->resource_count; i++)
-		if (instance_at(runner, i)->now.failure == FAILURE_IGNORED &&
-		    !instance_serves(runner, i))
-			instance_set_add(&broken, i);
 	runner->roles[role].news &= ~(1U << NEWS_RELEASED);
 	runner->roles[role].service = SERVICE_STARTING;
 	runner->roles[role].proven_at = INSTANT_NEVER;
 	runner_step(runner,
-	            (struct reconcile_input){
-			.kind = INPUT_START, .role = role, .epoch = epoch, .instances = &broken});
+	            (struct reconcile_input){.kind = INPUT_START, .role = role, .epoch = epoch});
 }
 
 void runner_release(struct runner *runner, uint8_t r, uint64_t epoch, bool forced,

@@ -177,3 +177,20 @@ def test_after_a_maintenance_nothing_starts_on_a_resource_last_seen_down(farm, i
         farm.file(farm.alpha, name="disk").touch()
     farm.must(farm.alpha, "maintenance", "web", "--end")
     farm.did(farm.alpha, *["start disk"] * (not is_repaired), "start app", after=2)
+
+
+def test_a_dependent_is_not_restarted_on_what_a_maintenance_has_left_down(farm):
+    farm.write(kind="script", httpd="").start()
+    farm.must(farm.alpha, "maintenance", "httpd")
+    farm.file(farm.alpha).unlink()
+    until(lambda: "ignored until the maintenance" in farm.alpha.log, "the failure is seen")
+    farm.file(farm.alpha, name="app").unlink()
+
+    def has_passed_its_delay():
+        app = next(one for one in farm.alpha.status()["resources"] if one["name"] == "app")
+        return app["restarts"] == 1 and app["since_ms"] > 2000
+
+    until(has_passed_its_delay, "the restart of app is overdue")
+    assert farm.calls(farm.alpha)[2:] == []
+    farm.file(farm.alpha).touch()
+    farm.did(farm.alpha, "start app", after=2)
