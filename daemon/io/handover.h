@@ -31,7 +31,7 @@ enum handover_section {
 	HANDOVER_NOTIFY_STATE = 7,
 	HANDOVER_CONNECTIONS = 8,
 	HANDOVER_READINESS = 9,
-	HANDOVER_OBSERVATIONS = 10, /* see handover_carry */
+	HANDOVER_OBSERVATIONS = 10,   /* see handover_carry */
 	HANDOVER_RUNNING_STRAYS = 20, /* by name, for a start that judges an edit */
 };
 

@@ -69,7 +69,7 @@ enum exit_code command_pass_on(const char *program, char **argv)
 	    strcmp(program, PROGRAM_WEB) == 0
 		? ": install the package failoverd-web, or build with libmicrohttpd"
 		: ": it comes with failoverd and belongs in the same directory; reinstall "
-	          "failoverd";
+		  "failoverd";
 	struct error error;
 	const bool is_missing = platform_become(program, argv, &error) == CODE_NOT_FOUND;
 
