@@ -40,6 +40,11 @@ static bool find_successor(const struct instances *table, struct adopted_record 
 		                     instance->is.is_everywhere == record->is.is_everywhere;
 		if (!matches && !instance_is_current(table, instance))
 			continue; /* That definition is from an earlier file. */
+		if (record->is.is_everywhere && !instance->is.is_everywhere) {
+			record->successor =
+			    NO_INSTANCE; /* The node drops it, and a role starts it. */
+			break;
+		}
 		is_same &= matches;
 		if (is_own || record->successor == NO_INSTANCE)
 			record->successor = i;
@@ -107,9 +112,7 @@ static bool loses_need(const struct adoption *adoption, const struct adopted_rec
 		const bool is_of_role =
 		    !record->is_shared || need->role == r ||
 		    roles_have(table->roles[r].leaders, need->role) ||
-		    (need->successor == NO_INSTANCE
-		         ? need->is_shared || need->is.is_everywhere
-		         : need->is.is_everywhere && !table->all[need->successor].is.is_everywhere);
+		    (need->successor == NO_INSTANCE && (need->is_shared || need->is.is_everywhere));
 		if ((takes_dependents(table, need) || leaves) && is_of_role &&
 		    instance_set_has(&record->restarts_with, table->count + k))
 			return true;
