@@ -100,6 +100,7 @@ def main(program, actor):
         wait_until(lambda: log.read_text(errors="replace").count("of cluster ledger") == 2, log)
         stop(daemon)
         (place / "failoverd.ini").write_text("[cluster]\n")
+        (place / "failoverd.ini.applied").unlink()  # Otherwise the daemon would run that copy.
         start(program, log).wait(PATIENCE_S)
         assert events(log) == {REFUSED_ID}, log.read_text()
     finally:
