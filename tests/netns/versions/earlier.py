@@ -9,7 +9,7 @@ from pathlib import Path
 from lab import LabError, paths
 
 #: The last version that was released; until there is one, a commit with the present formats.
-COMMIT = "dd0f7062aeba3b77a60e5dd4991d3f91d9e6ae45"
+COMMIT = "936dfd0ffed4f5a31b66ea50fbf83fe79aaa95cb"
 #: 0.9.0, whose datagrams are no longer understood, but whose state must be.
 FIRST_RELEASE = "09ac20f24c0c010d83088719e68344ee06a4839f"
 #: A program that was built from it before, to save the time.

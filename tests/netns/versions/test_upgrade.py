@@ -17,11 +17,7 @@ def cluster(make, earlier):
     """All members run the earlier version."""
     app = {"type": "process", "command": "/bin/sleep 1000"}
     job = {"type": "script", "start": "/bin/true", "stop": "/bin/true", "status": "/bin/true"}
-    # The earlier version may not know this key.
-    cluster = make(
-        roles=[Role("web", VIP, resources={"app": app, "job": job})],
-        settings={"accept_overlap": None},
-    )
+    cluster = make(roles=[Role("web", VIP, resources={"app": app, "job": job})])
     for member in cluster.members.values():
         member.install(earlier)
     return cluster.boot()
