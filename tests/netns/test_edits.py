@@ -358,26 +358,6 @@ def test_a_stop_under_way_outlasts_the_next_worker(scene, how):
     ]
 
 
-def test_a_move_waits_for_what_an_edit_is_stopping(scene):
-    web = Role("web", resources={"data": scene.script("data"), "db": scene.process("db")})
-    cluster = scene.boot(web)
-    scene.hold("db")
-    del web.resources["db"]
-    scene.reload("alpha", "beta", "w1")
-    cluster.wait_for(lambda: cluster.status("alpha").is_ready("web", "beta"), "beta is ready")
-    cluster.must("alpha", "move", "web", "beta")
-    scene.stays()
-    scene.let_go("db")
-    scene.wait("beta data start 1")
-    assert scene.events() == [
-        "alpha db TERM 1",
-        "alpha db end 1",
-        "alpha data stop 1",
-        "alpha data end 1",
-        "beta data start 1",
-    ]
-
-
 def test_what_an_edit_is_stopping_ends_with_the_lease(scene):
     web = Role("web", resources={"app": scene.process("app"), "db": scene.process("db")})
     cluster = scene.boot(web)

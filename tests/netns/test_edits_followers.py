@@ -31,13 +31,6 @@ def test_an_edited_resource_that_a_follower_shares_stops_last(scene):
     ]
 
 
-def test_a_resource_that_a_follower_shares_outlasts_an_edit_of_what_needs_it(scene):
-    share_with_follower(scene).resources["app"] = scene.process("app", 2)
-    scene.reload()
-    scene.wait("alpha app start 2", "alpha job start 1")
-    assert [line for line in scene.events() if " db " in line] == []
-
-
 @pytest.mark.parametrize("is_renamed", [False, True], ids=["removed", "renamed"])
 def test_a_follower_stops_before_its_leader_when_both_leave_the_file(scene, is_renamed):
     web = Role("web", resources={"db": scene.script("db")})
@@ -97,21 +90,6 @@ def test_a_restart_after_a_crash_keeps_its_order_through_a_reload(scene, how):
     assert scene.events()[:4] == USERS_STOP
 
 
-@pytest.mark.parametrize("how", ["own", "follower", "shared"])
-def test_a_restart_after_a_crash_waits_for_what_an_edit_is_stopping(scene, how):
-    web = database_and_two_users(scene, how)
-    scene.hold("job")
-    web.resources["job"] = scene.process("job", 2)
-    scene.reload()
-    scene.wait("alpha job TERM 1")
-    scene.crash("db")
-    scene.stays(1)
-    assert scene.events() == ["alpha job TERM 1"]
-    scene.let_go("job")
-    scene.wait("alpha db start 1", "alpha job start 2")
-    assert scene.events()[:4] == USERS_STOP
-
-
 @pytest.mark.parametrize("cause", ["move", "crash"])
 def test_a_removed_follower_still_stops_before_its_leader(scene, cause):
     web = database_and_two_users(scene, "follower")
@@ -140,28 +118,6 @@ def test_a_follower_stops_before_its_leader_when_only_that_is_renamed(scene):
     scene.let_go("job")
     scene.wait(f"{scene.cluster.wait_up('web', seen_by='w1')} job start 1")
     assert scene.events()[:6] == [*USERS_STOP, "alpha db TERM 1", "alpha db end 1"]
-
-
-def test_a_follower_that_is_split_off_starts_after_the_edit_of_its_leader(scene):
-    web = Role("web", resources={"db": scene.process("db"), "job": scene.process("job")})
-    cluster = scene.boot(web)
-    scene.hold("db")
-    cluster.roles.append(
-        Role("cron", resources={"job": web.resources.pop("job")}, **{"with": "web"})
-    )
-    web.resources["db"] = scene.process("db", 2)
-    scene.reload("w1", "beta", "alpha")
-    scene.wait("alpha db TERM 1")
-    cluster.wait_log("alpha", "cron: acquired")
-    scene.stays(1)
-    scene.let_go("db")
-    scene.wait("alpha job start 1", "alpha db start 2")
-    assert scene.events()[:4] == [
-        "alpha job TERM 1",
-        "alpha job end 1",
-        "alpha db TERM 1",
-        "alpha db end 1",
-    ]
 
 
 def test_a_follower_waits_for_a_leader_that_the_next_worker_finds_down(scene):

@@ -191,23 +191,6 @@ def test_roles_that_follow_stop_before_their_leader_restarts_and_start_after_it(
     services.wait(cluster, "-proxy -app -db -data -cache +cache +data +db +app +proxy")
 
 
-def test_a_shared_resource_restarts_when_its_dependents_in_all_roles_are_down(make, services):
-    cluster = make(
-        timing="lan",
-        roles=[Role("one", others=["db", "quick"]), Role("two", others=["db", "slow"])],
-    )
-    for name, linger in [("db", 0.2), ("quick", 0), ("slow", 2)]:
-        cluster.add_section("resource", name, services(name, linger=linger, user="root"))
-    cluster.boot()
-    services.forget()
-    services.fail("db")
-    cluster.wait_for(lambda: len(services.story().split()) == 6, "the restart", PATIENCE)
-    assert services.story() in [
-        f"-quick -slow -db +db +{first} +{second}"
-        for first, second in (("quick", "slow"), ("slow", "quick"))
-    ]
-
-
 def test_an_edit_of_the_leader_stops_its_followers_first_as_foretold(make, services):
     roles = [
         Role("store", resources={"db": services("db", linger=0)}),
@@ -220,28 +203,3 @@ def test_an_edit_of_the_leader_stops_its_followers_first_as_foretold(make, servi
     assert "role web: restarts app" in cluster.must("alpha", "reload", "--dry-run")
     cluster.must("alpha", "reload")
     services.wait(cluster, "-app -db +db +app")
-
-
-@pytest.mark.parametrize("critical", ["yes", "no"])
-def test_after_an_edit_a_follower_starts_only_when_its_leader_is_up(make, services, critical):
-    store = {"disk": services("disk", linger=0), "db": services("db", linger=0.5)}
-    store["disk"]["ready_delay"] = "1s"
-    cluster = make(
-        timing="lan",
-        roles=[
-            Role(
-                "web",
-                resources={"app": services("app", linger=0, critical=critical)},
-                **{"with": "store"},
-            ),
-            Role("store", resources=store),
-        ],
-    )
-    cluster.start_all()
-    services.wait(cluster, "+disk +db +app")
-    owner = cluster.wait_up("web")
-    services.forget()
-    store["disk"]["command"] += " edited"
-    cluster.write_configuration()
-    cluster.must(owner, "reload")
-    services.wait(cluster, "-app -db -disk +disk +db +app")

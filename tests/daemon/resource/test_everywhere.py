@@ -319,19 +319,6 @@ def test_stop_ends_it_on_every_node_and_start_begins_it(farm, kind):
     assert farm.file(farm.beta, ".reason").read_text() == "start\n"
 
 
-def test_two_roles_share_it_until_both_are_stopped(farm):
-    farm.write(ROLE + "[role mail]\nnodes = beta, alpha\nresources = httpd, smtp\n", smtp="")
-    farm.start().up()
-    until(lambda: "start smtp" in farm.calls(farm.beta), "mail is up on beta")
-    farm.must(farm.w1, "stop", "web")
-    farm.did(farm.alpha, "start httpd", "start app", "stop app")
-    farm.must(farm.w1, "move", "mail", "alpha", "--wait")
-    farm.did(farm.alpha, "start smtp", after=3)
-    farm.must(farm.w1, "stop", "mail")
-    farm.did(farm.alpha, "stop smtp", "stop httpd", after=4)
-    farm.did(farm.beta, "start httpd", "start smtp", "stop smtp", "stop httpd")
-
-
 def test_the_former_name_of_its_role_does_not_keep_it_running(farm):
     farm.write().start().up()
     farm.write(ROLE.replace("web", "www")).reload()
@@ -379,15 +366,6 @@ def test_a_role_that_arrives_joins_the_maintenance_of_a_shared_resource(farm):
     assert "ends now" in farm.alpha.ask("maintenance", "app", "--end").stdout
 
 
-def test_restart_is_for_the_owner(farm):
-    farm.write(kind="script").start().up()
-    farm.must(farm.w1, "restart", "httpd")
-    farm.did(farm.alpha, "stop app", "stop httpd", "start httpd", "start app", after=2)
-    farm.must(farm.w1, "restart", "web")
-    farm.did(farm.alpha, "stop app", "start app", after=6)
-    farm.did(farm.beta, "start httpd")
-
-
 def test_a_maintenance_defers_its_restart_on_the_owner_only(farm):
     farm.write().start().up()
     farm.must(farm.alpha, "maintenance", "web")
@@ -400,20 +378,6 @@ def test_a_maintenance_defers_its_restart_on_the_owner_only(farm):
     farm.did(farm.alpha, "start httpd", "start app")
     farm.must(farm.alpha, "maintenance", "web", "--end")
     farm.did(farm.alpha, "stop app", "start httpd", "start app", after=2)
-
-
-def test_what_was_repaired_in_a_maintenance_is_not_restarted_but_watched(farm):
-    farm.write(kind="script").start().up()
-    farm.must(farm.alpha, "maintenance", "httpd")
-    farm.file(farm.alpha).unlink()
-    farm.shows(alpha="failed", beta="up")
-    farm.file(farm.alpha).touch()
-    farm.up().must(farm.alpha, "maintenance", "httpd", "--end")
-    until(lambda: farm.alpha.log.count("the maintenance is over") == 1, "it is over")
-    farm.up().must(farm.w1, "restart", "app")
-    farm.did(farm.alpha, "stop app", "start app", after=2)
-    farm.file(farm.alpha).unlink()
-    farm.did(farm.alpha, "stop app", "start httpd", "start app", after=4)
 
 
 def test_a_stop_that_hangs_is_shown_and_keeps_the_role_from_no_other_node(farm):

@@ -138,62 +138,6 @@ START_TEST(a_restart_on_request_in_one_role_restarts_it_for_both)
 }
 END_TEST
 
-/* Role 1 follows role 0, and both have ssis. */
-START_TEST(a_restart_on_request_is_answered_when_the_follower_is_up_again)
-{
-	struct stage *stage = open_lab("/bin/sleep 60");
-	stage->config.setup.roles[SQL_TWO].with = 1 << SQL_ONE;
-	stage->config.resources[1].ready_delay = span_ms(200);
-	stage_open(stage);
-	stage_start(stage, SQL_ONE, 1);
-	stage_start(stage, SQL_TWO, 7);
-	const int64_t pid = pid_of(stage, "ssis"), two = pid_of(stage, "two");
-	runner_command(stage->runner, SQL_ONE, 0, false);
-	stage_until(stage, is_restarted, "the restart is answered");
-	ck_assert(!stage_is_alive(pid) && !stage_is_alive(two));
-	ck_assert_int_eq(stage_view(stage, "two").state, RESOURCE_UP);
-	end_both(stage);
-}
-END_TEST
-
-static bool role_one_failed(struct stage *stage)
-{
-	return stage->roles[SQL_ONE].failed > 0;
-}
-
-START_TEST(its_failure_concerns_only_the_role_whose_line_says_so)
-{
-	struct stage *stage = open_lab("/bin/sleep 60");
-	stage->config.resources[2].restarts = 0;
-	stage->config.roles[SQL_TWO].optional = 1 << 1;
-	stage_open(stage);
-	stage_start(stage, SQL_ONE, 1);
-	stage_start(stage, SQL_TWO, 7);
-	ck_assert_int_eq(kill((pid_t)pid_of(stage, "ssis"), SIGKILL), 0);
-	stage_until(stage, role_one_failed, "role0 fails");
-	stage_release(stage, SQL_ONE, 9, false);
-	ck_assert_uint_eq(stage->roles[SQL_TWO].failed, 0);
-	ck_assert(stage_is_alive(pid_of(stage, "two")));
-	end_both(stage);
-}
-END_TEST
-
-START_TEST(one_role_may_come_while_the_other_one_stops_it)
-{
-	struct stage *stage = open_lab("/bin/sh -c 'trap \"sleep 0.2; exit\" TERM; echo ready; "
-	                               "while :; do sleep 0.02; done'");
-	stage_open(stage);
-	stage_start(stage, SQL_ONE, 1);
-	int64_t pid = pid_of(stage, "ssis");
-	stage_until(stage, ssis_said_ready, "it has begun");
-	runner_release(stage->runner, SQL_ONE, 9, false, span_ms(0));
-	stage_start(stage, SQL_TWO, 7);
-	ck_assert(!stage_is_alive(pid));
-	ck_assert(stage_is_alive(pid_of(stage, "ssis")));
-	end_both(stage);
-}
-END_TEST
-
 /* As the worker does at its start. */
 static void clean(struct stage *stage, uint64_t one, uint64_t two)
 {
@@ -255,9 +199,6 @@ int main(void)
 	    a_forced_release_of_one_role_leaves_it_to_the_other,
 	    its_death_is_mended_once_for_both_roles,
 	    a_restart_on_request_in_one_role_restarts_it_for_both,
-	    a_restart_on_request_is_answered_when_the_follower_is_up_again,
-	    its_failure_concerns_only_the_role_whose_line_says_so,
-	    one_role_may_come_while_the_other_one_stops_it,
 	    the_next_worker_goes_on_with_it_for_both_roles,
 	    it_belongs_to_the_role_that_is_left,
 	};

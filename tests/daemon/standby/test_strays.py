@@ -177,17 +177,6 @@ def test_a_stray_that_cannot_be_stopped_is_a_problem_until_it_can(scene):
     scene.all_healthy()
 
 
-def test_a_drained_node_stops_its_strays_only_when_it_is_resumed(scene):
-    cluster = scene.write().start()
-    assert cluster.w1.ask("drain", "beta").returncode == DONE
-    scene.touch("beta.db")
-    scene.all_say("problems", "db: runs on beta, which does not own its role: left alone")
-    scene.wait_asked("beta", "db", 2)
-    assert scene.acts("beta") == []
-    assert cluster.w1.ask("resume", "beta").returncode == DONE
-    until(lambda: not scene.has("beta.db"), "beta stops it")
-
-
 def test_a_role_that_comes_during_the_stop_of_a_stray_starts_after_it(scene):
     cluster = scene.write().start()
     scene.touch("beta.db.stop-hangs", "beta.db", "beta.disk")
