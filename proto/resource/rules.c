@@ -279,6 +279,17 @@ static void kill_all(struct reconciler *step, bool addresses)
 	}
 }
 
+/* A leader that loses its lease may be down before the release of its follower is ordered. */
+static bool serves_follower(const struct instances *table, uint16_t index)
+{
+	const struct instance *instance = &table->all[index];
+	for (uint8_t r = 0; instance->is.is_everywhere && r < table->role_count; r++)
+		if ((table->roles[r].leaders & instance->roles & ~table->present) != 0 &&
+		    stops_dependent(table, r, index))
+			return true;
+	return false;
+}
+
 /* An instance stops after the dependents that are leaving, too. The restart of a failed instance
  * is urgent, and waits only for the dependents that restart with it. */
 static bool may_stop(struct reconciler *step, const struct survey *survey, uint16_t index)
@@ -292,7 +303,8 @@ static bool may_stop(struct reconciler *step, const struct survey *survey, uint1
 	if (!instance_set_has(&survey->leaving, index))
 		return false;
 	if (instance_users(step->table, instance) == 0)
-		return !instance_set_has(&survey->needed, index);
+		return !instance_set_has(&survey->needed, index) &&
+		       !serves_follower(step->table, index);
 	return !instance_set_has(
 	    instance_has_failed(instance) ? &survey->beneath : &survey->needed_in_place, index);
 }

@@ -31,8 +31,8 @@ RESOURCES = [
     Mutant(
         "stops-before-dependents",
         "proto/resource/rules.c",
-        "return !instance_set_has(&survey->needed, index);",
-        "return true;",
+        "!instance_set_has(&survey->needed, index)",
+        "true",
         "a resource stops after its dependents",
         killers=("reconciler/order",),
     ),
