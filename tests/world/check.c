@@ -162,7 +162,7 @@ void check_start(struct world *world, uint8_t h, uint8_t role, uint64_t epoch)
 	check_epoch(world, h, role, epoch);
 	if (check->known[role] == KNOWN_STOPPED && !check_may_forget(world))
 		check_violation(world, "%s starts on %s after an acknowledged stop", name, where);
-	if (check->known_paused[h])
+	if (check->known_paused[h] && !bits_have(host->ordered_unpaused, role))
 		check_violation(world, "%s starts on %s after an acknowledged pause of it", name,
 		                where);
 }

@@ -239,7 +239,7 @@ static void attend_monitors(struct world *world, uint8_t h)
 					.kind = INPUT_WATCH, .instance = i, .is_so = is_on});
 		if (is_on && instance->now.state == INSTANCE_DOWN &&
 		    (world->hosts[h].programs[is->program].state != RUN_DOWN ||
-		     instance->stray.state != STRAY_NONE))
+		     instance->stray.state != STRAY_NONE || instance->stray.is_always_up))
 			ask_monitor(world, h, i);
 	}
 }

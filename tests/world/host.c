@@ -105,6 +105,8 @@ static void order_start(struct world *world, uint8_t h, const struct effect *eff
 	const uint8_t role = effect->as.resources.role;
 	const uint64_t epoch = effect->as.resources.epoch;
 	host->unchecked &= ~bit_of(role);
+	host->ordered_unpaused &= ~bit_of(role);
+	host->ordered_unpaused |= world->check.known_paused[h] ? 0 : bit_of(role);
 	if ((manner == LATE && !host_may_act(world, h, role)) || mistakes_leader(host, role))
 		host->unchecked |= bit_of(role);
 	else
@@ -352,7 +354,7 @@ static void adopt(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];
 	uint64_t epochs[WORLD_ROLES_MAX] = {0};
-	host->unchecked = 0;
+	host->unchecked = host->ordered_unpaused = 0;
 	for (uint8_t r = 0; r < host->setup.role_count; r++) {
 		const struct role *role = &host->member->roles[r];
 		if (role->claim.state == CLAIM_RELEASING ||

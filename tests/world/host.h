@@ -75,6 +75,8 @@ struct host {
 	struct role_presence presence[WORLD_ROLES_MAX];
 	struct behaviour behaviour[WORLD_ROLES_MAX];
 	uint64_t unchecked; /* roles whose start is checked when their first program starts */
+	/* The start of these roles was ordered before any pause, which does not cancel it. */
+	uint64_t ordered_unpaused;
 	struct database database;
 	struct driver driver;
 	bool unfit[WORLD_ROLES_MAX];
