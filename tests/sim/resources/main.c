@@ -41,6 +41,7 @@ static const char *const sentences[TALLIES] = {
     [EXCUSED_CYCLE] = "stops out of order, where roles or files demand opposite orders",
     [EXCUSED_RETIRED] = "stops out of order between a retired role and a current one",
     [EXCUSED_STUCK] = "restarts did not wait for an optional orphan that could not stop",
+    [EXCUSED_SHARED] = "needless restarts of a shared resource by an edit of another role's need",
     [EXCUSED_STRAY] = "strays stayed, because the file does not ask for their stop",
     [EXCUSED_CLEAR] = "histories got `clear`, because they took 15 s to converge",
     [EXCUSED_REPLAY_FAILED] = "replays differed after a new worker had retried a failed role",

@@ -48,6 +48,15 @@ static uint64_t users_of(const struct known_node *known, const struct resource_k
 	return users;
 }
 
+/* The active roles that ask for any version of the resource. */
+static uint64_t users_of_name(const struct known_node *known, uint8_t name)
+{
+	uint64_t users = 0;
+	for (uint8_t r = 0; r < ROLES; r++)
+		users |= (uint64_t)(role_list_find(&known->lists[r], name) != NULL) << r;
+	return users & known->active;
+}
+
 uint64_t entry_all_needs(const struct role_list *lists, uint8_t r, const struct entry *entry)
 {
 	const uint64_t leaders = entry->is.is_everywhere ? 0 : catalog_leaders(lists, r);
@@ -118,6 +127,7 @@ static bool is_recorded(const struct program *program)
 static void allow_restart(const struct view *view, uint8_t p)
 {
 	view->known->programs[p].may_stop = true;
+	view->known->programs[p].is_only_excused = false;
 	view->known->disturbed |= bit_of(view->programs[p].is.name);
 }
 
@@ -136,7 +146,8 @@ static uint64_t superseded(const struct view *view)
 			if (is_recorded(&view->programs[p]) &&
 			    !view->programs[p].record.is_shared &&
 			    view->programs[p].role == list - view->known->lists &&
-			    (users_of(view->known, is) & ~bit_of(view->programs[p].role)) != 0)
+			    (users_of_name(view->known, is->name) &
+			     ~bit_of(view->programs[p].role)) != 0)
 				names |= bit_of(is->name);
 		}
 	return names;
@@ -177,16 +188,17 @@ static void find_reasons(const struct view *view)
 		if (!is_recorded(program))
 			continue;
 		known->was_shared |= program->record.is_shared;
-		known->may_stop |=
-		    !program->is.is_everywhere && is_abandoned(view->known, program, disturbed);
 		if (program->record.state == RUN_STARTING &&
 		    view->world->now - known->started_at >=
 		        (int64_t)program->is.timeout_s * SECOND) {
-			known->may_stop = known->has_timed_out = true;
+			known->has_timed_out = true;
 			view->known->troubled |= bit_of(program->is.name);
 		}
-		known->may_stop =
-		    known->may_stop || goes_with(view->known, &program->is, disturbed);
+		if (known->has_timed_out || goes_with(view->known, &program->is, disturbed) ||
+		    (!program->is.is_everywhere && is_abandoned(view->known, program, disturbed))) {
+			known->may_stop = true;
+			known->is_only_excused = false;
+		}
 	}
 }
 
@@ -281,8 +293,40 @@ static void update_keys(struct role_list *lists, struct role_list *retired)
 				e->is = entry_in(&lists[r], &e->is)->is;
 }
 
+/* Whether a role shares the program that neither loses a need of its earlier list, nor waits for
+ * one of its new list. The run record does not say which role needed what. */
+static bool has_undisturbed_role(const struct known_node *known, const struct role_list *earlier,
+                                 const struct program *program, uint64_t lost, uint64_t awaited)
+{
+	const struct resource_keys *is = &program->is;
+	const uint64_t users = program->record.is_shared ? users_of(known, is) : 0;
+	for (uint8_t r = 0; r < ROLES; r++)
+		if (bits_have(users, r) && entry_in(&earlier[r], is) != NULL &&
+		    (causes_of(earlier, r, is) & lost) == 0 &&
+		    (causes_of(known->lists, r, is) & awaited) == 0)
+			return true;
+	return false;
+}
+
+/* `lost` has the names that stop, and `absent` those without a run record. */
+static void see_needs(const struct view *view, const struct role_list *earlier, uint8_t p,
+                      uint64_t lost, uint64_t absent)
+{
+	const struct program *program = &view->programs[p];
+	struct known_program *known = &view->known->programs[p];
+	const uint64_t awaited = lost | (absent & ~program->record.needs);
+	const bool had_reason = known->may_stop && !known->is_only_excused;
+	if ((program->record.restarts_with & lost) == 0 &&
+	    !goes_with(view->known, &program->is, awaited))
+		return;
+	allow_restart(view, p);
+	known->agreed_needs &= program->record.needs;
+	known->is_only_excused =
+	    !had_reason && has_undisturbed_role(view->known, earlier, program, lost, awaited);
+}
+
 /* An edit also restarts what gets a need that is not there yet, and what loses an old one. */
-static void see_edit(const struct view *view)
+static void see_edit(const struct view *view, const struct role_list *earlier)
 {
 	struct known_node *known = view->known;
 	uint64_t absent = UINT64_MAX, retired = 0;
@@ -306,22 +350,17 @@ static void see_edit(const struct view *view)
 	}
 	for (uint64_t before = ~known->disturbed; before != known->disturbed;) {
 		before = known->disturbed;
-		for (uint8_t p = 0; p < PROGRAMS; p++) {
-			const struct program *program = &view->programs[p];
-			if (is_recorded(program) &&
-			    ((program->record.restarts_with & (before | retired)) != 0 ||
-			     goes_with(known, &program->is,
-			               before | retired | (absent & ~program->record.needs)))) {
-				allow_restart(view, p);
-				known->programs[p].agreed_needs &= program->record.needs;
-			}
-		}
+		for (uint8_t p = 0; p < PROGRAMS; p++)
+			if (is_recorded(&view->programs[p]))
+				see_needs(view, earlier, p, before | retired, absent);
 	}
 }
 
 static void see_opening(const struct view *view, const struct opening *opening)
 {
 	struct known_node *known = view->known;
+	struct role_list earlier[ROLES];
+	memcpy(earlier, known->lists, sizeof earlier);
 	known->active = known->forced = known->unanswered = 0;
 	known->enabled = opening->enabled;
 	for (uint8_t r = 0; r < ROLES; r++) {
@@ -340,7 +379,7 @@ static void see_opening(const struct view *view, const struct opening *opening)
 			update_keys(known->lists, &known->lists[r]);
 	known->present = known->active;
 	view->trial->tallies[SEEN_ADOPTION] += known->active != 0;
-	see_edit(view);
+	see_edit(view, earlier);
 	for (uint8_t p = 0; p < PROGRAMS; p++) {
 		known->programs[p].is_left_over = known->programs[p].may_stop;
 		known->programs[p].agreed_needs &=
@@ -520,7 +559,7 @@ static void check_start_of(const struct view *view, const struct resource_keys *
 	}
 	program->is_left_over = program->may_stop = program->has_failed = false;
 	program->was_shared = entry->is_shared;
-	program->has_timed_out = false;
+	program->has_timed_out = program->is_only_excused = false;
 	program->started_at = view->world->now;
 	program->agreed_needs = UINT64_MAX;
 	for (uint8_t p = 0; p < PROGRAMS; p++)
@@ -600,6 +639,7 @@ static void check_stop_of(const struct view *view, const struct resource_keys *i
 		return;
 	if (!view->known->programs[is->program].may_stop)
 		object(view, "needless stop: nothing gave a reason", is->program);
+	view->trial->tallies[EXCUSED_SHARED] += view->known->programs[is->program].is_only_excused;
 	for (uint8_t d = 0; d < PROGRAMS; d++) {
 		if (d == is->program || !is_recorded(&view->programs[d]) ||
 		    view->programs[d].state == RUN_DOWN || !stops_first(view, d, program))

@@ -44,6 +44,7 @@ enum tally {
 	EXCUSED_CYCLE,
 	EXCUSED_RETIRED,
 	EXCUSED_STUCK,
+	EXCUSED_SHARED,
 	EXCUSED_STRAY,
 	EXCUSED_CLEAR,
 	EXCUSED_REPLAY_FAILED,
@@ -60,6 +61,8 @@ struct known_program {
 	bool has_failed;    /* The worker has been told so, outside a maintenance. */
 	bool is_left_over;  /* There was such a reason when the worker began. */
 	bool has_timed_out; /* Its start counts as failed, even if it succeeds later. */
+	/* The only reason is that an edit has hit a need in another role that shares it. */
+	bool is_only_excused;
 	bool was_shared;
 	int64_t started_at;
 	uint64_t agreed_needs; /* the names that it needs in all files that its stop may follow */
