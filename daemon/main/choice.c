@@ -51,8 +51,9 @@ enum exit_code choice_open(struct host **host, const struct options *options, bo
 	}
 	if (*host == NULL || (*host)->key_error.code != CODE_OK)
 		return result;
-	/* An upgrade accepts the applied configuration itself. */
-	struct host *applied = open_applied(options, accepted.digest);
+	/* An upgrade accepts the applied configuration itself. Any other record that a start finds
+	 * is about a file with which the worker has failed, and which was corrected since. */
+	struct host *applied = open_applied(options, is_start ? accepted.kept : accepted.digest);
 	const bool may_apply = is_start && applied == NULL;
 	const uint64_t in_use = applied_digest(options->state_dir);
 
@@ -60,15 +61,19 @@ enum exit_code choice_open(struct host **host, const struct options *options, bo
 	if (applied == NULL && file != in_use &&
 	    !(is_start && (*host)->config_error.code != CODE_OK))
 		applied = open_applied(options, in_use);
-	if (applied == NULL)
+	if (applied == NULL) {
+		/* The worker must not follow the outdated record either. */
+		if (is_start && accepted.digest != 0)
+			choice->accepted.digest = file;
 		return result;
+	}
 	const struct edit_verdict verdict =
 	    judge(options, applied, result == EXIT_DONE ? *host : NULL);
 
 	if (verdict.objection != EDIT_ACCEPTED) {
 		(void)error_set(&choice->refusal, CODE_DENIED, "%s", verdict.why.text);
 	} else if (may_apply) {
-		choice->accepted = (struct accepted){file, verdict.stopped};
+		choice->accepted = (struct accepted){.digest = file, .stopped = verdict.stopped};
 		host_close(applied);
 		return result;
 	}

@@ -4,6 +4,7 @@
  */
 #include "daemon/state/applied.h"
 
+#include <stddef.h>
 #include <string.h>
 
 #include "daemon/io/file.h"
@@ -17,13 +18,14 @@ static const char APPLIED[] = "applied", ACCEPTED[] = "accepted";
 static struct accepted read_record(const char *directory, const char *name)
 {
 	char path[FILE_PATH_BYTES];
-	struct accepted record;
+	struct accepted record = {0};
 	size_t length = 0;
 	const bool is_read =
 	    file_path(path, directory, name, NULL) == CODE_OK &&
 	    file_read_own(path, (uint8_t *)&record, sizeof record, &length, NULL) == CODE_OK;
 
-	return is_read && length == sizeof record ? record : (struct accepted){0};
+	/* Earlier versions wrote no `kept`. */
+	return is_read && length >= offsetof(struct accepted, kept) ? record : (struct accepted){0};
 }
 
 /* A draft has its own name, so a command can write one while the worker replaces other files. */

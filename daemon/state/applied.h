@@ -21,6 +21,7 @@ void applied_record(const char *state_dir, uint64_t digest);
 struct accepted {
 	uint64_t digest;  /* 0: there is none */
 	uint64_t stopped; /* as in struct edit_verdict */
+	uint64_t kept;    /* equal to `digest` if an edit of the file is to be ignored, else 0 */
 };
 
 struct accepted accepted_read(const char *run_dir);

@@ -102,6 +102,8 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 
 	if (before == 0)
 		return client_failed("reload", &error);
+	if (option_is_set(options, &keep_config_option))
+		accepted.kept = accepted.digest;
 	if (!accepted_write(options->run_dir, accepted))
 		return command_fail(
 		    options,
@@ -172,8 +174,8 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 		(void)fputs(is_known ? plan.changes.text : "cannot tell what changes\n", stdout);
 	(void)fflush(stdout);
 	if (result == EXIT_DONE && !options->dry_run)
-		result =
-		    replace(options, (struct accepted){after->local_digest, plan.verdict.stopped});
+		result = replace(options, (struct accepted){.digest = after->local_digest,
+		                                            .stopped = plan.verdict.stopped});
 	reload_plan_clear(&plan);
 	return result;
 }

@@ -2,8 +2,10 @@
 """A start, a signal, `reload` and `config push` judge an edit alike; nothing else applies one."""
 
 import os
+import re
 import shlex
 import signal
+import socket
 import subprocess
 
 import pytest
@@ -134,6 +136,21 @@ def test_a_start_applies_a_harmless_edit_and_survives_a_broken_one(hosts):
     assert in_use(beta.start().ready()) != before and not refusals(beta)
     hosts.edit(beta, ("release = 200ms", "release = soon"))
     assert_start_refuses(beta, "it has errors")
+
+
+def test_a_start_applies_the_correction_of_a_file_with_which_it_has_failed(hosts):
+    beta, port = hosts.beta, re.search(r"port = \d+", hosts.text)[0]
+    hosts.edit(beta)
+    beta.start().ready().end()
+    with socket.socket(type=socket.SOCK_DGRAM) as other:
+        other.bind((beta.address, 0))
+        hosts.edit(beta, (port, f"port = {other.getsockname()[1]}"))
+        until(beta.start().process.poll, "the start fails")
+        assert "is in use by another process" in beta.log
+        hosts.edit(beta)
+        beta.start()
+        until(lambda: beta.process.poll() or beta.status(), "the second start ends")
+        assert beta.status() and not refusals(beta), beta.log
 
 
 def test_nothing_brings_a_retired_key_back(hosts):
