@@ -194,6 +194,7 @@ def test_nothing_drops_a_node_that_is_still_to_be_fenced(hosts):
         for name in ("alpha", "beta")
     ]
     alpha, beta = hosts.start(fenced_by(fences)).cluster.nodes
+    until(lambda: role(beta, "web")["vote"]["holder"] == "alpha", "beta has voted")
     alpha.kill()
     until(lambda: role(beta, "web")["vote"]["promised_ms"] == 0, "only fencing frees the vote")
     hosts.edit(beta, (alpha.section(), ""), (fences[0], ""), ("alpha, beta", "beta"), RENAME)
@@ -207,6 +208,7 @@ def test_a_reservation_key_changes_only_while_the_role_is_stopped(hosts):
         f"[fence {name}]\nagent = {agent}\nkey = {name[0]}1\n{USER}" for name in ("alpha", "beta")
     ]
     beta = hosts.start(fenced_by(fences)).beta
+    until(lambda: role(beta, "web")["vote"]["holder"] == "alpha", "beta has voted")
     hosts.edit(beta, ("key = a1\n", "key = a2\n"))
     assert_all_refuse(beta, "the reservation key of alpha changes")
     said(hosts.alpha.ask("stop", "web"))
