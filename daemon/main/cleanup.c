@@ -15,6 +15,7 @@
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
 #include "daemon/io/wait.h"
+#include "daemon/main/choice.h"
 #include "daemon/main/commands.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/fallback.h"
@@ -47,11 +48,15 @@ static void print_line(void *context, const char *line)
 	(void)printf("%s\n", line);
 }
 
-static void read_config(struct cleanup *cleanup)
+/* An edit that was never applied may name an address of the host. But finding the applied
+ * configuration reads the state directory, for which an expired lease cannot wait. */
+static void read_config(struct cleanup *cleanup, bool is_urgent)
 {
 	struct options quiet = *cleanup->options;
 	quiet.only_errors = true;
-	if (host_open(&cleanup->host, &quiet) == EXIT_DONE)
+	if ((is_urgent
+	         ? host_open(&cleanup->host, &quiet)
+	         : choice_open(&cleanup->host, &quiet, false, &(struct choice){0})) == EXIT_DONE)
 		return;
 	host_close(cleanup->host);
 	cleanup->host = NULL;
@@ -116,7 +121,7 @@ static enum code end_expired(struct cleanup *cleanup, struct error *error)
 		return CODE_OK;
 	}
 	if (validation_is_needed(cleanup->options->run_dir))
-		read_config(cleanup);
+		read_config(cleanup, true);
 	enum code code = network_open_unsubscribed(&network, error);
 	/* Processes are given the time that a release of the role has for its stop commands. */
 	while (code == CODE_OK && find_overdue(cleanup, now, &overdue)) {
@@ -198,7 +203,7 @@ static enum code separate(const struct cleanup *cleanup, struct error *error)
 /* Without a configuration, the records name everything that was ever up. */
 static enum code end_resources(struct cleanup *cleanup, struct span force_for, struct error *error)
 {
-	read_config(cleanup);
+	read_config(cleanup, force_for.ns > 0);
 	if (separate(cleanup, error) != CODE_OK)
 		return error->code;
 	struct config *none = calloc(1, sizeof *none);

@@ -6,6 +6,7 @@ Every resource here writes what happens to it into one file, and does not end wh
 hold-NAME exists. So the tests decide how long a stop takes."""
 
 import os
+import signal
 
 import pytest
 
@@ -616,3 +617,17 @@ def test_a_removed_role_is_not_reported_as_unowned(scene):
     assert cluster.holds_for(
         2 * cluster.promise + 1, lambda: "mail: no owner for" not in cluster.log("alpha")
     )
+
+
+def test_cleanup_leaves_an_address_that_only_an_unapplied_edit_names(make):
+    cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24")]).boot()
+    alpha = cluster.members["alpha"]
+    alpha.host.ip("addr add 10.77.0.200/24 dev eth0")
+    file = alpha.directory / "failoverd.ini"
+    file.write_text(file.read_text().replace("10.77.0.100", "10.77.0.200"))
+    cluster.end_daemon("alpha", signal.SIGKILL)
+    code, said = alpha.host.run(
+        [alpha.binary, "cleanup", *alpha.options("config", "key", "state-dir", "run-dir")]
+    )
+    _, left = alpha.host.run(["ip", "address"])
+    assert code == 0 and "10.77.0.200" in left and "10.77.0.100" not in left, said
