@@ -275,6 +275,9 @@ static enum exit_code take_over(const struct options *options, const struct vers
 
 	if (result == EXIT_DONE)
 		code = reload_plan_make(&plan, options, &host->config, EDIT_TOO_EARLY, &error);
+	/* The next start needs the old copy to keep a renamed role stopped. */
+	const bool needs_old_copy =
+	    code == CODE_NOT_FOUND && judge_edit(options, &host->config, NULL, 0).stopped != 0;
 	host_close(host);
 	*answer = code == CODE_OK ? ANSWER_SWITCHED : ANSWER_INSTALLED;
 	if (result == EXIT_DONE && code != CODE_OK && code != CODE_NOT_FOUND)
@@ -290,7 +293,7 @@ static enum exit_code take_over(const struct options *options, const struct vers
 			result = reload_run(options, EDIT_UNSAFE | EDIT_TOO_EARLY);
 		/* EXIT_NOT_RUNNING: the daemon has accepted it, and does not answer yet. */
 		const bool is_kept = result == EXIT_DONE || result == EXIT_NOT_RUNNING;
-		if (is_kept)
+		if (is_kept && !needs_old_copy)
 			applied_keep(versions->file);
 		if (versions_settle(versions, is_kept, &error) != CODE_OK)
 			result = fail(&error);

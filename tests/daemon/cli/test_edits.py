@@ -333,3 +333,15 @@ def test_a_stopped_role_stays_stopped_under_a_new_name(hosts, way):
 
     hosts.edit(hosts.alpha)
     assert "`failoverd stop web`" in hosts.push(REFUSED)
+
+
+def test_a_push_keeps_a_renamed_role_stopped_on_members_whose_daemons_are_down(hosts):
+    alpha, *others = hosts.start().cluster.members
+    said(alpha.ask("stop", "web"))
+    until(lambda: all(role(one, "web")["wanted"] == "stopped" for one in others), "all know it")
+    assert [member.end() for member in others] == [DONE] * 2
+    hosts.edit(alpha, RENAME)
+    hosts.push()
+    alpha.end()  # or it would tell the others
+    for member in others:
+        assert role(member.start().ready(), "shop")["wanted"] == "stopped"
