@@ -243,8 +243,8 @@ static void on_ended(void *context, const struct program_end *end)
 	check->tried_at = platform_now();
 	if (is_unusable)
 		add_finding(check, true, true,
-		            "the configuration file or the key cannot be used, so the daemon would "
-		            "not start again with it: see `failoverd check` there");
+		            "the configuration file or the key cannot be used, so a restart would "
+		            "fail or keep the earlier file: see `failoverd check` there");
 	/* Earlier findings may have been repaired since. */
 	if (is_complete || is_unusable)
 		check->ended_at = check->tried_at;

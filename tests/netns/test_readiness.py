@@ -490,7 +490,7 @@ def test_a_file_with_which_the_daemon_would_not_start_degrades_the_cluster(make,
     path = cluster.members[name].directory / file
     good = path.read_bytes()
     path.write_text("[clutser]\n")
-    wait_shown(cluster, DEGRADED, "would not start again")
+    wait_shown(cluster, DEGRADED, "fail or keep the earlier file")
     path.write_bytes(good)
     wait_shown(cluster, 0)
 
