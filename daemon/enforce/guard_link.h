@@ -42,9 +42,9 @@ struct guard_link_settings {
 	struct log *log;
 	/* Owned from now on; NULL: there is no guard, and nothing happens below. */
 	struct guard_channel *channel;
-	const struct shared_memory *memory; /* borrowed; there is one if there is a channel */
-	bool is_managed;                    /* a service manager starts the next guard */
-	char *const *argv; /* how to start one otherwise; borrowed, NULL at the end */
+	struct shared_memory *memory; /* borrowed; there is one if there is a channel */
+	bool is_managed;              /* a service manager starts the next guard */
+	char *const *argv;            /* how to start one otherwise; borrowed, NULL at the end */
 	struct span heartbeat;
 	struct guard_link_hooks hooks;
 };
