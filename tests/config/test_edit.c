@@ -1,0 +1,308 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Each objection to an edit, and the circumstance under which the same edit is accepted.
+ */
+#include "config/edit.h"
+
+#include <check.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/load.h"
+#include "tests/suite.h"
+
+#define ROLE(name, nodes, resources)                                                               \
+	"[role " name "]\nnodes = " nodes "\nresources = " resources "\n"
+#define SCRIPT(name, program)                                                                      \
+	"[resource " name "]\ntype = script\nuser = app\nkill_suffices = yes\nstart = " program    \
+	" start\nstop = " program " stop\nstatus = " program " status\n"
+#define DATA(path)                                                                                 \
+	"[resource data]\ntype = replicated\ndriver = directory\nuser = app\nparam.path = " path   \
+	"\n"
+#define FENCE(node, key) "[fence " node "]\nagent = fence_scsi\nkey = " key "\n"
+#define FENCED           "fence = before-takeover\n"
+#define BOTH             "alpha, beta"
+#define APP              SCRIPT("app", "/bin/app")
+#define JOB              SCRIPT("job", "/bin/job")
+#define GAMMA                                                                                      \
+	"[node gamma]\naddress = 10.0.0.13\nkey = 11qYAYKxCrfVS/7TyWQHOg7hcvPapiMlrwIaaPcHURo=\n"
+#define SHARE                                                                                      \
+	"[witness share]\ntype = directory\npath = /srv/witness\nid = "                            \
+	"257afb59dce79182a76727252eb69a11\n"
+
+static const char MEMBERS[] = "[cluster]\nname = ledger\n"
+			      "digest_key = 5f1c0e7a9b3d48e2a6c4d0f8b7e19a35\n"
+			      "[node alpha]\naddress = 10.0.0.11\n"
+			      "key = xBGBfeYO5cj9+BJtgouPtjaAd3KWmhwBQgvySTTzYuo=\n"
+			      "[node beta]\naddress = 10.0.0.12\n"
+			      "key = QZ8jFvEG7C3OWQ9/AwGiNiSJnsQs+7mvLSGmcQgEZYA=\n";
+
+static struct config before, after;
+static struct edit edit;
+
+static void load(struct config *config, const char *sections)
+{
+	struct findings findings = {0};
+	char text[2048];
+
+	ck_assert_int_lt(snprintf(text, sizeof text, "%s%s", MEMBERS, sections), sizeof text);
+	ck_assert_msg(config_load(text, strlen(text), NULL, config, &findings) == CODE_OK, "%s",
+	              sections);
+	config->setup.self = setup_member_of(&config->setup, name_id("alpha"));
+}
+
+static void assert_accepted(void)
+{
+	const struct edit_verdict verdict = edit_judge(&edit, EDIT_OF_MEMBER | EDIT_DEADLOCK);
+
+	ck_assert_msg(verdict.objection == EDIT_ACCEPTED, "%s", verdict.why.text);
+}
+
+static void assert_refused(enum edit_objection objection, const char *why)
+{
+	const struct edit_verdict verdict = edit_judge(&edit, objection);
+
+	ck_assert_str_eq(verdict.why.text, why);
+	ck_assert_int_eq(verdict.objection, objection);
+}
+
+/* Node alpha judges the edit, and accepts it as long as it knows nothing about the cluster. */
+static void begin(const char *old_sections, const char *new_sections)
+{
+	load(&before, old_sections);
+	load(&after, new_sections);
+	edit = (struct edit){.before = &before, .after = &after, .self = "alpha"};
+	assert_accepted();
+}
+
+static void begin_rename(void)
+{
+	begin(ROLE("web", BOTH, "app") APP, ROLE("shop", BOTH, "app") APP);
+}
+
+static struct edit_role up_on(const char *node)
+{
+	return (struct edit_role){.owner = name_id(node), .had_owner = true, .is_up = true};
+}
+
+static uint16_t bit_of(const char *member)
+{
+	return member_bit(setup_member_of(&before.setup, name_id(member)));
+}
+
+START_TEST(a_node_stays_in_the_file_until_it_is_fenced)
+{
+	begin(GAMMA ROLE("web", "alpha, gamma", "app") FENCED APP FENCE("alpha", "a1")
+	          FENCE("gamma", "c1"),
+	      ROLE("web", "alpha", "app") APP);
+	edit.had[0].holder = name_id("gamma");
+	assert_refused(EDIT_UNSAFE,
+	               "gamma may still run web, and the new file lacks it, so the role would "
+	               "start without fencing: make sure that gamma is off");
+}
+END_TEST
+
+START_TEST(a_reservation_key_stays_while_the_role_has_an_owner)
+{
+	begin(ROLE("web", BOTH, "app") FENCED APP FENCE("alpha", "a1") FENCE("beta", "b1"),
+	      ROLE("web", BOTH, "app") FENCED APP FENCE("alpha", "a1") FENCE("beta", "b2"));
+	edit.had[0] = up_on("alpha");
+	assert_refused(EDIT_UNSAFE, "the reservation key of beta changes, so fencing could remove "
+	                            "the wrong key: first `failoverd stop web`");
+}
+END_TEST
+
+START_TEST(a_witness_whose_vote_is_needed_must_have_room_for_a_new_role)
+{
+	begin(SHARE ROLE("web", BOTH, "app") APP, SHARE ROLE("shop", BOTH, "app") APP);
+	edit.heard = edit.voting = member_bit(setup_passive(&before.setup));
+	assert_refused(EDIT_UNSAFE,
+	               "the new role shop would get no owner: it needs the vote of share, whose "
+	               "record was rewritten or is full; bring another voter back first");
+	edit.witness_room = 1;
+	assert_accepted();
+}
+END_TEST
+
+START_TEST(a_retired_key_needs_force)
+{
+	begin_rename();
+	edit.retired_key = (struct error){.code = CODE_INVALID, .text = "a key was retired"};
+	assert_refused(EDIT_NEEDS_FORCE, "a key was retired: use a file that does not list it, "
+	                                 "unless its secret key is still to be trusted");
+}
+END_TEST
+
+START_TEST(a_stray_may_be_renamed_but_not_removed)
+{
+	begin(ROLE("web", BOTH, "app") APP, ROLE("web", BOTH, "job") JOB);
+	edit.is_stray[0] = true;
+	assert_refused(EDIT_UNSAFE,
+	               "resource app runs here as a stray, and the new file changes or removes it, "
+	               "so nothing would stop or report it: stop it by hand first, or, if its "
+	               "status is wrong, first set only stray = ignore");
+	load(&after, ROLE("web", BOTH, "job") SCRIPT("job", "/bin/app"));
+	assert_accepted();
+}
+END_TEST
+
+START_TEST(a_resource_that_changes_its_role_keeps_its_name_or_its_digest)
+{
+	begin(ROLE("web", BOTH, "app") APP, ROLE("shop", BOTH, "job") SCRIPT("job", "/bin/app"));
+	after.digest_key[0] = '6';
+	assert_refused(EDIT_UNSAFE,
+	               "resource app gets another name and another role, and could run twice "
+	               "because the digest_key changes too: make one change at a time");
+}
+END_TEST
+
+START_TEST(a_role_keeps_a_node_that_is_in_sync)
+{
+	begin(GAMMA ROLE("db", BOTH ", gamma", "data") DATA("/srv/a"),
+	      GAMMA ROLE("db", BOTH, "data") DATA("/srv/a"));
+	edit.have[0].in_sync = bit_of("gamma");
+	assert_refused(EDIT_UNSAFE,
+	               "gamma has the newest data of db, and no node that the new file lists for "
+	               "that role is in sync: first add a node, and move the role there");
+	edit.have[0].in_sync |= bit_of("beta");
+	assert_accepted();
+}
+END_TEST
+
+START_TEST(seeded_data_keeps_its_role)
+{
+	begin(GAMMA ROLE("db", BOTH, "data") DATA("/srv/a"),
+	      GAMMA ROLE("store", BOTH, "data") DATA("/srv/a"));
+	edit.had[0].is_seeded = true;
+	assert_refused(EDIT_UNSAFE,
+	               "store will not know which copies of data are current: first `failoverd "
+	               "stop db`, and afterwards seed it on a node that was in sync");
+	edit.had[0].is_stopped = true;
+	ck_assert_int_eq(edit_judge(&edit, EDIT_UNSAFE).objection, EDIT_ACCEPTED);
+	assert_refused(EDIT_NEEDS_FORCE,
+	               "store would get the data of db without its in-sync set, and would have to "
+	               "be seeded again: keep the name of the role");
+}
+END_TEST
+
+START_TEST(seeded_data_moves_only_while_its_role_is_stopped)
+{
+	begin(GAMMA ROLE("db", BOTH, "data") DATA("/srv/a"),
+	      GAMMA ROLE("db", BOTH, "data") DATA("/srv/b"));
+	edit.had[0].is_seeded = true;
+	assert_refused(EDIT_UNSAFE, "the new file has another place for the data of data: if that "
+	                            "is intended, first `failoverd stop db`, and move the data");
+	edit.had[0].is_stopped = true;
+	assert_accepted();
+}
+END_TEST
+
+START_TEST(a_stopped_role_stays_stopped_under_a_new_name)
+{
+	begin_rename();
+	ck_assert_uint_eq(edit_judge(&edit, EDIT_OF_MEMBER).stopped, 0);
+	edit.had[0].is_stopped = true;
+	assert_accepted();
+	ck_assert_uint_eq(edit_judge(&edit, EDIT_OF_MEMBER).stopped, role_bit(0));
+	edit.have[0].had_owner = true;
+	assert_refused(EDIT_NEEDS_FORCE,
+	               "role shop would start the resources of a stopped role: rename that role by "
+	               "itself, to a name that was never used");
+}
+END_TEST
+
+START_TEST(a_role_that_is_up_must_be_able_to_start_under_its_new_name)
+{
+	begin_rename();
+	edit.had[0] = up_on("alpha");
+	edit.is_in_maintenance = true;
+	assert_accepted();
+	edit.unplaced = role_bit(0);
+	assert_refused(EDIT_OUTAGE, "role web would be stopped");
+	edit.have[0].had_owner = true;
+	assert_refused(EDIT_OUTAGE,
+	               "resources of web would be stopped, because no node takes their new role "
+	               "shop while the cluster is in maintenance: end that first");
+	edit.have[0].is_stopped = true;
+	assert_refused(EDIT_OUTAGE, "resources of web would be stopped, because the last command "
+	                            "for their new role was `failoverd stop shop`");
+}
+END_TEST
+
+START_TEST(only_the_owner_objects_to_a_missing_program)
+{
+	begin(ROLE("web", BOTH, "app") APP, ROLE("web", BOTH, "app") SCRIPT("app", "/bin/new"));
+	edit.lacks_program[0] = true;
+	edit.had[0] = edit.have[0] = up_on("beta");
+	assert_accepted();
+	edit.had[0] = edit.have[0] = up_on("alpha");
+	assert_refused(EDIT_NO_PROGRAM, "resource app would be stopped, and could not start again: "
+	                                "this host has no program /bin/new");
+}
+END_TEST
+
+START_TEST(the_node_that_gets_a_role_switches_first)
+{
+	begin(ROLE("web", "alpha", "app") APP, ROLE("web", "beta", "app") APP);
+	edit.had[0] = edit.have[0] = up_on("alpha");
+	assert_refused(
+	    EDIT_TOO_EARLY,
+	    "resource app, which is up here in role web, would stay down until another member has "
+	    "the new file: change the file and reload beta first, to avoid an outage");
+	edit.switched = bit_of("beta");
+	assert_accepted();
+}
+END_TEST
+
+START_TEST(two_nodes_cannot_exchange_their_roles_in_one_edit)
+{
+	begin(ROLE("a", "alpha", "app") ROLE("b", "beta", "job") APP JOB,
+	      ROLE("a", "beta", "app") ROLE("b", "alpha", "job") APP JOB);
+	edit.had[0] = edit.have[0] = up_on("alpha");
+	edit.had[1] = edit.have[1] = up_on("beta");
+	assert_refused(
+	    EDIT_DEADLOCK,
+	    "role b goes from beta to alpha, and each node would have to switch first: list the "
+	    "old and the new nodes in one change, and remove the old ones in the next");
+}
+END_TEST
+
+START_TEST(two_roles_exchange_resources_only_on_one_node)
+{
+	begin(ROLE("a", BOTH, "app") ROLE("b", BOTH, "job") APP JOB,
+	      ROLE("a", BOTH, "job") ROLE("b", BOTH, "app") APP JOB);
+	edit.had[0] = edit.have[0] = edit.had[1] = edit.have[1] = up_on("alpha");
+	assert_accepted();
+	edit.had[1] = edit.have[1] = up_on("beta");
+	assert_refused(EDIT_TOO_EARLY,
+	               "resource app, which is up here in role a, is in role b of the new file, "
+	               "which beta has: change the file and reload beta first, or `failoverd move "
+	               "b` here, to avoid an outage");
+	assert_refused(
+	    EDIT_DEADLOCK,
+	    "roles b on beta and a on alpha exchange resources, and each node would have to switch "
+	    "first: `failoverd move a beta`, so that one node has both, and try again");
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    a_node_stays_in_the_file_until_it_is_fenced,
+	    a_reservation_key_stays_while_the_role_has_an_owner,
+	    a_witness_whose_vote_is_needed_must_have_room_for_a_new_role,
+	    a_retired_key_needs_force,
+	    a_stray_may_be_renamed_but_not_removed,
+	    a_resource_that_changes_its_role_keeps_its_name_or_its_digest,
+	    a_role_keeps_a_node_that_is_in_sync,
+	    seeded_data_keeps_its_role,
+	    seeded_data_moves_only_while_its_role_is_stopped,
+	    a_stopped_role_stays_stopped_under_a_new_name,
+	    a_role_that_is_up_must_be_able_to_start_under_its_new_name,
+	    only_the_owner_objects_to_a_missing_program,
+	    the_node_that_gets_a_role_switches_first,
+	    two_nodes_cannot_exchange_their_roles_in_one_edit,
+	    two_roles_exchange_resources_only_on_one_node,
+	};
+	return suite_run(&(struct suite){.name = "edit"}, tests);
+}
