@@ -39,9 +39,8 @@ def test_a_role_moves_when_its_service_does_not_answer_any_more(make, tmp_path):
     cluster.probe("web").wait_owner("beta")
 
 
-@pytest.mark.keys(resource="probe_lease")
-def test_an_owner_whose_service_hangs_loses_its_lease_although_it_cannot_be_stopped(make, tmp_path):
-    """Its restart in place would take as long as stop_timeout, with heartbeats all the time."""
+def boot_with_probe_lease(make, tmp_path):
+    """The service ignores SIGTERM, and its probe fails while the file deaf-NODE exists."""
     deaf = tmp_path / "deaf"
     app = {
         "type": "process",
@@ -51,7 +50,13 @@ def test_an_owner_whose_service_hangs_loses_its_lease_although_it_cannot_be_stop
         "probe_lease": "yes",
         "stop_timeout": "1h",
     }
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": app})]).boot()
+    return make(timing="lan", roles=[Role("web", VIP, resources={"app": app})]).boot()
+
+
+@pytest.mark.keys(resource="probe_lease")
+def test_an_owner_whose_service_hangs_loses_its_lease_although_it_cannot_be_stopped(make, tmp_path):
+    """Its restart in place would take as long as stop_timeout, with heartbeats all the time."""
+    cluster = boot_with_probe_lease(make, tmp_path)
     (tmp_path / "deaf-alpha").touch()
     cluster.wait_log("alpha", "its resources have not answered for")
     cluster.wait_up("web", "beta")
@@ -59,16 +64,7 @@ def test_an_owner_whose_service_hangs_loses_its_lease_although_it_cannot_be_stop
 
 
 def test_with_probe_lease_a_maintenance_keeps_the_lease_until_it_ends(make, tmp_path):
-    deaf = tmp_path / "deaf"
-    app = {
-        "type": "process",
-        "command": "/bin/sh -c 'trap : TERM; while true; do sleep 0.1; done'",
-        "probe": f"exec /bin/sh -c 'test ! -e {deaf}-$FAILOVERD_NODE'",
-        "probe_interval": "500ms",
-        "probe_lease": "yes",
-        "stop_timeout": "1h",
-    }
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": app})]).boot()
+    cluster = boot_with_probe_lease(make, tmp_path)
     cluster.must("alpha", "maintenance", "app")
     (tmp_path / "deaf-alpha").touch()
     cluster.wait_log("alpha", "ignored until the maintenance")

@@ -33,10 +33,10 @@ CHANGED_BY_A_RELOAD = (
 #: Counters and maxima, which may grow at any time but must not fall.
 GROWING = ("pauses", "announced_again", "refused")
 
-READY = """import os, socket, time
+READY = """import os, signal, socket
 with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as out:
     out.sendto(b"READY=1\\nSTATUS=serving 7 clients", os.environ["NOTIFY_SOCKET"])
-time.sleep(1000)
+signal.pause()
 """
 
 
