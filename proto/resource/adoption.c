@@ -16,7 +16,7 @@ struct adoption {
 	struct instance_set
 	    recorded; /* the instances of the file that have a record by their name */
 	struct instance_set replaced;   /* those of them whose record is not kept */
-	struct instance_set restarting; /* those that start anew, and take their dependents along */
+	struct instance_set restarting; /* the instances that restart with their dependents */
 };
 
 /* A shared resource stays while any role here lists it, and goes if any defines it differently. */

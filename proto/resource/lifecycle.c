@@ -333,7 +333,7 @@ void lifecycle_pass_time(struct reconciler *step, struct instance *instance)
 		now->maintenance_until = INSTANT_PAST;
 		emit_for_instance(step, NOTICE_MAINTENANCE_OVER, instance);
 	}
-	/* The operator may have repaired the resource, so its kind has to find the failure anew. */
+	/* The operator may have repaired the resource, so the failure must be detected again. */
 	if (now->failure == FAILURE_IGNORED &&
 	    instant_reached(step->now, instance_maintained_until(step->table, instance))) {
 		now->failure = FAILURE_NONE;

@@ -2,7 +2,7 @@
 /*
  * The rules of the reconciler: which instances are wanted, whose turn it is to stop or to start,
  * and when a role is up, has failed or is released. They depend only on the table, not on the
- * input that led to it, and are applied anew in every step.
+ * input that led to it, and are evaluated in every step.
  *
  * Safety rests on two of them. A role is released only when every instance that runs under its
  * lease is down (finish_release), so no other node starts a second copy. And an instance starts

@@ -64,7 +64,7 @@ struct story {
 	struct reconcile_action items[STORY_ACTIONS];
 	struct reconcile_actions actions; /* not executed yet */
 	struct transcript told;
-	char separator[2 * NAME_BYTES]; /* comes before the next thing that is told */
+	char separator[2 * NAME_BYTES]; /* printed before the next entry of the transcript */
 };
 
 static inline bool names_have(uint32_t names, uint64_t name)

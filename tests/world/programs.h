@@ -72,7 +72,7 @@ struct behaviour {
 
 /* Whether the role has something on the host that no kill ends. */
 bool programs_have_script(const struct world *world, uint8_t host, uint8_t role);
-/* Derives the presence of the role anew, after a change to a record. */
+/* Recomputes the presence of the role after a run record has changed. */
 void programs_sum_up(struct world *world, uint8_t host, uint8_t role);
 
 /* These begin an operation, which HAPPEN_UP or HAPPEN_DOWN ends. A stop or kill replaces one that

@@ -383,7 +383,8 @@ static void on_retimed(struct resource *resource)
 	                                          .timeouts = {times.start, times.stop}});
 }
 
-/* An observation may end a suspicion, and change what the worker and the journal are told. */
+/* Clears a suspected failure if the resource is found up, and reports its state to the worker and
+ * the journal. */
 static void on_observed(struct resource *resource)
 {
 	struct runner *runner = resource->owner;

@@ -95,10 +95,10 @@ struct span runner_leave(struct runner *runner, bool forced, struct span limit);
 bool runner_has_orphan(const struct runner *runner, uint8_t resource);
 /*
  * Replaces runner_start for each role that has an epoch in `epochs`, which is indexed by role. Call
- * it once, before the loop runs. What still matches the file goes on untouched, the rest is stopped
- * in order, and what is missing is started. Each role is answered as after runner_start. Blocks on
- * the run directory. On failure something may be up unmanaged: the caller must exit and leave the
- * rest to the guard.
+ * it once, before the loop runs. Resources that still match the file keep running, the others are
+ * stopped in order, and missing resources are started. Each role is answered as after runner_start.
+ * Blocks on the run directory. On failure something may be up unmanaged: the caller must exit and
+ * leave the rest to the guard.
  */
 enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct error *error);
 /* Answered by released. forced: addresses are removed before this returns, processes killed at

@@ -127,7 +127,8 @@ static bool stop_by_hand(const struct aim *aim)
 	return true;
 }
 
-/* A process that somebody starts is not the worker's child, and thus another thing. */
+/* A resource of type process cannot be started by hand, because only a child of the worker counts
+ * as that resource. */
 static bool start_program(const struct aim *aim, uint8_t p)
 {
 	const struct host *host = &aim->world->hosts[aim->node];

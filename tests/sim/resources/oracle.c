@@ -132,7 +132,7 @@ static void allow_restart(const struct view *view, uint8_t p)
 }
 
 /* The names of which a retired role lists another version than the one that runs, or which
- * another role waits to start anew. */
+ * another role is waiting to restart. */
 static uint64_t superseded(const struct view *view)
 {
 	uint64_t names = 0;
@@ -519,7 +519,6 @@ static void check_one_copy(const struct view *view, const struct entry *entry, u
 	const struct program *copy = &other.programs[p];
 	const struct known_program *known = &other.known->programs[p];
 	if (copy->state == RUN_DOWN || copy->is.is_everywhere ||
-
 	    ((entry->is_shared || known->was_shared) && copy->role != r))
 		return;
 	if (copy->is_by_hand)
