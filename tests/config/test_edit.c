@@ -11,19 +11,17 @@
 #include "config/load.h"
 #include "tests/suite.h"
 
-#define ROLE(name, nodes, resources)                                                               \
-	"[role " name "]\nnodes = " nodes "\nresources = " resources "\n"
-#define SCRIPT(name, program)                                                                      \
-	"[resource " name "]\ntype = script\nuser = app\nkill_suffices = yes\nstart = " program    \
-	" start\nstop = " program " stop\nstatus = " program " status\n"
-#define DATA(path)                                                                                 \
-	"[resource data]\ntype = replicated\ndriver = directory\nuser = app\nparam.path = " path   \
-	"\n"
-#define FENCE(node, key) "[fence " node "]\nagent = fence_scsi\nkey = " key "\n"
-#define FENCED           "fence = before-takeover\n"
-#define BOTH             "alpha, beta"
-#define APP              SCRIPT("app", "/bin/app")
-#define JOB              SCRIPT("job", "/bin/job")
+#define WEB      "[role web]\nnodes = alpha, beta\nresources = app\n"
+#define SHOP     "[role shop]\nnodes = alpha, beta\nresources = app\n"
+#define DB       "[role db]\nnodes = alpha, beta\nresources = data\n"
+#define FENCED   "fence = before-takeover\n"
+#define SCRIPT   "type = script\nuser = app\nkill_suffices = yes\n"
+#define RUNS_APP SCRIPT "start = /bin/app start\nstop = /bin/app stop\nstatus = /bin/app status\n"
+#define RUNS_JOB SCRIPT "start = /bin/job start\nstop = /bin/job stop\nstatus = /bin/job status\n"
+#define RUNS_NEW SCRIPT "start = /bin/new start\nstop = /bin/new stop\nstatus = /bin/new status\n"
+#define APP      "[resource app]\n" RUNS_APP
+#define JOB      "[resource job]\n" RUNS_JOB
+#define DATA     "[resource data]\ntype = replicated\ndriver = directory\nuser = app\n"
 #define GAMMA                                                                                      \
 	"[node gamma]\naddress = 10.0.0.13\nkey = 11qYAYKxCrfVS/7TyWQHOg7hcvPapiMlrwIaaPcHURo=\n"
 #define SHARE                                                                                      \
@@ -77,7 +75,7 @@ static void begin(const char *old_sections, const char *new_sections)
 
 static void begin_rename(void)
 {
-	begin(ROLE("web", BOTH, "app") APP, ROLE("shop", BOTH, "app") APP);
+	begin(WEB APP, SHOP APP);
 }
 
 static struct edit_role up_on(const char *node)
@@ -92,9 +90,10 @@ static uint16_t bit_of(const char *member)
 
 START_TEST(a_node_stays_in_the_file_until_it_is_fenced)
 {
-	begin(GAMMA ROLE("web", "alpha, gamma", "app") FENCED APP FENCE("alpha", "a1")
-	          FENCE("gamma", "c1"),
-	      ROLE("web", "alpha", "app") APP);
+	begin(GAMMA "[role web]\nnodes = alpha, gamma\nresources = app\n" FENCED APP
+	            "[fence alpha]\nagent = fence_scsi\nkey = a1\n"
+	            "[fence gamma]\nagent = fence_scsi\nkey = c1\n",
+	      "[role web]\nnodes = alpha\nresources = app\n" APP);
 	edit.had[0].holder = name_id("gamma");
 	assert_refused(EDIT_UNSAFE,
 	               "gamma may still run web, and the new file lacks it, so the role would "
@@ -104,8 +103,10 @@ END_TEST
 
 START_TEST(a_reservation_key_stays_while_the_role_has_an_owner)
 {
-	begin(ROLE("web", BOTH, "app") FENCED APP FENCE("alpha", "a1") FENCE("beta", "b1"),
-	      ROLE("web", BOTH, "app") FENCED APP FENCE("alpha", "a1") FENCE("beta", "b2"));
+	begin(WEB FENCED APP "[fence alpha]\nagent = fence_scsi\nkey = a1\n"
+	                     "[fence beta]\nagent = fence_scsi\nkey = b1\n",
+	      WEB FENCED APP "[fence alpha]\nagent = fence_scsi\nkey = a1\n"
+	                     "[fence beta]\nagent = fence_scsi\nkey = b2\n");
 	edit.had[0] = up_on("alpha");
 	assert_refused(EDIT_UNSAFE, "the reservation key of beta changes, so fencing could remove "
 	                            "the wrong key: first `failoverd stop web`");
@@ -114,7 +115,7 @@ END_TEST
 
 START_TEST(a_witness_whose_vote_is_needed_must_have_room_for_a_new_role)
 {
-	begin(SHARE ROLE("web", BOTH, "app") APP, SHARE ROLE("shop", BOTH, "app") APP);
+	begin(SHARE WEB APP, SHARE SHOP APP);
 	edit.heard = edit.voting = member_bit(setup_passive(&before.setup));
 	assert_refused(EDIT_UNSAFE,
 	               "the new role shop would get no owner: it needs the vote of share, whose "
@@ -135,20 +136,22 @@ END_TEST
 
 START_TEST(a_stray_may_be_renamed_but_not_removed)
 {
-	begin(ROLE("web", BOTH, "app") APP, ROLE("web", BOTH, "job") JOB);
+	begin(WEB APP, "[role web]\nnodes = alpha, beta\nresources = job\n" JOB);
 	edit.is_stray[0] = true;
 	assert_refused(EDIT_UNSAFE,
 	               "resource app runs here as a stray, and the new file changes or removes it, "
 	               "so nothing would stop or report it: stop it by hand first, or, if its "
 	               "status is wrong, first set only stray = ignore");
-	load(&after, ROLE("web", BOTH, "job") SCRIPT("job", "/bin/app"));
+	load(&after, "[role web]\nnodes = alpha, beta\nresources = job\n"
+	             "[resource job]\n" RUNS_APP);
 	assert_accepted();
 }
 END_TEST
 
 START_TEST(a_resource_that_changes_its_role_keeps_its_name_or_its_digest)
 {
-	begin(ROLE("web", BOTH, "app") APP, ROLE("shop", BOTH, "job") SCRIPT("job", "/bin/app"));
+	begin(WEB APP, "[role shop]\nnodes = alpha, beta\nresources = job\n"
+	               "[resource job]\n" RUNS_APP);
 	after.digest_key[0] = '6';
 	assert_refused(EDIT_UNSAFE,
 	               "resource app gets another name and another role, and could run twice "
@@ -158,8 +161,9 @@ END_TEST
 
 START_TEST(a_role_keeps_a_node_that_is_in_sync)
 {
-	begin(GAMMA ROLE("db", BOTH ", gamma", "data") DATA("/srv/a"),
-	      GAMMA ROLE("db", BOTH, "data") DATA("/srv/a"));
+	begin(GAMMA "[role db]\nnodes = alpha, beta, gamma\nresources = data\n" DATA
+	            "param.path = /srv/a\n",
+	      GAMMA DB DATA "param.path = /srv/a\n");
 	edit.have[0].in_sync = bit_of("gamma");
 	assert_refused(EDIT_UNSAFE,
 	               "gamma has the newest data of db, and no node that the new file lists for "
@@ -171,8 +175,8 @@ END_TEST
 
 START_TEST(seeded_data_keeps_its_role)
 {
-	begin(GAMMA ROLE("db", BOTH, "data") DATA("/srv/a"),
-	      GAMMA ROLE("store", BOTH, "data") DATA("/srv/a"));
+	begin(GAMMA DB DATA "param.path = /srv/a\n", GAMMA
+	      "[role store]\nnodes = alpha, beta\nresources = data\n" DATA "param.path = /srv/a\n");
 	edit.had[0].is_seeded = true;
 	assert_refused(EDIT_UNSAFE,
 	               "store will not know which copies of data are current: first `failoverd "
@@ -187,8 +191,7 @@ END_TEST
 
 START_TEST(seeded_data_moves_only_while_its_role_is_stopped)
 {
-	begin(GAMMA ROLE("db", BOTH, "data") DATA("/srv/a"),
-	      GAMMA ROLE("db", BOTH, "data") DATA("/srv/b"));
+	begin(GAMMA DB DATA "param.path = /srv/a\n", GAMMA DB DATA "param.path = /srv/b\n");
 	edit.had[0].is_seeded = true;
 	assert_refused(EDIT_UNSAFE, "the new file has another place for the data of data: if that "
 	                            "is intended, first `failoverd stop db`, and move the data");
@@ -231,7 +234,7 @@ END_TEST
 
 START_TEST(only_the_owner_objects_to_a_missing_program)
 {
-	begin(ROLE("web", BOTH, "app") APP, ROLE("web", BOTH, "app") SCRIPT("app", "/bin/new"));
+	begin(WEB APP, WEB "[resource app]\n" RUNS_NEW);
 	edit.lacks_program[0] = true;
 	edit.had[0] = edit.have[0] = up_on("beta");
 	assert_accepted();
@@ -243,7 +246,8 @@ END_TEST
 
 START_TEST(the_node_that_gets_a_role_switches_first)
 {
-	begin(ROLE("web", "alpha", "app") APP, ROLE("web", "beta", "app") APP);
+	begin("[role web]\nnodes = alpha\nresources = app\n" APP,
+	      "[role web]\nnodes = beta\nresources = app\n" APP);
 	edit.had[0] = edit.have[0] = up_on("alpha");
 	assert_refused(
 	    EDIT_TOO_EARLY,
@@ -256,8 +260,10 @@ END_TEST
 
 START_TEST(two_nodes_cannot_exchange_their_roles_in_one_edit)
 {
-	begin(ROLE("a", "alpha", "app") ROLE("b", "beta", "job") APP JOB,
-	      ROLE("a", "beta", "app") ROLE("b", "alpha", "job") APP JOB);
+	begin("[role a]\nnodes = alpha\nresources = app\n"
+	      "[role b]\nnodes = beta\nresources = job\n" APP JOB,
+	      "[role a]\nnodes = beta\nresources = app\n"
+	      "[role b]\nnodes = alpha\nresources = job\n" APP JOB);
 	edit.had[0] = edit.have[0] = up_on("alpha");
 	edit.had[1] = edit.have[1] = up_on("beta");
 	assert_refused(
@@ -269,8 +275,10 @@ END_TEST
 
 START_TEST(two_roles_exchange_resources_only_on_one_node)
 {
-	begin(ROLE("a", BOTH, "app") ROLE("b", BOTH, "job") APP JOB,
-	      ROLE("a", BOTH, "job") ROLE("b", BOTH, "app") APP JOB);
+	begin("[role a]\nnodes = alpha, beta\nresources = app\n"
+	      "[role b]\nnodes = alpha, beta\nresources = job\n" APP JOB,
+	      "[role a]\nnodes = alpha, beta\nresources = job\n"
+	      "[role b]\nnodes = alpha, beta\nresources = app\n" APP JOB);
 	edit.had[0] = edit.have[0] = edit.had[1] = edit.have[1] = up_on("alpha");
 	assert_accepted();
 	edit.had[1] = edit.have[1] = up_on("beta");
