@@ -36,6 +36,7 @@ class Server:
         directory = site.lab.directory / name
         directory.mkdir()
         self.windows = Windows(directory)
+        self.windows.forget_accounts()
         self.disk = directory / "windows"
         self.host = None
         self._clock = directory / "clock"

@@ -13,12 +13,11 @@ from lab import LabError, paths
 from lab.daemon import Daemon, read, start_of
 from lab.programs import make_once
 
-import stand_ins
-
 BUILD = Path(os.environ.get("FAILOVERD_WINDOWS_BUILD", paths.ROOT / "build-windows")).resolve()
 PROGRAM = BUILD / "daemon/failoverd.exe"
 ACTOR = BUILD / "tests/windows/actor.exe"
 SESSION = paths.ROOT / "tests/windows/session"
+STAND_INS = paths.ROOT / "tests/windows/stand_ins/install.py"
 #: What a machine writes to, each its own; everything else can be shared.
 REGISTRY = ("system.reg", "user.reg", "userdef.reg")
 BOOT_TIMEOUT = 90
@@ -41,9 +40,9 @@ def _make_template():
 
     def fill():
         subprocess.run([SESSION, template, "true"], check=True, stdin=subprocess.DEVNULL)
-        stand_ins.install(template)
+        subprocess.run([STAND_INS, "--network", template], check=True)
 
-    return make_once(template, stand_ins.version(), fill)
+    return make_once(template, subprocess.check_output([STAND_INS, "--version"], text=True), fill)
 
 
 class WindowsDaemon(Daemon):
@@ -87,6 +86,12 @@ class Windows:
             (what, str(ipaddress.ip_address(bytes.fromhex(address))), int(seconds))
             for what, address, seconds in map(str.split, lines)
         ]
+
+    def forget_accounts(self):
+        """A new host has no accounts for failoverd until `service install` creates them."""
+        for directory in ("accounts", "batch"):
+            for file in (self._disk / "drive_c/lab" / directory).iterdir():
+                file.unlink()
 
     def ignore_lifetimes(self):
         (self._disk / "drive_c/no-lifetimes").touch()

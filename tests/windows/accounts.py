@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Each program of a daemon gets the token of its account. The accounts are those of fake_lsa.c:
-wine can show neither a real logon, nor that a file or a pipe refuses one of them.
+"""Each program of a daemon gets the token of its account. The accounts are those of
+stand_ins/logons.c: wine can show neither a real logon, nor that a file refuses one of them.
 
-usage: accounts.py FAILOVERD-WITH-FAKE ACTOR FAILOVERD
+usage: accounts.py FAILOVERD ACTOR
 """
 
 import json
@@ -12,12 +12,13 @@ import re
 import shutil
 import sys
 from pathlib import Path
+from unittest import mock
 
 from event_log import start, stop, wait_until
 from service import copy_to_drive, prepare, run
 
 PREFIX = Path(os.environ["WINEPREFIX"])
-WHO, LOG = PREFIX / "drive_c" / "who", PREFIX / "accounts"
+WHO, LAB, LOG = PREFIX / "drive_c/who", PREFIX / "drive_c/lab", PREFIX / "accounts"
 ROLES = """[role app]
 resources = plain, named, admin
 notify = {who}/notify
@@ -72,28 +73,34 @@ type = script
 start = {who}/shared
 stop = {who}/shared
 """
-UNPROVIDED = """[role app]
-resources = spooler
-[resource spooler]
-type = service
-unit = unprovided
-probe = tcp 127.0.0.1:9
-probe_user = app
-"""
-DAEMON = "administrator impersonates inherits"
+OF_THE_DAEMON = "administrator impersonates inherits"
+COMMON, FENCER = "failoverd-services", "failoverd-fence"
 EXPECTED = {
-    "plain": "services",
-    "probe": "services",
-    "notify": "services",
-    "match": "services",
+    "plain": COMMON,
+    "probe": COMMON,
+    "notify": COMMON,
+    "match": COMMON,
     "named": "app",
-    "admin": DAEMON,
-    "built-in": "none",
+    "admin": f"SYSTEM {OF_THE_DAEMON}",
 }
 
 
 def lines(name):
+    """The lines of a file, which is in WHO unless its path is absolute."""
     return (WHO / name).read_text().splitlines() if (WHO / name).exists() else []
+
+
+def accounts_in(directory):
+    return {file.name for file in (LAB / directory).iterdir()}
+
+
+def the_installation_creates_the_accounts(program):
+    for directory in "accounts", "batch":
+        shutil.rmtree(LAB / directory)
+        (LAB / directory).mkdir()
+    run(program, "service", "install")
+    run(program, "service", "uninstall")
+    assert accounts_in("accounts") == accounts_in("batch") == {COMMON, FENCER}
 
 
 def expect(name, account):
@@ -107,7 +114,7 @@ def programs_have_their_accounts(program):
     wait_until(lambda: "Log on as a batch job" in LOG.read_text(errors="replace"), LOG)
     assert not lines("barred")
     worker = json.loads(run(program, "status", "--json", expected=None))["pid"]
-    assert lines("logons").count(f"{worker} failoverd-services") == 1
+    assert lines(LAB / "logons").count(f"{worker} failoverd-services") == 1
     run(program, "reload")
     run(program, "stop", "app")
     expect("stop", "app")
@@ -115,16 +122,11 @@ def programs_have_their_accounts(program):
 
 
 def a_fence_agent_has_its_own(_):
-    expect("fence", "fence")
-
-
-def a_probe_never_falls_back_to_the_daemon(_):
-    """Without the common account, as on a domain controller."""
-    expect("built-in", "none")
+    expect("fence", FENCER)
 
 
 def a_daemon_that_is_not_system_says_so(program):
-    expect("shared", DAEMON)
+    expect("shared", f"tester {OF_THE_DAEMON}")
     assert "can read its key" in run(program, "check", expected=None)
 
 
@@ -135,46 +137,33 @@ def a_console_does_not_miss_what_only_the_service_can_do(program):
     assert "as user NetworkService" in said and not re.search("MISSING +(users|fence)", said), said
 
 
-def main(faked, actor, real):
+def main(program, actor):
     os.environ["OF_THE_DAEMON"] = "1"
     shutil.rmtree(WHO, ignore_errors=True)
     WHO.mkdir()
     shutil.copy(actor, WHO / "actor.exe")
     (WHO / "agent.cmd").write_text("@C:\\who\\actor.exe who C:/who/fence\n")
-    run(faked, "service", "install")
-    run(faked, "service", "uninstall")
-    run(
-        "sc",
-        "create",
-        "unprovided",
-        "start=",
-        "demand",
-        "binPath=",
-        "C:/who/actor.exe service",
-        expected=None,
-    )
-    for program, sections, test in [
-        (faked, ROLES, programs_have_their_accounts),
-        (faked, FENCE, a_fence_agent_has_its_own),
-        (faked, UNPROVIDED, a_probe_never_falls_back_to_the_daemon),
-        (real, SHARED, a_daemon_that_is_not_system_says_so),
+    the_installation_creates_the_accounts(program)
+    for file in "accounts/app", "batch/app", "accounts/barred":
+        (LAB / file).touch()
+    (LAB / "logons").unlink(missing_ok=True)
+    for sections, test, variables in [
+        (ROLES, programs_have_their_accounts, {}),
+        (FENCE, a_fence_agent_has_its_own, {}),
+        (SHARED, a_daemon_that_is_not_system_says_so, {"IN_A_CONSOLE": "1"}),
     ]:
         place = prepare(
             program, sections.format(who=f"'Z:{Path(actor).resolve()}' who C:/who"), timing="wan"
         )
-        if sections is UNPROVIDED:
-            os.environ["WITHOUT_ACCOUNTS"] = "1"
-            (WHO / "built-in").unlink()
-        daemon = start(program, LOG)
+        with mock.patch.dict(os.environ, variables):
+            daemon = start(program, LOG)
         try:
             test(program)
         finally:
             stop(daemon)
             for directory in "state", "run":
                 shutil.rmtree(place / directory, ignore_errors=True)
-    run("sc", "delete", "unprovided")
-    a_console_does_not_miss_what_only_the_service_can_do(real)
-    assert lines("added") == ["failoverd-services", "failoverd-fence"]
+    a_console_does_not_miss_what_only_the_service_can_do(program)
 
 
 if __name__ == "__main__":

@@ -82,15 +82,34 @@ static bool may_impersonate(void)
 	       GetLastError() != ERROR_NOT_ALL_ASSIGNED;
 }
 
-/* who FILE [sleep]: appends its account of fake_lsa.c, and what it has of the daemon's. */
+/* The name of this process's user, as the stand-ins of the lab report it. */
+static bool find_user(wchar_t name[MAX_PATH])
+{
+	union {
+		TOKEN_USER user;
+		BYTE bytes[sizeof(TOKEN_USER) + SECURITY_MAX_SID_SIZE];
+	} found;
+	wchar_t domain[MAX_PATH];
+	DWORD size, name_size = MAX_PATH, domain_size = MAX_PATH;
+	SID_NAME_USE use;
+	HANDLE token = NULL;
+	return OpenProcessToken(GetCurrentProcess(), TOKEN_QUERY, &token) &&
+	       GetTokenInformation(token, TokenUser, &found, sizeof found, &size) &&
+	       LookupAccountSidW(NULL, found.user.User.Sid, name, &name_size, domain, &domain_size,
+	                         &use);
+}
+
+/* who FILE [sleep]: appends the name of its account, and what it has of the daemon's rights. */
 static int record_account(int count, wchar_t **words)
 {
-	FILE *file = count > 2 ? _wfopen(words[2], L"a") : NULL;
+	wchar_t name[MAX_PATH];
+	if (count < 3 || LoadLibraryA("iphlpapi.dll") == NULL || !find_user(name))
+		return 2;
+	FILE *file = _wfopen(words[2], L"a");
 	if (file == NULL)
 		return 2;
-	(void)fprintf(file, "%s%s%s%s%s%s\n", is_in("BA") ? "administrator" : "",
-	              is_in("S-1-2-0") ? "" : "services", is_in("IU") ? "" : "fence",
-	              is_in("AU") ? "" : "app", may_impersonate() ? " impersonates" : "",
+	(void)fprintf(file, "%ls%s%s%s\n", name, is_in("BA") ? " administrator" : "",
+	              may_impersonate() ? " impersonates" : "",
 	              GetEnvironmentVariableA("OF_THE_DAEMON", NULL, 0) > 0 ? " inherits" : "");
 	(void)fclose(file);
 	return count > 3 && wcscmp(words[3], L"sleep") == 0 ? sleep_on(count, words) : 0;

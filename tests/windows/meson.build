@@ -48,12 +48,9 @@ test('roles', python, args: [files('roles.py'), failoverd_exe, actor,
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('matches', python, args: [files('matches.py'), failoverd_exe],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
-with_fake_lsa = executable('failoverd', '../../daemon/main/main.c', 'fake_lsa.c',
-  dependencies: daemon, link_depends: executable('failoverd-tools', '../../daemon/cli/main.c',
-    'fake_lsa.c', dependencies: daemon))
-test('share', python, args: [files('share.py'), with_fake_lsa],
+test('share', python, args: [files('share.py'), failoverd_exe],
   suite: 'unit', is_parallel: false, timeout: 240)
-test('accounts', python, args: [files('accounts.py'), with_fake_lsa, actor, failoverd_exe],
+test('accounts', python, args: [files('accounts.py'), failoverd_exe, actor],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('shutdown', python, args: [files('shutdown.py'), failoverd_exe],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)

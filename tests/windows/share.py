@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """A witness on a share, from `witness init` in a console to its vote. The share is a local
-directory that wine gives a UNC path, and the logons are those of fake_lsa.c.
+directory that wine gives a UNC path, and the logons are those of stand_ins/logons.c.
 
-usage: share.py FAILOVERD-WITH-FAKE
+usage: share.py FAILOVERD
 """
 
 import os
@@ -11,9 +11,8 @@ import re
 import shutil
 import sys
 from pathlib import Path
-from unittest import mock
 
-from accounts import PREFIX, WHO, lines
+from accounts import LAB, PREFIX, lines
 from event_log import wait_until
 from matches import NODES, PLACE, configure, files, running, wait_for_status
 from service import REFUSED, run
@@ -30,8 +29,7 @@ stop = C:/windows/system32/cmd.exe /c exit
 
 
 def in_console(program, *words, expected=0):
-    with mock.patch.dict(os.environ, IN_A_CONSOLE="1"):
-        return run(program, *words, *files("alpha"), expected=expected)
+    return run(program, *words, *files("alpha"), expected=expected)
 
 
 def it_is_tried_as_the_service(program):
@@ -49,13 +47,13 @@ def it_is_tried_as_the_service(program):
         r"C:\pair\password",
     )
     assert "tried as you" not in said and PASSWORD not in said, said
-    assert {line.split()[1] for line in lines("logons")} == {"NetworkService"}
+    assert {line.split()[1] for line in lines(LAB / "logons")} == {"NetworkService"}
     assert sorted(os.listdir(SHARE)) == ["failoverd-witness", f"votes.{1:016}", "votes.newest"]
     wait_until(
         lambda: (
             "failoverd-trial" not in run("reg", "query", r"HKLM\SYSTEM\CurrentControlSet\Services")
         ),
-        WHO / "logons",
+        LAB / "logons",
     )
     return re.search(r"\[witness share\]\n(.+\n)+", said).group()
 
@@ -66,7 +64,7 @@ def is_formed():
 
 
 def one_node_runs_with_its_vote(program):
-    (WHO / "outbound").unlink()
+    (LAB / "outbound").unlink()
     with running(program, "alpha"):
         with running(program, "beta"):
             wait_until(is_formed, PLACE / "log")
@@ -74,7 +72,7 @@ def one_node_runs_with_its_vote(program):
         before = newest.read_text()
         wait_until(lambda: newest.read_text() > before, PLACE / "log")
         wait_for_status(program, lambda status: status["roles"][0]["phase"] == "up")
-        assert set(lines("outbound")) == {f"cluster at nas with {PASSWORD}"}
+        assert set(lines(LAB / "outbound")) == {f"cluster at nas with {PASSWORD}"}
         said = in_console(program, "check", "--run-dir", "C:/pair/alpha/run", expected=None)
         assert re.search("witness access: (for )?the daemon", said), said
     for file in [PLACE / "log", *SHARE.iterdir(), *(PLACE / "alpha").rglob("*")]:
@@ -82,9 +80,9 @@ def one_node_runs_with_its_vote(program):
 
 
 def main(program):
-    for directory in SHARE, WHO:
-        shutil.rmtree(directory, ignore_errors=True)
-        directory.mkdir(parents=True)
+    shutil.rmtree(SHARE, ignore_errors=True)
+    SHARE.mkdir(parents=True)
+    (LAB / "logons").unlink(missing_ok=True)
     configure(program, ROLE)
     (PLACE / "password").touch(0o600)
     (PLACE / "password").write_text(PASSWORD + "\r\n")

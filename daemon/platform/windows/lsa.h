@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What only the Local Security Authority can do: make local accounts, and log them on. Wine has a
- * single user, so tests link a fake instead of lsa.c. Accounts are local ones, LocalService and
- * NetworkService, so no domain controller is waited for.
+ * What only the Local Security Authority can do: make local accounts, and log them on. Accounts are
+ * local ones, LocalService and NetworkService, so no logon waits for a domain controller.
  */
 #pragma once
 

@@ -12,6 +12,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "habits.h"
+
 /* The numbers of Linux on x86-64. */
 enum { SYS_READ = 0, SYS_WRITE = 1, SYS_CLOSE = 3, SYS_SOCKET = 41, SYS_SENDTO = 44 };
 enum { INET = 2, INET6 = 10, NETLINK = 16, PACKET = 17, DATAGRAM = 2 | 0x80000 };
@@ -298,25 +300,11 @@ static int WSAAPI send_to(SOCKET from, WSABUF *buffers, DWORD count, DWORD *sent
 	return 0;
 }
 
-/* A copy of ws2_32.dll would not find its half for Linux, so the program's import is replaced. */
-BOOL WINAPI DllMain(HINSTANCE self, DWORD reason, void *unused)
+void network_begin(void)
 {
-	char *program = (char *)GetModuleHandleA(NULL);
-	const IMAGE_NT_HEADERS *head = (void *)(program + ((IMAGE_DOS_HEADER *)program)->e_lfanew);
-	const IMAGE_DATA_DIRECTORY table =
-	    head->OptionalHeader.DataDirectory[IMAGE_DIRECTORY_ENTRY_IAT];
-	void **imports = (void **)(program + table.VirtualAddress);
-	DWORD rights;
-	(void)self, (void)unused;
-	if (reason != DLL_PROCESS_ATTACH ||
-	    GetFileAttributesA("C:\\wine-sends") != INVALID_FILE_ATTRIBUTES)
-		return TRUE;
+	if (GetFileAttributesA("C:\\wine-sends") != INVALID_FILE_ATTRIBUTES)
+		return;
 	descriptor_of =
 	    (void *)GetProcAddress(GetModuleHandleA("ntdll.dll"), "wine_server_handle_to_fd");
-	const void *wines = (void *)GetProcAddress(GetModuleHandleA("ws2_32.dll"), "WSASendTo");
-	for (size_t i = 0; i < table.Size / sizeof *imports; i++)
-		if (imports[i] == wines &&
-		    VirtualProtect(&imports[i], sizeof *imports, PAGE_READWRITE, &rights))
-			imports[i] = send_to;
-	return descriptor_of != NULL;
+	imports_replace("ws2_32.dll", "WSASendTo", send_to);
 }

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Installs the habits of Windows in each program that loads this library, except in wine's own.
+ */
+#include "habits.h"
+
+#include <string.h>
+
+static bool belongs_to_wine(void)
+{
+	static const char directory[] = "C:\\windows\\";
+	char program[MAX_PATH] = "";
+	GetModuleFileNameA(NULL, program, sizeof program);
+	return _strnicmp(program, directory, strlen(directory)) == 0;
+}
+
+BOOL WINAPI DllMain(HINSTANCE self, DWORD reason, void *unused)
+{
+	(void)self, (void)unused;
+	if (reason != DLL_PROCESS_ATTACH || belongs_to_wine())
+		return TRUE;
+	imports_begin();
+	tokens_begin();
+	logons_begin();
+	binding_begin();
+	scanning_begin();
+#if HAS_NETWORK
+	network_begin();
+#endif
+	return TRUE;
+}
