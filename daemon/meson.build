@@ -2,7 +2,6 @@
 # The shell around the core: everything that touches the world. One directory of platform/ is built.
 subdir('platform' / host_machine.system())
 subdir('fence')
-subdir('http')
 subdir('resource')
 subdir('tools')
 
@@ -146,6 +145,7 @@ optional_sources = files(
   'witness/etcd_answer.c',
   'witness/helper.c',
   'witness/s3.c',
+  'witness/s3_signature.c',
   'witness/seal.c',
   'witness/vote_store.c',
 )
@@ -234,10 +234,9 @@ command_sources = files(
 
 daemon_lib = static_library('daemon',
   running_sources, platform_sources, resource_sources, fence_sources,
-  resource_program_sources, http_sources, optional_sources,
+  resource_program_sources, optional_sources,
   c_pch: platform_headers, override_options: small, c_args: smaller,
-  include_directories: root, dependencies: [config, uv, sodium, cjson, curl_headers,
-    platform_dependencies])
+  include_directories: root, dependencies: [config, uv, sodium, cjson, platform_dependencies])
 daemon_dependencies = [config, uv, sodium, cjson, platform_dependencies]
 tools_lib = static_library('tools', command_sources, tools_sources,
   override_options: small, c_args: smaller,

@@ -39,8 +39,8 @@ enum code platform_certificate_read(struct der certificate,
 enum code platform_certificate_check_key(struct der certificate, struct der key,
                                          struct error *error);
 
-/* Copies a certificate from a store of the computer. `place` is "STORE\NAME", with a thumbprint or
- * a common name; of several, it is the one that expires last. CODE_NOT_FOUND. CODE_UNSUPPORTED:
- * this is not Windows. */
+/* Copies a certificate from a store of the computer. `place` is "STORE\NAME", with a thumbprint, or
+ * any common or alternative name; of several, it is the one that expires last. CODE_NOT_FOUND.
+ * CODE_UNSUPPORTED: this is not Windows. */
 enum code platform_certificate_find(const char *place, uint8_t *bytes, size_t size, size_t *length,
                                     struct error *error);

@@ -49,5 +49,5 @@ resource_program_sources = files(
   'probe/node.c',
   'probe/probe.c',
   'probe/run.c',
+  'probe/web.c',
 )
-resource_program_sources += files(has_curl ? 'probe/curl.c' : 'probe/curl_absent.c')

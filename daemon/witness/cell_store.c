@@ -28,6 +28,39 @@ static struct span limit_of(const struct store_place *place)
 	           : span_times(span_divided(patience, SINGLE_PART), SINGLE_PART - 1);
 }
 
+/* Sets the length beyond the buffer if the bytes do not fit. */
+static bool take_body(void *context, const char *bytes, size_t length)
+{
+	struct http_answer *answer = context;
+
+	if (length >= sizeof answer->body - answer->length) {
+		answer->length = sizeof answer->body;
+		return false;
+	}
+	memcpy(answer->body + answer->length, bytes, length);
+	answer->length += length;
+	answer->body[answer->length] = '\0';
+	return true;
+}
+
+enum code cell_store_ask(struct cell_store *base, const struct http_request *request,
+                         struct error *error)
+{
+	struct http_answer *answer = &base->answer;
+	struct http_response response = {.take = take_body, .context = answer};
+
+	answer->length = 0;
+	answer->body[0] = '\0';
+	const enum code code = http_ask(base->http, request, &response, error);
+	answer->status = response.status;
+	memcpy(answer->tag, response.tag, sizeof answer->tag);
+	if (answer->length < sizeof answer->body)
+		return code;
+	answer->length = 0;
+	return error_set(error, CODE_TOO_LARGE, "the answer has more than %d bytes",
+	                 HTTP_BODY_BYTES);
+}
+
 /* Returns the code, after an error with the place in its text. */
 static enum code finish(const struct cell_store *base, enum code code, struct error *error)
 {
@@ -136,8 +169,7 @@ static void close_cells(struct vote_store *store)
 }
 
 enum code cell_store_open(struct cell_store *base, const struct store_place *place,
-                          const struct cell_server *kind, const char *signature,
-                          struct error *error)
+                          const struct cell_server *kind, struct error *error)
 {
 	static const struct store_kind common = {
 	    .read = read_value,
@@ -167,9 +199,6 @@ enum code cell_store_open(struct cell_store *base, const struct store_place *pla
 	    .ca = at->ca,
 	    .certificate = at->certificate,
 	    .private_key = at->private_key,
-	    .signature = signature,
-	    .access_key = at->login,
-	    .secret = base->password,
 	};
 	const enum code opened = http_open(&base->http, &settings, error);
 	if (opened != CODE_OK)

@@ -5,7 +5,7 @@
  */
 #pragma once
 
-#include "daemon/http/http.h"
+#include "daemon/platform/http.h"
 #include "daemon/witness/cell.h"
 #include "daemon/witness/vote_store.h"
 
@@ -22,7 +22,17 @@ struct cell_server {
 	const char *unused_tag; /* well-formed, and never that of a cell */
 };
 
-enum { CELL_PASSWORD_BYTES = 256 };
+enum {
+	CELL_PASSWORD_BYTES = 256,
+	HTTP_BODY_BYTES = 64 * 1024, /* of an answer with its zero; a longer one is refused */
+};
+
+struct http_answer {
+	unsigned status;
+	char tag[HTTP_TAG_BYTES]; /* as in http_response */
+	size_t length;
+	char body[HTTP_BODY_BYTES]; /* a zero follows it */
+};
 
 /* Each kind has a struct of its own that begins with this one. */
 struct cell_store {
@@ -35,8 +45,11 @@ struct cell_store {
 	struct http_answer answer; /* scratch */
 };
 
-/* Initializes an all-zero `base`, reads the password and opens `http`, with `signature` as in
- * http_settings. The caller frees `base` after an error. */
+/* Initializes an all-zero `base`, reads the password and opens `http`. The caller frees `base`
+ * after an error. */
 enum code cell_store_open(struct cell_store *base, const struct store_place *place,
-                          const struct cell_server *kind, const char *signature,
-                          struct error *error);
+                          const struct cell_server *kind, struct error *error);
+
+/* As http_ask, with the whole answer in base->answer. CODE_TOO_LARGE: the answer does not fit. */
+enum code cell_store_ask(struct cell_store *base, const struct http_request *request,
+                         struct error *error);

@@ -60,7 +60,7 @@ static enum code ask_server(struct etcd *etcd, const char *path, const char *bod
 	(void)snprintf(authorization, sizeof authorization, "Authorization: %s", etcd->token);
 	if (etcd->token[0] != '\0')
 		request.headers[1] = authorization;
-	return http_ask(base->http, &request, &base->answer, error);
+	return cell_store_ask(base, &request, error);
 }
 
 /* Tries the servers in turn until one answers without a server error. */
@@ -222,7 +222,7 @@ enum code etcd_open(struct vote_store **store, const struct store_place *place, 
 
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	const enum code code = cell_store_open(&made->base, place, &kind, NULL, error);
+	const enum code code = cell_store_open(&made->base, place, &kind, error);
 	if (code != CODE_OK) {
 		free(made);
 		return code;

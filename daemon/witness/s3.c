@@ -15,19 +15,19 @@
  */
 #include "daemon/witness/vote_store.h"
 
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/base/wall_clock.h"
 #include "daemon/witness/cell_store.h"
+#include "daemon/witness/s3_signature.h"
 
 static const char default_region[] = "us-east-1";
 
 enum {
 	URL_BYTES = CONFIG_URL_BYTES + 32,
 	CONDITION_BYTES = CELL_TAG_BYTES + 32,
-	SIGNATURE_BYTES = NAME_BYTES + 32,
 	REASON_BYTES = 64,
 	/* Answers of the store. */
 	STATUS_DONE = 200,
@@ -41,7 +41,6 @@ static_assert((int)HTTP_TAG_BYTES == (int)CELL_TAG_BYTES, "each tag fits");
 
 struct s3 {
 	struct cell_store base;
-	char signature[SIGNATURE_BYTES];
 	char url[URL_BYTES];       /* of the object */
 	char probe_url[URL_BYTES]; /* of an object that does not exist */
 	bool omits_quotes;
@@ -72,21 +71,21 @@ static enum code fail(const struct s3 *s3, struct error *error)
 static enum code ask(struct s3 *s3, const char *method, const char *url, const struct cell *cell,
                      const char *condition, struct error *error)
 {
-	static const char name[] = "x-amz-content-sha256: ";
-	uint8_t hash[crypto_hash_sha256_BYTES];
-	char hash_header[sizeof name + 2 * sizeof hash];
+	const struct config_store *at = &s3->base.store.place.at;
+	const struct s3_signer signer = {at->login, s3->base.password,
+	                                 at->region[0] == '\0' ? default_region : at->region};
+	struct s3_signature signature;
 	const struct http_request request = {
 	    .method = method,
 	    .url = url,
-	    .headers = {hash_header, "Content-Type: application/octet-stream", condition},
+	    .headers = {signature.headers[0], signature.headers[1], signature.headers[2],
+	                signature.headers[3], "Content-Type: application/octet-stream", condition},
 	    .body = cell == NULL ? NULL : cell->bytes,
 	    .length = cell == NULL ? 0 : cell->length,
 	};
 
-	(void)crypto_hash_sha256(hash, (const uint8_t *)request.body, request.length);
-	memcpy(hash_header, name, sizeof name);
-	(void)sodium_bin2hex(hash_header + sizeof name - 1, 2 * sizeof hash + 1, hash, sizeof hash);
-	return http_ask(s3->base.http, &request, &s3->base.answer, error);
+	s3_sign(&signer, &request, wall_clock_ms(), &signature);
+	return cell_store_ask(&s3->base, &request, error);
 }
 
 /* A bucket that does not exist has the same status. */
@@ -233,9 +232,7 @@ enum code s3_open(struct vote_store **store, const struct store_place *place, st
 
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	(void)snprintf(made->signature, sizeof made->signature, "aws:amz:%s:s3",
-	               place->at.region[0] == '\0' ? default_region : place->at.region);
-	const enum code code = cell_store_open(&made->base, place, &server, made->signature, error);
+	const enum code code = cell_store_open(&made->base, place, &server, error);
 	if (code != CODE_OK) {
 		free(made);
 		return code;

@@ -25,7 +25,7 @@ if get_option('fuzzers')
       '../../daemon/io/file.c',
       '../../daemon/fence/redaction.c',
       '../../daemon/enforce/ledger.c',
-      '../../daemon/http/tag.c',
+      '../../daemon/platform/linux/http_tag.c',
       '../../daemon/base/buffer.c',
       '../../daemon/base/json.c',
       '../../daemon/base/utc.c',

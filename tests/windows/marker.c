@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A library that says that it was loaded, and then asks for another by its bare name.
+ * A library that says that it was loaded.
  */
 #include <stdio.h>
 #include <windows.h>
@@ -10,9 +10,7 @@ BOOL WINAPI DllMain(HINSTANCE self, DWORD reason, void *unused)
 {
 	char path[MAX_PATH];
 	(void)unused;
-	if (reason == DLL_PROCESS_ATTACH && GetModuleFileNameA(self, path, sizeof path) > 0) {
+	if (reason == DLL_PROCESS_ATTACH && GetModuleFileNameA(self, path, sizeof path) > 0)
 		(void)printf("loaded %s\n", path);
-		(void)LoadLibraryA("plugin.dll");
-	}
 	return TRUE;
 }

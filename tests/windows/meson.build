@@ -26,10 +26,9 @@ foreach name : ['access', 'child', 'datagrams', 'dependants', 'dns', 'fence', 'g
       is_parallel: false, timeout: 120)
   endif
 endforeach
-if has_curl
-  test('search', python, suite: 'unit', timeout: 120,
-    args: [files('search.py'), failoverd_exe, actor, shared_module('marker', 'marker.c')])
-endif
+test('search', python, suite: 'unit', timeout: 120,
+  args: [files('search.py'), failoverd_exe, actor, shared_module('marker', 'marker.c')])
+test('web_probes', python, args: [files('web_probes.py'), failoverd_exe], suite: 'unit', timeout: 240)
 test('spn', python, suite: 'unit', timeout: 120,
   args: [files('spn.py'), failoverd_exe, shared_module('fake_ntdsapi', 'fake_ntdsapi.c')])
 test('event_texts', executable('test_windows_event_log', 'test_event_log.c',

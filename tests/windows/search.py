@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Neither libraries nor programs come from PATH or the working directory.
+"""Libraries come only from System32, and programs never from PATH or the working directory.
 
 usage: search.py FAILOVERD ACTOR MARKER.DLL
 """
@@ -18,11 +18,13 @@ QUERY = "dns", "status", "app.example.org", "192.0.2.1", "--server", "127.0.0.1:
 
 
 def main(program, actor, marker):
+    overrides = "winhttp=n,b;" + os.environ.get("WINEDLLOVERRIDES", "")
+
     def run(words):
         return subprocess.run(
             ["wine", own / "failoverd.exe", "internal", *words],
             cwd=working,
-            env=os.environ | {"WINEPATH": f"Z:{listed}"},
+            env=os.environ | {"WINEPATH": f"Z:{listed}", "WINEDLLOVERRIDES": overrides},
             text=True,
             stdin=subprocess.DEVNULL,
             capture_output=True,
@@ -33,8 +35,7 @@ def main(program, actor, marker):
         return libraries, "dig is not installed" not in run(QUERY)
 
     def fill(directory):
-        for name in "libcurl.so.4", "libcurl.dll", "plugin.dll":
-            shutil.copy(marker, directory / name)
+        shutil.copy(marker, directory / "winhttp.dll")
         shutil.copy(actor, directory / "dig.exe")
 
     with tempfile.TemporaryDirectory() as place:
@@ -46,7 +47,7 @@ def main(program, actor, marker):
             fill(directory)
             assert found() == ([], False), found()
         fill(own)
-        assert found() == ([("own", "libcurl.dll")], True), found()
+        assert found() == ([], True), found()
 
 
 if __name__ == "__main__":

@@ -136,7 +136,7 @@ def what_others_could_change_is_not_installed(program):
 
 def a_place_that_others_can_change_is_refused(built):
     program = copy_to_drive(built, "above/own")
-    library, data = program.with_name("libcurl.dll"), program.parent.with_name("data")
+    library, data = program.with_name("library.dll"), program.parent.with_name("data")
     library.touch()
     data.mkdir(exist_ok=True)
     cases = [(path, ()) for path in (program.parent, program, library, data.parent)]

@@ -107,3 +107,13 @@ has_x509 = libcrypto.found()
 platform_sources += has_x509 ? files('x509.c') : files('../x509_absent.c')
 platform_dependencies += libcrypto.partial_dependency(compile_args: true, includes: true)
 summary('certificates', has_x509, bool_yn: true)
+
+# Likewise, HTTP needs only the headers of libcurl.
+curl = dependency(get_option('static') ? '' : 'libcurl', required: false)
+if curl.found()
+  platform_sources += files('http.c', 'http_tag.c', 'libcurl.c', 'tls.c')
+else
+  platform_sources += files('../http_absent.c')
+endif
+platform_dependencies += curl.partial_dependency(compile_args: true, includes: true)
+summary('web probes and witnesses', curl.found(), bool_yn: true)

@@ -1,37 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Loads a library from the directory of this program or from System32, and likewise those that it
- * needs. The usual search includes the working directory and PATH, where others may write.
+ * Loads a library from System32, and likewise those that it needs. The usual search includes the
+ * working directory and PATH, where others may write.
  */
 #include "daemon/platform/library.h"
 
-#include <string.h>
-#include <winsock2.h>
-#include <windows.h>
-
-/* The caller names the files of all systems. */
-static HMODULE open_library(const char *file)
-{
-	const char *ending = strrchr(file, '.');
-	if (ending == NULL || strcmp(ending, ".dll") != 0)
-		return NULL;
-	return LoadLibraryExA(file, NULL,
-	                      LOAD_LIBRARY_SEARCH_APPLICATION_DIR | LOAD_LIBRARY_SEARCH_SYSTEM32);
-}
+#include "daemon/platform/windows/system.h"
 
 bool library_load(const char *const *files, size_t file_count,
                   const struct library_function *functions, size_t function_count)
 {
-	HMODULE library = NULL;
-	for (size_t i = 0; i < file_count && library == NULL; i++)
-		library = open_library(files[i]);
-	for (size_t i = 0; i < function_count && library != NULL; i++) {
-		const FARPROC found = GetProcAddress(library, functions[i].name);
-		if (found == NULL)
-			return false;
-		memcpy(functions[i].at, &found, sizeof found);
-	}
-	return library != NULL;
+	for (size_t i = 0; i < file_count; i++)
+		if (system_load(files[i], functions, function_count, NULL) == CODE_OK)
+			return true;
+	return false;
 }
 
 bool library_is_replaced_here(char file[LIBRARY_PATH_BYTES])

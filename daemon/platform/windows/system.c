@@ -109,6 +109,21 @@ system_any system_function(const char *library, const char *name)
 	return module == NULL ? NULL : (system_any)GetProcAddress(module, name);
 }
 
+enum code system_load(const char *library, const struct library_function *functions, size_t count,
+                      struct error *error)
+{
+	for (size_t i = 0; i < count; i++) {
+		const system_any found = system_function(library, functions[i].name);
+
+		if (found == NULL)
+			return error_set(error, CODE_UNSUPPORTED, "cannot load %s from %s: %s",
+			                 functions[i].name, library,
+			                 text_reason(GetLastError()).text);
+		memcpy(functions[i].at, &found, sizeof found);
+	}
+	return CODE_OK;
+}
+
 /* Privileges, through process tokens. */
 
 bool privilege_take(const char *name)

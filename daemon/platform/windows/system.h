@@ -9,6 +9,7 @@
 #include <wchar.h>
 #include <stdint.h>
 
+#include "daemon/platform/library.h"
 #include "proto/base/error.h"
 
 /* Our text is UTF-8, that of Windows UTF-16. */
@@ -43,6 +44,9 @@ typedef void (*system_any)(void);
 
 /* A function of one of the system's own libraries; NULL: this Windows does not have it. */
 system_any system_function(const char *library, const char *name);
+/* Finds all the functions in such a library. CODE_UNSUPPORTED names one that is missing. */
+enum code system_load(const char *library, const struct library_function *functions, size_t count,
+                      struct error *error);
 
 /* An account has privileges, but most are disabled until requested. */
 

@@ -3,16 +3,13 @@
  * HTTP through one libcurl handle, which keeps its connections. Every option is set for each
  * request, so none is left over from the last.
  */
-#include "daemon/http/http.h"
+#include "daemon/platform/http.h"
 
 #include <stdbool.h>
 #include <stdlib.h>
-#include <string.h>
 
-#include "daemon/http/libcurl.h"
-
-/* The first that takes the hash of the content from the header that object stores demand. */
-enum { SIGNING_VERSION = 0x075700 }; /* 7.87.0 */
+#include "daemon/platform/linux/http_tag.h"
+#include "daemon/platform/linux/libcurl.h"
 
 struct http {
 	struct http_settings settings;
@@ -21,61 +18,35 @@ struct http {
 };
 
 struct reply {
-	struct http_answer *answer;
-	bool is_too_long;
+	struct http_response *response;
+	bool has_enough;
 };
 
-/* Less than was given: libcurl stops there. */
+/* libcurl stops when this returns less than it was given. */
 static size_t on_body(char *bytes, size_t size, size_t count, void *context)
 {
 	struct reply *reply = context;
-	struct http_answer *answer = reply->answer;
 
-	if (size * count >= sizeof answer->body - answer->length) {
-		reply->is_too_long = true;
-		return 0;
-	}
-	memcpy(answer->body + answer->length, bytes, size * count);
-	answer->length += size * count;
-	answer->body[answer->length] = '\0';
-	return size * count;
+	reply->has_enough = !reply->response->take(reply->response->context, bytes, size * count);
+	return reply->has_enough ? 0 : size * count;
 }
 
 static size_t on_header(char *line, size_t size, size_t count, void *context)
 {
 	const struct reply *reply = context;
 
-	(void)http_tag_read(line, size * count, reply->answer->tag);
+	(void)http_tag_read(line, size * count, reply->response->tag);
 	return size * count;
-}
-
-/* Of an option that this libcurl may lack. */
-static enum code set_signature(struct http *http, struct error *error)
-{
-	const struct http_settings *settings = &http->settings;
-	const curl_version_info_data *version = http->libcurl.version(CURLVERSION_NOW);
-
-	if (settings->signature == NULL)
-		return CODE_OK;
-	if (version->version_num < SIGNING_VERSION)
-		return error_set(error, CODE_UNSUPPORTED,
-		                 "libcurl %s of this host cannot sign requests to object stores: "
-		                 "7.87 or newer is needed",
-		                 version->version);
-	(void)http->libcurl.set(http->curl, CURLOPT_AWS_SIGV4, settings->signature);
-	(void)http->libcurl.set(http->curl, CURLOPT_USERNAME, settings->access_key);
-	(void)http->libcurl.set(http->curl, CURLOPT_PASSWORD, settings->secret);
-	return CODE_OK;
 }
 
 static void set_file(const struct http *http, CURLoption option, const char *path)
 {
-	if (path[0] != '\0')
+	if (path != NULL && path[0] != '\0')
 		(void)http->libcurl.set(http->curl, option, path);
 }
 
 /* What is the same for all requests. HTTP/2 would bring nothing where one waits for the other. */
-static enum code prepare(struct http *http, struct error *error)
+static void prepare(const struct http *http)
 {
 	const struct http_settings *settings = &http->settings;
 	const struct libcurl *libcurl = &http->libcurl;
@@ -93,7 +64,10 @@ static enum code prepare(struct http *http, struct error *error)
 	set_file(http, CURLOPT_CAINFO, settings->ca);
 	set_file(http, CURLOPT_SSLCERT, settings->certificate);
 	set_file(http, CURLOPT_SSLKEY, settings->private_key);
-	return set_signature(http, error);
+	if (settings->accepts_any_server) {
+		(void)libcurl->set(curl, CURLOPT_SSL_VERIFYPEER, 0L);
+		(void)libcurl->set(curl, CURLOPT_SSL_VERIFYHOST, 0L);
+	}
 }
 
 enum code http_open(struct http **http, const struct http_settings *settings, struct error *error)
@@ -106,8 +80,6 @@ enum code http_open(struct http **http, const struct http_settings *settings, st
 	enum code code = libcurl_load(&made->libcurl, error);
 	if (code == CODE_OK && (made->curl = made->libcurl.init()) == NULL)
 		code = error_set(error, CODE_SYSTEM, "out of memory");
-	if (code == CODE_OK)
-		code = prepare(made, error);
 	if (code != CODE_OK) {
 		http_close(made);
 		return code;
@@ -167,31 +139,28 @@ static enum code perform(const struct http *http, struct reply *reply, struct er
 	const CURLcode result = libcurl->perform(http->curl);
 	(void)libcurl->set(http->curl, CURLOPT_ERRORBUFFER, NULL);
 	(void)libcurl->get(http->curl, CURLINFO_RESPONSE_CODE, &status);
-	reply->answer->status = (unsigned)status;
-	if (reply->is_too_long)
-		return error_set(error, CODE_TOO_LARGE, "the answer has more than %d bytes",
-		                 HTTP_BODY_BYTES);
-	return result == CURLE_OK ? CODE_OK : libcurl_fail(libcurl, result, details, error);
+	reply->response->status = (unsigned)status;
+	return result == CURLE_OK || reply->has_enough
+	           ? CODE_OK
+	           : libcurl_fail(libcurl, result, details, error);
 }
 
 enum code http_ask(struct http *http, const struct http_request *request,
-                   struct http_answer *answer, struct error *error)
+                   struct http_response *response, struct error *error)
 {
-	struct reply reply = {.answer = answer};
+	struct reply reply = {.response = response};
 	bool fits;
-	enum code code = prepare(http, error);
 
-	answer->status = 0;
-	answer->length = 0;
-	answer->tag[0] = answer->body[0] = '\0';
-	if (code != CODE_OK)
-		return code;
+	prepare(http);
+	response->status = 0;
+	response->tag[0] = '\0';
 	struct curl_slist *headers = make_headers(http, request, &fits);
 	set_request(http, request);
 	(void)http->libcurl.set(http->curl, CURLOPT_HTTPHEADER, headers);
 	(void)http->libcurl.set(http->curl, CURLOPT_WRITEDATA, &reply);
 	(void)http->libcurl.set(http->curl, CURLOPT_HEADERDATA, &reply);
-	code = fits ? perform(http, &reply, error) : error_set(error, CODE_SYSTEM, "out of memory");
+	const enum code code =
+	    fits ? perform(http, &reply, error) : error_set(error, CODE_SYSTEM, "out of memory");
 	(void)http->libcurl.set(http->curl, CURLOPT_HTTPHEADER, NULL);
 	http->libcurl.free_list(headers);
 	return code;

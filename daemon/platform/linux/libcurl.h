@@ -22,10 +22,9 @@ struct libcurl {
 	struct curl_slist *(*append)(struct curl_slist *list, const char *text);
 	void (*free_list)(struct curl_slist *list);
 	time_t (*date)(const char *text, const time_t *unused);
-	curl_version_info_data *(*version)(CURLversion version);
 };
 
-/* By the names of the systems that have it. Stays loaded until this process ends. CODE_UNSUPPORTED:
+/* The library stays loaded until this process ends. CODE_UNSUPPORTED:
  * this host has none. */
 enum code libcurl_load(struct libcurl *curl, struct error *error);
 /* What went wrong: the details if libcurl gave any, else the words of the code. */

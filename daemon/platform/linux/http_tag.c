@@ -2,7 +2,7 @@
 /*
  * Extracts an entity tag. It is opaque: everything between the blanks is kept.
  */
-#include "daemon/http/tag.h"
+#include "daemon/platform/linux/http_tag.h"
 
 #include <string.h>
 

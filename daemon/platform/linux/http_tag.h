@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-enum { HTTP_TAG_BYTES = 128 };
+#include "daemon/platform/http.h"
 
 /* Takes the tag, with its quotes, from a line of the head of an answer. False: it is another line,
  * or the tag does not fit; then `tag` stays as it is. */

@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The built-in probes of web servers and their certificates: http and tls.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/base/wall_clock.h"
+#include "daemon/platform/http.h"
+#include "daemon/resource/probe/builtin.h"
+
+enum {
+	BODY_BYTES = 1024 * 1024, /* of an answer; the rest is not read */
+	DAY_S = 24 * 3600,
+};
+
+/* The certificate is not verified, because the server is usually local, under a name that no
+ * certificate has. The daemon enforces the time limit. */
+static const struct http_settings settings = {.accepts_any_server = true};
+
+enum code probe_ask_is_possible(struct error *error)
+{
+	struct http *http = NULL;
+	const enum code code = http_open(&http, &settings, error);
+
+	http_close(http);
+	return code;
+}
+
+/* --- http */
+
+struct reply {
+	const char *match;
+	bool is_found;
+	size_t length;
+	char *body; /* BODY_BYTES */
+};
+
+/* Whether the text is in the bytes that came last, or begins before them and ends in them. */
+static bool is_in_end(const struct reply *reply, size_t added)
+{
+	const size_t length = strlen(reply->match);
+	size_t at = reply->length - added;
+	for (at = at < length ? 0 : at - length + 1; at + length <= reply->length; at++)
+		if (memcmp(reply->body + at, reply->match, length) == 0)
+			return true;
+	return false;
+}
+
+static bool take_body(void *context, const char *bytes, size_t length)
+{
+	struct reply *reply = context;
+	const size_t room = BODY_BYTES - reply->length;
+	const size_t added = length < room ? length : room;
+	memcpy(reply->body + reply->length, bytes, added);
+	reply->length += added;
+	reply->is_found = reply->match != NULL && is_in_end(reply, added);
+	return !reply->is_found && reply->length < BODY_BYTES;
+}
+
+static enum code judge(const struct probe_question *question, const struct reply *reply,
+                       unsigned status, struct error *error)
+{
+	if (question->status != 0 && status != question->status)
+		return error_set(error, CODE_INVALID, "status %u, not %u", status,
+		                 question->status);
+	if (question->status == 0 && (status < 200 || status > 399))
+		return error_set(error, CODE_INVALID, "status %u", status);
+	if (question->match != NULL && !reply->is_found)
+		return error_set(error, CODE_INVALID, "status %u without the expected text",
+		                 status);
+	return CODE_OK;
+}
+
+enum code probe_ask_http(const struct probe_question *question, struct error *error)
+{
+	const struct http_request request = {.method = "GET", .url = question->url};
+	struct reply reply = {.match = question->match, .body = malloc(BODY_BYTES)};
+	struct http_response response = {.take = take_body, .context = &reply};
+	struct http *http = NULL;
+	enum code code = reply.body == NULL ? error_set(error, CODE_SYSTEM, "out of memory")
+	                                    : http_open(&http, &settings, error);
+
+	if (code == CODE_OK)
+		code = http_ask(http, &request, &response, error);
+	if (code == CODE_OK)
+		code = judge(question, &reply, response.status, error);
+	http_close(http);
+	free(reply.body);
+	return code;
+}
+
+/* --- tls */
+
+enum code probe_ask_tls(const struct probe_question *question, struct error *error)
+{
+	struct validity validity;
+	const enum code code =
+	    tls_read_validity(question->host, question->port, question->name, &validity, error);
+	const int64_t now = wall_clock_s();
+
+	if (code != CODE_OK)
+		return code;
+	if (validity.begin_s > now)
+		return error_set(error, CODE_INVALID, "the certificate is not valid yet");
+	if (validity.end_s <= now)
+		return error_set(error, CODE_INVALID, "the certificate expired %lld days ago",
+		                 (long long)(now - validity.end_s) / DAY_S);
+	if (validity.end_s - now < (int64_t)question->days * DAY_S)
+		return error_set(error, CODE_INVALID,
+		                 "the certificate expires in %lld days, not in %u or more",
+		                 (long long)(validity.end_s - now) / DAY_S, question->days);
+	return CODE_OK;
+}
