@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # What only a build for Windows shows. On Linux its programs run under wine: see session.
 python = find_program('python3')
-test('one_file', python, args: [files('one_file.py'), find_program('objdump').full_path(),
-  failoverd_exe, tools_exe], suite: 'unit')
+test('imports', python, args: [files('imports.py'), find_program('objdump').full_path(),
+  failoverd_exe, tools_exe, has_web ? web_exe : [], has_msi ? [msi_actions, stand_in] : []],
+  suite: 'unit')
 test('check', python, args: [files('check.py'), failoverd_exe], suite: 'unit')
 test('start', python, args: [files('start.py'), failoverd_exe], suite: 'unit')
 test('service', python, args: [files('service.py'), failoverd_exe, has_web ? web_exe : []],

@@ -2,7 +2,8 @@
 /*
  * Keeps the libraries of the desktop out of the start of this program. Each order to a service is
  * a process of it, so a takeover waits for every library that it names; libuv names five for a few
- * functions that those processes never call.
+ * functions that those processes never call. It also names two functions that kernel32.dll lacks
+ * on Windows Server 2016, which would keep the program from loading there.
  *
  * An imported function is called by its name, or through a pointer named __imp_ and its name. Where
  * the program has both itself, the linker names no library for it. These load the library when they
@@ -29,6 +30,10 @@ DWORD WINAPI imports_get_options(void) __asm__("SymGetOptions");
 DWORD WINAPI imports_set_options(DWORD options) __asm__("SymSetOptions");
 BOOL WINAPI imports_write_dump(HANDLE process, DWORD pid, HANDLE file, UINT kind, void *exception,
                                void *streams, void *callback) __asm__("MiniDumpWriteDump");
+HRESULT WINAPI imports_name_thread(HANDLE thread,
+                                   const wchar_t *name) __asm__("SetThreadDescription");
+HRESULT WINAPI imports_get_thread_name(HANDLE thread,
+                                       wchar_t **name) __asm__("GetThreadDescription");
 
 /* When libuv begins, and for consoles. */
 
@@ -114,6 +119,22 @@ BOOL WINAPI imports_write_dump(HANDLE process, DWORD pid, HANDLE file, UINT kind
 	return real == NULL ? FALSE : real(process, pid, file, kind, exception, streams, callback);
 }
 
+/* For the names of libuv's threads. Server 2016 has these functions in kernelbase.dll. */
+
+HRESULT WINAPI imports_name_thread(HANDLE thread, const wchar_t *name)
+{
+	typedef HRESULT(WINAPI * function)(HANDLE, const wchar_t *);
+	const function real = (function)system_function("kernelbase.dll", "SetThreadDescription");
+	return real == NULL ? E_NOTIMPL : real(thread, name);
+}
+
+HRESULT WINAPI imports_get_thread_name(HANDLE thread, wchar_t **name)
+{
+	typedef HRESULT(WINAPI * function)(HANDLE, wchar_t **);
+	const function real = (function)system_function("kernelbase.dll", "GetThreadDescription");
+	return real == NULL ? E_NOTIMPL : real(thread, name);
+}
+
 /* Link-time optimization does not see who uses them. */
 __attribute__((used)) const system_any __imp_GetSystemMetrics = (system_any)imports_get_metrics;
 __attribute__((used)) const system_any __imp_MapVirtualKeyW = (system_any)imports_map_key;
@@ -129,3 +150,6 @@ __attribute__((used)) const system_any __imp_CoTaskMemFree = (system_any)imports
 __attribute__((used)) const system_any __imp_SymGetOptions = (system_any)imports_get_options;
 __attribute__((used)) const system_any __imp_SymSetOptions = (system_any)imports_set_options;
 __attribute__((used)) const system_any __imp_MiniDumpWriteDump = (system_any)imports_write_dump;
+__attribute__((used)) const system_any __imp_SetThreadDescription = (system_any)imports_name_thread;
+__attribute__((used)) const system_any __imp_GetThreadDescription =
+    (system_any)imports_get_thread_name;
