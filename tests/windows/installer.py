@@ -5,6 +5,7 @@
 usage: installer.py ACTOR MSI.PY OPTIONS...
 """
 
+import contextlib
 import json
 import os
 import re
@@ -31,6 +32,8 @@ SERVICES = r"HKLM\SYSTEM\CurrentControlSet\Services"
 PRODUCTS = r"HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Uninstall"
 FAMILIES = r"HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Installer\UpgradeCodes"
 RULE = r'rule name=failoverd dir=in program="C:\Program Files\failoverd\failoverd.exe"'
+WEB_RULE = RULE.replace(".exe", "-web.exe")
+VERSION = r"HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion"
 ENVIRONMENT = r"HKLM\SYSTEM\CurrentControlSet\Control\Session Manager\Environment"
 ROLE = """
 [role app]
@@ -161,6 +164,7 @@ def what_only_windows_heeds():
     assert not any("$" in row[0] for row in table("InstallExecuteSequence").values())
     order = {name: int(row[1]) for name, row in table("InstallExecuteSequence").items()}
     assert len(set(order.values())) == len(order), order
+    assert order["AppSearch"] < order["LaunchConditions"]
     assert order["FindRelatedProducts"] < order["LaunchConditions"]
     assert order["InstallFinalize"] < order["RemoveExistingProducts"]
     deferred_as_system = 0xC00
@@ -183,8 +187,26 @@ def a_directory_that_others_can_change_is_left_alone():
     shared.rmdir()  # it is empty
 
 
-def missing_parents_are_created():
-    msiexec("/i", "first", r"INSTALLDIR=C:\packages\my apps\cluster\failoverd")
+@contextlib.contextmanager
+def windows_of_build(number):
+    name = "/v", "CurrentBuildNumber"
+    before = run("reg", "query", VERSION, *name).split()[-1]
+    run("reg", "add", VERSION, *name, "/d", str(number), "/f")
+    try:
+        yield
+    finally:
+        run("reg", "add", VERSION, *name, "/d", before, "/f")
+
+
+def server_2012_r2_is_refused():
+    with windows_of_build(9600):
+        assert "LaunchConditions. Return value 0" in msiexec("/i", "first", expected=FAILED)
+    nothing_is_installed()
+
+
+def server_2016_is_accepted_and_missing_parents_are_created():
+    with windows_of_build(14393):
+        msiexec("/i", "first", r"INSTALLDIR=C:\packages\my apps\cluster\failoverd")
     assert (WORK / "my apps/cluster/failoverd/failoverd.exe").exists()
     msiexec("/x", "first", "PURGE=1")
 
@@ -213,6 +235,7 @@ def first_time(dashboard):
     for protocol in "UDP", "TCP":  # the netsh of wine does nothing
         assert f"add {RULE} action=allow protocol={protocol}" in log
     assert f"add {RULE.replace('.exe', '-tools.exe')} action=allow protocol=TCP" in log
+    assert f"add {WEB_RULE} action=allow protocol=TCP localport={dashboard.split(':')[1]}" in log
     assert not (PLACE / "failoverd.ini").exists()
     assert services() == {"failoverd", "failoverd-web"}
     run(PROGRAM, "status", expected=NOT_RUNNING)
@@ -275,7 +298,7 @@ def nothing_is_installed():
 
 
 def a_former_member_starts_and_is_purged():
-    msiexec("/i", "first")
+    assert f"add {WEB_RULE}" not in msiexec("/i", "first")
     assert "RUNNING" in run("sc", "query", "failoverd")
     assert "STOPPED" in run("sc", "query", "failoverd-web")
     msiexec("/x", "first", "PURGE=1")
@@ -290,7 +313,8 @@ def main(actor, *command):
     build(command)
     version = what_only_windows_heeds()
     a_directory_that_others_can_change_is_left_alone()
-    missing_parents_are_created()
+    server_2012_r2_is_refused()
+    server_2016_is_accepted_and_missing_parents_are_created()
     dashboard = f"127.0.0.1:{free_port()}"
     before = read_path()
     path = before + ";C:\\tools" * 300
@@ -305,7 +329,8 @@ def main(actor, *command):
         until(lambda: ": healthy" in run(PROGRAM, "status", expected=None))
         upgrades(dashboard)
         assert read_path() == path + ";C:\\Program Files\\failoverd\\"
-        assert f"delete {RULE}" in msiexec("/x", "newer")
+        log = msiexec("/x", "newer")
+        assert f"delete {RULE}" in log and f"delete {WEB_RULE}" in log
         nothing_is_installed()
         assert read_path() == path
         assert {file.name for file in PLACE.iterdir()} == {

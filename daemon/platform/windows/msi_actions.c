@@ -12,6 +12,7 @@
 #include <lm.h>
 #include <msiquery.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #undef interface /* a macro of COM; the configuration has fields of that name */
 
@@ -233,8 +234,8 @@ static bool purge(struct setup *setup)
 	return true;
 }
 
-/* The firewall. The rules name no port, which the configuration chooses later. A host may have
- * another firewall, so a failure is only logged; `check` reports a closed port. */
+/* The firewall. The rules of the daemon name no port, which the configuration chooses later. A
+ * host may have another firewall, so a failure is only logged; `check` reports a closed port. */
 
 static void change_rule(struct setup *setup, const char *verb, const char *program,
                         const char *more)
@@ -249,16 +250,25 @@ static void change_rule(struct setup *setup, const char *verb, const char *progr
 
 static bool open_firewall(struct setup *setup)
 {
+	const char *colon = strrchr(setup->listen, ':');
+	char dashboard[64];
+
 	change_rule(setup, "add", PROGRAM_DAEMON, " action=allow protocol=UDP");
 	change_rule(setup, "add", PROGRAM_DAEMON, " action=allow protocol=TCP");
 	change_rule(setup, "add", PROGRAM_TOOLS, " action=allow protocol=TCP");
+	if (colon != NULL) {
+		(void)snprintf(dashboard, sizeof dashboard,
+		               " action=allow protocol=TCP localport=%lu",
+		               strtoul(colon + 1, NULL, 10));
+		change_rule(setup, "add", PROGRAM_WEB, dashboard);
+	}
 	return true;
 }
 
 static bool close_firewall(struct setup *setup)
 {
-	change_rule(setup, "delete", PROGRAM_DAEMON, "");
-	change_rule(setup, "delete", PROGRAM_TOOLS, "");
+	for (size_t i = 0; i < sizeof PROGRAMS / sizeof *PROGRAMS; i++)
+		change_rule(setup, "delete", PROGRAMS[i], "");
 	return true;
 }
 
