@@ -56,7 +56,10 @@ packages_of() {
 	search | powershell | contracts | lint) ;;
 	generated_mutants) list=(clang python3-clang) ;;
 	model) list=(spin) ;;
-	windows*) list=("${packages_windows[@]}") ;;
+	windows*)
+		list=("${packages_windows[@]}")
+		[ "$set" = ci ] || list+=(etcd-server etcd-client)
+		;;
 	systemd* | services | soak)
 		list=("${packages_containers[@]}" "${packages_test[@]}" "${packages_writers[@]}")
 		;;

@@ -8,11 +8,13 @@ Prints the port on a line of its own as soon as it listens. Keeps objects in mem
 
 import argparse
 import collections
+import contextlib
 import datetime
 import hashlib
 import hmac
 import http.server
 import itertools
+import ssl
 import threading
 import time
 
@@ -182,6 +184,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return
         self.answer(status, value, tag)
 
+    def handle(self):
+        with contextlib.suppress(ssl.SSLError):  # a client that does not trust this server
+            super().handle()
+
     do_GET = do_PUT = do_DELETE = handle_one
 
 
@@ -189,6 +195,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--listen", default="127.0.0.1")
     parser.add_argument("--port", type=int, default=0)
+    parser.add_argument("--certificate", help="a PEM file with its key, for HTTPS")
     parser.add_argument("--login", default="AKIDEXAMPLE")
     parser.add_argument("--secret", required=True)
     parser.add_argument("--region", default="us-east-1")
@@ -227,6 +234,12 @@ def main():
     with http.server.ThreadingHTTPServer(
         (Handler.settings.listen, Handler.settings.port), Handler
     ) as server:
+        if Handler.settings.certificate:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(Handler.settings.certificate)
+            server.socket = context.wrap_socket(
+                server.socket, server_side=True, do_handshake_on_connect=False
+            )
         print(server.server_address[1], flush=True)
         server.serve_forever()
 

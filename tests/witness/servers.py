@@ -4,6 +4,7 @@
 import contextlib
 import http.client
 import http.server
+import os
 import pathlib
 import shutil
 import subprocess
@@ -41,7 +42,8 @@ def s3_command(*options):
 def s3(*options):
     """The URL of a bucket."""
     with running(s3_command(*options), stdout=subprocess.PIPE, text=True) as process:
-        yield f"http://127.0.0.1:{process.stdout.readline().strip()}/bucket/witness"
+        scheme = "https" if "--certificate" in options else "http"
+        yield f"{scheme}://127.0.0.1:{process.stdout.readline().strip()}/bucket/witness"
 
 
 def etcd_command(directory, address, client, peer, scheme="http", members=()):
@@ -95,6 +97,37 @@ def etcd(directory, certificates=None):
     with open(log, "wb") as out, running(command, stdout=out, stderr=out):
         wait_for_line(log, "ready to serve client requests")
         yield f"{scheme}://127.0.0.1:{port}"
+
+
+def control(url, *words):
+    limits = [f"--dial-timeout={READY_S}s", f"--command-timeout={READY_S}s"]
+    done = subprocess.run(
+        ["etcdctl", "--endpoints", url, *limits, *words],
+        capture_output=True,
+        text=True,
+        env={**os.environ, "ETCDCTL_API": "3"},
+    )
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+def open_accounts(url):
+    """From now on a password is wanted, and the witness may do no more than it has to."""
+    for user in ("root", LOGIN):
+        control(url, "user", "add", f"{user}:{SECRET}")
+    control(url, "user", "grant-role", "root", "root")
+    control(url, "role", "add", "witness")
+    control(
+        url,
+        "role",
+        "grant-permission",
+        "witness",
+        "--prefix=true",
+        "readwrite",
+        "failoverd/ledger/",
+    )
+    control(url, "user", "grant-role", LOGIN, "witness")
+    control(url, "auth", "enable")
 
 
 class Refuser(http.server.BaseHTTPRequestHandler):

@@ -201,6 +201,13 @@ def test_a_server_error_is_not_taken_for_a_lost_race(node, password_file):
     assert done.returncode == 1 and "status 500: UnknownError" in done.stderr
 
 
+def test_a_secret_may_be_longer_than_a_block_of_the_hash(node, password_file):
+    password_file.write_text("s" * 100 + "\n")
+    with servers.s3("--secret", "s" * 100) as url:
+        done = init_bucket(node, password_file, url)
+    assert done.returncode == 0, done.stderr
+
+
 def test_a_wrong_secret_is_told(node, password_file):
     password_file.write_text("wrong\n")
     with servers.s3() as url:
@@ -210,43 +217,12 @@ def test_a_wrong_secret_is_told(node, password_file):
     assert f"{url}: status 403: SignatureDoesNotMatch" in done.stderr
 
 
-def control(url, *words):
-    limits = [f"--dial-timeout={LIMIT_S}s", f"--command-timeout={LIMIT_S}s"]
-    done = subprocess.run(
-        ["etcdctl", "--endpoints", url, *limits, *words],
-        capture_output=True,
-        text=True,
-        env={**os.environ, "ETCDCTL_API": "3"},
-    )
-    assert done.returncode == 0, done.stderr
-    return done.stdout
-
-
-def open_accounts(url):
-    """From now on a password is wanted, and the witness may do no more than it has to."""
-    for user in ("root", servers.LOGIN):
-        control(url, "user", "add", f"{user}:{servers.SECRET}")
-    control(url, "user", "grant-role", "root", "root")
-    control(url, "role", "add", "witness")
-    control(
-        url,
-        "role",
-        "grant-permission",
-        "witness",
-        "--prefix=true",
-        "readwrite",
-        "failoverd/ledger/",
-    )
-    control(url, "user", "grant-role", servers.LOGIN, "witness")
-    control(url, "auth", "enable")
-
-
 @NO_ETCD
 def test_an_etcd_wants_a_password_and_another_server_takes_over(tmp_path, password_file):
     """The first URL leads nowhere. Each time passwords are switched off and on, all tokens are
     void."""
     with servers.etcd(tmp_path / "etcd") as url:
-        open_accounts(url)
+        servers.open_accounts(url)
         settings = {
             "WITNESS_TYPE": "etcd",
             "WITNESS_LOGIN": servers.LOGIN,
@@ -260,11 +236,11 @@ def test_an_etcd_wants_a_password_and_another_server_takes_over(tmp_path, passwo
             env={**os.environ, **settings},
         ) as program:
             root = ["--user", f"root:{servers.SECRET}"]
-            while not control(url, *root, "get", "failoverd/ledger/votes"):
+            while not servers.control(url, *root, "get", "failoverd/ledger/votes"):
                 assert program.poll() is None, program.stdout.read()
             for _ in range(VOID_TOKENS):
-                control(url, *root, "auth", "disable")
-                control(url, "auth", "enable")
+                servers.control(url, *root, "auth", "disable")
+                servers.control(url, "auth", "enable")
             assert program.wait(LIMIT_S) == 0, program.stdout.read()
 
 
@@ -287,7 +263,7 @@ def test_server_and_node_know_each_other_by_certificates(tmp_path, node):
 def test_a_token_is_forgotten_after_a_time_out(tmp_path, password_file):
     login = {"WITNESS_LOGIN": servers.LOGIN, "WITNESS_PASSWORD_FILE": str(password_file)}
     with servers.etcd(tmp_path / "etcd") as url, mock.patch.dict(os.environ, login):
-        open_accounts(url)
+        servers.open_accounts(url)
         with servers.serving(servers.TokenTrap, etcd=url.split("/")[2], token=None) as trap:
             run_program("vote_store", "etcd", trap, password_file, "writers")
 
@@ -301,7 +277,7 @@ def test_etcd_says_why_it_refuses_a_certificate(tmp_path, node, password_file):
         "ETCDCTL_KEY": str(made.client),
     }
     with servers.etcd(tmp_path / "etcd", made) as url, mock.patch.dict(os.environ, tls):
-        open_accounts(url)
+        servers.open_accounts(url)
         node.write(
             {
                 "type": "etcd",

@@ -118,22 +118,33 @@ static DWORD judge_chain(const struct crypt32 *lib, const CERT_CHAIN_CONTEXT *ch
 	return status.dwError == 0 && faults != 0 ? (DWORD)TRUST_E_FAIL : status.dwError;
 }
 
-enum code trust_check_chain(const struct crypt32 *lib, const CERT_CONTEXT *certificate,
-                            HCERTSTORE authorities, struct error *error)
+/* The last field lets an intermediate authority be trusted by itself. Wine 8 does not know it. */
+static bool create_engine(const struct crypt32 *lib, HCERTSTORE authorities,
+                          HCERTCHAINENGINE *engine)
 {
-	char for_servers[] = szOID_PKIX_KP_SERVER_AUTH, *usages[] = {for_servers};
-	CERT_CHAIN_PARA wishes = {.cbSize = sizeof wishes, .RequestedUsage.Usage = {1, usages}};
 	CERT_CHAIN_ENGINE_CONFIG config = {
 	    .cbSize = sizeof config,
 	    .dwFlags = CERT_CHAIN_USE_LOCAL_MACHINE_STORE | CERT_CHAIN_CACHE_ONLY_URL_RETRIEVAL,
 	    .hExclusiveRoot = authorities,
 	    .dwExclusiveFlags = CERT_CHAIN_EXCLUSIVE_ENABLE_CA_FLAG,
 	};
+
+	if (lib->create_engine(&config, engine))
+		return true;
+	config.cbSize = offsetof(CERT_CHAIN_ENGINE_CONFIG, dwExclusiveFlags);
+	return lib->create_engine(&config, engine);
+}
+
+enum code trust_check_chain(const struct crypt32 *lib, const CERT_CONTEXT *certificate,
+                            HCERTSTORE authorities, struct error *error)
+{
+	char for_servers[] = szOID_PKIX_KP_SERVER_AUTH, *usages[] = {for_servers};
+	CERT_CHAIN_PARA wishes = {.cbSize = sizeof wishes, .RequestedUsage.Usage = {1, usages}};
 	HCERTCHAINENGINE engine = HCCE_LOCAL_MACHINE;
 	const CERT_CHAIN_CONTEXT *chain = NULL;
 	enum code code = CODE_OK;
 
-	if (authorities != NULL && !lib->create_engine(&config, &engine))
+	if (authorities != NULL && !create_engine(lib, authorities, &engine))
 		return system_failure(error, GetLastError(), "cannot use the authorities of `ca`");
 	/* The store of a server's certificate has the others that the server has sent. */
 	if (lib->chain(engine, certificate, NULL, certificate->hCertStore, &wishes, 0, NULL,
