@@ -498,6 +498,15 @@ struct span_string span_string(struct span span)
 	return string;
 }
 
+struct span_string span_string_rounded(struct span span)
+{
+	const int64_t unit = span_ms(span.ns < span_ms(10 * 1000).ns ? 1 : 1000).ns;
+	const int64_t rest = span.ns % unit;
+	return span_string(rest > 0 && span.ns <= INT64_MAX - unit
+	                       ? (struct span){span.ns - rest + unit}
+	                       : (struct span){span.ns - rest});
+}
+
 void wait_text(struct span wait, char out[WAIT_TEXT_BYTES])
 {
 	const long long second = span_ms(1000).ns, seconds = (wait.ns + second - 1) / second;

@@ -54,6 +54,9 @@ struct span_string {
 	char text[SPAN_TEXT_BYTES];
 };
 struct span_string span_string(struct span span);
+/* For a message about a measured or computed time: as span_string, but rounded up to whole
+ * milliseconds, and from ten seconds on to whole seconds. */
+struct span_string span_string_rounded(struct span span);
 /* The time until something happens, rounded up, for people only: "41 s", "10 min". */
 enum { WAIT_TEXT_BYTES = 28 };
 void wait_text(struct span wait, char out[WAIT_TEXT_BYTES]);

@@ -183,7 +183,7 @@ static void log_late(const struct watchdog_feeder *feeder, struct span late)
 		    feeder, LEVEL_ERROR,
 		    "watchdog: fed %s late: this process was delayed, and a reset would come that "
 		    "much too late",
-		    span_string(late).text);
+		    span_string_rounded(late).text);
 }
 
 /* Arming and disarming at once, as at startup, is not logged. */

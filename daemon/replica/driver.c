@@ -444,7 +444,7 @@ static void on_timer(void *context)
 	               driver->stage == STAGE_WAITING ? "waited for an earlier run to die for"
 	               : driver->verb == VERB_REBUILD ? "printed nothing for"
 	                                              : "took longer than",
-	               span_string(limit_of(driver)).text);
+	               span_string_rounded(limit_of(driver)).text);
 	driver->is_adopting = false;
 	fail(driver, reason);
 }

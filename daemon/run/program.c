@@ -167,7 +167,8 @@ void program_describe(const struct program_end *end, const struct given *given, 
 	if (end->problem[0] != '\0')
 		text_append(text, size, "could not be run");
 	else if (end->is_late)
-		text_append(text, size, "was killed after %s", span_string(end->limit).text);
+		text_append(text, size, "was killed after %s",
+		            span_string_rounded(end->limit).text);
 	else if (end->child.exited)
 		text_append(text, size, "exited with status %d", end->child.status);
 	else
@@ -213,5 +214,6 @@ enum code program_run(const struct child_options *options, struct span limit,
 	(void)uv_loop_close(&loop);
 	if (code != CODE_OK || !result->end.is_late)
 		return code;
-	return error_set(error, CODE_TIMEOUT, "took longer than %s", span_string(limit).text);
+	return error_set(error, CODE_TIMEOUT, "took longer than %s",
+	                 span_string_rounded(limit).text);
 }

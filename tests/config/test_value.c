@@ -43,6 +43,15 @@ START_TEST(duration_is_a_number_with_a_unit)
 }
 END_TEST
 
+START_TEST(a_measured_duration_is_rounded_up_for_messages)
+{
+	ck_assert_str_eq(span_string_rounded((struct span){30659977700}).text, "31s");
+	ck_assert_str_eq(span_string_rounded((struct span){1500000001}).text, "1501ms");
+	ck_assert_str_eq(span_string_rounded((struct span){1}).text, "1ms");
+	ck_assert_str_eq(span_string_rounded(span_ms(120 * 1000)).text, "2m");
+}
+END_TEST
+
 static const char *const bad_spans[] = {
     "",    " ",   "2",   "s",    "2 s",  "2S",     "1e3s",         "0x2s",
     "2s ", "+2s", "-2s", "2ms3", "1.5s", "10001h", "36000000001s", "9999999999h"};
@@ -387,6 +396,7 @@ int main(void)
 	    longest_command_is_accepted_and_one_more_byte_is_not,
 	    command_with_32_words_is_accepted_and_with_33_it_is_not,
 	    restart_is_a_number_within_a_time_or_none,
+	    a_measured_duration_is_rounded_up_for_messages,
 	    name_has_at_most_31_characters,
 	    number_has_bounds,
 	    excerpt_ends_before_a_character_and_not_in_it,

@@ -451,7 +451,7 @@ static void warn_of_exposure(cJSON *outages, const struct setup *setup,
 	if (exposure->result.wait.ns > 0 && !is_uncertain)
 		json_sentence(outages, "losing %s would take %s down for %s: %s",
 		              setup->members[exposure->example].name, name,
-		              span_string(exposure->result.wait).text, reason);
+		              span_string_rounded(exposure->result.wait).text, reason);
 	else if (exposure->example != view->owner)
 		json_sentence(outages, "losing %s %s take %s down%s%s",
 		              setup->members[exposure->example].name,

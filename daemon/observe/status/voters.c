@@ -96,7 +96,7 @@ static void describe_hindrance(const struct setup *setup, const struct membershi
 		           view->who == NO_MEMBER ? "a member" : setup->members[view->who].name);
 	if (view->hindrance == HINDRANCE_ABSENT && view->probation.ns > 0)
 		buffer_add(out, "gets its vote when it has been reachable for %s",
-		           span_string(view->probation).text);
+		           span_string_rounded(view->probation).text);
 	else
 		buffer_add(out, "%s", hindrances[view->hindrance].text);
 	if (view->hindrance == HINDRANCE_NO_QUORUM && passive != NO_MEMBER)

@@ -254,7 +254,7 @@ static void explain_timeout(struct runner *runner, const struct reconcile_action
 	const char *problem = probing_give_up(resource);
 	resource->detail[0] = '\0';
 	text_append(resource->detail, DETAIL_BYTES, "did not start within %s%s%s%s",
-	            span_string(resource_times(resource).start).text, problem,
+	            span_string_rounded(resource_times(resource).start).text, problem,
 	            resource->says[0] != '\0' ? ": " : "", resource->says);
 	plain_make(resource->detail); /* The text may have been cut within a character. */
 }
@@ -342,7 +342,7 @@ static void log_kill(struct runner *runner, const struct reconcile_action *actio
 	log_write(runner->site.log, LEVEL_WARNING,
 	          "resource %s: did not stop within %s: killing it",
 	          name_at(runner, action->instance),
-	          span_string(instance_at(runner, action->instance)->is.stop_timeout).text);
+	          span_string_rounded(instance_at(runner, action->instance)->is.stop_timeout).text);
 }
 
 static void log_stuck(struct runner *runner, const struct reconcile_action *action)

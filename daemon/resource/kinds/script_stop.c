@@ -160,7 +160,7 @@ static void enter_resting(struct script *script, const char *why)
 	log_write(resource->site->log, LEVEL_ERROR,
 	          "resource %s: may still run here: %s%s%s; repeating the stop in %s",
 	          resource->config->name, resource->detail, resource->detail[0] == '\0' ? "" : "; ",
-	          why, span_string(rest).text);
+	          why, span_string_rounded(rest).text);
 	script->rest = backoff(script->rest, REST_LIMIT, 1);
 	rest_for(script, rest);
 }
@@ -371,7 +371,7 @@ void script_stop_timed_out(struct script *script)
 		return;
 	}
 	snprintf(resource->detail, sizeof resource->detail, "stop took longer than %s",
-	         span_string(resource_times(resource).stop).text);
+	         span_string_rounded(resource_times(resource).stop).text);
 	script->stop_failed = script->stop_was_killed = true;
 	script->was_down = false;
 	measure(script);

@@ -552,7 +552,7 @@ static void announce_absence(const char *name, struct span left, bool is_new)
 	report_absence(&made);
 	if (is_new)
 		(void)printf("%s is being stopped or restarted by %s; it has %s to return\n", name,
-		             made.by[0] != '\0' ? made.by : "hand", span_string(left).text);
+		             made.by[0] != '\0' ? made.by : "hand", span_string_rounded(left).text);
 	(void)fflush(stdout);
 }
 
