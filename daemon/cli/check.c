@@ -4,6 +4,7 @@
  * them, or with --timing measures which lease this host can keep. The checks are in check/.
  */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "config/text.h"
@@ -233,9 +234,12 @@ static enum exit_code check_all(const struct options *options, enum check_format
 static bool would_refuse_reload(const struct check *check, const cJSON *status,
                                 char why[CHECK_TEXT_BYTES])
 {
+	struct config *config = config_for_daemon(check->options, check->config->setup.self);
 	const struct edit_verdict verdict =
-	    judge_edit(check->options, check->config, status, EDIT_OF_MEMBER & ~EDIT_NO_PROGRAM);
+	    judge_edit(check->options, config != NULL ? config : check->config, status,
+	               EDIT_OF_MEMBER & ~EDIT_NO_PROGRAM);
 
+	free(config);
 	(void)snprintf(why, CHECK_TEXT_BYTES, "%.*s", CHECK_TEXT_BYTES - 1, verdict.why.text);
 	return verdict.objection != EDIT_ACCEPTED;
 }

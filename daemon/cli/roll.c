@@ -407,9 +407,10 @@ static enum exit_code fail(const struct error *error)
 {
 	(void)fprintf(stderr, "failoverd: roll: %s\n", error->text);
 	if (error->code != CODE_EXISTS)
-		(void)fputs("failoverd: roll: it records its progress there: run it as root, with "
-		            "the --state-dir of the daemon\n",
-		            stderr);
+		(void)fprintf(stderr,
+		              "failoverd: roll: it records its progress there: %s, with "
+		              "the --state-dir of the daemon\n",
+		              platform_elevation_advice());
 	return EXIT_REFUSED;
 }
 

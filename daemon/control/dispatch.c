@@ -450,8 +450,8 @@ static void take_line(void *context, struct control_client *client, const char *
 	if (route == NULL)
 		call_refuse(&call, "unknown verb \"%s\"", request.action);
 	else if ((route->needs & NEEDS_ADMIN) != 0 && !control_is_admin(client))
-		call_refuse(&call, "permission denied: only root%s%s can do this",
-		            config->group[0] != '\0' ? " and users of the group " : "",
+		call_refuse(&call, "permission denied: %s%s%s", platform_elevation_advice(),
+		            config->group[0] != '\0' ? ", or as a member of the group " : "",
 		            config->group);
 	else if ((route->needs & NEEDS_ROLE) != 0 && request.role[0] == '\0')
 		call_refuse(&call, "%s needs a \"role\"", route->name);

@@ -43,9 +43,8 @@ static void explain_denied(const char *path, const char *owner, const char *mode
 
 	(void)platform_self(&self, NULL);
 	if (strcmp(self.name, "failoverd") != 0)
-		(void)error_set(error, CODE_DENIED,
-		                "%s: user %s cannot read it: run this as root or administrator",
-		                path, self.name);
+		(void)error_set(error, CODE_DENIED, "%s: user %s cannot read it: %s", path,
+		                self.name, platform_elevation_advice());
 	else
 		(void)error_set(error, CODE_DENIED, "%s: the daemon cannot read it: %s %s && %s %s",
 		                path, owner, path, mode, path);
@@ -138,7 +137,7 @@ static enum code read_config(struct host *host, const struct options *options, b
 			findings_error(&host->findings, 0, "%s", error.text);
 		if (code == CODE_OK) {
 			local_apply(&host->config);
-			account_fill(&host->config);
+			account_fill(&host->config, options->daemon);
 		}
 		if (code != CODE_OK || !options->only_errors)
 			print_findings(&host->findings, path);

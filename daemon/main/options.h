@@ -74,6 +74,7 @@ struct options {
 	bool may_lack_key; /* only the daemon needs to read the key; then no member is `self` */
 	bool may_lack_id;  /* a passive witness may lack its id, which the command will assign */
 	bool only_errors;  /* the warnings were printed a moment ago */
+	int64_t daemon;    /* this process will run the configuration; see account_fill */
 };
 
 extern const struct cli_option option_config, option_key, option_state_dir, option_run_dir,

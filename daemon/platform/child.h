@@ -122,6 +122,7 @@ struct child_end {
 	bool exited;      /* by itself, with `status` */
 	bool was_killed;  /* as by platform_child_kill, also by others */
 	bool never_began; /* it is proven that it was killed before its program ran */
+	bool failed_to_load; /* the system could not load or initialize a library of its program */
 	int status;
 	char cause[CHILD_CAUSE_BYTES];   /* otherwise, the name of what ended it */
 	char meaning[CHILD_CAUSE_BYTES]; /* the system's words for that: "Killed" */

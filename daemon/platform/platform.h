@@ -47,11 +47,19 @@ struct user {
 /* All may block on the host's name service: call them at start, never in the loop. CODE_NOT_FOUND:
  * no such user. CODE_TOO_LARGE: it is in too many groups. */
 enum code platform_user(const char *name, struct user *user, struct error *error);
+/* Whether programs can be started as this user now. Windows has to log the account on first, which
+ * a policy can forbid; each start tries that again. CODE_DENIED: the error says why not. */
+enum code platform_user_can_run(const struct user *user, struct error *error);
 /* The account for programs that have none of their own. Others use it, too, so it owns nothing. */
 const char *platform_common_account(void);
 /* The default accounts of fence agents ("": that of the daemon), and of the store of a witness. */
 const char *platform_fence_account(void);
 const char *platform_store_account(void);
+/* An account without privileges that always exists and can always run programs. Other software uses
+ * it, too, so it runs only network probes, and only if the common account cannot. "": none. */
+const char *platform_spare_account(void);
+/* What a user who lacks the rights for a command has to do: "run this as root". */
+const char *platform_elevation_advice(void);
 /* Whose rights this process has. */
 enum code platform_self(struct user *user, struct error *error);
 /* A user with fewer rights than this process who may write to the directory. CODE_NOT_FOUND: there
@@ -69,7 +77,8 @@ enum right {
 	RIGHT_REBOOT,
 	RIGHTS
 };
-/* Whether process `pid` (0: this one) has it. CODE_DENIED: the sentence names what is missing. */
+/* Whether process `pid` (0: this one) has it. CODE_DENIED or CODE_UNSUPPORTED: the sentence names
+ * what is missing. CODE_SYSTEM: this process cannot find out. */
 enum code platform_check_right(int64_t pid, enum right right, struct error *error);
 /* CODE_EXISTS: the port is in use. CODE_NOT_FOUND: the address is not on this host. */
 enum code platform_check_port(const struct address *address, uint16_t port, struct error *error);

@@ -27,9 +27,17 @@ static void forget_roots(struct config *config)
 	}
 }
 
-void account_fill(struct config *config)
+/* A process whose rights cannot be read is taken to have this one, as an installed daemon does.
+ * Otherwise one failed query would run every program with the rights of the daemon. */
+static enum code can_switch_users(int64_t pid)
 {
-	const enum code may_switch = platform_check_right(0, RIGHT_USERS, NULL);
+	const enum code code = platform_check_right(pid, RIGHT_USERS, NULL);
+	return code == CODE_SYSTEM ? CODE_OK : code;
+}
+
+void account_fill(struct config *config, int64_t daemon)
+{
+	const enum code may_switch = can_switch_users(daemon);
 	if (may_switch == CODE_UNSUPPORTED)
 		forget_roots(config);
 	if (may_switch != CODE_OK)
@@ -59,8 +67,7 @@ void account_fill(struct config *config)
 
 const char *account_common(void)
 {
-	return platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK ? platform_common_account()
-	                                                             : "";
+	return can_switch_users(0) == CODE_OK ? platform_common_account() : "";
 }
 
 const char *account_of_probe(const struct config_resource *resource)
@@ -72,7 +79,7 @@ const char *account_of_probe(const struct config_resource *resource)
 	return manager != NULL && strcmp(resource->user, manager) == 0 ? "" : resource->user;
 }
 
-enum code account_find(const char *name, struct user *user, struct error *error)
+static enum code look_up(const char *name, struct user *user, struct error *error)
 {
 	enum code code = platform_user(name, user, error);
 	if (code != CODE_NOT_FOUND)
@@ -86,11 +93,23 @@ enum code account_find(const char *name, struct user *user, struct error *error)
 	           : code;
 }
 
+enum code account_find(const char *name, struct user *user, struct error *error)
+{
+	const enum code code = look_up(name, user, error);
+	return code == CODE_OK ? platform_user_can_run(user, error) : code;
+}
+
 void account_choose(struct account *account, const char *name, const struct user *self)
 {
 	account->is_other = name[0] != '\0' && (self == NULL || strcmp(name, self->name) != 0);
 	account->error.code =
-	    account->is_other ? account_find(name, &account->user, &account->error) : CODE_OK;
+	    account->is_other ? look_up(name, &account->user, &account->error) : CODE_OK;
+}
+
+bool account_can_run(const struct account *account)
+{
+	return account->error.code == CODE_OK &&
+	       (!account->is_other || platform_user_can_run(&account->user, NULL) == CODE_OK);
 }
 
 const struct user *account_user(const struct account *account)

@@ -2,6 +2,7 @@
 """Virtual addresses on a node with Windows, whose libraries for them are stand-ins."""
 
 import json
+import re
 import signal
 
 import pytest
@@ -141,6 +142,9 @@ class TestWithLifetimes:
         assert "filter: active" in text and "lifetime: active" in text
         assert text.count("packet gate") == 1 and "neighbours may miss" not in text
         assert (kernel["gate"], kernel["lifetime"]) == ("none", True)
+
+    def test_a_console_finds_that_the_daemon_may_change_addresses(self, cluster):
+        assert re.search(r"^ok +addresses: can be added", cluster.check(), re.M)
 
     def test_a_move_is_announced_to_the_gateway_and_to_neighbours(self, cluster):
         prober = cluster.bring("beta").probe("web")

@@ -80,7 +80,7 @@ ACTS = LOOKS | {
     "become the daemon": ("setpriv --reuid failoverd --clear-groups true", NOT_PERMITTED),
     "stop the unit": (f"systemctl stop {UNIT}", "Access denied|authentication required"),
 }
-NO_OPERATOR = "only root and the group|permission denied: only root"
+NO_OPERATOR = "(access is|permission) denied: run this as root"
 COMMANDS = {
     "give a command": ("/usr/local/sbin/failoverd move web beta", NO_OPERATOR),
     "pause a node": ("/usr/local/sbin/failoverd drain alpha --keep-roles", NO_OPERATOR),

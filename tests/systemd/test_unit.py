@@ -104,7 +104,7 @@ def test_only_operators_may_change_things(web):
     assert of("olga", "drain", "--keep-roles", "beta") == (0, "")
     assert of("olga", "resume", "beta") == (0, "")
     code, said = of("sam", "drain", "--keep-roles", "beta")
-    assert code == 1 and "only root and the group" in said, said
+    assert code == 1 and "access is denied: run this as root" in said, said
     assert not web.status("alpha").member("beta")["paused"]
 
 

@@ -115,6 +115,27 @@ static int record_account(int count, wchar_t **words)
 	return count > 3 && wcscmp(words[3], L"sleep") == 0 ? sleep_on(count, words) : 0;
 }
 
+/* unelevated PROGRAM WORD: runs it as a console does that was not opened as an administrator. */
+static int run_unelevated(int count, wchar_t **words)
+{
+	wchar_t line[2 * MAX_PATH] = L"";
+	SID_AND_ATTRIBUTES administrators = {0};
+	STARTUPINFOW startup = {.cb = sizeof startup};
+	PROCESS_INFORMATION made;
+	HANDLE own = NULL, token = NULL;
+	DWORD status = 2;
+	if (count == 4 && _snwprintf(line, 2 * MAX_PATH - 1, L"program %ls", words[3]) > 0 &&
+	    ConvertStringSidToSidA("BA", &administrators.Sid) &&
+	    OpenProcessToken(GetCurrentProcess(), TOKEN_ALL_ACCESS, &own) &&
+	    CreateRestrictedToken(own, DISABLE_MAX_PRIVILEGE, 1, &administrators, 0, NULL, 0, NULL,
+	                          &token) &&
+	    CreateProcessAsUserW(token, words[2], line, NULL, NULL, TRUE, 0, NULL, NULL, &startup,
+	                         &made) &&
+	    WaitForSingleObject(made.hProcess, PATIENCE_MS) == WAIT_OBJECT_0)
+		(void)GetExitCodeProcess(made.hProcess, &status);
+	return (int)status;
+}
+
 /* --- a service */
 
 struct service {
@@ -277,10 +298,17 @@ int wmain(int count, wchar_t **words)
 		const wchar_t *word;
 		int (*act)(int count, wchar_t **words);
 	} acts[] = {
-	    {L"say", say},           {L"words", print_words}, {L"sleep", sleep_on},
-	    {L"leave", leave_child}, {L"echo", echo},         {L"service", run_service},
-	    {L"beacon", run_beacon}, {L"member", run_member}, {L"who", record_account},
+	    {L"say", say},
+	    {L"words", print_words},
+	    {L"sleep", sleep_on},
+	    {L"leave", leave_child},
+	    {L"echo", echo},
+	    {L"service", run_service},
+	    {L"beacon", run_beacon},
+	    {L"member", run_member},
+	    {L"who", record_account},
 	    {L"hold", hold_open},
+	    {L"unelevated", run_unelevated},
 	};
 	for (size_t i = 0; count > 1 && i < sizeof acts / sizeof *acts; i++)
 		if (wcscmp(words[1], acts[i].word) == 0)

@@ -133,9 +133,10 @@ static enum code explain(const struct client *client, struct error *error)
 		                 " s: it hangs, or this host is overloaded",
 		                 client->path, client->limit_ms / 1000);
 	if (client->failed == UV_EACCES || client->failed == UV_EPERM)
-		return error_set(error, CODE_DENIED,
-		                 "%s: only root and the group of the configuration have access",
-		                 client->path);
+		return error_set(
+		    error, CODE_DENIED,
+		    "%s: access is denied: %s, or as a member of the configuration's `group`",
+		    client->path, platform_elevation_advice());
 	if (client->failed == UV_ENOENT || client->failed == UV_ECONNREFUSED)
 		return error_set(error, CODE_NOT_FOUND,
 		                 "the daemon is not running: no answer at %s", client->path);

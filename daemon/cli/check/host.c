@@ -217,9 +217,8 @@ void check_find_daemon(struct check *check)
 void check_daemon(struct check *check)
 {
 	if (check->lock.code == CODE_DENIED)
-		check_warning(check, "daemon",
-		              "cannot tell whether it runs: %s; run this as root or administrator",
-		              check->lock.text);
+		check_warning(check, "daemon", "cannot tell whether it runs: %s; %s",
+		              check->lock.text, platform_elevation_advice());
 	else if (check->guard != 0)
 		check_ok(check, "daemon", "running: %s", check->lock.text);
 	else

@@ -9,6 +9,7 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/state/applied.h"
 
@@ -25,8 +26,8 @@ static enum code ask_daemon(const struct options *options, uint64_t *meaning, st
 	cJSON_Delete(answer);
 	if (code == CODE_OK && *meaning == 0)
 		code = error_set(error, CODE_DENIED,
-		                 "the daemon does not say which configuration it uses: run this as "
-		                 "root or administrator");
+		                 "the daemon does not say which configuration it uses: %s",
+		                 platform_elevation_advice());
 	return code;
 }
 

@@ -66,6 +66,29 @@ struct config *config_in_use(const struct options *options, bool runs)
 	           : NULL;
 }
 
+enum exit_code host_open_for_daemon(struct host **host, const struct options *options)
+{
+	struct options source = *options;
+
+	source.may_lack_key = true; /* systemd shows a credential to the daemon alone. */
+	source.daemon = client_lock_holder(options->run_dir);
+	return host_open(host, &source);
+}
+
+struct config *config_for_daemon(const struct options *options, uint8_t self)
+{
+	struct config *config = load_file(options->config, false);
+
+	if (config == NULL || self >= config->setup.member_count) {
+		free(config);
+		return NULL;
+	}
+	config->setup.self = self;
+	local_apply(config);
+	account_fill(config, client_lock_holder(options->run_dir));
+	return config;
+}
+
 /* The id of the member that this field names; 0: it names none. */
 static uint64_t id_in(const cJSON *object, const char *field)
 {
@@ -193,7 +216,7 @@ struct edit_verdict judge_edit(const struct options *options, const struct confi
 		self = after->setup.members[after->setup.self].id;
 	before->setup.self = setup_member_of(&before->setup, self);
 	local_apply(before);
-	account_fill(before);
+	account_fill(before, client_lock_holder(options->run_dir));
 	edit_read_facts(&edit, options->state_dir, options->run_dir);
 	const struct edit_verdict verdict = status != NULL
 	                                        ? judge_with_status(&edit, status, objections)

@@ -136,8 +136,8 @@ static enum exit_code open_staged(struct host **host, const struct options *opti
 	struct options lenient = *options;
 
 	lenient.config = staged;
-	lenient.may_lack_key = lenient.only_errors = true;
-	return host_open(host, &lenient);
+	lenient.only_errors = true;
+	return host_open_for_daemon(host, &lenient);
 }
 
 /* Judges the edit for this member, and describes the changes; without a daemon there are none. */

@@ -458,12 +458,11 @@ static enum exit_code bring(const struct options *options, const char *action, c
 	const struct transport transport = {"config", options->operands, options->operand_count};
 
 	source.config = path;
-	source.may_lack_key = true;
 	if (push == NULL || version == NULL)
 		(void)fputs("failoverd: config: no memory\n", stderr);
 	else if (version_read(path, version, &error) != CODE_OK)
 		(void)fprintf(stderr, "failoverd: config: %s\n", error.text);
-	else if ((result = host_open(&host, &source)) == EXIT_DONE) {
+	else if ((result = host_open_for_daemon(&host, &source)) == EXIT_DONE) {
 		push->action = action;
 		push->invited = invited;
 		push->site =

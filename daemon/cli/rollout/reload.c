@@ -14,9 +14,11 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/applied.h"
+#include "daemon/cli/rollout/judge.h"
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/io/wait.h"
 #include "daemon/main/host.h"
+#include "daemon/platform/platform.h"
 #include "daemon/state/applied.h"
 
 enum { LOOK_EVERY_MS = 20 };
@@ -105,10 +107,8 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 	if (option_is_set(options, &keep_config_option))
 		accepted.kept = accepted.digest;
 	if (!accepted_write(options->run_dir, accepted))
-		return command_fail(
-		    options,
-		    "cannot write to %s: run this as root or administrator, or make room there",
-		    options->run_dir);
+		return command_fail(options, "cannot write to %s: %s, or make room there",
+		                    options->run_dir, platform_elevation_advice());
 	if (ask(options, "reload-binary", &answer, &error) != CODE_OK)
 		return client_failed("reload", &error);
 	enum exit_code result = client_print("reload", answer);
@@ -200,8 +200,7 @@ static enum exit_code open_and_replace(const struct options *options, unsigned o
 		return error.code == CODE_INVALID ? command_fail(options, "%s", error.text)
 		                                  : client_failed("reload", &error);
 	/* This program is the future daemon, so it must be able to read the file. */
-	source.may_lack_key = true; /* systemd shows a credential to the daemon alone */
-	enum exit_code result = host_open(&host, &source);
+	enum exit_code result = host_open_for_daemon(&host, &source);
 
 	if (result == EXIT_DONE)
 		result = plan_and_replace(options, &host->config, objections);

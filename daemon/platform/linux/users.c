@@ -81,6 +81,23 @@ const char *platform_store_account(void)
 	return "failoverd-store";
 }
 
+const char *platform_spare_account(void)
+{
+	return "";
+}
+
+const char *platform_elevation_advice(void)
+{
+	return "run this as root";
+}
+
+enum code platform_user_can_run(const struct user *user, struct error *error)
+{
+	(void)user;
+	(void)error;
+	return CODE_OK;
+}
+
 enum code platform_user(const char *name, struct user *user, struct error *error)
 {
 	struct passwd entry, *found = NULL;

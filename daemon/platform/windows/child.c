@@ -48,16 +48,17 @@ static bool has_ended(HANDLE process)
 static const struct {
 	DWORD status;
 	const char *cause, *meaning;
+	bool is_of_loader;
 } ends[] = {
-    {JOB_KILLED, "TerminateProcess", "Killed"},
-    {0xC000013A, "Ctrl+C", "Interrupted"},
-    {0xC0000005, NULL, "access violation"},
-    {0xC00000FD, NULL, "stack overflow"},
-    {0xC0000135, NULL, "a DLL is missing"},
-    {0xC0000139, NULL, "a DLL has the wrong version"},
-    {0xC0000142, NULL, "a DLL failed to initialize"},
-    {0xC0000374, NULL, "damaged heap"},
-    {0xC0000409, NULL, "damaged stack, or abort"},
+    {JOB_KILLED, "TerminateProcess", "Killed", false},
+    {0xC000013A, "Ctrl+C", "Interrupted", false},
+    {0xC0000005, NULL, "access violation", false},
+    {0xC00000FD, NULL, "stack overflow", false},
+    {0xC0000135, NULL, "a DLL is missing", true},
+    {0xC0000139, NULL, "a DLL has the wrong version", true},
+    {0xC0000142, NULL, "a DLL failed to initialize", true},
+    {0xC0000374, NULL, "damaged heap", false},
+    {0xC0000409, NULL, "damaged stack, or abort", false},
 };
 
 static void describe_exception(DWORD status, struct child_end *end)
@@ -70,6 +71,7 @@ static void describe_exception(DWORD status, struct child_end *end)
 		if (ends[i].cause != NULL)
 			(void)snprintf(end->cause, sizeof end->cause, "%s", ends[i].cause);
 		(void)snprintf(end->meaning, sizeof end->meaning, "%s", ends[i].meaning);
+		end->failed_to_load = ends[i].is_of_loader;
 	}
 }
 
@@ -477,14 +479,11 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 	if (code == CODE_OK)
 		code = child_environment_make(&start->variables, options->environment,
 		                              options->secret_files, error);
+	if (code == CODE_OK)
+		code = logon_obtain(options->user, &start->logon, error);
 	blocking_end();
 	if (code != CODE_OK)
 		return code;
-	if (!logon_of(options->user, &start->logon))
-		return error_set(error, CODE_UNSUPPORTED,
-		                 "cannot run %s as user %s: only a service that runs as "
-		                 "LocalSystem can log other users on",
-		                 options->command->words, options->user->name);
 	/* These handles give all power over worker and guard. */
 	if (is_own(options) && start->logon.token == NULL)
 		(void)keepers_open(&start->keepers);

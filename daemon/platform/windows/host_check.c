@@ -7,75 +7,103 @@
 #include <winsock2.h>
 #include <windows.h>
 
-#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "daemon/platform/gate.h"
-#include "daemon/platform/windows/lsa.h"
 #include "daemon/platform/windows/network.h"
 #include "daemon/platform/windows/sockets.h"
 #include "daemon/platform/windows/system.h"
 
-/* Whether its token has the group Administrators, and not only to deny it things. */
-static bool is_administrator(HANDLE process)
+enum { TOKEN_FACT_BYTES = 128 * 1024 }; /* A token has at most 1024 groups. */
+
+/* The token of a console that is not elevated has the group only to deny it access. */
+static bool has_administrators(const TOKEN_GROUPS *groups)
 {
-	uint8_t administrators[SECURITY_MAX_SID_SIZE];
-	DWORD size = sizeof administrators;
-	HANDLE token = NULL, copy = NULL;
-	BOOL is_member = FALSE;
-	if (!OpenProcessToken(process, TOKEN_QUERY | TOKEN_DUPLICATE, &token))
-		return false;
-	if (CreateWellKnownSid(WinBuiltinAdministratorsSid, NULL, administrators, &size) &&
-	    DuplicateTokenEx(token, TOKEN_QUERY, NULL, SecurityIdentification, TokenImpersonation,
-	                     &copy)) {
-		(void)CheckTokenMembership(copy, administrators, &is_member);
-		CloseHandle(copy);
-	}
-	CloseHandle(token);
-	return is_member != FALSE;
+	const SID_AND_ATTRIBUTES *group = groups->Groups;
+	for (DWORD i = 0; i < groups->GroupCount; i++)
+		if ((group[i].Attributes & SE_GROUP_ENABLED) != 0 &&
+		    IsWellKnownSid(group[i].Sid, WinBuiltinAdministratorsSid))
+			return true;
+	return false;
 }
 
-static enum code check_right(HANDLE process, enum right right, struct error *error)
+static bool has_privilege(const TOKEN_PRIVILEGES *privileges, LUID wanted)
 {
-	switch (right) {
-	case RIGHT_ADDRESSES:
-		if (!ip_api_is_complete(ip_api_of_system()))
-			return ip_api_refuse(error);
-		return is_administrator(process)
-		           ? CODE_OK
-		           : error_set(error, CODE_DENIED,
-		                       "only administrators may change addresses (the service "
-		                       "runs as one, a console has to be opened as one)");
-	case RIGHT_GATE:
-		return gate_probe(error);
-	case RIGHT_URGENCY:
-		return CODE_OK; /* every process may have what platform_hold_processor asks for */
-	case RIGHT_USERS:
-		return lsa_trusts(process)
-		           ? CODE_OK
-		           : error_set(
-				 error, CODE_UNSUPPORTED,
-				 "only a service that runs as LocalSystem can log other users on");
-	case RIGHT_REBOOT:
-		return privilege_has(process, SE_SHUTDOWN_NAME)
-		           ? CODE_OK
-		           : error_set(error, CODE_DENIED,
-		                       "the user right \"Shut down the system\" is missing");
-	case RIGHTS:
-		break;
-	}
-	return CODE_OK;
+	const LUID_AND_ATTRIBUTES *privilege = privileges->Privileges;
+	for (DWORD i = 0; i < privileges->PrivilegeCount; i++)
+		if (memcmp(&privilege[i].Luid, &wanted, sizeof wanted) == 0)
+			return true;
+	return false;
+}
+
+/* Reads only the fact that `right` depends on. False: see GetLastError. */
+static bool read_token(HANDLE token, enum right right, void *facts, bool *has_right)
+{
+	static const TOKEN_INFORMATION_CLASS classes[RIGHTS] = {[RIGHT_ADDRESSES] = TokenGroups,
+	                                                        [RIGHT_USERS] = TokenUser,
+	                                                        [RIGHT_REBOOT] = TokenPrivileges};
+	DWORD length = 0;
+	LUID shutdown;
+	if (!GetTokenInformation(token, classes[right], facts, TOKEN_FACT_BYTES, &length) ||
+	    (right == RIGHT_REBOOT && !LookupPrivilegeValueA(NULL, SE_SHUTDOWN_NAME, &shutdown)))
+		return false;
+	if (right == RIGHT_USERS)
+		*has_right = IsWellKnownSid(((TOKEN_USER *)facts)->User.Sid, WinLocalSystemSid);
+	else
+		*has_right = right == RIGHT_REBOOT ? has_privilege(facts, shutdown)
+		                                   : has_administrators(facts);
+	return true;
+}
+
+/* An administrator may query the token of a service that has its own SID, but may not duplicate it,
+ * which CheckTokenMembership would need. Returns an error number of Windows. */
+static DWORD ask_token(int64_t pid, enum right right, bool *has_right)
+{
+	HANDLE token = NULL;
+	void *facts = malloc(TOKEN_FACT_BYTES);
+	if (facts == NULL)
+		return ERROR_NOT_ENOUGH_MEMORY;
+	HANDLE process = pid == 0
+	                     ? GetCurrentProcess()
+	                     : OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, FALSE, (DWORD)pid);
+	const bool is_read = process != NULL && OpenProcessToken(process, TOKEN_QUERY, &token) &&
+	                     read_token(token, right, facts, has_right);
+	const DWORD reason = is_read ? ERROR_SUCCESS : GetLastError();
+	if (token != NULL)
+		CloseHandle(token);
+	if (pid != 0 && process != NULL)
+		CloseHandle(process);
+	free(facts);
+	return reason;
 }
 
 enum code platform_check_right(int64_t pid, enum right right, struct error *error)
 {
-	if (pid == 0)
-		return check_right(GetCurrentProcess(), right, error);
-	HANDLE process = OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, FALSE, (DWORD)pid);
-	if (process == NULL)
-		return system_failure(error, GetLastError(), "process %" PRId64, pid);
-	const enum code code = check_right(process, right, error);
-	CloseHandle(process);
-	return code;
+	static const struct {
+		enum code code;
+		const char *text;
+	} lacks[RIGHTS] = {
+	    [RIGHT_ADDRESSES] = {CODE_DENIED,
+	                         "only administrators may change addresses (the service "
+	                         "runs as one, a console has to be opened as one)"},
+	    [RIGHT_USERS] = {CODE_UNSUPPORTED,
+	                     "only a service that runs as LocalSystem can log other users on"},
+	    [RIGHT_REBOOT] = {CODE_DENIED, "the user right \"Shut down the system\" is missing"},
+	};
+	bool has_right = false;
+	if (right == RIGHT_GATE)
+		return gate_probe(error);
+	if (right == RIGHT_URGENCY)
+		return CODE_OK; /* Every process may have what platform_hold_processor asks for. */
+	if (right == RIGHT_ADDRESSES && !ip_api_is_complete(ip_api_of_system()))
+		return ip_api_refuse(error);
+	const DWORD failed = ask_token(pid, right, &has_right);
+	if (failed != ERROR_SUCCESS)
+		return error_set(error, CODE_SYSTEM, "cannot read the rights of %s: %s",
+		                 pid == 0 ? "this process" : "the daemon",
+		                 text_reason(failed).text);
+	return has_right ? CODE_OK : error_set(error, lacks[right].code, "%s", lacks[right].text);
 }
 
 static int try_port(const struct address *address, uint16_t port)

@@ -5,6 +5,7 @@
  */
 #include "daemon/platform/windows/logon.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -28,6 +29,17 @@ const char *platform_fence_account(void)
 const char *platform_store_account(void)
 {
 	return "NetworkService";
+}
+
+/* Windows gives this account the right to log on as a service, and no policy can withdraw that. */
+const char *platform_spare_account(void)
+{
+	return "LocalService";
+}
+
+const char *platform_elevation_advice(void)
+{
+	return "run this in a console that was opened with \"Run as administrator\"";
 }
 
 bool logon_add_accounts(void)
@@ -118,16 +130,46 @@ static enum code log_on(const struct user *user, struct error *error)
 		return CODE_OK;
 	if (token != NULL)
 		CloseHandle(token);
-	return error_set(error, CODE_DENIED, "cannot log on user %s: %s", user->name,
-	                 reason == ERROR_LOGON_TYPE_NOT_GRANTED
-	                     ? "give it the right \"Log on as a batch job\""
-	                     : text_reason(reason).text);
+	return error_set(
+	    error, CODE_DENIED, "cannot log on user %s: %s", user->name,
+	    reason == ERROR_LOGON_TYPE_NOT_GRANTED
+		? "give it the right \"Log on as a batch job\", in the Group Policy if one "
+		  "sets that right"
+		: text_reason(reason).text);
+}
+
+static bool can_log_on(void)
+{
+	return platform_check_right(0, RIGHT_USERS, NULL) != CODE_UNSUPPORTED;
+}
+
+enum code logon_obtain(const struct user *user, struct logon *logon, struct error *error)
+{
+	if (logon_of(user, logon))
+		return CODE_OK;
+	if (!can_log_on())
+		return error_set(
+		    error, CODE_UNSUPPORTED,
+		    "cannot log on user %s: only a service that runs as LocalSystem can "
+		    "log other users on",
+		    user->name);
+	const enum code code = log_on(user, error);
+	if (code == CODE_OK)
+		(void)logon_of(user, logon);
+	assert(code != CODE_OK || logon->token != NULL);
+	return code;
+}
+
+/* A console cannot try the logon, and has no reason to believe that the service would fail. */
+enum code platform_user_can_run(const struct user *user, struct error *error)
+{
+	struct logon logon;
+	return can_log_on() ? logon_obtain(user, &logon, error) : CODE_OK;
 }
 
 /* One configuration serves all systems, so "root" names the user of the daemon. */
 enum code platform_user(const char *name, struct user *user, struct error *error)
 {
-	struct logon logon;
 	const enum code code =
 	    strcmp(name, "root") == 0 ? platform_self(user, error) : lsa_find(name, user, error);
 	if (code == CODE_NOT_FOUND && (strcmp(name, platform_common_account()) == 0 ||
@@ -139,6 +181,7 @@ enum code platform_user(const char *name, struct user *user, struct error *error
 	if (code != CODE_OK)
 		return code;
 	(void)snprintf(user->name, sizeof user->name, "%s", name);
-	return logon_of(user, &logon) || !lsa_trusts(GetCurrentProcess()) ? CODE_OK
-	                                                                  : log_on(user, error);
+	/* A takeover should not wait for the logon. If this one fails, each start tries again. */
+	(void)platform_user_can_run(user, NULL);
+	return CODE_OK;
 }

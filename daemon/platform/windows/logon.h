@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The accounts that programs run as. platform_user logs each on once, so that starting a program
- * waits for nobody.
+ * The accounts that programs run as. platform_user logs each account on in advance, and the token
+ * is kept, so that as a rule the start of a program waits for no logon.
  */
 #pragma once
 
@@ -19,6 +19,10 @@ struct logon {
 
 /* `user` NULL: that of this process. False: it is another, and not logged on. Does not block. */
 bool logon_of(const struct user *user, struct logon *logon);
+
+/* As logon_of, but logs the account on if that has not succeeded yet, and then blocks.
+ * CODE_UNSUPPORTED: this process may not log accounts on. CODE_DENIED: the logon has failed. */
+enum code logon_obtain(const struct user *user, struct logon *logon, struct error *error);
 
 /* Makes the default accounts. False: one of them cannot be used. Blocks. */
 bool logon_add_accounts(void);

@@ -17,13 +17,6 @@
 
 enum { SID_TEXT_BYTES = 48, GROUPS = 3, PASSWORD_UNITS = 48 };
 
-bool lsa_trusts(HANDLE process)
-{
-	char sid[SID_TEXT_BYTES];
-	return account_of_process(GetProcessId(process), sid, sizeof sid) &&
-	       strcmp(sid, "S-1-5-18") == 0;
-}
-
 /* A lookup knows these only in the language of the host. WinNullSid: neither. */
 static WELL_KNOWN_SID_TYPE built_in(const char *name)
 {

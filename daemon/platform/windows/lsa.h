@@ -11,10 +11,7 @@
 
 #include "daemon/platform/platform.h"
 
-/* Whether the process may log accounts on without their passwords: it runs as SYSTEM. */
-bool lsa_trusts(HANDLE process);
-
-/* The rest blocks. */
+/* All of these block. */
 
 /* Sets only the identity of `user`. CODE_NOT_FOUND. */
 enum code lsa_find(const char *name, struct user *user, struct error *error);

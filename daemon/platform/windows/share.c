@@ -105,7 +105,8 @@ bool platform_share_is_personal(void)
 	SID service = {SID_REVISION, 1, {SECURITY_NT_AUTHORITY}, {SECURITY_SERVICE_RID}};
 	BOOL is_service = FALSE;
 	(void)CheckTokenMembership(NULL, &service, &is_service);
-	return !is_service && !lsa_trusts(GetCurrentProcess()) && !manager_is_parent();
+	return !is_service && platform_check_right(0, RIGHT_USERS, NULL) != CODE_OK &&
+	       !manager_is_parent();
 }
 
 /* The console's side. */

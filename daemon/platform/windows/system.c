@@ -140,25 +140,3 @@ bool privilege_take(const char *name)
 	CloseHandle(token);
 	return is_on;
 }
-
-bool privilege_has(void *process, const char *name)
-{
-	enum { PRIVILEGES_MAX = 64 }; /* Windows has 36 */
-	union {
-		TOKEN_PRIVILEGES all;
-		uint8_t
-		    bytes[sizeof(TOKEN_PRIVILEGES) + PRIVILEGES_MAX * sizeof(LUID_AND_ATTRIBUTES)];
-	} found;
-	HANDLE token = NULL;
-	DWORD length = 0;
-	LUID wanted;
-	bool has = false;
-	if (!OpenProcessToken(process, TOKEN_QUERY, &token))
-		return false;
-	if (LookupPrivilegeValueA(NULL, name, &wanted) &&
-	    GetTokenInformation(token, TokenPrivileges, &found, sizeof found, &length))
-		for (DWORD i = 0; i < found.all.PrivilegeCount && !has; i++)
-			has = memcmp(&found.all.Privileges[i].Luid, &wanted, sizeof wanted) == 0;
-	CloseHandle(token);
-	return has;
-}

@@ -52,5 +52,3 @@ enum code system_load(const char *library, const struct library_function *functi
 
 /* Switches it on, as SE_SHUTDOWN_NAME. False: this process does not have it. */
 bool privilege_take(const char *name);
-/* Whether a process has it, switched on or off. `process`: a HANDLE that may be queried. */
-bool privilege_has(void *process, const char *name);

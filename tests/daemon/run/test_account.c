@@ -24,7 +24,7 @@ static struct config filled(void)
 	                                      {.type = RESOURCE_PROCESS},
 	                                      {.type = RESOURCE_SCRIPT},
 	                                      {.type = RESOURCE_PROCESS, .user = "web"}}};
-	account_fill(&config);
+	account_fill(&config, 0);
 	return config;
 }
 
@@ -45,7 +45,7 @@ START_TEST(the_store_of_a_witness_shares_no_account_with_services)
 	struct config config = {.setup.member_count = 1, .members = {{.type = WITNESS_ETCD}}};
 	if (geteuid() != 0)
 		return;
-	account_fill(&config);
+	account_fill(&config, 0);
 	ck_assert_str_eq(config.members[0].user, "failoverd-store");
 }
 END_TEST
