@@ -551,6 +551,8 @@ void handle_check(const struct call *call)
 	(void)cJSON_AddBoolToObject(json, "running", self_check_is_running(check));
 	(void)cJSON_AddBoolToObject(
 	    json, "doubtful", self_check_is_running(check) || self_check_shows_findings(check));
+	if (control_is_admin(call->client))
+		self_check_describe(check, json);
 	control_reply_json(call->client, json);
 }
 

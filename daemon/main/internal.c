@@ -128,6 +128,8 @@ static enum exit_code run_health_port(const struct options *options)
 	}
 	const enum code code = health_port_serve((uint16_t)port, is_trial, &error);
 	(void)printf("%s\n", code == CODE_OK ? "ok" : error.text);
+	if (code == CODE_UNSUPPORTED)
+		return (enum exit_code)PROBE_EXIT_CANNOT_RUN;
 	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
 }
 

@@ -386,6 +386,20 @@ bool self_check_shows_findings(const struct self_check *check)
 	return shows(check, true) || shows(check, false);
 }
 
+void self_check_describe(const struct self_check *check, cJSON *json)
+{
+	cJSON *missing = cJSON_AddArrayToObject(json, "missing");
+
+	if (check->timer == NULL)
+		return;
+	for (char *const *word = check->settings.argv + 2; word[0] != NULL; word += 2)
+		if (strcmp(word[0], "--config") == 0)
+			(void)cJSON_AddStringToObject(json, "config", word[1]);
+	for (unsigned i = 0; i < check->reported.count; i++)
+		if (check->reported.items[i].is_lack)
+			json_sentence(missing, "%s", check->reported.items[i].text);
+}
+
 /* --- the files that are watched */
 
 static void add_path(struct buffer *paths, const char *path)

@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include <cjson/cJSON.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <uv.h>
@@ -86,6 +87,9 @@ void self_check_turn(struct self_check *check, struct instant now);
 bool self_check_is_running(const struct self_check *check);
 /* Whether the status shows any finding. */
 bool self_check_shows_findings(const struct self_check *check);
+/* Adds "config", the path of the file that is checked, and "missing", the texts of the rows of that
+ * verdict in the last run. */
+void self_check_describe(const struct self_check *check, cJSON *json);
 /* No unrequested run begins before `until`: it would delay a takeover. */
 void self_check_pause(struct self_check *check, struct instant until);
 /* Kills a running command. Does nothing if the check is not open. */

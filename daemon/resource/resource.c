@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/everywhere.h"
+#include "config/text.h"
 #include "daemon/resource/callbacks.h"
 
 static void date_failure(struct resource *resource, bool runs)
@@ -34,6 +35,8 @@ void resource_report(struct resource *resource, enum kind_report report)
 {
 	if (report == REPORT_UP)
 		resource->detail[0] = '\0';
+	if (report != REPORT_UP)
+		resource->unmonitored[MONITOR_STATUS][0] = '\0';
 	resource->manual_stop.since = (struct instant){0};
 	date_failure(resource, report != REPORT_FAILED);
 	resource->listener->report(resource, report);
@@ -56,6 +59,17 @@ void resource_set_fit(struct resource *resource, bool is_fit, const char *why)
 	resource->is_fit = is_fit;
 	snprintf(resource->unfit_why, sizeof resource->unfit_why, "%s", is_fit ? "" : why);
 	resource->listener->fitness(resource);
+}
+
+void resource_set_unmonitored(struct resource *resource, enum resource_monitor monitor,
+                              const char *why)
+{
+	char *known = resource->unmonitored[monitor];
+	if (why[0] != '\0' && known[0] == '\0' && resource->site->log != NULL)
+		log_write(resource->site->log, LEVEL_WARNING, "resource %s is not monitored: %s",
+		          resource->config->name, why);
+	(void)snprintf(known, DETAIL_BYTES, "%s", why);
+	plain_make(known); /* The text may have been cut within a character. */
 }
 
 struct action_times resource_times(const struct resource *resource)

@@ -106,6 +106,10 @@ struct manual_stop {
 	char by[NAME_BYTES]; /* a user; "": unknown */
 };
 
+/* What watches a resource that is up. */
+enum resource_monitor { MONITOR_STATUS, MONITOR_PROBES };
+enum { RESOURCE_MONITORS = MONITOR_PROBES + 1 };
+
 struct resource {
 	const struct config_resource *config; /* borrowed */
 	const struct resource_site *site;     /* borrowed */
@@ -133,6 +137,7 @@ struct resource {
 	struct instant spared_until; /* see script_kill_unit; 0: no kill has been put off */
 
 	/* For the status only. */
+	char unmonitored[RESOURCE_MONITORS][DETAIL_BYTES]; /* why each cannot run; "": it can */
 	struct manual_stop manual_stop;
 	struct instant failed_at; /* its kind has not seen it run since; else 0 */
 	struct instant
@@ -285,6 +290,9 @@ void resource_observe(struct resource *resource, bool runs);
 struct instant resource_failed_at(const struct resource *resource);
 /* Whether this host has what the resource needs. Called at open and on each change. */
 void resource_set_fit(struct resource *resource, bool is_fit, const char *why);
+/* Notes why a monitor of the resource cannot run, for the log and the status; "": it can. */
+void resource_set_unmonitored(struct resource *resource, enum resource_monitor monitor,
+                              const char *why);
 /* Puts its new or changed processes behind the packet gate. */
 void resource_has_processes(struct resource *resource, const struct gate_processes *processes);
 /* Its time-outs as they are now. */

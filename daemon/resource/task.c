@@ -131,6 +131,7 @@ struct task {
 	bool is_waiting; /* for task_begin: a record of its name is another task's */
 	bool keeps_record;
 	bool never_began;
+	bool is_unrecorded; /* It was killed while it was held, because its record failed. */
 	struct child_end end;
 	bool has_ended;
 	bool is_gone;
@@ -328,6 +329,7 @@ static bool record_child(struct task *task)
 	if (tracking_add(task->resource, task->what, &leftover, &error) == CODE_OK)
 		return true;
 	snprintf(task->problem, sizeof task->problem, "%.*s", PROBLEM_BYTES - 1, error.text);
+	task->is_unrecorded = true;
 	platform_child_kill(task->child); /* its end reports the problem */
 	return false;
 }
@@ -448,7 +450,10 @@ struct task_end task_end(const struct task *task)
 {
 	/* A problem before its end is why it was not let run. */
 	bool exited = task->has_ended && task->end.exited;
-	return (struct task_end){.never_began = task->never_began || task->end.never_began,
+	const bool never_began = task->never_began || task->end.never_began;
+	return (struct task_end){.never_began = never_began,
+	                         .could_not_run =
+	                             never_began || task->is_unrecorded || task->end.failed_to_load,
 	                         .exited = exited && !task->never_began,
 	                         .number = task->end.status,
 	                         .last_line = task->lines.last};

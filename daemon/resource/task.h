@@ -126,8 +126,9 @@ bool task_has(const struct task *task, int64_t pid);
 
 /* How a task that has ended did so. */
 struct task_end {
-	bool never_began; /* its program could not be started, or not before it was killed */
-	bool exited;      /* by itself, with this status */
+	bool never_began;   /* its program could not be started, or not before it was killed */
+	bool could_not_run; /* it never began, or the system could not load its libraries */
+	bool exited;        /* by itself, with this status */
 	int number;
 	const char *last_line; /* that was not blank, "" for none; of the task, and not redacted */
 };

@@ -73,6 +73,13 @@ type = script
 start = {who}/shared
 stop = {who}/shared
 """
+UNPROVIDED = """[role app]
+resources = spooler
+[resource spooler]
+type = service
+unit = unprovided
+probe = tcp 127.0.0.1:9
+"""
 OF_THE_DAEMON = "administrator impersonates inherits"
 COMMON, FENCER = "failoverd-services", "failoverd-fence"
 EXPECTED = {
@@ -82,6 +89,7 @@ EXPECTED = {
     "match": COMMON,
     "named": "app",
     "admin": f"SYSTEM {OF_THE_DAEMON}",
+    LAB / "probes": f"{COMMON} without handles",
 }
 
 
@@ -125,6 +133,11 @@ def a_fence_agent_has_its_own(_):
     expect("fence", FENCER)
 
 
+def a_probe_never_falls_back_to_the_daemon(_):
+    """Without the common account, as on a domain controller."""
+    expect(LAB / "probes", "LOCAL SERVICE without handles")
+
+
 def a_daemon_that_is_not_system_says_so(program):
     expect("shared", f"tester {OF_THE_DAEMON}")
     assert "can read its key" in run(program, "check", expected=None)
@@ -134,7 +147,9 @@ def a_console_does_not_miss_what_only_the_service_can_do(program):
     sections = FENCE.format(who="C:/who/actor.exe who C:/who")
     prepare(program, re.sub(r"(?m)^(agent|command) =", r"user = NetworkService\n\g<0>", sections))
     said = run(program, "check", expected=None)
-    assert "as user NetworkService" in said and not re.search("MISSING +(users|fence)", said), said
+    assert "log on user NetworkService" in said and not re.search("MISSING +(users|fence)", said), (
+        said
+    )
 
 
 def main(program, actor):
@@ -147,11 +162,17 @@ def main(program, actor):
     for file in "accounts/app", "batch/app", "accounts/barred":
         (LAB / file).touch()
     (LAB / "logons").unlink(missing_ok=True)
+    service = ["start=", "demand", "binPath=", "C:/who/actor.exe service"]
+    run("sc", "create", "unprovided", *service, expected=None)
     for sections, test, variables in [
         (ROLES, programs_have_their_accounts, {}),
         (FENCE, a_fence_agent_has_its_own, {}),
         (SHARED, a_daemon_that_is_not_system_says_so, {"IN_A_CONSOLE": "1"}),
+        (UNPROVIDED, a_probe_never_falls_back_to_the_daemon, {}),
     ]:
+        (LAB / "probes").unlink(missing_ok=True)
+        if sections is UNPROVIDED:
+            (LAB / "accounts" / COMMON).unlink()
         place = prepare(
             program, sections.format(who=f"'Z:{Path(actor).resolve()}' who C:/who"), timing="wan"
         )
@@ -160,9 +181,11 @@ def main(program, actor):
         try:
             test(program)
         finally:
+            (LAB / "accounts" / COMMON).touch()
             stop(daemon)
             for directory in "state", "run":
                 shutil.rmtree(place / directory, ignore_errors=True)
+    run("sc", "delete", "unprovided")
     a_console_does_not_miss_what_only_the_service_can_do(program)
 
 

@@ -56,6 +56,10 @@ test('share', python, args: [files('share.py'), failoverd_exe],
   suite: 'unit', is_parallel: false, timeout: 240)
 test('accounts', python, args: [files('accounts.py'), failoverd_exe, actor],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
+test('console', python, args: [files('console.py'), failoverd_exe, actor],
+  suite: 'unit', is_parallel: false, timeout: 240)
+test('logon_right', python, args: [files('logon_right.py'), failoverd_exe, actor],
+  suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('shutdown', python, args: [files('shutdown.py'), failoverd_exe],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('dependencies', python, args: [files('dependencies.py'), failoverd_exe, actor],

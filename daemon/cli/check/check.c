@@ -43,6 +43,7 @@ static const struct {
     {"status", check_status, WITH_DAEMON},
     {"fencing", check_fences, ALWAYS},
     {"unfencing", check_unfencing, ALWAYS},
+    {"daemon", check_as_daemon, WITH_DAEMON},
 };
 
 bool check_begin(struct check *check, int *code)

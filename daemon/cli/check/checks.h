@@ -38,6 +38,8 @@ void check_cloud(struct check *check);
 /* --- running.c */
 
 void check_status(struct check *check);
+/* Adds what the daemon's own check finds missing, if only the daemon can act as other users. */
+void check_as_daemon(struct check *check);
 void check_witness(struct check *check);
 /* The running daemon's status, which the caller deletes; NULL if it does not answer. */
 cJSON *check_ask_status(const struct check *check);

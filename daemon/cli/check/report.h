@@ -25,13 +25,14 @@ struct check {
 	                            char why[CHECK_TEXT_BYTES]);
 
 	const struct config *config;
-	int64_t guard;      /* process of the running daemon; 0: there is none */
-	struct error lock;  /* its text describes that process */
-	struct span trials; /* time spent on trial runs of commands */
-	bool is_periodic;   /* the daemon runs this check */
-	bool is_in_unit;    /* commands run in the sandbox of the daemon's unit */
-	bool stands_in;     /* this process has become the unit's user */
-	struct error unit;  /* CODE_SYSTEM: why the unit cannot be started */
+	int64_t guard;         /* process of the running daemon; 0: there is none */
+	struct error lock;     /* its text describes that process */
+	struct span trials;    /* time spent on trial runs of commands */
+	bool is_periodic;      /* the daemon runs this check */
+	bool is_in_unit;       /* commands run in the sandbox of the daemon's unit */
+	bool stands_in;        /* this process has become the unit's user */
+	bool has_asked_daemon; /* the daemon has repeated its own check for this one */
+	struct error unit;     /* CODE_SYSTEM: why the unit cannot be started */
 
 	const char *name;                       /* of the current check */
 	const struct config_resource *resource; /* which cannot start if something is missing now */

@@ -14,6 +14,7 @@
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/check/checks.h"
 #include "daemon/cli/check/witness_trial.h"
+#include "daemon/io/file.h"
 #include "daemon/io/wait.h"
 #include "daemon/platform/library.h"
 #include "daemon/platform/share.h"
@@ -89,20 +90,80 @@ static bool daemon_says(const struct check *check, const char *action, const cha
 	return is;
 }
 
-/* The daemon repeats the check itself: this one may have used another file or a newer program. */
-void check_update_daemon(const struct check *check)
+/* Has the daemon repeat its own check, and waits for the result. */
+static void repeat_check_of_daemon(const struct check *check)
 {
 	enum { POLL_MS = 50, PATIENCE_MS = 20000 };
 	const struct instant end = wait_deadline(span_ms(PATIENCE_MS));
-
-	if (check->guard == 0 || check->is_periodic ||
-	    (check->missing == 0 && !daemon_says(check, "checking", "doubtful")))
-		return;
-	(void)fflush(stdout);
 	const char *action = "recheck";
 
+	(void)fflush(stdout);
 	while (daemon_says(check, action, "running") && wait_again(end, POLL_MS))
 		action = "checking";
+}
+
+/* Whether the daemon can try programs as their users, and this process cannot. */
+static bool is_weaker_than_daemon(const struct check *check)
+{
+	return !check->is_periodic && platform_check_right(0, RIGHT_USERS, NULL) != CODE_OK &&
+	       platform_check_right(check->guard, RIGHT_USERS, NULL) == CODE_OK;
+}
+
+/* The daemon repeats the check itself: this one may have used another file or a newer program. */
+void check_update_daemon(const struct check *check)
+{
+	if (check->guard != 0 && !check->is_periodic && !check->has_asked_daemon &&
+	    (check->missing > 0 || daemon_says(check, "checking", "doubtful")))
+		repeat_check_of_daemon(check);
+}
+
+/* A daemon's finding is "SUBJECT: TEXT". */
+static void add_lack_of_daemon(struct check *check, const char *finding)
+{
+	const char *colon = strstr(finding, ": ");
+	char subject[ROW_BYTES];
+	const cJSON *row;
+
+	if (colon == NULL)
+		return;
+	(void)snprintf(subject, sizeof subject, "%.*s", (int)(colon - finding), finding);
+	cJSON_ArrayForEach(row, check->rows)
+	{
+		if (json_equals(row, "verdict", "missing") && json_equals(row, "subject", subject))
+			return;
+	}
+	check_missing(check, subject, "the daemon finds: %s", colon + 2);
+}
+
+static bool is_same_file(const char *one, const char *other)
+{
+	uv_stat_t first, second;
+
+	return file_stat(one, &first) == 0 && file_stat(other, &second) == 0 &&
+	       first.st_dev == second.st_dev && first.st_ino == second.st_ino;
+}
+
+/* What the daemon lacks for its own file says nothing about another, which may be the repair. */
+void check_as_daemon(struct check *check)
+{
+	const cJSON *finding;
+
+	if (!is_weaker_than_daemon(check))
+		return;
+	cJSON *answer = ask_daemon(check, "checking");
+	check->has_asked_daemon =
+	    is_same_file(json_string(answer, "config", ""), check->options->config);
+	cJSON_Delete(answer);
+	if (!check->has_asked_daemon)
+		return;
+	repeat_check_of_daemon(check);
+	answer = ask_daemon(check, "checking");
+	if (answer == NULL || json_is(answer, "running"))
+		check_unknown(check, "daemon", "it has not finished its own check of this host");
+	else
+		cJSON_ArrayForEach(finding, json_get(answer, "missing"))
+		    add_lack_of_daemon(check, cJSON_IsString(finding) ? finding->valuestring : "");
+	cJSON_Delete(answer);
 }
 
 static void check_reload(struct check *check, const cJSON *status)

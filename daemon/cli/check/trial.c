@@ -21,6 +21,7 @@
 #include "daemon/platform/process.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/resource/probe/builtin.h"
+#include "daemon/resource/probe/run.h"
 #include "daemon/resource/task.h"
 #include "daemon/run/account.h"
 #include "daemon/run/program.h"
@@ -340,6 +341,15 @@ static void try_ping(struct check *check, const struct config_resource *resource
 		    check, row.text, "%s%s", result.end.problem, output);
 }
 
+static bool all_have_spare_account(const struct config *config, uint8_t resource)
+{
+	for (const struct config_probe *probe = NULL;
+	     (probe = probe_next(config, resource, probe)) != NULL;)
+		if (!probe_has_spare_account(probe->kind))
+			return false;
+	return true;
+}
+
 void check_probes(struct check *check, const struct config_resource *resource)
 {
 	const uint8_t index = (uint8_t)(resource - check->config->resources);
@@ -350,7 +360,8 @@ void check_probes(struct check *check, const struct config_resource *resource)
 
 	if (probe_next(check->config, index, NULL) == NULL)
 		return;
-	check_probe_user(&on, resource, &user);
+	if (!all_have_spare_account(check->config, index))
+		check_probe_user(&on, resource, &user);
 	while ((probe = probe_next(check->config, index, probe)) != NULL) {
 		needs_library |= probe->kind == PROBE_HTTP || probe->kind == PROBE_TLS;
 		if (probe->kind == PROBE_PING && !check->is_periodic)

@@ -64,14 +64,17 @@ static void add_repairs(cJSON *risks, const struct config_resource *config,
 	              text);
 }
 
-static void add_address(const struct status_health *health, const struct status_sources *from,
-                        uint8_t index, struct instant now)
+static void add_resource(const struct status_health *health, const struct status_sources *from,
+                         uint8_t index, struct instant now)
 {
 	const struct config_resource *config = &from->config->resources[index];
 	char station[STATION_TEXT_BYTES];
 	struct resource_view view;
 
 	runner_view(from->runner, index, &view);
+	if (view.unmonitored[0] != '\0')
+		json_sentence(health->risks, "%s is not monitored: %s", config->name,
+		              view.unmonitored);
 	add_repairs(health->risks, config, &view.repairs, now);
 	if (view.conflict.signs == 0)
 		return;
@@ -193,8 +196,7 @@ static void add_own(const struct status_health *health, const struct status_sour
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
 		add_role(health->risks, from, r);
 	for (uint8_t i = 0; i < config->resource_count; i++)
-		if (config->resources[i].type == RESOURCE_VIP)
-			add_address(health, from, i, now);
+		add_resource(health, from, i, now);
 	for (uint8_t path = 0; path < config->setup.members[config->setup.self].path_count; path++)
 		add_silent_path(health->risks, from, path, now);
 	add_notices(health, from);

@@ -74,6 +74,14 @@ static void view_verification(const struct resource *resource, struct resource_v
 		    instant_since(instant_later(resource->first_status_at, now), now);
 }
 
+static void view_monitors(const struct resource *resource, struct resource_view *view)
+{
+	for (unsigned i = 0; i < RESOURCE_MONITORS && view->unmonitored[0] == '\0'; i++)
+		memcpy(view->unmonitored, resource->unmonitored[i], sizeof view->unmonitored);
+	if (view->detail[0] == '\0')
+		memcpy(view->detail, view->unmonitored, sizeof view->detail);
+}
+
 static void view_left_alone(const struct resource *resource, struct resource_view *view)
 {
 	const struct manual_stop *stop = &resource->manual_stop;
@@ -186,6 +194,7 @@ static void view_instance(const struct runner *runner, uint16_t index, struct re
 	view_detail(runner, index, view);
 	view->is_gated = resource->is_gated && view->state == RESOURCE_UP;
 	view_verification(resource, view);
+	view_monitors(resource, view);
 	view_maintenance(runner, index, view);
 	view_action(runner, index, view);
 }

@@ -58,7 +58,8 @@ struct resource_view {
 	/* It is up, and its status or a probe has yet to succeed; when the first is due. */
 	bool is_unverified;
 	struct span unverified_for;
-	char detail[160]; /* last error or "" */
+	char detail[160];      /* last error or "" */
+	char unmonitored[160]; /* why its status command or a probe cannot run; "": all can */
 	struct address_conflict conflict;
 	struct stop_time stop_time; /* of a script */
 	struct repairs repairs;

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/platform/gate.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/leftover.h"
@@ -146,6 +147,15 @@ static void observe(struct script *script)
 	script->is_observed = true;
 }
 
+/* A `status` that cannot run proves nothing about the resource, so it is tried again later. */
+static void skip_status(struct script *script, const char *problem)
+{
+	char why[DETAIL_BYTES] = "";
+	text_append(why, sizeof why, "its status cannot be asked: %s", problem);
+	resource_set_unmonitored(script->resource, MONITOR_STATUS, why);
+	watch_on(script);
+}
+
 static void status_ended(struct script *script, const char *problem)
 {
 	const struct task *task = script->commands[COMMAND_STATUS].task;
@@ -171,7 +181,12 @@ static void status_ended(struct script *script, const char *problem)
 	}
 	if (script->phase != SCRIPT_RUNNING || script->is_status_late)
 		return;
+	if (task != NULL && task_end(task).could_not_run) {
+		skip_status(script, problem);
+		return;
+	}
 	script->late = 0;
+	resource_set_unmonitored(script->resource, MONITOR_STATUS, "");
 	if (problem == NULL) {
 		script->seen_up_at = script->asked_at;
 		script->is_observed = false;
@@ -213,6 +228,7 @@ static void on_watch_heard(void *context)
 	if (script->phase != SCRIPT_RUNNING || task_has_ended(task) || script->is_status_late)
 		return;
 	script->late = 0;
+	resource_set_unmonitored(script->resource, MONITOR_STATUS, "");
 	timer_set(script->limit, status_limit(script));
 }
 
@@ -255,7 +271,7 @@ static void ask_status(struct script *script)
 	const enum code code = run(script, COMMAND_STATUS, &error);
 	status->instead = NULL;
 	if (code != CODE_OK)
-		resource_report_problem(script->resource, REPORT_FAILED, "%s", error.text);
+		skip_status(script, error.text);
 	else
 		timer_set(script->limit, status_limit(script));
 }

@@ -15,6 +15,13 @@
 #include "daemon/platform/ping.h"
 #include "daemon/platform/process.h"
 
+/* Whether this error of libuv is about the host that asks, and not about the resource. */
+static bool is_local_shortage(int failed)
+{
+	return failed == UV_EMFILE || failed == UV_ENFILE || failed == UV_ENOBUFS ||
+	       failed == UV_ENOMEM;
+}
+
 /* --- tcp */
 
 static void on_connected(uv_connect_t *request, int status)
@@ -61,7 +68,10 @@ static enum code probe_ask_tcp(const struct probe_question *question, struct err
 	     at = at->ai_next)
 		failed = connect_to(at->ai_addr);
 	uv_freeaddrinfo(request.addrinfo);
-	return failed == 0 ? CODE_OK : error_set(error, CODE_SYSTEM, "%s", uv_strerror(failed));
+	if (failed == 0)
+		return CODE_OK;
+	return error_set(error, is_local_shortage(failed) ? CODE_UNSUPPORTED : CODE_SYSTEM, "%s",
+	                 uv_strerror(failed));
 }
 
 /* --- file */
@@ -71,6 +81,9 @@ static enum code probe_ask_file(const struct probe_question *question, struct er
 	uv_stat_t facts;
 	const int failed = file_stat(question->path, &facts);
 	const int64_t changed = (int64_t)facts.st_mtim.tv_sec;
+	if (failed == UV_EACCES || failed == UV_EPERM || is_local_shortage(failed))
+		return error_set(error, CODE_UNSUPPORTED, "%s: %s", question->path,
+		                 uv_strerror(failed));
 	if (failed != 0)
 		return error_set(error, CODE_NOT_FOUND, "%s", uv_strerror(failed));
 	if (question->newer.ns == 0)

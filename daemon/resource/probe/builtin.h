@@ -9,8 +9,11 @@
 #include "config/probe.h"
 #include "proto/base/error.h"
 
-/* CODE_OK: the probe succeeded. Otherwise the error describes the wrong answer, or why there is
- * none. */
+/* The exit status of `failoverd internal probe` for CODE_UNSUPPORTED; "unknown" in the LSB. */
+enum { PROBE_EXIT_CANNOT_RUN = 4 };
+
+/* CODE_OK: the probe succeeded. CODE_UNSUPPORTED: this host could not ask, which proves nothing.
+ * Otherwise the error describes the wrong answer, or why there is none. */
 enum code probe_ask(enum probe_kind kind, const struct probe_question *question,
                     struct error *error);
 

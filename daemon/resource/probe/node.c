@@ -75,12 +75,29 @@ static void conclude(struct node_probes *all)
 	}
 }
 
+static void report_obstacle(const struct node_probes *all)
+{
+	const char *why = "";
+	for (uint8_t i = 0; i < all->count && why[0] == '\0'; i++)
+		why = probe_run_obstacle(all->entries[i].run);
+	resource_set_unmonitored(all->resource, MONITOR_PROBES, why);
+}
+
 /* The first run decides, so that a node soon knows where it stands. But an owner must not lose its
- * role to a single failure just because its worker is new. */
-static void on_answered(void *context, const char *reason)
+ * role to a single failure just because its worker is new.
+ *
+ * A probe that cannot run leaves the last result in force, and the role where it is. If there is
+ * neither, the node has not shown that it can run the role, and the run counts as a failure. */
+static void on_answered(void *context, enum probe_result result, const char *reason)
 {
 	struct entry *entry = context;
 	const bool has_succeeded = reason == NULL, was_up = entry->count.is_up;
+	report_obstacle(entry->all);
+	if (result == PROBE_CANNOT_RUN && (entry->has_result || entry->all->is_adopted)) {
+		entry->has_result = true;
+		conclude(entry->all);
+		return;
+	}
 	(void)probe_count_add(&entry->count, has_succeeded);
 	if (!entry->has_result && !entry->all->is_adopted)
 		entry->count =

@@ -25,6 +25,7 @@ struct entry {
 	struct probe_run *run;    /* owned */
 	struct instant proven_at; /* its last success */
 	struct instant failed_at; /* the first run that failed since then began */
+	uint8_t runs_missed;      /* in a row, during a start, because it could not run */
 	bool has_succeeded;       /* since it began */
 	bool is_leaving;          /* it was ended, and something is left of its run */
 };
@@ -64,7 +65,7 @@ static void begin_all(struct probing *probing, bool is_up)
 	for (uint8_t i = 0; i < probing->count; i++) {
 		struct entry *entry = &probing->entries[i];
 		entry->count.is_up = is_up;
-		entry->count.in_row = 0;
+		entry->count.in_row = entry->runs_missed = 0;
 		entry->has_succeeded = entry->is_leaving = false;
 		probe_run_begin(entry->run, is_up);
 	}
@@ -76,6 +77,7 @@ static void end_all(struct probing *probing)
 	probing->is_observing = false;
 	for (uint8_t i = 0; i < probing->count; i++)
 		probing->entries[i].is_leaving = probe_run_end(probing->entries[i].run);
+	resource_set_unmonitored(probing->resource, MONITOR_PROBES, "");
 }
 
 static bool is_leaving(const struct probing *probing)
@@ -221,6 +223,19 @@ static void prove(const struct probing *probing)
 	probing->listener->observed(resource);
 }
 
+/* Tells the listener that the resource is up, once all probes agree. */
+static void confirm(struct probing *probing)
+{
+	if (probing->is_confirmed || !all_are_up(probing))
+		return;
+	probing->is_confirmed = true;
+	prove(probing);
+	probing->resource->detail[0] = '\0';
+	probing->resource->awaits_probe = false;
+	probing->listener->report(probing->resource, REPORT_UP);
+	tracking_update(probing->resource, MARK_UNCHANGED);
+}
+
 static void take_success(struct entry *entry)
 {
 	struct probing *probing = entry->probing;
@@ -237,19 +252,43 @@ static void take_success(struct entry *entry)
 	if (!probing_is_pending(probing->resource))
 		set_unproven(probing, false);
 	prove(probing);
-	if (probing->is_confirmed || !all_are_up(probing))
-		return;
-	probing->is_confirmed = true;
-	prove(probing);
-	probing->resource->detail[0] = '\0';
-	probing->resource->awaits_probe = false;
-	probing->listener->report(probing->resource, REPORT_UP);
-	tracking_update(probing->resource, MARK_UNCHANGED);
+	confirm(probing);
 }
 
-static void on_answered(void *context, const char *reason)
+/* A probe that cannot run says nothing against the resource, so it does not hold back the lease of
+ * the role. Nor does it hold up a start for long: the same obstacle may exist on every node. */
+static void take_missed_run(struct entry *entry)
+{
+	struct probing *probing = entry->probing;
+	if (probing->is_standby || probing->is_observing)
+		return;
+	entry->proven_at = platform_now();
+	if (!probing->is_confirmed && !entry->count.is_up &&
+	    ++entry->runs_missed >= entry->count.fall) {
+		entry->count.is_up = true;
+		entry->count.in_row = 0;
+	}
+	prove(probing);
+	confirm(probing);
+}
+
+static void report_obstacle(const struct probing *probing)
+{
+	const char *why = "";
+	for (uint8_t i = 0; i < probing->count && why[0] == '\0'; i++)
+		why = probe_run_obstacle(probing->entries[i].run);
+	resource_set_unmonitored(probing->resource, MONITOR_PROBES, why);
+}
+
+static void on_answered(void *context, enum probe_result result, const char *reason)
 {
 	struct entry *entry = context;
+	report_obstacle(entry->probing);
+	if (result == PROBE_CANNOT_RUN) {
+		take_missed_run(entry);
+		return;
+	}
+	entry->runs_missed = 0;
 	if (entry->probing->is_observing) {
 		(void)probe_count_add(&entry->count, reason == NULL);
 		if (reason != NULL && !entry->count.is_up && entry->probing->kind_failed)

@@ -13,6 +13,7 @@
 #include "config/redact.h"
 #include "config/text.h"
 #include "daemon/base/timer.h"
+#include "daemon/resource/probe/builtin.h"
 #include "daemon/resource/task.h"
 #include "proto/base/backoff.h"
 
@@ -47,6 +48,7 @@ struct probe_run {
 	struct instant began;
 	struct span pause; /* from the start of one run to that of the next */
 	struct log_throttle throttle;
+	char obstacle[DETAIL_BYTES]; /* see probe_run_obstacle */
 	bool is_on;
 	bool has_answered; /* what is left of it is being killed */
 	bool is_due;       /* the next one waits for that */
@@ -63,9 +65,12 @@ static struct span limit_of(const struct probe_run *run)
 }
 
 /* Call this last: the callback may stop or start all probes. */
-static void answer(const struct probe_run *run, const char *reason)
+static void answer(struct probe_run *run, enum probe_result result, const char *reason)
 {
-	run->options.answered(run->options.context, reason);
+	run->obstacle[0] = '\0';
+	if (result == PROBE_CANNOT_RUN)
+		text_append(run->obstacle, sizeof run->obstacle, "a probe cannot run: %s", reason);
+	run->options.answered(run->options.context, result, reason);
 }
 
 static void set_next(struct probe_run *run, bool has_succeeded)
@@ -75,6 +80,12 @@ static void set_next(struct probe_run *run, bool has_succeeded)
 		run->pause = interval;
 	timer_set(run->timer, instant_since(instant_plus(run->began, run->pause), platform_now()));
 	run->pause = backoff(run->pause, interval, 1);
+}
+
+static bool could_not_ask(const struct probe_run *run, struct task_end end)
+{
+	return end.could_not_run || (run->options.probe->kind != PROBE_EXEC && end.exited &&
+	                             end.number == PROBE_EXIT_CANNOT_RUN);
 }
 
 static void on_ended(void *context, const char *problem)
@@ -97,7 +108,10 @@ static void on_ended(void *context, const char *problem)
 		           "resource %s: probe: %s", resource->config->name, end.last_line);
 	task_kill(run->task); /* and what it left */
 	set_next(run, problem == NULL);
-	answer(run, problem == NULL ? NULL : reason);
+	if (problem == NULL)
+		answer(run, PROBE_SUCCEEDED, NULL);
+	else
+		answer(run, could_not_ask(run, end) ? PROBE_CANNOT_RUN : PROBE_FAILED, reason);
 }
 
 static void begin(struct probe_run *run);
@@ -142,7 +156,7 @@ static void begin(struct probe_run *run)
 	if (start(run, &error) == CODE_OK)
 		return;
 	set_next(run, false);
-	answer(run, error.text);
+	answer(run, PROBE_CANNOT_RUN, error.text);
 }
 
 static void on_timer(void *context)
@@ -163,7 +177,7 @@ static void on_timer(void *context)
 	(void)snprintf(reason, sizeof reason,
 	               is_late ? "no answer within %s" : "killed, and still there after %s",
 	               span_string(limit_of(run)).text);
-	answer(run, reason);
+	answer(run, PROBE_FAILED, reason);
 }
 
 void probe_run_begin(struct probe_run *run, bool is_up)
@@ -178,6 +192,11 @@ void probe_run_begin(struct probe_run *run, bool is_up)
 	timer_set(run->timer, run->task != NULL && run->is_due ? interval_of(run) : delay);
 }
 
+const char *probe_run_obstacle(const struct probe_run *run)
+{
+	return run->obstacle;
+}
+
 struct instant probe_run_began(const struct probe_run *run)
 {
 	return run->began;
@@ -186,6 +205,7 @@ struct instant probe_run_began(const struct probe_run *run)
 bool probe_run_end(struct probe_run *run)
 {
 	run->is_on = false;
+	run->obstacle[0] = '\0';
 	run->has_answered = true;
 	timer_stop(run->timer);
 	if (run->task != NULL)
@@ -215,15 +235,24 @@ void probe_run_close(struct probe_run *run)
 	free(run);
 }
 
+static bool asks_network(enum probe_kind kind)
+{
+	return kind != PROBE_EXEC && kind != PROBE_FILE && kind != PROBE_KEY;
+}
+
+bool probe_has_spare_account(enum probe_kind kind)
+{
+	return asks_network(kind) && platform_spare_account()[0] != '\0';
+}
+
 /* Network probes need no privileges, and read untrusted input. A private key must be usable by the
  * resource itself. */
 const char *probe_user(const struct config_resource *resource, enum probe_kind kind,
                        bool has_common)
 {
-	const char *name = kind == PROBE_KEY ? resource->user
-	                   : kind == PROBE_EXEC || kind == PROBE_FILE || !has_common
-	                       ? account_of_probe(resource)
-	                       : "";
+	const char *name = kind == PROBE_KEY                    ? resource->user
+	                   : !asks_network(kind) || !has_common ? account_of_probe(resource)
+	                                                        : "";
 	return name[0] != '\0' ? name : account_common();
 }
 
@@ -232,7 +261,11 @@ const struct account *probe_account(struct account *account, const struct resour
 {
 	const struct user *self = resource->site->self;
 	account_choose(account, probe_user(resource->config, kind, true), self);
-	if (account->error.code != CODE_OK)
+	if (account_can_run(account))
+		return account;
+	if (probe_has_spare_account(kind))
+		account_choose(account, platform_spare_account(), self);
+	else
 		account_choose(account, probe_user(resource->config, kind, false), self);
 	return account;
 }

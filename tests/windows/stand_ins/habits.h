@@ -31,6 +31,8 @@ union sid_room {
 
 /* Makes the token, and all tokens that derive from it, name `sid` as their user. */
 bool token_set_user(HANDLE token, PSID sid);
+/* The user of this process. False: it is wine's own, the administrator at the console. */
+bool token_user(union sid_room *user);
 /* Whether this process runs as LocalSystem. */
 bool token_is_system(void);
 

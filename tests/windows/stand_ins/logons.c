@@ -3,7 +3,8 @@
  * Local accounts and their logons, which wine lacks. An account is a file in C:\lab\accounts, and
  * has the right "Log on as a batch job" if C:\lab\batch has a file of the same name. The token of
  * an account lacks the group Administrators. Each logon is appended to C:\lab\logons as "PID NAME",
- * and each logon for other servers to C:\lab\outbound.
+ * each logon for other servers to C:\lab\outbound, and the account of each built-in probe to
+ * C:\lab\probes.
  */
 #include "habits.h"
 
@@ -12,6 +13,7 @@
 #include <sddl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <wchar.h>
 
 enum { NAME_UNITS = 256, LAB_DOMAIN = 7360 };
@@ -203,8 +205,23 @@ static BOOL WINAPI log_on(const wchar_t *name, const wchar_t *domain, const wcha
 	       make_token(name, &sid, token);
 }
 
+/* The handles of guard and worker would give a probe all power over them. */
+static void record_probe(void)
+{
+	wchar_t name[MAX_PATH] = L"", domain[MAX_PATH];
+	DWORD name_size = MAX_PATH, domain_size = MAX_PATH;
+	union sid_room user;
+	SID_NAME_USE use;
+	if (token_user(&user))
+		look_up_sid(NULL, &user, name, &name_size, domain, &domain_size, &use);
+	record("C:\\lab\\probes", "%ls %s handles\n", name,
+	       getenv("FAILOVERD_KEEPERS") != NULL ? "with" : "without");
+}
+
 void logons_begin(void)
 {
+	if (strstr(GetCommandLineA(), " internal probe ") != NULL)
+		record_probe();
 	imports_replace("advapi32.dll", "LookupAccountNameW", look_up_name);
 	imports_replace("advapi32.dll", "LookupAccountSidW", look_up_sid);
 	imports_replace("advapi32.dll", "LsaAddAccountRights", add_rights);

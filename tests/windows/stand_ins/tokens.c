@@ -66,6 +66,11 @@ static bool is_system(HANDLE process)
 	return user_of_process(process, &user) && EqualSid(&user, (PSID)&local_system);
 }
 
+bool token_user(union sid_room *user)
+{
+	return user_of_process(GetCurrentProcess(), user);
+}
+
 bool token_is_system(void)
 {
 	return is_system(GetCurrentProcess());
