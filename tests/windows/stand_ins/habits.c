@@ -24,6 +24,7 @@ BOOL WINAPI DllMain(HINSTANCE self, DWORD reason, void *unused)
 	logons_begin();
 	binding_begin();
 	scanning_begin();
+	pipe_rights_begin();
 #if HAS_NETWORK
 	network_begin();
 #endif

@@ -11,13 +11,15 @@
 /*
  * Makes the program call `ours` in place of a function of a system library, whether the program
  * imports that function or asks GetProcAddress for it. The stand-ins themselves, and the libraries
- * of wine, still call the original. Both names have to outlive the process.
+ * of wine, still call the original. Both names have to outlive the process. Returns what
+ * the program has called until now; NULL: the library is not loaded.
  */
-void imports_replace(const char *library, const char *name, void *ours);
+void *imports_replace(const char *library, const char *name, void *ours);
 
 /* Each of these installs one habit, before the program begins. */
 void imports_begin(void);
 void tokens_begin(void);
+void pipe_rights_begin(void);
 void logons_begin(void);
 void binding_begin(void);
 void scanning_begin(void);

@@ -30,26 +30,27 @@ static void replace_in_program(const void *original, void *ours)
 			imports[i] = ours;
 }
 
-void imports_replace(const char *library, const char *name, void *ours)
+static FARPROC WINAPI find_function(HMODULE module, const char *name)
+{
+	for (unsigned i = replaced_count; i-- > 0 && !IS_INTRESOURCE(name);)
+		if (strcmp(name, replaced[i].name) == 0 &&
+		    module == GetModuleHandleA(replaced[i].library))
+			return (FARPROC)replaced[i].ours;
+	return GetProcAddress(module, name);
+}
+
+void *imports_replace(const char *library, const char *name, void *ours)
 {
 	const HMODULE module = GetModuleHandleA(library);
-	const void *original = module == NULL ? NULL : (void *)GetProcAddress(module, name);
+	void *previous = module == NULL ? NULL : (void *)find_function(module, name);
 	if (replaced_count == REPLACED_MAX)
 		abort();
 	replaced[replaced_count].library = library;
 	replaced[replaced_count].name = name;
 	replaced[replaced_count++].ours = ours;
-	if (original != NULL)
-		replace_in_program(original, ours);
-}
-
-static FARPROC WINAPI find_function(HMODULE module, const char *name)
-{
-	for (unsigned i = 0; i < replaced_count && !IS_INTRESOURCE(name); i++)
-		if (strcmp(name, replaced[i].name) == 0 &&
-		    module == GetModuleHandleA(replaced[i].library))
-			return (FARPROC)replaced[i].ours;
-	return GetProcAddress(module, name);
+	if (previous != NULL)
+		replace_in_program(previous, ours);
+	return previous;
 }
 
 void imports_begin(void)

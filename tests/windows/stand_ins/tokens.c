@@ -172,3 +172,28 @@ void tokens_begin(void)
 		abort();
 	CloseHandle(token);
 }
+
+static __typeof__(CreateFileW) *open_file;
+
+/* Wine ignores the access control list of a pipe. Unless the configuration names a group, that of
+ * the control pipe admits only administrators. */
+static HANDLE WINAPI open_as_allowed(const wchar_t *path, DWORD access, DWORD shares,
+                                     SECURITY_ATTRIBUTES *rights, DWORD disposition, DWORD flags,
+                                     HANDLE model)
+{
+	union sid_room administrators;
+	DWORD size = sizeof administrators;
+	BOOL is_member = TRUE;
+	if (wcsncmp(path, L"\\\\.\\pipe\\", 9) == 0 && wcsstr(path, L"control.sock") != NULL &&
+	    CreateWellKnownSid(WinBuiltinAdministratorsSid, NULL, &administrators, &size))
+		CheckTokenMembership(NULL, &administrators, &is_member);
+	if (is_member)
+		return open_file(path, access, shares, rights, disposition, flags, model);
+	SetLastError(ERROR_ACCESS_DENIED);
+	return INVALID_HANDLE_VALUE;
+}
+
+void pipe_rights_begin(void)
+{
+	open_file = imports_replace("kernel32.dll", "CreateFileW", open_as_allowed);
+}
