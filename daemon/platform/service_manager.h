@@ -51,6 +51,8 @@ struct service_view {
 	bool has_processes;
 	/* Its state and the reason: "failed: its main process was killed by signal 9". */
 	char text[SERVICE_TEXT_BYTES];
+	/* Why it would outlive guard and worker, on a system where it should not; else "". */
+	char warning[SERVICE_TEXT_BYTES];
 	char name[SERVICE_ID_BYTES]; /* the real name, not an alias */
 	bool is_outdated;            /* the manager has not read its files since they changed */
 

@@ -104,15 +104,13 @@ static DWORD create(const struct network *network, const struct network_address 
 	return network->api->create_address(&row);
 }
 
-/* IpDadStateInvalid: it is not there. */
-static NL_DAD_STATE state_at(const struct network *network, const struct network_address *address,
-                             unsigned index)
+/* IpDadStateInvalid: it is not there. An address that cannot be looked up counts as tentative. */
+static NL_DAD_STATE state_at(const struct search *search, unsigned index)
 {
-	const struct search search = look_up(network, &address->address);
-	for (unsigned i = 0; i < search.count; i++)
-		if (search.found[i].InterfaceIndex == index)
-			return search.found[i].DadState;
-	return IpDadStateInvalid;
+	for (unsigned i = 0; i < search->count; i++)
+		if (search->found[i].InterfaceIndex == index)
+			return search->found[i].DadState;
+	return search->failed == NO_ERROR ? IpDadStateInvalid : IpDadStateTentative;
 }
 
 static enum code wait_until_usable(struct network *network, const struct network_address *address,
@@ -122,7 +120,8 @@ static enum code wait_until_usable(struct network *network, const struct network
 	char text[ADDRESS_TEXT_BYTES];
 	address_format(&address->address, text);
 	for (;;) {
-		switch (state_at(network, address, index)) {
+		const struct search search = look_up(network, &address->address);
+		switch (state_at(&search, index)) {
 		case IpDadStatePreferred:
 		case IpDadStateDeprecated:
 			return CODE_OK;
@@ -138,7 +137,10 @@ static enum code wait_until_usable(struct network *network, const struct network
 		case IpDadStateTentative:
 			break;
 		}
-		if (instant_reached(platform_now(), until))
+		const bool is_late = instant_reached(platform_now(), until);
+		if (is_late && search.failed != NO_ERROR)
+			return failure(address, "look for", search.failed, error);
+		if (is_late)
 			return error_set(error, CODE_TIMEOUT,
 			                 "Windows keeps %s tentative on interface %s: it needs a "
 			                 "link, and Windows Server 2016 or later",

@@ -37,9 +37,33 @@ uint64_t child_time_of(HANDLE process)
 	return (uint64_t)created.dwHighDateTime << 32 | created.dwLowDateTime;
 }
 
-static bool has_ended(HANDLE process)
+bool child_has_ended(HANDLE process)
 {
-	return process == NULL || WaitForSingleObject(process, 0) == WAIT_OBJECT_0;
+	DWORD status = process == NULL ? WAIT_OBJECT_0 : WaitForSingleObject(process, 0);
+	if (status != WAIT_FAILED)
+		return status == WAIT_OBJECT_0;
+	return GetExitCodeProcess(process, &status) && status != STILL_ACTIVE;
+}
+
+/* The number may belong to a protected process by now, which grants no more than the first HANDLE
+ * asks for. While that is open, the number goes to no other process. */
+HANDLE child_find(int64_t pid, uint64_t started, DWORD access)
+{
+	const DWORD least = PROCESS_QUERY_LIMITED_INFORMATION | SYNCHRONIZE;
+	HANDLE any = OpenProcess(least, FALSE, (DWORD)pid);
+	if (any == NULL && GetLastError() == ERROR_INVALID_PARAMETER)
+		SetLastError(NO_ERROR);
+	if (any == NULL)
+		return NULL;
+	const uint64_t found = child_time_of(any);
+	const bool is_other = found != 0 && found != started;
+	HANDLE process =
+	    found == 0 || is_other ? NULL : OpenProcess(least | access, FALSE, (DWORD)pid);
+	const DWORD reason = GetLastError();
+	const bool is_gone = is_other || (process == NULL && child_has_ended(any));
+	CloseHandle(any);
+	SetLastError(is_gone ? NO_ERROR : reason);
+	return process;
 }
 
 /* How it ended. */
@@ -110,13 +134,15 @@ static void pass_on(const struct child *child)
 	}
 }
 
-static void leave_with_guard(struct child *child)
+/* False: a guard runs, but has not taken the job; see GetLastError. */
+static bool leave_with_guard(struct child *child)
 {
 	HANDLE handles[GUARD_HANDLES];
 	if (child->job == NULL || child->is_tied || !guard_channel_handles(handles))
-		return;
+		return true;
 	child->guard = handles[GUARD_PROCESS];
 	child->kept = job_give(child->job, child->guard);
+	return child->kept != NULL || keeper_is_gone(child->guard);
 }
 
 /* The guard would have it until its own end. It may have ended: then nothing happens. */
@@ -127,14 +153,28 @@ static void take_from_guard(const struct child *child)
 		                      DUPLICATE_CLOSE_SOURCE);
 }
 
+/* The last line of a child's output is quoted in the report of its end. */
+static void report_beginning(struct child *child)
+{
+	struct error problem;
+	if (child->unkept != NO_ERROR) {
+		(void)system_failure(&problem, child->unkept, "cannot give its job to the guard");
+		child->events.output(child->events.context, problem.text, strlen(problem.text));
+		child->events.output(child->events.context, "\n", 1);
+	}
+	if (child->unresumed != NO_ERROR)
+		(void)system_failure(&problem, child->unresumed, "cannot resume the new process");
+	child->has_begun = true;
+	child->events.began(child->events.context,
+	                    child->unresumed != NO_ERROR ? problem.text : NULL);
+}
+
 static void on_turn(void *context)
 {
 	struct child *child = context;
-	if (child->may_go && !child->has_begun) {
-		child->has_begun = true;
-		child->events.began(child->events.context, NULL);
-	}
-	if (child->is_closing || child->has_ended || !has_ended(child->process))
+	if (child->may_go && !child->has_begun)
+		report_beginning(child);
+	if (child->is_closing || child->has_ended || !child_has_ended(child->process))
 		return;
 	child->has_ended = true;
 	pass_on(child);
@@ -180,11 +220,18 @@ void platform_child_go(struct child *child)
 {
 	if (child->thread == NULL)
 		return;
-	child->may_go = ResumeThread(child->thread) != (DWORD)-1;
+	child->may_go = true;
+	if (ResumeThread(child->thread) == (DWORD)-1)
+		child->unresumed = GetLastError();
+	else if (!leave_with_guard(child))
+		child->unkept = GetLastError();
 	CloseHandle(child->thread);
 	child->thread = NULL;
-	leave_with_guard(child);
-	pass_on(child);
+	/* A child that kept its job itself would outlive guard and worker. */
+	if (child->unresumed != NO_ERROR || child->unkept != NO_ERROR)
+		job_kill(child->job);
+	else
+		pass_on(child);
 	watch_again(child->end);
 }
 
@@ -273,7 +320,7 @@ bool platform_child_signal(struct child *child, const char *signal)
 
 bool platform_child_is_gone(struct child *child)
 {
-	return has_ended(child->process) && (child->job == NULL || job_is_empty(child->job));
+	return child_has_ended(child->process) && (child->job == NULL || job_is_empty(child->job));
 }
 
 bool platform_child_kill(struct child *child)
@@ -292,7 +339,7 @@ void platform_child_close(struct child *child)
 	take_from_guard(child);
 	/* A killed process has its program open until it has ended, and an installer may replace
 	 * that file as soon as the service has stopped. */
-	if (child->is_tied && !has_ended(child->process)) {
+	if (child->is_tied && !child_has_ended(child->process)) {
 		job_kill(child->job);
 		blocking_begin();
 		(void)WaitForSingleObject(child->process, TIED_END_MS);
@@ -308,39 +355,40 @@ void platform_child_close(struct child *child)
 
 /* Of an earlier daemon. */
 
-/* NULL: it has ended, and another process may have its number. */
-static HANDLE open_process(const struct child_id *id, bool *is_denied)
+/* Each is NULL if it is gone. Returns an error number of Windows if that is not known. Where no job
+ * is left, the child has ended, whatever process has its number now. */
+static DWORD open_child(const struct child_id *id, HANDLE *process, HANDLE *job)
 {
-	HANDLE process = OpenProcess(PROCESS_QUERY_INFORMATION | PROCESS_TERMINATE | SYNCHRONIZE,
-	                             FALSE, (DWORD)id->pid);
-	*is_denied = process == NULL && GetLastError() != ERROR_INVALID_PARAMETER;
-	if (process == NULL || child_time_of(process) == id->started)
-		return process;
-	CloseHandle(process);
-	return NULL;
+	bool is_denied;
+	*process = child_find(id->pid, id->started, PROCESS_TERMINATE);
+	const DWORD failed = *process == NULL ? GetLastError() : NO_ERROR;
+	*job = job_open(id->group, &is_denied);
+	if (is_denied)
+		return GetLastError();
+	if (failed == NO_ERROR || id->group[0] == '\0')
+		return failed;
+	return *job == NULL || job_is_empty(*job) ? NO_ERROR : failed;
 }
 
 enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
                                const struct child_before *before, const struct child_events *events,
                                struct error *error)
 {
-	bool is_denied = false, is_locked = false;
 	struct child *made = child_new(events);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	const struct output_events heard = child_output_events(made);
 	made->id = *before->id;
 	made->may_go = made->has_begun = true;
-	made->process = open_process(before->id, &is_denied);
-	made->job = job_open(before->id->group, &is_locked);
+	const DWORD failed = open_child(before->id, &made->process, &made->job);
 	if (before->output_path != NULL)
 		made->output = output_find(loop, before->output_path, &heard);
 	enum code code = child_watch(made, loop, error);
-	if (code == CODE_OK && (is_denied || is_locked))
-		code = system_failure(error, ERROR_ACCESS_DENIED, "cannot watch process %lld",
+	if (code == CODE_OK && failed != NO_ERROR)
+		code = system_failure(error, failed, "cannot watch process %lld",
 		                      (long long)before->id->pid);
 	if (code == CODE_OK) {
-		leave_with_guard(made);
+		(void)leave_with_guard(made); /* the guard has the job from the earlier worker */
 		*child = made;
 	} else {
 		platform_child_close(made);
@@ -348,13 +396,11 @@ enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
 	return code;
 }
 
-bool child_strike(const struct child_id *id, bool *is_denied)
+bool child_strike(const struct child_id *id, DWORD *failed)
 {
-	bool is_locked;
-	HANDLE process = open_process(id, is_denied);
-	HANDLE job = job_open(id->group, &is_locked);
-	const bool is_gone = has_ended(process) && (job == NULL || job_is_empty(job));
-	*is_denied = *is_denied || is_locked;
+	HANDLE process, job;
+	*failed = open_child(id, &process, &job);
+	const bool is_gone = child_has_ended(process) && (job == NULL || job_is_empty(job));
 	if (job != NULL) {
 		job_kill(job);
 		CloseHandle(job);
@@ -363,7 +409,7 @@ bool child_strike(const struct child_id *id, bool *is_denied)
 		(void)TerminateProcess(process, JOB_KILLED);
 		CloseHandle(process);
 	}
-	return is_gone && !*is_denied;
+	return is_gone && *failed == NO_ERROR;
 }
 
 /* The mark is not needed: what is in the job is the child's. */
@@ -371,16 +417,21 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
                              bool *was_there, struct error *error)
 {
 	const struct instant until = instant_plus(platform_now(), limit);
-	bool is_denied = false;
+	DWORD failed;
 	(void)mark;
 	*was_there = false;
-	while (!child_strike(id, &is_denied)) {
+	while (!child_strike(id, &failed)) {
 		*was_there = true;
-		if (is_denied)
+		if (failed == ERROR_ACCESS_DENIED)
 			return error_set(error, CODE_DENIED,
 			                 "process %lld, which an earlier daemon started, cannot be "
 			                 "killed by this user: stop it by hand",
 			                 (long long)id->pid);
+		if (instant_reached(platform_now(), until) && failed != NO_ERROR)
+			return system_failure(
+			    error, failed,
+			    "cannot find process %lld, which an earlier daemon started",
+			    (long long)id->pid);
 		if (instant_reached(platform_now(), until))
 			return error_set(error, CODE_TIMEOUT,
 			                 "process %lld, which an earlier daemon started, or one of "
@@ -485,10 +536,12 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 	if (code != CODE_OK)
 		return code;
 	/* These handles give all power over worker and guard. */
-	if (is_own(options) && start->logon.token == NULL)
-		(void)keepers_open(&start->keepers);
+	if (is_own(options) && start->logon.token == NULL && !keepers_open(&start->keepers))
+		return fail(options, error);
 	start->environment = arguments_environment(start->logon.environment, start->variables.words,
 	                                           start->keepers.variable);
+	if (start->environment == NULL && GetLastError() != ERROR_NO_UNICODE_TRANSLATION)
+		return fail(options, error);
 	if (start->environment == NULL)
 		return error_set(error, CODE_INVALID, "cannot run %s: its environment is not UTF-8",
 		                 options->command->words);
@@ -532,7 +585,8 @@ static enum code create(struct start *start, struct child *child,
 	child->thread = made.hThread;
 	child->id.pid = made.dwProcessId;
 	child->id.started = child_time_of(made.hProcess);
-	return CODE_OK;
+	/* Without its start time, the next worker would take the child for ended. */
+	return child->id.started == 0 ? fail(options, error) : CODE_OK;
 }
 
 static void clean_up(struct start *start)

@@ -5,9 +5,11 @@
  */
 #include "daemon/platform/windows/child_output.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "daemon/platform/platform.h"
 #include "daemon/platform/windows/loop.h"
@@ -26,6 +28,7 @@ struct output {
 	OVERLAPPED reading; /* the system writes to this and to `bytes` while it is pending */
 	bool is_pending;
 	bool is_closing;
+	DWORD failed;  /* the last error that was reported */
 	FILE *holders; /* lists who has the reading end; NULL: not recorded */
 	struct output_events events;
 	char bytes[READ_BYTES];
@@ -36,12 +39,13 @@ static void on_arrived(void *context)
 	output_read(context);
 }
 
-/* Owns the pipe even if it fails. */
+/* Owns the pipe even if it fails. NULL: see GetLastError. */
 static struct output *open_output(uv_loop_t *loop, HANDLE pipe, const struct output_events *events)
 {
 	struct output *made = calloc(1, sizeof *made);
 	if (made == NULL) {
 		CloseHandle(pipe);
+		SetLastError(ERROR_NOT_ENOUGH_MEMORY);
 		return NULL;
 	}
 	made->pipe = pipe;
@@ -52,7 +56,9 @@ static struct output *open_output(uv_loop_t *loop, HANDLE pipe, const struct out
 		watch_again(made->watch);
 		return made;
 	}
+	const DWORD reason = GetLastError();
 	output_close(made);
+	SetLastError(reason);
 	return NULL;
 }
 
@@ -92,12 +98,13 @@ enum code output_make(struct output **output, uv_loop_t *loop, const char *path,
 		return system_failure(error, GetLastError(), "cannot create a pipe");
 	*output = open_output(loop, reader, events);
 	if (*output == NULL)
-		return error_set(error, CODE_SYSTEM, "out of memory");
+		return system_failure(error, GetLastError(), "cannot watch a pipe");
 	if (path == NULL)
 		return CODE_OK;
 	(*output)->holders = open_file(path, L"wbN");
 	if ((*output)->holders == NULL)
-		return error_set(error, CODE_SYSTEM, "%s: cannot be written", path);
+		return error_set(error, CODE_SYSTEM, "%s: cannot be written: %s", path,
+		                 strerror(errno));
 	return CODE_OK;
 }
 
@@ -153,6 +160,19 @@ struct output *output_find(uv_loop_t *loop, const char *path, const struct outpu
 	return found;
 }
 
+/* After a read has failed. Unless no writer is left, the reason takes the place of the output,
+ * once, and reading is tried again: a helper that is not heard counts as hung. */
+static bool explain(struct output *output, DWORD *length)
+{
+	const DWORD reason = GetLastError();
+	if (reason == ERROR_BROKEN_PIPE || reason == output->failed)
+		return false;
+	output->failed = reason;
+	*length = (DWORD)snprintf(output->bytes, READ_BYTES, "cannot read its output: %s\n",
+	                          text_reason(reason).text);
+	return true;
+}
+
 /* Whether there are new bytes; if not, `arrived` is signalled later. */
 static bool get(struct output *output, DWORD *length)
 {
@@ -161,13 +181,13 @@ static bool get(struct output *output, DWORD *length)
 		    ReadFile(output->pipe, output->bytes, READ_BYTES, NULL, &output->reading) ||
 		    GetLastError() == ERROR_IO_PENDING;
 		if (!output->is_pending)
-			return false; /* no writer is left */
+			return explain(output, length);
 	}
-	const bool is_done = GetOverlappedResult(output->pipe, &output->reading, length, FALSE);
-	if (!is_done && GetLastError() == ERROR_IO_INCOMPLETE)
+	if (!HasOverlappedIoCompleted(&output->reading))
 		return false;
 	output->is_pending = false;
-	return is_done;
+	return GetOverlappedResult(output->pipe, &output->reading, length, FALSE) ||
+	       explain(output, length);
 }
 
 void output_read(struct output *output)

@@ -77,9 +77,11 @@ enum code platform_boot(struct boot *boot, struct error *error)
 	const query_system query =
 	    (query_system)system_function("ntdll.dll", "NtQuerySystemInformation");
 	memset(&times, 0, sizeof times);
-	if (query == NULL || query(TIME_OF_DAY, &times, sizeof times, NULL) != 0 ||
-	    times.boot.QuadPart == 0)
-		return error_set(error, CODE_SYSTEM, "cannot get the boot time of Windows");
+	const NTSTATUS status = query == NULL ? 0 : query(TIME_OF_DAY, &times, sizeof times, NULL);
+	if (status != 0 || times.boot.QuadPart == 0)
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot get the boot time of Windows: status 0x%lx",
+		                 (unsigned long)status);
 	const uint64_t began = (uint64_t)times.boot.QuadPart - times.boot_bias;
 	static_assert(sizeof began <= sizeof boot->bytes, "it has room");
 	memset(boot, 0, sizeof *boot);

@@ -88,7 +88,7 @@ int platform_file_make(const char *path, int mode)
 	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
 		return UV_ENOENT;
 	if (!rights_for(wide, mode, false, &attributes.lpSecurityDescriptor))
-		return UV_EPERM;
+		return uv_translate_sys_error((int)GetLastError());
 	HANDLE made = CreateFileW(wide, GENERIC_WRITE | READ_CONTROL | FILE_READ_ATTRIBUTES,
 	                          FILE_SHARE_READ | FILE_SHARE_DELETE, &attributes, CREATE_NEW,
 	                          FILE_ATTRIBUTE_NORMAL, NULL);
@@ -109,7 +109,7 @@ int platform_directory_make(const char *path, int mode)
 	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
 		return UV_ENOENT;
 	if (!rights_for(wide, mode, true, &attributes.lpSecurityDescriptor))
-		return UV_EPERM;
+		return uv_translate_sys_error((int)GetLastError());
 	const DWORD reason = CreateDirectoryW(wide, &attributes) ? ERROR_SUCCESS : GetLastError();
 	LocalFree(attributes.lpSecurityDescriptor);
 	return reason == ERROR_SUCCESS ? 0 : uv_translate_sys_error((int)reason);
@@ -434,17 +434,18 @@ static HANDLE open_file(const char *path, DWORD disposition)
 	return file;
 }
 
-static bool is_link(HANDLE file)
+/* CODE_DENIED: the file is a link. */
+static enum code measure(const char *path, HANDLE file, uint64_t *size, struct error *error)
 {
 	BY_HANDLE_FILE_INFORMATION facts;
-	return !GetFileInformationByHandle(file, &facts) ||
-	       (facts.dwFileAttributes & FILE_ATTRIBUTE_REPARSE_POINT) != 0;
-}
-
-static uint64_t size_of(HANDLE file)
-{
-	LARGE_INTEGER size;
-	return GetFileSizeEx(file, &size) ? (uint64_t)size.QuadPart : 0;
+	*size = 0;
+	if (!GetFileInformationByHandle(file, &facts))
+		return system_failure(error, GetLastError(), "%s", path);
+	if ((facts.dwFileAttributes & FILE_ATTRIBUTE_REPARSE_POINT) != 0)
+		return error_set(error, CODE_DENIED,
+		                 "%s: is a link, which is not followed: remove it", path);
+	*size = (uint64_t)facts.nFileSizeHigh << 32 | facts.nFileSizeLow;
+	return CODE_OK;
 }
 
 /* A mapping makes the file as long as itself, with all its space. */
@@ -463,15 +464,13 @@ static void *map(HANDLE file, size_t size)
 enum code platform_shared_open(const char *path, size_t size, void **memory, bool *is_cut,
                                struct error *error)
 {
-	enum code code = CODE_OK;
+	uint64_t found;
 	HANDLE file = open_file(path, OPEN_ALWAYS);
 	if (file == INVALID_HANDLE_VALUE)
 		return system_failure(error, GetLastError(), "%s", path);
-	if (is_link(file)) {
-		code = error_set(error, CODE_DENIED,
-		                 "%s: is a link, which is not followed: remove it", path);
-	} else {
-		*is_cut = size_of(file) < size;
+	enum code code = measure(path, file, &found, error);
+	if (code == CODE_OK) {
+		*is_cut = found < size;
 		*memory = map(file, size);
 		code =
 		    *memory == NULL ? system_failure(error, GetLastError(), "%s", path) : CODE_OK;
@@ -482,20 +481,17 @@ enum code platform_shared_open(const char *path, size_t size, void **memory, boo
 
 enum code platform_shared_find(const char *path, size_t size, void **memory, struct error *error)
 {
+	uint64_t found;
 	HANDLE file = open_file(path, OPEN_EXISTING);
-	void *mapped = NULL;
-	if (file == INVALID_HANDLE_VALUE && GetLastError() != ERROR_FILE_NOT_FOUND &&
-	    GetLastError() != ERROR_PATH_NOT_FOUND)
+	if (file == INVALID_HANDLE_VALUE)
 		return system_failure(error, GetLastError(), "%s", path);
-	if (file != INVALID_HANDLE_VALUE) {
-		if (!is_link(file) && size_of(file) == size)
-			mapped = map(file, size);
-		CloseHandle(file);
-	}
-	if (mapped == NULL)
-		return error_set(error, CODE_NOT_FOUND, "%s: nothing that can be used", path);
-	*memory = mapped;
-	return CODE_OK;
+	enum code code = measure(path, file, &found, error);
+	if (code == CODE_DENIED || (code == CODE_OK && found != size))
+		code = error_set(error, CODE_NOT_FOUND, "%s: nothing that can be used", path);
+	if (code == CODE_OK && (*memory = map(file, size)) == NULL)
+		code = system_failure(error, GetLastError(), "%s", path);
+	CloseHandle(file);
+	return code;
 }
 
 enum code platform_shared_forget(const char *path, struct error *error)

@@ -10,6 +10,7 @@
 
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/loop.h"
+#include "daemon/platform/windows/child.h"
 #include "daemon/platform/windows/job.h"
 #include "daemon/platform/windows/kept_ports.h"
 #include "daemon/platform/windows/loop.h"
@@ -46,7 +47,11 @@ bool guard_channel_handles(HANDLE handles[GUARD_HANDLES])
 static void wait_for_go(const HANDLE handles[GUARD_HANDLES])
 {
 	const HANDLE either[] = {handles[GUARD_GO], handles[GUARD_PROCESS]};
-	if (WaitForMultipleObjects(2, either, FALSE, INFINITE) != WAIT_OBJECT_0)
+	const DWORD first = WaitForMultipleObjects(2, either, FALSE, INFINITE);
+	if (first == WAIT_FAILED)
+		(void)fprintf(stderr, "cannot wait for the guard: %s\n",
+		              text_reason(GetLastError()).text);
+	if (first != WAIT_OBJECT_0)
 		ExitProcess(EXIT_NOT_RUN);
 }
 
@@ -58,7 +63,7 @@ struct guard_channel *guard_channel_open(bool *is_managed)
 		return NULL;
 	wait_for_go(handles);
 	/* Else what an earlier worker has started would end with the guard. */
-	job_inherit(handles[GUARD_PROCESS]);
+	(void)job_inherit(handles[GUARD_PROCESS]); /* adopting a child opens its job, too */
 	struct guard_channel *channel = calloc(1, sizeof *channel);
 	for (int i = 0; channel != NULL && i < GUARD_HANDLES; i++) {
 		(void)SetHandleInformation(handles[i], HANDLE_FLAG_INHERIT, 0);
@@ -110,7 +115,7 @@ void guard_channel_replace(struct guard_channel *channel)
 
 bool guard_channel_is_dead(const struct guard_channel *channel)
 {
-	return WaitForSingleObject(channel->handles[GUARD_PROCESS], 0) != WAIT_TIMEOUT;
+	return child_has_ended(channel->handles[GUARD_PROCESS]);
 }
 
 /* It must not take itself for a worker. */
@@ -144,7 +149,9 @@ enum code guard_channel_start_installed(char *const argv[], int64_t *pid, struct
 bool guard_channel_collect(int64_t pid)
 {
 	HANDLE process = OpenProcess(SYNCHRONIZE, FALSE, (DWORD)pid);
-	const bool has_ended = process == NULL || WaitForSingleObject(process, 0) == WAIT_OBJECT_0;
+	const bool has_ended = process == NULL ? GetLastError() == ERROR_INVALID_PARAMETER ||
+	                                             GetLastError() == ERROR_ACCESS_DENIED
+	                                       : child_has_ended(process);
 	if (process != NULL)
 		CloseHandle(process);
 	return has_ended;
@@ -205,7 +212,7 @@ bool keepers_open(struct keepers *keepers)
 	HANDLE guard[GUARD_HANDLES], self = GetCurrentProcess();
 	*keepers = (struct keepers){0};
 	if (!guard_channel_handles(guard))
-		return false;
+		return true;
 	if (!DuplicateHandle(self, self, self, &keepers->processes[0], access, TRUE, 0) ||
 	    !DuplicateHandle(self, guard[GUARD_PROCESS], self, &keepers->processes[1], 0, TRUE,
 	                     DUPLICATE_SAME_ACCESS)) {
@@ -258,29 +265,41 @@ static bool keep(HANDLE job, const char *name, HANDLE keeper)
 	return is_kept;
 }
 
-/* False: no keeper took it. */
-static bool keep_all(HANDLE job, const char *name)
+bool keeper_is_gone(HANDLE keeper)
 {
-	HANDLE processes[KEEPERS];
+	const DWORD reason = GetLastError();
+	const bool is_gone = reason == ERROR_ACCESS_DENIED || child_has_ended(keeper);
+	SetLastError(reason);
+	return is_gone;
+}
+
+/* Each keeper that lives must have the job, or its processes would end with the other keeper. */
+static bool keep_all(HANDLE job, const char *name, const HANDLE processes[KEEPERS])
+{
 	bool is_kept = false;
-	if (!find(processes))
-		return false;
-	for (int i = 0; i < KEEPERS; i++)
-		is_kept = keep(job, name, processes[i]) || is_kept;
+	for (int i = 0; i < KEEPERS; i++) {
+		if (keep(job, name, processes[i]))
+			is_kept = true;
+		else if (!keeper_is_gone(processes[i]))
+			return false;
+	}
 	return is_kept;
 }
 
 /* It is kept before it is joined: else the end of this process could kill what is in it. */
 bool keepers_join(const char *name, HANDLE process)
 {
+	HANDLE processes[KEEPERS];
 	BOOL is_in = FALSE;
 	HANDLE job = job_shared(name);
 	if (job == NULL)
 		return false;
 	(void)IsProcessInJob(process, job, &is_in);
-	const bool is_kept = keep_all(job, name);
-	if (!is_in && (is_kept || job_give(job, process) != NULL))
-		is_in = AssignProcessToJobObject(job, process);
+	const bool is_kept = find(processes) ? keep_all(job, name, processes)
+	                                     : is_in || job_give(job, process) != NULL;
+	const bool is_done = is_kept && (is_in || AssignProcessToJobObject(job, process));
+	const DWORD reason = GetLastError();
 	CloseHandle(job);
-	return is_in;
+	SetLastError(reason);
+	return is_done;
 }

@@ -35,10 +35,15 @@ struct keepers {
 	wchar_t variable[KEEPERS_VARIABLE_UNITS]; /* "NAME=value", for the child */
 };
 
-/* For a child of this worker. False: no guard watches over this process. */
+/* For a child of this worker; there are none if no guard watches over it. False: see
+ * GetLastError. */
 bool keepers_open(struct keepers *keepers);
 void keepers_close(struct keepers *keepers); /* accepts an all-zero struct */
 
+/* After a keeper has not taken a job: whether that is because it is ending or has ended. Leaves the
+ * last error as it is. */
+bool keeper_is_gone(HANDLE keeper);
+
 /* Puts a running process into the named job, creating that if missing, and hands the job to the
- * keepers, or to the process itself if there are none. True: it is in the job. */
+ * keepers, or to the process itself if there are none. False: see GetLastError. */
 bool keepers_join(const char *name, HANDLE process);

@@ -216,9 +216,16 @@ enum code guard_host_spawn(struct guard_host *host, char *const argv[], struct w
 	if (!spawn(host, argv, &made))
 		return system_failure(error, GetLastError(), "guard: cannot create a process");
 	CloseHandle(made.hThread);
-	host->worker = made.hProcess;
 	*worker = (struct worker_id){made.dwProcessId, child_time_of(made.hProcess)};
-	return CODE_OK;
+	if (worker->started != 0) {
+		host->worker = made.hProcess;
+		return CODE_OK;
+	}
+	/* The next guard would not recognize this worker, and would start another beside it. */
+	const DWORD reason = GetLastError();
+	(void)TerminateProcess(made.hProcess, JOB_KILLED);
+	CloseHandle(made.hProcess);
+	return system_failure(error, reason, "guard: cannot query the new worker");
 }
 
 void guard_host_go(struct guard_host *host)
@@ -284,16 +291,14 @@ unsigned guard_host_wait(struct guard_host *host, struct instant until, struct w
 	waited[count] = host->timer;
 	const DWORD first =
 	    WaitForMultipleObjects(count + 1, waited, FALSE, set_timer(host, until));
-	if (first == WAIT_FAILED) {
+	if (first == WAIT_FAILED) /* then each object is asked by itself, below */
 		Sleep(FAILED_PAUSE_MS);
-		return 0;
-	}
 	/* Windows names the first that is set, so none of the others is. */
 	if (first == WAIT_TIMEOUT || first == WAIT_OBJECT_0 + count)
 		return WAKE_TIME;
 	unsigned wake = instant_reached(platform_now(), until) ? WAKE_TIME : 0;
 	/* Before the events: what the worker said last must be known when its end is. */
-	const bool has_ended = host->worker != NULL && is_set(host->worker);
+	const bool has_ended = host->worker != NULL && child_has_ended(host->worker);
 	for (DWORD i = 0; i < EVENTS; i++)
 		if (first == WAIT_OBJECT_0 + i || is_set(waited[i]))
 			wake |= events[i].wake;
@@ -314,16 +319,17 @@ void guard_host_kill_worker(struct guard_host *host)
 		(void)TerminateProcess(host->worker, JOB_KILLED);
 }
 
-/* NULL: it has ended. */
-static HANDLE open_worker(const struct worker_id *worker)
+/* False: the worker is known to have ended. Otherwise *process is set, if it could be opened. */
+static bool open_worker(const struct worker_id *worker, DWORD access, HANDLE *process)
 {
-	HANDLE process = OpenProcess(SYNCHRONIZE | PROCESS_TERMINATE | PROCESS_DUP_HANDLE |
-	                                 PROCESS_QUERY_LIMITED_INFORMATION,
-	                             FALSE, (DWORD)worker->pid);
-	if (process == NULL || (child_time_of(process) == worker->started && !is_set(process)))
-		return process;
-	CloseHandle(process);
-	return NULL;
+	*process = worker->pid == 0 ? NULL : child_find(worker->pid, worker->started, access);
+	if (*process == NULL)
+		return worker->pid != 0 && GetLastError() != NO_ERROR;
+	if (!child_has_ended(*process))
+		return true;
+	CloseHandle(*process);
+	*process = NULL;
+	return false;
 }
 
 const char GUARD_HOST_AFTERMATH[] = "Windows has ended its processes and services, except for IIS "
@@ -331,20 +337,22 @@ const char GUARD_HOST_AFTERMATH[] = "Windows has ended its processes and service
 
 bool guard_host_worker_lives(const struct worker_id *worker)
 {
-	HANDLE process = worker->pid == 0 ? NULL : open_worker(worker);
+	HANDLE process;
+	const bool may_live = open_worker(worker, 0, &process);
 	if (process != NULL)
 		CloseHandle(process);
-	return process != NULL;
+	return may_live;
 }
 
 bool guard_host_end_orphan(const struct worker_id *worker)
 {
-	HANDLE process = worker->pid == 0 ? NULL : open_worker(worker);
+	HANDLE process;
+	const bool may_live = open_worker(worker, PROCESS_TERMINATE | PROCESS_DUP_HANDLE, &process);
 	if (process == NULL)
-		return true;
-	/* Its children keep running, and the next worker adopts them. */
-	job_inherit(process);
-	(void)TerminateProcess(process, JOB_KILLED);
+		return !may_live;
+	/* Its children keep running only if their jobs are kept. The next worker adopts them. */
+	if (job_inherit(process))
+		(void)TerminateProcess(process, JOB_KILLED);
 	CloseHandle(process);
 	return false;
 }
@@ -398,5 +406,5 @@ void guard_host_write(const char *text, size_t length)
 /* A job that is not there has nothing running in it: job.h. */
 bool guard_host_strike(const struct child_id *id)
 {
-	return child_strike(id, &(bool){false});
+	return child_strike(id, &(DWORD){0});
 }

@@ -125,6 +125,39 @@ static void link_read(const struct ip_api *api, const MIB_IF_ROW2 *row, struct n
 		(void)snprintf(link->interface, sizeof link->interface, "%u", link->index);
 }
 
+/* What was seen last. It also answers when a query fails: a node whose interface seems to be absent
+ * gives its roles away. */
+
+enum { ADDRESSES_MAX = 1024 }; /* those beyond are not followed */
+
+struct seen_address {
+	unsigned index;
+	bool is_own;
+	struct address address;
+};
+
+/* Both as they were at one moment, in the order of the system. */
+struct seen {
+	unsigned link_count, address_count;
+	struct network_link links[NETWORK_INTERFACES_MAX];
+	GUID guids[NETWORK_INTERFACES_MAX]; /* of those links */
+	struct seen_address addresses[ADDRESSES_MAX];
+};
+
+struct picture {
+	struct seen last, now; /* `now` is scratch */
+	struct instant look_at;
+	_Atomic(bool) has_changed; /* set by threads of Windows */
+};
+
+static const struct network_link *find_link(const struct seen *seen, unsigned index)
+{
+	for (unsigned i = 0; i < seen->link_count; i++)
+		if (seen->links[i].index == index)
+			return &seen->links[i];
+	return NULL;
+}
+
 /* Which one is meant. */
 
 struct sought {
@@ -161,25 +194,40 @@ static void format_guid(const GUID *guid, char text[GUID_BYTES])
 	               end[4], end[5], end[6], end[7]);
 }
 
-static bool is_called(const MIB_IF_ROW2 *row, const struct sought *sought)
+static bool is_called(unsigned index, const wchar_t *alias, const GUID *guid,
+                      const struct sought *sought)
 {
-	char guid[GUID_BYTES];
-	format_guid(&row->InterfaceGuid, guid);
-	return CompareStringOrdinal(row->Alias, -1, sought->wide, -1, TRUE) == CSTR_EQUAL ||
-	       _stricmp(guid, sought->text) == 0;
+	char text[GUID_BYTES];
+	if (sought->index != 0)
+		return index == sought->index;
+	format_guid(guid, text);
+	return CompareStringOrdinal(alias, -1, sought->wide, -1, TRUE) == CSTR_EQUAL ||
+	       _stricmp(text, sought->text) == 0;
 }
 
-static unsigned find_called(const struct ip_api *api, const struct sought *sought)
+static unsigned recall_called(const struct picture *known, const struct sought *sought)
 {
+	wchar_t alias[CONFIG_INTERFACE_BYTES];
+	for (unsigned i = 0; known != NULL && i < known->last.link_count; i++) {
+		const struct network_link *link = &known->last.links[i];
+		(void)text_to_wide(link->interface, alias, CONFIG_INTERFACE_BYTES);
+		if (is_called(link->index, alias, &known->last.guids[i], sought))
+			return link->index;
+	}
+	return 0;
+}
+
+static unsigned find_called(const struct network *network, const struct sought *sought)
+{
+	const struct ip_api *api = network->api;
 	MIB_IF_TABLE2 *table = NULL;
 	unsigned found = 0;
 	if (api->get_links(&table) != NO_ERROR)
-		return 0;
+		return recall_called(network->known, sought);
 	for (ULONG i = 0; i < table->NumEntries && found == 0; i++) {
 		const MIB_IF_ROW2 *row = &table->Table[i];
 		if (!link_is_filter(row) &&
-		    (sought->index != 0 ? row->InterfaceIndex == sought->index
-		                        : is_called(row, sought)))
+		    is_called(row->InterfaceIndex, row->Alias, &row->InterfaceGuid, sought))
 			found = row->InterfaceIndex;
 	}
 	api->free_table(table);
@@ -197,14 +245,26 @@ static bool is_in(const struct address *address, const struct sought *sought)
 	return true;
 }
 
-/* By an address of its own: one of a role may be anywhere. */
-static unsigned find_in_network(const struct ip_api *api, const struct sought *sought)
+static unsigned recall_in_network(const struct picture *known, const struct sought *sought)
 {
+	for (unsigned i = 0; known != NULL && i < known->last.address_count; i++) {
+		const struct seen_address *one = &known->last.addresses[i];
+		if (one->is_own && is_in(&one->address, sought))
+			return one->index;
+	}
+	return 0;
+}
+
+/* By an address of its own: one of a role may be anywhere. */
+static unsigned find_in_network(const struct network *network, const struct sought *sought)
+{
+	const struct ip_api *api = network->api;
 	MIB_UNICASTIPADDRESS_TABLE *table = NULL;
 	struct address address;
 	unsigned found = 0;
-	if (api->get_addresses(sockaddr_family(sought->network.family), &table) != NO_ERROR)
-		return 0;
+	const DWORD failed = api->get_addresses(sockaddr_family(sought->network.family), &table);
+	if (failed != NO_ERROR)
+		return failed == ERROR_NOT_FOUND ? 0 : recall_in_network(network->known, sought);
 	for (ULONG i = 0; i < table->NumEntries && found == 0; i++)
 		if (address_is_own(&table->Table[i]) &&
 		    sockaddr_read(&table->Table[i].Address, &address) && is_in(&address, sought))
@@ -221,8 +281,8 @@ unsigned network_index(struct network *network, const char *interface)
 	if (is_number(interface))
 		sought.index = (unsigned)strtoul(interface, NULL, 10);
 	read_network(interface, &sought);
-	return sought.network.family != 0 ? find_in_network(network->api, &sought)
-	                                  : find_called(network->api, &sought);
+	return sought.network.family != 0 ? find_in_network(network, &sought)
+	                                  : find_called(network, &sought);
 }
 
 enum link_state network_link(struct network *network, const char *interface,
@@ -241,10 +301,15 @@ bool network_link_of(struct network *network, unsigned index, struct network_lin
 	memset(link, 0, sizeof *link);
 	memset(&row, 0, sizeof row);
 	row.InterfaceIndex = index;
-	if (index == 0 || network->api->get_link(&row) != NO_ERROR)
-		return false;
-	link_read(network->api, &row, link);
-	return true;
+	const DWORD failed = index == 0 ? ERROR_FILE_NOT_FOUND : network->api->get_link(&row);
+	if (failed == NO_ERROR)
+		link_read(network->api, &row, link);
+	if (failed == NO_ERROR || failed == ERROR_FILE_NOT_FOUND || network->known == NULL)
+		return failed == NO_ERROR;
+	const struct network_link *last = find_link(&network->known->last, index);
+	if (last != NULL)
+		*link = *last;
+	return last != NULL;
 }
 
 enum code network_interfaces(struct network *network, unsigned *indexes, size_t *count,
@@ -272,26 +337,6 @@ enum {
 	LOOK_EVERY_MS = 1000,
 	/* Where Windows announces changes: a look costs as much as a second of heartbeats. */
 	LOOK_ANYWAY_MS = 10000,
-	ADDRESSES_MAX = 1024, /* those beyond are not followed */
-};
-
-struct seen_address {
-	unsigned index;
-	bool is_own;
-	struct address address;
-};
-
-/* Both as they were at one moment, in the order of the system. */
-struct seen {
-	unsigned link_count, address_count;
-	struct network_link links[NETWORK_INTERFACES_MAX];
-	struct seen_address addresses[ADDRESSES_MAX];
-};
-
-struct picture {
-	struct seen last, now; /* `now` is scratch */
-	struct instant look_at;
-	_Atomic(bool) has_changed; /* set by threads of Windows */
 };
 
 struct network_listener {
@@ -306,25 +351,30 @@ struct network_listener {
 
 /* Looking. */
 
-static bool see_links(const struct ip_api *api, struct seen *seen)
+static DWORD see_links(const struct ip_api *api, struct seen *seen)
 {
 	MIB_IF_TABLE2 *table = NULL;
+	const DWORD failed = api->get_links(&table);
 	seen->link_count = 0;
-	if (api->get_links(&table) != NO_ERROR)
-		return false;
-	for (ULONG i = 0; i < table->NumEntries; i++)
-		if (!link_is_filter(&table->Table[i]) && seen->link_count < NETWORK_INTERFACES_MAX)
-			link_read(api, &table->Table[i], &seen->links[seen->link_count++]);
+	if (failed != NO_ERROR)
+		return failed;
+	for (ULONG i = 0; i < table->NumEntries && seen->link_count < NETWORK_INTERFACES_MAX; i++) {
+		if (link_is_filter(&table->Table[i]))
+			continue;
+		seen->guids[seen->link_count] = table->Table[i].InterfaceGuid;
+		link_read(api, &table->Table[i], &seen->links[seen->link_count++]);
+	}
 	api->free_table(table);
-	return true;
+	return NO_ERROR;
 }
 
-static bool see_addresses(const struct ip_api *api, struct seen *seen)
+static DWORD see_addresses(const struct ip_api *api, struct seen *seen)
 {
 	MIB_UNICASTIPADDRESS_TABLE *table = NULL;
+	const DWORD failed = api->get_addresses(AF_UNSPEC, &table);
 	seen->address_count = 0;
-	if (api->get_addresses(AF_UNSPEC, &table) != NO_ERROR)
-		return false;
+	if (failed != NO_ERROR)
+		return failed;
 	for (ULONG i = 0; i < table->NumEntries && seen->address_count < ADDRESSES_MAX; i++) {
 		const MIB_UNICASTIPADDRESS_ROW *row = &table->Table[i];
 		struct seen_address *next = &seen->addresses[seen->address_count];
@@ -337,15 +387,14 @@ static bool see_addresses(const struct ip_api *api, struct seen *seen)
 		seen->address_count += sockaddr_read(&row->Address, &next->address);
 	}
 	api->free_table(table);
-	return true;
+	return NO_ERROR;
 }
 
-static const struct network_link *find_link(const struct seen *seen, unsigned index)
+/* Returns an error number of Windows. */
+static DWORD see(const struct ip_api *api, struct seen *seen)
 {
-	for (unsigned i = 0; i < seen->link_count; i++)
-		if (seen->links[i].index == index)
-			return &seen->links[i];
-	return NULL;
+	const DWORD failed = see_links(api, seen);
+	return failed != NO_ERROR ? failed : see_addresses(api, seen);
 }
 
 static bool has_address(const struct seen *seen, const struct seen_address *address)
@@ -422,7 +471,7 @@ void network_news_read(struct network *network,
 	/* Before looking: a change during that is looked at again. */
 	picture->has_changed = false;
 	picture->look_at = instant_plus(now, span_ms(LOOK_EVERY_MS));
-	if (!see_links(network->api, &picture->now) || !see_addresses(network->api, &picture->now))
+	if (see(network->api, &picture->now) != NO_ERROR)
 		return;
 	notify_differences(&subscriber, &picture->last, &picture->now);
 	memcpy(&picture->last, &picture->now, sizeof picture->last);
@@ -434,10 +483,11 @@ static enum code news_open(struct network *network, struct error *error)
 	struct picture *made = calloc(1, sizeof *made);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	if (!see_links(network->api, &made->last) || !see_addresses(network->api, &made->last)) {
+	const DWORD failed = see(network->api, &made->last);
+	if (failed != NO_ERROR) {
 		free(made);
-		return error_set(error, CODE_SYSTEM,
-		                 "cannot list the interfaces and addresses of this host");
+		return system_failure(error, failed,
+		                      "cannot list the interfaces and addresses of this host");
 	}
 	made->look_at = instant_plus(platform_now(), span_ms(LOOK_EVERY_MS));
 	network->known = made;

@@ -93,38 +93,8 @@ static bool is_console(int64_t pid)
 	return is_known && _wcsicmp(program, console) == 0;
 }
 
-bool job_is_empty(HANDLE job)
-{
-	int64_t pids[JOB_PROCESSES_MAX];
-	JOBOBJECT_BASIC_ACCOUNTING_INFORMATION facts = {0};
-	if (!QueryInformationJobObject(job, JobObjectBasicAccountingInformation, &facts,
-	                               sizeof facts, NULL) ||
-	    facts.ActiveProcesses > JOB_PROCESSES_MAX)
-		return false;
-	const unsigned count = facts.ActiveProcesses == 0 ? 0 : job_list(job, pids);
-	for (unsigned i = 0; i < count; i++)
-		if (!is_console(pids[i]))
-			return false;
-	return true;
-}
-
-bool job_has(HANDLE job, int64_t pid)
-{
-	BOOL is_in = FALSE;
-	HANDLE process = OpenProcess(PROCESS_QUERY_INFORMATION, FALSE, (DWORD)pid);
-	if (process == NULL)
-		return false;
-	(void)IsProcessInJob(process, job, &is_in);
-	CloseHandle(process);
-	return is_in;
-}
-
-void job_kill(HANDLE job)
-{
-	(void)TerminateJobObject(job, JOB_KILLED);
-}
-
-unsigned job_list(HANDLE job, int64_t pids[JOB_PROCESSES_MAX])
+/* False: the job may have more processes than were listed. */
+static bool read_list(HANDLE job, int64_t pids[JOB_PROCESSES_MAX], unsigned *count)
 {
 	union {
 		JOBOBJECT_BASIC_PROCESS_ID_LIST list;
@@ -132,17 +102,74 @@ unsigned job_list(HANDLE job, int64_t pids[JOB_PROCESSES_MAX])
 		          JOB_PROCESSES_MAX * sizeof(ULONG_PTR)];
 	} answer = {0};
 	/* With more than fit it fails, and yet the first are there. */
-	(void)QueryInformationJobObject(job, JobObjectBasicProcessIdList, &answer, sizeof answer,
-	                                NULL);
-	unsigned count = answer.list.NumberOfProcessIdsInList;
-	if (count > JOB_PROCESSES_MAX)
-		count = JOB_PROCESSES_MAX;
+	const bool is_whole = QueryInformationJobObject(job, JobObjectBasicProcessIdList, &answer,
+	                                                sizeof answer, NULL);
+	const unsigned listed = answer.list.NumberOfProcessIdsInList;
+	*count = listed < JOB_PROCESSES_MAX ? listed : JOB_PROCESSES_MAX;
 	const char *first = answer.room + offsetof(JOBOBJECT_BASIC_PROCESS_ID_LIST, ProcessIdList);
-	for (unsigned i = 0; i < count; i++) {
+	for (unsigned i = 0; i < *count; i++) {
 		ULONG_PTR pid;
 		memcpy(&pid, first + i * sizeof pid, sizeof pid);
 		pids[i] = (int64_t)pid;
 	}
+	return is_whole && listed <= JOB_PROCESSES_MAX;
+}
+
+bool job_is_empty(HANDLE job)
+{
+	int64_t pids[JOB_PROCESSES_MAX];
+	JOBOBJECT_BASIC_ACCOUNTING_INFORMATION facts;
+	unsigned count;
+	if (QueryInformationJobObject(job, JobObjectBasicAccountingInformation, &facts,
+	                              sizeof facts, NULL) &&
+	    facts.ActiveProcesses == 0)
+		return true;
+	if (!read_list(job, pids, &count))
+		return false;
+	for (unsigned i = 0; i < count; i++)
+		if (!is_console(pids[i]))
+			return false;
+	return true;
+}
+
+/* NULL: the process is not known to be in the job. */
+static HANDLE open_member(HANDLE job, int64_t pid, DWORD access)
+{
+	BOOL is_in = FALSE;
+	HANDLE process = OpenProcess(PROCESS_QUERY_INFORMATION | access, FALSE, (DWORD)pid);
+	if (process == NULL || (IsProcessInJob(process, job, &is_in) && is_in))
+		return process;
+	CloseHandle(process);
+	return NULL;
+}
+
+bool job_has(HANDLE job, int64_t pid)
+{
+	HANDLE process = open_member(job, pid, 0);
+	if (process != NULL)
+		CloseHandle(process);
+	return process != NULL;
+}
+
+/* If the job refuses, its processes are killed one by one. Callers repeat this until it is
+ * empty. */
+void job_kill(HANDLE job)
+{
+	int64_t pids[JOB_PROCESSES_MAX];
+	const unsigned count = TerminateJobObject(job, JOB_KILLED) ? 0 : job_list(job, pids);
+	for (unsigned i = 0; i < count; i++) {
+		HANDLE process = open_member(job, pids[i], PROCESS_TERMINATE);
+		if (process == NULL)
+			continue;
+		(void)TerminateProcess(process, JOB_KILLED);
+		CloseHandle(process);
+	}
+}
+
+unsigned job_list(HANDLE job, int64_t pids[JOB_PROCESSES_MAX])
+{
+	unsigned count;
+	(void)read_list(job, pids, &count);
 	return count;
 }
 
@@ -156,23 +183,35 @@ HANDLE job_give(HANDLE job, HANDLE process)
 	           : NULL;
 }
 
+/* The search below is refused all the time, for free numbers and for objects of other kinds.
+ * Only these errors can hide a job. */
+static bool is_shortage(DWORD reason)
+{
+	return reason == ERROR_NO_SYSTEM_RESOURCES || reason == ERROR_NOT_ENOUGH_MEMORY ||
+	       reason == ERROR_NOT_ENOUGH_QUOTA || reason == ERROR_COMMITMENT_LIMIT;
+}
+
 /* The numbers of HANDLEs are multiples of four, and Windows uses the smallest that is free: behind
  * as many free ones as the daemon ever has, there are no more. */
-void job_inherit(HANDLE process)
+bool job_inherit(HANDLE process)
 {
 	enum { STEP = 4, FREE_MAX = 512 };
 	JOBOBJECT_BASIC_ACCOUNTING_INFORMATION facts;
-	HANDLE ours;
 	unsigned free_ones = 0;
 	for (uintptr_t number = STEP; free_ones < FREE_MAX; number += STEP) {
-		free_ones++;
-		if (!DuplicateHandle(process, (HANDLE)number, GetCurrentProcess(), &ours, 0, FALSE,
-		                     DUPLICATE_SAME_ACCESS))
-			continue;
-		free_ones = 0;
+		HANDLE ours;
+		const bool exists = DuplicateHandle(process, (HANDLE)number, GetCurrentProcess(),
+		                                    &ours, 0, FALSE, DUPLICATE_SAME_ACCESS);
+		free_ones = exists ? 0 : free_ones + 1;
 		/* Only jobs can be asked that. */
-		if (!QueryInformationJobObject(ours, JobObjectBasicAccountingInformation, &facts,
-		                               sizeof facts, NULL))
+		if (exists && QueryInformationJobObject(ours, JobObjectBasicAccountingInformation,
+		                                        &facts, sizeof facts, NULL))
+			continue;
+		const DWORD reason = GetLastError();
+		if (exists)
 			CloseHandle(ours);
+		if (is_shortage(reason))
+			return false;
 	}
+	return true;
 }

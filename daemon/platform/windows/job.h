@@ -20,9 +20,9 @@
 
 /* An empty job with a unique name. NULL: see GetLastError. */
 HANDLE job_make(const char *whose, const struct child_limits *limits, char name[CHILD_GROUP_BYTES]);
-/* That of this name, which is made if it is missing. NULL: it cannot be had. */
+/* That of this name, which is made if it is missing. NULL: see GetLastError. */
 HANDLE job_shared(const char *name);
-/* NULL: nothing is left of it; or it may not be opened, and then *is_denied. */
+/* NULL: nothing is left of it; or it cannot be opened, and then *is_denied: see GetLastError. */
 HANDLE job_open(const char *name, bool *is_denied);
 bool job_is_empty(HANDLE job);
 bool job_has(HANDLE job, int64_t pid);
@@ -34,7 +34,7 @@ enum { JOB_PROCESSES_MAX = 64 };
 
 /* The first of them; returns how many. */
 unsigned job_list(HANDLE job, int64_t pids[JOB_PROCESSES_MAX]);
-/* This process keeps all the jobs that the other one has, too. */
-void job_inherit(HANDLE process);
+/* This process keeps all the jobs that the other one has, too. False: it may lack some. */
+bool job_inherit(HANDLE process);
 /* The process keeps the job from now on, by the HANDLE that is returned; NULL: it does not. */
 HANDLE job_give(HANDLE job, HANDLE process);

@@ -16,42 +16,53 @@
 
 enum { NEEDS_BYTES = 4096 };
 
-/* From where the manager keeps it, so that a busy manager delays nothing. */
-static bool read_setting(const wchar_t *name, const wchar_t *value, DWORD type, void *out,
-                         DWORD size)
+/* Reads from where the manager keeps it, so that a busy manager delays nothing. Returns an error
+ * number of Windows. */
+static DWORD read_setting(const wchar_t *name, const wchar_t *value, DWORD type, void *out,
+                          DWORD size)
 {
 	wchar_t key[SCM_NAME_UNITS + 64];
 	(void)text_format(key, SCM_NAME_UNITS + 64, L"SYSTEM\\CurrentControlSet\\Services\\%ls",
 	                  name);
-	return RegGetValueW(HKEY_LOCAL_MACHINE, key, value, type, NULL, out, &size) == NO_ERROR;
+	return (DWORD)RegGetValueW(HKEY_LOCAL_MACHINE, key, value, type, NULL, out, &size);
 }
 
-/* 0: there is no such service. */
-static DWORD type_of(const wchar_t *name)
+/* ERROR_FILE_NOT_FOUND: there is no such service. */
+static DWORD read_type(const wchar_t *name, DWORD *type)
 {
-	DWORD type = 0;
-	return read_setting(name, L"Type", RRF_RT_REG_DWORD, &type, sizeof type) ? type : 0;
+	return read_setting(name, L"Type", RRF_RT_REG_DWORD, type, sizeof *type);
 }
 
 bool scm_is_shared(const wchar_t *name)
 {
-	return (type_of(name) & SERVICE_WIN32_SHARE_PROCESS) != 0;
+	DWORD type;
+	return read_type(name, &type) == NO_ERROR && (type & SERVICE_WIN32_SHARE_PROCESS) != 0;
 }
 
 bool scm_name_of(const char *unit, wchar_t name[SCM_NAME_UNITS])
 {
+	DWORD type;
 	if (!text_to_wide(unit, name, SCM_NAME_UNITS) || name[0] == L'\0' ||
-	    wcspbrk(name, L"/\\") != NULL)
+	    wcspbrk(name, L"/\\") != NULL) {
+		SetLastError(ERROR_INVALID_NAME);
 		return false;
+	}
 	wchar_t *ending = wcsrchr(name, L'.');
 	if (ending == NULL || ending == name || wcscmp(ending, L".service") != 0)
 		return true;
 	/* The ending is a part of some names, such as com.docker.service. */
-	const bool has_whole = type_of(name) != 0;
+	const DWORD whole = read_type(name, &type);
 	*ending = L'\0';
-	if (has_whole && type_of(name) == 0)
+	const DWORD bare = whole == ERROR_FILE_NOT_FOUND ? NO_ERROR : read_type(name, &type);
+	if (bare == ERROR_FILE_NOT_FOUND)
 		*ending = L'.';
-	return true;
+	SetLastError(bare);
+	return bare == NO_ERROR || bare == ERROR_FILE_NOT_FOUND;
+}
+
+bool scm_is_absent(DWORD reason)
+{
+	return reason == ERROR_SERVICE_DOES_NOT_EXIST || reason == ERROR_INVALID_NAME;
 }
 
 bool scm_unit_of(const wchar_t *name, char unit[SERVICE_ID_BYTES])
@@ -104,7 +115,9 @@ ENUM_SERVICE_STATUS_PROCESSW *scm_list(SC_HANDLE manager, DWORD state, DWORD *co
 	    EnumServicesStatusExW(manager, SC_ENUM_PROCESS_INFO, SERVICE_WIN32, state, (BYTE *)all,
 	                          LIST_BYTES, &more, count, NULL, NULL))
 		return all;
+	const DWORD reason = all == NULL ? ERROR_NOT_ENOUGH_MEMORY : GetLastError();
 	free(all);
+	SetLastError(reason);
 	*count = 0;
 	return NULL;
 }
@@ -132,26 +145,39 @@ HANDLE scm_process(SC_HANDLE service, const wchar_t *name, const SERVICE_STATUS_
                    DWORD access)
 {
 	SERVICE_STATUS_PROCESS again;
-	if (status->dwProcessId == 0 || scm_is_shared(name) || has_company(status))
+	if (status->dwProcessId == 0 || scm_is_shared(name) || has_company(status)) {
+		SetLastError(NO_ERROR);
 		return NULL;
+	}
 	HANDLE process = open_process(status->dwProcessId, access);
-	if (process == NULL ||
-	    (scm_query(service, &again) && again.dwProcessId == status->dwProcessId))
+	if (process == NULL)
+		return NULL;
+	const DWORD reason = scm_query(service, &again) ? NO_ERROR : GetLastError();
+	if (again.dwProcessId == status->dwProcessId)
 		return process;
 	CloseHandle(process);
+	SetLastError(reason);
 	return NULL;
 }
 
 /* The services that it depends on, each with its zero, and one more zero. The caller frees them.
- * NULL: out of memory. */
+ * NULL: see GetLastError. */
 static wchar_t *scm_copy_needs(const wchar_t *name)
 {
 	wchar_t *needs = calloc(1, NEEDS_BYTES);
-	/* Most need nothing, and have no such value. */
-	if (needs != NULL &&
-	    !read_setting(name, L"DependOnService", RRF_RT_REG_MULTI_SZ, needs, NEEDS_BYTES))
+	const DWORD failed = needs == NULL ? ERROR_NOT_ENOUGH_MEMORY
+	                                   : read_setting(name, L"DependOnService",
+	                                                  RRF_RT_REG_MULTI_SZ, needs, NEEDS_BYTES);
+	if (failed == NO_ERROR)
+		return needs;
+	/* Most services lack the value. The manager ignores one of another type. */
+	if (failed == ERROR_FILE_NOT_FOUND || failed == ERROR_UNSUPPORTED_TYPE) {
 		needs[0] = L'\0';
-	return needs;
+		return needs;
+	}
+	free(needs);
+	SetLastError(failed);
+	return NULL;
 }
 
 /* Dependants, by a depth-first walk that lists each service when it leaves it. */
@@ -227,11 +253,12 @@ enum code service_links_ask(SC_HANDLE manager, const char *unit,
 	wchar_t name[SCM_NAME_UNITS];
 	DWORD size;
 	*traits = (struct service_traits){0};
-	if (!scm_name_of(unit, name))
+	wchar_t *needs = scm_name_of(unit, name) ? scm_copy_needs(name) : NULL;
+	if (needs == NULL && GetLastError() == ERROR_INVALID_NAME)
 		return CODE_OK;
-	wchar_t *needs = scm_copy_needs(name);
 	if (needs == NULL)
-		return error_set(error, CODE_SYSTEM, "out of memory");
+		return error_set(error, CODE_SYSTEM, "%s: cannot read which services it needs: %s",
+		                 unit, text_reason(GetLastError()).text);
 	for (const wchar_t *at = needs; *at != L'\0'; at += wcslen(at) + 1)
 		report(sink, at, LINK_STARTS | LINK_STOPS_WITH);
 	free(needs);
@@ -251,7 +278,7 @@ enum code service_links_ask(SC_HANDLE manager, const char *unit,
 
 /* Orders run one after the other, without limits: the process that gives them has one. */
 
-enum { LOOK_MS = 5 };
+enum { LOOK_MS = 5, PROCESS_UNKNOWN = 1 /* no process has an odd number */ };
 
 struct title {
 	char text[SCM_NAME_UNITS * 2];
@@ -361,7 +388,7 @@ static void wait_for_end(SC_HANDLE service, DWORD pid, struct service_progress *
 {
 	SERVICE_STATUS_PROCESS status;
 	while (scm_query(service, &status) && status.dwCurrentState != SERVICE_STOPPED &&
-	       status.dwProcessId == pid && !scm_has_died(&status)) {
+	       (pid == PROCESS_UNKNOWN || status.dwProcessId == pid) && !scm_has_died(&status)) {
 		service_progress_update(progress, &status);
 		Sleep(LOOK_MS);
 	}
@@ -378,7 +405,8 @@ static enum code stop_one(SC_HANDLE manager, const wchar_t *name, void *progress
 		return refuse(name, "stop", error);
 	/* What is starting takes no orders until it runs. */
 	wait_while(service, SERVICE_START_PENDING, progress);
-	(void)scm_query(service, &before);
+	if (!scm_query(service, &before))
+		before.dwProcessId = PROCESS_UNKNOWN;
 	if (!is_down(service) && !ControlService(service, SERVICE_CONTROL_STOP, &status)) {
 		const DWORD reason = GetLastError();
 		const bool is_late = is_down(service);
@@ -404,8 +432,12 @@ struct table {
 static bool read_table(SC_HANDLE manager, DWORD state, struct table *table)
 {
 	table->services = scm_list(manager, state, &table->count);
-	if (table->services == NULL || table->count > DEPENDANTS_ROWS)
+	if (table->services == NULL)
 		return false;
+	if (table->count > DEPENDANTS_ROWS) {
+		SetLastError(ERROR_MORE_DATA);
+		return false;
+	}
 	for (DWORD i = 0; i < table->count; i++) {
 		table->needs[i] = scm_copy_needs(table->services[i].lpServiceName);
 		if (table->needs[i] == NULL)
@@ -426,11 +458,13 @@ enum code dependants_each(SC_HANDLE manager, const wchar_t *name, DWORD state,
 	size_t count = 0;
 	if (table == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	if (read_table(manager, state, table))
+	const DWORD failed = read_table(manager, state, table) ? NO_ERROR : GetLastError();
+	if (failed == NO_ERROR)
 		count = dependants_of(table->rows, table->count, name, table->order);
 	else
-		code = error_set(error, CODE_SYSTEM, "%s: cannot list the services that need it",
-		                 title_of(name).text);
+		code =
+		    error_set(error, CODE_SYSTEM, "%s: cannot list the services that need it: %s",
+		              title_of(name).text, text_reason(failed).text);
 	for (size_t i = 0; i < count && code == CODE_OK; i++)
 		code = visit(manager, table->rows[table->order[i]].name, context, error);
 	for (size_t i = 0; i < DEPENDANTS_ROWS; i++)
@@ -440,10 +474,15 @@ enum code dependants_each(SC_HANDLE manager, const wchar_t *name, DWORD state,
 	return code;
 }
 
+/* The order is given even if the dependants could not be listed or stopped. Most services have
+ * none, and Windows refuses the order while one of them runs. */
 enum code service_order_stop(SC_HANDLE manager, const wchar_t *name,
                              struct service_progress *progress, struct error *error)
 {
-	const enum code code =
-	    dependants_each(manager, name, SERVICE_ACTIVE, stop_one, progress, error);
-	return code == CODE_OK ? stop_one(manager, name, progress, error) : code;
+	struct error first;
+	const enum code before =
+	    dependants_each(manager, name, SERVICE_ACTIVE, stop_one, progress, &first);
+	const enum code code = stop_one(manager, name, progress, error);
+	return code == CODE_OK || before == CODE_OK ? code
+	                                            : error_set(error, before, "%s", first.text);
 }

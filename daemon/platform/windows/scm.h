@@ -16,19 +16,22 @@
 
 enum { SCM_NAME_UNITS = 257 }; /* Windows allows 256 characters */
 
-/* False: no service of Windows can have that name. */
+/* False: see GetLastError, which is ERROR_INVALID_NAME if no service can have that name. */
 bool scm_name_of(const char *unit, wchar_t name[SCM_NAME_UNITS]);
+/* Whether this error says that there is no such service. Any other error says nothing about it. */
+bool scm_is_absent(DWORD reason);
 bool scm_unit_of(const wchar_t *name, char unit[SERVICE_ID_BYTES]);
 
 /* It is set up to run in a process with other services. Does not ask the manager. */
 bool scm_is_shared(const wchar_t *name);
 /* The services in `state`, SERVICE_ACTIVE or SERVICE_STATE_ALL. The caller frees them. NULL, with a
- * count of 0: the manager does not list them. */
+ * count of 0: see GetLastError. */
 ENUM_SERVICE_STATUS_PROCESSW *scm_list(SC_HANDLE manager, DWORD state, DWORD *count);
 bool scm_query(SC_HANDLE service, SERVICE_STATUS_PROCESS *status);
 /* Its process has ended, whatever the manager reports. */
 bool scm_has_died(const SERVICE_STATUS_PROCESS *status);
-/* The process of the service. NULL: there is none, or others have it as well. */
+/* The process of the service. NULL: see GetLastError, which is NO_ERROR if the service has no
+ * process, or shares it with others. */
 HANDLE scm_process(SC_HANDLE service, const wchar_t *name, const SERVICE_STATUS_PROCESS *status,
                    DWORD access);
 

@@ -41,30 +41,37 @@ struct family {
 	size_t count;
 };
 
-/* Numbers are used again: a child is younger than its parent. */
-static bool is_child(const struct family *family, const PROCESSENTRY32W *entry, uint64_t started)
+/* Returns when the member with this number started, or 0 if the family has none. */
+static uint64_t start_of(const struct family *family, DWORD pid)
 {
 	for (size_t i = 0; i < family->count; i++)
-		if (family->pids[i] == entry->th32ParentProcessID && family->started[i] <= started)
-			return true;
-	return false;
+		if (family->pids[i] == pid)
+			return family->started[i];
+	return 0;
 }
 
-/* False: it is a child, and stays outside. */
-static bool take_child(struct family *family, const PROCESSENTRY32W *entry, const char *job)
+/* Returns an error number of Windows if the process may be a child, and stays outside. */
+static DWORD take_child(struct family *family, const PROCESSENTRY32W *entry, const char *job)
 {
+	const uint64_t parent_started = start_of(family, entry->th32ParentProcessID);
+	if (parent_started == 0)
+		return NO_ERROR;
 	HANDLE process = OpenProcess(ACCESS, FALSE, entry->th32ProcessID);
 	if (process == NULL)
-		return true;
+		return GetLastError() == ERROR_INVALID_PARAMETER ? NO_ERROR : GetLastError();
 	const uint64_t started = child_time_of(process);
-	const bool belongs = is_child(family, entry, started);
-	const bool is_taken = belongs && family->count < FAMILY_MAX && keepers_join(job, process);
-	if (is_taken) {
+	/* Numbers are used again: a child is younger than its parent. */
+	const bool belongs = started >= parent_started;
+	const DWORD failed = started == 0 || (belongs && !keepers_join(job, process))
+	                         ? GetLastError()
+	                     : belongs && family->count == FAMILY_MAX ? ERROR_MORE_DATA
+	                                                              : NO_ERROR;
+	if (belongs && failed == NO_ERROR) {
 		family->pids[family->count] = entry->th32ProcessID;
 		family->started[family->count++] = started;
 	}
 	CloseHandle(process);
-	return is_taken || !belongs;
+	return failed;
 }
 
 bool service_group_keep(const char *unit, HANDLE process)
@@ -79,20 +86,23 @@ bool service_group_take(const char *unit, HANDLE process)
 {
 	char job[CHILD_GROUP_BYTES];
 	PROCESSENTRY32W entry = {.dwSize = sizeof entry};
-	struct family family = {
-	    .pids = {GetProcessId(process)}, .started = {child_time_of(process)}, .count = 1};
+	struct family family = {.pids = {GetProcessId(process)}, .count = 1};
 	job_name_of(unit, job);
-	if (!keepers_join(job, process))
+	if (!keepers_join(job, process) || (family.started[0] = child_time_of(process)) == 0)
 		return false;
 	HANDLE all = CreateToolhelp32Snapshot(TH32CS_SNAPPROCESS, 0);
 	if (all == INVALID_HANDLE_VALUE)
 		return false;
-	bool has_all = true;
-	for (BOOL has = Process32FirstW(all, &entry); has; has = Process32NextW(all, &entry))
-		if (entry.th32ParentProcessID != 0)
-			has_all = take_child(&family, &entry, job) && has_all;
+	DWORD failed = NO_ERROR;
+	for (BOOL has = Process32FirstW(all, &entry); has; has = Process32NextW(all, &entry)) {
+		const DWORD reason = take_child(&family, &entry, job);
+		failed = reason != NO_ERROR ? reason : failed;
+	}
+	if (GetLastError() != ERROR_NO_MORE_FILES)
+		failed = GetLastError();
 	CloseHandle(all);
-	return has_all;
+	SetLastError(failed);
+	return failed == NO_ERROR;
 }
 
 /* Asking the manager. */
@@ -119,8 +129,8 @@ static enum heard answer_of(const struct question *question)
 	if (manager == NULL)
 		return HEARD_NOTHING;
 	SC_HANDLE service = OpenServiceW(manager, question->name, SERVICE_QUERY_STATUS);
-	const bool is_known = service != NULL ? scm_query(service, &status)
-	                                      : GetLastError() == ERROR_SERVICE_DOES_NOT_EXIST;
+	const bool is_known =
+	    service != NULL ? scm_query(service, &status) : scm_is_absent(GetLastError());
 	/* Also where the process cannot be killed, because it is protected or shared. */
 	const bool runs = status.dwProcessId != 0 && !scm_has_died(&status);
 	HANDLE process = runs && question->is_order
@@ -149,8 +159,9 @@ static enum heard ask(const char *unit, bool is_order)
 {
 	struct question *question = calloc(1, sizeof *question);
 	if (question == NULL || !scm_name_of(unit, question->name)) {
+		const bool is_absent = question != NULL && scm_is_absent(GetLastError());
 		free(question);
-		return question == NULL ? HEARD_NOTHING : HEARD_EMPTY;
+		return is_absent ? HEARD_EMPTY : HEARD_NOTHING;
 	}
 	question->is_order = is_order;
 	atomic_store(&question->owners, 2);

@@ -8,7 +8,7 @@
 #include <windows.h>
 
 /* Puts the process into the job of the service, and what it has started until now. Each later child
- * is in it by itself. False: some may be outside; try again. */
+ * is in it by itself. False: some may be outside; see GetLastError, and try again. */
 bool service_group_take(const char *unit, HANDLE process);
 /* The same without the costly search for children; gives the job to each keeper that lacks it. */
 bool service_group_keep(const char *unit, HANDLE process);

@@ -38,6 +38,7 @@ struct service_manager {
 	HANDLE process; /* of the service when it was last up; NULL: none */
 	bool is_taken;  /* that process is in the job, with its children */
 	bool is_spared; /* it is not to be put there */
+	DWORD untaken;  /* why that failed; NO_ERROR: it has not */
 	struct instant take_at;
 	struct span take_again;
 	const char *const *parameters; /* borrowed; may be NULL */
@@ -58,16 +59,19 @@ struct service_title service_title(const char *unit)
 	return title;
 }
 
-/* By the name that people see in the list of services. */
-static void find_by_title(struct service_manager *manager)
+/* Tries the name, and then the one that people see in the list of services. Leaves `service` NULL
+ * if there is no such service. False: Windows did not answer; see GetLastError. */
+static bool open_service(struct service_manager *manager)
 {
 	wchar_t name[SCM_NAME_UNITS];
 	DWORD size = SCM_NAME_UNITS;
-	if (!GetServiceKeyNameW(manager->manager, manager->name, name, &size))
-		return;
-	memcpy(manager->name, name, sizeof name);
-	manager->service = OpenServiceW(manager->manager, manager->name,
-	                                SERVICE_QUERY_STATUS | SERVICE_QUERY_CONFIG);
+	manager->service = OpenServiceW(manager->manager, manager->name, SERVICE_QUERY_STATUS);
+	if (manager->service == NULL && scm_is_absent(GetLastError()) &&
+	    GetServiceKeyNameW(manager->manager, manager->name, name, &size)) {
+		memcpy(manager->name, name, sizeof name);
+		manager->service = OpenServiceW(manager->manager, name, SERVICE_QUERY_STATUS);
+	}
+	return manager->service != NULL || scm_is_absent(GetLastError());
 }
 
 enum code service_manager_open(struct service_manager **manager, const char *name,
@@ -76,21 +80,18 @@ enum code service_manager_open(struct service_manager **manager, const char *nam
 	struct service_manager *made = calloc(1, sizeof *made);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	if (!scm_name_of(name, made->name)) {
-		free(made);
-		return error_set(error, CODE_INVALID, "%s: invalid service name", name);
+	if (scm_name_of(name, made->name))
+		made->manager =
+		    OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT | SC_MANAGER_ENUMERATE_SERVICE);
+	if (made->manager == NULL || !open_service(made)) {
+		const DWORD reason = GetLastError();
+		service_manager_close(made);
+		return reason == ERROR_INVALID_NAME
+		           ? error_set(error, CODE_INVALID, "%s: invalid service name", name)
+		           : error_set(error, CODE_SYSTEM,
+		                       "%s: cannot ask the service control manager: %s", name,
+		                       text_reason(reason).text);
 	}
-	made->manager =
-	    OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT | SC_MANAGER_ENUMERATE_SERVICE);
-	if (made->manager == NULL) {
-		free(made);
-		return system_failure(error, GetLastError(),
-		                      "%s: cannot ask the service control manager", name);
-	}
-	made->service =
-	    OpenServiceW(made->manager, made->name, SERVICE_QUERY_STATUS | SERVICE_QUERY_CONFIG);
-	if (made->service == NULL)
-		find_by_title(made);
 	if (iis_is_unit(name) || !scm_unit_of(made->name, made->unit))
 		(void)snprintf(made->unit, sizeof made->unit, "%s", name);
 	*manager = made;
@@ -104,7 +105,8 @@ void service_manager_close(struct service_manager *manager)
 	/* Ends the notices, too. */
 	if (manager->service != NULL)
 		CloseServiceHandle(manager->service);
-	CloseServiceHandle(manager->manager);
+	if (manager->manager != NULL)
+		CloseServiceHandle(manager->manager);
 	if (manager->process != NULL)
 		CloseHandle(manager->process);
 	/* Wine still delivers a notice that was asked for, into this memory. */
@@ -156,6 +158,7 @@ static void open_process(struct service_manager *manager, const SERVICE_STATUS_P
 	manager->process = scm_process(manager->service, manager->name, status,
 	                               PROCESS_TERMINATE | PROCESS_QUERY_INFORMATION |
 	                                   PROCESS_SET_QUOTA | PROCESS_DUP_HANDLE | SYNCHRONIZE);
+	manager->untaken = manager->process == NULL ? GetLastError() : NO_ERROR;
 	manager->is_taken = false;
 	manager->take_at = INSTANT_PAST;
 	manager->take_again = TAKE_AGAIN_FIRST;
@@ -173,6 +176,7 @@ static void track_process(struct service_manager *manager, const SERVICE_STATUS_
 		return;
 	manager->is_taken = manager->is_taken ? service_group_keep(manager->unit, manager->process)
 	                                      : service_group_take(manager->unit, manager->process);
+	manager->untaken = manager->is_taken ? NO_ERROR : GetLastError();
 	manager->take_at =
 	    instant_plus(now, manager->is_taken ? TAKE_AGAIN_LAST : manager->take_again);
 	manager->take_again = backoff(manager->take_again, TAKE_AGAIN_LAST, 1);
@@ -233,6 +237,10 @@ enum code service_look(struct service_manager *manager, struct service_view *vie
 		write_failure(&status, view);
 	track_process(manager, &status);
 	judge_process(&status, view);
+	if (view->state == SERVICE_UP && manager->untaken != NO_ERROR)
+		(void)snprintf(view->warning, sizeof view->warning,
+		               "cannot put its processes into a job: %s",
+		               text_reason(manager->untaken).text);
 	track_requests(manager, view);
 	view->is_ordered = manager->was_ordered;
 	view->has_processes = !service_group_is_empty(manager->unit) ||

@@ -182,6 +182,9 @@ enum code arguments_of(const struct command *command, struct arguments *argument
 		words[0] = with_backslashes(words[0], program);
 	const bool is_found = is_self ? arguments_own_program(arguments->program)
 	                              : text_to_wide(words[0], arguments->program, TEXT_PATH_UNITS);
+	if (is_self && !is_found)
+		return system_failure(error, GetLastError(),
+		                      "cannot find the file of this program");
 	if (is_found && is_batch(words[0]))
 		return join_for_batch(words, arguments, error);
 	if (is_found && (has_ending(words[0], ".ps1") ? join_for_powershell(words, arguments)

@@ -7,6 +7,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <uv.h>
 #include <windows.h>
 #include <winsock2.h>
 #include <stddef.h>
@@ -57,7 +58,12 @@ struct reason text_reason(unsigned long number)
 	const DWORD english = MAKELANGID(LANG_ENGLISH, SUBLANG_ENGLISH_US);
 	if (!write_message(number, english, reason.text, sizeof reason.text) &&
 	    !write_message(number, 0, reason.text, sizeof reason.text)) {
-		(void)snprintf(reason.text, sizeof reason.text, "error %lu", number);
+		const int known = uv_translate_sys_error((int)number);
+		if (known == UV_UNKNOWN)
+			(void)snprintf(reason.text, sizeof reason.text, "error %lu", number);
+		else
+			(void)snprintf(reason.text, sizeof reason.text, "%s (error %lu)",
+			               uv_strerror(known), number);
 		return reason;
 	}
 	size_t length = strlen(reason.text);
@@ -105,7 +111,10 @@ __attribute__((constructor)) static void search_only_the_system(void)
 system_any system_function(const char *library, const char *name)
 {
 	/* Never from the directory of the program or of its parent. It stays loaded. */
-	const HMODULE module = LoadLibraryExA(library, NULL, LOAD_LIBRARY_SEARCH_SYSTEM32);
+	HMODULE module = LoadLibraryExA(library, NULL, LOAD_LIBRARY_SEARCH_SYSTEM32);
+	/* Callers remember a function as missing, so a shortage of memory must not hide one. */
+	if (module == NULL)
+		module = GetModuleHandleA(library);
 	return module == NULL ? NULL : (system_any)GetProcAddress(module, name);
 }
 

@@ -235,12 +235,14 @@ bool account_has_made(void *object)
 {
 	PSECURITY_DESCRIPTOR facts = NULL;
 	PSID owner = NULL;
-	if (GetSecurityInfo(object, SE_KERNEL_OBJECT, OWNER_SECURITY_INFORMATION, &owner, NULL,
-	                    NULL, NULL, &facts) != ERROR_SUCCESS)
-		return false;
+	const DWORD failed = GetSecurityInfo(object, SE_KERNEL_OBJECT, OWNER_SECURITY_INFORMATION,
+	                                     &owner, NULL, NULL, NULL, &facts);
 	const bool is_ours =
-	    owner == NULL || account_is_trusted(owner) || account_is_of_service(owner);
+	    failed == ERROR_SUCCESS &&
+	    (owner == NULL || account_is_trusted(owner) || account_is_of_service(owner));
 	LocalFree(facts);
+	if (!is_ours)
+		SetLastError(failed != ERROR_SUCCESS ? failed : ERROR_INVALID_OWNER);
 	return is_ours;
 }
 

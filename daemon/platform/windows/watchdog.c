@@ -98,8 +98,9 @@ enum code platform_write_before_reboot(const char *path, const char *text, struc
 		return error_set(error, CODE_SYSTEM, "%s: no path", path);
 	(void)snprintf(words.text, sizeof words.text, "%s", text);
 	words.is_taken = CreateEventW(NULL, TRUE, FALSE, NULL);
-	HANDLE thread = CreateThread(NULL, 0, write_words, &words, 0, NULL);
-	if (words.is_taken == NULL || thread == NULL)
+	HANDLE thread =
+	    words.is_taken == NULL ? NULL : CreateThread(NULL, 0, write_words, &words, 0, NULL);
+	if (thread == NULL)
 		return system_failure(error, GetLastError(),
 		                      "%s: cannot start a thread to write it", path);
 	(void)WaitForSingleObject(words.is_taken, INFINITE);

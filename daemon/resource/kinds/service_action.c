@@ -575,6 +575,19 @@ static bool note_absence(struct absence *absence, const char *name, bool is_down
 	return instant_reached(now, absence->until);
 }
 
+/* Prints the warning of a view when it appears, and when it ends. */
+static void report_warning(const struct service_view *view, bool *was_warned)
+{
+	const bool is_warned = view->warning[0] != '\0';
+	if (is_warned && !*was_warned)
+		(void)printf("%s would keep running if guard and worker both ended: %s\n",
+		             view->name, view->warning);
+	else if (!is_warned && *was_warned && view->state == SERVICE_UP)
+		(void)printf("%s now ends with guard and worker\n", view->name);
+	*was_warned = is_warned;
+	(void)fflush(stdout);
+}
+
 /* Its manager may hang while the service works. */
 static enum service_result watch_alone(const char *name, enum service_result result)
 {
@@ -596,7 +609,8 @@ enum service_result service_watch(const char *name, struct span grace)
 		return watch_alone(name, end(manager, begun));
 	/* Here and not at the start, which it would delay. `check` reports a failure. */
 	(void)service_outlast_daemon(manager, false, &error);
-	for (bool was_up = false, was_doubtful = false;;) {
+	for (bool was_up = false, was_doubtful = false, was_warned = false;;) {
+		report_warning(&view, &was_warned);
 		view.is_ordered |= absence.is_inherited;
 		const enum service_judgement judgement = service_judge_up(&view);
 		const struct instant now = platform_now();

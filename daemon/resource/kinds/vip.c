@@ -327,6 +327,7 @@ static void stop_announcing(struct vip *vip, enum vip_state state)
 static enum code add(struct vip *vip, bool *had_right, struct error *error)
 {
 	const struct resource_site *site = vip->resource->site;
+	struct error removal;
 	*had_right = resource_may_act(vip->resource);
 	if (!*had_right)
 		return CODE_OK;
@@ -340,8 +341,9 @@ static enum code add(struct vip *vip, bool *had_right, struct error *error)
 	vip->is_present = code == CODE_OK && *had_right;
 	if (vip->is_present)
 		vip_announce_soon(vip);
-	else if (vip_remove(vip, &(struct error){0}) != CODE_OK)
-		code = error_set(error, CODE_SYSTEM, "%s may be partly added", vip->text);
+	else if (vip_remove(vip, &removal) != CODE_OK)
+		code = error_set(error, CODE_SYSTEM, "%s may be partly added: %s", vip->text,
+		                 removal.text);
 	return code;
 }
 
@@ -477,12 +479,16 @@ static void put_back(struct vip *vip)
 		vip_restored(vip, ran_out);
 }
 
+/* A query that fails does not show that the address is gone, so it is repeated. */
 static bool looks_fine(struct vip *vip)
 {
 	bool is_present = false;
 	enum code code =
 	    network_is_in_place(vip->resource->site->network, &vip->address, &is_present, NULL);
-	vip->is_present = code == CODE_OK && is_present;
+	if (code == CODE_OK)
+		vip->is_present = is_present;
+	else
+		timer_set(vip->retry, span_ms(VIP_RETRY_MS));
 	return vip->is_present;
 }
 
