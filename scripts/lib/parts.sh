@@ -16,12 +16,12 @@ alone_ci=(sanitizers sanitizers-program)
 computing_release=(mutants packages "${computing_ci[@]}" fuzz contracts search)
 # netns keeps the processors busy, so the parts that run beside it are those that need them least.
 waiting_release=(netns keepalived routed systemd domain witness mixed services windows program
-	versions drivers chaos unit powershell)
+	versions injection drivers chaos unit powershell)
 alone_release=(sanitizers sanitizers-program gate_silence netns-alone)
 
 computing_long=(packages search sim generated_mutants contracts model unit-pure)
 alone_long=(unit sanitizers-program chaos netns netns-alone drivers services vm stores agents
-	fresh soak)
+	injection fresh soak)
 
 computing_named=("${computing_release[@]}" model)
 waiting_named=("${waiting_release[@]}")
@@ -36,6 +36,7 @@ declare -A suite_of=([unit-pure]=pure [unit]=unit [lint]=lint [golden]=golden [t
 	[scenario]=scenario [sim]=sim [search]=search [gate_silence]=timing)
 declare -A directory_of=([netns]=tests/netns [netns-alone]=tests/netns [systemd]=tests/systemd
 	[services]=tests/systemd [mixed]=tests/mixed [chaos]=tests/chaos
+	[injection]=tests/mixed/injection
 	[packages]=tests/packages [vm]=tests/vm [versions]=tests/netns/versions [domain]=tests/netns/domain
 	[stores]=tests/netns/stores [agents]=tests/netns/heavy [powershell]=tests/powershell
 	[routed]=tests/netns/routed [keepalived]=tests/netns/keepalived [drivers]=tests/drivers
@@ -63,7 +64,7 @@ packages_of() {
 	systemd* | services | soak)
 		list=("${packages_containers[@]}" "${packages_test[@]}" "${packages_writers[@]}")
 		;;
-	mixed) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;
+	mixed | injection) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;
 	fresh) list=("${packages_containers[@]}" debian-archive-keyring) ;;
 	packages) list=("${packages_packages[@]}") ;;
 	vm) list=("${packages_machines[@]}" "${packages_containers[@]}" "${packages_writers[@]}"
@@ -306,6 +307,12 @@ part_services() {
 part_soak() { run_directory -s; }
 
 part_mixed() { build_windows && run_directory --dist loadgroup --numprocesses "$processors"; }
+
+# Its log has the table of what was injected. A second run with the same program continues the first.
+part_injection() {
+	local -x FAILOVERD_INJECT_MINUTES=${FAILOVERD_INJECT_MINUTES:-180}
+	build_windows && run_directory -s
+}
 
 part_chaos() {
 	local -A seeds=([ci]=1 [long]=200)

@@ -13,7 +13,7 @@ import re
 import sys
 from pathlib import Path
 
-FAULTS = 80
+FAULTS = 81
 LIST = "tests/FAULTS.md"
 ENTRY = re.compile(r"^### (\d+)\. .*?(?=^#|\Z)", re.M | re.DOTALL)
 NAMED = re.compile(r"^- `([^`]+)`\n", re.M)

@@ -42,6 +42,10 @@ def directory_of(name):
     return "tests/daemon" if name.parts[1] == "daemon" else name.parent.as_posix()
 
 
+def nearest_build_file(file):
+    return next(path for parent in file.parents if (path := parent / "meson.build").exists())
+
+
 def violations(root, selected, tests, targets):
     """`selected`: the suites and directories of the parts."""
     for test in tests:
@@ -54,7 +58,7 @@ def violations(root, selected, tests, targets):
             continue
         if OPTIONAL.match(name.as_posix()) and re.search(
             rf"'({file.stem.removeprefix('test_')}|{file.name})'",
-            root.joinpath(*name.parts[:2], "meson.build").read_text(),
+            nearest_build_file(file).read_text(),
         ):
             continue
         yield f"{name}: no part runs it; add it to meson.build or to scripts/lib/parts.sh"

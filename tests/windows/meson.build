@@ -68,3 +68,5 @@ executable('product', 'product.c', link_args: '-lws2_32') # for tests/mixed
 test('examples', python, suite: ['unit', 'release'], is_parallel: false, timeout: 360,
   args: [files('examples.py'), failoverd_exe, actor,
     meson.project_source_root() / 'examples/windows'])
+
+subdir('injection')

@@ -28,5 +28,7 @@ BOOL WINAPI DllMain(HINSTANCE self, DWORD reason, void *unused)
 #if HAS_NETWORK
 	network_begin();
 #endif
+	/* Only the machines of tests/mixed/injection have it. It wraps the stand-ins, too. */
+	LoadLibraryA("C:\\lab\\injector.dll");
 	return TRUE;
 }

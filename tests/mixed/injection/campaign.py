@@ -1,0 +1,229 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Plays stories while calls fail, and judges them. README.md explains the method."""
+
+import json
+from collections import Counter, deque
+from typing import NamedTuple
+
+from lab import LabError, boottime
+from sites import ERRORS, Site
+from stories import LEASE_S, STORIES
+
+BATCH = 16
+#: These stories try all that they reach, for they adopt or release what runs.
+THOROUGH = ("dead_guard", "move", "hung_worker", "lost_lease")
+#: libuv has words of its own for errors of Windows.
+WORDS_OF_LIBUV = {
+    5: "operation not permitted",
+    8: "not enough memory",
+    32: "resource busy",
+    112: "no space left",
+    1117: "i/o error",
+    10050: "network is down",
+    10055: "no buffer space",
+}
+VIOLATIONS = ("two copies", "unexplained")
+
+
+class Case(NamedTuple):
+    story: str
+    site: Site
+    error: str
+    is_persistent: bool
+
+    def __str__(self):
+        function, caller, process = self.site
+        manner = "persistently" if self.is_persistent else "once"
+        return f"{self.story}: {function} in {caller} of {process}: {self.error} {manner}"
+
+
+class Outcome(NamedTuple):
+    injected: list
+    verdict: str  # "harmless", "explained", or one of VIOLATIONS
+    details: str
+
+
+def _names_cause(slot, lines):
+    words = [slot.text, WORDS_OF_LIBUV.get(slot.number), f"error {slot.number}", f"({slot.number})"]
+    if slot.number > 0xFFFF:
+        words.append(f"0x{slot.number:x}")
+    if slot.number == 5:
+        words.append("may neither start nor stop it")
+    return any(word and word in line for line in lines for word in words)
+
+
+class Play:
+    """One run of a story, in which the sites of some cases fail."""
+
+    def __init__(self, stage, story, cases):
+        self.stage, self.story, self.cases = stage, story, cases
+        self.since, self.slots, self.calls = None, {}, {}
+
+    def _arm(self):
+        self.calls = self.stage.sites.read()
+        self.slots = {case: self.calls[case.site] for case in self.cases}
+        self.since = boottime()
+        for case, slot in self.slots.items():
+            error = ERRORS[case.site.function].index(case.error)
+            self.stage.sites.arm(slot, error, case.is_persistent)
+
+    def _disarm(self):
+        for slot in self.slots.values():
+            self.stage.sites.disarm(slot)
+
+    def _injected(self):
+        now = self.stage.sites.read() if self.slots else {}
+        return {case: now[case.site] for case in self.slots if now[case.site].failures > 0}
+
+    def _is_explained(self):
+        lines = self.stage.said_since(self.since)
+        return any(_names_cause(slot, lines) for slot in self._injected().values())
+
+    def _is_decided(self):
+        """Once the cause is in the log, the rest of a long wait could prove nothing."""
+        return boottime() > self.since + LEASE_S and self._is_explained()
+
+    def _prepare(self):
+        for is_last in (False, False, True):
+            steps = STORIES[self.story](self.stage)
+            try:
+                next(steps)
+                return steps
+            except LabError as error:
+                print(error, *self.stage.said_since(0)[-30:], sep="\n", flush=True)
+                if is_last:
+                    raise
+                self.stage.repair()  # an earlier story has left harm that showed only now
+        raise AssertionError
+
+    def run(self):
+        steps, trouble = self._prepare(), None
+        twice = self.stage.two_copies()
+        assert not twice, f"between two stories, {twice}"
+        self._arm()
+        self.stage.gives_up = self._is_decided
+        try:
+            next(steps, None)
+            self._disarm()
+            after = self.stage.sites.read()
+            self.reached = [
+                site
+                for site, slot in after.items()
+                if site not in self.calls or slot.calls > self.calls[site].calls
+            ]
+            next(steps, None)
+        except LabError as error:
+            trouble = str(error)
+        self._disarm()
+        self.stage.gives_up = lambda: False
+        verdict = "explained" if self._is_explained() else "unexplained"
+        log = self.stage.said_since(self.since)
+        if trouble is not None and self.story != "start":
+            self.stage.repair()
+        twice = self.stage.two_copies()
+        verdict = "two copies" if twice else "harmless" if trouble is None else verdict
+        details = "\n".join([*twice, trouble or "", *log[:150]])
+        return Outcome(list(self._injected()), verdict, details)
+
+
+def survey(stage, stories):
+    """Plays the stories without a failure, and returns the sites that each reaches."""
+    reached = {}
+    for story in stories:
+        play = Play(stage, story, [])
+        outcome = play.run()
+        assert outcome.verdict == "harmless", f"{story}: {outcome.verdict}: {outcome.details}"
+        reached[story] = sorted(play.reached)
+    return reached
+
+
+def rounds(reached):
+    """Yields lists of cases, the most telling first. A list has a site only once per story."""
+    first = {}
+    for story, sites in reached.items():
+        for site in sites:
+            first.setdefault(site, story)
+    pairs = [(story, site) for site, story in first.items()]
+    again = [
+        (story, site)
+        for story in THOROUGH
+        for site in reached.get(story, ())
+        if first[site] != story
+    ]
+    for error in range(max(map(len, ERRORS.values()))):
+        for which, is_persistent in (pairs, True), (again, True), (pairs, False):
+            yield [
+                Case(story, site, ERRORS[site.function][error], is_persistent)
+                for story, site in which
+                if error < len(ERRORS[site.function])
+            ]
+
+
+class Record:
+    """The verdicts so far, in a file with a line for each. The last line about a case counts."""
+
+    def __init__(self, path):
+        self.path = path
+        lines = path.read_text().splitlines() if path.exists() else []
+        self.verdicts = {entry["case"]: entry["verdict"] for entry in map(json.loads, lines)}
+
+    def verdict(self, case):
+        """Where a case keeps every worker from starting, the guard does the same in each story."""
+        at_start = self.verdicts.get(str(case._replace(story="start")))
+        default = "prevents any start" if at_start == "explained" else "not tried yet"
+        return self.verdicts.get(str(case), default)
+
+    def is_settled(self, case):
+        return self.verdict(case) not in (*VIOLATIONS, "not tried yet")
+
+    def add(self, case, verdict, details=""):
+        self.verdicts[str(case)] = verdict
+        with open(self.path, "a", encoding="utf-8") as file:
+            print(
+                json.dumps({"case": str(case), "verdict": verdict, "details": details}), file=file
+            )
+
+
+def _batches(cases):
+    """A process that fails at one site often does not reach the next, so those are kept apart."""
+    for story in STORIES:
+        own = [case for case in cases if case.story == story]
+        count = -(-len(own) // BATCH)
+        yield from (own[i::count] for i in range(count))
+
+
+def try_all(stage, cases, record, until):
+    """Many sites fail in one play. If that does any harm, those that failed are tried in halves, so
+    that only the message about a case itself can excuse it."""
+    queue = deque(_batches(cases))
+    while queue and boottime() < until:
+        batch = queue.popleft()
+        injected, verdict, details = Play(stage, batch[0].story, batch).run()
+        print(f"{batch[0].story}: {len(injected)} of {len(batch)} failed: {verdict}", flush=True)
+        missed = [case for case in batch if case not in injected]
+        if len(injected) > 1 and verdict != "harmless":
+            queue.extendleft([injected[::2], injected[1::2]])
+        else:
+            for case in injected:
+                record.add(case, verdict, details if verdict != "harmless" else "")
+        if missed and injected:
+            queue.append(missed)
+        elif missed:
+            assert verdict != "two copies", f"without a failed call: {details}"
+            for case in missed:
+                record.add(case, "not reached again")
+
+
+def summary(stage, reached, cases, record):
+    sites = {site for sites in reached.values() for site in sites}
+    callers = {(site.function, site.caller.partition("+")[0]) for site in sites}
+    lines = [
+        f"not reached: {function} in {caller}"
+        for function, caller in sorted(set(stage.sites.symbols.imports()) - callers)
+    ]
+    verdicts = Counter(map(record.verdict, cases))
+    return lines + [
+        f"{len({site.function for site in sites})} of {len(ERRORS)} functions with errors reached",
+        f"{len({site[:2] for site in sites})} call sites, {len(sites)} counted by process",
+        f"{len(cases)} cases: {dict(verdicts)}",
+    ]
