@@ -9,6 +9,7 @@ import contextlib
 import http.server
 import os
 import re
+import subprocess
 import sys
 import tempfile
 import time
@@ -16,7 +17,8 @@ import types
 from pathlib import Path
 from unittest import mock
 
-from service import REFUSED, run
+from event_log import stop, wait_until
+from service import REFUSED, free_port, run
 
 from lab import tls
 
@@ -26,6 +28,7 @@ import servers  # noqa: E402
 CONFIG = """[cluster]
 name = ledger
 lease = {lease}
+port = {port}
 [node alpha]
 address = 127.0.0.1
 key = {key}
@@ -54,7 +57,7 @@ class Node:
         lines = (
             f"{key} = {'Z:' * isinstance(value, Path)}{value}\n" for key, value in witness.items()
         )
-        text = CONFIG.format(key=self.key, lease=lease) + "".join(lines)
+        text = CONFIG.format(key=self.key, lease=lease, port=free_port()) + "".join(lines)
         (self.place / "failoverd.ini").write_text(text)
 
     def init(self, **witness):
@@ -71,6 +74,26 @@ class Node:
     def check(self, **witness):
         self.write(**witness)
         return run(self.program, "check", *self.files, expected=None)
+
+    def uses_the_witness(self):
+        """Runs the daemon until its status has the witness as a member that is up."""
+        places = ["--state-dir", f"Z:{self.place}/state", "--run-dir", f"Z:{self.place}/run"]
+
+        def is_up():
+            said = run(self.program, "status", *places[2:], expected=None)
+            return re.search(r"^ *cloud +.*\bup\b", said, re.M)
+
+        with (self.place / "log").open("w") as log:
+            daemon = subprocess.Popen(
+                ["wine", self.program, "run", *self.files, *places],
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+            )
+        try:
+            wait_until(is_up, self.place / "log")
+        finally:
+            stop(daemon)
 
     @contextlib.contextmanager
     def trusting_the_authority(self):
@@ -129,6 +152,7 @@ def a_bucket_verifies_signatures(node):
         with node.trusting_the_authority():
             said = node.check(**bucket, id=node.init(**bucket))
             assert "of two concurrent writes, one succeeds" in said, said
+            node.uses_the_witness()
             node.is_refused("status 403: SignatureDoesNotMatch", **bucket | node.secret("wrong"))
 
 
