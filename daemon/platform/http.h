@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The client of HTTP and TLS: libcurl on Linux, WinHTTP and Schannel on Windows. The libraries are
- * loaded on first use, and every call blocks, so never call this in a process that renews leases.
+ * The client of HTTP and TLS: libcurl, or WinHTTP and Schannel. The libraries are loaded on first
+ * use, and every call blocks, so never call this in a process that renews leases.
  *
  * Requests are sequential, on persistent connections. They use no proxy, follow no redirect, keep
  * no cookie, and send no credentials but those in the settings and the request. Revocation lists

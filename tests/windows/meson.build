@@ -29,7 +29,8 @@ foreach name : ['access', 'child', 'datagrams', 'dependants', 'dns', 'fence', 'g
 endforeach
 test('search', python, suite: 'unit', timeout: 120,
   args: [files('search.py'), failoverd_exe, actor, shared_module('marker', 'marker.c')])
-test('web_probes', python, args: [files('web_probes.py'), failoverd_exe], suite: 'unit', timeout: 240)
+test('web_probes', python, args: [files('web_probes.py'), failoverd_exe],
+  suite: 'unit', timeout: 240)
 test('certificates', python, args: [files('certificates.py'), failoverd_exe],
   suite: ['unit', 'release'], timeout: 240)
 test('witnesses', python, args: [files('witnesses.py'), failoverd_exe],

@@ -45,7 +45,7 @@ static void set_file(const struct http *http, CURLoption option, const char *pat
 		(void)http->libcurl.set(http->curl, option, path);
 }
 
-/* What is the same for all requests. HTTP/2 would bring nothing where one waits for the other. */
+/* What is the same for all requests. */
 static void prepare(const struct http *http)
 {
 	const struct http_settings *settings = &http->settings;
@@ -57,7 +57,6 @@ static void prepare(const struct http *http)
 	libcurl->reset(curl);
 	(void)libcurl->set(curl, CURLOPT_USERAGENT, "failoverd");
 	(void)libcurl->set(curl, CURLOPT_PROXY, "");
-	(void)libcurl->set(curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
 	(void)libcurl->set(curl, CURLOPT_TIMEOUT_MS, (long)(settings->limit.ns / 1000000));
 	(void)libcurl->set(curl, CURLOPT_WRITEFUNCTION, on_body);
 	(void)libcurl->set(curl, CURLOPT_HEADERFUNCTION, on_header);
@@ -67,6 +66,9 @@ static void prepare(const struct http *http)
 	if (settings->accepts_any_server) {
 		(void)libcurl->set(curl, CURLOPT_SSL_VERIFYPEER, 0L);
 		(void)libcurl->set(curl, CURLOPT_SSL_VERIFYHOST, 0L);
+	} else {
+		/* HTTP/2 brings a witness nothing, but a probed server may speak nothing else. */
+		(void)libcurl->set(curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
 	}
 }
 
@@ -75,11 +77,11 @@ enum code http_open(struct http **http, const struct http_settings *settings, st
 	struct http *made = calloc(1, sizeof *made);
 
 	if (made == NULL)
-		return error_set(error, CODE_SYSTEM, "out of memory");
+		return error_set(error, CODE_UNSUPPORTED, "out of memory");
 	made->settings = *settings;
 	enum code code = libcurl_load(&made->libcurl, error);
 	if (code == CODE_OK && (made->curl = made->libcurl.init()) == NULL)
-		code = error_set(error, CODE_SYSTEM, "out of memory");
+		code = error_set(error, CODE_UNSUPPORTED, "out of memory");
 	if (code != CODE_OK) {
 		http_close(made);
 		return code;
@@ -159,8 +161,8 @@ enum code http_ask(struct http *http, const struct http_request *request,
 	(void)http->libcurl.set(http->curl, CURLOPT_HTTPHEADER, headers);
 	(void)http->libcurl.set(http->curl, CURLOPT_WRITEDATA, &reply);
 	(void)http->libcurl.set(http->curl, CURLOPT_HEADERDATA, &reply);
-	const enum code code =
-	    fits ? perform(http, &reply, error) : error_set(error, CODE_SYSTEM, "out of memory");
+	const enum code code = fits ? perform(http, &reply, error)
+	                            : error_set(error, CODE_UNSUPPORTED, "out of memory");
 	(void)http->libcurl.set(http->curl, CURLOPT_HTTPHEADER, NULL);
 	http->libcurl.free_list(headers);
 	return code;

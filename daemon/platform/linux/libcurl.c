@@ -27,6 +27,9 @@ enum code libcurl_load(struct libcurl *curl, struct error *error)
 enum code libcurl_fail(const struct libcurl *curl, CURLcode code, const char *details,
                        struct error *error)
 {
-	return error_set(error, code == CURLE_OPERATION_TIMEDOUT ? CODE_TIMEOUT : CODE_SYSTEM, "%s",
-	                 *details == '\0' ? curl->explain(code) : details);
+	const enum code ours = code == CURLE_OPERATION_TIMEDOUT ? CODE_TIMEOUT
+	                       : code == CURLE_OUT_OF_MEMORY    ? CODE_UNSUPPORTED
+	                                                        : CODE_SYSTEM;
+
+	return error_set(error, ours, "%s", *details == '\0' ? curl->explain(code) : details);
 }

@@ -65,7 +65,7 @@ enum code tls_read_validity(const char *host, uint16_t port, const char *name,
 	CURL *curl = api.init();
 	struct curl_slist *places = api.append(NULL, place);
 	if (curl == NULL || places == NULL) {
-		code = error_set(error, CODE_SYSTEM, "out of memory");
+		code = error_set(error, CODE_UNSUPPORTED, "out of memory");
 	} else {
 		(void)api.set(curl, CURLOPT_URL, url);
 		(void)api.set(curl, CURLOPT_CONNECT_TO, places);

@@ -163,7 +163,7 @@ enum code http_open(struct http **http, const struct http_settings *settings, st
 	struct http *made = calloc(1, sizeof *made);
 
 	if (made == NULL)
-		return error_set(error, CODE_SYSTEM, "out of memory");
+		return error_set(error, CODE_UNSUPPORTED, "out of memory");
 	made->settings = *settings;
 	enum code code = load(&made->api, error);
 	if (code == CODE_OK)
@@ -464,6 +464,7 @@ static enum code explain(const struct exchange *exchange, DWORD failure, struct 
 {
 	static const char no_key[] = "Windows lets this process use no TLS, or not the private key "
 				     "of its client certificate";
+	static const char no_means[] = "this host is short of memory, handles or ports";
 	static const char no_handshake[] =
 	    "the TLS handshake failed: check that the port speaks TLS in a version that this "
 	    "Windows "
@@ -481,7 +482,6 @@ static enum code explain(const struct exchange *exchange, DWORD failure, struct 
 	    {ERROR_WINHTTP_INVALID_SERVER_RESPONSE, CODE_SYSTEM,
 	     "the server's answer is empty, or is not HTTP"},
 	    {ERROR_WINHTTP_HEADER_SIZE_OVERFLOW, CODE_SYSTEM, "the server's headers are too long"},
-	    {ERROR_WINHTTP_INVALID_URL, CODE_INVALID, "WinHTTP does not accept the URL"},
 	    {ERROR_WINHTTP_SECURE_FAILURE, CODE_SYSTEM, no_handshake},
 	    {ERROR_WINHTTP_SECURE_CHANNEL_ERROR, CODE_SYSTEM, no_handshake},
 	    {ERROR_WINHTTP_CLIENT_AUTH_CERT_NEEDED, CODE_SYSTEM,
@@ -489,6 +489,12 @@ static enum code explain(const struct exchange *exchange, DWORD failure, struct 
 	    {ERROR_WINHTTP_CLIENT_CERT_NO_PRIVATE_KEY, CODE_UNSUPPORTED, no_key},
 	    {ERROR_WINHTTP_CLIENT_CERT_NO_ACCESS_PRIVATE_KEY, CODE_UNSUPPORTED, no_key},
 	    {(DWORD)SEC_E_NO_CREDENTIALS, CODE_UNSUPPORTED, no_key},
+	    {ERROR_NOT_ENOUGH_MEMORY, CODE_UNSUPPORTED, no_means},
+	    {ERROR_OUTOFMEMORY, CODE_UNSUPPORTED, no_means},
+	    {ERROR_NO_SYSTEM_RESOURCES, CODE_UNSUPPORTED, no_means},
+	    {ERROR_WINHTTP_OUT_OF_HANDLES, CODE_UNSUPPORTED, no_means},
+	    {WSAENOBUFS, CODE_UNSUPPORTED, no_means},
+	    {WSAEMFILE, CODE_UNSUPPORTED, no_means},
 	};
 
 	/* CODE_DENIED is left to refusals by the server. */
@@ -543,14 +549,19 @@ static enum code try_once(const struct http *http, struct exchange *exchange,
 
 	if (failure == 0)
 		failure = configure(http, exchange, request);
-	if (failure == 0)
+	const bool is_prepared = failure == 0;
+	if (is_prepared)
 		failure = send_request(exchange);
-	*repeat = is_worth_repeating(exchange, failure);
+	*repeat = is_prepared && is_worth_repeating(exchange, failure);
 	if (failure == 0)
 		failure = read_head(exchange, response);
 	if (failure == 0)
 		failure = read_body(exchange, response);
-	const enum code code = failure == 0 ? CODE_OK : explain(exchange, failure, error);
+	const enum code code =
+	    failure == 0  ? CODE_OK
+	    : is_prepared ? explain(exchange, failure, error)
+			  : error_set(error, CODE_UNSUPPORTED, "cannot prepare the request: %s",
+	                              text_reason(failure).text);
 	close_request(exchange);
 	if (exchange->connection != NULL)
 		(void)http->api.close(exchange->connection);
@@ -570,7 +581,7 @@ enum code http_ask(struct http *http, const struct http_request *request,
 		struct exchange *exchange = make_exchange(http, request, start);
 
 		if (exchange == NULL)
-			return error_set(error, CODE_SYSTEM, "out of memory");
+			return error_set(error, CODE_UNSUPPORTED, "out of memory");
 		code = try_once(http, exchange, request, response, &repeat, error);
 		release(exchange);
 	}

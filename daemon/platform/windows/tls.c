@@ -52,9 +52,12 @@ static enum code connect_to(const char *host, uint16_t port, SOCKET *connected, 
 			(void)closesocket(*connected);
 	}
 	uv_freeaddrinfo(request.addrinfo);
-	return number == 0 ? CODE_OK
-	                   : error_set(error, CODE_SYSTEM, "cannot connect to %s, port %u: %s",
-	                               host, port, uv_strerror(uv_translate_sys_error(number)));
+	if (number == 0)
+		return CODE_OK;
+	return error_set(
+	    error, number == WSAENOBUFS || number == WSAEMFILE ? CODE_UNSUPPORTED : CODE_SYSTEM,
+	    "cannot connect to %s, port %u: %s", host, port,
+	    uv_strerror(uv_translate_sys_error(number)));
 }
 
 /* Gives Schannel the input so far, keeps what it has not used, and sends its reply. A failure to
@@ -163,7 +166,7 @@ enum code tls_read_validity(const char *host, uint16_t port, const char *name,
 	struct handshake *shake = calloc(1, sizeof *shake);
 
 	if (shake == NULL)
-		return error_set(error, CODE_SYSTEM, "out of memory");
+		return error_set(error, CODE_UNSUPPORTED, "out of memory");
 	SecInvalidateHandle(&shake->context);
 	(void)text_to_wide(name != NULL ? name : host, shake->name, TEXT_PATH_UNITS);
 	enum code code = acquire_credentials(shake, error);

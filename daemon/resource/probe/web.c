@@ -78,7 +78,7 @@ enum code probe_ask_http(const struct probe_question *question, struct error *er
 	struct reply reply = {.match = question->match, .body = malloc(BODY_BYTES)};
 	struct http_response response = {.take = take_body, .context = &reply};
 	struct http *http = NULL;
-	enum code code = reply.body == NULL ? error_set(error, CODE_SYSTEM, "out of memory")
+	enum code code = reply.body == NULL ? error_set(error, CODE_UNSUPPORTED, "out of memory")
 	                                    : http_open(&http, &settings, error);
 
 	if (code == CODE_OK)
