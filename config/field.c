@@ -563,7 +563,7 @@ static const struct kind {
     [VALUE_COMPARE] = {"list of fingerprint, subject, issuer, public_key", take_compare,
                        .is_list = true},
     [VALUE_CERTIFICATE] = {"absolute path or Cert: path", .parse = parse_certificate},
-    [VALUE_REGISTRY] = {"registry value", .parse = parse_registry},
+    [VALUE_REGISTRY] = {"registry value or key", .parse = parse_registry},
     [VALUE_WINDOWS_SERVICE] = {"service name", .parse = parse_windows_service},
 };
 

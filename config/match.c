@@ -42,7 +42,7 @@ enum code parse_registry(const char *text, char *at, struct error *error)
 	if (strncmp(text, hive, sizeof hive - 1) != 0 ||
 	    strchr(text + sizeof hive - 1, '\\') == NULL)
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is not a registry value; expected HKLM\\KEY\\NAME",
+		                 "'%s' is not a registry value or key; expected HKLM\\KEY\\NAME",
 		                 excerpt_of(text).text);
 	if (strlen(text) >= CONFIG_PATH_BYTES)
 		return error_set(error, CODE_TOO_LARGE, "'%s' is longer than %d characters",

@@ -28,6 +28,8 @@ const struct platform_places *platform_places(void);
 extern const char PLATFORM_SEPARATORS[];
 /* Whether a file can be given to another user with uv_fs_fchown. */
 extern const bool PLATFORM_GIVES_FILES;
+/* Whether uv_fs_event_start keeps the directory open, so that those above it cannot be renamed. */
+extern const bool PLATFORM_WATCH_HOLDS_DIRECTORY;
 
 /* Makes a file that must not exist (no symbolic link either) and opens it for writing, for
  * uv_fs_write. `mode` as in Unix; where a system has no such thing, 0600 leaves the file to the

@@ -74,6 +74,30 @@ bool platform_has_registry(void);
  * CODE_NOT_FOUND, CODE_DENIED, CODE_TOO_LARGE. */
 enum code platform_registry_read(const char *path, uint8_t *bytes, size_t size, size_t *length,
                                  struct error *error);
+
+enum {
+	REGISTRY_ENTRIES_MAX = 4096,      /* values and subkeys together */
+	REGISTRY_DEPTH_MAX = 32,          /* levels of subkeys */
+	REGISTRY_BYTES_MAX = 1024 * 1024, /* the data of all values together */
+	REGISTRY_NAME_BYTES = 96,
+};
+
+struct registry_walk {
+	/* Gets each value and each subkey once, in no particular order, as bytes that hold its path
+	 * below the key in small letters, and for a value its type and data. */
+	void (*found)(void *context, const uint8_t *bytes, size_t length);
+	void *context;
+
+	/* Results, which are zero before the walk. */
+	unsigned values, subkeys;
+	int64_t written_s;                 /* the last write to any part of the key, since 1970 */
+	char written[REGISTRY_NAME_BYTES]; /* the subkey of that write, cut; "": the key itself */
+};
+
+/* Reads a whole key, "HKLM\KEY". CODE_NOT_FOUND, CODE_DENIED; CODE_TOO_LARGE: it exceeds one of the
+ * limits above. */
+enum code platform_registry_walk(const char *path, struct registry_walk *walk, struct error *error);
+
 /* The account that a service runs as, in small letters. CODE_NOT_FOUND: there is no such service.
  */
 enum code platform_service_account(const char *service, uint8_t *bytes, size_t size, size_t *length,

@@ -32,12 +32,15 @@ stop = C:/windows/system32/cmd.exe /c exit
 [match value]
 role = app
 registry = HKLM\SOFTWARE\Pair\{node}
+[match key]
+role = app
+registry = HKLM\SOFTWARE\Pair\{node}-key
 [match account]
 role = app
 service_account = pair-{node}
 [match build]
 role = app
-file_version = C:\pair\{node}\app.dll
+file_version = C:/pair/{node}/product/app.dll
 [match named]
 role = app
 certificate = Cert:\LocalMachine\{node}\APP.example
@@ -104,7 +107,7 @@ def configure(program, sections):
     shutil.rmtree(PLACE, ignore_errors=True)
     text = "[cluster]\nname = pair\ntiming = wan\n"
     for node in NODES:
-        (PLACE / node).mkdir(parents=True)
+        (PLACE / node / "product").mkdir(parents=True)
         key = run(program, "keygen", "--out", f"C:/pair/{node}/key").split()[0]
         text += f"[node {node}]\naddress = 127.0.0.1\nport = {free_port()}\nkey = {key}\n"
     for node in NODES:
@@ -141,8 +144,9 @@ def install(node, version):
     library = bytearray((DRIVE / "windows/system32/version.dll").read_bytes())
     struct.pack_into("<H", library, library.rindex(b"\xbd\x04\xef\xfe\0\0\1\0") + 12, version)
     (PLACE / "next").write_bytes(library + node.encode())
-    (PLACE / "next").replace(PLACE / node / "app.dll")
+    (PLACE / "next").replace(PLACE / node / "product/app.dll")
     run("reg", "add", r"HKLM\SOFTWARE\Pair", "/f", "/v", node, "/d", str(version))
+    run("reg", "add", rf"HKLM\SOFTWARE\Pair\{node}-key\Sub", "/f", "/v", "v", "/d", str(version))
 
 
 def states(status, key="state"):
@@ -162,7 +166,8 @@ def differences_are_found(program, der):
         program,
         lambda status: (
             states(status)
-            == {"value": good, "account": good, "build": good, "named": ["good", "missing"]}
+            == dict.fromkeys(("value", "key", "account", "build"), good)
+            | {"named": ["good", "missing"]}
         ),
     )
     store_certificate(der, "beta")
@@ -181,9 +186,24 @@ def differences_are_found(program, der):
         lambda status: (
             states(status, "days_left")["named"] == [10, 90]
             and states(status)["account"] == ["good", "missing"]
-            and all("odd" in states(status)[name] for name in ("value", "build", "named"))
+            and all("odd" in states(status)[name] for name in ("value", "key", "build", "named"))
         ),
     )
+    assert "match key: on this host the key has 1 value and 1 subkey" in (PLACE / "log").read_text()
+
+
+def no_folder_of_a_compared_file_stays_open():
+    """Windows would refuse to rename a folder above it. Wine does not, so this asks Linux what the
+    processes of wine have open. A scan opens the file for a moment."""
+
+    def is_open():
+        for link in Path("/proc").glob("[0-9]*/fd/*"):
+            with contextlib.suppress(OSError):
+                if link.readlink() in [PLACE / node / "product" for node in NODES]:
+                    return True
+        return False
+
+    wait_until(lambda: not is_open(), PLACE / "log")
 
 
 def main(program):
@@ -198,10 +218,11 @@ def main(program):
         store_certificate(certificate("other.app.example", 400), "beta")
         a_stored_certificate_is_like_its_file(program, der, store_certificate(der, "alpha"))
         said = run(program, "check", *files("beta"), expected=None)
-        assert said.count("can be compared") == 3 and "no certificate there" in said, said
+        assert said.count("can be compared") == 4 and "no certificate there" in said, said
         for node in NODES:
             stack.enter_context(running(program, node))
         differences_are_found(program, der)
+        no_folder_of_a_compared_file_stays_open()
 
 
 if __name__ == "__main__":

@@ -406,7 +406,8 @@ static bool run_once(const struct config_match *match, struct match_content *con
 static void report(struct check *check, const char *what, const struct match_content *content)
 {
 	if (content->state == MATCH_READ)
-		check_ok(check, what, "can be compared");
+		check_ok(check, what, "can be compared%s%s",
+		         content->outline[0] != '\0' ? "; " : "", content->outline);
 	else
 		check_warning(check, what, "%s", content->problem);
 }

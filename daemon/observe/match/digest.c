@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The digests of the files of a glob are combined by XOR, so their order does not matter. A file
- * that changed a moment ago is always read again, as a later change may leave its times as they
- * are.
+ * The digests of the files of a glob, and those of the entries of a registry key, are combined by
+ * XOR, so their order does not matter. A file that changed a moment ago is always read again, as a
+ * later change may leave its times as they are.
  */
 #include "daemon/observe/match/digest.h"
 
@@ -18,6 +18,7 @@
 #include "config/command.h"
 #include "config/probe.h"
 #include "config/text.h"
+#include "daemon/base/utc.h"
 #include "daemon/base/wall_clock.h"
 #include "daemon/io/certificate.h"
 #include "daemon/io/file.h"
@@ -211,6 +212,33 @@ static void conclude(struct match_content *content, enum code code, const struct
 	               code == CODE_OK ? "" : error->text);
 }
 
+static void add_entry(void *sum, const uint8_t *bytes, size_t length)
+{
+	uint8_t digest[CONTENT_BYTES];
+	match_digest_of(bytes, length, digest);
+	add_up(sum, digest);
+}
+
+/* The outline helps to find a difference, and holds none of the data. */
+static void look_at_key(const char *path, struct match_content *content)
+{
+	struct registry_walk walk = {.found = add_entry, .context = content->digest};
+	struct error error = {0};
+	char time[UTC_BYTES];
+	memset(content->digest, 0, CONTENT_BYTES);
+	conclude(content, platform_registry_walk(path, &walk, &error), &error);
+	if (content->state != MATCH_READ)
+		return;
+	utc_format(walk.written_s * 1000, time);
+	(void)snprintf(
+	    content->outline, sizeof content->outline,
+	    "on this host the key has %u value%s and %u subkey%s, and %s%s was written "
+	    "last, at %s",
+	    walk.values, walk.values == 1 ? "" : "s", walk.subkeys, walk.subkeys == 1 ? "" : "s",
+	    walk.written[0] != '\0' ? "its subkey " : "the key itself", walk.written, time);
+	plain_make(content->outline);
+}
+
 /* Cheap enough to read each time, and there is no time of the last change. */
 static void look_at_windows(struct match_look *look)
 {
@@ -232,6 +260,10 @@ static void look_at_windows(struct match_look *look)
 	if (bytes != NULL)
 		sodium_memzero(bytes, PIECE_BYTES); /* it may be a secret */
 	free(bytes);
+	/* A final backslash names the default value. */
+	if (code == CODE_NOT_FOUND && match->registry[0] != '\0' &&
+	    match->registry[strlen(match->registry) - 1] != '\\')
+		look_at_key(match->registry, content);
 }
 
 static enum code digest_version(struct round *round, const char *path, struct error *error)

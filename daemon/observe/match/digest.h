@@ -26,9 +26,12 @@ enum {
 /* What a node has for a match. */
 struct match_content {
 	enum match_state state;
-	uint8_t digest[CONTENT_BYTES];  /* never leaves this host */
-	int64_t ends_ms;                /* expiry of a certificate, since 1970; else INT64_MAX */
-	char problem[ERROR_TEXT_BYTES]; /* why there is nothing to compare, or "" */
+	uint8_t digest[CONTENT_BYTES]; /* never leaves this host */
+	int64_t ends_ms;               /* expiry of a certificate, since 1970; else INT64_MAX */
+	union {
+		char problem[ERROR_TEXT_BYTES]; /* why there is nothing to compare */
+		char outline[ERROR_TEXT_BYTES]; /* with MATCH_READ: of a registry key, else "" */
+	};
 };
 
 struct match_look {

@@ -387,8 +387,9 @@ static void log_trouble(struct matcher *matcher, uint8_t match, enum match_troub
 
 	if (matcher_sentence(matcher, match, trouble, sentence))
 		log_write(matcher->settings.log, LEVEL_WARNING, "%s", sentence);
-	/* Only the node itself knows why. */
-	if (trouble == TROUBLE_UNREADABLE && item->is_ours && item->content.problem[0] != '\0')
+	/* Only the node itself knows its problem, or the outline of its registry key. */
+	if (trouble == (item->content.state == MATCH_READ ? TROUBLE_ODD : TROUBLE_UNREADABLE) &&
+	    item->is_ours && item->content.problem[0] != '\0')
 		log_write(matcher->settings.log, LEVEL_WARNING, "match %s: %s", item->match->name,
 		          item->content.problem);
 }

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "daemon/platform/files.h"
 #include "daemon/platform/process.h"
 
 enum {
@@ -91,7 +92,8 @@ static void on_change(uv_fs_event_t *handle, const char *name, int events, int s
 }
 
 /* Watches the directory, because files are often replaced by renaming. Without a watch, as for the
- * registry or the account of a service, only the periodic scan finds a change. */
+ * registry or the account of a service, only the periodic scan finds a change. That is also so
+ * where a watch would keep an administrator from renaming the product's folder for an upgrade. */
 static void watch_files(struct scanner *scanner, uint8_t match)
 {
 	struct watch *watch = &scanner->watches[match];
@@ -99,7 +101,7 @@ static void watch_files(struct scanner *scanner, uint8_t match)
 	const char *end = path == NULL ? NULL : strrchr(path, '/');
 	char directory[CONFIG_PATH_BYTES];
 
-	if (end == NULL)
+	if (end == NULL || PLATFORM_WATCH_HOLDS_DIRECTORY)
 		return;
 	(void)snprintf(directory, sizeof directory, "%.*s", (int)(end - path) + 1, path);
 	watch->scanner = scanner;

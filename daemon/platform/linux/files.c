@@ -158,6 +158,7 @@ bool path_share_socket(const char *text, gid_t group, mode_t mode)
 
 const char PLATFORM_SEPARATORS[] = "/";
 const bool PLATFORM_GIVES_FILES = true;
+const bool PLATFORM_WATCH_HOLDS_DIRECTORY = false;
 
 const struct platform_places *platform_places(void)
 {

@@ -398,6 +398,12 @@ enum code platform_registry_read(const char *path, uint8_t *bytes, size_t size, 
 	return error_set(error, CODE_UNSUPPORTED, "%s: only Windows has a registry", path);
 }
 
+enum code platform_registry_walk(const char *path, struct registry_walk *walk, struct error *error)
+{
+	(void)walk;
+	return error_set(error, CODE_UNSUPPORTED, "%s: only Windows has a registry", path);
+}
+
 enum code platform_service_account(const char *service, uint8_t *bytes, size_t size, size_t *length,
                                    struct error *error)
 {

@@ -28,6 +28,7 @@ enum { BUSY_TRIES = 20, BUSY_PAUSE_MS = 5 };
 
 const char PLATFORM_SEPARATORS[] = "\\/";
 const bool PLATFORM_GIVES_FILES = false;
+const bool PLATFORM_WATCH_HOLDS_DIRECTORY = true;
 
 /* Places. */
 

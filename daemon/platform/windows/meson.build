@@ -43,6 +43,7 @@ platform_sources = files(
   'ping.c',
   'private_key.c',
   'process.c',
+  'registry_walk.c',
   'run_as.c',
   'scm.c',
   'service_check.c',
