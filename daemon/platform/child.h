@@ -198,6 +198,8 @@ void platform_child_terminate(struct child *child, const char *way);
 /* Sends the child alone the signal of that name (value_signal). False: it has ended, or this system
  * has no such signal. */
 bool platform_child_signal(struct child *child, const char *signal);
+/* Whether a signal has suspended the process. Always false on a system without such signals. */
+bool platform_process_is_stopped(int64_t pid);
 /* Whether this system has a way of that name. */
 bool platform_child_knows(const char *way);
 /* True when the child and everything that can be found of it are gone. */

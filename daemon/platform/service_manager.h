@@ -39,14 +39,16 @@ enum service_state {
 	SERVICE_STARTING,
 	SERVICE_LAUNCHED, /* the manager takes it for up, but its program does not run yet */
 	SERVICE_UP,
-	SERVICE_FROZEN, /* its processes are suspended; a start or a stop thaws them first */
+	/* It is paused, or its processes are suspended. A start resumes it, and a stop ends it. */
+	SERVICE_FROZEN,
 	SERVICE_STOPPING,
 };
 
 struct service_view {
 	enum service_state state;
-	/* Since it was last up, the manager was asked to stop or restart it. */
+	/* Since it was last up, the manager was asked to stop or restart it, or it was paused. */
 	bool is_ordered;
+	bool is_paused; /* it is paused, or is changing between paused and running */
 	/* Processes of it run. The manager may take it for down all the same. */
 	bool has_processes;
 	/* Its state and the reason: "failed: its main process was killed by signal 9". */

@@ -104,6 +104,7 @@ struct manual_stop {
 	struct instant since; /* 0: there is none */
 	struct instant until;
 	char by[NAME_BYTES]; /* a user; "": unknown */
+	bool is_paused;      /* and not stopped */
 };
 
 /* What watches a resource that is up. */

@@ -306,6 +306,21 @@ def test_a_service_of_two_roles_runs_once_on_each_node(make):
     assert cluster.status("beta").process("ssis")
 
 
+def test_a_process_that_a_signal_has_stopped_is_not_healthy(make):
+    cluster = make(roles=[Role("web", resources={"app": process("exec sleep 1000")})]).boot()
+    pid = cluster.status("alpha").process("app")
+
+    def status():
+        return cluster.command("w1", "status")
+
+    cluster.members["alpha"].host.run(["/bin/sh", "-c", f"kill -STOP {pid}"])
+    cluster.wait_for(lambda: "app was paused by hand, restart in" in status()[1], status)
+    assert status()[0] != 0
+    cluster.members["alpha"].host.run(["/bin/sh", "-c", f"kill -CONT {pid}"])
+    cluster.wait_for(lambda: status()[0] == 0, status)
+    assert cluster.status("alpha").process("app") == pid
+
+
 def test_a_service_follows_an_address_that_another_system_moves(make):
     beside = {
         "beside": {"type": "follow", "address": "10.77.0.51/24"},

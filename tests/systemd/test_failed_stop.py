@@ -344,6 +344,17 @@ def test_a_frozen_unit_is_not_up_and_is_thawed_for_its_stop_command(guests):
     guests.wait_well()
 
 
+def test_a_unit_whose_main_process_is_stopped_counts_as_paused_by_hand(guests):
+    """systemd calls it active."""
+    guests.must("alpha", "maintenance", "client", "--for", "1m")
+    guests.systemctl("alpha", "kill", "--kill-whom=main", "--signal=STOP", "client")
+    guests.wait_for(lambda: guests.command("alpha", "am-i", "client")[0] == 1, "it is not up")
+    assert "paused" in guests.command("alpha", "status", "client")[1]
+    guests.must("beta", "move", "client", "beta")
+    guests.wait_for(lambda: guests.where("client") == ["beta"], "its work has moved", 30)
+    guests.wait_well()
+
+
 @pytest.mark.parametrize("line", ["ExecStopPost=/usr/local/bin/work stop client", "Restart=always"])
 def test_a_crash_needs_no_operator_if_the_stop_command_can_still_run(guests, line):
     place = "/run/systemd/system/client.service.d"

@@ -153,13 +153,18 @@ struct service {
 
 static struct service service;
 
+/* With a state added, this control code makes the service report that state and stay in it. */
+enum { CONTROL_REPORT = 128 };
+
 static void report(DWORD state)
 {
 	SERVICE_STATUS status = {.dwServiceType = service.is_shared ? SERVICE_WIN32_SHARE_PROCESS
 	                                                            : SERVICE_WIN32_OWN_PROCESS,
 	                         .dwCurrentState = state,
 	                         .dwControlsAccepted =
-	                             state == SERVICE_RUNNING ? SERVICE_ACCEPT_STOP : 0};
+	                             state == SERVICE_RUNNING || state == SERVICE_PAUSED
+	                                 ? SERVICE_ACCEPT_STOP | SERVICE_ACCEPT_PAUSE_CONTINUE
+	                                 : 0};
 	if (service.fails && state == SERVICE_STOPPED)
 		status.dwWin32ExitCode = ERROR_EXCEPTION_IN_SERVICE;
 	(void)SetServiceStatus(service.handle, &status);
@@ -172,7 +177,24 @@ static DWORD WINAPI on_control(DWORD control, DWORD type, void *data, void *cont
 	(void)context;
 	if (control == SERVICE_CONTROL_STOP)
 		(void)SetEvent(service.stop);
+	else if (control == SERVICE_CONTROL_PAUSE)
+		report(SERVICE_PAUSED);
+	else if (control == SERVICE_CONTROL_CONTINUE)
+		report(SERVICE_RUNNING);
+	else if (control > CONTROL_REPORT)
+		report(control - CONTROL_REPORT);
 	return NO_ERROR;
+}
+
+/* control SERVICE NUMBER: sends a control code, which the sc.exe of wine cannot. */
+static int send_control(int count, wchar_t **words)
+{
+	SERVICE_STATUS status;
+	return count != 4 ||
+	       !ControlService(OpenServiceW(OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT),
+	                                    words[2],
+	                                    SERVICE_PAUSE_CONTINUE | SERVICE_USER_DEFINED_CONTROL),
+	                       wcstoul(words[3], NULL, 10), &status);
 }
 
 /* Appends "SECONDS PROCESS [EPOCH]", as tests/lab/tools/beacon.c does on Linux, by the lease clock
@@ -308,6 +330,7 @@ int wmain(int count, wchar_t **words)
 	    {L"member", run_member},
 	    {L"who", record_account},
 	    {L"hold", hold_open},
+	    {L"control", send_control},
 	    {L"unelevated", run_unelevated},
 	};
 	for (size_t i = 0; count > 1 && i < sizeof acts / sizeof *acts; i++)

@@ -24,6 +24,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "daemon/platform/blocking.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/linux/cgroup.h"
@@ -204,6 +205,16 @@ static int number_of(const char *signal)
 		if (strcmp(signals[i].name, signal) == 0)
 			return signals[i].number;
 	return 0;
+}
+
+/* The kernel makes the reader wait while the process loads a program. */
+bool platform_process_is_stopped(int64_t pid)
+{
+	struct process process;
+	blocking_begin();
+	const bool is_stopped = procfs_look(pid, &process) && process.state == 'T';
+	blocking_end();
+	return is_stopped;
 }
 
 bool platform_child_knows(const char *signal)

@@ -11,6 +11,7 @@
 
 #include <errno.h>
 #include <pwd.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -338,6 +339,14 @@ static bool is_launching(uint32_t pid)
 	return first == '(';
 }
 
+/* systemd calls a unit active whose main process a signal has stopped. A process that a debugger
+ * holds has another state. */
+static bool is_main_stopped(const struct unit_facts *facts, struct process *main_process)
+{
+	return facts->main_pid != 0 && procfs_look(facts->main_pid, main_process) &&
+	       main_process->state == 'T';
+}
+
 void service_spare(struct service_manager *manager)
 {
 	(void)manager; /* a look changes nothing here */
@@ -371,6 +380,12 @@ enum code service_look(struct service_manager *manager, struct service_view *vie
 	view->has_processes = !service_is_empty(view->name);
 	if (view->state == SERVICE_UP && is_launching(manager->facts.main_pid))
 		view->state = SERVICE_LAUNCHED;
+	if (view->state == SERVICE_UP && is_main_stopped(&manager->facts, &(struct process){0})) {
+		view->state = SERVICE_FROZEN;
+		view->is_paused = view->is_ordered = true;
+		(void)snprintf(view->text, sizeof view->text,
+		               "paused: a signal has stopped its main process");
+	}
 	return CODE_OK;
 }
 
@@ -433,6 +448,10 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	if (unit_is_frozen(&manager->facts))
 		(void)manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH, MANAGER,
 		                               "ThawUnit", NULL, NULL, "s", manager->unit);
+	/* A stop command may wait for an answer from the main process. */
+	struct process stopped;
+	if (order != ORDER_RELOAD && is_main_stopped(&manager->facts, &stopped))
+		(void)procfs_signal(stopped.pid, stopped.started, SIGCONT);
 	static const char *const methods[] = {
 	    [ORDER_START] = "StartUnit", [ORDER_STOP] = "StopUnit", [ORDER_RELOAD] = "ReloadUnit"};
 	/* A reload must not cancel a stop job that is queued. */

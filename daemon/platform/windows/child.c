@@ -247,6 +247,12 @@ bool platform_child_has(const struct child *child, int64_t pid)
 	return child->job != NULL && job_has(child->job, pid);
 }
 
+bool platform_process_is_stopped(int64_t pid)
+{
+	(void)pid;
+	return false;
+}
+
 /* One configuration serves all members, whatever their system: these are the names of what Windows
  * has one way for. */
 bool platform_child_knows(const char *way)

@@ -358,6 +358,32 @@ static bool start_with(SC_HANDLE service, const char *const *parameters)
 	return StartServiceW(service, count, count > 0 ? words : NULL);
 }
 
+static bool is_in_state(SC_HANDLE service, DWORD state)
+{
+	SERVICE_STATUS_PROCESS status;
+	return scm_query(service, &status) && status.dwCurrentState == state;
+}
+
+/* For the manager a paused service runs already, so a start leaves it paused. */
+static enum code resume(SC_HANDLE manager, SC_HANDLE service, const wchar_t *name,
+                        struct service_progress *progress, struct error *error)
+{
+	SERVICE_STATUS status;
+	wait_while(service, SERVICE_PAUSE_PENDING, progress);
+	if (!is_in_state(service, SERVICE_PAUSED))
+		return CODE_OK;
+	SC_HANDLE paused = OpenServiceW(manager, name, SERVICE_PAUSE_CONTINUE);
+	const enum code code =
+	    paused != NULL && ControlService(paused, SERVICE_CONTROL_CONTINUE, &status)
+		? CODE_OK
+		: refuse(name, "continue", error);
+	if (paused != NULL)
+		CloseServiceHandle(paused);
+	if (code == CODE_OK)
+		wait_while(service, SERVICE_PAUSED, progress);
+	return code;
+}
+
 enum code service_order_start(SC_HANDLE manager, const wchar_t *name, const char *const *parameters,
                               struct service_progress *progress, struct error *error)
 {
@@ -367,8 +393,10 @@ enum code service_order_start(SC_HANDLE manager, const wchar_t *name, const char
 	/* One that is still stopping counts as running already. */
 	wait_while(service, SERVICE_STOP_PENDING, progress);
 	enum code code = CODE_OK;
-	if (!start_with(service, parameters) && GetLastError() != ERROR_SERVICE_ALREADY_RUNNING)
-		code = refuse(name, "start", error);
+	if (!start_with(service, parameters))
+		code = GetLastError() == ERROR_SERVICE_ALREADY_RUNNING
+		           ? resume(manager, service, name, progress, error)
+		           : refuse(name, "start", error);
 	CloseServiceHandle(service);
 	return code;
 }
@@ -394,6 +422,16 @@ static void wait_for_end(SC_HANDLE service, DWORD pid, struct service_progress *
 	}
 }
 
+/* A service may refuse orders while it pauses or continues. */
+static void wait_for_pause(SC_HANDLE service, struct service_progress *progress)
+{
+	SERVICE_STATUS_PROCESS status;
+	if (scm_query(service, &status) && (status.dwControlsAccepted & SERVICE_ACCEPT_STOP) == 0 &&
+	    (status.dwCurrentState == SERVICE_PAUSE_PENDING ||
+	     status.dwCurrentState == SERVICE_CONTINUE_PENDING))
+		wait_while(service, status.dwCurrentState, progress);
+}
+
 static enum code stop_one(SC_HANDLE manager, const wchar_t *name, void *progress,
                           struct error *error)
 {
@@ -405,6 +443,7 @@ static enum code stop_one(SC_HANDLE manager, const wchar_t *name, void *progress
 		return refuse(name, "stop", error);
 	/* What is starting takes no orders until it runs. */
 	wait_while(service, SERVICE_START_PENDING, progress);
+	wait_for_pause(service, progress);
 	if (!scm_query(service, &before))
 		before.dwProcessId = PROCESS_UNKNOWN;
 	if (!is_down(service) && !ControlService(service, SERVICE_CONTROL_STOP, &status)) {

@@ -120,14 +120,15 @@ static const struct {
 	DWORD state;
 	enum service_state meaning;
 	const char *text;
+	bool is_paused;
 } states[] = {
-    {SERVICE_RUNNING, SERVICE_UP, "running"},
-    {SERVICE_PAUSED, SERVICE_UP, "paused"},
-    {SERVICE_PAUSE_PENDING, SERVICE_UP, "pausing"},
-    {SERVICE_CONTINUE_PENDING, SERVICE_UP, "continuing"},
-    {SERVICE_START_PENDING, SERVICE_STARTING, "starting"},
-    {SERVICE_STOP_PENDING, SERVICE_STOPPING, "stopping"},
-    {SERVICE_STOPPED, SERVICE_DOWN, "stopped"},
+    {SERVICE_RUNNING, SERVICE_UP, "running", false},
+    {SERVICE_PAUSED, SERVICE_FROZEN, "paused", true},
+    {SERVICE_PAUSE_PENDING, SERVICE_FROZEN, "pausing", true},
+    {SERVICE_CONTINUE_PENDING, SERVICE_STARTING, "continuing after a pause", true},
+    {SERVICE_START_PENDING, SERVICE_STARTING, "starting", false},
+    {SERVICE_STOP_PENDING, SERVICE_STOPPING, "stopping", false},
+    {SERVICE_STOPPED, SERVICE_DOWN, "stopped", false},
 };
 
 static void write_failure(const SERVICE_STATUS_PROCESS *status, struct service_view *view)
@@ -148,6 +149,7 @@ static void judge_process(const SERVICE_STATUS_PROCESS *status, struct service_v
 	if (view->state == SERVICE_DOWN || view->state == SERVICE_FAILED || !scm_has_died(status))
 		return;
 	view->state = view->state == SERVICE_STOPPING ? SERVICE_DOWN : SERVICE_FAILED;
+	view->is_paused = false;
 	(void)snprintf(view->text, sizeof view->text, "stopped: its process has ended");
 }
 
@@ -183,14 +185,14 @@ static void track_process(struct service_manager *manager, const SERVICE_STATUS_
 }
 
 /*
- * Windows does not report who stopped a service. One that is stopping, or has ended without an
- * error, counts as stopped on request. One that ends with an error has failed.
+ * Windows does not report who stopped a service. One that is paused or stopping, or has ended
+ * without an error, counts as stopped on request. One that ends with an error has failed.
  */
 static void track_requests(struct service_manager *manager, const struct service_view *view)
 {
 	if (view->state == SERVICE_UP || view->state == SERVICE_FAILED)
 		manager->was_ordered = false;
-	else if (view->state == SERVICE_DOWN || view->state == SERVICE_STOPPING)
+	else if (view->state == SERVICE_DOWN || view->state == SERVICE_STOPPING || view->is_paused)
 		manager->was_ordered = true;
 }
 
@@ -230,6 +232,7 @@ enum code service_look(struct service_manager *manager, struct service_view *vie
 	for (size_t i = 0; i < sizeof states / sizeof *states; i++)
 		if (states[i].state == status.dwCurrentState) {
 			view->state = states[i].meaning;
+			view->is_paused = states[i].is_paused;
 			(void)snprintf(view->text, sizeof view->text, "%s", states[i].text);
 		}
 	if (view->state == SERVICE_DOWN && status.dwWin32ExitCode != NO_ERROR &&
@@ -259,7 +262,8 @@ static void ask_for_notice(struct service_manager *manager)
 {
 	const DWORD changes = SERVICE_NOTIFY_STOPPED | SERVICE_NOTIFY_START_PENDING |
 	                      SERVICE_NOTIFY_STOP_PENDING | SERVICE_NOTIFY_RUNNING |
-	                      SERVICE_NOTIFY_PAUSED;
+	                      SERVICE_NOTIFY_PAUSED | SERVICE_NOTIFY_PAUSE_PENDING |
+	                      SERVICE_NOTIFY_CONTINUE_PENDING;
 	if (manager->is_notified || manager->service == NULL)
 		return;
 	manager->notice = (SERVICE_NOTIFYW){.dwVersion = SERVICE_NOTIFY_STATUS_CHANGE,

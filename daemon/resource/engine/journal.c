@@ -148,7 +148,7 @@ static void record_interruption(const struct runner *runner, uint8_t r, const st
 	    .kind = CHANGE_INTERRUPTED, .resource = name, .reason = "failed", .text = text};
 	if (instance_is_left_alone(runner, index) && resource->manual_stop.since.ns != 0) {
 		change.reason = "stopped";
-		why = "stopped by ";
+		why = resource->manual_stop.is_paused ? "paused by " : "stopped by ";
 		other = resource->manual_stop.by[0] != '\0' ? resource->manual_stop.by : "hand";
 	} else if (has_failed(runner, index)) {
 		change.took = resource->silent_for;

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "config/redact.h"
+#include "config/service.h"
 #include "daemon/base/log_throttle.h"
 #include "daemon/base/timer.h"
 #include "daemon/io/handover.h"
@@ -28,12 +29,43 @@ struct process {
 	struct account account;
 	bool is_ready;
 	struct timer *delay; /* owned: from ready to up; NULL without ready_delay */
+	struct timer *poll;  /* owned: looks whether a signal has stopped the program */
 	bool is_leaving;
 	bool was_asked;                     /* to end, by an earlier worker */
 	struct readiness_socket *readiness; /* owned; NULL: it has never listened */
 	struct log_throttle refusals;
 	struct sd_notify_state says;
 };
+
+/* --- a program that a signal has stopped does no work. It counts as paused by hand, as the main
+ * process of a service does. The worker is not its parent, and so gets no event for that. */
+
+static const struct span POLL_EVERY = {2 * 1000000000LL};
+
+static void on_poll(void *context)
+{
+	struct process *process = context;
+	struct resource *resource = process->resource;
+	struct manual_stop *stop = &resource->manual_stop;
+	const struct instant now = platform_now();
+	if (process->is_leaving || resource->pid == 0)
+		return;
+	timer_set(process->poll, POLL_EVERY);
+	const bool is_stopped = platform_process_is_stopped(resource->pid);
+	if (is_stopped != (stop->since.ns != 0)) {
+		*stop = (struct manual_stop){.since = is_stopped ? now : (struct instant){0},
+		                             .until = instant_plus(now, UNIT_GRACE),
+		                             .is_paused = true};
+		log_write(resource->site->log, LEVEL_INFO, "resource %s: its process %s",
+		          resource->config->name,
+		          is_stopped ? "was stopped by a signal" : "runs again");
+		resource->listener->observed(resource);
+	} else if (is_stopped && instant_reached(now, stop->until)) {
+		timer_stop(process->poll);
+		resource_report_problem(resource, REPORT_FAILED,
+		                        "paused: a signal has stopped its process");
+	}
+}
 
 /* --- readiness */
 
@@ -85,6 +117,7 @@ static void come_up(void *context)
 	struct process *process = context;
 	if (process->is_leaving)
 		return;
+	timer_set(process->poll, POLL_EVERY);
 	tracking_update(process->resource, MARK_UP);
 	resource_report(process->resource, REPORT_UP);
 }
@@ -334,8 +367,10 @@ static enum code process_adopt(struct resource *resource, enum found *found, str
 	resource->pid = task_pid(process->task);
 	put_behind_gate(process);
 	*found = resume(process, &record);
-	if (*found == FOUND_UP)
+	if (*found == FOUND_UP) {
 		tracking_restore_failure(resource, &record);
+		timer_set(process->poll, POLL_EVERY);
+	}
 	resource->is_found_dead = *found != FOUND_REMAINS && task_is_gone(process->task);
 	if (*found != FOUND_REMAINS && !resource->is_found_dead)
 		log_write(resource->site->log, LEVEL_INFO, "resource %s: process %lld continues%s",
@@ -396,6 +431,7 @@ static void process_close(struct resource *resource)
 	task_close(process->task);
 	readiness_close(process->readiness);
 	timer_close(process->delay);
+	timer_close(process->poll);
 	free(process);
 }
 
@@ -407,11 +443,13 @@ static enum code process_open(struct resource *resource, struct error *error)
 	process->resource = resource;
 	resource->kind = process;
 	task_account(resource, &process->account);
-	if (resource->config->ready_delay.ns == 0)
+	const bool has_delay = resource->config->ready_delay.ns != 0;
+	process->poll = timer_open(resource->site->loop, on_poll, process);
+	process->delay = has_delay ? timer_open(resource->site->loop, come_up, process) : NULL;
+	if (process->poll != NULL && (!has_delay || process->delay != NULL))
 		return CODE_OK;
-	process->delay = timer_open(resource->site->loop, come_up, process);
-	if (process->delay != NULL)
-		return CODE_OK;
+	timer_close(process->poll);
+	timer_close(process->delay);
 	free(process);
 	return error_set(error, CODE_SYSTEM, "out of memory");
 }

@@ -401,7 +401,8 @@ enum code script_adopt(struct resource *resource, enum found *found, struct erro
 		put_behind_gate(script);
 		return CODE_OK;
 	}
-	resource->manual_stop = (struct manual_stop){record.stopped_at, record.grace_end, ""};
+	resource->manual_stop =
+	    (struct manual_stop){record.stopped_at, record.grace_end, "", record.is_paused != 0};
 	memcpy(resource->manual_stop.by, record.stopped_by, sizeof resource->manual_stop.by);
 	if (resource->config->status.word_count > 0)
 		tracking_restore_failure(resource, &record);

@@ -123,6 +123,7 @@ static void take_absence(struct resource *resource, const struct service_absence
 	stop->since = absence->grace.ns > 0 ? now : (struct instant){0};
 	stop->until = instant_plus(now, absence->grace);
 	memcpy(stop->by, absence->by, sizeof stop->by);
+	stop->is_paused = absence->is_paused;
 }
 
 static bool take(struct resource *resource, enum script_action which, const char *line)

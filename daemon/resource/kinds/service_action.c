@@ -60,14 +60,17 @@ bool service_report_read(const char *line, struct service_report *report)
 static void service_absence_write(const struct service_absence *absence,
                                   char line[SERVICE_REPORT_BYTES])
 {
-	(void)snprintf(line, SERVICE_REPORT_BYTES, "failoverd-absent %" PRId64 " %s",
-	               absence->grace.ns, absence->by);
+	(void)snprintf(line, SERVICE_REPORT_BYTES, "failoverd-%s %" PRId64 " %s",
+	               absence->is_paused ? "paused" : "absent", absence->grace.ns, absence->by);
 }
 
 bool service_absence_read(const char *line, struct service_absence *absence)
 {
 	int used = 0;
-	if (sscanf(line, "failoverd-absent %18" SCNd64 " %n", &absence->grace.ns, &used) != 1)
+	absence->is_paused =
+	    sscanf(line, "failoverd-paused %18" SCNd64 " %n", &absence->grace.ns, &used) == 1;
+	if (!absence->is_paused &&
+	    sscanf(line, "failoverd-absent %18" SCNd64 " %n", &absence->grace.ns, &used) != 1)
 		return false;
 	(void)snprintf(absence->by, sizeof absence->by, "%.*s", NAME_BYTES - 1, line + used);
 	plain_make(absence->by);
@@ -498,13 +501,13 @@ enum service_result service_find(const char *name)
 	return end(manager, result);
 }
 
-/* A period in which the service is stopped from outside. */
+/* A period in which the service is stopped or paused from outside. */
 struct absence {
 	struct instant since; /* INSTANT_NEVER: it is there */
 	struct span grace;
 	struct span down_grace; /* for as long as it neither stops nor starts */
 	struct instant until;   /* as last reported */
-	bool is_down;
+	bool is_down, is_paused;
 	bool is_inherited; /* from an earlier watch, which saw the order to stop */
 };
 
@@ -537,40 +540,46 @@ static void note_return(struct absence *absence, const char *name, struct instan
 	if (absence->since.ns == INSTANT_NEVER.ns)
 		return;
 	report_absence(&(struct service_absence){0});
-	(void)printf("%s was stopped or restarted outside failoverd; up again after "
-	             "%" PRId64 " ms\n",
-	             name, instant_since(now, absence->since).ns / 1000000);
+	(void)printf("%s was %s outside failoverd; up again after %" PRId64 " ms\n", name,
+	             absence->is_paused ? "paused" : "stopped or restarted",
+	             instant_since(now, absence->since).ns / 1000000);
 	absence->since = INSTANT_NEVER;
 	absence->is_inherited = false;
 	(void)fflush(stdout);
 }
 
-static void announce_absence(const char *name, struct span left, bool is_new)
+static void announce_absence(const char *name, struct service_absence made, bool is_new)
 {
-	struct service_absence made = {.grace = left};
 	service_find_requester(name, made.by, sizeof made.by);
 	report_absence(&made);
 	if (is_new)
-		(void)printf("%s is being stopped or restarted by %s; it has %s to return\n", name,
-		             made.by[0] != '\0' ? made.by : "hand", span_string_rounded(left).text);
+		(void)printf("%s is %s by %s; it has %s to return\n", name,
+		             made.is_paused ? "paused" : "being stopped or restarted",
+		             made.by[0] != '\0' ? made.by : "hand",
+		             span_string_rounded(made.grace).text);
 	(void)fflush(stdout);
 }
 
 /* True: it has been away for too long. */
-static bool note_absence(struct absence *absence, const char *name, bool is_down,
+static bool note_absence(struct absence *absence, const char *name, const struct service_view *view,
                          struct instant now)
 {
 	const bool is_new = absence->since.ns == INSTANT_NEVER.ns;
+	const bool is_down = view->state == SERVICE_DOWN || view->state == SERVICE_FROZEN;
+	const bool is_news = is_new || view->is_paused != absence->is_paused;
 	if (is_new)
 		absence->since = now;
-	if (is_new || is_down != absence->is_down) {
+	if (is_news || is_down != absence->is_down) {
 		const struct instant until = instant_earlier(
 		    instant_plus(absence->since, absence->grace),
 		    is_down ? instant_plus(now, absence->down_grace) : INSTANT_NEVER);
-		if ((is_new || until.ns != absence->until.ns) && instant_before(now, until))
-			announce_absence(name, instant_since(until, now), is_new);
+		const struct service_absence made = {.grace = instant_since(until, now),
+		                                     .is_paused = view->is_paused};
+		if ((is_news || until.ns != absence->until.ns) && instant_before(now, until))
+			announce_absence(name, made, is_new);
 		absence->until = until;
 		absence->is_down = is_down;
+		absence->is_paused = view->is_paused;
 	}
 	return instant_reached(now, absence->until);
 }
@@ -628,8 +637,7 @@ enum service_result service_watch(const char *name, struct span grace)
 			until = instant_plus(now, WATCH_FOR);
 		}
 		if (judgement == JUDGED_FAILED ||
-		    (judgement == JUDGED_WAIT &&
-		     note_absence(&absence, name, view.state == SERVICE_DOWN, now)))
+		    (judgement == JUDGED_WAIT && note_absence(&absence, name, &view, now)))
 			return end(manager, print_result(SERVICE_IS_NOT, view.text));
 		service_wait(manager, judgement == JUDGED_FINE ? WATCH_FOR : LOOK_AWAY);
 		/* The manager drops the connection when it restarts for an upgrade. */
@@ -644,7 +652,7 @@ enum service_result service_watch(const char *name, struct span grace)
  * behind. */
 
 enum {
-	PRESENT_FOR_MS = 10 * 1000,
+	PRESENT_FOR_MS = SERVICE_SIGHT_EVERY_MS,
 	ABSENT_FOR_MS = 2 * 1000,
 	/* A connection also ends when the manager is upgraded. */
 	RECONNECT_FIRST_MS = 100,
@@ -698,24 +706,38 @@ static bool print_sight(enum service_sight sight, const char *text)
 	return is_read;
 }
 
+enum watcher { WATCHER_STANDBY, WATCHER_OWNER, WATCHER_FOLLOWER };
+
+static bool print_view(enum watcher watcher, enum service_sight sight,
+                       const struct service_view *view)
+{
+	char text[SERVICE_ID_BYTES + SERVICE_TEXT_BYTES + 48];
+	if (watcher != WATCHER_FOLLOWER || sight == SIGHT_UP || view->state == SERVICE_ABSENT)
+		return print_sight(sight, sight == SIGHT_DOUBTFUL ? doubt_of(view) : view->text);
+	(void)snprintf(text, sizeof text, "the service %s does not run on this host", view->name);
+	return print_sight(sight, text);
+}
+
 /* For the time of one connection. */
 static enum code watch_connection(struct service_manager *manager, const char *name,
-                                  struct error *error)
+                                  enum watcher watcher, struct error *error)
 {
 	const struct instant began = platform_now();
 	enum service_sight said = SIGHT_UNKNOWN;
 	struct service_view view;
 	while (service_look(manager, &view, error) == CODE_OK) {
 		/* By its real name it may be another resource, whose role is here. */
-		if (strcmp(name, view.name) != 0)
+		if (watcher != WATCHER_FOLLOWER && strcmp(name, view.name) != 0)
 			return error_set(error, CODE_INVALID, "%s is an alias of %s", name,
 			                 view.name);
-		const enum service_sight sight = sight_of(&view);
+		const bool runs = view.state == SERVICE_UP || view.state == SERVICE_LAUNCHED;
+		const enum service_sight sight = watcher != WATCHER_FOLLOWER ? sight_of(&view)
+		                                 : runs                      ? SIGHT_UP
+		                                                             : SIGHT_DOWN;
 		const struct instant until = instant_plus(
 		    began, span_ms(view.state == SERVICE_ABSENT ? ABSENT_FOR_MS : PRESENT_FOR_MS));
 		const struct instant now = platform_now();
-		if (sight != said &&
-		    !print_sight(sight, sight == SIGHT_DOUBTFUL ? doubt_of(&view) : view.text))
+		if (sight != said && !print_view(watcher, sight, &view))
 			return error_set(error, CODE_SYSTEM, "standard output is closed");
 		if (instant_reached(now, until))
 			return CODE_OK;
@@ -726,17 +748,17 @@ static enum code watch_connection(struct service_manager *manager, const char *n
 	return error->code;
 }
 
-static enum service_result print_sights(const char *name, bool is_owner)
+static enum service_result print_sights(const char *name, enum watcher watcher)
 {
 	unsigned pause_ms = RECONNECT_FIRST_MS;
 	for (;;) {
 		struct service_manager *manager = NULL;
 		struct error error;
 		enum code code = service_manager_open(&manager, name, &error);
-		if (code == CODE_OK && !is_owner)
+		if (code == CODE_OK && watcher != WATCHER_OWNER)
 			service_spare(manager);
 		if (code == CODE_OK)
-			code = watch_connection(manager, name, &error);
+			code = watch_connection(manager, name, watcher, &error);
 		service_manager_close(manager);
 		if (code == CODE_OK) {
 			pause_ms = RECONNECT_FIRST_MS;
@@ -751,10 +773,15 @@ static enum service_result print_sights(const char *name, bool is_owner)
 
 enum service_result service_standby(const char *name)
 {
-	return print_sights(name, false);
+	return print_sights(name, WATCHER_STANDBY);
 }
 
 enum service_result service_observe(const char *name)
 {
-	return print_sights(name, true);
+	return print_sights(name, WATCHER_OWNER);
+}
+
+enum service_result service_follow(const char *name)
+{
+	return print_sights(name, WATCHER_FOLLOWER);
 }

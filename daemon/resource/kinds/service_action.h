@@ -48,6 +48,7 @@ struct span service_stop_limit(const struct service_view *view, enum config_kill
 struct service_absence {
 	struct span grace;   /* 0: it is back */
 	char by[NAME_BYTES]; /* the user who stopped it; "": unknown */
+	bool is_paused;      /* and not stopped */
 };
 
 bool service_absence_read(const char *line, struct service_absence *absence);
@@ -119,11 +120,16 @@ enum service_sight {
 	SIGHT_UP, /* or its manager is about to restart it, or has left processes of it behind */
 };
 
-/* Prints "WORD: TEXT" for each change, and at least every ten seconds. Returns only when standard
- * output is closed. */
+enum { SERVICE_SIGHT_EVERY_MS = 10 * 1000 };
+
+/* Prints "WORD: TEXT" for each change, and at least every SERVICE_SIGHT_EVERY_MS. Returns only when
+ * standard output is closed. */
 enum service_result service_standby(const char *name);
 /* The same on the owner, after a failure. A service that is started by hand there is tied to the
  * daemon like one that the daemon has started. */
 enum service_result service_observe(const char *name);
+/* The same for a service that another system runs. The sight is SIGHT_UP only while the service
+ * runs, and SIGHT_DOWN also while it is starting, paused or stopping. */
+enum service_result service_follow(const char *name);
 /* Any other line is SIGHT_UNKNOWN. */
 enum service_sight service_sight_read(const char *line);
