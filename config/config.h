@@ -220,6 +220,8 @@ struct config_resource {
 	struct span restart_grace; /* 0: not set, see service.h */
 	struct command watch; /* runs in place of `status` while it is up; ends when it fails */
 	struct span watch_timeout;
+	/* follow: a service that another system starts and stops, and so is not in `unit` */
+	char followed_unit[CONFIG_UNIT_BYTES];
 	/* dns */
 	char record[CONFIG_HOST_BYTES]; /* lower case, without the final dot */
 	char target[CONFIG_HOST_BYTES]; /* a name or comma-separated addresses; "": the node's */
@@ -302,7 +304,7 @@ struct config_match {
 	char certificate[CONFIG_PATH_BYTES];
 	uint8_t compare;                         /* set of match_part; 0: the fingerprint */
 	char private_key[CONFIG_PATH_BYTES];     /* of the certificate; "": it is not checked */
-	char registry[CONFIG_PATH_BYTES];        /* a value, "HKLM\KEY\NAME" */
+	char registry[CONFIG_PATH_BYTES];        /* a value or a key, "HKLM\KEY\NAME" */
 	char service_account[CONFIG_PATH_BYTES]; /* a Windows service whose account is compared */
 	char user[NAME_BYTES]; /* runs the command, or must be able to read the key */
 	struct span interval;  /* between runs */

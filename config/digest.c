@@ -148,7 +148,9 @@ void digest_station(uint64_t cluster, const struct config_resource *resource,
 
 uint64_t digest_follow(const struct config_resource *resource)
 {
-	return digest_program(resource) ^ digest_address(resource);
+	const char *unit = resource->followed_unit;
+	return digest_program(resource) ^ digest_address(resource) ^
+	       (unit[0] != '\0' ? digest_text(unit) : 0);
 }
 
 uint64_t digest_by_name(const struct config_resource *resource)

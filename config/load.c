@@ -15,6 +15,7 @@
 #include "config/draft.h"
 #include "config/fence.h"
 #include "config/field.h"
+#include "config/follow.h"
 #include "config/ini_lines.h"
 #include "config/local.h"
 #include "config/match.h"
@@ -416,6 +417,7 @@ static enum code load(const char *text, size_t length, const struct public_key *
 	digest_identities(config);
 	paths_find(config);
 	ranking_find(config);
+	follow_mark_roles(config);
 	for (uint8_t i = 0; i < config->setup.role_count; i++)
 		config->setup.roles[i].definition = digest_role(config, i, FOR_OTHERS);
 	return CODE_OK;

@@ -40,7 +40,8 @@ static uint8_t find_node(const struct draft *draft, unsigned line, const char *k
 	return NO_MEMBER;
 }
 
-/* Keys that identify a resource must be the same on all nodes: mutual exclusion depends on them. */
+/* Keys that identify a resource must be the same on all nodes: mutual exclusion depends on them.
+ * For an address that depends on the type, which is known only in local_check. */
 static bool may_differ(const struct row *row)
 {
 	static const char *const keys[] = {"mac",        "port",    "driver",    "copies",
@@ -48,8 +49,8 @@ static bool may_differ(const struct row *row)
 	for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
 		if (strcmp(row->key, keys[i]) == 0)
 			return false;
-	return row->value != VALUE_TYPE && row->value != VALUE_NETWORKS &&
-	       row->value != VALUE_PROBE && row->value != VALUE_HOST && row->value != VALUE_NEEDS;
+	return row->value != VALUE_TYPE && row->value != VALUE_PROBE && row->value != VALUE_HOST &&
+	       row->value != VALUE_NEEDS;
 }
 
 static bool parse(struct config *config, const struct config_local *local, unsigned line,
@@ -62,9 +63,15 @@ static bool parse(struct config *config, const struct config_local *local, unsig
 	                            .variant = &variant,
 	                            .line = line,
 	                            .findings = findings};
+	struct config_resource *resource = &config->resources[local->resource];
 	/* The list of a node replaces that of all, to which parsing would append. */
 	if (field.row->value == VALUE_INTERFACES)
-		config->resources[local->resource].track = (struct config_interfaces){.count = 0};
+		resource->track = (struct config_interfaces){.count = 0};
+	if (field.row->value == VALUE_NETWORKS) {
+		resource->address = (struct address){0};
+		resource->more_count = 0;
+		memset(resource->more, 0, sizeof resource->more);
+	}
 	return field_parse(&field, value);
 }
 
@@ -135,6 +142,10 @@ void local_check(struct draft *draft)
 			findings_error(draft->findings, local->line,
 			               "resources of type %s have no key '%s'", type_word(type),
 			               row->key);
+		else if (row->value == VALUE_NETWORKS && type_at(type)->is_address)
+			findings_error(draft->findings, local->line,
+			               "%s.%s: this key is the same on all nodes", row->key,
+			               config->setup.members[local->member].name);
 		else if (type == RESOURCE_REPLICATED && strcmp(row->key, "critical") == 0)
 			findings_error(draft->findings, local->line,
 			               "critical: a replicated resource is critical on all nodes");

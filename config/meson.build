@@ -15,6 +15,7 @@ config_sources = files(
   'fence.c',
   'field.c',
   'findings.c',
+  'follow.c',
   'health_port.c',
   'ini_lines.c',
   'load.c',

@@ -421,7 +421,10 @@ static bool key_needs_start(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
 	evidence_add(evidence, 'x', resource->probe_lease ? "probe_lease" : "probe_delay");
-	evidence_add(evidence, 'y', resource->probe_weight > 0 ? "probe_weight" : "type = probe");
+	evidence_add(evidence, 'y',
+	             resource->probe_weight > 0          ? "probe_weight"
+	             : resource->type == RESOURCE_FOLLOW ? "type = follow"
+	                                                 : "type = probe");
 	return probe_is_of_node(resource) &&
 	       (resource->probe_lease || resource->probe_delay.ns > 0);
 }

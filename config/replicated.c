@@ -12,6 +12,7 @@
 #include "config/places.h"
 #include "config/text.h"
 #include "config/value.h"
+#include "config/vip.h"
 
 uint8_t replicated_of(const struct config *config, uint8_t role)
 {
@@ -277,7 +278,7 @@ static bool has_too_many_resources(const struct subject *on, struct evidence *ev
 	const struct config_role *role = &config->roles[on->a->index];
 	unsigned count = role->resource_count;
 	for (uint8_t i = 0; i < role->resource_count; i++)
-		count += config->resources[role->resources[i]].more_count;
+		count += address_list_added(&config->resources[role->resources[i]]);
 	evidence_number(evidence, 'x', REPLICATED_RESOURCES_MAX);
 	return is_first(on) && count > REPLICATED_RESOURCES_MAX;
 }

@@ -10,6 +10,7 @@
 
 #include "config/digest.h"
 #include "config/dns.h"
+#include "config/follow.h"
 #include "config/health_port.h"
 #include "config/ocf.h"
 #include "config/probe.h"
@@ -107,7 +108,8 @@ static const struct type types[RESOURCE_TYPES] = {
     [RESOURCE_FOLLOW] = {.word = "follow",
                          .identity = digest_follow,
                          .rules = follow_rules,
-                         .keys = {{"address", OPTIONAL},
+                         .keys = {{"service", OPTIONAL},
+                                  {"address", OPTIONAL},
                                   {"command", OPTIONAL},
                                   {"status_interval", OPTIONAL},
                                   {"status_timeout", OPTIONAL},
@@ -186,7 +188,8 @@ bool type_is_address(const struct config_resource *resource)
 
 bool probe_is_of_node(const struct config_resource *resource)
 {
-	return resource->probe_weight > 0 || type_at(resource->type)->is_inert;
+	return resource->probe_weight > 0 || type_at(resource->type)->is_inert ||
+	       resource->type == RESOURCE_FOLLOW;
 }
 
 bool type_find(const char *word, enum resource_type *type)

@@ -49,7 +49,8 @@ const struct type *type_at(enum resource_type type);
 const char *type_word(enum resource_type type);
 bool type_is_address(const struct config_resource *resource);
 /* Whether its probes describe the node rather than the resource. They then run on every node of its
- * roles all the time, and have no part in its start or its failure. */
+ * roles, and have no part in its failure. Those of a `follow` resource run where the followed
+ * system is, and the others all the time. */
 bool probe_is_of_node(const struct config_resource *resource);
 /* False for an unknown type. */
 bool type_find(const char *word, enum resource_type *type);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Parses and checks resources of types `vip` and `follow`. An address must be unique: no member and
- * no other resource may have it.
+ * Parses and checks resources of type `vip`. An address must be unique: no member and no other
+ * resource may have it.
  */
 #include "config/vip.h"
 
@@ -14,6 +14,11 @@
 #include "config/value.h"
 
 /* Added resources follow those of the file, so existing indexes stay valid. */
+
+uint8_t address_list_added(const struct config_resource *resource)
+{
+	return type_is_address(resource) ? resource->more_count : 0;
+}
 
 /* Whether the section lists the address, with any prefix. */
 static bool address_list_has(const struct config_resource *resource, const struct address *address)
@@ -102,7 +107,8 @@ void address_list_expand(struct config *config)
 	const uint8_t count = config->resource_count;
 	for (uint8_t whole = 0; whole < count; whole++) {
 		give_station(config, whole);
-		for (uint8_t turn = 1; turn <= config->resources[whole].more_count; turn++) {
+		for (uint8_t turn = 1; turn <= address_list_added(&config->resources[whole]);
+		     turn++) {
 			const uint8_t index = config->resource_count++;
 			assert(index < CONFIG_RESOURCES_MAX);
 			fill(config, index, whole, turn);
@@ -247,7 +253,7 @@ static unsigned count_places(const struct config *config, const struct config_ro
 {
 	unsigned count = role->resource_count;
 	for (uint8_t i = 0; i < role->resource_count; i++)
-		count += config->resources[role->resources[i]].more_count;
+		count += address_list_added(&config->resources[role->resources[i]]);
 	return count;
 }
 
@@ -277,27 +283,13 @@ static bool places_are_too_many(const struct subject *on, struct evidence *evide
 static bool list_are_too_many(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
-	const unsigned own = resource_of(on, on->a)->more_count;
+	const unsigned own = address_list_added(resource_of(on, on->a));
 	unsigned count = config->resource_count;
 	for (uint8_t i = 0; i <= on->a->index; i++)
-		count += config->resources[i].more_count;
+		count += address_list_added(&config->resources[i]);
 	evidence_number(evidence, 'x', CONFIG_RESOURCES_MAX);
 	return count > CONFIG_RESOURCES_MAX && count - own <= CONFIG_RESOURCES_MAX;
 }
-
-static bool follows_nothing(const struct subject *on, struct evidence *evidence)
-{
-	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
-	(void)evidence;
-	return (resource->address.family != 0) == (resource->start.word_count > 0);
-}
-
-const struct rule follow_rules[] = {
-    {RULE_ERROR, follows_nothing, .a = IN_RESOURCE,
-     .keys = {{SECTION_RESOURCE, "command"}, {SECTION_RESOURCE, "address"}},
-     .sentence = "{a} follows an address or what a command finds; expected one of the two keys"},
-    {.sentence = NULL},
-};
 
 static bool address_is_in_both(const struct subject *on, struct evidence *evidence)
 {

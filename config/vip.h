@@ -16,6 +16,8 @@
 /* The longest name of a resource with several addresses. */
 enum { ADDRESS_LIST_NAME_MAX = NAME_BYTES - sizeof ".64" };
 
+/* How many resources are added for this one. The list of a `follow` resource adds none. */
+uint8_t address_list_added(const struct config_resource *resource);
 /* Adds those resources and assigns virtual MAC addresses. The rules have checked that they fit. */
 void address_list_expand(struct config *config);
 /* Copies the settings to them again, after local_apply has changed the first. */
@@ -31,7 +33,6 @@ bool format_interfaces(const void *at, const struct config *config, struct text 
 
 /* For resource_type.c. */
 extern const struct rule address_rules[];
-extern const struct rule follow_rules[];
 
 /* Fills setup.roles[i].paths with this member's paths that share a network with an address of the
  * role. Empty if this host is not a member. */

@@ -38,6 +38,7 @@
 #include "proto/policy/read_only.h"
 #include "proto/policy/readiness.h"
 #include "proto/policy/request.h"
+#include "proto/policy/retry.h"
 #include "proto/receive.h"
 #include "proto/replica/copy.h"
 #include "proto/replica/in_sync.h"
@@ -275,6 +276,8 @@ static void fitness(struct step *step, const struct event *event)
 	role->resources_fit = fit;
 	if (had_lack == has_lack)
 		return;
+	if (had_lack)
+		retry_on_arrival(step, r);
 	step_log(step, (struct decision){.kind = has_lack ? DECISION_UNFIT : DECISION_FIT,
 	                                 .role = role->id,
 	                                 .peer = NO_MEMBER,

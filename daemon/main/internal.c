@@ -40,10 +40,10 @@ static enum exit_code run_unit(const struct options *options)
 	static const struct {
 		const char *word;
 		enum service_result (*action)(const char *name);
-	} actions[] = {{"stop", service_stop},       {"confirm", service_confirm},
-	               {"clear", service_clear},     {"reload", service_reload},
-	               {"status", service_status},   {"find", service_find},
-	               {"standby", service_standby}, {"observe", service_observe}};
+	} actions[] = {
+	    {"stop", service_stop},       {"confirm", service_confirm}, {"clear", service_clear},
+	    {"reload", service_reload},   {"status", service_status},   {"find", service_find},
+	    {"standby", service_standby}, {"observe", service_observe}, {"follow", service_follow}};
 	const struct service_title title = service_title(options->operands[1]);
 	const char *word = options->operands[0], *name = title.text;
 	const char *parameters[OPERANDS_MAX] = {NULL};
@@ -63,7 +63,7 @@ static enum exit_code run_unit(const struct options *options)
 			return (enum exit_code)actions[i].action(name);
 	(void)fprintf(stderr,
 	              "failoverd: unit: expected start, await, stop, confirm, clear, reload, "
-	              "status, find, standby, observe or watch, not %s\n",
+	              "status, find, standby, observe, follow or watch, not %s\n",
 	              word);
 	return EXIT_USAGE;
 }

@@ -179,6 +179,9 @@ static void issue_resource(struct privsep *privsep, uint8_t index)
 		issue_probe(privsep, &resource, probe);
 	if (config->unit[0] != '\0')
 		issue_unit(privsep, &resource);
+	if (config->followed_unit[0] != '\0')
+		issue_plain(privsep, of_unit(&(struct command){0}, "follow", config->followed_unit),
+		            NULL, "", PERMIT_UNTIL_REBOOT);
 	if (config->agent[0] != '\0') {
 		struct command command = {0};
 		command_add(&command, config->start.words);

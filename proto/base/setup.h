@@ -72,6 +72,8 @@ struct setup_role {
 	uint16_t failback_from, failback_to;
 	/* Each node probes itself for it, and reports a penalty; see penalty.c. */
 	bool probes_nodes;
+	/* It runs only where another system is, so its failures move nothing; see retry.c. */
+	bool follows;
 	/* How far apart two nodes may notice the same change; 0: no probe has a weight. */
 	struct span penalty_wait;
 	/* It fails over so often within that time, and then more slowly; 0: any. See flapping.c. */

@@ -249,10 +249,11 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 	struct instant failed_at = self ? role->failed_at : heard->failed_at;
 	const uint16_t down = member_bit(owner);
 	const bool backs_off = standing.unfit == UNFIT_FAILED && failed_at.ns != INSTANT_PAST.ns;
-	struct instant retry_at = self ? role->retry_at
-	                          : backs_off
-	                              ? instant_plus(failed_at, retry_after(standing.failures))
-	                              : now;
+	struct instant retry_at =
+	    self ? role->retry_at
+	    : backs_off
+		? instant_plus(failed_at, retry_after(&m->setup->roles[r], standing.failures))
+		: now;
 	if (owner == NO_MEMBER)
 		retry_at = instant_later(retry_at, retry_left_until(m, r, member, failed_at, now));
 	struct constraint constraint = {CONSTRAINT_NONE, 0};

@@ -328,7 +328,7 @@ static void release_failed(struct step *step, uint8_t r)
 	if (role->failures < FAILURES_MAX)
 		role->failures++;
 	role->failed_at = step->now;
-	struct span backoff = retry_after(role->failures);
+	struct span backoff = retry_after(&step->m->setup->roles[r], role->failures);
 	role->retry_at = instant_plus(step->now, backoff);
 	step_persist(step);
 	step_log(step, (struct decision){.kind = DECISION_FAILED_HERE,

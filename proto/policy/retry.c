@@ -14,10 +14,25 @@
 
 enum { RETRY_FIRST_S = 5 };
 
-struct span retry_after(uint8_t failures)
+/* A role that follows another system has no other node to go to, and usually fails because that
+ * system has arrived but is not ready yet, as while a database recovers. A doubled wait would only
+ * prolong the outage, so the doubling begins later. */
+struct span retry_after(const struct setup_role *role, uint8_t failures)
 {
+	const unsigned undoubled = role->follows ? RETRY_FOLLOWING_FAILURES : 1;
 	return backoff(span_ms(RETRY_FIRST_S * 1000), span_ms(RETRY_LIMIT_S * 1000),
-	               failures > 0 ? failures - 1u : 0);
+	               failures > undoubled ? failures - undoubled : 0);
+}
+
+void retry_on_arrival(struct step *step, uint8_t r)
+{
+	struct role *role = &step->m->roles[r];
+	if (r >= step->m->setup->role_count || !step->m->setup->roles[r].follows ||
+	    role->failures == 0)
+		return;
+	role->failures = 0;
+	role->retry_at = step->now;
+	step_persist(step);
 }
 
 bool retry_is_shared(const struct member *m, uint8_t r, uint8_t peer)
@@ -45,7 +60,8 @@ bool retry_holds_back(struct step *step, uint8_t r)
 	const bool will_retry = standing.reachable && !heard->report.may_run &&
 	                        (standing.unfit == UNFIT_FAILED || standing.unfit == UNFIT_NOT);
 	/* An owner that misses its turn by a lease loses it. */
-	const struct span turn = span_plus(retry_after(standing.failures), m->timing.lease);
+	const struct span turn =
+	    span_plus(retry_after(&m->setup->roles[r], standing.failures), m->timing.lease);
 	return will_retry && is_within(step, heard->failed_at, turn) &&
 	       is_within(step, m->roles[r].failed_at, span_ms(RETRY_LIMIT_S * 1000));
 }

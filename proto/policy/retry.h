@@ -14,10 +14,16 @@ enum {
 	RETRY_LIMIT_S = 300,
 	/* One failure on each of two nodes may be chance. This many suggest a shared cause. */
 	RETRY_SHARED_FAILURES = 2,
+	/* A role that follows another system waits the shortest time after this many failures,
+	 * which covers at least RETRY_LIMIT_S. */
+	RETRY_FOLLOWING_FAILURES = 60,
 };
 
 /* How long a node waits after that many failures. */
-struct span retry_after(uint8_t failures);
+struct span retry_after(const struct setup_role *role, uint8_t failures);
+/* This node has become fit for the role. If the role follows another system, that system has just
+ * arrived or become ready, so the earlier failures and their wait are forgotten. */
+void retry_on_arrival(struct step *step, uint8_t role);
 /* Whether the role keeps failing both here and on `peer`, so that a move would not help. */
 bool retry_is_shared(const struct member *m, uint8_t role, uint8_t peer);
 /* Whether this node leaves the next attempt to the last owner. */

@@ -33,6 +33,7 @@ struct instance_definition {
 	bool is_address;       /* A forced release removes addresses first. */
 	bool is_in_background; /* No dependent waits for the start. */
 	bool is_everywhere;    /* The resource runs on every node of its roles, without a lease. */
+	bool is_following;     /* One of its roles follows another system, which may be slow. */
 	bool is_stateless;     /* Nothing outlives the worker, so there is no run record. */
 	bool restarts_dependents;
 	bool leaves_strays; /* A stray is only reported. */

@@ -17,6 +17,10 @@ enum {
 	/* A resource that runs everywhere has nowhere to fail over to, and is retried for ever. */
 	RETRY_FIRST_MS = 2000,
 	RETRY_LAST_MS = 60000,
+	/* A first start beside another system may fail only because that is not ready yet. An
+	 * optional resource is then tried again as often as its role would be (policy/retry.c). */
+	FOLLOWING_RETRY_MS = 5000,
+	FOLLOWING_RETRIES = 60,
 	/* Without a valid lease, a renewal or a release comes within a round trip. */
 	REFUSED_MS = 20,
 	/* An instance that survives a kill is reported this often. */
@@ -230,6 +234,10 @@ static void rest(struct reconciler *step, struct instance *instance)
 		    backoff(span_ms(RETRY_FIRST_MS), span_ms(RETRY_LAST_MS), now->retries));
 		if (now->retries < UINT8_MAX)
 			now->retries++;
+	} else if (instance->is.is_following && instance->is.restarts > 0 &&
+	           !instance_was_up(instance) && now->retries < FOLLOWING_RETRIES) {
+		set_deadline(step, instance, span_ms(FOLLOWING_RETRY_MS));
+		now->retries++;
 	} else { /* With `restart = none` the instance is never tried again. */
 		set_deadline(step, instance,
 		             instance->is.restarts > 0 ? instance->is.window : (struct span){0});

@@ -25,7 +25,7 @@ static const char base[] =
     "[node beta]\naddress = 10.0.0.2\nkey = 6zwrjYb+M24zPt+ZT/yAavEG4x2tNYMrTjqOkFRPLT8=\n"
     "[witness w1]\naddress = 10.0.0.3\nkey = VVJ9PY4uGQOen/elI9DlN8VBn8jSLS8wtKQ2xTKg67g=\n"
     "[witness share]\n" STORE
-    "[role ledger]\nnodes = beta, alpha\nresources = ip, app, job, disk, web, name, lb\n"
+    "[role ledger]\nnodes = beta, alpha\nresources = ip, app, job, disk, web, name, lb, beside\n"
     "[resource ip]\ntype = vip\naddress = 10.0.9.1/24\ninterface = eth0\n"
     "[resource app]\ntype = process\ncommand = /opt/app\n"
     "[resource job]\ntype = script\nstart = /opt/start\nstop = /opt/stop\nstatus = /opt/ok\n"
@@ -37,6 +37,7 @@ static const char base[] =
     "[resource post]\ntype = process\ncommand = /opt/post\n"
     "[role store]\nnodes = alpha, beta\nresources = data\n"
     "[role front]\nnodes = alpha, beta\nresources = door\n"
+    "[resource beside]\ntype = follow\nservice = mssql\n"
     "[resource lb]\ntype = health_port\nport = 59999\n"
     "[resource data]\ntype = replicated\ndriver = postgresql\n"
     "[resource door]\ntype = vip\naddress = 10.0.9.7/24\ninterface = eth0\n"
@@ -225,6 +226,7 @@ static const struct edit {
     {SECTION_RESOURCE, "min_copies", "postgresql", "postgresql\nmin_copies = 2", DEFINITION},
     {SECTION_RESOURCE, "max_lag", "postgresql", "postgresql\nmax_lag = 9s", DEFINITION},
     {SECTION_RESOURCE, "unit", "nginx", "apache2", DEFINITION | IDENTITY},
+    {SECTION_RESOURCE, "service", "mssql", "oracle", DEFINITION | IDENTITY},
     {SECTION_RESOURCE, "start_parameters", "[resource web]",
      "[resource web]\nstart_parameters = -m", DEFINITION},
     {SECTION_RESOURCE, "restart_grace", "[resource web]", "[resource web]\nrestart_grace = 9s",

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "proto/policy/fitness.h"
+#include "proto/policy/retry.h"
 #include "tests/proto/solo.h"
 #include "tests/suite.h"
 
@@ -250,6 +251,35 @@ START_TEST(what_the_host_reports_is_kept_with_its_reason)
 }
 END_TEST
 
+START_TEST(the_wait_of_a_role_that_follows_doubles_only_after_five_minutes)
+{
+	const struct setup_role plain = {0}, following = {.follows = true};
+	ck_assert_int_eq(retry_after(&plain, 2).ns, span_ms(10000).ns);
+	ck_assert_int_eq(retry_after(&following, 1).ns, span_ms(5000).ns);
+	ck_assert_int_eq(retry_after(&following, 60).ns, span_ms(5000).ns);
+	ck_assert_int_eq(retry_after(&following, 61).ns, span_ms(10000).ns);
+	ck_assert_int_eq(retry_after(&following, 100).ns, span_ms(RETRY_LIMIT_S * 1000).ns);
+}
+END_TEST
+
+START_TEST(only_the_arrival_of_a_followed_system_ends_the_wait_after_a_failure)
+{
+	for (int follows = 0; follows < 2; follows++) {
+		struct solo *s = running();
+		s->setup.roles[0].follows = follows;
+		s->m.roles[0].failures = 70;
+		s->m.roles[0].retry_at = instant_plus(s->now, span_ms(300000));
+		happen(s, (struct event){.kind = EVENT_FITNESS, .as.fitness.fit = true});
+		happen(s, (struct event){.kind = EVENT_FITNESS, .as.fitness.follows = follows});
+		ck_assert_uint_eq(s->m.roles[0].failures, 70);
+		happen(s, (struct event){.kind = EVENT_FITNESS, .as.fitness.fit = true});
+		ck_assert_int_eq(fitness_of(&s->m, 0, s->now), follows ? UNFIT_NOT : UNFIT_FAILED);
+		ck_assert_uint_eq(s->m.roles[0].failures, follows ? 0 : 70);
+		free(s);
+	}
+}
+END_TEST
+
 START_TEST(the_status_of_a_copy_reaches_its_role)
 {
 	struct solo *s = running();
@@ -295,6 +325,8 @@ int main(void)
 	    a_release_that_nobody_asked_for_delays_no_election,
 	    a_role_that_is_down_before_its_turn_is_not_released_again,
 	    what_the_host_reports_is_kept_with_its_reason,
+	    the_wait_of_a_role_that_follows_doubles_only_after_five_minutes,
+	    only_the_arrival_of_a_followed_system_ends_the_wait_after_a_failure,
 	    the_status_of_a_copy_reaches_its_role,
 	    a_waiting_seeker_gets_the_vote_in_a_role_that_the_file_lacks,
 	};

@@ -44,6 +44,7 @@ OWN_MACHINES = (
     "test_strays.py",
     "test_failed_stop.py",
     "test_overlap.py",
+    "test_follow.py",
     "test_debian_units.py",
     "test_unit_timeouts.py",
     "test_container.py",

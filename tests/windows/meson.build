@@ -51,6 +51,10 @@ test('event_log', python, args: [files('event_log.py'), failoverd_exe, actor],
 test('roles', python, args: [files('roles.py'), failoverd_exe, actor,
     files('../../examples/windows/ssis-service-own-settings.ini')],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
+foreach name : ['paused', 'follow']
+  test(name, python, args: [files(name + '.py'), failoverd_exe, actor],
+    suite: ['unit', 'release'], is_parallel: false, timeout: 360)
+endforeach
 test('matches', python, args: [files('matches.py'), failoverd_exe],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('share', python, args: [files('share.py'), failoverd_exe],

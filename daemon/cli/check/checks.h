@@ -88,6 +88,8 @@ void check_update_right(struct check *check, const struct config_resource *resou
 /* --- service.c */
 
 void check_service(struct check *check, const struct config_resource *config);
+/* Whether this host has the service that a resource of type `follow` names. */
+void check_followed_service(struct check *check, const struct config_resource *config);
 /* Checks who else starts the services that its `start` names. Returns false if it names none. */
 bool check_services(struct check *check, const struct config_resource *resource);
 /* The same for one unit that it may start, if this host has it. */

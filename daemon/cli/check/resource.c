@@ -466,6 +466,8 @@ static void check_follow(struct check *check, const struct config_resource *conf
 {
 	if (config->start.word_count > 0)
 		check_program(check, config, "command");
+	else if (config->followed_unit[0] != '\0')
+		check_followed_service(check, config);
 }
 
 static void check_resource(struct check *check, const struct config_resource *resource,

@@ -568,6 +568,22 @@ void check_overlap(struct check *check, const struct config_resource *resource)
 		check_warning(check, check_name(resource->name, "overlap").text, "%s", text);
 }
 
+void check_followed_service(struct check *check, const struct config_resource *config)
+{
+	const struct service_title title = service_title(config->followed_unit);
+	char row[ROW_BYTES];
+	struct service_view view;
+
+	(void)snprintf(row, sizeof row, "%s service", config->name);
+	if (look_up_unit(title.text, &view))
+		check_ok(check, row, "%s is installed, and the role follows it", title.text);
+	else
+		check_missing(check, row,
+		              "the service %s is not found, so this node cannot own the role: "
+		              "install it, or correct its name",
+		              title.text);
+}
+
 void check_service(struct check *check, const struct config_resource *config)
 {
 	struct unit unit = {

@@ -90,6 +90,8 @@ static bool define_role(struct table *table, uint8_t r)
 	for (uint8_t l = 0; role->listings != NULL && l < config->roles[r].resource_count; l++) {
 		const uint8_t index = table->instance_of[config->roles[r].resources[l]];
 		const struct config_resource *resource = &config->resources[index];
+		table->instances.all[index].is.is_following |=
+		    is_listed && config->setup.roles[r].follows;
 		if (is_listed ||
 		    (type_key(resource->type, "stray") != NULL && !resource->everywhere &&
 		     config->setup.members[config->setup.self].is_node))

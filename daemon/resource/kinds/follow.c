@@ -2,7 +2,7 @@
 /*
  * Kind `follow`: ties a role to something that another system moves between the nodes. It starts
  * nothing. Every node checks continuously whether that thing is present, and is fit for the role
- * only while it is.
+ * only while it is. That several nodes find it is harmless: the lease still admits one owner.
  */
 #include "daemon/resource/kinds/table.h"
 
@@ -10,18 +10,23 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/command.h"
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/base/timer.h"
+#include "daemon/resource/kinds/service_action.h"
+#include "daemon/resource/probe/node.h"
 #include "daemon/resource/task.h"
 #include "daemon/run/program.h"
 
 struct follow {
 	struct resource *resource;
 	struct account account;  /* of the command */
-	struct program *program; /* owned, as is the timer; NULL: none runs */
+	struct program *program; /* owned, as are the timers; NULL: none runs */
 	struct timer *next;
-	unsigned late; /* consecutive runs that timed out */
-	bool is_known; /* the command has answered since the start of the daemon */
+	struct timer *silence; /* fires when the last answer about a service is too old */
+	unsigned late;         /* consecutive runs that timed out */
+	bool is_known;         /* there has been an answer since the start of the worker */
 	bool is_here;
 	bool is_starting; /* its role waits for the first answer */
 };
@@ -44,30 +49,51 @@ static void conclude(struct follow *follow, bool is_here, bool is_answer, const 
 	follow->resource->is_elsewhere = !is_here && is_answer;
 	follow->is_known = true;
 	follow->is_here = is_here;
-	resource_set_fit(follow->resource, is_here, why);
+	node_probes_set_presence(follow->resource, is_here, why);
 	answer_start(follow);
 }
 
-/* An address. */
+/* A node may have a command of its own in place of the service or the addresses of the others. */
+static bool follows_command(const struct follow *follow)
+{
+	return follow->resource->config->start.word_count > 0;
+}
+
+/* Any of several addresses. */
 
 static bool follows_address(const struct follow *follow)
 {
-	return follow->resource->config->start.word_count == 0;
+	return !follows_command(follow) && follow->resource->config->followed_unit[0] == '\0';
 }
 
 static void look_for_address(struct follow *follow)
 {
-	const struct address *address = &follow->resource->config->address;
+	const struct config_resource *config = follow->resource->config;
 	struct network_place place;
-	struct error error;
-	char why[DETAIL_BYTES];
-	const enum code code =
-	    network_find(follow->resource->site->network, address, &place, &error);
-	if (code == CODE_NOT_FOUND)
-		snprintf(why, sizeof why, "%s is not on this host", address_string(address).text);
-	else
-		snprintf(why, sizeof why, "%.*s", DETAIL_BYTES - 1, error.text);
-	conclude(follow, code == CODE_OK, code == CODE_NOT_FOUND, why);
+	struct error error = {0};
+	char list[DETAIL_BYTES / 2] = "", why[DETAIL_BYTES];
+	bool is_answer = true;
+	for (uint8_t i = 0; i <= config->more_count; i++) {
+		const struct address *address =
+		    i == 0 ? &config->address : &config->more[i - 1].address;
+		const enum code code =
+		    network_find(follow->resource->site->network, address, &place, &error);
+		if (code == CODE_OK) {
+			conclude(follow, true, true, "");
+			return;
+		}
+		if (code != CODE_NOT_FOUND) {
+			is_answer = false;
+			snprintf(why, sizeof why, "%.*s", DETAIL_BYTES - 1, error.text);
+		}
+		text_append_item(list, sizeof list, ", ", address_string(address).text);
+	}
+	if (is_answer)
+		snprintf(why, sizeof why,
+		         config->more_count == 0 ? "%s is not on this host"
+		                                 : "none of %s is on this host",
+		         list);
+	conclude(follow, false, is_answer, why);
 }
 
 static void catch_up_hear(struct resource *resource, const struct network_change *change)
@@ -112,13 +138,89 @@ static void run_command(struct follow *follow)
 	conclude(follow, false, false, error.text);
 }
 
+/* A service. A process reports its state (service_follow). That process has the daemon's account,
+ * because by default Windows lets no batch account query a service. */
+
+/* While the service manager does not answer, as during its upgrade, the last answer holds. */
+static void await_answer(struct follow *follow)
+{
+	const struct config_resource *config = follow->resource->config;
+	timer_set(follow->silence,
+	          span_plus(span_ms(SERVICE_SIGHT_EVERY_MS),
+	                    span_times(config->status_timeout, config->status_fall)));
+}
+
+static void on_sight(void *context, const char *line)
+{
+	struct follow *follow = context;
+	const enum service_sight sight = service_sight_read(line);
+	char why[DETAIL_BYTES];
+	if (sight == SIGHT_UNKNOWN)
+		return;
+	const char *text = line + strcspn(line, ":") + 1;
+	await_answer(follow);
+	snprintf(why, sizeof why, "%.*s", DETAIL_BYTES - 1, text + strspn(text, " "));
+	plain_make(why);
+	conclude(follow, sight == SIGHT_UP, true, why);
+}
+
+static void replace_watcher(void *context)
+{
+	struct follow *follow = context;
+	if (follow->program != NULL)
+		program_kill(follow->program);
+}
+
+static void on_silence(void *context)
+{
+	struct follow *follow = context;
+	char why[DETAIL_BYTES];
+	snprintf(why, sizeof why, "the service manager does not say whether %.80s runs",
+	         follow->resource->config->followed_unit);
+	await_answer(follow);
+	replace_watcher(follow);
+	conclude(follow, false, false, why);
+}
+
+static void on_watcher_ended(void *context, const struct program_end *end)
+{
+	struct follow *follow = context;
+	(void)end;
+	program_close(follow->program);
+	follow->program = NULL;
+	timer_set(follow->next, follow->resource->config->status_interval);
+}
+
+static void watch_service(struct follow *follow)
+{
+	const struct resource *resource = follow->resource;
+	struct command command;
+	struct error error;
+	const struct child_options options = {.command = &command,
+	                                      .environment = (const char *const[]){NULL},
+	                                      .directory = "",
+	                                      .name = "follow"};
+	const struct program_events events = {
+	    .context = follow, .line = on_sight, .cut = replace_watcher, .ended = on_watcher_ended};
+	command_begin_self(&command, "unit", "follow");
+	command_add(&command, resource->config->followed_unit);
+	if (program_start(&follow->program, resource->site->loop, &options, PROGRAM_NO_LIMIT,
+	                  &events, &error) == CODE_OK)
+		return;
+	timer_set(follow->next, resource->config->status_interval);
+	if (!follow->is_here && follow->is_known)
+		conclude(follow, false, false, error.text);
+}
+
 static void on_next(void *context)
 {
 	struct follow *follow = context;
-	if (follows_address(follow))
+	if (follows_command(follow))
+		run_command(follow);
+	else if (follows_address(follow))
 		look_for_address(follow);
 	else
-		run_command(follow);
+		watch_service(follow);
 }
 
 /* --- resource_ops */
@@ -155,6 +257,7 @@ static void follow_close(struct resource *resource)
 {
 	struct follow *follow = resource->kind;
 	timer_close(follow->next);
+	timer_close(follow->silence);
 	program_close(follow->program);
 	free(follow);
 }
@@ -167,11 +270,17 @@ static enum code follow_open(struct resource *resource, struct error *error)
 	follow->resource = resource;
 	resource->kind = follow;
 	follow->next = timer_open(resource->site->loop, on_next, follow);
-	if (follow->next == NULL) {
+	follow->silence = timer_open(resource->site->loop, on_silence, follow);
+	if (follow->next == NULL || follow->silence == NULL) {
 		follow_close(resource);
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}
-	task_account(resource, &follow->account);
+	if (follows_command(follow))
+		task_account(resource, &follow->account);
+	else
+		resource_set_fit(resource, true, "");
+	if (!follows_command(follow) && !follows_address(follow))
+		await_answer(follow);
 	if (resource->is_fit)
 		timer_set(follow->next, (struct span){0});
 	return CODE_OK;

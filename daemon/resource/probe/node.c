@@ -22,7 +22,15 @@ struct entry {
 	char why[DETAIL_BYTES]; /* of the failure that took it down */
 };
 
+/* Where the system is that a `follow` resource follows. Other resources stay at the first. */
+enum presence {
+	PRESENCE_ASSUMED, /* it has not been missed since this worker began */
+	PRESENCE_ABSENT,  /* the probes do not run */
+	PRESENCE_ARRIVED, /* the node is unfit until the probes have succeeded */
+};
+
 struct node_probes {
+	enum presence presence;
 	struct resource *resource;
 	struct resource_ops ops;         /* those of its kind, but for some */
 	const struct resource_ops *kind; /* the original ones */
@@ -53,7 +61,7 @@ static void conclude(struct node_probes *all)
 	struct resource *resource = all->resource;
 	const char *why = "";
 	uint16_t penalty = 0;
-	for (uint8_t i = all->count; i-- > 0;) {
+	for (uint8_t i = all->count; all->presence != PRESENCE_ABSENT && i-- > 0;) {
 		if (!all->entries[i].has_result)
 			penalty = PENALTY_UNKNOWN;
 		else if (!all->entries[i].count.is_up)
@@ -61,7 +69,9 @@ static void conclude(struct node_probes *all)
 	}
 	if (why[0] != '\0')
 		penalty = resource->config->probe_weight;
-	if (!ranks(all))
+	else if (penalty == PENALTY_UNKNOWN && all->presence == PRESENCE_ARRIVED)
+		why = "its probes have not succeeded yet";
+	if (!ranks(all) && all->presence != PRESENCE_ABSENT)
 		set_fitness(resource, why);
 	if (penalty != resource->penalty ||
 	    (ranks(all) && strcmp(why, resource->penalty_why) != 0)) {
@@ -107,6 +117,45 @@ static void on_answered(void *context, enum probe_result result, const char *rea
 		(void)snprintf(entry->why, sizeof entry->why, "probe %s failed: %s",
 		               probe_name(entry->config).text, reason);
 	conclude(entry->all);
+}
+
+/* Nothing waits for the end of a run. */
+static void on_gone(void *context)
+{
+	(void)context;
+}
+
+/* Runs begin as at the start of a resource, so they follow each other quickly at first. */
+static void begin_anew(struct node_probes *all)
+{
+	all->presence = PRESENCE_ARRIVED;
+	for (uint8_t i = 0; i < all->count; i++) {
+		struct entry *entry = &all->entries[i];
+		entry->has_result = false;
+		entry->count.is_up = true;
+		entry->count.in_row = 0;
+		probe_run_begin(entry->run, false);
+	}
+}
+
+void node_probes_set_presence(struct resource *resource, bool is_here, const char *why)
+{
+	struct node_probes *all = resource->node_probes;
+	if (all == NULL || ranks(all)) {
+		resource_set_fit(resource, is_here, why);
+		return;
+	}
+	if (!is_here) {
+		all->presence = PRESENCE_ABSENT;
+		all->is_adopted = false;
+		for (uint8_t i = 0; i < all->count; i++)
+			(void)probe_run_end(all->entries[i].run);
+		report_obstacle(all);
+		resource_set_fit(resource, false, why);
+	} else if (all->presence == PRESENCE_ABSENT) {
+		begin_anew(all);
+	}
+	conclude(all);
 }
 
 static enum code probed_adopt(struct resource *resource, enum found *found, struct error *error)
@@ -166,6 +215,7 @@ static enum code open_entries(struct node_probes *all, struct error *error)
 		    .account = probe_account(&all->accounts[probe->kind], resource, probe->kind),
 		    .what = probe_parts[all->count].what,
 		    .answered = on_answered,
+		    .gone = on_gone,
 		    .context = entry});
 		if (entry->run == NULL)
 			return error_set(error, CODE_SYSTEM, "out of memory");

@@ -10,3 +10,6 @@
 
 /* Opens the resource and its probes. They are closed with it. */
 enum code node_probes_open(struct resource *resource, struct error *error);
+/* A `follow` resource calls this in place of resource_set_fit. Its probes without a weight run only
+ * while the followed system is here, and the node is fit once they have succeeded. */
+void node_probes_set_presence(struct resource *resource, bool is_here, const char *why);
