@@ -246,7 +246,7 @@ static bool is_resource(const struct import *import, const struct wsfc_role *rol
 {
 	const enum fate fate = part->kind->fate;
 	if (fate == FATE_ADDRESS)
-		return role->is_beside ? part == address : role_reaches(import, role, part);
+		return !role->is_beside && role_reaches(import, role, part);
 	if (fate == FATE_NAME)
 		return !role->is_beside && address == NULL && has_fate(role, FATE_ADDRESS);
 	return fate == FATE_SERVICE || fate == FATE_PROCESS;
@@ -278,8 +278,10 @@ static void name_parts(struct import *import, struct wsfc_role *role)
 {
 	const struct part *address = find_address(import, role);
 	unsigned count = 0;
-	if (role->is_beside && address == NULL) {
-		role->follow = names_add_small(&import->resources, "beside-group");
+	if (role->is_beside) {
+		char name[2 * NAME_BYTES];
+		(void)snprintf(name, sizeof name, "beside %.*s", NAME_BYTES, role->group->name);
+		role->follow = names_add_small(&import->resources, name);
 		count++;
 	}
 	for (unsigned i = 0; i < role->part_count && count < CONFIG_ROLE_RESOURCES_MAX; i++) {
@@ -489,20 +491,11 @@ static void remark_all(struct import *import, const struct wsfc_role *role)
 		             role->group->name);
 }
 
-static void write_follow(struct import *import, const struct wsfc_role *role)
-{
-	struct sheet *sheet = &import->sheet;
-	sheet_gap(sheet);
-	sheet_section(sheet, "resource", role->follow);
-	sheet_key(sheet, "type", "follow");
-	sheet_key(sheet, "command", "<program that exits with 0 where the group is online>");
-}
-
 /* Writes the sections of its resources. One that another role has written is not repeated. */
 static void write_parts(struct import *import, const struct wsfc_role *role)
 {
 	if (role->follow != NULL)
-		write_follow(import, role);
+		follow_write(import, role);
 	for (unsigned i = 0; i < role->part_count; i++) {
 		const struct part *part = &role->parts[i];
 		if (part->name == NULL)
@@ -519,6 +512,9 @@ static void write_parts(struct import *import, const struct wsfc_role *role)
 	for (unsigned i = 0; i < role->part_count && !role->is_beside; i++)
 		if (part_probe_port(&role->parts[i]) != 0)
 			part_write_port(import, role, &role->parts[i]);
+	for (unsigned i = 0; i < role->part_count; i++)
+		if (role->parts[i].name != NULL)
+			checkpoints_write(import, role, &role->parts[i]);
 }
 
 static void import_role(struct import *import, struct wsfc_role *role)

@@ -42,7 +42,7 @@ struct import {
 	uint16_t ports[NAMES_MAX]; /* of the health ports so far */
 	unsigned role_count;
 	struct import_role roles[ROLES_MAX];
-	struct names members, role_names, resources;
+	struct names members, role_names, resources, matches;
 };
 
 /* Fills *import, which must be zeroed but for sheet.digest_key. CODE_TOO_LARGE: the result exceeds
@@ -100,7 +100,7 @@ struct wsfc_role {
 	const struct wsfc_object *group;
 	const char *name;
 	bool is_beside;     /* a part of it stays in the Windows cluster, and the role follows it */
-	const char *follow; /* the resource that follows it, if no address does */
+	const char *follow; /* the resource by which it does so */
 	unsigned node_count;
 	const struct import_node *nodes[MEMBERS_MAX]; /* best first */
 	unsigned part_count, left_out;
@@ -117,6 +117,11 @@ void part_write(struct import *import, const struct wsfc_role *role, const struc
 double part_probe_port(const struct part *part);
 /* The section of the resource for it. */
 void part_write_port(struct import *import, const struct wsfc_role *role, const struct part *part);
+/* The section of the resource by which the role follows its group. */
+void follow_write(struct import *import, const struct wsfc_role *role);
+/* A [match] for each registry checkpoint of an imported part, and a remark for each checkpoint. */
+void checkpoints_write(struct import *import, const struct wsfc_role *role,
+                       const struct part *part);
 /* Only a remark: what to do instead. */
 void part_remark(struct import *import, const struct wsfc_role *role, const struct part *part);
 /* Offers the key `spn`, if the role had a name. */

@@ -11,6 +11,7 @@
 
 #include "config/command.h"
 #include "config/dns.h"
+#include "config/match.h"
 #include "config/service.h"
 #include "config/text.h"
 #include "config/value.h"
@@ -215,38 +216,48 @@ static void remark_prefix(struct sheet *sheet, const struct wsfc_role *role,
 	             subject, bits);
 }
 
+/* Appends "ADDRESS/LENGTH", or a placeholder. Returns whether that is an IPv4 address. */
+static bool add_address(const struct import *import, const struct part *part, struct text *list,
+                        struct address *address)
+{
+	const struct wsfc_setting *parameters = part->source->parameters;
+	const char *text = wsfc_text(parameters, "Address");
+	const bool is_fixed = wsfc_number(parameters, "EnableDhcp", NULL, 0) == 0;
+	const unsigned bits = prefix_of(import, part);
+	const unsigned own_bits = bits_of(wsfc_text(parameters, "SubnetMask"));
+	const bool is_known = is_fixed && value_address(text, address, NULL) == CODE_OK;
+	const bool is_ipv4 = is_known && address->family == ADDRESS_IPV4 && bits > 0;
+	const bool is_ipv6 = is_known && address->family == ADDRESS_IPV6;
+	char item[SUBJECT_BYTES] = "<fixed address, with the length of its prefix>";
+	if (is_ipv4)
+		(void)snprintf(item, sizeof item, "%.60s/%u", text,
+		               own_bits == BITS_V4 && part->port != NULL ? BITS_V4 : bits);
+	else if (is_ipv6)
+		(void)snprintf(item, sizeof item, "%.60s/%.0f", text,
+		               wsfc_number(parameters, "PrefixLength", NULL, 64));
+	text_add_item(list, 0, item);
+	if (is_ipv4 || is_ipv6)
+		wsfc_use(parameters, "Address");
+	if (is_ipv4 && bits == own_bits)
+		wsfc_use(parameters, "SubnetMask");
+	if (is_ipv6 && wsfc_number(parameters, "PrefixLength", NULL, -1) >= 0)
+		wsfc_use(parameters, "PrefixLength");
+	return is_ipv4;
+}
+
 /* An interface can be named by an IPv4 network in which it has an address. */
 static void write_address(struct import *import, const struct wsfc_role *role,
                           const struct part *part)
 {
 	struct sheet *sheet = &import->sheet;
-	const struct wsfc_setting *parameters = part->source->parameters;
-	const char *text = wsfc_text(parameters, "Address");
-	const bool is_fixed = wsfc_number(parameters, "EnableDhcp", NULL, 0) == 0;
 	const unsigned bits = prefix_of(import, part);
+	const bool is_alone = bits_of(wsfc_text(part->source->parameters, "SubnetMask")) == BITS_V4;
 	char network[NETWORK_BYTES];
+	struct text list = {0};
 	struct address address;
-	const bool is_known = is_fixed && value_address(text, &address, NULL) == CODE_OK;
-	const bool is_ipv4 = is_known && address.family == ADDRESS_IPV4 && bits > 0;
-	sheet_key(sheet, "type", "%s", role->is_beside ? "follow" : "vip");
-	const bool is_alone = bits_of(wsfc_text(parameters, "SubnetMask")) == BITS_V4;
-	if (is_ipv4)
-		sheet_key(sheet, "address", "%s/%u", text,
-		          is_alone && part->port != NULL ? BITS_V4 : bits);
-	else if (is_known && address.family == ADDRESS_IPV6)
-		sheet_key(sheet, "address", "%s/%.0f", text,
-		          wsfc_number(parameters, "PrefixLength", NULL, 64));
-	else
-		sheet_key(sheet, "address", "<fixed address, with the length of its prefix>");
-	if (is_ipv4 || (is_known && address.family == ADDRESS_IPV6))
-		wsfc_use(parameters, "Address");
-	if (is_ipv4 && bits == bits_of(wsfc_text(parameters, "SubnetMask")))
-		wsfc_use(parameters, "SubnetMask");
-	if (is_known && address.family == ADDRESS_IPV6 &&
-	    wsfc_number(parameters, "PrefixLength", NULL, -1) >= 0)
-		wsfc_use(parameters, "PrefixLength");
-	if (role->is_beside)
-		return;
+	const bool is_ipv4 = add_address(import, part, &list, &address);
+	sheet_key(sheet, "type", "vip");
+	sheet_key(sheet, "address", "%s", list.bytes);
 	if (is_ipv4 && bits < BITS_V4 && is_alone && part->port == NULL)
 		remark_prefix(sheet, role, part, bits);
 	if (is_ipv4) {
@@ -256,6 +267,54 @@ static void write_address(struct import *import, const struct wsfc_role *role,
 		sheet_key(sheet, "interface", "<name of the interface, such as Ethernet>");
 	}
 }
+
+/* --- following a group that stays */
+
+/* The service of a clustered instance of SQL Server runs only on the node that has the group. That
+ * is not so for an availability group, whose resource has another type. */
+static bool write_followed_instance(struct sheet *sheet, const struct part *part)
+{
+	const char *instance = wsfc_text(part->source->parameters, "InstanceName");
+	char service[CONFIG_UNIT_BYTES], unit[CONFIG_UNIT_BYTES];
+	const int length =
+	    snprintf(service, sizeof service, "%s%s",
+	             strcasecmp(instance, "MSSQLSERVER") == 0 ? "" : "MSSQL$", instance);
+	if (strcasecmp(wsfc_text(part->source->settings, "ResourceType"), "SQL Server") != 0 ||
+	    *instance == '\0' || length >= (int)sizeof service ||
+	    unit_parse(service, unit, NULL) != CODE_OK || !sheet_can_hold(service))
+		return false;
+	sheet_key(sheet, "service", "%s", service);
+	wsfc_use(part->source->parameters, "InstanceName");
+	return true;
+}
+
+/* A group in several subnets has only the address of its owner's subnet online. */
+void follow_write(struct import *import, const struct wsfc_role *role)
+{
+	enum { ADDRESSES_MAX = 32 }; /* these fit into a line */
+	struct sheet *sheet = &import->sheet;
+	struct text list = {0};
+	struct address address;
+	sheet_gap(sheet);
+	sheet_section(sheet, "resource", role->follow);
+	sheet_key(sheet, "type", "follow");
+	for (unsigned i = 0; i < role->part_count; i++)
+		if (write_followed_instance(sheet, &role->parts[i]))
+			return;
+	for (unsigned i = 0, count = 0; i < role->part_count && count < ADDRESSES_MAX; i++) {
+		if (role->parts[i].kind->fate != FATE_ADDRESS)
+			continue;
+		(void)add_address(import, &role->parts[i], &list, &address);
+		count++;
+	}
+	if (list.length > 0)
+		sheet_key(sheet, "address", "%s", list.bytes);
+	else
+		sheet_key(sheet, "command",
+		          "<program that exits with 0 where the group is online>");
+}
+
+/* --- health ports */
 
 double part_probe_port(const struct part *part)
 {
@@ -334,7 +393,8 @@ static const char *address_of(const struct wsfc_role *role)
 	for (unsigned i = 0; i < role->part_count; i++) {
 		const struct part *part = &role->parts[i];
 		const char *address = wsfc_text(part->source->parameters, "Address");
-		if (part->kind->fate == FATE_ADDRESS && part->name != NULL && *address != '\0')
+		if (part->kind->fate == FATE_ADDRESS && (part->name != NULL || role->is_beside) &&
+		    *address != '\0')
 			return address;
 	}
 	return "ADDRESS";
@@ -481,16 +541,55 @@ static void write_restarts(struct sheet *sheet, const struct wsfc_setting *setti
 	}
 }
 
-static void remark_checkpoints(struct import *import, const char *subject,
-                               const struct wsfc_setting *checkpoints)
+/* --- checkpoints */
+
+static void remark_checkpoint(struct import *import, const char *subject,
+                              const struct wsfc_setting *checkpoint, const char *match)
 {
-	for (; checkpoints != NULL; checkpoints = checkpoints->next) {
-		wsfc_use_source(checkpoints->source, NULL);
-		sheet_remark(&import->sheet,
-		             "%s: Windows copied %.300s from node to node: set it on each node.",
-		             subject, checkpoints->name);
-	}
+	wsfc_use_source(checkpoint->source, NULL);
+	sheet_remark(&import->sheet,
+	             "%s: Windows copied %.300s from node to node: set it on each node.%s%s%s",
+	             subject, checkpoint->name, match != NULL ? " [match " : "",
+	             match != NULL ? match : "",
+	             match != NULL ? "] reports a node that differs." : "");
 }
+
+/* Returns the name of the section. NULL: there is no room for one, or the checkpoint is of a
+ * cryptographic key, whose name begins with the number of a provider. */
+static const char *write_match(struct import *import, const struct wsfc_role *role,
+                               const struct part *part, const char *key)
+{
+	static const char *const hives[] = {"SOFTWARE\\", "SYSTEM\\", NULL};
+	struct sheet *sheet = &import->sheet;
+	char path[CONFIG_PATH_BYTES];
+	int length = snprintf(path, sizeof path, "HKLM\\%s", key);
+	if (!begins_with_any(key, hives) || length >= (int)sizeof path ||
+	    import->matches.count == CONFIG_MATCHES_MAX)
+		return NULL;
+	while (path[length - 1] == '\\') /* it would name the default value */
+		path[--length] = '\0';
+	if (!sheet_can_hold(path) ||
+	    parse_registry(path, (char[CONFIG_PATH_BYTES]){0}, NULL) != CODE_OK)
+		return NULL;
+	const char *name = names_add_small(&import->matches, part->name);
+	sheet_gap(sheet);
+	sheet_comment(sheet, "A registry checkpoint of \"%.100s\". It is compared, and not copied.",
+	              part->source->name);
+	sheet_section(sheet, "match", name);
+	sheet_key(sheet, "role", "%s", role->name);
+	sheet_key(sheet, "registry", "%s", path);
+	return name;
+}
+
+void checkpoints_write(struct import *import, const struct wsfc_role *role, const struct part *part)
+{
+	char subject[SUBJECT_BYTES];
+	name_subject(role, part, subject);
+	for (const struct wsfc_setting *at = part->source->checkpoints; at != NULL; at = at->next)
+		remark_checkpoint(import, subject, at, write_match(import, role, part, at->name));
+}
+
+/* --- sections */
 
 void part_write(struct import *import, const struct wsfc_role *role, const struct part *part)
 {
@@ -521,7 +620,7 @@ void part_write(struct import *import, const struct wsfc_role *role, const struc
 		write_start_parameters(sheet, source->parameters);
 	if (fate == FATE_SERVICE || fate == FATE_PROCESS)
 		write_timeouts(sheet, source->settings);
-	if (fate != FATE_NAME && !(fate == FATE_ADDRESS && role->is_beside))
+	if (fate != FATE_NAME)
 		write_restarts(sheet, source->settings);
 	if (fate == FATE_SERVICE || fate == FATE_PROCESS)
 		write_probe(sheet, role);
@@ -530,11 +629,8 @@ void part_write(struct import *import, const struct wsfc_role *role, const struc
 	name_subject(role, part, subject);
 	if (fate == FATE_NAME)
 		remark_kerberos(sheet, subject);
-	if (fate == FATE_ADDRESS && role->is_beside)
-		return;
 	known_remark(sheet, subject, "resource", source->settings);
 	known_remark(sheet, subject, part->kind->type, source->parameters);
-	remark_checkpoints(import, subject, source->checkpoints);
 }
 
 /* --- remarks */
@@ -599,5 +695,6 @@ void part_remark(struct import *import, const struct wsfc_role *role, const stru
 	/* An imported role may not work without it. */
 	if (role->name != NULL && part->kind->fate != FATE_ADDRESS)
 		sheet_make_urgent(sheet, from);
-	remark_checkpoints(import, subject, source->checkpoints);
+	for (const struct wsfc_setting *at = source->checkpoints; at != NULL; at = at->next)
+		remark_checkpoint(import, subject, at, NULL);
 }
