@@ -89,6 +89,8 @@ enum join_kind {
 	JOIN_FILE = 4,         /* the configuration */
 	JOIN_STORED = 5,       /* the guest has written it */
 	JOIN_PRIVATE_FILE = 6, /* as JOIN_FILE, but other users must not read it */
+	JOIN_STEP = 7,         /* to a guest that is a member already: a step of a push */
+	JOIN_RESULT = 8,       /* the guest's result of that step */
 };
 
 /* Encrypts `length` bytes, which stand at `message` + JOIN_HEAD_BYTES, in place; returns the length

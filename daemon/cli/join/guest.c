@@ -89,6 +89,26 @@ static void store(struct guest *guest, const char *text, size_t length, bool is_
 
 static void expired(uv_timer_t *timer);
 
+static void take_step(struct guest *guest, const char *step, size_t length)
+{
+	char *result = guest->settings.take_step(guest->settings.hooks.context, step, length);
+	if (result == NULL)
+		return;
+	const size_t size = strlen(result);
+	uint8_t *message = malloc(JOIN_SEALED_BYTES + size);
+	uv_update_time(guest->settings.loop); /* the step has blocked the loop */
+	(void)uv_timer_start(&guest->timer, expired, WAIT_MS, 0);
+	if (message != NULL) {
+		memcpy(message + JOIN_HEAD_BYTES, result, size);
+		link_send(guest->link, message,
+		          join_seal(&guest->session, JOIN_RESULT, message, size));
+	} else {
+		fail(guest, CODE_SYSTEM, "there is no memory for the result of a step");
+	}
+	free(message);
+	free(result);
+}
+
 static void take_message(struct guest *guest, uint8_t *message, size_t length)
 {
 	uint8_t kind;
@@ -99,13 +119,16 @@ static void take_message(struct guest *guest, uint8_t *message, size_t length)
 		return;
 	}
 	const char *text = (const char *)message + JOIN_HEAD_BYTES;
+	const bool takes_steps = guest->settings.take_step != NULL;
 	if (kind == JOIN_ACCEPTED && guest->stage == GUEST_ASKS) {
 		guest->stage = GUEST_WAITS;
 		(void)uv_timer_start(&guest->timer, expired, WAIT_MS, 0);
 		guest->settings.hooks.accepted(guest->settings.hooks.context, guest->session.words);
 	} else if ((kind == JOIN_FILE || kind == JOIN_PRIVATE_FILE) &&
-	           guest->stage == GUEST_WAITS) {
+	           guest->stage == GUEST_WAITS && !takes_steps) {
 		store(guest, text, said, kind == JOIN_PRIVATE_FILE);
+	} else if (kind == JOIN_STEP && guest->stage == GUEST_WAITS && takes_steps) {
+		take_step(guest, text, said);
 	} else if (kind == JOIN_REFUSED) {
 		(void)snprintf(why, sizeof why, "refused: %.*s", (int)said, text);
 		plain_make(why);
@@ -137,8 +160,8 @@ static void ended(void *context, const char *why)
 	else
 		(void)snprintf(
 		    text, sizeof text,
-		    "%s; is `failoverd init` waiting there, and does the firewall let TCP "
-		    "port %u through?",
+		    "%s; is the command that printed the token still waiting there, and does the "
+		    "firewall let TCP port %u through?",
 		    why, guest->settings.port);
 	fail(guest, CODE_DENIED, text);
 }
@@ -165,8 +188,9 @@ enum code guest_open(struct guest **guest, const struct guest_settings *settings
 	(void)uv_timer_init(settings->loop, &made->timer);
 	made->timer.data = made;
 	(void)uv_timer_start(&made->timer, expired, HANDSHAKE_MS, 0);
-	const enum code code = link_connect(&made->link, settings->loop, &settings->address,
-	                                    settings->port, LONGEST, &hooks, error);
+	const enum code code =
+	    link_connect(&made->link, settings->loop, &settings->address, settings->port,
+	                 settings->take_step != NULL ? LINK_STEP_BYTES : LONGEST, &hooks, error);
 	if (code != CODE_OK) {
 		guest_close(made);
 		return code;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The joining host: proves that it has the token, introduces itself, and waits for the
- * configuration.
+ * configuration. A guest that is a member already takes the steps of a push instead.
  */
 #pragma once
 
@@ -32,6 +32,9 @@ struct guest_settings {
 	/* Without addresses, the one from which the connection leaves is taken. */
 	struct join_guest self;
 	struct guest_hooks hooks;
+	/* If this is set, the guest takes steps, and `store` is never called. It may block. It
+	 * returns the result, which the guest frees, or NULL after it has called guest_close. */
+	char *(*take_step)(void *context, const char *step, size_t length);
 };
 
 struct guest;

@@ -124,6 +124,11 @@ static void send_file(struct inviter *inviter)
 	size_t length = 0;
 	if (guests.count < inviter->settings.count)
 		return;
+	if (inviter->settings.answered != NULL) {
+		inviter->is_complete = true;
+		finish(inviter, INVITER_DONE);
+		return;
+	}
 	const char *text = hooks->complete(hooks->context, &guests, &length);
 	if (text == NULL) {
 		finish(inviter, INVITER_FAILED);
@@ -199,26 +204,38 @@ static void take_request(struct visitor *visitor, uint8_t *message, size_t lengt
 		refuse(visitor, why);
 		return;
 	}
+	if (inviter->is_over) {
+		refuse(visitor, "the token has been used");
+		return;
+	}
 	const struct inviter_guests guests = collect(inviter, visitor);
 	if (hooks->fits(hooks->context, &guests, &error) != CODE_OK) {
 		refuse(visitor, error.text);
 		return;
 	}
 	visitor->stage = VISITOR_ACCEPTED;
+	if (inviter->settings.answered != NULL)
+		link_allow(visitor->link, LINK_STEP_BYTES);
 	send_message(visitor, JOIN_ACCEPTED, "", 0);
 	hooks->joined(hooks->context, &visitor->guest, &from, visitor->session.words);
 	send_file(inviter);
 }
 
-static void take_stored(struct visitor *visitor, uint8_t *message, size_t length)
+static void take_answer(struct visitor *visitor, uint8_t *message, size_t length)
 {
+	const struct inviter_settings *settings = &visitor->inviter->settings;
 	uint8_t kind;
 	size_t said;
 	if (!visitor->inviter->is_complete ||
-	    !join_unseal(&visitor->session, message, length, &kind, &said) || kind != JOIN_STORED)
+	    !join_unseal(&visitor->session, message, length, &kind, &said))
 		return; /* not from the guest: it cannot end anything */
-	visitor->stage = VISITOR_STORED;
-	look_whether_stored(visitor->inviter);
+	if (kind == JOIN_RESULT && settings->answered != NULL) {
+		settings->answered(settings->hooks.context, &visitor->guest,
+		                   (const char *)message + JOIN_HEAD_BYTES, said);
+	} else if (kind == JOIN_STORED && settings->answered == NULL) {
+		visitor->stage = VISITOR_STORED;
+		look_whether_stored(visitor->inviter);
+	}
 }
 
 static void received(void *context, uint8_t *message, size_t length)
@@ -232,7 +249,7 @@ static void received(void *context, uint8_t *message, size_t length)
 		take_request(visitor, message, length);
 		break;
 	case VISITOR_ACCEPTED:
-		take_stored(visitor, message, length);
+		take_answer(visitor, message, length);
 		break;
 	case VISITOR_STORED:
 	case VISITOR_FREE:
@@ -368,6 +385,27 @@ uint16_t inviter_port(const struct inviter *inviter)
 	/* Both families have the port in the same place, in network order. */
 	const uint8_t *port = (const uint8_t *)&((const struct sockaddr_in *)&here)->sin_port;
 	return (uint16_t)(port[0] << 8 | port[1]);
+}
+
+bool inviter_send_step(struct inviter *inviter, const char *name, const char *step)
+{
+	for (uint8_t token = 0; token < inviter->settings.count; token++) {
+		struct visitor *visitor = guest_with(inviter, token);
+		if (visitor != NULL && strcmp(visitor->guest.name, name) == 0) {
+			send_message(visitor, JOIN_STEP, step, strlen(step));
+			return true;
+		}
+	}
+	return false;
+}
+
+void inviter_dismiss(struct inviter *inviter, const char *name)
+{
+	for (uint8_t token = 0; token < inviter->settings.count; token++) {
+		struct visitor *visitor = guest_with(inviter, token);
+		if (visitor != NULL && strcmp(visitor->guest.name, name) == 0)
+			dismiss(visitor);
+	}
 }
 
 static void closed(uv_handle_t *handle)

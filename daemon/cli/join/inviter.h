@@ -2,7 +2,8 @@
 /*
  * The inviting host: waits for one guest per token, and sends the configuration to all when the
  * last has arrived, so that no file lacks a member. Listens only until then, and for a limited
- * time.
+ * time. Guests that are members already get no file: they stay connected, and take the steps of a
+ * push.
  */
 #pragma once
 
@@ -59,6 +60,11 @@ struct inviter_settings {
 	uint8_t count;   /* of tokens and guests, at most MEMBERS_MAX - 1 */
 	bool is_private; /* the guests are to keep the file from other users */
 	struct inviter_hooks hooks;
+	/* If this is set, the guests take steps: `complete` is never called, `ended` is called with
+	 * INVITER_DONE when all are here, and `missed` follows for each guest that leaves later.
+	 * The result of a step is borrowed for the call. */
+	void (*answered)(void *context, const struct join_guest *guest, const char *result,
+	                 size_t length);
 };
 
 struct inviter;
@@ -68,5 +74,9 @@ enum code inviter_open(struct inviter **inviter, const struct inviter_settings *
                        struct error *error);
 const struct join_token *inviter_token(const struct inviter *inviter, uint8_t index);
 uint16_t inviter_port(const struct inviter *inviter);
+/* Sends a step to the guest of that name. False: it is not connected. */
+bool inviter_send_step(struct inviter *inviter, const char *name, const char *step);
+/* Ends the connection to the guest of that name, and calls no hook. */
+void inviter_dismiss(struct inviter *inviter, const char *name);
 /* After `ended`, or before it, which then is not called. The rest is freed in the loop. */
 void inviter_close(struct inviter *inviter);

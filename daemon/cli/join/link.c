@@ -222,6 +222,11 @@ void link_send(struct link *link, const uint8_t *message, size_t length)
 		free(sending);
 }
 
+void link_allow(struct link *link, size_t longest)
+{
+	link->longest = longest;
+}
+
 bool link_is_connected(const struct link *link)
 {
 	return link->is_connected;

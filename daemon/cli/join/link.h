@@ -31,6 +31,11 @@ enum code link_connect(struct link **link, uv_loop_t *loop, const struct address
 enum code link_accept(struct link **link, uv_stream_t *listener, size_t longest,
                       const struct link_hooks *hooks, struct error *error);
 
+/* The longest message of a step of a push, or of its result. */
+enum { LINK_STEP_BYTES = 2 * 1024 * 1024 };
+/* Changes the limit for messages that arrive, once the peer is known. */
+void link_allow(struct link *link, size_t longest);
+
 /* Sends a copy, even after link_close; queued until the connection is up. */
 void link_send(struct link *link, const uint8_t *message, size_t length);
 

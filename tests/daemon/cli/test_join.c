@@ -241,7 +241,7 @@ START_TEST(nobody_gets_a_file_when_the_time_is_over)
 
 	come_to(&visit, &party, port, &token, "w1"); /* nobody listens any more */
 	wait_for(&party, &visit.is_over);
-	ck_assert_ptr_nonnull(strstr(visit.error.text, "is `failoverd init` waiting there"));
+	ck_assert_ptr_nonnull(strstr(visit.error.text, "the token still waiting there"));
 	loop_fixture_close(&party.fixture);
 }
 END_TEST
