@@ -366,13 +366,6 @@ static const struct {
                             " start no service, unless polkit has a rule for it: set user = root"},
 };
 
-enum code services_fix(const char *name, void (*changed)(const char *service, const char *how),
-                       struct error *error)
-{
-	(void)changed;
-	return error_set(error, CODE_UNSUPPORTED, "systemctl disable %s", name);
-}
-
 void services_remedy(enum service_fault fault, const char *name, char out[SERVICE_REMEDY_BYTES])
 {
 	const char *before = remedies[fault].before, *after = remedies[fault].after;

@@ -12,6 +12,7 @@
 #include "config/command.h"
 #include "config/text.h"
 #include "daemon/platform/service_check.h"
+#include "daemon/platform/service_undo.h"
 #include "daemon/platform/windows/iis.h"
 #include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/system.h"
@@ -109,6 +110,8 @@ static const struct {
 struct survey {
 	bool is_dependant;
 	void (*changed)(const char *service, const char *how); /* NULL: nothing is changed */
+	void (*planned)(void *context, const struct service_change *change); /* may be NULL */
+	void *context;
 	char starters[SERVICE_NAME_BYTES];
 };
 
@@ -145,6 +148,9 @@ static enum code survey_one(SC_HANDLE manager, const wchar_t *name, void *contex
 			continue;
 		if (survey->changed != NULL)
 			code = fix_setting(manager, name, i, survey, error);
+		else if (survey->planned != NULL)
+			survey->planned(survey->context,
+			                &(struct service_change){title, settings[i].change, true});
 		else if (settings[i].starter != NULL)
 			text_append(survey->starters, sizeof survey->starters, "%s%s%s%s",
 			            survey->starters[0] == '\0' ? "" : ", ", settings[i].starter,
@@ -334,6 +340,40 @@ enum code services_fix(const char *name, void (*changed)(const char *service, co
 		return system_failure(error, GetLastError(),
 		                      "cannot ask the service control manager");
 	const enum code code = survey_all(manager, wide, &survey, error);
+	CloseServiceHandle(manager);
+	return code;
+}
+
+static enum code plan_stop(SC_HANDLE manager, const wchar_t *name, void *context,
+                           struct error *error)
+{
+	const struct survey *survey = context;
+	char title[SERVICE_NAME_BYTES];
+	(void)manager, (void)error;
+	(void)scm_unit_of(name, title);
+	survey->planned(survey->context, &(struct service_change){
+					     title, "stopped, because it depends on it", false});
+	return CODE_OK;
+}
+
+enum code services_plan(const char *name,
+                        void (*found)(void *context, const struct service_change *change),
+                        void *context, struct error *error)
+{
+	struct survey survey = {.planned = found, .context = context};
+	wchar_t wide[SCM_NAME_UNITS];
+	if (iis_is_unit(name) || !scm_name_of(name, wide))
+		return error_set(
+		    error, CODE_UNSUPPORTED,
+		    "%s is not a Windows service; for IIS, write the role into the file", name);
+	SC_HANDLE manager =
+	    OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT | SC_MANAGER_ENUMERATE_SERVICE);
+	if (manager == NULL)
+		return system_failure(error, GetLastError(),
+		                      "cannot ask the service control manager");
+	enum code code = survey_all(manager, wide, &survey, error);
+	if (code == CODE_OK)
+		code = dependants_each(manager, wide, SERVICE_ACTIVE, plan_stop, &survey, error);
 	CloseServiceHandle(manager);
 	return code;
 }

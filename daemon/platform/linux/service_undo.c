@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Disables a unit and the sockets, timers and paths that trigger it, and enables them again, all
+ * with systemctl. Triggers are also stopped, because an active one starts the unit at any time.
+ */
+#include "daemon/platform/service_undo.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "daemon/platform/linux/spawn.h"
+
+enum { ORDER_WAIT_S = 300, VALUE_BYTES = 1024, STATE_BYTES = 32 };
+
+struct unit_state {
+	char file[STATE_BYTES]; /* UnitFileState */
+	char active[STATE_BYTES];
+};
+
+static enum code read_property(const char *unit, const char *property, char *out, size_t size,
+                               struct error *error)
+{
+	const char *const words[] = {"systemctl", "show", "--all", "--property",
+	                             property,    "--",   unit,    NULL};
+	char *text = spawn_for_output(words, -1, SERVICES_WAIT_S, NULL);
+	const char *value = text != NULL ? strchr(text, '=') : NULL;
+	const bool is_read = value != NULL;
+
+	if (is_read)
+		(void)snprintf(out, size, "%.*s", (int)strcspn(value + 1, "\n"), value + 1);
+	free(text);
+	return is_read ? CODE_OK
+	               : error_set(error, CODE_SYSTEM, "`systemctl show %s` gives no answer", unit);
+}
+
+static enum code read_state(const char *unit, struct unit_state *state, struct error *error)
+{
+	const enum code code =
+	    read_property(unit, "UnitFileState", state->file, sizeof state->file, error);
+
+	return code != CODE_OK
+	           ? code
+	           : read_property(unit, "ActiveState", state->active, sizeof state->active, error);
+}
+
+static bool is_enabled(const struct unit_state *state)
+{
+	return strcmp(state->file, "enabled") == 0 || strcmp(state->file, "enabled-runtime") == 0;
+}
+
+static bool is_active(const struct unit_state *state)
+{
+	return strcmp(state->active, "active") == 0 || strcmp(state->active, "activating") == 0 ||
+	       strcmp(state->active, "reloading") == 0;
+}
+
+/* The links of a unit that is enabled only until the next boot are in another directory. */
+static enum code order(const char *verb, const char *unit, const struct unit_state *state,
+                       struct error *error)
+{
+	const bool is_runtime = state != NULL && strcmp(state->file, "enabled-runtime") == 0;
+	const char *const words[] = {"systemctl", verb, is_runtime ? "--runtime" : "--quiet",
+	                             "--",        unit, NULL};
+	int code = -1;
+
+	free(spawn_for_output(words, -1, ORDER_WAIT_S, &code));
+	return code == 0
+	           ? CODE_OK
+	           : error_set(error, CODE_SYSTEM, "`systemctl %s %s` has failed", verb, unit);
+}
+
+/* `systemctl disable` removes the link to a unit file outside the search path, too. */
+static enum code check_not_linked(const char *unit, struct error *error)
+{
+	char path[SERVICE_NAME_BYTES + 32];
+	struct stat found;
+
+	(void)snprintf(path, sizeof path, "/etc/systemd/system/%s", unit);
+	if (lstat(path, &found) != 0 || !S_ISLNK(found.st_mode))
+		return CODE_OK;
+	return error_set(
+	    error, CODE_UNSUPPORTED,
+	    "%s is a link, which `systemctl disable` would remove: replace it by a copy "
+	    "of the unit file",
+	    path);
+}
+
+struct walk {
+	void (*found)(void *context, const struct service_change *change); /* only reports */
+	void *context;
+	void (*changed)(const char *service, const char *how); /* makes the changes, if it is set */
+};
+
+static enum code change(const struct walk *walk, const char *unit, const struct unit_state *state,
+                        struct error *error)
+{
+	const char *how = state != NULL ? "disabled" : "stopped";
+
+	if (walk->changed == NULL) {
+		walk->found(walk->context, &(struct service_change){unit, how, true});
+		return CODE_OK;
+	}
+	const enum code code = order(state != NULL ? "disable" : "stop", unit, state, error);
+	if (code == CODE_OK)
+		walk->changed(unit, how);
+	return code;
+}
+
+static enum code visit(const struct walk *walk, const char *unit, bool is_trigger,
+                       struct error *error)
+{
+	struct unit_state state;
+	enum code code = read_state(unit, &state, error);
+
+	if (code == CODE_OK && is_enabled(&state))
+		code = check_not_linked(unit, error);
+	if (code == CODE_OK && is_enabled(&state))
+		code = change(walk, unit, &state, error);
+	if (code == CODE_OK && is_trigger && is_active(&state))
+		code = change(walk, unit, NULL, error);
+	return code;
+}
+
+/* The triggers come first: systemd refuses to start a socket whose service runs already, so they
+ * have to be restored first. */
+static enum code visit_all(const struct walk *walk, const char *unit, struct error *error)
+{
+	char triggers[VALUE_BYTES], *rest = triggers;
+	enum code code = read_property(unit, "TriggeredBy", triggers, sizeof triggers, error);
+
+	for (const char *one; code == CODE_OK && (one = strsep(&rest, " ")) != NULL;)
+		if (one[0] != '\0')
+			code = visit(walk, one, true, error);
+	return code == CODE_OK ? visit(walk, unit, false, error) : code;
+}
+
+enum code services_plan(const char *name,
+                        void (*found)(void *context, const struct service_change *change),
+                        void *context, struct error *error)
+{
+	return visit_all(&(struct walk){.found = found, .context = context}, name, error);
+}
+
+enum code services_fix(const char *name, void (*changed)(const char *service, const char *how),
+                       struct error *error)
+{
+	return visit_all(&(struct walk){.changed = changed}, name, error);
+}
+
+enum code services_save(const char *name, struct service_saved *saved, struct error *error)
+{
+	struct unit_state state = {0};
+	const enum code code = read_state(name, &state, error);
+
+	memset(saved, 0, sizeof *saved);
+	(void)snprintf(saved->name, sizeof saved->name, "%s", name);
+	memcpy(saved->opaque, &state, sizeof state);
+	return code;
+}
+
+enum code services_restore(const struct service_saved *saved, struct error *error)
+{
+	struct unit_state state;
+	enum code code = CODE_OK;
+
+	memcpy(&state, saved->opaque, sizeof state);
+	if (saved->name[sizeof saved->name - 1] != '\0' || state.file[STATE_BYTES - 1] != '\0' ||
+	    state.active[STATE_BYTES - 1] != '\0')
+		return error_set(error, CODE_DAMAGED, "the saved settings of a unit are damaged");
+	if (is_enabled(&state))
+		code = order("enable", saved->name, &state, error);
+	if (is_active(&state) && order("start", saved->name, NULL, error) != CODE_OK)
+		code = CODE_SYSTEM;
+	return code;
+}
