@@ -24,7 +24,7 @@ extern const struct subcommand command_status, command_why, command_history, com
     command_service_start, command_service_stop, command_service_fix, command_reserve_ports,
     command_directory, command_seed, command_rebuild, command_reload_for_signal,
     command_import_keepalived, command_import_wsfc, command_bundle, command_replay,
-    command_check_driver;
+    command_check_driver, command_config_add_role, command_config_accept, command_role_step;
 
 enum { NAME_WIDTH = 14, CONFIG_BYTES_MAX = 256 * 1024 };
 
@@ -62,12 +62,16 @@ static const struct subcommand import = {
     .summary = "convert the configuration of another cluster",
     .children = import_commands,
 };
-static const struct subcommand *const config_commands[] = {
-    &command_config_diff, &command_config_push, &command_config_rollback, &command_config_polkit,
-    NULL};
+static const struct subcommand *const config_commands[] = {&command_config_diff,
+                                                           &command_config_push,
+                                                           &command_config_rollback,
+                                                           &command_config_polkit,
+                                                           &command_config_add_role,
+                                                           &command_config_accept,
+                                                           NULL};
 static const struct subcommand config = {
     .name = "config",
-    .summary = "compare, distribute or restore the configuration",
+    .summary = "add a role; compare, distribute or restore the file",
     .children = config_commands,
 };
 static const struct subcommand *const service_commands[] = {
@@ -92,6 +96,7 @@ static const struct subcommand *const internal_commands[] = {&command_certificat
                                                              &command_config_switch,
                                                              &command_config_discard,
                                                              &command_config_keep,
+                                                             &command_role_step,
                                                              &complete_command,
                                                              NULL};
 static const struct subcommand internal = {

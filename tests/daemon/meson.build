@@ -134,6 +134,7 @@ daemon_tests = {
   'cli': {
     'config_versions': [],
     'join': [],
+    'new_role': ['pure', 'portable'],
     'role_order': ['pure', 'portable'],
   },
 }

@@ -35,6 +35,7 @@ OWN_MACHINES = (
     "test_copies.py",
     "test_readme.py",
     "test_cookbook.py",
+    "test_add_role.py",
     "test_forced_release.py",
     "test_services.py",
     "test_examples.py",

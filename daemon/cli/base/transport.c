@@ -109,7 +109,7 @@ void transport_print(FILE *out, const char *member, const char *text, char leave
 
 /* --- this program as a child; a key from the service manager is inherited, not named */
 
-enum { SELF_WORDS_MAX = 16, OWN_WORDS = 8 };
+enum { SELF_WORDS_MAX = 24, OWN_WORDS = 8 };
 
 int transport_run_self(const struct options *options, const char *config, const char *const *words,
                        const struct transport_pipes *pipes, struct span limit)

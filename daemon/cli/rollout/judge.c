@@ -75,10 +75,8 @@ enum exit_code host_open_for_daemon(struct host **host, const struct options *op
 	return host_open(host, &source);
 }
 
-struct config *config_for_daemon(const struct options *options, uint8_t self)
+struct config *config_as_member(struct config *config, const struct options *options, uint8_t self)
 {
-	struct config *config = load_file(options->config, false);
-
 	if (config == NULL || self >= config->setup.member_count) {
 		free(config);
 		return NULL;
@@ -87,6 +85,11 @@ struct config *config_for_daemon(const struct options *options, uint8_t self)
 	local_apply(config);
 	account_fill(config, client_lock_holder(options->run_dir));
 	return config;
+}
+
+struct config *config_for_daemon(const struct options *options, uint8_t self)
+{
+	return config_as_member(load_file(options->config, false), options, self);
 }
 
 /* The id of the member that this field names; 0: it names none. */

@@ -22,6 +22,13 @@
 #include "daemon/state/keys.h"
 #include "daemon/state/versions.h"
 
+static const struct cli_option replaces_option = {
+    .name = "--replaces", .value = "DIGEST", .help = "refuse if this host has another file"};
+static const struct cli_option new_service_option = {
+    .name = "--new-service", .value = "RESOURCE", .help = "print the warnings about this resource"};
+static const struct cli_option unfixed_option = {
+    .name = "--unfixed", .help = "accept that the host still starts that service"};
+
 /* --- retired keys */
 
 static struct config *config_keys_in_use(const struct options *options)
@@ -80,6 +87,24 @@ static enum code begin(const struct options *options, struct versions *versions,
 	return lock_files(options, versions, error);
 }
 
+/* With --replaces, the file has to be that one or `digest`, so that no other edit is lost. The
+ * files must be locked. Overwrites *scratch. */
+static enum code check_replaced(const struct options *options, const struct versions *versions,
+                                const char *digest, struct version *scratch, struct error *error)
+{
+	const char *replaces = option_text(options, &replaces_option);
+	const enum code code =
+	    replaces != NULL ? version_read(versions->file, scratch, error) : CODE_OK;
+
+	if (replaces == NULL || code != CODE_OK || strcmp(scratch->digest, replaces) == 0 ||
+	    strcmp(scratch->digest, digest) == 0)
+		return code;
+	return error_set(error, CODE_EXISTS,
+	                 "%s has been changed meanwhile, and that change would be lost: finish or "
+	                 "undo it, and try again",
+	                 versions->file);
+}
+
 /* --- receive */
 
 static enum code read_input(const char *digest, struct version *version, struct error *error)
@@ -98,35 +123,73 @@ static enum code read_input(const char *digest, struct version *version, struct 
 	                       version->length, version->digest, digest);
 }
 
-/* The lines that say why. */
-static void print_reasons(const struct buffer *output, const struct buffer *problems)
+static bool begins_with(const char *text, const char *start)
 {
-	static const char missing[] = "MISSING";
-	const char *line = output->text;
+	return strncmp(text, start, strlen(start)) == 0;
+}
 
-	(void)fputs(problems->text != NULL ? problems->text : "", stderr);
+/* The rest of a line of `check` after its verdict and the name of the new service. NULL: the line
+ * is about something else. */
+static const char *about_new_service(const struct options *options, const char *line)
+{
+	const char *resource = option_text(options, &new_service_option);
+
+	line += strcspn(line, " \n");
+	line += strspn(line, " ");
+	return resource != NULL && begins_with(line, resource) && line[strlen(resource)] == ' '
+	           ? line + strlen(resource) + 1
+	           : NULL;
+}
+
+struct check_lines {
+	struct buffer missing;
+	struct buffer *warnings; /* borrowed; only those about the new service */
+	unsigned excused;        /* lines that --unfixed accepts */
+};
+
+/* The row "service" says who else starts the service, and whether it runs. The command that adds
+ * the service has shown that already. */
+static void sort_lines(const struct options *options, const char *line, struct check_lines *lines)
+{
 	while (line != NULL && *line != '\0') {
 		const size_t length = strcspn(line, "\n");
+		const char *row = about_new_service(options, line);
+		const bool is_fixable =
+		    row != NULL &&
+		    (begins_with(row, "service:") || begins_with(row, "unit: nothing can start"));
 
-		if (strncmp(line, missing, strlen(missing)) == 0)
-			(void)fprintf(stderr, "%.*s\n", (int)length, line);
+		if (begins_with(line, "MISSING") && is_fixable &&
+		    option_is_set(options, &unfixed_option))
+			lines->excused++;
+		else if (begins_with(line, "MISSING"))
+			buffer_add(&lines->missing, "%.*s\n", (int)length, line);
+		else if (begins_with(line, "warning") && row != NULL && !is_fixable)
+			buffer_add(lines->warnings, "%.*s\n", (int)length, line);
 		line += length + (line[length] == '\n');
 	}
 }
 
 /* Runs `failoverd check` as a child, because that switches to the daemon's user permanently. */
-static enum exit_code check(const struct options *options, const char *staged)
+static enum exit_code check(const struct options *options, const char *staged,
+                            struct buffer *warnings)
 {
 	const char *const words[] = {"check", NULL};
 	struct buffer output = {0}, problems = {0};
 	const struct transport_pipes pipes = {.output = &output, .problems = &problems};
 	const int code = transport_run_self(options, staged, words, &pipes, options->timeout);
+	struct check_lines lines = {.warnings = warnings};
 
-	if (code != EXIT_DONE)
-		print_reasons(&output, &problems);
+	sort_lines(options, output.text, &lines);
+	const bool has_passed =
+	    code == EXIT_DONE || (code == EXIT_REFUSED && lines.excused > 0 &&
+	                          lines.missing.length == 0 && !lines.missing.has_failed);
+	if (!has_passed)
+		(void)fprintf(stderr, "%s%s", problems.text != NULL ? problems.text : "",
+		              lines.missing.text != NULL ? lines.missing.text : "");
+	buffer_clear(&lines.missing);
 	buffer_clear(&output);
 	buffer_clear(&problems);
-	return code == EXIT_DONE ? EXIT_DONE : EXIT_REFUSED;
+	return has_passed ? EXIT_DONE : EXIT_REFUSED;
 }
 
 /* `check` has already printed the warnings. */
@@ -190,7 +253,7 @@ static enum exit_code stage(const struct options *options, const struct versions
 		return fail(&error);
 	enum exit_code result = check_readable(options, versions, &error) == CODE_OK &&
 	                                versions_try_switch(versions, &error) == CODE_OK
-	                            ? check(options, versions->staged)
+	                            ? check(options, versions->staged, changes)
 	                            : fail(&error);
 	if (result == EXIT_DONE)
 		result = preview(options, versions->staged, objections, changes);
@@ -214,6 +277,8 @@ static enum exit_code run_config_receive(const struct options *options)
 	enum exit_code result = EXIT_REFUSED;
 	enum code code = begin(options, &versions, &version, &error);
 
+	if (code == CODE_OK)
+		code = check_replaced(options, &versions, options->operands[0], version, &error);
 	if (code == CODE_OK) {
 		version->is_private = options->operand_count > 1 &&
 		                      strcmp(options->operands[1], RECEIVE_PRIVATE) == 0;
@@ -233,12 +298,16 @@ static enum exit_code run_config_receive(const struct options *options)
 static enum exit_code run_config_discard(const struct options *options)
 {
 	struct versions versions;
+	struct version *version = NULL;
 	struct error error;
+	const enum code code = begin(options, &versions, &version, &error);
 
-	if (lock_files(options, &versions, &error) != CODE_OK)
-		return fail(&error);
-	file_remove(versions.staged);
-	return EXIT_DONE;
+	if (code == CODE_OK && (options->operand_count == 0 ||
+	                        (version_read(versions.staged, version, &error) == CODE_OK &&
+	                         strcmp(version->digest, options->operands[0]) == 0)))
+		file_remove(versions.staged);
+	free(version);
+	return code == CODE_OK ? EXIT_DONE : fail(&error);
 }
 
 /* --- switch */
@@ -309,7 +378,8 @@ static enum exit_code switch_to(const struct options *options, const struct vers
 	struct error error;
 	bool is_in_use = false;
 
-	if (find_staged(versions, digest, version, &is_in_use, &error) != CODE_OK ||
+	if (check_replaced(options, versions, digest, version, &error) != CODE_OK ||
+	    find_staged(versions, digest, version, &is_in_use, &error) != CODE_OK ||
 	    (is_in_use && versions_restrict(versions, &error) != CODE_OK))
 		return fail(&error);
 	struct config *undone = is_back ? config_keys_in_use(options) : NULL;
@@ -378,7 +448,8 @@ const struct subcommand command_config_receive = {
     .operands = "DIGEST [private]",
     .least = 1,
     .most = 2,
-    .options = {&option_force, HOST_OPTIONS, &option_timeout},
+    .options = {&option_force, &replaces_option, &new_service_option, &unfixed_option, HOST_OPTIONS,
+                &option_timeout},
     .run = run_config_receive,
     .summary = "check and stage the configuration on standard input",
 };
@@ -388,13 +459,15 @@ const struct subcommand command_config_switch = {
     .operands = "DIGEST [back]",
     .least = 1,
     .most = 2,
-    .options = {HOST_OPTIONS, &option_timeout},
+    .options = {&replaces_option, HOST_OPTIONS, &option_timeout},
     .run = run_config_switch,
     .summary = "switch to the staged configuration",
 };
 
 const struct subcommand command_config_discard = {
     .name = "internal discard",
+    .operands = "[DIGEST]",
+    .most = 1,
     .options = {HOST_OPTIONS, &option_timeout},
     .run = run_config_discard,
     .summary = "remove the staged configuration",

@@ -28,15 +28,17 @@
 #include "daemon/cli/rollout/verify.h"
 #include "daemon/io/wait.h"
 #include "daemon/main/host.h"
+#include "daemon/platform/console.h"
 #include "daemon/state/versions.h"
 
 enum { ASK_AGAIN_MS = 500 };
 
 struct push {
 	struct target_site site;
-	const char *action;  /* "push" or "rollback" */
-	const char *invited; /* a member that has the file already; NULL: none */
-	bool is_new;         /* the daemon of this host used another version at the start */
+	const char *action;           /* "push" or "rollback" */
+	const char *invited;          /* a member that has the file already; NULL: none */
+	const struct push_edit *edit; /* NULL: the version is a file of this host */
+	bool is_new; /* the daemon of this host used another version at the start */
 	struct verification *verification; /* borrowed, while the members switch forward */
 	struct target targets[MEMBERS_MAX];
 	unsigned count;
@@ -124,11 +126,19 @@ static void print_word(const char *word, FILE *out)
 static void print_command(const struct push *push, const char *action, const char *without,
                           FILE *out)
 {
-	(void)fprintf(out, "    failoverd config %s%s%s%s --", action,
+	const struct transport *transport = &push->site.reach->transport;
+
+	/* Without a command, a rollback concerns only this host. */
+	if (transport->count == 0 && strcmp(action, "rollback") == 0) {
+		(void)fputs("    failoverd config rollback\n", out);
+		action = "push";
+	}
+	(void)fprintf(out, "    failoverd config %s%s%s%s%s", action,
 	              push->site.options->force ? " --force" : "",
-	              without != NULL ? " --without " : "", without != NULL ? without : "");
-	for (int i = 0; i < push->site.transport.count; i++)
-		print_word(push->site.transport.words[i], out);
+	              without != NULL ? " --without " : "", without != NULL ? without : "",
+	              transport->count > 0 ? " --" : "");
+	for (int i = 0; i < transport->count; i++)
+		print_word(transport->words[i], out);
 	(void)fputc('\n', out);
 }
 
@@ -197,6 +207,8 @@ static enum exit_code stage_all(struct push *push)
 	if (is_accepted && !push->site.options->dry_run)
 		return EXIT_DONE;
 	discard_all(push);
+	if (push->edit != NULL) /* its command reports the result */
+		return is_accepted ? EXIT_DONE : EXIT_REFUSED;
 	if (is_accepted)
 		(void)printf("every member accepts it; nothing was changed\n");
 	else
@@ -263,6 +275,9 @@ static bool stage_again(struct push *push)
 	for (unsigned i = 0; i < push->count; i++) {
 		struct target *target = &push->targets[i];
 
+		/* A member that has not switched to an edit may have another edit by now. */
+		if (push->edit != NULL && target->state == TARGET_UNCHANGED)
+			target->state = TARGET_LEFT_OUT;
 		if (target->state == TARGET_LEFT_OUT)
 			continue;
 		target->state = target->is_known ? TARGET_UNCHANGED : TARGET_LEFT_OUT;
@@ -286,6 +301,10 @@ static void go_back(struct push *push, const struct version *before,
 		return;
 	}
 	(void)fputs("failoverd: config: going back to the previous configuration\n", stderr);
+	if (push->edit != NULL) {
+		discard_all(push);
+		push->site.replaces = push->site.version->digest;
+	}
 	push->site.is_back = true;
 	push->site.is_forced |= push->is_new; /* a push that fails retires no key */
 	push->site.version = before;
@@ -301,11 +320,12 @@ static void go_back(struct push *push, const struct version *before,
 	}
 	const bool is_up = verification_wait_restored(verification);
 	(void)fflush(stdout);
-	(void)fprintf(stderr,
-	              "failoverd: config: the members use the previous configuration, %s; the file "
-	              "that failed is %s.previous\n",
-	              is_up ? "and the roles are up again" : "but not all roles are up",
-	              push->site.options->config);
+	(void)fprintf(stderr, "failoverd: config: the members use the previous configuration, %s",
+	              is_up ? "and the roles are up again" : "but not all roles are up");
+	if (push->edit == NULL)
+		(void)fprintf(stderr, "; the file that failed is %s.previous",
+		              push->site.options->config);
+	(void)fputc('\n', stderr);
 }
 
 /* So that a file with which the standbys fail stops nothing on the owner. */
@@ -331,6 +351,8 @@ static enum exit_code switch_and_verify(struct push *push, const struct version 
 		    target_uses(&push->site, target, version_meaning(push->site.version)))
 			verification_note_ahead(verification, target->name);
 	}
+	if (push->edit != NULL)
+		verification_expect(verification, push->edit->role, push->edit->problems);
 	put_owners_last(push, verification);
 	push->verification = verification;
 	const bool is_switched = switch_all(push) == EXIT_DONE;
@@ -340,7 +362,7 @@ static enum exit_code switch_and_verify(struct push *push, const struct version 
 		print_left_out(push);
 		return EXIT_DONE;
 	}
-	if (is_switched || verification_has_failed(verification))
+	if (is_switched || push->edit != NULL || verification_has_failed(verification))
 		go_back(push, before, verification);
 	else
 		print_states(push);
@@ -440,7 +462,9 @@ static enum exit_code run(struct push *push, struct config *config)
 		result = stage_all(push);
 	if (result != EXIT_DONE || push->site.options->dry_run)
 		return result;
-	result = commit(push);
+	result = push->edit == NULL || push->edit->before_switch(push->edit->context)
+	             ? commit(push)
+	             : EXIT_REFUSED;
 	discard_all(push);
 	return result;
 }
@@ -455,47 +479,79 @@ static enum exit_code bring(const struct options *options, const char *action, c
 	struct host *host = NULL;
 	struct error error;
 	enum exit_code result = EXIT_REFUSED;
-	const struct transport transport = {"config", options->operands, options->operand_count};
+	struct reach reach = {.transport = {"config", options->operands, options->operand_count}};
 
 	source.config = path;
 	if (push == NULL || version == NULL)
 		(void)fputs("failoverd: config: no memory\n", stderr);
 	else if (version_read(path, version, &error) != CODE_OK)
 		(void)fprintf(stderr, "failoverd: config: %s\n", error.text);
-	else if ((result = host_open_for_daemon(&host, &source)) == EXIT_DONE) {
+	else if ((result = host_open_for_daemon(&host, &source)) == EXIT_DONE &&
+	         (result = reach_open(&reach, options, &host->config)) == EXIT_DONE) {
 		push->action = action;
 		push->invited = invited;
 		push->site =
 		    (struct target_site){.options = options,
-		                         .transport = transport,
+		                         .reach = &reach,
 		                         .version = version,
 		                         .is_back = strcmp(action, "rollback") == 0,
 		                         .is_forced = options->force,
 		                         .config_digest = host->config.setup.config_digest};
 		result = run(push, &host->config);
 	}
+	reach_close(&reach, result);
 	host_close(host);
 	free(version);
 	free(push);
 	return result;
 }
 
+enum exit_code config_push_edit(const struct options *options, const struct push_edit *edit)
+{
+	struct push *push = calloc(1, sizeof *push);
+	struct config *config = config_as_member(
+	    config_of_text(edit->version->text, edit->version->length), options, edit->self);
+	enum exit_code result = EXIT_REFUSED;
+
+	if (push == NULL || config == NULL) {
+		(void)fputs("failoverd: config: no memory\n", stderr);
+	} else {
+		push->action = "push";
+		push->edit = edit;
+		push->site = (struct target_site){.options = options,
+		                                  .reach = edit->reach,
+		                                  .version = edit->version,
+		                                  .config_digest = config->setup.config_digest,
+		                                  .replaces = edit->base->digest,
+		                                  .new_service = edit->service,
+		                                  .unfixed = edit->unfixed,
+		                                  .is_quiet = !options->dry_run,
+		                                  .problems = edit->problems};
+		result = run(push, config);
+	}
+	free(config);
+	free(push);
+	return result;
+}
+
 static bool names_member(const struct options *options)
 {
-	const struct transport transport = {"config", options->operands, options->operand_count};
-
-	if (transport_names_member(&transport))
-		return true;
-	(void)fputs("failoverd: config: no word of the command has %m, which stands for the "
-	            "name of each member; expected for instance: -- ssh root@%m\n",
-	            stderr);
-	return false;
+	return reach_is_possible(
+	    &(struct transport){"config", options->operands, options->operand_count});
 }
 
 enum exit_code config_push(const struct options *options, const char *invited)
 {
 	return names_member(options) ? bring(options, "push", options->config, invited)
 	                             : EXIT_USAGE;
+}
+
+const char *config_push_example(void)
+{
+	char program[FILE_PATH_BYTES];
+
+	return console_remote_shell(program) ? "failoverd config push"
+	                                     : "failoverd config push -- ssh root@%m";
 }
 
 static enum exit_code run_config_push(const struct options *options)
@@ -546,14 +602,14 @@ enum exit_code config_prepare(const struct options *options, const char *caller,
 
 const struct subcommand command_config_push = {
     .name = "config push",
-    .operands = "-- COMMAND WORD...",
-    .least = 1,
+    .operands = "[-- COMMAND WORD...]",
     .most = OPERANDS_MAX,
-    .options = {&option_dry_run, &option_force, &option_without, HOST_OPTIONS, &option_timeout},
+    .options = {&option_dry_run, &option_force, &option_without, &option_by_hand, HOST_OPTIONS,
+                &option_timeout},
     .run = run_config_push,
     .summary = "send this host's file to all members, or to none",
     .details = "COMMAND reaches a member, with %m replaced by its name: -- ssh root@%m. All "
-	       "members check the file first, and then switch one after the other.",
+	       "members check the file first, and then switch one after the other.\n" REACH_HELP,
 };
 
 const struct subcommand command_config_rollback = {

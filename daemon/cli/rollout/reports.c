@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "daemon/cli/base/document.h"
+#include "daemon/platform/platform.h"
 
 const cJSON *report_role(const cJSON *status, const char *name)
 {
@@ -16,6 +17,20 @@ const cJSON *report_role(const cJSON *status, const char *name)
 const cJSON *report_own(const cJSON *status, const char *role)
 {
 	return view_node(report_role(status, role), json_string(status, "self", "?"));
+}
+
+void report_raise_to(struct span *span, double ms)
+{
+	if (span_ms((int64_t)ms).ns > span->ns)
+		*span = span_ms((int64_t)ms);
+}
+
+bool report_has_failed_since(const cJSON *report, struct instant since)
+{
+	const cJSON *ago = json_get(report, "failed_ago_ms");
+
+	return cJSON_IsNumber(ago) &&
+	       ago->valuedouble * 1e6 <= (double)instant_since(platform_now(), since).ns;
 }
 
 bool report_is_critical(const cJSON *resource, const char *role)

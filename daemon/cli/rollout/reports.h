@@ -7,12 +7,19 @@
 #include <cjson/cJSON.h>
 #include <stdbool.h>
 
+#include "proto/base/clock.h"
+
 /* A first status or probe that is due later than this is not waited for. */
 enum { MONITOR_MS = 65000 };
 
 const cJSON *report_role(const cJSON *status, const char *name);
 /* What a member reports of itself as a node of the role; NULL: it is none, or did not answer. */
 const cJSON *report_own(const cJSON *status, const char *role);
+/* Makes the span at least as long as a number of milliseconds from a document. */
+void report_raise_to(struct span *span, double ms);
+/* Whether the last failure in such a report is that recent. A node still counts the failures of a
+ * role that was removed and is added again. */
+bool report_has_failed_since(const cJSON *report, struct instant since);
 bool report_is_critical(const cJSON *resource, const char *role);
 /* The first critical resource that is not up; NULL: there is none. */
 const cJSON *report_missing(const cJSON *role);

@@ -14,11 +14,12 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/transport.h"
+#include "daemon/cli/base/turns.h"
 #include "daemon/cli/rollout/member.h"
 #include "daemon/io/file.h"
 #include "daemon/io/wait.h"
 
-enum { ASK_AGAIN_MS = 200, FIXED_WORDS = 6, MORE_WORDS = 2 };
+enum { ASK_AGAIN_MS = 200, FIXED_WORDS = 6, MORE_WORDS = 7 };
 
 struct talk {
 	struct buffer output, problems;
@@ -31,6 +32,32 @@ static void talk_end(struct talk *talk)
 	buffer_clear(&talk->problems);
 }
 
+/* Fills in the words that follow the digest, MORE_WORDS at most. */
+static void add_words(const struct target_site *site, const struct target *target,
+                      const char *action, const char **more)
+{
+	const bool is_receive = strcmp(action, "receive") == 0;
+
+	if (strcmp(action, "discard") == 0)
+		return;
+	if (is_receive && file_is_private(site->options->config))
+		*more++ = RECEIVE_PRIVATE;
+	if (is_receive && site->is_forced)
+		*more++ = "--force";
+	if (!is_receive && site->is_back)
+		*more++ = SWITCH_BACK;
+	if (site->replaces != NULL) {
+		*more++ = "--replaces";
+		*more++ = site->replaces;
+	}
+	if (!is_receive || site->new_service == NULL)
+		return;
+	*more++ = "--new-service";
+	*more++ = site->new_service;
+	if (turns_is_listed(site->unfixed, target->name))
+		*more = "--unfixed";
+}
+
 /* `digest` NULL: the action has no operands. `limits`: how many times --timeout it may take. */
 static void ask(const struct target_site *site, const struct target *target, const char *action,
                 const char *digest, int limits, struct talk *talk)
@@ -39,25 +66,16 @@ static void ask(const struct target_site *site, const struct target *target, con
 	const bool has_input = strcmp(action, "receive") == 0;
 	const char *words[FIXED_WORDS + MORE_WORDS + 1] = {"failoverd", "internal", action,
 	                                                   "--timeout", timeout,    digest};
-	const char **more = words + FIXED_WORDS;
 	const struct transport_pipes pipes = {.input = has_input ? site->version->text : NULL,
 	                                      .length = has_input ? site->version->length : 0,
 	                                      .output = &talk->output,
 	                                      .problems = &talk->problems};
 	const struct span limit = span_times(site->options->timeout, limits);
 
-	if (has_input && file_is_private(site->options->config))
-		*more++ = RECEIVE_PRIVATE;
-	if (has_input && site->is_forced)
-		*more = "--force";
-	else if (!has_input && site->is_back)
-		*more = SWITCH_BACK;
+	add_words(site, target, action, words + FIXED_WORDS);
 	span_text(site->options->timeout, timeout);
 	*talk = (struct talk){0};
-	talk->code =
-	    target->is_self
-		? transport_run_self(site->options, site->options->config, words + 1, &pipes, limit)
-		: transport_run(&site->transport, target->name, words, &pipes, limit);
+	talk->code = reach_run(site->reach, target->name, words, &pipes, limit);
 }
 
 /* The rest of the line that starts with `word`; NULL: there is no such line. */
@@ -79,8 +97,12 @@ static bool has_answered(const struct target_site *site, const struct talk *talk
 	return digest != NULL && strncmp(digest, expected, strlen(expected)) == 0;
 }
 
-static void print_failure(const struct target *target, const char *what, const struct talk *talk)
+static void print_failure(const struct target_site *site, const struct target *target,
+                          const char *what, const struct talk *talk)
 {
+	if (site->problems != NULL)
+		buffer_add(site->problems, "%s: %s: %s\n", target->name, what,
+		           talk->problems.text != NULL ? talk->problems.text : "no answer");
 	transport_print(stderr, target->name, talk->problems.text, '\0');
 	(void)fprintf(stderr, "%s: %s", target->name, what);
 	if (talk->code > 0)
@@ -101,12 +123,14 @@ bool target_stage(const struct target_site *site, struct target *target)
 		const char *rest = strchr(find_answer(&talk, ANSWER_STAGED), '\n');
 
 		target->state = TARGET_STAGED;
-		(void)printf("%s: accepts it\n", target->name);
-		/* The settings are the same on all members, so print them once. */
-		transport_print(stdout, target->name, rest == NULL ? "" : rest + 1,
-		                target->is_self ? '\0' : '[');
+		if (!site->is_quiet) {
+			(void)printf("%s: accepts it\n", target->name);
+			/* The settings are the same on all members, so print them once. */
+			transport_print(stdout, target->name, rest == NULL ? "" : rest + 1,
+			                target->is_self && site->new_service == NULL ? '\0' : '[');
+		}
 	} else {
-		print_failure(target, "not accepted", &talk);
+		print_failure(site, target, "not accepted", &talk);
 	}
 	(void)fflush(stdout);
 	talk_end(&talk);
@@ -120,7 +144,8 @@ void target_discard(const struct target_site *site, struct target *target)
 	if (target->state != TARGET_STAGED)
 		return;
 	/* What cannot be removed now is replaced by the next file that is sent there. */
-	ask(site, target, "discard", NULL, 1, &talk);
+	ask(site, target, "discard", site->replaces != NULL ? site->version->digest : NULL, 1,
+	    &talk);
 	target->state = TARGET_UNCHANGED;
 	talk_end(&talk);
 }
@@ -179,7 +204,7 @@ static enum target_answer read_answer(const struct target_site *site, struct tar
 		target->state = talk->code == EXIT_REFUSED || talk->code == EXIT_CONFIG
 		                    ? TARGET_STAGED
 		                    : TARGET_UNKNOWN;
-		print_failure(target, "not switched", talk);
+		print_failure(site, target, "not switched", talk);
 		return TARGET_FAILED;
 	}
 	return TARGET_DONE;
@@ -196,7 +221,9 @@ enum target_answer target_switch(const struct target_site *site, struct target *
 	if (answer == TARGET_DONE && target->state == TARGET_SWITCHED && target->is_known &&
 	    !wait_until_used(site, target))
 		answer = TARGET_FAILED;
-	if (answer == TARGET_DONE)
+	if (answer == TARGET_DONE && site->is_back && site->replaces != NULL)
+		(void)printf("%s: has gone back\n", target->name);
+	else if (answer == TARGET_DONE)
 		(void)printf("%s: %s\n", target->name,
 		             target->state == TARGET_SWITCHED
 		                 ? "uses the new configuration"

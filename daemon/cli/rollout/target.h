@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "daemon/cli/base/transport.h"
+#include "daemon/cli/rollout/reach.h"
 #include "daemon/main/options.h"
 #include "daemon/state/versions.h"
 
@@ -33,11 +33,17 @@ struct target {
 /* What all of them have in common. Borrowed. */
 struct target_site {
 	const struct options *options;
-	struct transport transport;
+	struct reach *reach;
 	const struct version *version;
 	uint64_t config_digest; /* of what it means, as daemons compare it */
 	bool is_back;           /* the members return to it */
 	bool is_forced;         /* it may list retired keys */
+	/* The digest of the only other file that a member may have; NULL: any file is replaced. */
+	const char *replaces;
+	const char *new_service; /* a resource whose warnings the members print; may be NULL */
+	const char *unfixed;     /* members on which the host still starts that service, or NULL */
+	bool is_quiet;           /* what changes on the members has been printed before */
+	struct buffer *problems; /* gets a copy of each refusal of a member; may be NULL */
 };
 
 /* Has the member check the file and stage it; prints what it would change there, or why the member

@@ -6,6 +6,7 @@
  */
 #include "daemon/cli/rollout/verify.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +19,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
+#include "daemon/cli/rollout/lookup.h"
 #include "daemon/cli/rollout/reports.h"
 #include "daemon/io/wait.h"
 #include "daemon/platform/platform.h"
@@ -47,7 +49,8 @@ struct node {
 struct watched {
 	char name[NAME_BYTES];
 	bool was_up, is_changed, is_removed;
-	bool is_added; /* the new version adds it, with resources that were up in another role */
+	bool is_added;    /* the new version adds it, with resources that were up in another role */
+	bool is_expected; /* see verification_expect */
 	bool restarts_copies;   /* the new version does, of its replicated data */
 	bool changes_instances; /* it has critical resources that run everywhere, and changes */
 	struct span takeover, limit; /* without an owner; from the stop to the end of the start */
@@ -65,6 +68,8 @@ struct watched {
 
 struct verification {
 	const struct options *options;
+	struct buffer *problems; /* see verification_expect */
+	struct instant began;
 	bool is_restoring;
 	bool has_failed; /* verification_wait_member has */
 	unsigned count;
@@ -137,6 +142,20 @@ static const cJSON *find_left_down(const cJSON *status, const struct watched *ro
 
 /* --- failures */
 
+__attribute__((format(__printf__, 2, 3))) static void
+complain(const struct verification *verification, const char *format, ...)
+{
+	char text[2 * ERROR_TEXT_BYTES];
+	va_list words;
+
+	va_start(words, format);
+	(void)vsnprintf(text, sizeof text, format, words);
+	va_end(words);
+	(void)fprintf(stderr, "failoverd: config: %s\n", text);
+	if (verification->problems != NULL)
+		buffer_add(verification->problems, "%s\n", text);
+}
+
 static struct node *find_node(struct watched *role, const char *name)
 {
 	for (unsigned i = 0; i < role->node_count; i++)
@@ -171,13 +190,14 @@ static bool has_failed_on(const struct verification *verification, struct watche
 	if (!is_new)
 		node->failures = failures;
 	if (failures > 0 && node->clears == 0 && role->is_changed &&
-	    (verification->is_restoring || !role->was_up))
+	    (verification->is_restoring || !role->was_up ||
+	     (role->is_expected && !report_has_failed_since(report, verification->began))))
 		clear(verification, role, node, failures);
 	else if (is_new && verification->is_restoring && node->clears < CLEARS_MAX)
 		clear(verification, role, node, failures);
 	else if (is_new && role->was_up) {
-		(void)fprintf(stderr, "failoverd: config: role %s failed on %s: %s\n", role->name,
-		              node->name, json_string(report, "detail", "see the log there"));
+		complain(verification, "role %s failed on %s: %s", role->name, node->name,
+		         json_string(report, "detail", "see the log there"));
 		return true;
 	}
 	return false;
@@ -207,9 +227,9 @@ static bool has_restarted(const struct verification *verification, struct watche
 	const cJSON *failed = is_new ? worst : find_left_down(status, role);
 	if (failed == NULL || !role->is_changed || verification->is_restoring)
 		return false;
-	(void)fprintf(stderr, "failoverd: config: role %s failed on %s: resource %s: %s\n",
-	              role->name, owner, json_string(failed, "name", "?"),
-	              json_string(failed, is_new ? "last_failure" : "detail", "see the log there"));
+	complain(verification, "role %s failed on %s: resource %s: %s", role->name, owner,
+	         json_string(failed, "name", "?"),
+	         json_string(failed, is_new ? "last_failure" : "detail", "see the log there"));
 	return true;
 }
 
@@ -249,9 +269,9 @@ static bool has_restarted_on_standby(const struct verification *verification, st
 		    json_equals(report_role(status, role->name), "owner", node->name) ||
 		    report_restarts(status, role->name, &worst) == 0)
 			continue;
-		(void)fprintf(stderr, "failoverd: config: role %s failed on %s: resource %s: %s\n",
-		              role->name, node->name, json_string(worst, "name", "?"),
-		              json_string(worst, "last_failure", "see the log there"));
+		complain(verification, "role %s failed on %s: resource %s: %s", role->name,
+		         node->name, json_string(worst, "name", "?"),
+		         json_string(worst, "last_failure", "see the log there"));
 		return true;
 	}
 	return false;
@@ -260,12 +280,10 @@ static bool has_restarted_on_standby(const struct verification *verification, st
 static bool has_failed_on_standby(const struct verification *verification, struct watched *role)
 {
 	const cJSON *failed = find_on_standby(verification, role, "failed");
-
 	if (failed != NULL)
-		(void)fprintf(stderr, "failoverd: config: role %s failed on %s: resource %s: %s\n",
-		              role->name, json_string(failed, "member", "?"),
-		              json_string(failed, "name", "?"),
-		              json_string(failed, "detail", "see the log there"));
+		complain(verification, "role %s failed on %s: resource %s: %s", role->name,
+		         json_string(failed, "member", "?"), json_string(failed, "name", "?"),
+		         json_string(failed, "detail", "see the log there"));
 	return failed != NULL || has_restarted_on_standby(verification, role);
 }
 
@@ -311,6 +329,11 @@ static bool awaits_resource(const struct watched *role, const cJSON *seen)
 static enum outcome judge(const struct verification *verification, struct watched *role,
                           struct instant now)
 {
+	if (role->is_expected && !verification->is_restoring && !is_wanted(verification, role)) {
+		/* The stop is that of an earlier role with the same name. */
+		(void)client_command(verification->options, "start", role->name, NULL);
+		return OUTCOME_PENDING;
+	}
 	if (!is_wanted(verification, role))
 		return OUTCOME_UP;
 	if (has_failed(verification, role))
@@ -335,12 +358,6 @@ static enum outcome judge(const struct verification *verification, struct watche
 	                                                                : OUTCOME_PENDING;
 }
 
-static void raise_to(struct span *span, double ms)
-{
-	if (span_ms((int64_t)ms).ns > span->ns)
-		*span = span_ms((int64_t)ms);
-}
-
 /* The longest on any member, with either version: agents and units bring their own time-outs. */
 static void read_limits(struct verification *verification)
 {
@@ -353,10 +370,10 @@ static void read_limits(struct verification *verification)
 			struct watched *role = &verification->roles[i];
 			const cJSON *facts = report_role(json_get(member, "document"), role->name);
 
-			raise_to(&role->takeover, json_double(facts, "takeover_ms"));
-			raise_to(&role->limit, json_double(facts, "takeover_ms") +
-			                           json_double(facts, "stop_ms") +
-			                           json_double(facts, "start_ms"));
+			report_raise_to(&role->takeover, json_double(facts, "takeover_ms"));
+			report_raise_to(&role->limit, json_double(facts, "takeover_ms") +
+			                                  json_double(facts, "stop_ms") +
+			                                  json_double(facts, "start_ms"));
 		}
 	}
 	cJSON_Delete(found);
@@ -637,21 +654,6 @@ struct loaded {
 	struct findings findings;
 };
 
-static bool find_role(const struct config *config, const char *name, uint8_t *index)
-{
-	*index = setup_role_of(&config->setup, name_id(name));
-	return *index < config->setup.role_count && !config->setup.roles[*index].forgotten;
-}
-
-/* 0: the configuration has no such resource. */
-static uint64_t program_of(const struct config *config, const char *name)
-{
-	for (unsigned i = 0; i < config->resource_count; i++)
-		if (strcmp(config->resources[i].name, name) == 0)
-			return digest_program(&config->resources[i]);
-	return 0;
-}
-
 /* `loaded` NULL: what changes is not known. */
 static void excuse(struct watched *role, const cJSON *status, const struct loaded *loaded)
 {
@@ -664,7 +666,7 @@ static void excuse(struct watched *role, const cJSON *status, const struct loade
 		if (report_is_critical(resource, role->name) && report_is_left_down(resource) &&
 		    role->excused_count < CONFIG_ROLE_RESOURCES_MAX &&
 		    (loaded == NULL ||
-		     program_of(&loaded->before, name) == program_of(&loaded->after, name)))
+		     lookup_program(&loaded->before, name) == lookup_program(&loaded->after, name)))
 			role->excused[role->excused_count++] = name_id(name);
 	}
 }
@@ -678,7 +680,7 @@ static void find_restarts(struct watched *role, const struct loaded *loaded, uin
 	if (index == CONFIG_RESOURCES_MAX || !role->was_up)
 		return;
 	const struct config_resource *data = &loaded->after.resources[index];
-	role->restarts_copies = program_of(&loaded->before, data->name) != digest_program(data);
+	role->restarts_copies = lookup_program(&loaded->before, data->name) != digest_program(data);
 	for (unsigned i = 0; i < role->node_count; i++) {
 		const uint8_t member = setup_member_of(setup, name_id(role->nodes[i].name));
 
@@ -688,17 +690,8 @@ static void find_restarts(struct watched *role, const struct loaded *loaded, uin
 	}
 }
 
-static bool runs_everywhere(const struct config *config, uint8_t role)
-{
-	for (uint8_t i = 0; i < config->roles[role].resource_count; i++)
-		if (config->resources[config->roles[role].resources[i]].everywhere &&
-		    config_is_critical(config, role, i))
-			return true;
-	return false;
-}
-
 /* A role that gets a resource which was up has to be up afterwards, whatever its name. */
-static void watch_successor(struct verification *verification, const char *name)
+static struct watched *watch_successor(struct verification *verification, const char *name)
 {
 	struct watched *role = verification->roles, *end = role + verification->count;
 
@@ -711,6 +704,14 @@ static void watch_successor(struct verification *verification, const char *name)
 		verification->count++;
 	}
 	role->was_up = true;
+	return role;
+}
+
+void verification_expect(struct verification *verification, const char *role,
+                         struct buffer *problems)
+{
+	verification->problems = problems;
+	watch_successor(verification, role)->is_expected = true;
 }
 
 static void watch_successors(struct verification *verification, const struct loaded *loaded)
@@ -720,11 +721,11 @@ static void watch_successors(struct verification *verification, const struct loa
 
 	for (unsigned i = 0; i < verification->count; i++)
 		if (verification->roles[i].was_up &&
-		    find_role(&loaded->before, verification->roles[i].name, &was))
+		    lookup_role(&loaded->before, verification->roles[i].name, &was))
 			successors |= edit_successors(&loaded->before, was, &loaded->after);
 	for (uint8_t r = 0; r < loaded->after.setup.role_count; r++)
 		if (set_has(successors, r))
-			watch_successor(verification, loaded->after.setup.roles[r].name);
+			(void)watch_successor(verification, loaded->after.setup.roles[r].name);
 }
 
 static void compare(struct verification *verification, struct loaded *loaded,
@@ -741,17 +742,17 @@ static void compare(struct verification *verification, struct loaded *loaded,
 		struct watched *role = &verification->roles[i];
 		uint8_t was, is;
 
-		role->is_removed = !find_role(&loaded->after, role->name, &is);
+		role->is_removed = !lookup_role(&loaded->after, role->name, &is);
 		excuse(role, status_of(verification, role->owner), is_known ? loaded : NULL);
 		if (is_known && !role->is_removed)
 			find_restarts(role, loaded, is);
 		if (is_known)
 			role->is_changed = role->is_removed ||
-			                   !find_role(&loaded->before, role->name, &was) ||
+			                   !lookup_role(&loaded->before, role->name, &was) ||
 			                   digest_role(&loaded->before, was, FOR_THIS_HOST) !=
 			                       digest_role(&loaded->after, is, FOR_THIS_HOST);
 		role->changes_instances = role->was_up && role->is_changed && !role->is_removed &&
-		                          runs_everywhere(&loaded->after, is);
+		                          lookup_runs_everywhere(&loaded->after, is);
 	}
 	if (is_known)
 		watch_successors(verification, loaded);
@@ -774,6 +775,7 @@ struct verification *verification_open(const struct options *options, const stru
 		return NULL;
 	}
 	verification->options = options;
+	verification->began = platform_now();
 	refresh(verification);
 	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{

@@ -6,6 +6,7 @@
 
 #include <stdbool.h>
 
+#include "daemon/base/buffer.h"
 #include "daemon/main/options.h"
 #include "daemon/state/versions.h"
 
@@ -17,6 +18,11 @@ struct verification;
 struct verification *verification_open(const struct options *options, const struct version *before,
                                        const struct version *after, bool is_changed);
 void verification_close(struct verification *verification); /* accepts NULL */
+
+/* The new version adds this role, and verification_wait is to wait for it as for a changed one.
+ * `problems` is borrowed, and gets a line for each failure of a role. */
+void verification_expect(struct verification *verification, const char *role,
+                         struct buffer *problems);
 
 /* Whether the member owns a role whose change can be tried on the standbys first: on replicas, or
  * on resources that run everywhere. */

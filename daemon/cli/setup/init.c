@@ -23,7 +23,7 @@ static const struct cli_option virtual_address_option = {
 static const struct cli_option interface_option = {
     .name = "--interface", .value = "NAME", .help = "network interface of that address"};
 static const struct cli_option role_option = {
-    .name = "--role-name", .value = "NAME", .help = "name of the first role (web)"};
+    .name = "--role-name", .value = "NAME", .help = "name of the new role (web)"};
 
 struct answers_of_init {
 	char cluster[ANSWER_BYTES], name[ANSWER_BYTES], addresses[ANSWER_BYTES];

@@ -56,7 +56,7 @@ static void print_what_remains(const struct join_guest *guest, bool is_pushed)
 		             "remove `votes = 0` if it is to vote.\n",
 		             guest->name);
 	if (!is_pushed || !guest->is_witness)
-		(void)puts("Send the file to all members:\n\n    " CONFIG_PUSH_EXAMPLE);
+		(void)printf("Send the file to all members:\n\n    %s\n", config_push_example());
 	if (!is_pushed)
 		(void)printf("\nThen on %s:\n\n    %s\n", guest->name, PLATFORM_START);
 }

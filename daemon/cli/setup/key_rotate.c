@@ -148,8 +148,9 @@ static void print_next(const struct rotation *rotation, const char *what)
 {
 	(void)puts(what);
 	if (!pushes(rotation->options))
-		(void)puts("\nSend it to all members, then take the next step:\n\n"
-		           "    " CONFIG_PUSH_EXAMPLE "\n    failoverd key rotate");
+		(void)printf("\nSend it to all members, then take the next step:\n\n"
+		             "    %s\n    failoverd key rotate\n",
+		             config_push_example());
 }
 
 /* A push may leave members out, so the daemons are asked in any case. */

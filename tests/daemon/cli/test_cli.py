@@ -112,7 +112,7 @@ def test_help_of_a_command_tells_its_operands_and_options(words):
 )
 def test_a_subcommand_has_its_own_help(words):
     result = failoverd(*words)
-    assert result.code == DONE and "usage: failoverd config push [OPTIONS] --" in result.out
+    assert result.code == DONE and "usage: failoverd config push [OPTIONS] [--" in result.out
     assert "receive" not in result.out
 
 
@@ -165,7 +165,11 @@ def test_version_names_version_and_protocol(words):
         (["keygen", "--out", ""], "--out needs a FILE"),
         (["check", "--timing", "--jsno"], "unknown option --jsno"),
         (["config", "show", "a"], "expected diff, push, rollback, polkit"),
-        (["config", "push"], "expected -- COMMAND WORD..."),
+        (["config", "add-role", "nginx"], "expected SERVICE ADDRESS"),
+        (["config", "add-role", "nginx", "10.0.0.5", "app.example.org"], "has %m"),
+        (["config", "add-role", "a\n[role b", "10.0.0.5"], "is not a service name"),
+        (["config", "add-role", "a", "10.0.0.5", "--dns-server", "10.0.0.1"], "needs --dns-name"),
+        (["config", "accept", "10.0.0.1", "token"], "this is not a token"),
         (["config", "push", "--", "ssh", "root@beta"], "no word of the command has %m"),
         (["config", "rollback", "--", "ssh", "root@beta"], "no word of the command has %m"),
     ],

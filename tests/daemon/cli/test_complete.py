@@ -50,7 +50,7 @@ def config(tmp_path):
         (["status", ""], ["web", "mail", "alpha", "w1"]),
         (["what-if", "alpha", "w"], ["w1"]),
         (["move", "--w"], ["--wait"]),
-        (["config", ""], ["diff", "push", "rollback", "polkit"]),
+        (["config", ""], ["diff", "push", "rollback", "polkit", "add-role", "accept"]),
         (["config", "diff", "w"], ["w1"]),
         (["config", "push", "--w"], ["--without"]),
         (["help", "mov"], ["move"]),

@@ -161,7 +161,7 @@ class UnitCluster(Cluster):
             with open(requests, closefd=False) as lines:
                 while words := lines.readline().split():
                     code, out, err = self.containers[words[0].removeprefix("root@")].run(
-                        *words[1:], text=(place / "in").read_text()
+                        *words[1:], text=(place / "in").read_bytes().decode()
                     )
                     for file, text in (("out", out), ("err", err), ("code", f"{code}\n")):
                         (place / file).write_text(text)

@@ -1,0 +1,579 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd config add-role`: makes a role of a service and an address, as the wizard for a
+ * generic service does in a Windows cluster.
+ *
+ *   1. The words are checked against this host's file, and every member is surveyed.
+ *   2. The sections and the changes to the service are shown, and every member checks the new file.
+ *      Up to here nothing has changed, and a dry run ends.
+ *   3. The nodes save the settings of the service, and no longer start it themselves.
+ *   4. All members stage the file, the nodes stop the service, and the members switch.
+ *   5. The role has to come up. After any failure the members go back, and step 3 is undone.
+ *
+ * The new file exists only in memory until it is pushed, and this host switches last. So the
+ * command can be repeated after an interruption, and changes nothing once the role exists.
+ */
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/text.h"
+#include "config/value.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/prompt.h"
+#include "daemon/cli/base/turns.h"
+#include "daemon/cli/role/node.h"
+#include "daemon/cli/role/sections.h"
+#include "daemon/cli/role/survey.h"
+#include "daemon/cli/rollout/push.h"
+#include "daemon/cli/rollout/reports.h"
+#include "daemon/io/wait.h"
+#include "daemon/main/host.h"
+#include "daemon/platform/console.h"
+
+static const struct cli_option name_option = {
+    .name = "--role-name", .value = "NAME", .help = "name of the new role (that of the service)"};
+static const struct cli_option nodes_option = {
+    .name = "--nodes",
+    .value = "NODE,...",
+    .help = "nodes of the role, the preferred one first (all; this host first)"};
+static const struct cli_option dns_name_option = {
+    .name = "--dns-name", .value = "NAME", .help = "DNS name that has to resolve to the address"};
+static const struct cli_option dns_server_option = {
+    .name = "--dns-server", .value = "ADDRESS,...", .help = "the role registers that name there"};
+
+enum {
+	FIRST_COMMAND_WORD = 2,
+	POLL_MS = 250,
+	SERVICE_MS = 300 * 1000, /* beyond --timeout, for a service to stop or to start again */
+};
+
+struct addition {
+	const struct options *options;
+	struct host *host; /* owned */
+	struct reach reach;
+	struct new_role role;
+	struct version base, after;
+	struct buffer sections;
+	struct turns members;        /* those that get the file */
+	cJSON *surveys[MEMBERS_MAX]; /* owned; in the order of `members` */
+	cJSON *report, *errors,
+	    *nodes;      /* the document of --json, which is owned, and two arrays in it */
+	bool is_changed; /* or would be, in a dry run */
+};
+
+/* Prints the sentence, adds it to the report, and returns false. */
+__attribute__((format(__printf__, 2, 3))) static bool fail(struct addition *addition,
+                                                           const char *format, ...)
+{
+	char text[2 * ERROR_TEXT_BYTES];
+	va_list words;
+
+	va_start(words, format);
+	(void)vsnprintf(text, sizeof text, format, words);
+	va_end(words);
+	plain_make(text);
+	(void)fflush(stdout);
+	(void)command_fail(addition->options, "%s", text);
+	(void)cJSON_AddItemToArray(addition->errors, cJSON_CreateString(text));
+	return false;
+}
+
+static struct role_node *node_named(struct addition *addition, const char *name)
+{
+	for (uint8_t i = 0; i < addition->role.node_count; i++)
+		if (strcmp(addition->role.nodes[i].name, name) == 0)
+			return &addition->role.nodes[i];
+	return NULL;
+}
+
+/* --- steps on the members */
+
+static char *write_question(struct addition *addition, const char *member)
+{
+	const struct new_role *role = &addition->role;
+	const struct role_node *node = node_named(addition, member);
+	cJSON *question = cJSON_CreateObject();
+
+	json_bool(question, "is_node", node != NULL);
+	json_text(question, "role", role->name, true);
+	json_text(question, "unit", node != NULL && node->unit[0] != '\0' ? node->unit : role->unit,
+	          true);
+	json_text(question, "address", address_string(&role->address).text, true);
+	json_text(question, "dns_name", role->dns_name, true);
+	json_bool(question, "registers", role->dns_server[0] != '\0');
+	json_text(question, "digest", addition->after.digest, true);
+	char *text = cJSON_PrintUnformatted(question);
+	cJSON_Delete(question);
+	return text;
+}
+
+/* Returns the answer, which the caller deletes. NULL follows a message that begins with `failure`.
+ */
+static cJSON *ask(struct addition *addition, const char *member, const char *step,
+                  const char *failure)
+{
+	const struct span_string timeout = span_string(addition->options->timeout);
+	const char *const words[] = {"failoverd", "internal",   "role-step", step,
+	                             "--timeout", timeout.text, NULL};
+	const struct span more = span_ms(strcmp(step, "survey") == 0 ? 0 : SERVICE_MS);
+	char *question = write_question(addition, member);
+	struct buffer output = {0}, problems = {0};
+	const struct transport_pipes pipes = {.input = question,
+	                                      .length = question != NULL ? strlen(question) : 0,
+	                                      .output = &output,
+	                                      .problems = &problems};
+	const int code = reach_run(&addition->reach, member, words, &pipes,
+	                           span_plus(addition->options->timeout, more));
+	char *line = code == 0 && output.text != NULL ? strstr(output.text, ANSWER_STEP) : NULL;
+
+	if (line != NULL)
+		line[strcspn(line, "\r\n")] = '\0';
+	cJSON *answer = line != NULL ? client_parse(line + strlen(ANSWER_STEP)) : NULL;
+	if (answer == NULL)
+		(void)fail(addition, "%s: %s: %s", member, failure,
+		           problems.text != NULL ? problems.text
+		                                 : "failoverd did not answer there");
+	buffer_clear(&output);
+	buffer_clear(&problems);
+	cJSON_free(question);
+	return answer;
+}
+
+/* An interrupted command has brought the new file to this member already. */
+static bool is_ahead(const struct addition *addition, unsigned index)
+{
+	return json_equals(addition->surveys[index], "file", addition->after.digest);
+}
+
+/* Takes the step on each node of the role. If `goes_on`, it does so after a failure, too. */
+static bool tell_nodes(struct addition *addition, const char *step, const char *failure,
+                       bool goes_on)
+{
+	bool is_done = true;
+
+	for (uint8_t i = 0; i < addition->role.node_count && (is_done || goes_on); i++) {
+		cJSON *answer = ask(addition, addition->role.nodes[i].name, step, failure);
+
+		is_done &= answer != NULL;
+		cJSON_Delete(answer);
+	}
+	return is_done;
+}
+
+/* --- step 1 */
+
+/* A member that is left out gets the file later, but a node of the role has to be looked at now. */
+static bool find_members(struct addition *addition, const cJSON *status)
+{
+	const struct setup *setup = &addition->host->config.setup;
+	struct turns *members = &addition->members;
+	bool is_ready = true;
+
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (!setup->members[i].is_passive)
+			turns_add(members, status, setup->members[i].name,
+			          setup->members[i].is_node);
+	if (!turns_leave_out(members, status, "config", addition->options->without))
+		return fail(addition, "--without lists a member that cannot be left out");
+	for (unsigned i = 0; i < members->count; i++) {
+		const struct member_turn *member = &members->items[i];
+		const bool is_node = node_named(addition, member->name) != NULL;
+
+		if (member->is_left_out && is_node)
+			is_ready = fail(addition,
+			                "%s is left out, so it cannot be a node of the "
+			                "role: choose the nodes with --nodes",
+			                member->name);
+		else if (!member->is_left_out && !member->is_up)
+			is_ready =
+			    fail(addition, "%s is down: start it, or leave it out with %s",
+			         member->name, is_node ? "--nodes and --without" : "--without");
+	}
+	return is_ready;
+}
+
+/* The answer comes from another host, so each value is parsed like the operator's own words. */
+static bool take_node(struct addition *addition, struct role_node *node, const cJSON *survey)
+{
+	struct new_role *role = &addition->role;
+	const double prefix = json_double(survey, "prefix");
+	struct error error;
+
+	if (!(prefix >= 1 && prefix <= 8 * ADDRESS_BYTES))
+		return fail(addition, "%s: %s", node->name,
+		            json_string(survey, "taken", "it reports no network for the address"));
+	if (new_role_read_unit(json_string(survey, "unit", ""), node->unit, &error) != CODE_OK ||
+	    value_interface(json_string(survey, "interface", ""), node->interface, &error) !=
+	        CODE_OK)
+		return fail(addition, "%s: %s", node->name, error.text);
+	if (role->prefix != 0 && role->prefix != (uint8_t)prefix)
+		return fail(
+		    addition,
+		    "%s: the network of %s has the prefix /%.0f there, and not /%u: correct "
+		    "the address, or that interface",
+		    node->name, address_string(&role->address).text, prefix, role->prefix);
+	role->prefix = (uint8_t)prefix;
+	return true;
+}
+
+/* Asks every member, so that one run reports every problem. */
+static bool survey_all(struct addition *addition)
+{
+	bool is_fit = true;
+
+	for (unsigned i = 0; i < addition->members.count; i++) {
+		const char *name = addition->members.items[i].name;
+		struct role_node *node = node_named(addition, name);
+		const cJSON *problem;
+
+		if (addition->members.items[i].is_left_out)
+			continue;
+		const cJSON *survey = addition->surveys[i] =
+		    ask(addition, name, "survey", "it cannot be asked");
+		bool is_good = survey != NULL;
+		cJSON_ArrayForEach(problem, json_get(survey, "problems"))
+		{
+			is_good = fail(addition, "%s: %s", name,
+			               cJSON_IsString(problem) ? problem->valuestring : "?");
+		}
+		is_fit &= is_good && (node == NULL || take_node(addition, node, survey));
+	}
+	return is_fit;
+}
+
+/* After an interruption, the host that has the address may be the owner of this very role. */
+static bool check_files_and_address(struct addition *addition)
+{
+	bool is_fit = true, is_resumed = false;
+
+	for (unsigned i = 0; i < addition->members.count; i++)
+		is_resumed |= is_ahead(addition, i);
+	for (unsigned i = 0; i < addition->members.count; i++) {
+		const char *name = addition->members.items[i].name;
+		const cJSON *survey = addition->surveys[i];
+
+		if (survey == NULL || is_ahead(addition, i))
+			continue;
+		if (!json_equals(survey, "file", addition->base.digest) ||
+		    !json_is(survey, "is_in_use"))
+			is_fit = fail(
+			    addition,
+			    "%s: its file differs from that of this host, or is not in use: "
+			    "run `failoverd config push` on the host with the right file first",
+			    name);
+		if (!is_resumed && json_string(survey, "taken", NULL) != NULL)
+			is_fit = fail(addition, "%s: %s", name, json_string(survey, "taken", ""));
+	}
+	return is_fit;
+}
+
+static bool compose(struct addition *addition)
+{
+	struct error error = {.text = "there is no memory for the sections"};
+
+	new_role_print(&addition->role, &addition->sections);
+	if (addition->sections.has_failed ||
+	    new_role_append(&addition->base, addition->sections.text, &addition->after, &error) !=
+	        CODE_OK)
+		return fail(addition, "%s", error.text);
+	return check_files_and_address(addition);
+}
+
+/* --- step 2 */
+
+/* Also lists in `unfixed` the nodes that would still start the service themselves. */
+static void show(struct addition *addition, char *unfixed, size_t size)
+{
+	const char *heading = "This will change on the nodes, and be undone if the role fails:\n\n";
+
+	(void)printf("\nThese sections will be added to the configuration of every member:\n\n%s\n",
+	             addition->sections.text);
+	(void)cJSON_AddStringToObject(addition->report, "sections", addition->sections.text);
+	for (unsigned i = 0; i < addition->members.count; i++) {
+		const struct role_node *node =
+		    node_named(addition, addition->members.items[i].name);
+		const cJSON *survey = is_ahead(addition, i) ? NULL : addition->surveys[i], *change;
+
+		if (node == NULL)
+			continue;
+		cJSON *entry = json_append(addition->nodes);
+		json_text(entry, "name", node->name, true);
+		json_text(entry, "interface", node->interface, true);
+		cJSON *changes = cJSON_AddArrayToObject(entry, "changes");
+		if (json_is(survey, "needs_fix"))
+			text_append_item(unfixed, size, ",", node->name);
+		cJSON_ArrayForEach(change, json_get(survey, "changes"))
+		{
+			const char *text = cJSON_IsString(change) ? change->valuestring : "?";
+
+			(void)printf("%s    %s: %s\n", heading, node->name, text);
+			json_sentence(changes, "%s", text);
+			heading = "";
+		}
+	}
+	if (heading[0] == '\0')
+		(void)putchar('\n');
+	(void)fflush(stdout);
+}
+
+/* --- steps 3 to 5 */
+
+static bool stop_service(void *context)
+{
+	return tell_nodes(context, "stop", "the service was not stopped", false);
+}
+
+static bool push(struct addition *addition, bool is_trial, const char *unfixed)
+{
+	const struct resource_name service = new_role_resource(&addition->role, ROLE_SERVICE);
+	struct options options = *addition->options;
+	struct buffer problems = {0};
+	const struct push_edit edit = {.reach = &addition->reach,
+	                               .base = &addition->base,
+	                               .version = &addition->after,
+	                               .self = addition->host->config.setup.self,
+	                               .role = addition->role.name,
+	                               .service = service.text,
+	                               .unfixed = unfixed,
+	                               .before_switch = stop_service,
+	                               .context = addition,
+	                               .problems = &problems};
+
+	options.dry_run = is_trial;
+	const bool is_done = config_push_edit(&options, &edit) == EXIT_DONE;
+	for (const char *line = problems.text; line != NULL && *line != '\0';) {
+		const size_t length = strcspn(line, "\r\n");
+
+		json_sentence(addition->errors, "%.*s", (int)length, line);
+		line += length + strspn(line + length, "\r\n");
+	}
+	buffer_clear(&problems);
+	return is_done;
+}
+
+static bool carry_out(struct addition *addition)
+{
+	if (tell_nodes(addition, "fix", "the settings of the service were not changed", false) &&
+	    push(addition, false, NULL)) {
+		/* If this fails, only a file is left that nothing reads. */
+		(void)tell_nodes(addition, "keep", "the saved settings were not removed", true);
+		return addition->is_changed = true;
+	}
+	if (tell_nodes(addition, "undo", "the service was not put back as it was", true))
+		return fail(addition, "role %s was not added; the service is as it was before",
+		            addition->role.name);
+	addition->is_changed = true;
+	return fail(
+	    addition,
+	    "role %s is not complete: fix the cause and repeat this command, or undo by hand "
+	    "the changes that it has listed",
+	    addition->role.name);
+}
+
+static bool add(struct addition *addition)
+{
+	char unfixed[MEMBERS_MAX * NAME_BYTES] = "";
+
+	if (reach_open(&addition->reach, addition->options, &addition->host->config) != EXIT_DONE)
+		return fail(addition, "not all members were reached; nothing was changed");
+	if (!survey_all(addition) || !compose(addition))
+		return fail(addition, "nothing was changed on any member");
+	show(addition, unfixed, sizeof unfixed);
+	if (!push(addition, true, unfixed))
+		return fail(addition,
+		            "the new file was refused; nothing was changed on any member");
+	if (addition->options->dry_run) {
+		(void)puts("Every member accepts the role; nothing was changed");
+		return addition->is_changed = true;
+	}
+	if (!addition->options->json && !prompt_confirm("Add this role?"))
+		return fail(addition, "the role was not confirmed; nothing was changed");
+	return carry_out(addition);
+}
+
+/* --- the result */
+
+/* The role exists. It may still be starting, as after an interruption. */
+static enum exit_code await_role(struct addition *addition)
+{
+	const struct instant end = wait_deadline(addition->options->timeout);
+	const char *name = addition->role.name;
+	cJSON *status = NULL;
+	const cJSON *role;
+	bool is_up;
+
+	do {
+		cJSON_Delete(status);
+		(void)client_status(addition->options, &status);
+		role = report_role(status, name);
+		is_up = json_equals(role, "phase", "up") && report_missing(role) == NULL;
+	} while (!is_up && !json_equals(role, "wanted", "stopped") && wait_again(end, POLL_MS));
+	if (is_up) {
+		json_text(addition->report, "owner", json_string(role, "owner", ""), true);
+		(void)printf("Role %s is up on %s, at %s\n", name, json_string(role, "owner", "?"),
+		             address_string(&addition->role.address).text);
+	} else {
+		(void)fail(addition, "role %s exists, but is not up: see `failoverd status %s`",
+		           name, name);
+	}
+	cJSON_Delete(status);
+	return is_up ? EXIT_DONE : EXIT_UNHEALTHY;
+}
+
+static enum exit_code confirm_existing(struct addition *addition, const cJSON *status)
+{
+	const cJSON *member;
+
+	cJSON_ArrayForEach(member, json_get(status, "members"))
+	{
+		const char *name = json_string(member, "name", "?");
+
+		if (!turns_is_up(member) || !json_is(member, "config_differs") ||
+		    turns_is_listed(addition->options->without, name))
+			continue;
+		(void)fail(
+		    addition,
+		    "this host has role %s, but %s uses another configuration: run `failoverd "
+		    "config push` on the host with the right file",
+		    addition->role.name, name);
+		return EXIT_REFUSED;
+	}
+	(void)printf("Role %s exists already; nothing was changed\n", addition->role.name);
+	return await_role(addition);
+}
+
+static bool exists(const struct addition *addition)
+{
+	struct found_service found = {0};
+
+	(void)survey_service(addition->role.unit, &found, &(struct error){0});
+	return new_role_exists(&addition->role, &addition->host->config, found.unit,
+	                       option_is_set(addition->options, &nodes_option));
+}
+
+static enum exit_code decide(struct addition *addition, const cJSON *status)
+{
+	const struct options *options = addition->options;
+	const uint64_t in_use = client_local_digest(options->run_dir, options->timeout, 0);
+	struct error error;
+
+	if (in_use != version_local_meaning(&addition->base))
+		(void)fail(
+		    addition,
+		    "%s has changes that are not in use, and they would reach all members: run "
+		    "`failoverd config push` or `failoverd config rollback` first",
+		    options->config);
+	else if (exists(addition))
+		return confirm_existing(addition, status);
+	else if (new_role_check_unique(&addition->role, &addition->host->config, &error) != CODE_OK)
+		(void)fail(addition, "%s", error.text);
+	else if (find_members(addition, status) && add(addition))
+		return options->dry_run ? EXIT_DONE : await_role(addition);
+	return EXIT_REFUSED;
+}
+
+static enum exit_code refuse(struct addition *addition, enum exit_code code, const char *why)
+{
+	(void)fail(addition, "%s", why);
+	return code;
+}
+
+static enum exit_code run(struct addition *addition)
+{
+	const struct options *options = addition->options;
+	const struct role_words words = {
+	    options->operands[0], options->operands[1], option_text(options, &name_option),
+	    option_text(options, &dns_name_option), option_text(options, &dns_server_option)};
+	struct options quiet = *options;
+	struct error error;
+	cJSON *status = NULL;
+
+	quiet.only_errors = true;
+	if (new_role_read(&addition->role, &words, &error) != CODE_OK)
+		return refuse(addition, EXIT_USAGE, error.text);
+	json_text(addition->report, "role", addition->role.name, true);
+	if (!reach_is_possible(&addition->reach.transport))
+		return refuse(addition, EXIT_USAGE,
+		              "expected SERVICE ADDRESS [-- COMMAND WORD...]");
+	if (host_open(&addition->host, &quiet) != EXIT_DONE)
+		return refuse(addition, EXIT_CONFIG, "the configuration or the key cannot be used");
+	if (version_read(options->config, &addition->base, &error) != CODE_OK)
+		return refuse(addition, EXIT_CONFIG, error.text);
+	if (new_role_choose_nodes(&addition->role, &addition->host->config.setup,
+	                          option_text(options, &nodes_option), &error) != CODE_OK)
+		return refuse(addition, EXIT_USAGE, error.text);
+	enum exit_code result = client_status(options, &status);
+	result = result == EXIT_DONE
+	             ? decide(addition, status)
+	             : refuse(addition, result, "the daemon of this host cannot be asked");
+	cJSON_Delete(status);
+	return result;
+}
+
+/* Closes `out`. Every field is present, whatever has failed. */
+static void print_report(const struct addition *addition, enum exit_code result, FILE *out)
+{
+	static const char *const optional[] = {"role", "owner", "sections"};
+
+	for (size_t i = 0; i < sizeof optional / sizeof *optional; i++)
+		if (json_get(addition->report, optional[i]) == NULL)
+			json_null(addition->report, optional[i]);
+	json_bool(addition->report, "ok", result == EXIT_DONE);
+	json_bool(addition->report, "changed", addition->is_changed);
+	json_bool(addition->report, "dry_run", addition->options->dry_run);
+	char *text = cJSON_Print(addition->report);
+	(void)fprintf(out, "%s\n", text != NULL ? text : "");
+	(void)fclose(out);
+	cJSON_free(text);
+}
+
+static enum exit_code run_add_role(const struct options *options)
+{
+	struct addition *addition = calloc(1, sizeof *addition);
+	FILE *out = options->json && addition != NULL ? console_reserve_output() : NULL;
+
+	if (addition == NULL || (options->json && out == NULL)) {
+		free(addition);
+		return command_fail(options, "no memory");
+	}
+	addition->options = options;
+	addition->reach.transport =
+	    (struct transport){"config", options->operands + FIRST_COMMAND_WORD,
+	                       options->operand_count - FIRST_COMMAND_WORD};
+	addition->report = cJSON_CreateObject();
+	addition->nodes = cJSON_AddArrayToObject(addition->report, "nodes");
+	addition->errors = cJSON_AddArrayToObject(addition->report, "errors");
+	const enum exit_code result = run(addition);
+
+	(void)fflush(stdout);
+	reach_close(&addition->reach, result);
+	if (out != NULL)
+		print_report(addition, result, out);
+	for (unsigned i = 0; i < MEMBERS_MAX; i++)
+		cJSON_Delete(addition->surveys[i]);
+	cJSON_Delete(addition->report);
+	buffer_clear(&addition->sections);
+	host_close(addition->host);
+	free(addition);
+	return result;
+}
+
+const struct subcommand command_config_add_role = {
+    .name = "config add-role",
+    .operands = "SERVICE ADDRESS [-- COMMAND WORD...]",
+    .least = FIRST_COMMAND_WORD,
+    .most = OPERANDS_MAX,
+    .options = {&name_option, &nodes_option, &dns_name_option, &dns_server_option, &option_dry_run,
+                &option_json, &option_without, &option_by_hand, HOST_OPTIONS, &option_timeout},
+    .run = run_add_role,
+    .summary = "make a role of a service and an address, on all members",
+    .details =
+	"SERVICE is a systemd unit or a Windows service that is installed on the nodes, and "
+	"ADDRESS is a free address in their network. Shows the new sections, checks all "
+	"members, keeps the nodes from starting the service themselves, pushes the file, and "
+	"waits until the role is up. After a failure, everything is put back.\n"
+	"COMMAND reaches a member, as for `config push`: -- ssh root@%m. " REACH_HELP,
+};

@@ -1,0 +1,245 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The saved settings are beside the configuration, where only an administrator can write. They
+ * never leave the host.
+ */
+#include "daemon/cli/role/node.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/role/sections.h"
+#include "daemon/cli/role/survey.h"
+#include "daemon/io/wait.h"
+#include "daemon/main/host.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/service_manager.h"
+#include "daemon/platform/service_undo.h"
+
+enum { QUESTION_BYTES = 4096, SAVED_MAX = 64, POLL_MS = 200, PRIVATE = 0600 };
+
+struct step {
+	const struct options *options;
+	const char *role;
+	char unit[CONFIG_UNIT_BYTES];
+	char path[FILE_PATH_BYTES]; /* of the saved settings */
+	size_t count;
+	struct service_saved saved[SAVED_MAX];
+	struct error error;
+};
+
+/* --- fix and stop */
+
+static void save(struct step *step, const char *service)
+{
+	for (size_t i = 0; i < step->count; i++)
+		if (strcmp(step->saved[i].name, service) == 0)
+			return;
+	if (step->error.code != CODE_OK)
+		return;
+	if (step->count == SAVED_MAX)
+		(void)error_set(&step->error, CODE_TOO_LARGE,
+		                "more than %d services would have to be changed", SAVED_MAX);
+	else
+		(void)services_save(service, &step->saved[step->count++], &step->error);
+}
+
+static void save_changed(void *context, const struct service_change *change)
+{
+	save(context, change->service);
+}
+
+static void print_nothing(const char *service, const char *how)
+{
+	(void)service, (void)how;
+}
+
+/* Settings that an interrupted command has saved are the original ones, and so they stay. */
+static enum code fix(struct step *step)
+{
+	struct error *error = &step->error;
+
+	if (!file_exists(step->path)) {
+		if (services_plan(step->unit, save_changed, step, error) == CODE_OK)
+			save(step, service_title(step->unit).text);
+		if (error->code != CODE_OK ||
+		    file_create(step->path, PRIVATE, (const uint8_t *)step->saved,
+		                step->count * sizeof *step->saved, error) != CODE_OK)
+			return error->code;
+	}
+	return services_fix(step->unit, print_nothing, error);
+}
+
+/* Sets *is_managed if a role of this host's file has the service: another command was faster, or
+ * this member has not gone back. Then the service is the daemon's, and must be left alone. */
+static void find_manager(const struct step *step, bool *is_managed)
+{
+	struct options quiet = *step->options;
+	struct host *host = NULL;
+
+	quiet.only_errors = true;
+	*is_managed = false;
+	if (host_open(&host, &quiet) == EXIT_DONE)
+		for (unsigned i = 0; i < host->config.resource_count; i++)
+			*is_managed |= strcasecmp(host->config.resources[i].unit, step->unit) == 0;
+	host_close(host);
+}
+
+static enum code stop(struct step *step)
+{
+	const struct instant end = wait_deadline(step->options->timeout);
+	struct service_manager *manager = NULL;
+	struct found_service found;
+	bool is_managed;
+	enum code code = survey_service(step->unit, &found, &step->error);
+
+	find_manager(step, &is_managed);
+	if (code != CODE_OK || !found.runs || is_managed)
+		return code;
+	code = service_manager_open(&manager, step->unit, &step->error);
+	if (code == CODE_OK) {
+		service_spare(manager);
+		code = service_order(manager, ORDER_STOP, &step->error);
+	}
+	service_manager_close(manager);
+	while (code == CODE_OK &&
+	       (code = survey_service(step->unit, &found, &step->error)) == CODE_OK && found.runs)
+		if (!wait_again(end, POLL_MS))
+			return error_set(&step->error, CODE_TIMEOUT,
+			                 "%s still runs after its stop: stop it by hand",
+			                 service_title(step->unit).text);
+	return code;
+}
+
+/* --- undo and keep */
+
+/* A role that the file no longer has is still released here, which would stop the service again. */
+static bool is_released(const struct step *step)
+{
+	cJSON *status = NULL;
+
+	if (client_status(step->options, &status) != EXIT_DONE)
+		return true;
+	const cJSON *role = json_named(json_get(status, "roles"), step->role);
+	const cJSON *own = view_node(role, json_string(status, "self", ""));
+	const bool is_busy =
+	    !json_is(role, "configured") &&
+	    (json_equals(own, "phase", "starting") || json_equals(own, "phase", "up") ||
+	     json_equals(own, "phase", "stopping"));
+	cJSON_Delete(status);
+	return !is_busy;
+}
+
+static enum code undo(struct step *step)
+{
+	const struct instant end = wait_deadline(step->options->timeout);
+	size_t length = 0;
+	bool is_managed;
+	enum code code = file_read(step->path, (uint8_t *)step->saved, sizeof step->saved, &length,
+	                           &step->error);
+
+	if (code != CODE_OK)
+		return code == CODE_NOT_FOUND ? CODE_OK : code;
+	find_manager(step, &is_managed);
+	if (is_managed)
+		return error_set(
+		    &step->error, CODE_EXISTS,
+		    "the configuration of this node has a role with %s, so only the daemon "
+		    "may start it",
+		    service_title(step->unit).text);
+	while (!is_released(step) && wait_again(end, POLL_MS))
+		continue;
+	for (size_t i = 0; i < length / sizeof *step->saved; i++)
+		if (services_restore(&step->saved[i], &step->error) != CODE_OK)
+			code = step->error.code;
+	if (code == CODE_OK)
+		file_remove(step->path);
+	return code;
+}
+
+static enum code keep(struct step *step)
+{
+	file_remove(step->path);
+	return CODE_OK;
+}
+
+/* --- the command */
+
+static const struct action {
+	const char *name;
+	enum code (*run)(struct step *step); /* NULL: the survey */
+} actions[] = {{"survey", NULL}, {"fix", fix}, {"stop", stop}, {"undo", undo}, {"keep", keep}};
+
+static enum code prepare(struct step *step, const cJSON *question)
+{
+	const char *digest = json_string(question, "digest", "");
+
+	step->role = json_string(question, "role", "");
+	if (digest[0] == '\0' || digest[strspn(digest, "0123456789abcdef")] != '\0' ||
+	    (size_t)snprintf(step->path, sizeof step->path, "%s.undo-%s", step->options->config,
+	                     digest) >= sizeof step->path)
+		return error_set(&step->error, CODE_INVALID, "the step lacks a valid digest");
+	return new_role_read_unit(json_string(question, "unit", ""), step->unit, &step->error);
+}
+
+/* NULL follows a message. */
+static cJSON *run_action(const struct options *options, const struct action *action,
+                         const cJSON *question)
+{
+	if (action->run == NULL)
+		return survey_member(options, question);
+	struct step *step = calloc(1, sizeof *step);
+	if (step == NULL) {
+		(void)fputs("there is no memory for the settings of the service\n", stderr);
+		return NULL;
+	}
+	step->options = options;
+	const bool is_done = prepare(step, question) == CODE_OK && action->run(step) == CODE_OK;
+	if (!is_done)
+		(void)fprintf(stderr, "%s\n", step->error.text);
+	free(step);
+	return is_done ? cJSON_CreateObject() : NULL;
+}
+
+static enum exit_code run_role_step(const struct options *options)
+{
+	const struct action *action = actions, *end = actions + sizeof actions / sizeof *actions;
+	uint8_t input[QUESTION_BYTES];
+	size_t length = 0;
+	struct error error;
+
+	while (action < end && strcmp(action->name, options->operands[0]) != 0)
+		action++;
+	if (action == end)
+		return command_misused(options, "expected survey, fix, stop, undo or keep");
+	if (file_read_input(input, sizeof input, &length, &error) != CODE_OK)
+		return command_fail(options, "%s", error.text);
+	(void)platform_outlive_readers(true); /* the step must finish if the login breaks */
+	cJSON *question = cJSON_ParseWithLength((const char *)input, length);
+	if (question == NULL)
+		return command_fail(options, "standard input did not arrive, or is not JSON");
+	cJSON *answer = run_action(options, action, question);
+	char *text = answer != NULL ? cJSON_PrintUnformatted(answer) : NULL;
+	const enum exit_code result = text != NULL ? EXIT_DONE : EXIT_REFUSED;
+
+	if (text != NULL)
+		(void)printf(ANSWER_STEP "%s\n", text);
+	cJSON_free(text);
+	cJSON_Delete(answer);
+	cJSON_Delete(question);
+	return result;
+}
+
+const struct subcommand command_role_step = {
+    .name = "internal role-step",
+    .operands = "STEP",
+    .least = 1,
+    .most = 1,
+    .options = {HOST_OPTIONS, &option_timeout},
+    .run = run_role_step,
+    .summary = "take one step of `config add-role` on this member",
+};

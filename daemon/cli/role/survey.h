@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What one member knows about a new role: whether its file can be replaced and, on a node of the
+ * role, the service, the interface, the address and the DNS name. Changes nothing.
+ */
+#pragma once
+
+#include <cjson/cJSON.h>
+
+#include "config/config.h"
+#include "daemon/main/options.h"
+
+/*
+ * The question has "is_node", "unit", "address", "dns_name" ("": none) and "registers" (a resource
+ * will create that name). The answer, which the caller deletes, has:
+ *
+ *   "file"        the digest of this member's file
+ *   "is_in_use"   its daemon uses that file
+ *   "problems"    sentences; each one prevents the role
+ *
+ * and on a node, as far as they are known:
+ *
+ *   "unit", "interface", "prefix"
+ *   "taken"       a sentence, if some host has the address now
+ *   "changes"     what handing the service over changes, a sentence each
+ *   "needs_fix"   the host would start the service itself
+ *
+ * Blocks for some seconds. Threads may remain, so the process has to exit afterwards.
+ */
+cJSON *survey_member(const struct options *options, const cJSON *question);
+
+struct found_service {
+	char unit[CONFIG_UNIT_BYTES]; /* its real name, where it was named by an alias or a title */
+	bool runs;
+};
+/* Asks the service manager of this host. CODE_NOT_FOUND: it has no such service. */
+enum code survey_service(const char *unit, struct found_service *found, struct error *error);

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What one version of the configuration says about a role or a resource, for verify.c.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "config/config.h"
+
+/* False: the configuration has no such role. */
+bool lookup_role(const struct config *config, const char *name, uint8_t *index);
+/* The digest_program of the resource. 0: the configuration has no such resource. */
+uint64_t lookup_program(const struct config *config, const char *name);
+/* Whether a critical resource of the role runs on all of its nodes. */
+bool lookup_runs_everywhere(const struct config *config, uint8_t role);

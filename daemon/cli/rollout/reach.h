@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * How a command runs its steps on each member: on this host as a child, and on the others through
+ * the operator's command or, if there is none, through a session (session.h). Either way, the right
+ * to change a host comes from the operator's access to that host, never from the key of a member.
+ */
+#pragma once
+
+#include "config/config.h"
+#include "daemon/cli/base/transport.h"
+#include "daemon/main/options.h"
+
+extern const struct cli_option option_by_hand;
+
+#define REACH_HELP                                                                                 \
+	"Without COMMAND, each other member has to run `failoverd config accept` with a one-time " \
+	"token. Windows starts that through WinRM; otherwise the command is printed for you to "   \
+	"type there."
+
+struct push_session;
+
+struct reach {
+	struct transport transport; /* set by the caller; it may have no words */
+	const struct options *options;
+	char self[NAME_BYTES];
+	struct push_session *session; /* owned; NULL: the transport is used */
+};
+
+/* False, after a message: the transport has words, but would reach the same host each time. */
+bool reach_is_possible(const struct transport *transport);
+
+/* Prepares to reach the members of `config`, except those of --without. With a session, blocks
+ * until all have connected. Any result but EXIT_DONE follows a message. reach_close has to follow
+ * in either case; `options` is borrowed until then. */
+enum exit_code reach_open(struct reach *reach, const struct options *options,
+                          const struct config *config);
+
+/* Runs `words`, which begin with "failoverd" and end with NULL. Blocks and returns as
+ * transport_run. */
+int reach_run(struct reach *reach, const char *member, const char *const *words,
+              const struct transport_pipes *pipes, struct span limit);
+
+/* The members of a session learn the result of the whole command, and exit with it. */
+void reach_close(struct reach *reach, enum exit_code result);

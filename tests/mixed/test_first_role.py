@@ -1,0 +1,169 @@
+# SPDX-License-Identifier: Apache-2.0
+"""From the MSI to a service that fails over with its address, with the commands of
+failoverd-windows(7) and no editor. The installer of the product has left its service Automatic and
+running on every host."""
+
+import json
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from lab import Lab, boottime
+from lab.daemon import read
+from lab.manual import Manual
+from lab.network import Switch
+from lab.observe import Watch
+
+from test_installation import COMMANDS_MAX, PATIENCE, Console, succeed
+from windows import ACTOR
+
+HOSTS = ("alpha", "beta", "gamma")
+ADDRESS, SECOND = "10.77.0.100", "10.77.0.101"
+AUTOMATIC, MANUAL = 2, 3
+
+
+class Site:
+    def __init__(self, lab):
+        self.lab, self.switch = lab, Switch(lab)
+        self.watch = Watch(self.switch)
+        self.consoles = {
+            name: Console(lab, self.switch, name, index) for index, name in enumerate(HOSTS, 11)
+        }
+        self.alpha = self.consoles["alpha"]
+        for console in self.consoles.values():
+            self.watch.add(console.host)
+
+    def ask(self, name, *words):
+        """For the test alone: it does not count as typed."""
+        console = self.consoles[name]
+        return console.host.run(console.windows.command(*words))
+
+    def install_product(self, service, hosts=HOSTS):
+        for name in hosts:
+            line = f"Z:{ACTOR} service"
+            self.ask(
+                name,
+                "sc",
+                "create",
+                service,
+                "binPath=",
+                line,
+                "start=",
+                "auto",
+                "DisplayName=",
+                f"{service}Title",
+            )
+            assert self.ask(name, "net", "start", service)[0] == 0
+
+    def running(self, service, hosts=HOSTS):
+        return [name for name in hosts if "RUNNING" in self.ask(name, "sc", "query", service)[1]]
+
+    def start_types(self, service, hosts=HOSTS):
+        key = rf"HKLM\SYSTEM\CurrentControlSet\Services\{service}"
+        return {
+            int(self.ask(name, "reg", "query", key, "/v", "Start")[1].split()[-1], 16)
+            for name in hosts
+        }
+
+    def drive(self, name):
+        return self.consoles[name].directory / "windows/drive_c"
+
+    def files(self):
+        return {read(self.drive(name) / "ProgramData/failoverd/failoverd.ini") for name in HOSTS}
+
+    def accept(self, command, printed):
+        """Types on each other host what the command prints for it."""
+        command.wait_line("Waiting for the other members", PATIENCE)
+        printed = printed.replace("10.0.0.11", self.alpha.address).replace("TOKEN", r"\S+")
+        lines = re.findall(rf"On (\w+), .*\s+({printed})", command.text())
+        return [self.consoles[name].type(line) for name, line in lines]
+
+
+@pytest.fixture(name="site", scope="module")
+def type_the_manual():
+    section = Manual("failoverd-windows.7").section("INSTALLATION", subsections=False)
+    install, init, join, _ = map(str.strip, section.blocks())
+    add, accept = map(str.strip, Manual("failoverd-windows.7").section("A first role").blocks())
+    with Lab() as lab:
+        site = Site(lab)
+        site.accept_line = accept
+        site.install_product("Ledger")
+        succeed(*[console.type(install) for console in site.consoles.values()])
+        inviter = site.alpha.type(init)
+        inviter.wait_line("Waiting for them", PATIENCE)
+        printed = join.replace("10.0.0.11", site.alpha.address).replace("TOKEN", r"\S+")
+        lines = zip(HOSTS[1:], re.findall(printed, inviter.text()), strict=True)
+        succeed(*[site.consoles[name].type(line) for name, line in lines], inviter)
+        wizard = site.alpha.type(add.replace("10.0.0.100", ADDRESS))
+        succeed(wizard, *site.accept(wizard, accept))
+        assert [console.typed for console in site.consoles.values()] == [COMMANDS_MAX] * 3
+        assert f"Role ledger is up on alpha, at {ADDRESS}" in wizard.text(), wizard.text()
+        assert "gamma: Ledger: start type changed from Automatic to Manual" in wizard.text()
+        yield site
+
+
+def test_only_the_owner_has_service_and_address(site):
+    assert site.running("Ledger") == site.watch.standing(ADDRESS) == ["alpha"]
+    assert site.start_types("Ledger") == {MANUAL} and len(site.files()) == 1
+    again = site.alpha.type(f"failoverd config add-role LEDGER {ADDRESS}")
+    succeed(again)
+    assert "exists already" in again.text()
+
+
+def test_a_role_that_fails_leaves_the_service_as_it_was(site):
+    """The program of the service is gone from the preferred node, where it is stopped."""
+    site.install_product("Broken$1", HOSTS[1:])
+    site.ask("alpha", "sc", "create", "Broken$1", "binPath=", r"C:\gone.exe", "start=", "auto")
+    before = site.files()
+    wizard = site.alpha.type(f"failoverd config add-role Broken$1 {SECOND} --json >report.json")
+    site.accept(wizard, site.accept_line)
+    assert wizard.wait_end(PATIENCE) == 1, wizard.text()
+    report = json.loads((site.alpha.directory / "report.json").read_text())
+    assert "role broken-1 failed on alpha" in report["errors"][0], report
+    assert not report["changed"] and site.files() == before, report
+    assert site.start_types("Broken$1") == {AUTOMATIC}
+    assert site.running("Broken$1") == ["beta", "gamma"] and site.watch.standing(SECOND) == []
+
+
+def test_an_address_that_answers_is_refused(site):
+    used = site.switch.connect(site.lab.host("printer"), 50)[0].ipv4
+    site.install_product("Printing", ["beta"])
+    before = site.files()
+    wizard = site.alpha.type(f"failoverd config add-role Printing {used} --nodes beta")
+    site.accept(wizard, site.accept_line)
+    assert wizard.wait_end(PATIENCE) == 1 and site.files() == before
+    assert f"beta: {used} is in use: a host answers" in wizard.text()
+
+
+def test_winrm_starts_the_command_on_the_hosts_that_it_reaches(site):
+    requests, program = site.drive("alpha") / "winrs", site.drive("alpha") / "windows/system32"
+    requests.mkdir()
+    source = Path(__file__).with_name("winrs.c")
+    subprocess.run(["x86_64-w64-mingw32-gcc", "-o", program / "winrs.exe", source], check=True)
+    site.install_product("Second")
+    (requests / "gamma.code").write_text("1")
+    wizard = site.alpha.type(f"failoverd config add-role SecondTitle {SECOND} --nodes beta,gamma")
+    site.lab.wait_for(lambda: read(requests / "beta").endswith(b"\n"), PATIENCE, "winrs runs")
+    remote = site.consoles["beta"].type((requests / "beta").read_text().strip())
+    wizard.wait_line("failoverd config accept", PATIENCE)
+    [by_hand] = site.accept(wizard, site.accept_line)
+    succeed(remote, by_hand)
+    (requests / "beta.code").write_text("0")
+    succeed(wizard)
+    assert "gamma: WinRM could not run the command there" in wizard.text()
+    assert site.running("Second", HOSTS[1:]) == site.watch.standing(SECOND) == ["beta"]
+    assert site.start_types("Second", ["alpha"]) == {AUTOMATIC}
+
+
+def test_service_and_address_move_when_the_power_is_cut(site):
+    """This test has to be the last."""
+    assert site.running("Ledger") == site.watch.standing(ADDRESS) == ["alpha"]
+    site.switch.unplug("alpha")
+    site.watch.powered_off("alpha", boottime())
+    site.alpha.host.power_off()
+    site.lab.wait_for(lambda: site.watch.standing(ADDRESS), PATIENCE, "the address has moved")
+    site.lab.wait_for(lambda: site.running("Ledger", HOSTS[1:]), PATIENCE, "the service runs")
+    assert site.running("Ledger", HOSTS[1:]) == site.watch.standing(ADDRESS)
+    assert len(site.watch.standing(ADDRESS)) == 1 and not site.watch.overlaps(ADDRESS)
