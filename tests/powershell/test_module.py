@@ -4,6 +4,8 @@
 import json
 import os
 import re
+import shlex
+import shutil
 import subprocess
 
 import pytest
@@ -53,7 +55,8 @@ EXAMPLES = {
     "Get-FailoverdLog -TimeSpan 15 | Where-Object Role -eq web": {"Role": "web"},
     "Get-FailoverdLog -Local | Select-Object -Last 3": {"Node": "alpha"},
 }
-#: The one that needs another cluster.
+#: These need other clusters. The first runs in tests/systemd/test_add_role.py.
+ADD = "Add-FailoverdGenericServiceRole -ServiceName Ledger -Name ledger -StaticAddress 10.0.0.101"
 SEED = "Initialize-FailoverdRole db -Node alpha -Confirm:$false"
 
 
@@ -87,9 +90,17 @@ class Shell:
         return self
 
 
+@pytest.fixture(name="hosts", scope="module")
+def make_hosts(tmp_path_factory):
+    return tmp_path_factory.mktemp("hosts")
+
+
 @pytest.fixture(name="shell", scope="module")
-def make_shell():
-    path = {"PATH": f"{paths.FAILOVERD.parent}:{os.environ['PATH']}"}
+def make_shell(hosts):
+    path = {
+        "LAB_HOSTS": str(hosts),
+        "PATH": f"{hosts}:{paths.FAILOVERD.parent}:{os.environ['PATH']}",
+    }
     with subprocess.Popen(
         [*powershell.COMMAND, "-Command", SERVER],
         stdin=subprocess.PIPE,
@@ -118,7 +129,7 @@ def test_every_cmdlet_has_examples_that_work(ps):
     helps = ps("""Get-Command -Module Failoverd -CommandType Function | ForEach-Object {
         @{ Codes = @((Get-Help $_.Name).examples.example.code) } }""")
     assert len(helps) == (MODULE / "Failoverd.psm1").read_text().count(".SYNOPSIS")
-    assert {code for one in helps for code in one["Codes"]} == {*EXAMPLES, SEED}
+    assert {code for one in helps for code in one["Codes"]} == {*EXAMPLES, ADD, SEED}
     for code, expected in EXAMPLES.items():
         last = ps(code)[-1]
         assert last == (last | expected if isinstance(expected, dict) else expected), code
@@ -155,7 +166,7 @@ def test_only_a_drain_moves_roles(ps):
 def test_what_if_shows_the_plan_and_gives_no_command(ps):
     given = "@(Get-FailoverdLog -Local | Where-Object Event -eq command).Count"
     before = ps(given)
-    for name in ps("(Get-Command -Module Failoverd).Name -notmatch '^(Get|Test)'"):
+    for name in ps("(Get-Command -Module Failoverd).Name -notmatch '^(Add|Get|Test)'"):
         target = "alpha" if "Node" in name else "app" if "Resource" in name else "web"
         target += " alpha" if "Initialize" in name else ""
         assert ps(f"{name} {target} -WhatIf") == [] and ps.screen.count("What if") == 1, name
@@ -185,6 +196,89 @@ def test_errors_are_records_of_the_cmdlet(ps):
         "$?; $r.Name; $e.TargetObject"
     ) == [False, "web", "db"]
     assert ps("Get-FailoverdNode x* | Suspend-FailoverdNode -Drain") == []
+
+
+@pytest.fixture(name="desk")
+def on_a_host_without_a_daemon(ps, running, hosts):
+    """Only remoting reaches the members from here."""
+    for member in running.members:
+        options = {
+            "config|check": member.options(),
+            "history": member.options("run-dir", "state-dir"),
+            "*": member.options("run-dir"),
+        }
+        cases = "".join(
+            f'{command}) exec {paths.FAILOVERD} "$@" {shlex.join(words)};;\n'
+            for command, words in options.items()
+        )
+        powershell.add_host(hosts, member.name, f"case $1 in\n{cases}esac")
+    ps(f"{powershell.REMOTING}; Import-Module '{MODULE}' -Force -ArgumentList @{{ RunDir = '/' }}")
+    ps("$anna = [pscredential]::new('anna', (ConvertTo-SecureString sesame -AsPlainText -Force))")
+    return ps
+
+
+def test_every_example_works_on_another_computer(desk):
+    assert desk.error("Get-FailoverdRole").startswith("NotRunning,")
+    for code, expected in EXAMPLES.items():
+        remote = re.sub(r"(\w+-Failoverd\w+)", r"\1 -ComputerName alpha", code, count=1)
+        last = desk(remote)[-1]
+        if isinstance(expected, dict):
+            expected = last | expected | {"ComputerName": "alpha"}
+        assert last == expected, remote
+    assert desk("$Opened") == ["alpha"]
+    assert not desk(
+        "Get-Command -Module Failoverd -CommandType Function |"
+        "Where-Object { -not ($_.Parameters['ComputerName'] -and $_.Parameters['Credential']) }"
+    )
+
+
+def test_a_pipeline_keeps_its_computer_and_its_logon(desk):
+    desk("$node = Get-FailoverdNode alpha -ComputerName w1 -Credential $anna")
+    desk("Get-PSSession | Remove-PSSession")
+    [role] = desk("$node | Get-FailoverdRole | Move-FailoverdRole -Node beta")
+    assert (role["OwnerNode"], role["ComputerName"]) == ("beta", "w1")
+    assert desk("$Opened") == ["w1 anna"] * 2
+    assert "anna" not in json.dumps(role) and "sesame" not in json.dumps(role)
+    assert desk.error("Move-FailoverdRole web w1 -ComputerName w1").startswith("Refused,")
+    assert desk("$Opened[-1]") == ["w1"]
+    assert desk.error("Get-FailoverdRole -ComputerName nowhere").startswith(
+        "Unreachable,Get-FailoverdRole: nowhere: WinRM"
+    )
+    assert desk("$r = Get-FailoverdRole -ComputerName nowhere -ErrorAction Ignore; $?") == [False]
+
+
+def test_objects_of_several_computers_and_odd_arguments(desk, running):
+    assert desk(
+        "('beta', 'w1' | ForEach-Object { Get-FailoverdRole -ComputerName $_ } |"
+        "Get-FailoverdResource).ComputerName"
+    ) == ["beta", "w1"]
+    assert desk("(Get-FailoverdNode -ComputerName beta | Select-Object -First 1).Name") == ["alpha"]
+    reason = 'MSSQL$A "b c" \\"d C:\\'
+    desk(f"Suspend-FailoverdResource app -Reason '{reason}' -ComputerName alpha")
+    risks = running.alpha.status()["risks"]
+    desk("Resume-FailoverdResource app -ComputerName alpha")
+    assert reason in "".join(risks)
+
+
+def test_a_new_role_asks_each_member_from_this_computer(desk, running):
+    before = running.configuration
+    error = desk.error(f"{ADD} -ComputerName alpha -Credential $anna")
+    assert error.startswith("Refused,Add-FailoverdGenericServiceRole: ")
+    assert all(f"{node}: 10.0.0.101 is in no network" in error for node in ("alpha", "beta"))
+    assert desk("$Opened") == ["alpha anna", "beta anna", "w1 anna"]
+    assert desk("@(Get-PSSession).Count; @(Get-Job).Count") == [1, 0]
+    for words in '-ServiceName "a`n[role b" 10.0.0.5', "-ServiceName --help 10.0.0.5":
+        assert desk.error(
+            f"Add-FailoverdGenericServiceRole {words} -ComputerName alpha"
+        ).startswith("Usage,")
+    assert running.configuration == before
+
+
+def test_a_member_without_remoting_gets_a_command_to_type(desk, hosts):
+    shutil.rmtree(hosts / "w1")
+    error = desk.error(f"{ADD} -ComputerName alpha -Wait 1")
+    assert "not all members were reached" in error
+    assert re.search(r"Type this on w1, .*: failoverd config accept 127.0.0.1 \w{32}", desk.screen)
 
 
 def test_objects_of_a_remote_session_select(ps):

@@ -3,7 +3,7 @@
     RootModule           = 'Failoverd.psm1'
     ModuleVersion        = '0.9.0'
     GUID                 = 'f89a4e1a-d2e3-4281-99e9-80c764c58e90'
-    Description          = 'Shows and moves the roles of a failoverd cluster.'
+    Description          = 'Adds, shows and moves the roles of a failoverd cluster.'
     PowerShellVersion    = '5.1'
     CompatiblePSEditions = 'Desktop', 'Core'
     FormatsToProcess     = 'Failoverd.Format.ps1xml'
@@ -13,7 +13,7 @@
         'Get-FailoverdNode', 'Suspend-FailoverdNode', 'Resume-FailoverdNode', 'Get-FailoverdRole',
         'Move-FailoverdRole', 'Stop-FailoverdRole', 'Start-FailoverdRole', 'Get-FailoverdResource',
         'Restart-FailoverdResource', 'Suspend-FailoverdResource', 'Resume-FailoverdResource',
-        'Initialize-FailoverdRole')
+        'Initialize-FailoverdRole', 'Add-FailoverdGenericServiceRole')
     AliasesToExport      = @(
         'Get-FailoverdGroup', 'Move-FailoverdGroup', 'Stop-FailoverdGroup', 'Start-FailoverdGroup')
 }

@@ -3,82 +3,16 @@
 # from the JSON of failoverd-status(5), and have the property names of FailoverClusters.
 #
 # The private functions report through $PSCmdlet of the cmdlet that calls them, so that -ErrorAction
-# and $? work; after an error they return nothing.
+# and $? work; after an error they return nothing. They also read its -ComputerName and -Credential.
 
-# Program, RunDir and StateDir of a daemon that is not in the usual places.
+# Program, Config, Key, RunDir and StateDir of a daemon on this host that is not in the usual places.
 param([hashtable] $Places = @{})
 
 $DefaultWaitSeconds = 300
-# By exit code.
-$Failures = @{
-    2 = 'Usage', 'InvalidArgument'
-    4 = 'NotRunning', 'ResourceUnavailable'
-    5 = 'BadConfiguration', 'InvalidData'
-}
 $ResourceStates = @{ up = 'Online'; down = 'Offline'; stopped = 'Offline'; failed = 'Failed'
     starting = 'OnlinePending'; stopping = 'OfflinePending' }
 
-# --- The program
-
-function Write-Failure($Id, $Category, $Target, $Message) {
-    $PSCmdlet.WriteError([Management.Automation.ErrorRecord]::new(
-        [InvalidOperationException]::new($Message), $Id, $Category, $Target))
-}
-
-# The service comes first: a console that is older than the installation has the old PATH.
-function Find-Program {
-    if ($Places['Program']) { return $Places['Program'] }
-    $key = 'HKLM:\SYSTEM\CurrentControlSet\Services\failoverd'
-    if ((Test-Path $key) -and (Get-ItemProperty $key).ImagePath -match '^"?(.+?\.exe)') {
-        return $Matches[1]
-    }
-    Get-Command failoverd -CommandType Application -ErrorAction Ignore |
-        Select-Object -First 1 -ExpandProperty Path
-}
-
-# By the rules of CommandLineToArgvW.
-function ConvertTo-Argument([string] $Word) {
-    '"' + ($Word -replace '(\\*)"', '$1$1\"' -replace '(\\+)\z', '$1$1') + '"'
-}
-
-# Not the call operator: in 5.1 it drops empty arguments and quotes, decodes by the code page of the
-# console, and makes an error of each line on standard error.
-function Invoke-Program([string[]] $Words, $Target) {
-    $program = Find-Program
-    if (-not $program) {
-        return Write-Failure NotInstalled NotInstalled $Target (
-            'failoverd is neither a service of this host nor in PATH: install it')
-    }
-    if ($Places['RunDir']) { $Words += '--run-dir', $Places['RunDir'] }
-    $start = [Diagnostics.ProcessStartInfo]::new($program)
-    $start.Arguments = @(foreach ($word in $Words) { ConvertTo-Argument $word }) -join ' '
-    $start.UseShellExecute = $false
-    $start.CreateNoWindow = $start.RedirectStandardOutput = $start.RedirectStandardError = $true
-    $start.RedirectStandardInput = $true # or a question would wait unseen
-    $start.StandardOutputEncoding = $start.StandardErrorEncoding = [Text.Encoding]::UTF8
-    try { $process = [Diagnostics.Process]::Start($start) }
-    catch { return Write-Failure NotInstalled NotInstalled $Target "cannot run ${program}: $_" }
-    try {
-        $out = $process.StandardOutput.ReadToEndAsync()
-        $err = $process.StandardError.ReadToEndAsync()
-        # In steps, for Ctrl+C. The command then runs to its end: half a drain helps no one.
-        while (-not $process.WaitForExit(100)) { }
-        $code, $text, $complaint = $process.ExitCode, $out.Result.Trim(), $err.Result.Trim()
-    } finally { $process.Dispose() }
-    # With a document, the exit code is about the cluster.
-    if ($code -eq 0 -or ($code -in 1, 3, 6 -and $text.StartsWith('{'))) {
-        if ($complaint) { $PSCmdlet.WriteWarning($complaint) }
-        return @{ Text = $text }
-    }
-    $id, $category = 'Refused', 'InvalidOperation'
-    if ($Failures[$code]) { $id, $category = $Failures[$code] }
-    Write-Failure $id $category $Target (@($complaint, $text, "exit code $code") -ne '')[0]
-}
-
-function Read-Status {
-    $done = Invoke-Program 'status', '--json'
-    if ($done) { ConvertFrom-Json $done.Text }
-}
+. (Join-Path $PSScriptRoot Program.ps1)
 
 # --- Objects
 
@@ -160,13 +94,16 @@ function ConvertTo-Resource($Status) {
 }
 
 # The objects of a kind that $Wanted stands for: names, patterns, or objects of that kind. $Owners
-# has, for other kinds that may select, the property that names them.
-function Find-Object($Kind, $Wanted, $Owners = @{}) {
-    $status = Read-Status
-    if (-not $status) { return }
-    $all = @(& "ConvertTo-$Kind" $status)
-    $noun = $Kind.ToLowerInvariant()
+# has, for other kinds that may select, the property that names them. With $Beside, they are looked
+# for on the host of that object.
+function Find-Object($Kind, $Wanted, $Owners = @{}, $Beside) {
+    $noun, $statuses = $Kind.ToLowerInvariant(), @{}
     foreach ($one in $Wanted) {
+        $computer = if ($Beside) { Get-Computer $Beside } else { Get-Computer $one }
+        if (-not $statuses.ContainsKey($computer)) { $statuses[$computer] = Read-Status $computer }
+        $status = $statuses[$computer]
+        if (-not $status) { continue }
+        $all = @(& "ConvertTo-$Kind" $status | Add-Origin $computer)
         $given, $name = $Kind, "$one"
         if ($one.PSTypeNames[0] -match 'Failoverd\.(\w+)$') {
             $given, $name = $Matches[1], $one.Name
@@ -187,12 +124,12 @@ function Find-Object($Kind, $Wanted, $Owners = @{}) {
     }
 }
 
-# The name of one node, as the daemon spells it.
-function Find-Target($Wanted) {
+# The name of one node, as the daemon spells it, in the cluster of the object $Beside.
+function Find-Target($Wanted, $Beside) {
     if ([WildcardPattern]::ContainsWildcardCharacters("$Wanted") -and $Wanted -is [string]) {
         return Write-Failure Usage InvalidArgument $Wanted "'$Wanted' is a pattern: name one node"
     }
-    Find-Object Node $Wanted | ForEach-Object { $_.Name }
+    Find-Object Node $Wanted -Beside $Beside | ForEach-Object { $_.Name }
 }
 
 function Find-NodeOrSelf($Wanted) {
@@ -202,9 +139,10 @@ function Find-NodeOrSelf($Wanted) {
 
 # To the program, a name that a role and a resource share means the role.
 function Find-Resource($Wanted) {
-    foreach ($resource in Find-Object Resource $Wanted | Sort-Object Name -Unique -CaseSensitive) {
+    $found = Find-Object Resource $Wanted | Sort-Object ComputerName, Name -Unique -CaseSensitive
+    foreach ($resource in $found) {
         $name = $resource.Name
-        $others = Find-Object Resource '*' |
+        $others = Find-Object Resource '*' -Beside $resource |
             Where-Object { $_.OwnerGroup -ceq $name -and $_.Name -cne $name }
         if (-not $others) { $resource; continue }
         Write-Failure Ambiguous InvalidArgument $resource (
@@ -217,13 +155,14 @@ function Find-Resource($Wanted) {
 # Whether the command was carried out. With -Plans, -WhatIf shows what the daemon would do.
 function Invoke-Change($Object, [string[]] $Words, [switch] $Plans) {
     $action = "failoverd $Words"
+    if ($Object.ComputerName) { $action += " on $($Object.ComputerName)" }
     if ($WhatIfPreference -and $Plans) {
-        $plan = Invoke-Program ($Words + '--dry-run') $Object
+        $plan = Invoke-Program $Object.ComputerName ($Words + '--dry-run') $Object
         if (-not $plan) { return $false }
         $action += ' (' + ($plan.Text -replace '\s*\n\s*', '; ') + ')'
     }
     if (-not $PSCmdlet.ShouldProcess($Object.Name, $action)) { return $false }
-    $done = Invoke-Program $Words $Object
+    $done = Invoke-Program $Object.ComputerName $Words $Object
     if ($done) { $PSCmdlet.WriteVerbose($done.Text) }
     [bool]$done
 }
@@ -260,8 +199,13 @@ function Get-FailoverdCluster {
     Get-FailoverdCluster
     #>
     [CmdletBinding()] [OutputType('Failoverd.Cluster')]
-    param()
-    $status = Read-Status
+    param(
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
+    )
+    $status = Read-Status $ComputerName
     if (-not $status) { return }
     $state = 'Healthy'
     if ($status.degraded) { $state = 'Degraded' }
@@ -275,7 +219,7 @@ function Get-FailoverdCluster {
         Risks      = [string[]]$status.risks
         Warnings   = [string[]]$status.warnings
         Document   = $status
-    }
+    } | Add-Origin $ComputerName
 }
 
 function Test-FailoverdCluster {
@@ -293,9 +237,13 @@ function Test-FailoverdCluster {
     [CmdletBinding()] [OutputType('Failoverd.Finding', 'bool')]
     param(
         # Returns only whether the cluster is free of problems.
-        [switch] $Quiet
+        [switch] $Quiet,
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
-    $done = Invoke-Program 'check', '--all', '--json'
+    $done = Invoke-Program $ComputerName 'check', '--all', '--json'
     if (-not $done) { return }
     $check = ConvertFrom-Json $done.Text
     if ($Quiet) { return -not $check.problems }
@@ -306,7 +254,7 @@ function Test-FailoverdCluster {
                 Severity   = $severity
                 Nodes      = [string[]]$finding.members
                 Message    = $finding.text
-            }
+            } | Add-Origin $ComputerName
         }
     }
     if ($check.problems) {
@@ -322,8 +270,13 @@ function Get-FailoverdQuorum {
     Get-FailoverdQuorum
     #>
     [CmdletBinding()] [OutputType('Failoverd.Quorum')]
-    param()
-    $status = Read-Status
+    param(
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
+    )
+    $status = Read-Status $ComputerName
     if (-not $status) { return }
     [pscustomobject]@{
         PSTypeName  = 'Failoverd.Quorum'
@@ -332,7 +285,7 @@ function Get-FailoverdQuorum {
         VotesHeard  = $status.quorum.voters_heard
         VotesNeeded = $status.quorum.votes_needed
         Voters      = [string[]]@($status.members.Where{ $_.votes } | ForEach-Object { $_.name })
-    }
+    } | Add-Origin $ComputerName
 }
 
 function Get-FailoverdLog {
@@ -349,13 +302,17 @@ function Get-FailoverdLog {
         # Only the last so many minutes.
         [ValidateRange(1, 525600)] [int] $TimeSpan,
         # The whole journal of this host instead, which needs no running daemon.
-        [switch] $Local
+        [switch] $Local,
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     $words = 'history', '--json'
     if (-not $Local) { $words += '--all' }
     if ($TimeSpan) { $words += '--since', "${TimeSpan}m" }
-    if ($Places['StateDir']) { $words += '--state-dir', $Places['StateDir'] }
-    $done = Invoke-Program $words
+    $words += Get-Place StateDir
+    $done = Invoke-Program $ComputerName $words
     if (-not $done) { return }
     foreach ($line in $done.Text -split '\r?\n' -ne '') {
         $entry = ConvertFrom-Json $line
@@ -368,7 +325,7 @@ function Get-FailoverdLog {
             Role       = $entry.role
             Message    = $entry.text
             Document   = $entry
-        }
+        } | Add-Origin $ComputerName
     }
 }
 
@@ -384,7 +341,11 @@ function Get-FailoverdNode {
     [CmdletBinding()] [OutputType('Failoverd.Node')]
     param(
         # Names or patterns.
-        [Parameter(ValueFromPipeline)] [ValidateNotNullOrEmpty()] [object[]] $Name = '*'
+        [Parameter(ValueFromPipeline)] [ValidateNotNullOrEmpty()] [object[]] $Name = '*',
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     process { Find-Object Node $Name @{ Cluster = 'Cluster' } }
 }
@@ -405,7 +366,11 @@ function Suspend-FailoverdNode {
         # Where the roles go. The default is the best other node of each.
         [ValidateNotNullOrEmpty()] $TargetNode,
         # Has no effect: a drain always returns when the roles are up elsewhere.
-        [switch] $Wait
+        [switch] $Wait,
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     process {
         $more = @()
@@ -413,8 +378,8 @@ function Suspend-FailoverdNode {
         if ($TargetNode -and -not $Drain) {
             return Write-Failure Usage InvalidArgument $TargetNode '-TargetNode needs -Drain'
         }
-        if ($TargetNode -and -not ($more = Find-Target $TargetNode)) { return }
         foreach ($node in Find-NodeOrSelf $Name) {
+            if ($TargetNode -and -not ($more = Find-Target $TargetNode $node)) { return }
             if (Invoke-Change $node ('drain', $node.Name + $more) -Plans:$Drain) {
                 Wait-Object Node $node { $_.State -ne 'Up' }
             }
@@ -434,7 +399,11 @@ function Resume-FailoverdNode {
         # Nodes, or their names. The default is this host.
         [Parameter(ValueFromPipeline)] [ValidateNotNullOrEmpty()] [object[]] $Name,
         # Immediate moves back the roles that list the node first. Policy leaves it to `failback`.
-        [ValidateSet('Immediate', 'Policy')] [string] $Failback = 'Policy'
+        [ValidateSet('Immediate', 'Policy')] [string] $Failback = 'Policy',
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     process {
         foreach ($node in Find-NodeOrSelf $Name) {
@@ -460,9 +429,72 @@ function Get-FailoverdRole {
     [CmdletBinding()] [OutputType('Failoverd.Role')] [Alias('Get-FailoverdGroup')]
     param(
         # Names or patterns, or the nodes that own the roles.
-        [Parameter(ValueFromPipeline)] [ValidateNotNullOrEmpty()] [object[]] $Name = '*'
+        [Parameter(ValueFromPipeline)] [ValidateNotNullOrEmpty()] [object[]] $Name = '*',
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     process { Find-Object Role $Name @{ Cluster = 'Cluster'; Node = 'OwnerNode' } }
+}
+
+function Add-FailoverdGenericServiceRole {
+    <#
+    .SYNOPSIS
+    Makes a role of a service and an address, and returns it when it is up.
+    .DESCRIPTION
+    Runs `failoverd config add-role`. The service has to be installed on the nodes. It is stopped
+    and set to Manual there, and is put back if the role fails. -WhatIf checks all members, and
+    shows the new sections and these changes. Each other member is reached by PowerShell remoting;
+    where that fails, a warning has a command for you to type there.
+    .EXAMPLE
+    Add-FailoverdGenericServiceRole -ServiceName Ledger -Name ledger -StaticAddress 10.0.0.101
+    #>
+    [CmdletBinding(SupportsShouldProcess)] [OutputType('Failoverd.Role')]
+    param(
+        # The name of the service, or its display name.
+        [Parameter(Mandatory)] [string] $ServiceName,
+        # A free address in a network of the nodes.
+        [Parameter(Mandatory)] [string] $StaticAddress,
+        # The name of the role. The default is that of the service.
+        [ValidateNotNullOrEmpty()] [string] $Name,
+        # The nodes of the role, the preferred one first. The default is all.
+        [ValidateNotNullOrEmpty()] [string[]] $Node,
+        # A full DNS name. It has to resolve to the address, unless -DnsServer is given.
+        [ValidateNotNullOrEmpty()] [string] $DnsName,
+        # The addresses of name servers on which the role registers that name.
+        [ValidateNotNullOrEmpty()] [string[]] $DnsServer,
+        # Members that are down, and get the configuration later.
+        [ValidateNotNullOrEmpty()] [string[]] $Without,
+        # Seconds to wait for the other members to connect, and for each step.
+        [ValidateRange(1, 3600)] [int] $Wait = $DefaultWaitSeconds,
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
+    )
+    if ($ServiceName -like '-*' -or $StaticAddress -like '-*') {
+        return Write-Failure Usage InvalidArgument $ServiceName 'a name cannot begin with "-"'
+    }
+    $words = 'config', 'add-role', $ServiceName, $StaticAddress, '--json', '--by-hand'
+    $options = [ordered]@{ '--role-name' = $Name; '--nodes' = $Node; '--dns-name' = $DnsName
+        '--dns-server' = $DnsServer; '--without' = $Without; '--timeout' = "${Wait}s" }
+    foreach ($option in $options.GetEnumerator()) {
+        if ($option.Value) { $words += $option.Key, ($option.Value -join ',') }
+    }
+    $words += Get-Place Config, Key, StateDir
+    $action = "add a role at $StaticAddress"
+    # Whoever is asked to confirm sees the plan, too.
+    if ($WhatIfPreference -or $ConfirmPreference -in 'Low', 'Medium') {
+        if (-not ($plan = Invoke-AddRole ($words + '--dry-run'))) { return }
+        $changes = foreach ($one in $plan.nodes) {
+            foreach ($change in $one.changes) { "$($one.name): $change" }
+        }
+        $action = (@("${action}:", $plan.sections) + $changes) -join "`n"
+        if (-not $plan.changed) { $action = 'nothing: the role exists' }
+    }
+    if (-not $PSCmdlet.ShouldProcess($ServiceName, $action)) { return }
+    if ($report = Invoke-AddRole $words) { Find-Object Role $report.role }
 }
 
 function Move-FailoverdRole {
@@ -486,16 +518,21 @@ function Move-FailoverdRole {
         # Seconds to wait; 0 returns at once. The default follows from the role's time-outs.
         [ValidateRange(0, 3600)] [int] $Wait = $DefaultWaitSeconds,
         # If no current copy of replicated data is available, continues from that on the node.
-        [switch] $AcceptDataLoss
+        [switch] $AcceptDataLoss,
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     process {
         $more = @()
-        if ($Node -and -not ($more = @(Find-Target $Node))) { return }
         if ($AcceptDataLoss) { $more += '--accept-data-loss' }
         if ($Wait) { $more += '--wait' }
         if ($Wait -and $PSBoundParameters.ContainsKey('Wait')) { $more += '--timeout', "${Wait}s" }
         foreach ($role in Find-Object Role $Name) {
-            if (Invoke-Change $role ('move', $role.Name + $more) -Plans) {
+            $target = @()
+            if ($Node -and -not ($target = @(Find-Target $Node $role))) { return }
+            if (Invoke-Change $role ('move', $role.Name + $target + $more) -Plans) {
                 Wait-Object Role $role $IsUp $Wait
             }
         }
@@ -515,7 +552,11 @@ function Stop-FailoverdRole {
         # Roles, or their names.
         [Parameter(Mandatory, ValueFromPipeline)] [object[]] $Name,
         # Seconds to wait until it is offline, by default 300; 0 returns at once.
-        [ValidateRange(0, 3600)] [int] $Wait = $DefaultWaitSeconds
+        [ValidateRange(0, 3600)] [int] $Wait = $DefaultWaitSeconds,
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     process {
         foreach ($role in Find-Object Role $Name) {
@@ -539,7 +580,11 @@ function Start-FailoverdRole {
         # Roles, or their names.
         [Parameter(Mandatory, ValueFromPipeline)] [object[]] $Name,
         # Seconds to wait until it is online, by default 300; 0 returns at once.
-        [ValidateRange(0, 3600)] [int] $Wait = $DefaultWaitSeconds
+        [ValidateRange(0, 3600)] [int] $Wait = $DefaultWaitSeconds,
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     process {
         foreach ($role in Find-Object Role $Name) {
@@ -563,11 +608,15 @@ function Initialize-FailoverdRole {
         # Roles, or their names.
         [Parameter(Mandatory, ValueFromPipeline)] [object[]] $Name,
         # The node that has the data.
-        [Parameter(Mandatory)] $Node
+        [Parameter(Mandatory)] $Node,
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     process {
-        if (-not ($source = Find-Target $Node)) { return }
         foreach ($role in Find-Object Role $Name) {
+            if (-not ($source = Find-Target $Node $role)) { return }
             if (Invoke-Change $role 'seed', $role.Name, $source, '--wait') {
                 Wait-Object Role $role $IsUp
             }
@@ -585,7 +634,11 @@ function Get-FailoverdResource {
     [CmdletBinding()] [OutputType('Failoverd.Resource')]
     param(
         # Names or patterns, or the roles or nodes that have the resources.
-        [Parameter(ValueFromPipeline)] [ValidateNotNullOrEmpty()] [object[]] $Name = '*'
+        [Parameter(ValueFromPipeline)] [ValidateNotNullOrEmpty()] [object[]] $Name = '*',
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     process {
         Find-Object Resource $Name @{ Cluster = 'Cluster'; Node = 'OwnerNode'; Role = 'OwnerGroup' }
@@ -602,7 +655,11 @@ function Restart-FailoverdResource {
     [CmdletBinding(SupportsShouldProcess)] [OutputType('Failoverd.Resource')]
     param(
         # Resources, or their names.
-        [Parameter(Mandatory, ValueFromPipeline)] [object[]] $Name
+        [Parameter(Mandatory, ValueFromPipeline)] [object[]] $Name,
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     process {
         foreach ($resource in Find-Resource $Name) {
@@ -627,7 +684,11 @@ function Suspend-FailoverdResource {
         # When the maintenance ends by itself. The default is 30.
         [ValidateRange(1, 1440)] [int] $Minutes,
         # Shown in the status of every member.
-        [string] $Reason
+        [string] $Reason,
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     process {
         foreach ($resource in Find-Resource $Name) {
@@ -649,7 +710,11 @@ function Resume-FailoverdResource {
     [CmdletBinding(SupportsShouldProcess)] [OutputType('Failoverd.Resource')]
     param(
         # Resources, or their names.
-        [Parameter(Mandatory, ValueFromPipeline)] [object[]] $Name
+        [Parameter(Mandatory, ValueFromPipeline)] [object[]] $Name,
+        # A member to ask by PowerShell remoting, instead of this host.
+        [ValidateNotNullOrEmpty()] [string] $ComputerName,
+        # The logon for that.
+        [pscredential] [Management.Automation.Credential()] $Credential
     )
     process {
         foreach ($resource in Find-Resource $Name) {
