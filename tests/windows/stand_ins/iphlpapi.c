@@ -308,3 +308,30 @@ void network_begin(void)
 	    (void *)GetProcAddress(GetModuleHandleA("ntdll.dll"), "wine_server_handle_to_fd");
 	imports_replace("ws2_32.dll", "WSASendTo", send_to);
 }
+
+/* Wine's own function has hung the whole machine when nobody answered. This one uses a raw socket,
+ * and fills in only the status of the reply. */
+DWORD WINAPI our_IcmpSendEcho2Ex(HANDLE icmp, HANDLE event, void *routine, void *context,
+                                 IPAddr from, IPAddr to, void *data, WORD data_bytes, void *options,
+                                 ICMP_ECHO_REPLY *reply, DWORD reply_bytes, DWORD limit_ms)
+{
+	enum { ECHO = 8, ECHO_REPLY = 0 };
+	const unsigned char request[8] = {ECHO, 0, 0xff - ECHO, 0xff};
+	const struct sockaddr_in peer = {.sin_family = AF_INET, .sin_addr.s_addr = to};
+	unsigned char answer[128];
+	BOOL is_answered = FALSE;
+	(void)icmp, (void)event, (void)routine, (void)context, (void)from;
+	(void)data, (void)data_bytes, (void)options, (void)reply_bytes;
+	WSAStartup(MAKEWORD(2, 2), &(WSADATA){0});
+	const SOCKET raw = socket(AF_INET, SOCK_RAW, IPPROTO_ICMP);
+	setsockopt(raw, SOL_SOCKET, SO_RCVTIMEO, (const char *)&limit_ms, sizeof limit_ms);
+	sendto(raw, (const char *)request, sizeof request, 0, (const struct sockaddr *)&peer,
+	       sizeof peer);
+	/* The source address is at byte 12 of the IP header. */
+	while (!is_answered && recv(raw, (char *)answer, sizeof answer, 0) > 0)
+		is_answered = memcmp(answer + 12, &to, sizeof to) == 0 &&
+		              answer[(answer[0] & 15) * 4] == ECHO_REPLY;
+	closesocket(raw);
+	reply->Status = is_answered ? IP_SUCCESS : IP_REQ_TIMED_OUT;
+	return is_answered;
+}
