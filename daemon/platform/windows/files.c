@@ -89,14 +89,14 @@ int platform_file_make(const char *path, int mode)
 	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
 		return UV_ENOENT;
 	if (!rights_for(wide, mode, false, &attributes.lpSecurityDescriptor))
-		return uv_translate_sys_error((int)GetLastError());
+		return system_uv_error(GetLastError());
 	HANDLE made = CreateFileW(wide, GENERIC_WRITE | READ_CONTROL | FILE_READ_ATTRIBUTES,
 	                          FILE_SHARE_READ | FILE_SHARE_DELETE, &attributes, CREATE_NEW,
 	                          FILE_ATTRIBUTE_NORMAL, NULL);
 	const DWORD reason = GetLastError();
 	LocalFree(attributes.lpSecurityDescriptor);
 	if (made == INVALID_HANDLE_VALUE)
-		return uv_translate_sys_error((int)reason);
+		return system_uv_error(reason);
 	const int fd = _open_osfhandle((intptr_t)made, _O_BINARY);
 	if (fd < 0)
 		CloseHandle(made);
@@ -110,10 +110,10 @@ int platform_directory_make(const char *path, int mode)
 	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
 		return UV_ENOENT;
 	if (!rights_for(wide, mode, true, &attributes.lpSecurityDescriptor))
-		return uv_translate_sys_error((int)GetLastError());
+		return system_uv_error(GetLastError());
 	const DWORD reason = CreateDirectoryW(wide, &attributes) ? ERROR_SUCCESS : GetLastError();
 	LocalFree(attributes.lpSecurityDescriptor);
-	return reason == ERROR_SUCCESS ? 0 : uv_translate_sys_error((int)reason);
+	return reason == ERROR_SUCCESS ? 0 : system_uv_error(reason);
 }
 
 int platform_file_open(const char *path, int flags)
@@ -132,7 +132,7 @@ int platform_file_check(int file)
 	if (GetFileType(handle) != FILE_TYPE_DISK)
 		return UV_EFTYPE;
 	if (!GetFileInformationByHandleEx(handle, FileStandardInfo, &facts, sizeof facts))
-		return uv_translate_sys_error((int)GetLastError());
+		return system_uv_error(GetLastError());
 	return facts.Directory ? UV_EFTYPE : 0;
 }
 
@@ -188,7 +188,7 @@ static int move(const char *from, const char *to, DWORD how)
 		return UV_EINVAL;
 	while (!MoveFileExW(source, target, how))
 		if (!wait_for_others(&tries))
-			return uv_translate_sys_error((int)GetLastError());
+			return system_uv_error(GetLastError());
 	return 0;
 }
 
@@ -240,10 +240,10 @@ int platform_sync_name(const char *path, const char *directory)
 		                   OPEN_EXISTING, FILE_ATTRIBUTE_NORMAL, NULL);
 	while (file == INVALID_HANDLE_VALUE && wait_for_others(&tries));
 	if (file == INVALID_HANDLE_VALUE)
-		return uv_translate_sys_error((int)GetLastError());
+		return system_uv_error(GetLastError());
 	const DWORD reason = FlushFileBuffers(file) ? ERROR_SUCCESS : GetLastError();
 	CloseHandle(file);
-	return reason == ERROR_SUCCESS ? 0 : uv_translate_sys_error((int)reason);
+	return reason == ERROR_SUCCESS ? 0 : system_uv_error(reason);
 }
 
 int platform_file_claim(const char *from, const char *to)
@@ -326,6 +326,9 @@ static enum code judge(const char *path, enum secret_kind kind, HANDLE file, str
 	PACL list = NULL;
 	if (GetFileType(file) != FILE_TYPE_DISK)
 		return error_set(error, CODE_INVALID, "%s is not a regular file", path);
+	const enum code known = account_know_self(error);
+	if (known != CODE_OK)
+		return known;
 	const DWORD failed = GetSecurityInfo(file, SE_FILE_OBJECT,
 	                                     OWNER_SECURITY_INFORMATION | DACL_SECURITY_INFORMATION,
 	                                     &owner, NULL, &list, NULL, &facts);

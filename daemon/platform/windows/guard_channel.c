@@ -52,7 +52,7 @@ static void wait_for_go(const HANDLE handles[GUARD_HANDLES])
 		(void)fprintf(stderr, "cannot wait for the guard: %s\n",
 		              text_reason(GetLastError()).text);
 	if (first != WAIT_OBJECT_0)
-		ExitProcess(EXIT_NOT_RUN);
+		exit(EXIT_NOT_RUN);
 }
 
 struct guard_channel *guard_channel_open(bool *is_managed)

@@ -183,14 +183,6 @@ HANDLE job_give(HANDLE job, HANDLE process)
 	           : NULL;
 }
 
-/* The search below is refused all the time, for free numbers and for objects of other kinds.
- * Only these errors can hide a job. */
-static bool is_shortage(DWORD reason)
-{
-	return reason == ERROR_NO_SYSTEM_RESOURCES || reason == ERROR_NOT_ENOUGH_MEMORY ||
-	       reason == ERROR_NOT_ENOUGH_QUOTA || reason == ERROR_COMMITMENT_LIMIT;
-}
-
 /* The numbers of HANDLEs are multiples of four, and Windows uses the smallest that is free: behind
  * as many free ones as the daemon ever has, there are no more. */
 bool job_inherit(HANDLE process)
@@ -210,7 +202,8 @@ bool job_inherit(HANDLE process)
 		const DWORD reason = GetLastError();
 		if (exists)
 			CloseHandle(ours);
-		if (is_shortage(reason))
+		/* Free numbers and objects of other kinds are refused all the time. */
+		if (system_is_shortage(reason))
 			return false;
 	}
 	return true;

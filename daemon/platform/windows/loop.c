@@ -9,6 +9,7 @@
 
 #include "daemon/platform/loop.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/windows/system.h"
 
 struct watch {
 	uv_async_t wakeup;
@@ -55,7 +56,7 @@ int watch_open(struct watch **watch, uv_loop_t *loop, HANDLE object, enum watch_
 	made->context = context;
 	if (object != NULL && !RegisterWaitForSingleObject(&made->wait, object, on_signalled, made,
 	                                                   INFINITE, flags)) {
-		failed = uv_translate_sys_error((int)GetLastError());
+		failed = system_uv_error(GetLastError());
 		made->wait = NULL;
 		watch_close(made, NULL);
 		return failed;

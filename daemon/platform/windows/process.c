@@ -38,12 +38,22 @@ static void revive(FILE *stream, int fd)
 #endif
 }
 
+/* libuv prints the cause of a fatal error, and then ends the process with a breakpoint. The C
+ * library buffers the standard error unless that is a console, so the cause would be lost. */
+static LONG CALLBACK flush_last_words(EXCEPTION_POINTERS *exception)
+{
+	if (exception->ExceptionRecord->ExceptionCode == EXCEPTION_BREAKPOINT)
+		(void)fflush(stderr);
+	return EXCEPTION_CONTINUE_SEARCH;
+}
+
 /* A service has none of them, or on some systems ones that lead nowhere. Its output goes to its
  * log. */
 enum code platform_open_standard(struct error *error)
 {
 	static const DWORD all[] = {STD_INPUT_HANDLE, STD_OUTPUT_HANDLE, STD_ERROR_HANDLE};
 	FILE *const streams[] = {stdin, stdout, stderr};
+	(void)AddVectoredExceptionHandler(0, flush_last_words);
 	for (int fd = 0; fd < (int)(sizeof all / sizeof *all); fd++) {
 		const HANDLE handle = GetStdHandle(all[fd]);
 		const bool is_open = handle != NULL && handle != INVALID_HANDLE_VALUE;

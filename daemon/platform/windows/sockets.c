@@ -541,7 +541,7 @@ static int open_pipe(const wchar_t *name, int *fd)
 	while (opened == INVALID_HANDLE_VALUE && GetLastError() == ERROR_PIPE_BUSY &&
 	       WaitNamedPipeW(name, BUSY_MS));
 	if (opened == INVALID_HANDLE_VALUE)
-		return uv_translate_sys_error((int)GetLastError());
+		return system_uv_error(GetLastError());
 	*fd = account_has_made(opened) ? _open_osfhandle((intptr_t)opened, 0) : -1;
 	if (*fd >= 0)
 		return 0;

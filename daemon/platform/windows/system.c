@@ -72,6 +72,17 @@ struct reason text_reason(unsigned long number)
 	return reason;
 }
 
+bool system_is_shortage(unsigned long number)
+{
+	return number == ERROR_NO_SYSTEM_RESOURCES || number == ERROR_NOT_ENOUGH_MEMORY ||
+	       number == ERROR_NOT_ENOUGH_QUOTA || number == ERROR_COMMITMENT_LIMIT;
+}
+
+int system_uv_error(unsigned long number)
+{
+	return system_is_shortage(number) ? UV_ENOMEM : uv_translate_sys_error((int)number);
+}
+
 static enum code code_of(uint32_t number)
 {
 	static const struct {

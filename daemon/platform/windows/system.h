@@ -35,6 +35,10 @@ struct reason {
 /* The system's words for one of its error numbers (GetLastError), without a full stop. */
 struct reason text_reason(unsigned long number);
 
+/* Whether the error says that the host is short of memory, or of the kernel's pools. */
+bool system_is_shortage(unsigned long number);
+/* libuv's number for the error. libuv itself calls most shortages an "unknown error". */
+int system_uv_error(unsigned long number);
 /* As error_set, with the code that fits the error number of Windows best, and ": " and its reason
  * behind the text. */
 enum code system_failure(struct error *error, uint32_t number, const char *format, ...)

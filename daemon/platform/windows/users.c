@@ -51,9 +51,34 @@ static bool sid_of(HANDLE process, TOKEN_INFORMATION_CLASS what, struct user *us
 	return is_found && keep_sid(found.owner.Owner, user);
 }
 
+struct own_sids {
+	struct user user, owner;
+};
+
+static BOOL CALLBACK read_own_sids(PINIT_ONCE once, void *context, void **unused)
+{
+	struct own_sids *own = context;
+	(void)once, (void)unused;
+	return sid_of(GetCurrentProcess(), TokenUser, &own->user) &&
+	       sid_of(GetCurrentProcess(), TokenOwner, &own->owner);
+}
+
+/* Once the SIDs are known, no failure can make this process take its own files for a stranger's. */
 static bool own_sid(TOKEN_INFORMATION_CLASS what, struct user *user)
 {
-	return sid_of(GetCurrentProcess(), what, user);
+	static INIT_ONCE once = INIT_ONCE_STATIC_INIT;
+	static struct own_sids own; /* never changed after that */
+	return InitOnceExecuteOnce(&once, read_own_sids, &own, NULL) &&
+	       keep_sid(account_sid(what == TokenUser ? &own.user : &own.owner), user);
+}
+
+enum code account_know_self(struct error *error)
+{
+	struct user self;
+	return own_sid(TokenUser, &self)
+	           ? CODE_OK
+	           : system_failure(error, GetLastError(),
+	                            "cannot determine the user of this process");
 }
 
 bool account_of_process(uint32_t pid, char *sid, size_t size)
@@ -180,9 +205,10 @@ static void describe_self(struct user *user)
 enum code platform_self(struct user *user, struct error *error)
 {
 	memset(user, 0, sizeof *user);
-	if (!own_sid(TokenUser, user))
-		return system_failure(error, GetLastError(),
-		                      "cannot determine the user of this process");
+	const enum code code = account_know_self(error);
+	if (code != CODE_OK)
+		return code;
+	(void)own_sid(TokenUser, user);
 	describe_self(user);
 	return CODE_OK;
 }
@@ -249,7 +275,9 @@ bool account_has_made(void *object)
 enum code account_check_owner(const char *path, struct error *error)
 {
 	struct user owner;
-	const enum code code = find_owner(path, &owner, error);
+	enum code code = account_know_self(error);
+	if (code == CODE_OK)
+		code = find_owner(path, &owner, error);
 	if (code != CODE_OK || account_is_trusted(account_sid(&owner)) ||
 	    account_is_of_service(account_sid(&owner)))
 		return code;

@@ -20,6 +20,9 @@ void *account_sid(const struct user *user);
  * begins with ".\". CODE_NOT_FOUND. */
 enum code account_look_up(const char *name, struct user *user, struct error *error);
 
+/* Fails if the user of this process cannot be determined. The functions below then take it for a
+ * stranger. After one success they cannot. */
+enum code account_know_self(struct error *error);
 /* Whether it is the user of this process. */
 bool account_is_self(void *sid);
 

@@ -26,6 +26,8 @@ def stage():
 @pytest.mark.parametrize(
     "story, process, function",
     [
+        ("start", "worker", "WSAStartup"),
+        ("start", "guard", "GetTokenInformation"),
         ("dead_worker", "unit watch", "OpenServiceW"),
         ("dead_worker", "worker", "GetProcessTimes"),
         ("dead_worker", "worker", "GetIfEntry2"),

@@ -119,7 +119,7 @@ bool sweep_is_named(const char *text)
 	if (sweep.run.failed == NULL)
 		return false;
 	const DWORD error = sweep.run.failed->errors[sweep.error];
-	const int translated = uv_translate_sys_error((int)error);
+	const int translated = system_uv_error(error);
 	return strstr(text, text_reason(error).text) != NULL ||
 	       (translated != UV_UNKNOWN && strstr(text, uv_strerror(translated)) != NULL);
 }

@@ -3,6 +3,7 @@
  * The ledger's file, interfaces and the words for errors, while calls of Windows fail.
  */
 #include <check.h>
+#include <io.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -39,6 +40,21 @@ START_TEST(a_whole_ledger_is_never_cut_or_missing)
 	}
 	platform_shared_close(kept, SHARED_BYTES);
 	ck_assert(DeleteFileA(LEDGER));
+}
+END_TEST
+
+START_TEST(a_file_is_made_or_the_cause_is_named)
+{
+	static const char path[] = "C:\\failoverd-failing-file";
+	while (sweep_next()) {
+		sweep_begin();
+		const int file = platform_file_make(path, 0600);
+		sweep_end();
+		if (file < 0)
+			sweep_expect(sweep_is_named(uv_strerror(file)), uv_strerror(file));
+		else
+			ck_assert(_close(file) == 0 && DeleteFileA(path));
+	}
 }
 END_TEST
 
@@ -90,6 +106,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_function_of_a_loaded_library_is_always_found,
 	    an_error_has_words_where_the_system_has_none,
+	    a_file_is_made_or_the_cause_is_named,
 	};
 	const struct suite suite = {.name = "failing host",
 	                            .teardown = sweep_judge,
