@@ -19,6 +19,7 @@ WORDS_OF_LIBUV = {
     32: "resource busy",
     112: "no space left",
     1117: "i/o error",
+    1450: "not enough memory",
     10050: "network is down",
     10055: "no buffer space",
 }
@@ -38,7 +39,7 @@ class Case(NamedTuple):
 
 
 class Outcome(NamedTuple):
-    injected: list
+    injected: list  # in the order of their first failures
     verdict: str  # "harmless", "explained", or one of VIOLATIONS
     details: str
 
@@ -123,7 +124,8 @@ class Play:
         twice = self.stage.two_copies()
         verdict = "two copies" if twice else "harmless" if trouble is None else verdict
         details = "\n".join([*twice, trouble or "", *log[:150]])
-        return Outcome(list(self._injected()), verdict, details)
+        injected = self._injected()
+        return Outcome(sorted(injected, key=lambda case: injected[case].since), verdict, details)
 
 
 def survey(stage, stories):
@@ -193,15 +195,18 @@ def _batches(cases):
 
 
 def try_all(stage, cases, record, until):
-    """Many sites fail in one play. If that does any harm, those that failed are tried in halves, so
-    that only the message about a case itself can excuse it."""
+    """Many sites fail in one play. If that does any harm, they are tried apart, so that only the
+    message about a case itself can excuse it. A start ends at the site that has failed last."""
     queue = deque(_batches(cases))
     while queue and boottime() < until:
         batch = queue.popleft()
         injected, verdict, details = Play(stage, batch[0].story, batch).run()
         print(f"{batch[0].story}: {len(injected)} of {len(batch)} failed: {verdict}", flush=True)
         missed = [case for case in batch if case not in injected]
-        if len(injected) > 1 and verdict != "harmless":
+        if len(injected) > 1 and verdict != "harmless" and batch[0].story == "start":
+            queue.appendleft(injected[-1:])
+            missed += injected[:-1]
+        elif len(injected) > 1 and verdict != "harmless":
             queue.extendleft([injected[::2], injected[1::2]])
         else:
             for case in injected:

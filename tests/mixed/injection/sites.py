@@ -18,7 +18,7 @@ sys.path.append(str(paths.ROOT / "tests/windows/injection"))
 import functions  # noqa: E402
 
 ERRORS = functions.errors()
-SLOTS, SLOT = 4096, struct.Struct("=QIIIiII64s32s128s")
+SLOTS, SLOT = 4096, struct.Struct("=QIIIiIIq64s32s120s")
 FAILURES_AT, FOR_EVER = 16, 2**31 - 1
 OBJDUMP, BASE = "x86_64-w64-mingw32-objdump", 0x140000000
 
@@ -33,6 +33,7 @@ class Slot(NamedTuple):
     index: int
     calls: int
     failures: int
+    since: int  # when the first of those failures was
     number: int  # of the last error that was injected
     text: str  # the system's words for that error
 
@@ -85,10 +86,10 @@ class Sites:
     def read(self):
         found = {}
         for index, fields in enumerate(SLOT.iter_unpack(self._memory[:])):
-            _, address, calls, failures, _, _, number, function, process, text = fields
+            _, address, calls, failures, _, _, number, since, function, process, text = fields
             if address != 0:
                 site = Site(_string(function), self.symbols.name(address), _string(process))
-                found[site] = Slot(index, calls, failures, number, _string(text))
+                found[site] = Slot(index, calls, failures, since, number, _string(text))
         return found
 
     def arm(self, slot, error, is_persistent):

@@ -30,6 +30,7 @@ RESOURCES = {
         "unit": "pulse",
         "user": None,
         "stop_timeout": f"{LEASE_S}s",
+        "probe_timeout": f"{LEASE_S}s",
         "probe": f"tcp 127.0.0.1:{PORT}",
     },
     "process": {"type": "process", "command": f"Z:{PULSE} process", "stop_timeout": "1s"},
@@ -129,12 +130,21 @@ class Stage(WindowsNodes, Cluster):
     def until_said(self, text, since):
         self.until(lambda: any(text in line for line in self.said_since(since)), f"it says {text}")
 
+    def _watches(self):
+        """Counts the helpers that have begun to watch the service."""
+        sites = self.sites.read().items()
+        return sum(
+            slot.calls for site, slot in sites if site[::2] == ("OpenSCManagerW", "unit watch")
+        )
+
     @contextlib.contextmanager
     def undisturbed(self):
-        """All that runs on alpha goes on. The pause lets new helpers and the probe run."""
-        before = self.running_on("alpha")
+        """All that runs on alpha goes on, also after a new helper has looked at the service. A call
+        that fails may keep that helper from starting."""
+        before, watches = self.running_on("alpha"), self._watches()
         yield
-        self.pass_time(1.5)
+        self.holds_for(LEASE_S, lambda: self._watches() == watches)
+        self.pass_time(LEASE_S / 4)
         since = time.time()
         self.until(lambda: len(self.running_on("alpha", since)) == 3, "the role goes on", RELEASE_S)
         if self.running_on("alpha", since) != before:
@@ -206,8 +216,7 @@ def arrival(stage):
     yield
     stage.command("w1", "move", ROLE, "alpha")
     stage.until(lambda: stage.is_up("alpha"), "the role arrives")
-    with stage.undisturbed():
-        pass
+    stage.pass_time(LEASE_S / 4)
     yield
     with stage.undisturbed():
         stage.until_said("joined as", stage.alpha.daemon.kill_worker())

@@ -11,7 +11,7 @@
 
 #include "tests/windows/injection/injector.h"
 
-enum { SLOTS = 4096, FUNCTION_BYTES = 64, PROCESS_BYTES = 32, TEXT_BYTES = 128 };
+enum { SLOTS = 4096, FUNCTION_BYTES = 64, PROCESS_BYTES = 32, TEXT_BYTES = 120 };
 
 struct slot {
 	_Atomic uint64_t key;  /* 0: the slot is free */
@@ -20,6 +20,7 @@ struct slot {
 	_Atomic int32_t owed; /* so many more calls fail */
 	uint32_t error;       /* with this one of the function's errors, counted from 0 */
 	uint32_t number;      /* of that error, once it was injected */
+	LARGE_INTEGER since;  /* the performance counter at the first failure */
 	char function[FUNCTION_BYTES], process[PROCESS_BYTES];
 	char text[TEXT_BYTES]; /* the system's words for that error */
 };
@@ -65,7 +66,8 @@ DWORD injector_choose(const struct function *function, uint32_t site)
 	                   0, slot->text, TEXT_BYTES, NULL) == 0)
 		slot->text[0] = '\0';
 	slot->number = error;
-	slot->failures++;
+	if (slot->failures++ == 0)
+		(void)QueryPerformanceCounter(&slot->since);
 	return error;
 }
 
