@@ -60,6 +60,12 @@ class Site:
     def running(self, service, hosts=HOSTS):
         return [name for name in hosts if "RUNNING" in self.ask(name, "sc", "query", service)[1]]
 
+    def owner(self, service, address, hosts=HOSTS):
+        """The only host that has either."""
+        [name] = self.running(service, hosts)
+        assert self.watch.standing(address) == [name]
+        return name
+
     def start_types(self, service, hosts=HOSTS):
         key = rf"HKLM\SYSTEM\CurrentControlSet\Services\{service}"
         return {
@@ -99,32 +105,35 @@ def type_the_manual():
         wizard = site.alpha.type(add.replace("10.0.0.100", ADDRESS))
         succeed(wizard, *site.accept(wizard, accept))
         assert [console.typed for console in site.consoles.values()] == [COMMANDS_MAX] * 3
-        assert f"Role ledger is up on alpha, at {ADDRESS}" in wizard.text(), wizard.text()
+        assert re.search(rf"Role ledger is up on \w+, at {ADDRESS}", wizard.text()), wizard.text()
         assert "gamma: Ledger: start type changed from Automatic to Manual" in wizard.text()
         yield site
 
 
 def test_only_the_owner_has_service_and_address(site):
-    assert site.running("Ledger") == site.watch.standing(ADDRESS) == ["alpha"]
+    assert site.owner("Ledger", ADDRESS)
     assert site.start_types("Ledger") == {MANUAL} and len(site.files()) == 1
     again = site.alpha.type(f"failoverd config add-role LEDGER {ADDRESS}")
     succeed(again)
     assert "exists already" in again.text()
 
 
-def test_a_role_that_fails_leaves_the_service_as_it_was(site):
-    """The program of the service is gone from the preferred node, where it is stopped."""
-    site.install_product("Broken$1", HOSTS[1:])
-    site.ask("alpha", "sc", "create", "Broken$1", "binPath=", r"C:\gone.exe", "start=", "auto")
-    before = site.files()
-    wizard = site.alpha.type(f"failoverd config add-role Broken$1 {SECOND} --json >report.json")
-    site.accept(wizard, site.accept_line)
+def test_a_push_that_fails_leaves_the_service_as_it_was(site):
+    """Somebody edits the file on alpha, which switches last, while the first member switches."""
+    site.install_product("Books$1")
+    [before] = site.files()
+    file = site.drive("alpha") / "ProgramData/failoverd/failoverd.ini"
+    wizard = site.alpha.type(f"failoverd config add-role Books$1 {SECOND} --json >report.json")
+    guests = site.accept(wizard, site.accept_line)
+    site.lab.wait_for(lambda: any("Switching" in one.text() for one in guests), PATIENCE, "switch")
+    file.write_bytes(before + b"; an edit\n")
     assert wizard.wait_end(PATIENCE) == 1, wizard.text()
+    assert site.files() == {before, before + b"; an edit\n"}
+    file.write_bytes(before)
     report = json.loads((site.alpha.directory / "report.json").read_text())
-    assert "role broken-1 failed on alpha" in report["errors"][0], report
-    assert not report["changed"] and site.files() == before, report
-    assert site.start_types("Broken$1") == {AUTOMATIC}
-    assert site.running("Broken$1") == ["beta", "gamma"] and site.watch.standing(SECOND) == []
+    assert "has been changed meanwhile" in report["errors"][0] and not report["changed"], report
+    assert site.start_types("Books$1") == {AUTOMATIC}
+    assert site.running("Books$1") == [*HOSTS] and site.watch.standing(SECOND) == []
 
 
 def test_an_address_that_answers_is_refused(site):
@@ -153,17 +162,17 @@ def test_winrm_starts_the_command_on_the_hosts_that_it_reaches(site):
     (requests / "beta.code").write_text("0")
     succeed(wizard)
     assert "gamma: WinRM could not run the command there" in wizard.text()
-    assert site.running("Second", HOSTS[1:]) == site.watch.standing(SECOND) == ["beta"]
+    assert site.owner("Second", SECOND, HOSTS[1:])
     assert site.start_types("Second", ["alpha"]) == {AUTOMATIC}
 
 
 def test_service_and_address_move_when_the_power_is_cut(site):
     """This test has to be the last."""
-    assert site.running("Ledger") == site.watch.standing(ADDRESS) == ["alpha"]
-    site.switch.unplug("alpha")
-    site.watch.powered_off("alpha", boottime())
-    site.alpha.host.power_off()
+    owner = site.owner("Ledger", ADDRESS)
+    others = [name for name in HOSTS if name != owner]
+    site.switch.unplug(owner)
+    site.watch.powered_off(owner, boottime())
+    site.consoles[owner].host.power_off()
     site.lab.wait_for(lambda: site.watch.standing(ADDRESS), PATIENCE, "the address has moved")
-    site.lab.wait_for(lambda: site.running("Ledger", HOSTS[1:]), PATIENCE, "the service runs")
-    assert site.running("Ledger", HOSTS[1:]) == site.watch.standing(ADDRESS)
-    assert len(site.watch.standing(ADDRESS)) == 1 and not site.watch.overlaps(ADDRESS)
+    site.lab.wait_for(lambda: site.running("Ledger", others), PATIENCE, "the service runs")
+    assert site.owner("Ledger", ADDRESS, others) and not site.watch.overlaps(ADDRESS)
