@@ -75,7 +75,6 @@ static const struct keyvalue_field fields[] = {
     {"span", KEYVALUE_NUMBER, offsetof(struct leftover, secret_files.length), 2},
     {"files", KEYVALUE_BYTES, offsetof(struct leftover, secret_files.words), CONFIG_COMMAND_BYTES},
     {"nodes", KEYVALUE_TEXT, offsetof(struct leftover, peers.nodes), DRIVER_NODES_BYTES},
-    {"paused", KEYVALUE_NUMBER, offsetof(struct leftover, is_paused), 8},
 };
 
 static const struct keyvalue_format format = {.header = "failoverd-leftover 1",

@@ -67,7 +67,6 @@ struct leftover {
 	uint64_t is_timeout_advised;          /* stop_timeout is not from the file */
 	struct instant stopped_at, grace_end; /* service: as in struct manual_stop */
 	char stopped_by[NAME_BYTES];
-	uint64_t is_paused;
 	char node[NAME_BYTES]; /* script: for its commands, if no configuration can be read */
 	/* A failure that lasts, as in struct resource. */
 	struct instant failed_at, unproven_at;

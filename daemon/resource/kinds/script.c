@@ -402,7 +402,7 @@ enum code script_adopt(struct resource *resource, enum found *found, struct erro
 		return CODE_OK;
 	}
 	resource->manual_stop =
-	    (struct manual_stop){record.stopped_at, record.grace_end, "", record.is_paused != 0};
+	    (struct manual_stop){.since = record.stopped_at, .until = record.grace_end};
 	memcpy(resource->manual_stop.by, record.stopped_by, sizeof resource->manual_stop.by);
 	if (resource->config->status.word_count > 0)
 		tracking_restore_failure(resource, &record);

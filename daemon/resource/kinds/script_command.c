@@ -251,7 +251,6 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 	leftover.is_stop_final = resource->is_stop_final;
 	leftover.stopped_at = resource->manual_stop.since;
 	leftover.grace_end = resource->manual_stop.until;
-	leftover.is_paused = resource->manual_stop.is_paused;
 	memcpy(leftover.stopped_by, resource->manual_stop.by, sizeof leftover.stopped_by);
 	tracking_add_commands(resource, &leftover);
 	return tracking_add(resource, "script", &leftover, error);
