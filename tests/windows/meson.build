@@ -33,7 +33,8 @@ test('web_probes', python, args: [files('web_probes.py'), failoverd_exe],
   suite: 'unit', timeout: 240)
 test('certificates', python, args: [files('certificates.py'), failoverd_exe],
   suite: ['unit', 'release'], timeout: 240)
-test('witnesses', python, args: [files('witnesses.py'), failoverd_exe],
+test('witnesses', python,
+  args: [files('witnesses.py'), failoverd_exe, executable('own_roots', 'own_roots.c')],
   suite: ['unit', 'release'], is_parallel: false, timeout: 480)
 test('spn', python, suite: 'unit', timeout: 120,
   args: [files('spn.py'), failoverd_exe, shared_module('fake_ntdsapi', 'fake_ntdsapi.c')])

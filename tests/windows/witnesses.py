@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The witnesses etcd and s3 need nothing but Windows, and trust only the right server.
 
-usage: witnesses.py FAILOVERD
+usage: witnesses.py FAILOVERD OWN_ROOTS.EXE
 """
 
 import contextlib
@@ -27,7 +27,7 @@ import servers  # noqa: E402
 
 CONFIG = """[cluster]
 name = ledger
-lease = {lease}
+lease = 10s
 port = {port}
 [node alpha]
 address = 127.0.0.1
@@ -53,11 +53,11 @@ class Node:
         path.chmod(0o600)
         return {"login": servers.LOGIN, "password_file": path}
 
-    def write(self, lease="10s", **witness):
+    def write(self, **witness):
         lines = (
             f"{key} = {'Z:' * isinstance(value, Path)}{value}\n" for key, value in witness.items()
         )
-        text = CONFIG.format(key=self.key, lease=lease, port=free_port()) + "".join(lines)
+        text = CONFIG.format(key=self.key, port=free_port()) + "".join(lines)
         (self.place / "failoverd.ini").write_text(text)
 
     def init(self, **witness):
@@ -182,8 +182,9 @@ def a_false_server_gets_no_password(node):
 def an_answer_has_limits(node):
     with pretended_etcd(Talker) as (_, etcd):
         node.is_refused("the answer has more than 65536 bytes", **etcd)
-    with pretended_etcd(Dripper) as (_, etcd):
-        node.is_refused("timed out", lease="3s", **etcd)
+    # Each of several servers gets only a part of the time for which the command waits.
+    with pretended_etcd(Dripper) as (_, one), pretended_etcd(Dripper) as (_, two):
+        node.is_refused("the request timed out", type="etcd", url=f"{one['url']}, {two['url']}")
 
 
 def an_etcd_wants_a_certificate_and_a_password(node):
@@ -223,8 +224,14 @@ def check_refuses_a_key_that_windows_cannot_use(node):
         assert re.search(f"MISSING +witness cloud: .*{why}", said), said
 
 
-def main(program):
-    with tempfile.TemporaryDirectory() as place:
+def main(program, own_roots):
+    with (
+        tempfile.TemporaryDirectory() as place,
+        subprocess.Popen(
+            ["wine", own_roots], stdin=subprocess.PIPE, stdout=subprocess.PIPE
+        ) as roots,
+    ):
+        assert roots.stdout.readline()
         Path(place, "namesake").mkdir()
         node = Node(program, Path(place))
         for test in (
