@@ -28,6 +28,8 @@ QUERY = re.compile(r"failoverd (status|standby|am-i)\b")
 PATIENCE = 120
 #: Each look starts a program under wine.
 LOOK_AGAIN = 1
+#: The network that carries only heartbeats.
+CABLE = 1
 
 
 class Server:
@@ -59,6 +61,8 @@ class Server:
     def power_on(self):
         self.host = self.site.lab.host(self.name)
         self.site.switch.connect(self.host, self.index)
+        if not self.site.has_cable:
+            self.site.switch.carrier(self.name, False, CABLE)
         self.site.watch.add(self.host)
         self.windows.boot(
             self.host,
@@ -110,7 +114,8 @@ class Server:
 class Site:
     def __init__(self, lab, has_share):
         self.lab = lab
-        self.switch = Switch(lab, ipv4=["10.0.0"])
+        self.switch = Switch(lab, networks=2, ipv4=["10.0.0", "192.168.9"])
+        self.has_cable = True
         self.watch = Watch(self.switch)
         self.instances = Instances(lab.directory / "instances")
         self.servers = {
@@ -176,6 +181,12 @@ class Site:
             else:
                 said = self.servers[name].must(command, EXIT_CODES[comment])
         return said
+
+    def set_cable(self, has_link):
+        """Gives or takes the link of all hosts on the second network, also for later boots."""
+        self.has_cable = has_link
+        for name in self.servers:
+            self.switch.carrier(name, has_link, CABLE)
 
     def isolate(self, server):
         """From the members and the share; clients would still reach it."""

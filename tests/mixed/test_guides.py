@@ -11,7 +11,7 @@ import re
 import pytest
 
 from conftest import OPEN_CLUSTERS
-from guide_site import Site
+from guide_site import EXIT_CODES, Site
 from lab import Lab, paths
 from lab.manual import manuals
 from pages import NODES, Page, sections
@@ -45,20 +45,25 @@ class Run:
         if self.product.address:
             assert self.site.watch.standing(self.product.address) == [server.name]
 
+    def _expect_status(self, server):
+        """A network without a link is the only fault that may be left."""
+        server.must("failoverd status", EXIT_CODES["" if self.site.has_cable else "degraded"])
+
     def _expect_healthy(self, owner):
         for server in self.site.servers.values():
-            server.must("failoverd status")
+            self._expect_status(server)
         self._expect_on(owner)
 
     def _go_home(self):
         if self.product.databases:
-            self.product.give_databases(self.beta, "delete")
+            self.product.give_databases(self.beta, is_here=False)
             self.site.wait(lambda: not any(map(self.beta.status().owner, self.roles)), "released")
             self.product.give_databases(self.alpha)
         else:
             self.alpha.must("failoverd standby")
             if self.alpha.status().owner(self.roles[0]) != "alpha":
-                self.alpha.must("failoverd status")
+                self._expect_status(self.alpha)
+                self.site.wait(lambda: self.beta.status().is_ready(self.roles[0], "alpha"), "ready")
                 self.alpha.must(f"failoverd move {self.roles[0]} alpha --wait")
         self._expect_healthy(self.alpha)
 
@@ -75,7 +80,7 @@ class Run:
         self.configuration = self.page.configuration(*headings)
         self.roles = re.findall(r"\[role (\S+?)\]", "".join(self.configuration))
         self.product = Product(self.site, self.configuration)
-        self.is_warm = self.product.unit is None
+        self.is_warm = self.product.is_warm
         self.site.install()
         self.product.install()
         self.site.create_cluster()
@@ -102,22 +107,41 @@ class Run:
         assert sorted(node for node, _ in set(self.site.instances.beats(since))) == list(NODES)
         self.since = self.site.instances.now()
 
+    def _reload(self, owner):
+        """Each member replaces its worker, and the product goes on running."""
+        instances, before = self.site.instances, owner.status().epoch(self.roles[0])
+        since = instances.now()
+        for server in self.site.servers.values():
+            joins = server.log().count("joined as incarnation")
+            server.must("failoverd reload")
+            assert server.log().count("joined as incarnation") == joins + 1
+        self._expect_healthy(owner)
+        assert owner.status().epoch(self.roles[0]) == before
+        assert len({beat for beat in instances.beats(since) if beat[0] == owner.name}) == 1
+
     def power_cut(self):
+        """With the second network down, as a direct cable is while the other node is off. So alpha
+        boots, takes the role back and reloads without that link."""
+        self.site.set_cable(False)
         self.alpha.power_off()
         self.product.give_databases(self.beta)
         self._expect_on(self.beta)
         self.product.before_boot(self.alpha)
         self.alpha.power_on()
+        self.product.after_boot(self.alpha)
         self.site.wait(self.alpha.recover, "the daemon runs")
         self._expect_healthy(self.beta)
         self._go_home()
+        self._reload(self.alpha)
+        self.site.set_cable(True)
+        self._expect_healthy(self.alpha)
 
     def partition(self):
         """A database stays on alpha as well, so that only the lease ends the role there."""
         self.site.isolate(self.alpha)
         self.product.give_databases(self.beta)
         self._expect_on(self.beta)
-        self.product.give_databases(self.alpha, "delete")
+        self.product.give_databases(self.alpha, is_here=False)
         self.site.connect(self.alpha)
         self._expect_healthy(self.beta)
         self._go_home()
@@ -127,12 +151,8 @@ class Run:
         self.alpha.must(f"failoverd move {self.roles[0]} beta", 1)
 
     def mismatch(self, *names, is_refused=False):
-        kinds = [
-            re.search(r"^(?!role)\w+", self.configuration[f"[match {name}]"], re.M)[0]
-            for name in names
-        ]
-        for kind in kinds:
-            self.product.set(self.beta, kind, is_odd=True)
+        for name in names:
+            self.product.set(self.beta, name, is_odd=True)
         self.site.wait(
             lambda: (
                 set(names)
@@ -148,8 +168,8 @@ class Run:
         assert all(name in said for name in names)
         if is_refused:
             self._expect_refusal()
-        for kind in kinds:
-            self.product.set(self.beta, kind, is_odd=False)
+        for name in names:
+            self.product.set(self.beta, name, is_odd=False)
         self._expect_healthy(self.alpha)
 
     def unfit(self, name):
@@ -227,7 +247,7 @@ GUIDES = {
             (Run.healthy, "PREPARATION", "IN ITS OWN ROLE"),
             (Run.rehearse, "Rehearsing"),
             *FAULTS,
-            (Run.mismatch, "settings", "version", "account", "certificate"),
+            (Run.mismatch, "settings", "version", "account", "certificate", "worker-etl2"),
             (Run.rolling_upgrade, "Updating in its own role"),
             (Run.sabotage,),
         ],
@@ -245,12 +265,23 @@ GUIDES = {
     "lithnet-access-manager": (
         "guide-access-manager",
         [
-            (Run.healthy, "WITNESS", "ROLE"),
+            (Run.healthy, "PREPARATION", "WITNESS", "ONE NODE AT A TIME"),
             (Run.rehearse, "Rehearsing"),
             (Run.in_place, "Changing settings"),
             *FAULTS,
             (Run.unfit, "version"),
             (Run.mismatch, "account", "certificate"),
+            (Run.upgrade, "Upgrading"),
+        ],
+    ),
+    "lithnet-access-manager-3": (
+        "guide-access-manager",
+        [
+            (Run.healthy, "PREPARATION", "WITNESS", "ON EVERY NODE"),
+            (Run.rehearse, "Rehearsing"),
+            (Run.in_place, "Changing settings"),
+            *FAULTS,
+            (Run.sick_site,),
             (Run.upgrade, "Upgrading"),
         ],
     ),

@@ -27,7 +27,10 @@ from same import SKIPPED
 from service import copy_to_drive, free_port, prepare, run
 
 #: The network of the examples, the products, and what wine lacks.
-ELSEWHERE = re.compile(r"10\.0\.0\.|service: there is no |C:/|CreateUnicastIpAddressEntry")
+ELSEWHERE = re.compile(
+    r"10\.0\.0\.|192\.168\.9\.|service: there is no |the service \S+ is not found|C:/"
+    r"|CreateUnicastIpAddressEntry"
+)
 #: What the examples copy.
 FILES = ["ssis/MsDtsSrvr.ini.xml", "ssis/standby.xml"]
 
@@ -56,7 +59,8 @@ def check(program, example, kind):
 
 def for_one_host(text, key, actor, port):
     """With its first node alone, on loopback. Wine cannot add an address, so a role follows a
-    command in place of having or following one."""
+    command in place of an address or a database. The tests of the guides have a TLS server; here
+    each probe only connects."""
     node = re.search(r"\[node (\S+)\]", text)[1]
     for old, new in (
         (r"^\[(node|witness) .*\n.*\n.*\n", ""),
@@ -66,9 +70,8 @@ def for_one_host(text, key, actor, port):
         ),
         (r"^nodes .*", f"nodes = {node}"),
         (r"= vip\n(.*\n)interface.*", r"= follow\n\1"),
-        (r"^address += 10\.0\.0\.\d+/24", f"command = Z:{actor} words"),
-        (r"10\.0\.0\.\d+:\d+", f"127.0.0.1:{port}"),
-        (r"\S+/curl\.exe", f"Z:{actor} words"),
+        (r"^(address += 10\.0\.0\.\d+/24|service +=).*", f"command = Z:{actor} words"),
+        (r"^probe += .*", f"probe = tcp 127.0.0.1:{port}"),
         (r"'S:", "'C:"),
     ):
         text = re.sub(old, new, text, flags=re.M)

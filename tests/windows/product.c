@@ -4,14 +4,13 @@
  *
  *   serve FILE NODE PORT   a service that accepts connections, and keeps appending to the file
  *   account SERVICE NAME   changes the account of a service, which the sc.exe of wine cannot
- *   anything else          curl.exe on the health page of Secret Server
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <winsock2.h>
 
-enum { BEAT_MS = 10, LINE_BYTES = 64, CURL_HTTP_ERROR = 22 };
+enum { BEAT_MS = 10, LINE_BYTES = 64 };
 
 static DWORD WINAPI on_control(DWORD control, DWORD type, void *data, void *stop)
 {
@@ -72,20 +71,6 @@ static int set_account(const char *name, const char *account)
 	                             NULL);
 }
 
-/* The state of the pool is that of appcmd.c. */
-static int ask_health(void)
-{
-	char state[LINE_BYTES] = "";
-	FILE *pool = fopen("C:/iis/apppool.SecretServer", "r");
-	if (pool != NULL) {
-		(void)fgets(state, sizeof state, pool);
-		(void)fclose(pool);
-	}
-	if (strstr(state, "Started") && GetFileAttributesA("C:/sick") == INVALID_FILE_ATTRIBUTES)
-		return 0;
-	return CURL_HTTP_ERROR;
-}
-
 int main(int count, char **words)
 {
 	char name[] = "";
@@ -94,5 +79,5 @@ int main(int count, char **words)
 		return !StartServiceCtrlDispatcherA(table);
 	if (count == 4 && strcmp(words[1], "account") == 0)
 		return set_account(words[2], words[3]);
-	return ask_health();
+	return 2;
 }
