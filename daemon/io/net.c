@@ -31,7 +31,7 @@ static const struct datagram_match match_magic = {
 struct net_socket {
 	struct net *net; /* the owner */
 	uint8_t path;
-	struct udp_reader reader;
+	uv_udp_t udp;
 };
 
 struct net_peer {
@@ -97,8 +97,7 @@ static void read_socket_now(const struct net_socket *socket, const struct net_ho
 	struct sockaddr_storage from;
 
 	for (unsigned i = 0; i < PAGES_MAX; i++) {
-		const int length =
-		    platform_udp_receive(&socket->reader.udp, bytes, sizeof bytes, &from);
+		const int length = platform_udp_receive(&socket->udp, bytes, sizeof bytes, &from);
 
 		if (length < 0)
 			return;
@@ -132,10 +131,8 @@ static struct net_socket *add_handle(struct net *net, uv_loop_t *loop, uint8_t p
 	assert(net->socket_count < SOCKETS_MAX);
 	socket->net = net;
 	socket->path = path;
-	socket->reader.udp.data = socket;
-	socket->reader.lend = lend_batch;
-	socket->reader.received = on_datagram;
-	failed = uv_udp_init_ex(loop, &socket->reader.udp, AF_UNSPEC | UV_UDP_RECVMMSG);
+	socket->udp.data = socket;
+	failed = uv_udp_init_ex(loop, &socket->udp, AF_UNSPEC | UV_UDP_RECVMMSG);
 	if (failed != 0) {
 		(void)refuse(failed, error);
 		return NULL;
@@ -149,8 +146,8 @@ static enum code receive_from(struct net_socket *socket, struct error *error)
 	int failed;
 
 	/* Only an optimization; admission refuses the same datagrams. */
-	(void)platform_udp_filter(&socket->reader.udp, &match_magic, 1, DATAGRAM_BYTES, NULL);
-	failed = platform_udp_read(&socket->reader);
+	(void)platform_udp_filter(&socket->udp, &match_magic, 1, DATAGRAM_BYTES, NULL);
+	failed = uv_udp_recv_start(&socket->udp, lend_batch, on_datagram);
 	return failed == 0 ? CODE_OK : refuse(failed, error);
 }
 
@@ -160,11 +157,10 @@ static enum code listen_to_all(struct net *net, uv_loop_t *loop, struct error *e
 
 	for (uint8_t i = 0; i < self->address_count; i++) {
 		struct net_socket *socket = add_handle(net, loop, i, error);
-		enum code code = socket == NULL
-		                     ? CODE_SYSTEM
-		                     : platform_udp_open(&socket->reader.udp, net->hooks.guard,
-		                                         &self->addresses[i], self->port,
-		                                         net->config->dscp, error);
+		enum code code = socket == NULL ? CODE_SYSTEM
+		                                : platform_udp_open(&socket->udp, net->hooks.guard,
+		                                                    &self->addresses[i], self->port,
+		                                                    net->config->dscp, error);
 
 		if (code == CODE_OK)
 			code = receive_from(socket, error);
@@ -203,7 +199,7 @@ static enum code listen_to_each(struct net *net, uv_loop_t *loop, uint8_t path, 
 {
 	struct address sources[MEMBERS_MAX];
 	const size_t count = sources_of(net->config, path, sources);
-	const uv_udp_t *open = &net->sockets[path].reader.udp;
+	const uv_udp_t *open = &net->sockets[path].udp;
 
 	for (size_t i = 0; i < count; i++) {
 		struct net_socket *socket = add_handle(net, loop, path, error);
@@ -211,8 +207,7 @@ static enum code listen_to_each(struct net *net, uv_loop_t *loop, uint8_t path, 
 
 		if (socket == NULL)
 			return CODE_SYSTEM;
-		if (platform_udp_join(&socket->reader.udp, open, net->config->dscp, NULL) !=
-		    CODE_OK)
+		if (platform_udp_join(&socket->udp, open, net->config->dscp, NULL) != CODE_OK)
 			return CODE_OK;
 		code = receive_from(socket, error);
 		if (code != CODE_OK)
@@ -296,8 +291,8 @@ enum code net_open(struct net **net, uv_loop_t *loop, const struct config *confi
 static void keep_receiving(struct net *net)
 {
 	for (uint8_t path = 0; path < net->path_count; path++)
-		if (!uv_is_active((uv_handle_t *)&net->sockets[path].reader.udp))
-			(void)platform_udp_read(&net->sockets[path].reader);
+		if (!uv_is_active((uv_handle_t *)&net->sockets[path].udp))
+			(void)uv_udp_recv_start(&net->sockets[path].udp, lend_batch, on_datagram);
 }
 
 static void send_on_all_paths(struct net *net, struct net_peer *peer, uint8_t *datagram,
@@ -306,7 +301,7 @@ static void send_on_all_paths(struct net *net, struct net_peer *peer, uint8_t *d
 	const uv_buf_t buffer = uv_buf_init((char *)datagram, (unsigned)length);
 
 	for (uint8_t path = 0; path < peer->path_count; path++) {
-		int sent = uv_udp_try_send(&net->sockets[path].reader.udp, &buffer, 1,
+		int sent = uv_udp_try_send(&net->sockets[path].udp, &buffer, 1,
 		                           (const struct sockaddr *)&peer->addresses[path]);
 
 		if (sent < 0) {
@@ -339,7 +334,7 @@ void net_send_one(struct net *net, uint8_t member, uint8_t path, const uint8_t *
 	uv_buf_t buffer = uv_buf_init((char *)(uintptr_t)datagram, (unsigned)length);
 
 	if (path < peer->path_count)
-		(void)uv_udp_try_send(&net->sockets[path].reader.udp, &buffer, 1,
+		(void)uv_udp_try_send(&net->sockets[path].udp, &buffer, 1,
 		                      (const struct sockaddr *)&peer->addresses[path]);
 }
 
@@ -359,7 +354,6 @@ static void socket_closed(uv_handle_t *handle)
 	struct net_socket *socket = handle->data;
 	struct net *net = socket->net;
 
-	platform_udp_closed(&socket->reader);
 	if (--net->closing_count > 0)
 		return;
 	net->closed(net->closed_context);
@@ -377,5 +371,5 @@ void net_close(struct net *net, void (*closed)(void *context), void *context)
 		return;
 	}
 	for (uint8_t i = 0; i < net->socket_count; i++)
-		platform_udp_close(&net->sockets[i].reader.udp, socket_closed);
+		platform_udp_close(&net->sockets[i].udp, socket_closed);
 }

@@ -63,21 +63,8 @@ enum code platform_udp_filter(const uv_udp_t *udp, const struct datagram_match *
 int platform_udp_receive(const uv_udp_t *udp, void *bytes, size_t size,
                          struct sockaddr_storage *from);
 
-/* A socket, and who reads it. The caller fills in the first three; the rest is zero at first. */
-struct udp_reader {
-	uv_udp_t udp;
-	uv_alloc_cb lend;
-	uv_udp_recv_cb received;
-	struct udp_inbox *inbox; /* of the system, where it keeps one; owned */
-};
-
-/* As uv_udp_recv_start, but in this system's cheapest way for single datagrams. May be called again
- * after reading has stopped. A datagram need not be in the buffer from `lend`. */
-int platform_udp_read(struct udp_reader *reader);
 /* Takes the place of uv_close for a socket that a guard may keep. */
 void platform_udp_close(uv_udp_t *udp, uv_close_cb closed);
-/* From the callback of uv_close: until then the system may write to the inbox. */
-void platform_udp_closed(struct udp_reader *reader);
 
 /* The control socket, and who may give commands on it. */
 

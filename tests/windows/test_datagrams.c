@@ -11,14 +11,14 @@
 #include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/suite.h"
 
-enum { PATIENCE_MS = 20000, BURST = 100, BURST_TURNS = 5, LONGEST = 65507 };
+enum { PATIENCE_MS = 20000, BURST = 100, LONGEST = 65507 };
 
 static struct subscriber {
 	struct loop_fixture loop;
-	struct udp_reader reader;
+	uv_udp_t udp;
 	struct sockaddr_in at;
 	SOCKET mouth;
-	unsigned heard, wanted, lent;
+	unsigned heard, wanted;
 	size_t length; /* of the last */
 	bool has_all, is_closed;
 	bool stops; /* at the next datagram */
@@ -28,7 +28,6 @@ static void lend(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
 {
 	static char room[LONGEST];
 	(void)handle, (void)suggested;
-	subscriber.lent++;
 	*buffer = uv_buf_init(room, sizeof room);
 }
 
@@ -55,23 +54,20 @@ static void open_ear(void)
 {
 	struct address address;
 	int size = sizeof subscriber.at;
-	subscriber = (struct subscriber){.reader = {.lend = lend, .received = received}};
+	subscriber = (struct subscriber){0};
 	loop_fixture_open(&subscriber.loop);
 	ck_assert_int_eq(value_address("127.0.0.1", &address, NULL), CODE_OK);
-	ck_assert_int_eq(uv_udp_init(&subscriber.loop.loop, &subscriber.reader.udp), 0);
-	ck_assert_int_eq(platform_udp_open(&subscriber.reader.udp, NULL, &address, 0, 0, NULL),
-	                 CODE_OK);
+	ck_assert_int_eq(uv_udp_init(&subscriber.loop.loop, &subscriber.udp), 0);
+	ck_assert_int_eq(platform_udp_open(&subscriber.udp, NULL, &address, 0, 0, NULL), CODE_OK);
 	ck_assert_int_eq(
-	    uv_udp_getsockname(&subscriber.reader.udp, (struct sockaddr *)&subscriber.at, &size),
-	    0);
-	ck_assert_int_eq(platform_udp_read(&subscriber.reader), 0);
+	    uv_udp_getsockname(&subscriber.udp, (struct sockaddr *)&subscriber.at, &size), 0);
+	ck_assert_int_eq(uv_udp_recv_start(&subscriber.udp, lend, received), 0);
 	subscriber.mouth = socket(AF_INET, SOCK_DGRAM, 0);
 }
 
 static void on_closed(uv_handle_t *handle)
 {
 	(void)handle;
-	platform_udp_closed(&subscriber.reader);
 	subscriber.is_closed = true;
 }
 
@@ -79,7 +75,7 @@ static void on_closed(uv_handle_t *handle)
 static void close_ear(void)
 {
 	(void)closesocket(subscriber.mouth);
-	uv_close((uv_handle_t *)&subscriber.reader.udp, on_closed);
+	platform_udp_close(&subscriber.udp, on_closed);
 	ck_assert(loop_fixture_run(&subscriber.loop, &subscriber.is_closed, PATIENCE_MS));
 	ck_assert_uint_eq(subscriber.heard, subscriber.wanted);
 	loop_fixture_close(&subscriber.loop);
@@ -100,7 +96,7 @@ static void hear_all(void)
 	ck_assert(loop_fixture_run(&subscriber.loop, &subscriber.has_all, PATIENCE_MS));
 }
 
-START_TEST(the_read_that_waits_gets_the_datagram_whatever_its_length)
+START_TEST(a_datagram_arrives_whatever_its_length)
 {
 	static const int lengths[] = {200, 0, LONGEST, 1};
 	for (size_t i = 0; i < sizeof lengths / sizeof *lengths; i++) {
@@ -108,7 +104,6 @@ START_TEST(the_read_that_waits_gets_the_datagram_whatever_its_length)
 		hear_all();
 		ck_assert_uint_eq(subscriber.length, (size_t)lengths[i]);
 	}
-	ck_assert_uint_eq(subscriber.lent, 0); /* else libuv has read for itself */
 }
 END_TEST
 
@@ -117,26 +112,6 @@ START_TEST(a_burst_arrives_once_and_in_order)
 	for (int i = 0; i < BURST; i++)
 		say(100);
 	hear_all();
-}
-END_TEST
-
-static uint64_t turns(void)
-{
-	uv_metrics_t metrics;
-	ck_assert_int_eq(uv_metrics_info(&subscriber.loop.loop, &metrics), 0);
-	return metrics.loop_count;
-}
-
-START_TEST(a_backlog_is_read_in_batches_and_what_follows_is_not)
-{
-	for (int i = 0; i < BURST; i++)
-		say(100);
-	hear_all();
-	ck_assert_uint_le(turns(), BURST_TURNS);
-	subscriber.lent = 0;
-	say(100);
-	hear_all();
-	ck_assert_uint_eq(subscriber.lent, 0);
 }
 END_TEST
 
@@ -149,7 +124,7 @@ START_TEST(reading_begins_again_after_it_has_stopped)
 	subscriber.stops = false;
 	for (int i = 0; i < BURST; i++)
 		say(100);
-	ck_assert_int_eq(platform_udp_read(&subscriber.reader), 0);
+	ck_assert_int_eq(uv_udp_recv_start(&subscriber.udp, lend, received), 0);
 	hear_all();
 }
 END_TEST
@@ -157,9 +132,8 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
-	    the_read_that_waits_gets_the_datagram_whatever_its_length,
+	    a_datagram_arrives_whatever_its_length,
 	    a_burst_arrives_once_and_in_order,
-	    a_backlog_is_read_in_batches_and_what_follows_is_not,
 	    reading_begins_again_after_it_has_stopped,
 	};
 	const struct suite suite = {

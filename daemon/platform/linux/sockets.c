@@ -417,19 +417,9 @@ enum code platform_udp_filter(const uv_udp_t *udp, const struct datagram_match *
 	return filter_attach(&filter, fd, error);
 }
 
-int platform_udp_read(struct udp_reader *reader)
-{
-	return uv_udp_recv_start(&reader->udp, reader->lend, reader->received);
-}
-
 void platform_udp_close(uv_udp_t *udp, uv_close_cb closed)
 {
 	uv_close((uv_handle_t *)udp, closed);
-}
-
-void platform_udp_closed(struct udp_reader *reader)
-{
-	(void)reader;
 }
 
 /* The control socket is a Unix socket whose mode admits one user and one group; the kernel
