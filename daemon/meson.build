@@ -45,6 +45,7 @@ running_sources = files(
   'io/log.c',
   'io/net.c',
   'io/run_file.c',
+  'io/udp_socket.c',
   'io/wait.c',
   'io/writer.c',
   'main/choice.c',

@@ -645,7 +645,9 @@ static void print_path(const cJSON *path, const struct paint *paint)
 	view_ms(json_get(path, "age_ms"), seen);
 	if (cJSON_IsNumber(json_get(path, "rtt_us")))
 		(void)snprintf(rtt, sizeof rtt, "%.2f ms", json_double(path, "rtt_us") / 1000);
-	if (json_double(path, "send_errors") > 0)
+	if (cJSON_IsString(json_get(path, "why_down")))
+		(void)snprintf(errors, sizeof errors, "  down here");
+	else if (json_double(path, "send_errors") > 0)
 		(void)snprintf(errors, sizeof errors, "  send errors %.0f (%s)",
 		               json_double(path, "send_errors"),
 		               json_string(path, "send_error", "?"));

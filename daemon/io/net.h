@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The UDP sockets of one member. Its address i and a peer's address i form path i, and every page
- * is sent over all paths. An error on a path is counted and never fatal.
+ * is sent over all paths. An error on a path is counted and never fatal. A path whose address
+ * this host lacks is down until the address comes (udp_socket.h).
  */
 #pragma once
 
@@ -13,12 +14,15 @@
 #include "proto/base/error.h"
 #include "proto/wire/admission.h"
 
+struct log;
+
 struct net_hooks {
 	void *context; /* borrowed until net_close's `closed` */
 	/* `bytes` is borrowed for the call. */
 	void (*received)(void *context, struct arrival arrival, const uint8_t *bytes,
 	                 size_t length);
 	struct guard_channel *guard; /* keeps the ports bound; borrowed, may be NULL */
+	struct log *log; /* is told when a path goes down or up; borrowed, may be NULL */
 };
 
 struct net;
@@ -39,6 +43,9 @@ void net_send_one(struct net *net, uint8_t member, uint8_t path, const uint8_t *
 /* Passes a bounded number of waiting datagrams to `hooks`, without the loop. It may be called while
  * the loop is inside its own `received`. Never blocks. */
 void net_read_now(struct net *net, const struct net_hooks *hooks);
+
+/* Why this member cannot use its own end of the path; NULL: it can. Valid until the next send. */
+const char *net_why_down(const struct net *net, uint8_t path);
 
 struct net_errors {
 	uint64_t count;

@@ -16,6 +16,7 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/process.h"
+#include "daemon/platform/sockets.h"
 
 /* Hardening the guard. */
 
@@ -111,6 +112,24 @@ enum code child_environment_make(struct child_environment *made, const char *con
 	}
 	made->words[count] = NULL;
 	return CODE_OK;
+}
+
+/* The host's own addresses. */
+
+enum code address_is_missing(const struct address *address, struct error *error)
+{
+	return error_set(error, CODE_NOT_FOUND,
+	                 "%s is not an address of this host, or its interface is down",
+	                 address_string(address).text);
+}
+
+enum code platform_check_address(const struct address *address, struct error *error)
+{
+	enum { ANY_PORT = 0 };
+
+	return platform_check_port(address, ANY_PORT, NULL) == CODE_NOT_FOUND
+	           ? address_is_missing(address, error)
+	           : CODE_OK;
 }
 
 /* Opening files. */

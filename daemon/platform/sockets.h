@@ -16,18 +16,27 @@
 struct guard_channel;
 
 /*
- * Binds `udp`, which is initialized and has no socket yet, to address and port. Not inherited by
- * children, large receive buffer, works although the address is not
- * (or not yet) on this host, ignores reports about the path MTU. `dscp`, from 0 to 63, is what
- * networks are asked for; a host that does not allow it sends without. The caller closes it, even
- * after a failure. CODE_EXISTS: the port is taken. CODE_DENIED: not allowed. CODE_SYSTEM: any other
- * reason.
+ * Binds `udp`, which is initialized and has no socket yet, to address and port. The socket is not
+ * inherited by children, has a large receive buffer, and ignores reports about the path MTU.
+ * `dscp`, from 0 to 63, is what networks are asked for; a host that does not allow it sends
+ * without. The caller closes it, even after a failure. CODE_NOT_FOUND: the host lacks the address,
+ * and this system cannot bind to it yet. CODE_EXISTS: the port is taken. CODE_DENIED: not allowed.
+ * CODE_SYSTEM: any other reason.
  *
  * No other process can share the port. `guard`, unless NULL, keeps it for the next worker.
  */
 enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
                             const struct address *address, uint16_t port, uint8_t dscp,
                             struct error *error);
+
+/* Whether a socket is known to work again when its address has gone and returns. */
+extern const bool PLATFORM_UDP_OUTLASTS_ADDRESS;
+
+/* Makes a trial bind. CODE_NOT_FOUND: this host cannot use the address now, because it lacks the
+ * address or is still checking it for duplicates. CODE_OK: it can, or that is not known. */
+enum code platform_check_address(const struct address *address, struct error *error);
+/* Explains that the host lacks the address, and returns CODE_NOT_FOUND. */
+enum code address_is_missing(const struct address *address, struct error *error);
 
 /*
  * Gives `udp`, which is initialized and has no socket yet, a socket beside `first`, at the same

@@ -216,8 +216,10 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 
 enum code events_open_net(struct daemon *daemon, struct error *error)
 {
-	const struct net_hooks hooks = {
-	    .context = daemon, .received = received, .guard = daemon->guard_link.settings.channel};
+	const struct net_hooks hooks = {.context = daemon,
+	                                .received = received,
+	                                .guard = daemon->guard_link.settings.channel,
+	                                .log = daemon->log};
 
 	return net_open(&daemon->net, &daemon->loop, &daemon->config, &hooks, error);
 }

@@ -15,6 +15,7 @@
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
+#include "daemon/platform/sockets.h"
 #include "daemon/resource/kinds/vip.h"
 
 /* --- heartbeat networks: two addresses on one interface fail together, and a datagram leaves by
@@ -373,6 +374,22 @@ void check_firewall(struct check *check, const char *subject, const char *progra
 		check_unknown(check, subject, "%s", error.text);
 }
 
+/* A member runs on the networks that it has, and a running daemon reports the others itself. */
+static void report_missing(struct check *check, const struct config_member *self, const char *why)
+{
+	bool has_another = false;
+
+	if (check->is_periodic)
+		return;
+	for (uint8_t i = 0; i < self->address_count; i++)
+		has_another |= platform_check_address(&self->addresses[i], NULL) == CODE_OK;
+	if (has_another)
+		check_warning(check, "address", "%s: the daemon uses its other networks meanwhile",
+		              why);
+	else
+		check_missing(check, "address", "%s", why);
+}
+
 void check_port(struct check *check)
 {
 	const struct config_member *self = &check->config->members[check->config->setup.self];
@@ -383,6 +400,8 @@ void check_port(struct check *check)
 
 		if (code == CODE_OK || (code == CODE_EXISTS && check->guard != 0))
 			check_ok(check, "address", "%s", address_string(&self->addresses[i]).text);
+		else if (code == CODE_NOT_FOUND)
+			report_missing(check, self, error.text);
 		else
 			check_missing(check, "address", "%s", error.text);
 		check_reach(check, &self->addresses[i], i);

@@ -116,6 +116,16 @@ static enum code prepare(const struct options *options, struct answers_of_init *
 	return CODE_OK;
 }
 
+static struct address address_for_guests(const struct join_guest *self)
+{
+	struct address own[PATHS_MAX] = {0};
+	for (size_t i = 0; i < self->address_count; i++) {
+		own[i].family = self->addresses[i].family;
+		memcpy(own[i].bytes, self->addresses[i].bytes, ADDRESS_BYTES);
+	}
+	return invitation_address(own, self->address_count);
+}
+
 static enum exit_code run_init(const struct options *options)
 {
 	struct answers_of_init answers = {0};
@@ -127,10 +137,10 @@ static enum exit_code run_init(const struct options *options)
 		return error.code == CODE_INVALID ? EXIT_USAGE : EXIT_REFUSED;
 	}
 	(void)value_number(answers.members, 1, MEMBERS_MAX, &members, NULL);
-	struct invitation invitation = {
+	const struct invitation invitation = {
 	    .command = "init",
 	    .config = options->config,
-	    .address = {.family = file.self.addresses[0].family},
+	    .address = address_for_guests(&file.self),
 	    .port = FIRST_PORT,
 	    .count = (uint8_t)(members - 1),
 	    .starts = option_is_set(options, &start_option),
@@ -140,7 +150,6 @@ static enum exit_code run_init(const struct options *options)
 	    .is_private = true, /* for the digest_key */
 	    .write = config_file_create_private,
 	};
-	memcpy(invitation.address.bytes, file.self.addresses[0].bytes, ADDRESS_BYTES);
 	const enum exit_code result = invitation_run(&invitation);
 	return result == EXIT_DONE ? first_start(options, "init", "Now, on each host") : result;
 }

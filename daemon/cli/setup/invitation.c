@@ -15,6 +15,7 @@
 #include "daemon/cli/base/prompt.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/process.h"
+#include "daemon/platform/sockets.h"
 #include "daemon/state/keys.h"
 #include "daemon/state/versions.h"
 
@@ -232,6 +233,14 @@ static enum exit_code wait_for_guests(struct waiting *waiting)
 		              "try again\n",
 		              invitation->command, JOIN_MINUTES, invitation->port);
 	return waiting->end == INVITER_DONE ? EXIT_DONE : EXIT_REFUSED;
+}
+
+struct address invitation_address(const struct address *own, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		if (platform_check_address(&own[i], NULL) == CODE_OK)
+			return own[i];
+	return own[0];
 }
 
 enum exit_code invitation_run(const struct invitation *invitation)

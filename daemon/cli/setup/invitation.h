@@ -52,6 +52,10 @@ struct invitation {
 	                   struct error *error);
 };
 
+/* Chooses where to wait for guests: the first of these addresses that this host has at the moment,
+ * or else the first of all. */
+struct address invitation_address(const struct address *own, size_t count);
+
 /* EXIT_DONE: the file is here and on every guest. */
 enum exit_code invitation_run(const struct invitation *invitation);
 

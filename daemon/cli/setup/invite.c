@@ -77,13 +77,14 @@ static enum exit_code invite(const struct options *options, struct host *host)
 {
 	static const char command[] = "invite";
 	const struct config *config = &host->config;
+	const struct config_member *self = &config->members[config->setup.self];
 	struct work *work = calloc(1, sizeof *work);
 	struct error error;
 	enum exit_code result = EXIT_REFUSED;
 	const struct invitation invitation = {
 	    .command = command,
 	    .config = options->config,
-	    .address = config->members[config->setup.self].addresses[0],
+	    .address = invitation_address(self->addresses, self->address_count),
 	    .port = FIRST_PORT,
 	    .count = 1,
 	    .starts = options->operand_count > 0,

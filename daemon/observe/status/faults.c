@@ -117,6 +117,27 @@ static void add_silent_path(cJSON *risks, const struct status_sources *from, uin
 			              setup->members[i].name);
 }
 
+static void add_paths(const struct status_health *health, const struct status_sources *from,
+                      struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	const uint8_t count = setup->members[setup->self].path_count;
+	bool has_path = false;
+
+	for (uint8_t path = 0; path < count; path++)
+		has_path |= net_why_down(from->net, path) == NULL;
+	for (uint8_t path = 0; path < count; path++) {
+		const char *why = net_why_down(from->net, path);
+
+		if (why == NULL)
+			add_silent_path(health->risks, from, path, now);
+		else
+			json_sentence(has_path ? health->risks : health->problems,
+			              "network %u is down on %s: %s", path + 1u,
+			              setup->members[setup->self].name, why);
+	}
+}
+
 static void add_peer(const struct status_health *health, const struct status_sources *from,
                      uint8_t peer, struct instant now)
 {
@@ -197,8 +218,7 @@ static void add_own(const struct status_health *health, const struct status_sour
 		add_role(health->risks, from, r);
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		add_resource(health, from, i, now);
-	for (uint8_t path = 0; path < config->setup.members[config->setup.self].path_count; path++)
-		add_silent_path(health->risks, from, path, now);
+	add_paths(health, from, now);
 	add_notices(health, from);
 	if (journal_is_failing(from->journal))
 		json_sentence(health->risks,

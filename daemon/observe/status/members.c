@@ -249,6 +249,7 @@ static void add_path(cJSON *list, const struct status_sources *from, uint8_t mem
 {
 	const struct config *config = from->config;
 	const struct net_errors errors = net_path_errors(from->net, member, path);
+	const char *why_down = net_why_down(from->net, path);
 	char here[ADDRESS_TEXT_BYTES], there[ADDRESS_TEXT_BYTES];
 	cJSON *json = json_append(list);
 
@@ -256,6 +257,7 @@ static void add_path(cJSON *list, const struct status_sources *from, uint8_t mem
 	address_format(&config->members[member].addresses[path], there);
 	(void)cJSON_AddStringToObject(json, "here", here);
 	(void)cJSON_AddStringToObject(json, "there", there);
+	json_text(json, "why_down", why_down != NULL ? why_down : "", true);
 	json_bool(json, "heard", view->heard);
 	json_ms_if(json, "age_ms", view->age, view->heard);
 	json_number_if(json, "rtt_us", (uint64_t)(view->rtt.ns / 1000), view->has_rtt);

@@ -18,6 +18,7 @@
 #include "daemon/platform/linux/starter_link.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
+#include "daemon/platform/sockets.h"
 #include "proto/base/limits.h"
 
 enum { RIGHT_CAPABILITIES = 3, LIST_BYTES = 96 };
@@ -84,6 +85,8 @@ enum code platform_check_port(const struct address *address, uint16_t port, stru
 	char text[ADDRESS_TEXT_BYTES];
 	address_format(address, text);
 	int fd = socket(address->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (fd < 0 && errno == EAFNOSUPPORT)
+		return address_is_missing(address, error);
 	if (fd < 0)
 		return error_set(error, CODE_SYSTEM, "cannot create a UDP socket: %s",
 		                 strerror(errno));
@@ -94,7 +97,7 @@ enum code platform_check_port(const struct address *address, uint16_t port, stru
 		                 "UDP port %u of %s is in use by another process%s", port, text,
 		                 port_reservation_hint());
 	if (reason == EADDRNOTAVAIL)
-		return error_set(error, CODE_NOT_FOUND, "%s is not an address of this host", text);
+		return address_is_missing(address, error);
 	if (reason != 0)
 		return error_set(error, CODE_SYSTEM, "UDP port %u of %s: %s", port, text,
 		                 strerror(reason));

@@ -177,6 +177,9 @@ enum {
 	SOURCE_OFFSET_V6 = 8,
 };
 
+/* A socket with IP_FREEBIND does not depend on its address. */
+const bool PLATFORM_UDP_OUTLASTS_ADDRESS = true;
+
 static bool set_option(int fd, int level, int name, int value)
 {
 	return setsockopt(fd, level, name, &value, sizeof value) == 0;
@@ -288,8 +291,8 @@ static enum code make_socket(int family, int receive_bytes, int *fd, struct erro
 		*fd = made;
 		return CODE_OK;
 	}
-	enum code code =
-	    error_set(error, CODE_SYSTEM, "cannot create a UDP socket: %s", strerror(errno));
+	enum code code = error_set(error, errno == EAFNOSUPPORT ? CODE_NOT_FOUND : CODE_SYSTEM,
+	                           "cannot create a UDP socket: %s", strerror(errno));
 	if (made >= 0)
 		close(made);
 	return code;

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "daemon/platform/gate.h"
+#include "daemon/platform/sockets.h"
 #include "daemon/platform/windows/network.h"
 #include "daemon/platform/windows/sockets.h"
 #include "daemon/platform/windows/system.h"
@@ -135,8 +136,8 @@ enum code platform_check_port(const struct address *address, uint16_t port, stru
 	if (failed == WSAEADDRINUSE || failed == WSAEACCES)
 		return error_set(error, CODE_EXISTS,
 		                 "UDP port %u of %s is in use by another process", port, text);
-	if (failed == WSAEADDRNOTAVAIL)
-		return error_set(error, CODE_NOT_FOUND, "%s is not an address of this host", text);
+	if (failed == WSAEADDRNOTAVAIL || failed == WSAEAFNOSUPPORT)
+		return address_is_missing(address, error);
 	if (failed != 0)
 		return system_failure(error, (uint32_t)failed, "UDP port %u of %s", port, text);
 	return CODE_OK;

@@ -17,7 +17,6 @@
 #include <stdio.h>
 
 #include "config/text.h"
-#include "daemon/platform/platform.h"
 #include "daemon/platform/port_reservation.h"
 #include "daemon/platform/sockets.h"
 #include "daemon/platform/windows/guard_channel.h"
@@ -65,10 +64,10 @@ bool sockaddr_read(const SOCKADDR_INET *from, struct address *address)
 enum {
 	/* A burst of junk must not push out heartbeats: room for some thousand datagrams. */
 	RECEIVE_BYTES = 4 << 20,
-	/* After boot, addresses are usable only once duplicate address detection is over. */
-	WAIT_MS = 10000,
-	PAUSE_MS = 100,
 };
+
+/* Microsoft does not document what becomes of such a socket. */
+const bool PLATFORM_UDP_OUTLASTS_ADDRESS = false;
 
 static bool set_option(SOCKET made, int level, int name, int value)
 {
@@ -102,24 +101,13 @@ static enum code bind_error(const struct address *address, uint16_t port, int re
 {
 	char text[ADDRESS_TEXT_BYTES];
 	address_format(address, text);
+	if (reason == WSAEADDRNOTAVAIL)
+		return address_is_missing(address, error);
 	if (reason == WSAEADDRINUSE || reason == WSAEACCES)
 		return error_set(error, CODE_EXISTS,
 		                 "UDP port %u of %s is in use by another process", port, text);
 	return system_failure(error, (uint32_t)reason, "cannot listen on UDP port %u of %s", port,
 	                      text);
-}
-
-/* Windows binds to no address that it does not have: one that is on its way is waited for. */
-static int bind_patiently(SOCKET made, const SOCKADDR_INET *at, int length)
-{
-	const struct instant until = instant_plus(platform_now(), span_ms(WAIT_MS));
-	while (bind(made, (const struct sockaddr *)at, length) != 0) {
-		const int reason = WSAGetLastError();
-		if (reason != WSAEADDRNOTAVAIL || instant_reached(platform_now(), until))
-			return reason;
-		Sleep(PAUSE_MS);
-	}
-	return 0;
 }
 
 enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
@@ -136,11 +124,14 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
 		const int reason = WSAGetLastError();
 		if (made != INVALID_SOCKET)
 			(void)closesocket(made);
-		return system_failure(error, (uint32_t)reason, "cannot create a UDP socket");
+		return reason == WSAEAFNOSUPPORT
+		           ? address_is_missing(address, error)
+		           : system_failure(error, (uint32_t)reason, "cannot create a UDP socket");
 	}
 	if (is_kept)
 		kept_ports_release(keeper, &at);
-	const int reason = bind_patiently(made, &at, length);
+	const int reason =
+	    bind(made, (const struct sockaddr *)&at, length) == 0 ? 0 : WSAGetLastError();
 	const int failed = reason == 0 ? uv_udp_open(udp, made) : 0;
 	if (reason == 0 && failed == 0) {
 		if (is_kept)

@@ -114,7 +114,8 @@ function updateMember(row, member) {
 	...member.paths.map((path, i) => [`path ${i}`, `path ${i + 1}, ${path.here} to ${path.there}: ` +
 		(path.heard ? `heard ${duration(path.age_ms)} ago, round trip ${roundTrip(path.rtt_us)}, ` +
 		`${path.loss_in_percent} % lost from there, ${path.loss_out_percent} % to there`
-			: "silent") + (path.send_error ? `; cannot send: ${path.send_error}` : ""),
+			: path.why_down ? `down: ${path.why_down}` : "silent") +
+		(path.send_error ? `; cannot send: ${path.send_error}` : ""),
 	path.heard ? "" : "bad"])]);
 }
 

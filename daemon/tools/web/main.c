@@ -23,6 +23,7 @@
 #include "daemon/main/options.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/sockets.h"
 #include "daemon/tools/web/site.h"
 
 enum {
@@ -303,6 +304,39 @@ static void lose(struct web *web, const struct error *error)
 	web->is_lost = true;
 }
 
+/* Whether this host lacks the address for now. server_open reports one that is malformed. */
+static bool lacks_address(const char *listen, struct error *why)
+{
+	struct sockaddr_storage at;
+	struct address address;
+	char text[ADDRESS_TEXT_BYTES];
+
+	return read_address(listen, &at) &&
+	       uv_ip_name((const struct sockaddr *)&at, text, sizeof text) == 0 &&
+	       address_read(text, &address) && platform_check_address(&address, why) != CODE_OK;
+}
+
+/* At boot the address may come later than this service. Windows ends a service that does not report
+ * its start within half a minute, so the service counts as started while it waits. */
+static enum code begin_serving(struct web *web, const char *listen, struct error *error)
+{
+	const bool waits = lacks_address(listen, error);
+
+	if (waits) {
+		(void)fprintf(stderr, "failoverd-web: %s: waiting for it\n", error->text);
+		(void)fflush(stderr);
+		platform_run_as_service();
+	}
+	while (waits && lacks_address(listen, NULL))
+		(void)wait_again(INSTANT_NEVER, WATCH_RETRY_MS);
+	if (server_open(&web->server, listen, web->site, error) != CODE_OK)
+		return error->code;
+	(void)fprintf(stderr, "failoverd-web: listening at http://%s/\n", listen);
+	if (!waits)
+		platform_run_as_service();
+	return CODE_OK;
+}
+
 int main(int argc, char **argv)
 {
 	struct options options;
@@ -321,12 +355,8 @@ int main(int argc, char **argv)
 		return EXIT_DONE;
 	}
 	if (site_open(&web.site, option_text(&options, &web_hosts), &error) != CODE_OK ||
-	    server_open(&web.server, option_text(&options, &web_listen), web.site, &error) !=
-	        CODE_OK)
+	    begin_serving(&web, option_text(&options, &web_listen), &error) != CODE_OK)
 		return complain(&error);
-	(void)fprintf(stderr, "failoverd-web: listening at http://%s/\n",
-	              option_text(&options, &web_listen));
-	platform_run_as_service();
 	for (;;) {
 		(void)watch_status(options.run_dir, take_status, &web, &error);
 		if (instant_since(platform_now(), web.heard).ns > span_ms(RETURN_MS).ns)

@@ -349,6 +349,15 @@ const char *cluster_name(const struct cluster *cluster)
 	return cluster->name;
 }
 
+static const char *why_path_down(const struct cluster *cluster)
+{
+	const char *why = NULL;
+
+	for (uint8_t path = 0; why == NULL && path < cluster->path_count; path++)
+		why = port_why_down(cluster->ports[path]);
+	return why;
+}
+
 struct cluster_sources cluster_sources(const struct cluster *cluster)
 {
 	return (struct cluster_sources){
@@ -358,6 +367,7 @@ struct cluster_sources cluster_sources(const struct cluster *cluster)
 	    .fault_news = &cluster->incarnation->fault_news,
 	    .trouble = cluster->is_broken ? "this member restarts after an internal error"
 	                                  : store_trouble(cluster->store),
+	    .why_path_down = why_path_down(cluster),
 	};
 }
 

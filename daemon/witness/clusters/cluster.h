@@ -84,7 +84,8 @@ struct cluster_sources {
 	const struct member *member;
 	const struct admission *admission;
 	const struct fault_news *fault_news;
-	const char *trouble; /* with the state file, or with this program; NULL: none */
+	const char *trouble;       /* with the state file, or with this program; NULL: none */
+	const char *why_path_down; /* of the first path that is down; NULL: all are up */
 };
 struct cluster_sources cluster_sources(const struct cluster *cluster);
 

@@ -276,8 +276,10 @@ static enum code copy_secrets(struct clusters *witness, struct error *error)
 static enum code open_parts(struct clusters *witness, struct error *error)
 {
 	const struct clusters_settings *settings = &witness->settings;
-	const struct ports_hooks ports = {
-	    .context = witness, .received = received, .guard = settings->guard};
+	const struct ports_hooks ports = {.context = witness,
+	                                  .received = received,
+	                                  .guard = settings->guard,
+	                                  .log = witness->log};
 	const struct config_dir_hooks files = {
 	    .context = witness, .changed = changed, .gone = gone, .all_read = all_read};
 	const struct console_settings console = {.loop = &witness->loop,

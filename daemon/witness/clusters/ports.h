@@ -12,6 +12,7 @@
 #include "config/address.h"
 #include "proto/base/error.h"
 
+struct log;
 struct port;
 struct ports;
 
@@ -21,6 +22,7 @@ struct ports_hooks {
 	void (*received)(void *context, const struct port *port, const struct sockaddr *from,
 	                 const uint8_t *bytes, size_t length);
 	struct guard_channel *guard; /* keeps the ports bound; borrowed, may be NULL */
+	struct log *log; /* is told when a port goes down or up; borrowed, may be NULL */
 };
 
 enum code ports_open(struct ports **ports, uv_loop_t *loop, const struct ports_hooks *hooks,
@@ -36,6 +38,9 @@ void ports_leave(struct port *port);
 /* Never blocks. What does not go out is lost, as on a network. */
 void port_send(struct port *port, const struct address *to, uint16_t number, const uint8_t *bytes,
                size_t length);
+
+/* Why the port cannot be used; NULL: it can. The text is valid until the next send. */
+const char *port_why_down(const struct port *port);
 
 /* After the loop has ended. Accepts NULL. */
 void ports_free(struct ports *ports);

@@ -140,7 +140,9 @@ static enum health view_judge(const struct cluster *cluster, struct instant now,
 		return CLUSTER_BAD;
 	}
 	if (silent == others) {
-		(void)snprintf(reason, VIEW_REASON_BYTES, "no other member is reachable");
+		(void)snprintf(reason, VIEW_REASON_BYTES, "no other member is reachable%s%s",
+		               from.why_path_down != NULL ? ": " : "",
+		               from.why_path_down != NULL ? from.why_path_down : "");
 		add_mismatch(&from, now, reason);
 		return CLUSTER_BAD;
 	}
@@ -157,6 +159,11 @@ static enum health view_judge(const struct cluster *cluster, struct instant now,
 		               down != NULL ? " has no owner, and " : "", name);
 		add_mismatch(&from, now, reason);
 		return down != NULL ? CLUSTER_BAD : CLUSTER_RISK;
+	}
+	if (from.why_path_down != NULL) {
+		(void)snprintf(reason, VIEW_REASON_BYTES, "a network is down: %s",
+		               from.why_path_down);
+		return CLUSTER_RISK;
 	}
 	member_view(from.member, now, &self);
 	if (!self.relearning && !self.abstaining)
