@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Supervises the worker, and enforces expired leases (lease_expiry.h) before every wait.
+ * Supervises the worker, and enforces expired leases (lease_expiry.h) before every wait. The
+ * guard only queues its log lines, because the log may be on a disk that has stalled.
  */
 #include "daemon/enforce/guard.h"
 
@@ -30,6 +31,7 @@ enum {
 	RETRY_LIMIT_MS = 10000,
 	CHECK_EVERY_MS = 1000,
 	PERMIT_WAIT_MS = 250,
+	LOG_WAIT_MS = 50,
 	LACKING_BYTES = 400,
 	HOW_BYTES = 64,
 };
@@ -38,6 +40,7 @@ struct guard {
 	struct shared_memory *memory;
 	struct network *network;
 	struct guard_host *host;
+	struct log *log;
 	struct permits *permits; /* NULL: it can kill no more than the worker's account can */
 	bool has_refused;        /* to kill something, and that is logged */
 	char *const *argv, *const *reload_argv;
@@ -80,7 +83,7 @@ static bool orphan_is_gone(struct guard *guard)
 		return true;
 	}
 	if (!guard->has_orphan)
-		guard_log(LEVEL_WARNING,
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_WARNING,
 		          "guard: process %" PRId64
 		          " is the worker of an earlier guard: killing it",
 		          orphan.pid);
@@ -89,14 +92,18 @@ static bool orphan_is_gone(struct guard *guard)
 	return false;
 }
 
+static struct instant enforce_leases(void *context);
+
 static void start_worker(struct guard *guard)
 {
+	const struct guard_duty duty = {enforce_leases, guard};
 	struct error error;
 	struct worker_id worker = {0};
 	if (!orphan_is_gone(guard))
 		return;
-	if (guard_host_spawn(guard->host, guard->argv, &worker, &error) != CODE_OK) {
-		guard_log(LEVEL_ERROR, "%s; retrying in %d s", error.text, PAUSE_FIRST_S);
+	if (guard_host_spawn(guard->host, guard->argv, &duty, &worker, &error) != CODE_OK) {
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR, "%s; retrying in %d s",
+		          error.text, PAUSE_FIRST_S);
 		guard->start_at = instant_plus(platform_now(), span_ms(PAUSE_FIRST_S * 1000));
 		return;
 	}
@@ -134,7 +141,8 @@ static void start_first_worker(struct guard *guard)
 	    backoff(span_ms(RETRY_FIRST_MS), span_ms(RETRY_LIMIT_MS), failures - 1);
 	guard->start_at = instant_plus(failed_at, delay);
 	if (instant_before(now, guard->start_at))
-		guard_log(LEVEL_INFO, "guard: the last start has failed: waiting %" PRId64 " ms",
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_INFO,
+		          "guard: the last start has failed: waiting %" PRId64 " ms",
 		          instant_since(guard->start_at, now).ns / 1000000);
 }
 
@@ -153,7 +161,8 @@ static bool start_cleanup(struct guard *guard)
 /* What is still up is released rather than left without a worker. */
 static void begin_pause(struct guard *guard)
 {
-	guard_log(LEVEL_ERROR, "guard: %srestarting the worker in %" PRId64 " s",
+	log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
+	          "guard: %srestarting the worker in %" PRId64 " s",
 	          ledger_is_used(guard->memory) ? "releasing everything that is up here; " : "",
 	          guard->pause.ns / 1000000000);
 	guard->is_releasing_all = true;
@@ -175,14 +184,16 @@ static void worker_died(struct guard *guard, const char *how, bool has_refused)
 	bool too_often =
 	    oldest.ns != 0 && instant_since(now, oldest).ns < span_ms(DEATHS_WINDOW_S * 1000).ns;
 	if (!too_often) {
-		guard_log(LEVEL_ERROR, "guard: the worker %s: restarting it", how);
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
+		          "guard: the worker %s: restarting it", how);
 		guard->pause = span_ms(PAUSE_FIRST_S * 1000);
 		start_at_once(guard);
 		return;
 	}
 	const bool hands_over = !has_refused && ledger_is_used(guard->memory);
 	guard->task = hands_over ? WORKER_HANDS_OVER : WORKER_RUNS;
-	guard_log(LEVEL_ERROR, "guard: the worker %s, and %d times within %d s%s", how, DEATHS_MAX,
+	log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
+	          "guard: the worker %s, and %d times within %d s%s", how, DEATHS_MAX,
 	          DEATHS_WINDOW_S, hands_over ? ": handing all roles over" : "");
 	if (hands_over)
 		start_at_once(guard);
@@ -190,12 +201,19 @@ static void worker_died(struct guard *guard, const char *how, bool has_refused)
 		begin_pause(guard);
 }
 
+/* A process cannot become another program while one of its threads waits for a disk. */
 static void switch_program(struct guard *guard)
 {
 	struct error error;
 	atomic_store(&guard->memory->worker_pid, 0);
-	if (guard_host_renew(guard->host, guard->argv, &error) != CODE_OK)
-		guard_log(LEVEL_ERROR, "%s; continuing with the old program", error.text);
+	if (uv_guess_handle(fileno(stderr)) == UV_FILE &&
+	    !log_flush(guard->log, span_ms(LOG_WAIT_MS)))
+		log_event(
+		    guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
+		    "guard: the disk of the log does not respond; continuing with the old program");
+	else if (guard_host_renew(guard->host, guard->argv, &error) != CODE_OK)
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
+		          "%s; continuing with the old program", error.text);
 	start_at_once(guard);
 }
 
@@ -204,7 +222,7 @@ static void log_unstopped(const struct guard *guard)
 	struct ledger_entry entry;
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
 		if (ledger_read(guard->memory, i, &entry) && entry.kind == LEDGER_SCRIPT)
-			guard_log(LEVEL_ERROR,
+			log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
 			          "guard: resource %s: could not be stopped, and another node may "
 			          "start it: stop it by hand%s",
 			          entry.resource,
@@ -220,7 +238,7 @@ static bool cleanup_ended(struct guard *guard, const struct worker_end *end, con
 	const bool has_failed = !end->exited || end->status != 0;
 	const bool repeats = has_failed && !guard->has_repeated_cleanup && !guard->is_hurried;
 	if (has_failed)
-		guard_log(LEVEL_ERROR, "guard: the cleanup %s%s", how,
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: the cleanup %s%s", how,
 		          repeats ? ": repeating it" : "");
 	guard->has_repeated_cleanup = repeats && start_cleanup(guard);
 	if (guard->has_repeated_cleanup)
@@ -278,7 +296,7 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 			worker_died(guard, how, end->exited && !guard->is_ready);
 		return false;
 	}
-	guard_log(LEVEL_ERROR,
+	log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
 	          "guard: the worker %s while shutting down: releasing what it left running", how);
 	*status = 1;
 	return !start_cleanup(guard);
@@ -299,8 +317,8 @@ static void check_worker(struct guard *guard, struct instant now)
 	guard->silent = turned ? span_ms(0) : span_plus(guard->silent, span_ms(CHECK_EVERY_MS));
 	if (guard->silent.ns < span_ms(GUARD_HANG_LIMIT_S * 1000).ns)
 		return;
-	guard_log(LEVEL_ERROR, "guard: the worker was unresponsive for %d s: killing it",
-	          GUARD_HANG_LIMIT_S);
+	log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
+	          "guard: the worker was unresponsive for %d s: killing it", GUARD_HANG_LIMIT_S);
 	guard->silent = span_ms(0);
 	guard_host_kill_worker(guard->host);
 }
@@ -319,7 +337,7 @@ static void check_stops(struct guard *guard, struct instant now)
 	guard->overdue_at = instant_earlier(guard->overdue_at, instant_plus(now, grace));
 	if (!instant_reached(now, guard->overdue_at))
 		return;
-	guard_log(LEVEL_ERROR,
+	log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
 	          "guard: the worker is unresponsive, and stop commands are due: killing it");
 	guard->overdue_at = INSTANT_NEVER;
 	guard_host_kill_worker(guard->host);
@@ -371,11 +389,13 @@ static void start_reload(struct guard *guard)
 		return;
 	guard->owes_reload = false;
 	if (guard->reload_argv == NULL)
-		guard_log(LEVEL_INFO, "guard: SIGHUP: nothing to reload: the files are watched");
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_INFO,
+		          "guard: SIGHUP: nothing to reload: the files are watched");
 	else if (guard_channel_start_installed(guard->reload_argv, &pid, &error) == CODE_OK)
-		guard_log(LEVEL_INFO, "guard: SIGHUP: running `failoverd reload`");
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_INFO,
+		          "guard: SIGHUP: running `failoverd reload`");
 	else
-		guard_log(LEVEL_ERROR, "%s; not reloaded", error.text);
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR, "%s; not reloaded", error.text);
 }
 
 static void asked_to_end(struct guard *guard)
@@ -393,9 +413,9 @@ static void asked_to_end(struct guard *guard)
 		guard->owes_end = guard->task == WORKER_RUNS;
 }
 
-static struct instant next_wake(const struct guard *guard, struct instant enforce_at)
+static struct instant next_wake(const struct guard *guard, struct instant due_at)
 {
-	struct instant next = instant_earlier(enforce_at, guard->start_at);
+	struct instant next = instant_earlier(due_at, guard->start_at);
 	next = instant_earlier(next, guard->manager_at);
 	next = instant_earlier(next, guard->overdue_at);
 	return guard->is_running ? instant_earlier(next, guard->check_at) : next;
@@ -408,7 +428,7 @@ static bool may_kill(void *context, const struct ledger_entry *entry)
 	    validate_by_permits(guard->permits, (enum ledger_kind)entry->kind, &entry->child))
 		return true;
 	if (!guard->has_refused)
-		guard_log(LEVEL_ERROR,
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
 		          "guard: resource %s: not killing what the ledger names: the daemon did "
 		          "not start that",
 		          entry->resource);
@@ -419,7 +439,24 @@ static bool may_kill(void *context, const struct ledger_entry *entry)
 static struct instant enforce(struct guard *guard, struct instant now, bool everything)
 {
 	const struct enforce_filter filter = {may_kill, guard};
-	return guard_enforce_some(guard->memory, guard->network, now, everything, &filter);
+	return guard_enforce_some(guard->memory, guard->network, now, everything, &filter,
+	                          guard->log);
+}
+
+/* Does what is due at `now`, and returns when more may be due. */
+static struct instant enforce_at(struct guard *guard, struct instant now)
+{
+	const struct instant next = enforce(guard, now, guard->is_releasing_all);
+	check_stops(guard, now);
+	if (!atomic_load(&guard->memory->escalates))
+		return next;
+	return instant_earlier(
+	    next, last_resort_update(&guard->last_resort, guard->memory, platform_now()));
+}
+
+static struct instant enforce_leases(void *context)
+{
+	return enforce_at(context, platform_now());
 }
 
 /* True: the guard's work is done. */
@@ -428,11 +465,7 @@ static bool turn(struct guard *guard, int *status)
 	struct worker_end end = {0};
 	bool done = false;
 	struct instant now = platform_now();
-	struct instant next = enforce(guard, now, guard->is_releasing_all);
-	check_stops(guard, now);
-	if (atomic_load(&guard->memory->escalates))
-		next = instant_earlier(
-		    next, last_resort_update(&guard->last_resort, guard->memory, platform_now()));
+	struct instant next = enforce_at(guard, now);
 	next = shared_memory_guard_sleeps(guard->memory, now, next_wake(guard, next));
 	unsigned wake = guard_host_wait(guard->host, next, &end);
 	now = platform_now();
@@ -485,10 +518,14 @@ static enum code open_guard(struct guard *guard, const struct guard_settings *se
 		code = network_open_unsubscribed(&guard->network, error);
 	if (code == CODE_OK)
 		code = guard_host_open(&guard->host, lacking, sizeof lacking, error);
+	/* Only now are the signals blocked, which the log's thread must not receive. */
+	if (code == CODE_OK)
+		code = log_open_for_guard(&guard->log, error);
 	if (code != CODE_OK)
 		return error_wrap(error, "guard");
+	guard->last_resort.log = guard->log;
 	if (lacking[0] != '\0')
-		guard_log(LEVEL_WARNING, "guard: %s", lacking);
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_WARNING, "guard: %s", lacking);
 	/* With something up here, a worker that fails to start counts as a crash, not as a
 	 * refusal. */
 	guard->has_worked = ledger_is_used(guard->memory);
@@ -507,11 +544,11 @@ static void catch_up(struct guard *guard)
 	                               atomic_load(&memory->worker_started)};
 	if (last.pid == 0 || !ledger_is_used(memory) || guard_host_worker_lives(&last))
 		return;
-	guard_log(LEVEL_WARNING,
+	log_event(guard->log, EVENT_ID_GUARD, LEVEL_WARNING,
 	          "guard: the previous daemon ended without releasing its roles, and no lease was "
 	          "renewed since; %s",
 	          GUARD_HOST_AFTERMATH);
-	guard_enforce_late(memory, guard->network, platform_now(), &filter);
+	guard_enforce_late(memory, guard->network, platform_now(), &filter, guard->log);
 }
 
 /* Expired addresses go first, or they would answer again. The permit comes before the worker of an
@@ -529,7 +566,8 @@ static void remove_filter(const struct guard *guard, struct filter *permit, cons
 	struct error error;
 	if (!ledger_is_used(guard->memory) && fallback_remove(permit, run_dir, &error) != CODE_OK &&
 	    error.code != CODE_NOT_FOUND && error.code != CODE_DENIED)
-		guard_log(LEVEL_WARNING, "guard: %s; run `failoverd cleanup`", error.text);
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_WARNING,
+		          "guard: %s; run `failoverd cleanup`", error.text);
 }
 
 enum code guard_run(const struct guard_settings *settings, int *status, struct error *error)
@@ -555,6 +593,7 @@ enum code guard_run(const struct guard_settings *settings, int *status, struct e
 		release_all(&guard);
 	if (permit != NULL)
 		remove_filter(&guard, permit, settings->run_dir);
+	log_close(guard.log);
 	guard_host_close(guard.host);
 	permits_close(guard.permits);
 	network_close(guard.network);
@@ -571,21 +610,28 @@ enum {
 	WATCH_MS = 20,
 };
 
+struct release {
+	struct validation validation;
+	struct log *log; /* NULL: it could not be opened */
+};
+
 /* A doubtful entry stays in the ledger, for a command that has the configuration. */
 static bool may_release(void *context, const struct ledger_entry *entry)
 {
+	const struct release *release = context;
 	struct error why;
-	if (validate_target(context, (enum ledger_kind)entry->kind, entry->resource, &entry->child,
-	                    &why) == CODE_OK)
+	if (validate_target(&release->validation, (enum ledger_kind)entry->kind, entry->resource,
+	                    &entry->child, &why) == CODE_OK)
 		return true;
-	guard_log(LEVEL_ERROR, "%s; it may still run here", why.text);
+	log_event(release->log, EVENT_ID_GUARD, LEVEL_ERROR, "%s; it may still run here", why.text);
 	return false;
 }
 
 /* No other guard will come, and only the worker can hand its roles over. Until it has ended, leases
  * are enforced as usual, and it is killed if it hangs. */
 static void shut_worker_down(struct shared_memory *memory, struct network *network,
-                             const struct enforce_filter *filter, const struct worker_id *worker)
+                             const struct enforce_filter *filter, const struct worker_id *worker,
+                             struct log *log)
 {
 	int64_t turned_at = 0;
 	int silent_ms = 0;
@@ -595,24 +641,25 @@ static void shut_worker_down(struct shared_memory *memory, struct network *netwo
 		silent_ms = seen == turned_at ? silent_ms + WATCH_MS : 0;
 		turned_at = seen;
 		if (silent_ms == GUARD_HANG_LIMIT_S * 1000) {
-			guard_log(LEVEL_ERROR,
+			log_event(log, EVENT_ID_GUARD, LEVEL_ERROR,
 			          "guard: the worker was unresponsive for %d s: killing it",
 			          GUARD_HANG_LIMIT_S);
 			(void)guard_host_end_orphan(worker);
 		}
-		(void)guard_enforce_some(memory, network, platform_now(), false, filter);
+		(void)guard_enforce_some(memory, network, platform_now(), false, filter, log);
 		uv_sleep(WATCH_MS);
 	}
 }
 
 static void release_what_is_up(struct shared_memory *memory, struct network *network,
-                               const struct enforce_filter *filter)
+                               const struct enforce_filter *filter, struct log *log)
 {
 	const struct instant until = instant_plus(platform_now(), span_ms(RELEASE_LIMIT_S * 1000));
-	while (instant_before(guard_enforce_some(memory, network, platform_now(), true, filter),
-	                      INSTANT_NEVER)) {
+	while (
+	    instant_before(guard_enforce_some(memory, network, platform_now(), true, filter, log),
+	                   INSTANT_NEVER)) {
 		if (instant_reached(platform_now(), until)) {
-			guard_log(LEVEL_ERROR,
+			log_event(log, EVENT_ID_GUARD, LEVEL_ERROR,
 			          "guard: some resources could not be released: see `failoverd "
 			          "status` on the other members, and stop them by hand");
 			return;
@@ -627,8 +674,8 @@ bool guard_release(const char *run_dir)
 	struct network *network = NULL;
 	struct error error;
 	char path[FILE_PATH_BYTES];
-	struct validation validation = {.run_dir = run_dir};
-	const struct enforce_filter filter = {may_release, &validation};
+	struct release release = {.validation = {.run_dir = run_dir}};
+	const struct enforce_filter filter = {may_release, &release};
 	/* Create no memory where no daemon has run. */
 	if (shared_memory_find(&memory, run_dir, &error) != CODE_OK)
 		return false;
@@ -639,12 +686,14 @@ bool guard_release(const char *run_dir)
 	                      platform_lock(path, &error) == CODE_OK;
 	const bool can_enforce = is_alone && network_open_unsubscribed(&network, &error) == CODE_OK;
 	if (can_enforce) {
-		const struct worker_id worker = validate_worker(run_dir, memory);
-		shut_worker_down(memory, network, &filter, &worker);
+		(void)log_open_for_guard(&release.log, NULL);
+		const struct worker_id worker = validate_worker(run_dir, memory, release.log);
+		shut_worker_down(memory, network, &filter, &worker, release.log);
 	}
 	const bool has_scripts = is_alone && ledger_has_scripts(memory);
 	if (can_enforce)
-		release_what_is_up(memory, network, &filter);
+		release_what_is_up(memory, network, &filter, release.log);
+	log_close(release.log);
 	network_close(network);
 	shared_memory_close(memory);
 	return has_scripts;

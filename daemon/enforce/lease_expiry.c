@@ -2,38 +2,19 @@
 /*
  * Enforcement of expired leases. Addresses go before processes, so that what clients see ends
  * first. The lease is read again right before each action, in case it has just been renewed.
+ *
+ * Nothing here waits for a disk, which may have stalled the worker: log lines are only queued, and
+ * the last words before a reboot have a time limit.
  */
 #include "daemon/enforce/lease_expiry.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 
-#include "config/text.h"
 #include "daemon/enforce/escalation.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/guard_host.h"
-#include "daemon/platform/host_log.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_manager.h"
-
-enum { LINE_BYTES = 400 };
-
-void guard_log(enum log_level level, const char *format, ...)
-{
-	char line[LINE_BYTES + 1];
-	va_list args;
-	const size_t head = log_head(fileno(stderr), level, line, LINE_BYTES);
-	size_t used = head;
-	va_start(args, format);
-	int length = vsnprintf(line + used, LINE_BYTES - used, format, args);
-	va_end(args);
-	used += length < 0 ? 0 : (size_t)length;
-	used = used < LINE_BYTES ? used : LINE_BYTES - 1;
-	plain_make(line + head);
-	host_log_write(EVENT_ID_GUARD, level, line + head);
-	line[used++] = '\n';
-	guard_host_write(line, used);
-}
 
 enum {
 	/* Retry interval for what did not go away. */
@@ -45,6 +26,7 @@ enum {
 	RETURN_AGAIN_MS = 20,
 	GRACE_MIN_MS = 100,
 	REBOOT_AGAIN_MS = 1000,
+	LAST_LINE_MS = 50, /* for the log before a reboot */
 	REASON_BYTES = 200,
 };
 
@@ -52,6 +34,7 @@ struct round {
 	struct instant now;
 	bool everything;
 	const struct enforce_filter *filter;
+	struct log *log;
 	bool is_late; /* no daemon ran at the lease end, and the system may have acted instead */
 };
 
@@ -66,22 +49,23 @@ static bool is_due(const struct shared_memory *memory, const struct ledger_entry
 	       (round->filter == NULL || round->filter->allows(round->filter->context, entry));
 }
 
-static bool removes(const struct ledger_entry *entry, struct network *network)
+static bool removes(const struct ledger_entry *entry, struct network *network, struct log *log)
 {
 	struct error error;
 	const enum code code = network_remove(network, &entry->address, &error);
 	if (code == CODE_DAMAGED) /* removed, but other addresses went with it */
-		guard_log(LEVEL_ERROR, "guard: resource %s: %s", entry->resource, error.text);
+		log_event(log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: resource %s: %s",
+		          entry->resource, error.text);
 	return code == CODE_OK || code == CODE_DAMAGED;
 }
 
 /* True: confirmed down; an address is then on no interface of this host. */
-static bool bring_down(const struct ledger_entry *entry, struct network *network)
+static bool bring_down(const struct ledger_entry *entry, struct network *network, struct log *log)
 {
 	bool is_here = true;
 	if (entry->kind != LEDGER_ADDRESS)
 		return guard_host_strike(&entry->child);
-	return removes(entry, network) &&
+	return removes(entry, network, log) &&
 	       network_present(network, &entry->address, &is_here, NULL) == CODE_OK && !is_here;
 }
 
@@ -96,12 +80,12 @@ static void mark_released(struct shared_memory *memory, size_t i, const struct l
 	if (!ledger_release(memory, i, entry))
 		return;
 	if (round->is_late)
-		guard_log(LEVEL_WARNING,
+		log_event(round->log, EVENT_ID_GUARD, LEVEL_WARNING,
 		          "guard: resource %s: down; its lease expired while no daemon ran",
 		          entry->resource);
 	else
-		guard_log(LEVEL_WARNING, "guard: resource %s: %s, because %s", entry->resource,
-		          what,
+		log_event(round->log, EVENT_ID_GUARD, LEVEL_WARNING,
+		          "guard: resource %s: %s, because %s", entry->resource, what,
 		          round->everything ? "no worker is running" : "its lease had expired");
 }
 
@@ -115,7 +99,7 @@ static struct instant enforce_kind(struct shared_memory *memory, struct network 
 		if (!ledger_read(memory, i, &entry) || entry.kind != (uint32_t)kind ||
 		    !is_due(memory, &entry, round))
 			continue;
-		if (bring_down(&entry, network))
+		if (bring_down(&entry, network, round->log))
 			mark_released(memory, i, &entry, round);
 		else
 			next = instant_plus(platform_now(), span_ms(STRIKE_AGAIN_MS));
@@ -180,14 +164,15 @@ static struct instant enforce_all(struct shared_memory *memory, struct network *
 struct instant guard_enforce(struct shared_memory *memory, struct network *network,
                              struct instant now, bool everything)
 {
-	return guard_enforce_some(memory, network, now, everything, NULL);
+	return guard_enforce_some(memory, network, now, everything, NULL, NULL);
 }
 
 struct instant guard_enforce_some(struct shared_memory *memory, struct network *network,
                                   struct instant now, bool everything,
-                                  const struct enforce_filter *filter)
+                                  const struct enforce_filter *filter, struct log *log)
 {
-	const struct round round = {.now = now, .everything = everything, .filter = filter};
+	const struct round round = {
+	    .now = now, .everything = everything, .filter = filter, .log = log};
 	struct instant next = enforce_all(memory, network, &round);
 	/* Include roles that have nothing up: an entry added later falls under one of these lease
 	 * ends. */
@@ -195,9 +180,9 @@ struct instant guard_enforce_some(struct shared_memory *memory, struct network *
 }
 
 void guard_enforce_late(struct shared_memory *memory, struct network *network, struct instant now,
-                        const struct enforce_filter *filter)
+                        const struct enforce_filter *filter, struct log *log)
 {
-	const struct round round = {.now = now, .filter = filter, .is_late = true};
+	const struct round round = {.now = now, .filter = filter, .log = log, .is_late = true};
 	(void)enforce_all(memory, network, &round);
 }
 
@@ -246,9 +231,11 @@ static void reboot_host(const struct last_resort *resort, const struct ledger_en
 	    why, sizeof why,
 	    "resource %s: still up when other nodes may start it, and the guard could not stop it",
 	    entry->resource);
-	guard_log(LEVEL_ERROR, "guard: %s; rebooting this host", why);
+	log_event(resort->log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: %s; rebooting this host", why);
+	(void)log_flush(resort->log, span_ms(LAST_LINE_MS));
 	if (reboot_reason_and_reboot(resort->path, why, &error) != CODE_OK)
-		guard_log(LEVEL_ERROR, "guard: %s; retrying", error.text);
+		log_event(resort->log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: %s; retrying",
+		          error.text);
 }
 
 struct instant last_resort_update(struct last_resort *resort, const struct shared_memory *memory,

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "daemon/enforce/lease_expiry.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
 
 bool validation_is_needed(const char *run_dir)
@@ -77,14 +77,14 @@ enum code validate_target(const struct validation *validation, enum ledger_kind 
 	    resource, (long long)child->pid);
 }
 
-struct worker_id validate_worker(const char *run_dir, struct shared_memory *memory)
+struct worker_id validate_worker(const char *run_dir, struct shared_memory *memory, struct log *log)
 {
 	const struct child_id id = {.pid = atomic_load(&memory->worker_pid),
 	                            .started = atomic_load(&memory->worker_started)};
 	if (id.pid == 0 || !validation_is_needed(run_dir) ||
 	    platform_child_is_genuine(&id, NULL, "", run_dir))
 		return (struct worker_id){id.pid, id.started};
-	guard_log(LEVEL_WARNING,
+	log_event(log, EVENT_ID_GUARD, LEVEL_WARNING,
 	          "not killing process %lld: it is recorded as a worker, but is not one",
 	          (long long)id.pid);
 	atomic_store(&memory->worker_pid, 0);
@@ -96,18 +96,21 @@ void validate_memory(const struct validation *validation)
 	struct shared_memory *memory = NULL;
 	struct ledger_entry entry;
 	struct error error;
+	struct log *log = NULL;
 	bool is_fresh;
 	if (!validation_is_needed(validation->run_dir) ||
 	    shared_memory_open(&memory, validation->run_dir, &is_fresh, &error) != CODE_OK)
 		return;
-	(void)validate_worker(validation->run_dir, memory);
+	(void)log_open_for_guard(&log, NULL);
+	(void)validate_worker(validation->run_dir, memory, log);
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++) {
 		if ((!ledger_read(memory, i, &entry) && !ledger_read_released(memory, i, &entry)) ||
 		    validate_target(validation, (enum ledger_kind)entry.kind, entry.resource,
 		                    &entry.child, &error) == CODE_OK)
 			continue;
-		guard_log(LEVEL_WARNING, "%s", error.text);
+		log_event(log, EVENT_ID_GUARD, LEVEL_WARNING, "%s", error.text);
 		atomic_store(&memory->entries[i].state, LEDGER_FREE);
 	}
 	shared_memory_close(memory);
+	log_close(log);
 }

@@ -11,6 +11,8 @@
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/permits.h"
 
+struct log;
+
 struct validation {
 	const char *run_dir;
 	const struct config *config; /* NULL: there is no usable one */
@@ -28,7 +30,8 @@ bool validate_by_permits(const struct permits *permits, enum ledger_kind kind,
                          const struct child_id *child);
 /* Returns the worker that the memory names. A process that is not a worker is logged and
  * forgotten. */
-struct worker_id validate_worker(const char *run_dir, struct shared_memory *memory);
+struct worker_id validate_worker(const char *run_dir, struct shared_memory *memory,
+                                 struct log *log);
 /* Logs and drops the ledger entries that fail. Their records stay, so nothing counts as stopped.
  * The caller holds the lock of the run directory. */
 void validate_memory(const struct validation *validation);

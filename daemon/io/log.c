@@ -16,6 +16,7 @@
 #include "config/text.h"
 #include "daemon/base/utc.h"
 #include "daemon/base/wall_clock.h"
+#include "daemon/platform/process.h"
 
 enum {
 	/* A decision with its evidence fits; an error text with its prefix, too. */
@@ -39,11 +40,13 @@ struct log {
 	enum log_level threshold;
 	uv_thread_t thread;
 	bool is_deferred; /* the loop's */
+	bool is_of_guard;
 
 	uv_mutex_t mutex; /* of all below */
 	uv_cond_t changed;
 	bool closing;
 	bool ended;
+	bool is_writing;      /* a line that has left the queue */
 	size_t first, length; /* of what is in `queue` */
 	uint64_t dropped;
 	uint64_t logged;         /* of `dropped`, already written */
@@ -92,11 +95,6 @@ static size_t write_head(bool journal, enum log_level level, char *out, size_t s
 		return (size_t)snprintf(out, size, "%s", journal_prefix[level]);
 	utc_format(wall_clock_ms(), date);
 	return (size_t)snprintf(out, size, "%s %s ", date, level_word[level]);
-}
-
-size_t log_head(int fd, enum log_level level, char *out, size_t size)
-{
-	return write_head(is_journal(fd), level, out, size);
 }
 
 /* Writes all of it, or as much as the reader takes before it goes away. May block. */
@@ -155,6 +153,9 @@ static void write_lines(void *context)
 	struct log *log = context;
 	struct line line;
 
+	/* The guard's threads do not inherit its priority, and it may wait for this one's mutex. */
+	if (log->is_of_guard)
+		(void)platform_hold_processor(HOLD_GUARD, NULL);
 	uv_mutex_lock(&log->mutex);
 	while (log->length > 0 || log->logged < log->dropped || !log->closing) {
 		if (log->length > 0) {
@@ -171,9 +172,12 @@ static void write_lines(void *context)
 			               log->dropped - log->logged);
 			log->logged = log->dropped;
 		} else {
+			log->is_writing = false;
+			uv_cond_broadcast(&log->changed);
 			uv_cond_wait(&log->changed, &log->mutex);
 			continue;
 		}
+		log->is_writing = true;
 		uv_mutex_unlock(&log->mutex);
 		write_line(log, &line);
 		uv_mutex_lock(&log->mutex);
@@ -183,7 +187,8 @@ static void write_lines(void *context)
 	uv_mutex_unlock(&log->mutex);
 }
 
-enum code log_open(struct log **log, int fd, enum log_level threshold, struct error *error)
+static enum code open_log(struct log **log, int fd, enum log_level threshold, bool is_of_guard,
+                          struct error *error)
 {
 	const uv_thread_options_t options = {.flags = UV_THREAD_HAS_STACK_SIZE,
 	                                     .stack_size = STACK_BYTES};
@@ -195,6 +200,7 @@ enum code log_open(struct log **log, int fd, enum log_level threshold, struct er
 	memset(made, 0, offsetof(struct log, queue));
 	made->fd = fd;
 	made->threshold = threshold;
+	made->is_of_guard = is_of_guard;
 	made->journal = is_journal(fd);
 	(void)uv_mutex_init(&made->mutex);
 	(void)uv_cond_init(&made->changed);
@@ -208,6 +214,33 @@ enum code log_open(struct log **log, int fd, enum log_level threshold, struct er
 	}
 	*log = made;
 	return CODE_OK;
+}
+
+enum code log_open(struct log **log, int fd, enum log_level threshold, struct error *error)
+{
+	return open_log(log, fd, threshold, false, error);
+}
+
+enum code log_open_for_guard(struct log **log, struct error *error)
+{
+	return open_log(log, fileno(stderr), LEVEL_DEBUG, true, error);
+}
+
+bool log_flush(struct log *log, struct span limit)
+{
+	const uint64_t until = uv_hrtime() + (uint64_t)limit.ns;
+	uint64_t now;
+
+	if (log == NULL)
+		return true;
+	uv_mutex_lock(&log->mutex);
+	uv_cond_broadcast(&log->changed);
+	while ((log->length > 0 || log->is_writing) && (now = uv_hrtime()) < until)
+		(void)uv_cond_timedwait(&log->changed, &log->mutex, until - now);
+	const bool is_written = log->length == 0 && !log->is_writing;
+
+	uv_mutex_unlock(&log->mutex);
+	return is_written;
 }
 
 void log_close(struct log *log)

@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "daemon/platform/host_log.h"
+#include "proto/base/clock.h"
 #include "proto/base/error.h"
 #include "proto/explain/decision.h" /* enum log_level */
 
@@ -19,6 +20,10 @@ struct log;
 
 /* Takes `fd` (not closed by log_close) and starts the thread. */
 enum code log_open(struct log **log, int fd, enum log_level threshold, struct error *error);
+/* The same for standard error and every level. Its thread has the priority of the guard. */
+enum code log_open_for_guard(struct log **log, struct error *error);
+/* Waits at most `limit` until every line is written, and returns whether it is. Accepts NULL. */
+bool log_flush(struct log *log, struct span limit);
 /* Waits at most a second for the queue to drain. Accepts NULL. */
 void log_close(struct log *log);
 /* Never blocks, callable from the loop thread only. A line longer than the limit ends in "...".
@@ -35,7 +40,3 @@ void log_output(struct log *log, const char *resource, enum log_level level, con
  * urgent. For a moment, from the loop thread. */
 void log_defer(struct log *log, bool is_deferred);
 uint64_t log_dropped(const struct log *log);
-
-/* The head of a line to `fd`, for those who write one without a log; returns its length. Allocates
- * nothing after its first call. */
-size_t log_head(int fd, enum log_level level, char *out, size_t size);

@@ -113,6 +113,7 @@ static enum code end_expired(struct cleanup *cleanup, struct error *error)
 {
 	const struct enforce_filter filter = {may_end, cleanup};
 	struct ledger_entry overdue;
+	struct log *log = NULL;
 	struct network *network = NULL;
 	const struct instant now = platform_now();
 	if (cleanup->memory == NULL) {
@@ -122,17 +123,20 @@ static enum code end_expired(struct cleanup *cleanup, struct error *error)
 	}
 	if (validation_is_needed(cleanup->options->run_dir))
 		read_config(cleanup, true);
+	(void)log_open_for_guard(&log, NULL);
 	enum code code = network_open_unsubscribed(&network, error);
 	/* Processes are given the time that a release of the role has for its stop commands. */
 	while (code == CODE_OK && find_overdue(cleanup, now, &overdue)) {
 		cleanup->done++;
-		(void)guard_enforce_some(cleanup->memory, network, platform_now(), false, &filter);
+		(void)guard_enforce_some(cleanup->memory, network, platform_now(), false, &filter,
+		                         log);
 		if (!wait_again(instant_plus(now, span_ms(LIMIT_MS)), PAUSE_MS))
 			code = error_set(error, CODE_TIMEOUT,
 			                 "resource %s: still up although its lease has expired",
 			                 overdue.resource);
 	}
 	network_close(network);
+	log_close(log);
 	name_scripts(cleanup, now);
 	if (code == CODE_OK && cleanup->doubt.code != CODE_OK)
 		return error_set(error, cleanup->doubt.code, "%s", cleanup->doubt.text);
@@ -150,7 +154,10 @@ static enum code end_worker(struct cleanup *cleanup, struct error *error)
 	char line[96];
 	if (memory == NULL || atomic_load(&memory->worker_pid) == 0)
 		return CODE_OK;
-	const struct worker_id worker = validate_worker(cleanup->options->run_dir, memory);
+	struct log *log = NULL;
+	(void)log_open_for_guard(&log, NULL);
+	const struct worker_id worker = validate_worker(cleanup->options->run_dir, memory, log);
+	log_close(log);
 	if (guard_host_end_orphan(&worker))
 		return CODE_OK;
 	while (!guard_host_end_orphan(&worker))

@@ -31,6 +31,8 @@ void harden(char *lacking, size_t size)
 	lacking[0] = '\0';
 	if (platform_hold_memory(&error) != CODE_OK)
 		harden_lack(lacking, size, error.text);
+	/* The code that ends a lease runs for the first time when the disk may have stalled. */
+	platform_load_program();
 	if (platform_hold_processor(HOLD_GUARD, &error) != CODE_OK)
 		harden_lack(lacking, size, error.text);
 	platform_spare_from_oom();

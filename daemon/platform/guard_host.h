@@ -29,12 +29,20 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size,
                           struct error *error);
 void guard_host_close(struct guard_host *host); /* accepts NULL */
 
+/* What the guard must go on doing while it waits for the system. */
+struct guard_duty {
+	struct instant (*run)(void *context); /* returns when it has to run again */
+	void *context;
+};
+
 /*
  * Starts the worker: this very program, whatever its file holds by now, with `argv`. It finds the
  * connection by guard_channel_open; that closes when either dies. It is held: it begins with
- * guard_host_go, and never if this process dies before.
+ * guard_host_go, and never if this process dies before. Where creating a process reads the disk,
+ * the call waits for that and runs `duty` meanwhile.
  */
-enum code guard_host_spawn(struct guard_host *host, char *const argv[], struct worker_id *worker,
+enum code guard_host_spawn(struct guard_host *host, char *const argv[],
+                           const struct guard_duty *duty, struct worker_id *worker,
                            struct error *error);
 void guard_host_go(struct guard_host *host);
 
@@ -86,9 +94,6 @@ enum manager_word {
 void guard_host_notify_manager(struct guard_host *host, enum manager_word word);
 /* How often the manager wants to hear that the guard is alive; 0: it does not. */
 struct span guard_host_manager_interval(const struct guard_host *host);
-
-/* To standard error; dropped rather than waited for. */
-void guard_host_write(const char *text, size_t length);
 
 /* Kills the child and what can be found of it without scanning the host. True: nothing is left. */
 bool guard_host_strike(const struct child_id *id);

@@ -72,13 +72,22 @@ static struct worker_end until(enum guard_wake wanted)
 }
 
 /* It is held before, and says nothing. */
+static struct instant do_nothing(void *context)
+{
+	(void)context;
+	return INSTANT_NEVER;
+}
+
+static const struct guard_duty duty = {.run = do_nothing};
+
 static void start(void)
 {
 	char name[] = "worker of a test", word[] = "worker";
 	char *const argv[] = {name, word, NULL};
 	struct worker_end end;
 	struct error error;
-	ck_assert_msg(guard_host_spawn(host, argv, &worker, &error) == CODE_OK, "%s", error.text);
+	ck_assert_msg(guard_host_spawn(host, argv, &duty, &worker, &error) == CODE_OK, "%s",
+	              error.text);
 	const struct instant held = in(HELD_MS);
 	while (instant_before(platform_now(), held))
 		ck_assert_uint_eq(guard_host_wait(host, held, &end) & ~(unsigned)WAKE_TIME, 0);

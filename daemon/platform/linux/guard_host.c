@@ -278,11 +278,14 @@ static void share_priority(pid_t worker)
 		(void)sched_setscheduler(worker, SCHED_RR, &place);
 }
 
-enum code guard_host_spawn(struct guard_host *host, char *const argv[], struct worker_id *worker,
+/* The child reads the program, so the guard waits for nothing. */
+enum code guard_host_spawn(struct guard_host *host, char *const argv[],
+                           const struct guard_duty *duty, struct worker_id *worker,
                            struct error *error)
 {
 	int ends[2];
 	struct process facts = {0};
+	(void)duty;
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends) != 0)
 		return error_set(error, CODE_SYSTEM, "guard: %s", strerror(errno));
 	pid_t pid = fork();
@@ -487,15 +490,6 @@ void guard_host_notify_manager(struct guard_host *host, enum manager_word word)
 struct span guard_host_manager_interval(const struct guard_host *host)
 {
 	return host->manager.interval;
-}
-
-void guard_host_write(const char *text, size_t length)
-{
-	struct pollfd out = {STDERR_FILENO, POLLOUT, 0};
-	if (poll(&out, 1, 0) == 1 && (out.revents & POLLOUT) != 0) {
-		ssize_t ignored = write(STDERR_FILENO, text, length);
-		(void)ignored;
-	}
 }
 
 /* A group's number is not given to others while the group has members, so it is this child's if its

@@ -2,7 +2,6 @@
 /*
  * The guard on Windows: events and HANDLEs, all created before anything can go wrong.
  */
-#include <io.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -66,8 +65,8 @@ enum {
 	/* After an unexpected failure: do not spin at high priority. */
 	FAILED_PAUSE_MS = 5,
 	TICK_NS = 100, /* of timers */
-	STANDARD_ERROR = 2,
 	NS_PER_MS = 1000000,
+	DUTY_MS = 20, /* the longest wait between two rounds while a worker is created */
 };
 
 struct guard_host {
@@ -206,15 +205,51 @@ static bool spawn(struct guard_host *host, char *const argv[], PROCESS_INFORMATI
 	return is_made;
 }
 
-enum code guard_host_spawn(struct guard_host *host, char *const argv[], struct worker_id *worker,
+struct creation {
+	struct guard_host *host;
+	char *const *argv;
+	PROCESS_INFORMATION made;
+	DWORD failed;
+};
+
+static DWORD WINAPI create(void *context)
+{
+	struct creation *creation = context;
+	if (!spawn(creation->host, creation->argv, &creation->made)) {
+		const DWORD reason = GetLastError();
+		creation->failed = reason != ERROR_SUCCESS ? reason : ERROR_INVALID_PARAMETER;
+	}
+	return 0;
+}
+
+static DWORD run_duty(const struct guard_duty *duty)
+{
+	const struct instant next = duty->run(duty->context), now = platform_now();
+	const struct instant until = instant_earlier(next, instant_plus(now, span_ms(DUTY_MS)));
+	return instant_reached(now, until) ? 0
+	                                   : (DWORD)(instant_since(until, now).ns / NS_PER_MS) + 1;
+}
+
+/* CreateProcess reads the program and waits for every virus scanner, so a thread calls it. */
+enum code guard_host_spawn(struct guard_host *host, char *const argv[],
+                           const struct guard_duty *duty, struct worker_id *worker,
                            struct error *error)
 {
-	PROCESS_INFORMATION made;
+	struct creation creation = {.host = host, .argv = argv};
 	for (int i = 0; i < GUARD_EVENTS; i++)
 		(void)ResetEvent(host->shared[i]);
 	host->is_ready = false;
-	if (!spawn(host, argv, &made))
-		return system_failure(error, GetLastError(), "guard: cannot create a process");
+	HANDLE thread = CreateThread(NULL, 0, create, &creation, 0, NULL);
+	if (thread == NULL)
+		return system_failure(error, GetLastError(), "guard: cannot create a thread");
+	for (DWORD ms = 0, result; (result = WaitForSingleObject(thread, ms)) != WAIT_OBJECT_0;
+	     ms = run_duty(duty))
+		if (result == WAIT_FAILED)
+			Sleep(FAILED_PAUSE_MS);
+	CloseHandle(thread);
+	if (creation.failed != ERROR_SUCCESS)
+		return system_failure(error, creation.failed, "guard: cannot create a process");
+	const PROCESS_INFORMATION made = creation.made;
 	CloseHandle(made.hThread);
 	*worker = (struct worker_id){made.dwProcessId, child_time_of(made.hProcess)};
 	if (worker->started != 0) {
@@ -374,33 +409,6 @@ void guard_host_notify_manager(struct guard_host *host, enum manager_word word)
 struct span guard_host_manager_interval(const struct guard_host *host)
 {
 	return manager_interval(host->manager);
-}
-
-/* A full pipe would have it wait (FilePipeLocalInformation, of NtQueryInformationFile). */
-static bool has_room(HANDLE out, size_t length)
-{
-	enum { LOCAL_INFORMATION = 24 };
-	struct {
-		ULONG type, configuration, instances_max, instances, in_quota, in_available,
-		    out_quota, out_available, state, end;
-	} facts;
-	struct {
-		ULONG_PTR status, information;
-	} answer;
-	typedef LONG(NTAPI * query_file)(HANDLE file, void *answer, void *facts, ULONG size,
-	                                 int what);
-	const query_file query = (query_file)system_function("ntdll.dll", "NtQueryInformationFile");
-	return GetFileType(out) != FILE_TYPE_PIPE || query == NULL ||
-	       query(out, &answer, &facts, sizeof facts, LOCAL_INFORMATION) != 0 ||
-	       facts.out_available >= length;
-}
-
-void guard_host_write(const char *text, size_t length)
-{
-	DWORD written;
-	HANDLE out = (HANDLE)_get_osfhandle(STANDARD_ERROR);
-	if (has_room(out, length))
-		(void)WriteFile(out, text, (DWORD)length, &written, NULL);
 }
 
 /* A job that is not there has nothing running in it: job.h. */

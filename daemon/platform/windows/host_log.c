@@ -266,8 +266,12 @@ void host_log_trim(int out)
 	HANDLE file = open_place(0, GENERIC_READ | GENERIC_WRITE, OPEN_EXISTING);
 	if (file == INVALID_HANDLE_VALUE)
 		return;
-	if (is_same(file, written))
-		start_over(file, size.QuadPart);
+	/* Guard and worker may both find the file long. The locked byte is far behind its end. */
+	if (is_same(file, written) && LockFile(file, 0, MAXLONG, 1, 0)) {
+		if (GetFileSizeEx(file, &size) && size.QuadPart >= LONG_BYTES)
+			start_over(file, size.QuadPart);
+		(void)UnlockFile(file, 0, MAXLONG, 1, 0);
+	}
 	CloseHandle(file);
 }
 

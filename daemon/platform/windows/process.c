@@ -366,9 +366,37 @@ enum code platform_choose_processors(uint64_t processors, struct error *error)
 	                 text_reason(GetLastError()).text);
 }
 
-/* The working set has room for it, and what was read once stays there. */
+/* The libraries that kill processes, remove addresses, ask the service manager and reboot. Windows
+ * would load some of them only at their first use. Together they fit into KEPT_BYTES. */
+static const char *const LOCKED_LIBRARIES[] = {
+    "ntdll.dll",   "kernel32.dll", "kernelbase.dll", "msvcrt.dll", "advapi32.dll",
+    "sechost.dll", "rpcrt4.dll",   "iphlpapi.dll",   "nsi.dll",
+};
+enum { LOCKED_COUNT = sizeof LOCKED_LIBRARIES / sizeof *LOCKED_LIBRARIES };
+
+/* Of the mapped files, only the memory that guard and worker share is writable. */
+static bool is_to_lock(const MEMORY_BASIC_INFORMATION *region, const HMODULE *libraries)
+{
+	if (region->State != MEM_COMMIT)
+		return false;
+	for (size_t i = 0; i < LOCKED_COUNT; i++)
+		if (region->AllocationBase == libraries[i])
+			return true;
+	return region->AllocationBase == GetModuleHandleW(NULL) ||
+	       (region->Type == MEM_MAPPED && region->Protect == PAGE_READWRITE);
+}
+
 void platform_load_program(void)
 {
+	HMODULE libraries[LOCKED_COUNT];
+	MEMORY_BASIC_INFORMATION region;
+	for (size_t i = 0; i < LOCKED_COUNT; i++)
+		libraries[i] =
+		    LoadLibraryExA(LOCKED_LIBRARIES[i], NULL, LOAD_LIBRARY_SEARCH_SYSTEM32);
+	for (const char *at = NULL; VirtualQuery(at, &region, sizeof region) == sizeof region;
+	     at = (const char *)region.BaseAddress + region.RegionSize)
+		if (is_to_lock(&region, libraries))
+			(void)VirtualLock(region.BaseAddress, region.RegionSize);
 }
 
 void platform_work_in_background(void)

@@ -110,7 +110,7 @@ bool service_group_take(const char *unit, HANDLE process)
 enum heard { HEARD_NOTHING, HEARD_RUNS, HEARD_EMPTY };
 
 struct question {
-	wchar_t name[SCM_NAME_UNITS];
+	char unit[CHILD_GROUP_BYTES];
 	bool is_order; /* to kill it */
 	_Atomic int answer;
 	_Atomic int owners; /* the last one frees it */
@@ -122,19 +122,23 @@ static void let_go(struct question *question)
 		free(question);
 }
 
+/* Even finding the name may read the registry, and so the disk. */
 static enum heard answer_of(const struct question *question)
 {
 	SERVICE_STATUS_PROCESS status = {0};
+	wchar_t name[SCM_NAME_UNITS];
+	if (!scm_name_of(question->unit, name))
+		return scm_is_absent(GetLastError()) ? HEARD_EMPTY : HEARD_NOTHING;
 	SC_HANDLE manager = OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT);
 	if (manager == NULL)
 		return HEARD_NOTHING;
-	SC_HANDLE service = OpenServiceW(manager, question->name, SERVICE_QUERY_STATUS);
+	SC_HANDLE service = OpenServiceW(manager, name, SERVICE_QUERY_STATUS);
 	const bool is_known =
 	    service != NULL ? scm_query(service, &status) : scm_is_absent(GetLastError());
 	/* Also where the process cannot be killed, because it is protected or shared. */
 	const bool runs = status.dwProcessId != 0 && !scm_has_died(&status);
 	HANDLE process = runs && question->is_order
-	                     ? scm_process(service, question->name, &status, PROCESS_TERMINATE)
+	                     ? scm_process(service, name, &status, PROCESS_TERMINATE)
 	                     : NULL;
 	if (process != NULL)
 		(void)TerminateProcess(process, JOB_KILLED);
@@ -158,11 +162,9 @@ static DWORD WINAPI answer(void *context)
 static enum heard ask(const char *unit, bool is_order)
 {
 	struct question *question = calloc(1, sizeof *question);
-	if (question == NULL || !scm_name_of(unit, question->name)) {
-		const bool is_absent = question != NULL && scm_is_absent(GetLastError());
-		free(question);
-		return is_absent ? HEARD_EMPTY : HEARD_NOTHING;
-	}
+	if (question == NULL)
+		return HEARD_NOTHING;
+	(void)snprintf(question->unit, sizeof question->unit, "%s", unit);
 	question->is_order = is_order;
 	atomic_store(&question->owners, 2);
 	HANDLE thread = CreateThread(NULL, 0, answer, question, 0, NULL);

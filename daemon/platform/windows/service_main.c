@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Runs this process as a service. The manager's thread (StartServiceCtrlDispatcherW) only sets an
- * event.
+ * event. The service's own thread reports each state, because SetServiceStatus waits for the
+ * manager, and the manager may wait for a disk.
  */
 #include "daemon/platform/windows/service_main.h"
 
@@ -22,7 +23,9 @@ struct manager {
 	HANDLE answered;
 	HANDLE thread;
 	SERVICE_STATUS_HANDLE handle; /* NULL: this process is no service */
-	SERVICE_STATUS status;
+	SERVICE_STATUS status;        /* of the service's thread */
+	_Atomic DWORD state;          /* to be reported */
+	HANDLE state_due, stopped;
 };
 
 /* The manager calls without a context. */
@@ -62,9 +65,18 @@ static void WINAPI serve(DWORD count, LPWSTR *words)
 	(void)count;
 	(void)words;
 	manager->handle = RegisterServiceCtrlHandlerExW(L"failoverd", on_control, manager);
+	DWORD state = manager->handle != NULL ? SERVICE_START_PENDING : SERVICE_STOPPED;
 	if (manager->handle != NULL)
-		report(manager, SERVICE_START_PENDING);
+		report(manager, state);
 	(void)SetEvent(manager->answered);
+	if (state == SERVICE_STOPPED)
+		return;
+	while (state != SERVICE_STOPPED &&
+	       WaitForSingleObject(manager->state_due, INFINITE) == WAIT_OBJECT_0) {
+		state = manager->state;
+		report(manager, state);
+	}
+	(void)SetEvent(manager->stopped);
 }
 
 /* Returns at once where the manager did not start this process, else when the service has ended. */
@@ -84,6 +96,10 @@ static void free_manager(struct manager *manager)
 		CloseHandle(manager->thread);
 	if (manager->answered != NULL)
 		CloseHandle(manager->answered);
+	if (manager->state_due != NULL)
+		CloseHandle(manager->state_due);
+	if (manager->stopped != NULL)
+		CloseHandle(manager->stopped);
 	free(manager);
 	the_manager = NULL;
 }
@@ -129,8 +145,11 @@ struct manager *manager_open(HANDLE asked)
 		return NULL;
 	made->asked = asked;
 	made->answered = CreateEventW(NULL, TRUE, FALSE, NULL);
+	made->state_due = CreateEventW(NULL, FALSE, FALSE, NULL);
+	made->stopped = CreateEventW(NULL, TRUE, FALSE, NULL);
+	made->state = SERVICE_START_PENDING;
 	the_manager = made;
-	if (made->answered != NULL)
+	if (made->answered != NULL && made->state_due != NULL && made->stopped != NULL)
 		made->thread = CreateThread(NULL, 0, dispatch, made, 0, NULL);
 	if (made->thread != NULL)
 		(void)WaitForSingleObject(made->answered, INFINITE);
@@ -142,17 +161,23 @@ struct manager *manager_open(HANDLE asked)
 	return NULL;
 }
 
+static void set_state(struct manager *manager, DWORD state)
+{
+	manager->state = state;
+	(void)SetEvent(manager->state_due);
+}
+
 void manager_notify(struct manager *manager, enum manager_word word)
 {
 	if (manager == NULL)
 		return;
 	/* A new worker can get ready while the service is stopping. */
-	if (word == MANAGER_READY && manager->status.dwCurrentState != SERVICE_STOP_PENDING)
-		report(manager, SERVICE_RUNNING);
+	if (word == MANAGER_READY && manager->state != SERVICE_STOP_PENDING)
+		set_state(manager, SERVICE_RUNNING);
 	else if (word == MANAGER_STOPPING)
-		report(manager, SERVICE_STOP_PENDING);
-	else if (word == MANAGER_ALIVE && manager->status.dwCurrentState != SERVICE_RUNNING)
-		report(manager, manager->status.dwCurrentState);
+		set_state(manager, SERVICE_STOP_PENDING);
+	else if (word == MANAGER_ALIVE && manager->state != SERVICE_RUNNING)
+		set_state(manager, manager->state);
 }
 
 struct span manager_interval(const struct manager *manager)
@@ -166,11 +191,12 @@ void manager_close(struct manager *manager)
 		return;
 	/* This end was not requested. Without an error the manager would not restart the
 	 * service. */
-	if (manager->status.dwCurrentState != SERVICE_STOP_PENDING) {
+	if (manager->state != SERVICE_STOP_PENDING) {
 		manager->status.dwWin32ExitCode = ERROR_SERVICE_SPECIFIC_ERROR;
 		manager->status.dwServiceSpecificExitCode = EXIT_FAILURE;
 	}
-	report(manager, SERVICE_STOPPED);
+	set_state(manager, SERVICE_STOPPED);
+	(void)WaitForSingleObject(manager->stopped, INFINITE);
 	if (WaitForSingleObject(manager->thread, CLOSE_MS) == WAIT_OBJECT_0)
 		free_manager(manager); /* else its thread still has it */
 }

@@ -146,17 +146,28 @@ enum code system_load(const char *library, const struct library_function *functi
 
 /* Privileges, through process tokens. */
 
-bool privilege_take(const char *name)
+static bool enable(LUID privilege)
 {
-	TOKEN_PRIVILEGES wanted = {.PrivilegeCount = 1};
+	TOKEN_PRIVILEGES wanted = {.PrivilegeCount = 1,
+	                           .Privileges = {{privilege, SE_PRIVILEGE_ENABLED}}};
 	HANDLE token = NULL;
 	if (!OpenProcessToken(GetCurrentProcess(), TOKEN_ADJUST_PRIVILEGES | TOKEN_QUERY, &token))
 		return false;
-	wanted.Privileges[0].Attributes = SE_PRIVILEGE_ENABLED;
 	/* The call succeeds even if it enabled nothing; only the last error shows that. */
-	const bool is_on = LookupPrivilegeValueA(NULL, name, &wanted.Privileges[0].Luid) != 0 &&
-	                   AdjustTokenPrivileges(token, FALSE, &wanted, 0, NULL, NULL) != 0 &&
+	const bool is_on = AdjustTokenPrivileges(token, FALSE, &wanted, 0, NULL, NULL) != 0 &&
 	                   GetLastError() == ERROR_SUCCESS;
 	CloseHandle(token);
 	return is_on;
+}
+
+bool privilege_take(const char *name)
+{
+	LUID privilege;
+	return LookupPrivilegeValueA(NULL, name, &privilege) && enable(privilege);
+}
+
+bool privilege_take_shutdown(void)
+{
+	enum { SHUTDOWN = 19 }; /* a fixed number: [MS-LSAD], section 3.1.1.2.1 */
+	return enable((LUID){.LowPart = SHUTDOWN});
 }

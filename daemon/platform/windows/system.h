@@ -56,3 +56,5 @@ enum code system_load(const char *library, const struct library_function *functi
 
 /* Switches it on, as SE_SHUTDOWN_NAME. False: this process does not have it. */
 bool privilege_take(const char *name);
+/* The same for SE_SHUTDOWN_NAME. It does not ask the LSA process, which may wait for a disk. */
+bool privilege_take_shutdown(void);

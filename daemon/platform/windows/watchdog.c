@@ -4,6 +4,7 @@
  */
 #include <assert.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <winsock2.h>
 #include <windows.h>
@@ -64,20 +65,19 @@ void platform_watchdog_abandon(struct watchdog_device *device)
 
 enum { NS_PER_MS = 1000000, WORDS_BYTES = 512 };
 
-/* What the caller lends until `is_taken`; the thread works with its own copy. */
+/* The thread owns this. The caller cannot wait until a thread has made a copy, because no thread
+ * starts while another one loads a library from a stalled disk. */
 struct words {
 	wchar_t path[TEXT_PATH_UNITS];
 	char text[WORDS_BYTES];
-	HANDLE is_taken;
 };
 
 static DWORD WINAPI write_words(void *context)
 {
-	struct words words;
-	DWORD written = 0, length, failed = ERROR_SUCCESS;
-	memcpy(&words, context, sizeof words);
-	(void)SetEvent(words.is_taken);
-	length = (DWORD)strlen(words.text);
+	const struct words words = *(const struct words *)context;
+	const DWORD length = (DWORD)strlen(words.text);
+	DWORD written = 0, failed = ERROR_SUCCESS;
+	free(context);
 	HANDLE file = CreateFileW(
 	    words.path, GENERIC_WRITE, FILE_SHARE_READ, NULL, CREATE_ALWAYS,
 	    FILE_ATTRIBUTE_NORMAL | FILE_FLAG_WRITE_THROUGH | FILE_FLAG_OPEN_REPARSE_POINT, NULL);
@@ -92,24 +92,25 @@ static DWORD WINAPI write_words(void *context)
 enum code platform_write_before_reboot(const char *path, const char *text, struct span limit,
                                        struct error *error)
 {
-	struct words words;
+	struct words *words = malloc(sizeof *words);
 	DWORD failed = ERROR_SUCCESS;
-	if (!text_to_wide(path, words.path, TEXT_PATH_UNITS))
-		return error_set(error, CODE_SYSTEM, "%s: no path", path);
-	(void)snprintf(words.text, sizeof words.text, "%s", text);
-	words.is_taken = CreateEventW(NULL, TRUE, FALSE, NULL);
-	HANDLE thread =
-	    words.is_taken == NULL ? NULL : CreateThread(NULL, 0, write_words, &words, 0, NULL);
-	if (thread == NULL)
-		return system_failure(error, GetLastError(),
-		                      "%s: cannot start a thread to write it", path);
-	(void)WaitForSingleObject(words.is_taken, INFINITE);
+	if (words == NULL || !text_to_wide(path, words->path, TEXT_PATH_UNITS)) {
+		free(words);
+		return error_set(error, CODE_SYSTEM, "%s: out of memory, or not a valid path",
+		                 path);
+	}
+	(void)snprintf(words->text, sizeof words->text, "%s", text);
+	HANDLE thread = CreateThread(NULL, 0, write_words, words, 0, NULL);
+	if (thread == NULL) {
+		failed = GetLastError();
+		free(words);
+		return system_failure(error, failed, "%s: cannot start a thread to write it", path);
+	}
 	const bool is_done =
 	    WaitForSingleObject(thread, (DWORD)(limit.ns / NS_PER_MS)) == WAIT_OBJECT_0;
 	if (is_done)
 		(void)GetExitCodeThread(thread, &failed);
 	CloseHandle(thread);
-	CloseHandle(words.is_taken);
 	if (!is_done)
 		return error_set(error, CODE_TIMEOUT, "%s: the disk does not respond", path);
 	return failed == ERROR_SUCCESS ? CODE_OK : system_failure(error, failed, "%s", path);
@@ -148,7 +149,7 @@ static void stop_system(void)
 
 enum code platform_reboot_now(struct error *error)
 {
-	if (!privilege_take(SE_SHUTDOWN_NAME))
+	if (!privilege_take_shutdown())
 		return error_set(error, CODE_DENIED,
 		                 "this host cannot be rebooted: the daemon lacks the user right "
 		                 "\"Shut down the system\"");
