@@ -35,10 +35,14 @@ enum code file_path(char path[FILE_PATH_BYTES], const char *directory, const cha
 
 static int open_file(const char *path, int flags, int mode)
 {
+	const struct instant began = platform_now();
 	uv_fs_t request;
-	int opened = uv_fs_open(NULL, &request, path, flags, mode, NULL);
+	int opened;
 
-	uv_fs_req_cleanup(&request);
+	do {
+		opened = uv_fs_open(NULL, &request, path, flags, mode, NULL);
+		uv_fs_req_cleanup(&request);
+	} while (platform_file_wait(opened, began));
 	return opened;
 }
 
@@ -177,7 +181,7 @@ enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t l
 enum code file_overwrite(const char *path, size_t offset, const uint8_t *bytes, size_t length,
                          struct error *error)
 {
-	const int fd = file_keep_regular(platform_file_open(path, O_WRONLY));
+	const int fd = file_keep_regular(file_open_patiently(path, O_WRONLY));
 
 	if (fd < 0)
 		return file_failure(error, path, "open", fd);
@@ -231,7 +235,7 @@ uint64_t file_room(const char *directory)
 enum code file_rename(const char *from, const char *to, struct error *error)
 {
 	char directory[FILE_PATH_BYTES];
-	int failed = platform_file_rename(from, to);
+	int failed = file_rename_patiently(from, to);
 
 	if (failed != 0)
 		return file_failure(error, from, "rename", failed);
@@ -277,7 +281,7 @@ static enum code create_fresh(const char *path, char fresh[FILE_PATH_BYTES + 4],
                               const uint8_t *bytes, size_t length, struct error *error)
 {
 	(void)snprintf(fresh, FILE_PATH_BYTES + 4, "%s.new", path);
-	file_remove(fresh);
+	(void)file_remove_patiently(fresh);
 	return file_create(fresh, 0600, bytes, length, error);
 }
 
@@ -295,7 +299,7 @@ enum code file_replace(const char *path, const uint8_t *bytes, size_t length, st
 /* Replaces the content of an existing file without giving up its first blocks, and syncs it. */
 static enum code rewrite(const char *path, const uint8_t *bytes, size_t length, struct error *error)
 {
-	const int fd = file_keep_regular(platform_file_open(path, O_WRONLY));
+	const int fd = file_keep_regular(file_open_patiently(path, O_WRONLY));
 	uv_fs_t request;
 
 	if (fd < 0)

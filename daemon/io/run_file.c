@@ -25,7 +25,8 @@ static int create(const char *path)
 	return fd;
 }
 
-/* Negative: an error of libuv. Synchronous calls of a file system in memory. */
+/* Returns the file, still open, or an error of libuv. Synchronous calls of a file system in
+ * memory. */
 static int write_new(const char *path, const char *bytes, size_t length)
 {
 	uv_fs_t request;
@@ -41,12 +42,15 @@ static int write_new(const char *path, const char *bytes, size_t length)
 	uv_buf_t buffer = uv_buf_init((char *)bytes, (unsigned)length);
 	const int written = uv_fs_write(NULL, &request, fd, &buffer, 1, 0, NULL);
 	uv_fs_req_cleanup(&request);
+	if (written >= 0 && (size_t)written == length)
+		return fd;
 	file_close(fd);
-	return written >= 0 && (size_t)written != length ? UV_ENOSPC : written;
+	return written < 0 ? written : UV_ENOSPC;
 }
 
-enum code run_file_replace(const char *run_dir, const char *name, const char *bytes, size_t length,
-                           struct error *error)
+/* The file is renamed before it is closed, because a virus scanner opens it at the close. */
+static enum code replace(const char *run_dir, const char *name, const char *bytes, size_t length,
+                         int (*rename_file)(const char *from, const char *to), struct error *error)
 {
 	char path[FILE_PATH_BYTES], beside[FILE_PATH_BYTES];
 	enum code code = file_path(path, run_dir, name, error);
@@ -54,14 +58,28 @@ enum code run_file_replace(const char *run_dir, const char *name, const char *by
 		code = file_path(beside, run_dir, BESIDE, error);
 	if (code != CODE_OK)
 		return code;
-	int result = write_new(beside, bytes, length);
-	if (result >= 0)
-		result = platform_file_rename(beside, path);
-	if (result < 0)
-		return error_set(error, CODE_SYSTEM,
-		                 "cannot record what runs in %s: %s; make room, or set --run-dir",
-		                 path, uv_strerror(result));
-	return CODE_OK;
+	const int fd = write_new(beside, bytes, length);
+	const int failed = fd < 0 ? fd : rename_file(beside, path);
+	if (fd >= 0)
+		file_close(fd);
+	if (failed == 0)
+		return CODE_OK;
+	return error_set(error, CODE_SYSTEM, "cannot record what runs in %s: %s; %s", path,
+	                 uv_strerror(failed),
+	                 failed == UV_EBUSY ? "end the program that has the file open"
+	                                    : "make room, or set --run-dir");
+}
+
+enum code run_file_replace(const char *run_dir, const char *name, const char *bytes, size_t length,
+                           struct error *error)
+{
+	return replace(run_dir, name, bytes, length, platform_file_rename, error);
+}
+
+enum code run_file_replace_patiently(const char *run_dir, const char *name, const char *bytes,
+                                     size_t length, struct error *error)
+{
+	return replace(run_dir, name, bytes, length, file_rename_patiently, error);
 }
 
 static bool draft_path(char path[FILE_PATH_BYTES], const char *run_dir, const char *name)
@@ -74,15 +92,28 @@ static bool draft_path(char path[FILE_PATH_BYTES], const char *run_dir, const ch
 bool run_file_draft(const char *run_dir, const char *name, const char *bytes, size_t length)
 {
 	char draft[FILE_PATH_BYTES];
-	return draft_path(draft, run_dir, name) && write_new(draft, bytes, length) >= 0;
+	const int fd = draft_path(draft, run_dir, name) ? write_new(draft, bytes, length) : -1;
+	if (fd >= 0)
+		file_close(fd);
+	return fd >= 0;
+}
+
+static bool commit(const char *run_dir, const char *name,
+                   int (*rename_file)(const char *from, const char *to))
+{
+	char path[FILE_PATH_BYTES], draft[FILE_PATH_BYTES];
+	return draft_path(draft, run_dir, name) &&
+	       file_path(path, run_dir, name, NULL) == CODE_OK && rename_file(draft, path) >= 0;
 }
 
 bool run_file_commit(const char *run_dir, const char *name)
 {
-	char path[FILE_PATH_BYTES], draft[FILE_PATH_BYTES];
-	return draft_path(draft, run_dir, name) &&
-	       file_path(path, run_dir, name, NULL) == CODE_OK &&
-	       platform_file_rename(draft, path) >= 0;
+	return commit(run_dir, name, platform_file_rename);
+}
+
+bool run_file_commit_patiently(const char *run_dir, const char *name)
+{
+	return commit(run_dir, name, file_rename_patiently);
 }
 
 void run_file_discard(const char *run_dir, const char *name)

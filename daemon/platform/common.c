@@ -161,6 +161,11 @@ enum code file_failure(struct error *error, const char *path, const char *what, 
 	if (failed == UV_ELOOP)
 		return error_set(error, CODE_DENIED, "%s: refusing to follow a link: remove it",
 		                 path);
+	if (failed == UV_EBUSY)
+		return error_set(
+		    error, CODE_SYSTEM,
+		    "%s: %s: %s: another program, such as a backup, may be using the file", path,
+		    what, uv_strerror(failed));
 	return error_set(error, code_of(failed), "%s: %s: %s", path, what, uv_strerror(failed));
 }
 
@@ -193,9 +198,31 @@ int file_keep_regular(int file)
 	return failed;
 }
 
+int file_open_patiently(const char *path, int flags)
+{
+	const struct instant began = platform_now();
+	int result;
+
+	do
+		result = platform_file_open(path, flags);
+	while (platform_file_wait(result, began));
+	return result;
+}
+
+int file_remove_patiently(const char *path)
+{
+	const struct instant began = platform_now();
+	int failed;
+
+	do
+		failed = platform_file_remove(path);
+	while (platform_file_wait(failed, began));
+	return failed;
+}
+
 int file_open_to_read(const char *path)
 {
-	return file_keep_regular(platform_file_open(path, O_RDONLY));
+	return file_keep_regular(file_open_patiently(path, O_RDONLY));
 }
 
 void file_directory_of(const char *path, char directory[FILE_PATH_BYTES])

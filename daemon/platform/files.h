@@ -5,6 +5,9 @@
  *
  * The administrator can safely make, open, rename, link and remove files in another user's
  * directory: these calls return UV_ELOOP rather than follow that user's links.
+ *
+ * On Windows a reader can exclude others from a file. A call waits a tenth of a second for it, and
+ * then returns UV_EBUSY. Each such wait is a blocking call in the sense of blocking.h.
  */
 #pragma once
 
@@ -13,6 +16,7 @@
 #include <stdint.h>
 #include <uv.h>
 
+#include "proto/base/clock.h"
 #include "proto/base/error.h"
 
 /* The default paths of the daemon on this system. */
@@ -39,8 +43,8 @@ int platform_file_make(const char *path, int mode);
 /* The same for a directory. Returns 0 or an error of libuv. */
 int platform_directory_make(const char *path, int mode);
 
-/* Opens an existing file, or with UV_FS_O_DIRECTORY a directory, and never waits. Returns
- * the number of the open file, or an error of libuv. */
+/* Opens an existing file, or with UV_FS_O_DIRECTORY a directory, and never waits for a writer.
+ * Returns the number of the open file, or an error of libuv. */
 int platform_file_open(const char *path, int flags);
 /* 0: the open file is a regular one. Else UV_EFTYPE, or another error of libuv. */
 int platform_file_check(int file);
@@ -61,6 +65,13 @@ bool platform_file_copies_on_write(const char *path);
 int platform_file_rename(const char *from, const char *to);
 int platform_file_link(const char *from, const char *to);
 int platform_file_remove(const char *path);
+
+/* For a call that must not fail for a reader's sake. True: the call that was first tried at `began`
+ * has failed because of a reader, and is to be repeated now. That ends after two seconds. */
+bool platform_file_wait(int failed, struct instant began);
+/* Keeps out readers that would prevent writes to this file, until the result is given to
+ * file_close. Negative: that has failed, or no reader can prevent a write on this system. */
+int platform_file_keep_writable(const char *path);
 
 /* Flushes the name of the file `path` in `directory` to disk. Returns 0 or an error of libuv. */
 int platform_sync_name(const char *path, const char *directory);
@@ -137,6 +148,12 @@ int file_stat(const char *path, uv_stat_t *facts);
  * name may have been replaced since it was checked. */
 int file_keep_regular(int file);
 void file_close(int file);
+
+/* As platform_file_open, platform_file_rename and platform_file_remove, but they wait for a reader
+ * as long as platform_file_wait does. Each system has its own rename. */
+int file_open_patiently(const char *path, int flags);
+int file_rename_patiently(const char *from, const char *to);
+int file_remove_patiently(const char *path);
 
 /* Opens a regular file in the run or state directory, following no link of another user
  * (UV_ELOOP). Returns the open file or an error of libuv. */

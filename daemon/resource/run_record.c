@@ -160,7 +160,7 @@ enum code run_record_write(const char *run_dir, const char *what, const struct l
 	if (length >= sizeof text)
 		return error_set(error, CODE_TOO_LARGE, "the record of resource %s needs %zu bytes",
 		                 leftover->resource, length);
-	return run_file_replace(run_dir, name, text, length, error);
+	return run_file_replace_patiently(run_dir, name, text, length, error);
 }
 
 bool run_record_draft(const char *run_dir, const char *what, const struct leftover *leftover)
@@ -194,9 +194,10 @@ bool run_record_has_name(const char *name, const char *what, const char *resourc
 
 void run_record_remove(const char *run_dir, const char *what, const char *resource)
 {
-	char name[LEFTOVER_NAME_BYTES];
+	char name[LEFTOVER_NAME_BYTES], path[FILE_PATH_BYTES];
 	record_name(name, what, resource);
-	file_remove_in(run_dir, name);
+	if (file_path(path, run_dir, name, NULL) == CODE_OK)
+		(void)file_remove_patiently(path);
 }
 
 /* "left.process.db" is of resource db. */

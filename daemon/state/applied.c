@@ -29,10 +29,9 @@ static struct accepted read_record(const char *directory, const char *name)
 }
 
 /* A draft has its own name, so a command can write one while the worker replaces other files. */
-static bool write_record(const char *directory, const char *name, struct accepted record)
+static bool draft_record(const char *directory, const char *name, struct accepted record)
 {
-	return run_file_draft(directory, name, (const char *)&record, sizeof record) &&
-	       run_file_commit(directory, name);
+	return run_file_draft(directory, name, (const char *)&record, sizeof record);
 }
 
 uint64_t applied_digest(const char *state_dir)
@@ -45,7 +44,9 @@ void applied_record(const char *state_dir, uint64_t digest)
 	if (applied_digest(state_dir) == digest)
 		return;
 	file_remove_in(state_dir, APPLIED);
-	(void)write_record(state_dir, APPLIED, (struct accepted){.digest = digest});
+	/* The leases of a new worker are running, so it cannot wait long for a reader. */
+	if (draft_record(state_dir, APPLIED, (struct accepted){.digest = digest}))
+		(void)run_file_commit(state_dir, APPLIED);
 }
 
 struct accepted accepted_read(const char *run_dir)
@@ -55,7 +56,8 @@ struct accepted accepted_read(const char *run_dir)
 
 bool accepted_write(const char *run_dir, struct accepted accepted)
 {
-	return write_record(run_dir, ACCEPTED, accepted);
+	return draft_record(run_dir, ACCEPTED, accepted) &&
+	       run_file_commit_patiently(run_dir, ACCEPTED);
 }
 
 void accepted_remove(const char *run_dir)

@@ -37,6 +37,10 @@ struct store {
 	bool must_retry; /* the last write of the state has failed */
 	unsigned checks; /* since the last trial */
 	uv_work_t work;
+	/* The state file, kept open so that no reader can prevent a write; negative: it is not.
+	 * Both fields belong to the thread that writes. */
+	int kept_file;
+	uint64_t kept_number;
 
 	bool busy; /* `work` is with the worker thread, which alone reads the next seven */
 	bool is_check, is_trial; /* only a check of the disk; with a trial write in any case */
@@ -206,6 +210,17 @@ void store_set_aside(const char *directory)
 		(void)file_set_aside(path, ".damaged", NULL);
 }
 
+/* The name may belong to another file since the last call. */
+static void keep_writable(struct store *store)
+{
+	if (store->kept_file >= 0 && platform_file_number(store->path) == store->kept_number)
+		return;
+	if (store->kept_file >= 0)
+		file_close(store->kept_file);
+	store->kept_file = platform_file_keep_writable(store->path);
+	store->kept_number = store->kept_file >= 0 ? platform_file_number(store->path) : 0;
+}
+
 enum code store_open(struct store **store, uv_loop_t *loop, const char *directory,
                      const struct state_owner *owner, const struct store_hooks *hooks,
                      struct error *error)
@@ -221,6 +236,8 @@ enum code store_open(struct store **store, uv_loop_t *loop, const char *director
 		return code;
 	}
 	(void)snprintf(made->directory, sizeof made->directory, "%s", directory);
+	made->kept_file = -1;
+	keep_writable(made);
 	made->owner = *owner;
 	made->machine = provenance_machine();
 	made->hooks = *hooks;
@@ -251,6 +268,7 @@ static enum code write_timed(struct store *store, struct error *error)
 	    slot_file_write(store->path, store->bytes, store->length, store->machine, error);
 
 	store->took = since(began_ns);
+	keep_writable(store);
 	return code;
 }
 
@@ -294,6 +312,8 @@ static void free_store(uv_handle_t *handle)
 {
 	struct store *store = handle->data;
 
+	if (store->kept_file >= 0)
+		file_close(store->kept_file);
 	store->closed(store->closed_context);
 	free(store);
 }
@@ -393,7 +413,7 @@ bool store_probe(struct store *store, struct span limit)
 {
 	enum { RECENT_MS = 100 };
 
-	if (store->busy)
+	if (store->busy || store->must_retry)
 		return false;
 	if (since(store->answered_ns).ns < span_ms(RECENT_MS).ns && store->latency.ns <= limit.ns)
 		return true;
@@ -501,5 +521,9 @@ bool join_flag_is_set(const char *directory)
 
 void join_flag_clear(const char *directory)
 {
-	file_remove_in(directory, JOIN);
+	char path[FILE_PATH_BYTES];
+
+	/* A request that stayed would make the next worker discard the state again. */
+	if (file_path(path, directory, JOIN, NULL) == CODE_OK)
+		(void)file_remove_patiently(path);
 }

@@ -70,7 +70,8 @@ void store_write(struct store *store, const struct durable *durable, uint64_t wr
  * refuses writes or hangs, and within a minute when writes would fail for another reason. */
 void store_watch(struct store *store);
 /* Whether the disk has just answered a write within `limit`. If not, this starts a trial write, and
- * the caller asks again some milliseconds later. Does not block. */
+ * the caller asks again some milliseconds later. It is false, too, while a state is still to be
+ * written, because the next worker could not start without that write. Does not block. */
 bool store_probe(struct store *store, struct span limit);
 /* How long successful writes took, with their syncs. */
 struct store_times {

@@ -202,7 +202,7 @@ static enum code complete(const struct versions *versions, struct error *error)
 	if (code == CODE_NOT_FOUND)
 		return CODE_OK;
 	if (code == CODE_OK && is_same)
-		file_remove(versions->leaving);
+		(void)file_remove_patiently(versions->leaving);
 	return code == CODE_OK && !is_same ? versions_settle(versions, true, error) : code;
 }
 
@@ -252,7 +252,7 @@ enum code versions_try_switch(const struct versions *versions, struct error *err
 		                 "%s; so the file cannot be replaced: it may be mounted by itself, "
 		                 "or immutable (see lsattr(1))",
 		                 reason.text);
-	file_remove(versions->leaving);
+	(void)file_remove_patiently(versions->leaving);
 	return CODE_OK;
 }
 

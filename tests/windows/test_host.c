@@ -135,10 +135,50 @@ START_TEST(a_file_that_somebody_has_open_for_a_moment_is_replaced)
 	HANDLE held =
 	    CreateFileA(path, GENERIC_READ, FILE_SHARE_READ, NULL, OPEN_EXISTING, 0, NULL);
 	ck_assert_ptr_ne(held, INVALID_HANDLE_VALUE);
-	ck_assert_int_eq(file_replace(path, (const uint8_t *)"2", 1, &error), CODE_DENIED);
+	ck_assert_int_eq(file_replace(path, (const uint8_t *)"2", 1, &error), CODE_SYSTEM);
+	ck_assert_ptr_nonnull(strstr(error.text, "another program"));
 	ck_assert(QueueUserAPC(let_go, GetCurrentThread(), (ULONG_PTR)held));
 	ck_assert_msg(file_replace(path, (const uint8_t *)"3", 1, &error) == CODE_OK, "%s",
 	              error.text);
+}
+END_TEST
+
+static void assert_content(const char *path, char expected)
+{
+	uint8_t content;
+	size_t length;
+	ck_assert_int_eq(file_read(path, &content, 1, &length, NULL), CODE_OK);
+	ck_assert_int_eq(content, expected);
+}
+
+/* As a backup does. */
+static HANDLE open_sharing_all(const char *path)
+{
+	HANDLE held =
+	    CreateFileA(path, GENERIC_READ, FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE,
+	                NULL, OPEN_EXISTING, 0, NULL);
+	ck_assert_ptr_ne(held, INVALID_HANDLE_VALUE);
+	return held;
+}
+
+START_TEST(a_file_that_a_reader_shares_is_replaced_removed_and_made_again)
+{
+	const char *path = path_of("shared");
+	char content = 0;
+	DWORD length;
+	ck_assert_int_eq(file_replace(path, (const uint8_t *)"1", 1, NULL), CODE_OK);
+	HANDLE first = open_sharing_all(path);
+	ck_assert_int_eq(file_replace(path, (const uint8_t *)"2", 1, NULL), CODE_OK);
+	assert_content(path, '2');
+	HANDLE second = open_sharing_all(path);
+	ck_assert_int_eq(platform_file_remove(path), 0);
+	ck_assert_int_eq(file_create(path, 0600, (const uint8_t *)"3", 1, NULL), CODE_OK);
+	ck_assert(ReadFile(first, &content, 1, &length, NULL) && content == '1');
+	CloseHandle(first);
+	CloseHandle(second);
+	assert_content(path, '3');
+	ck_assert_ptr_eq(FindFirstFileA(path_of("removed-*"), &(WIN32_FIND_DATAA){0}),
+	                 INVALID_HANDLE_VALUE);
 }
 END_TEST
 
@@ -185,6 +225,7 @@ int main(void)
 	    a_file_that_somebody_has_open_for_a_moment_is_replaced,
 	    a_directory_is_relied_on_as_far_as_others_cannot_change_it,
 	    the_store_may_know_a_password_but_not_the_key,
+	    a_file_that_a_reader_shares_is_replaced_removed_and_made_again,
 	    a_device_is_no_file,
 	    a_dot_stands_for_this_host_in_the_name_of_an_account,
 	};

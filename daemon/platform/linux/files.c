@@ -295,6 +295,25 @@ int platform_file_rename(const char *from, const char *to)
 	return give_name(from, to, false);
 }
 
+/* A reader excludes nobody. */
+bool platform_file_wait(int failed, struct instant began)
+{
+	(void)failed;
+	(void)began;
+	return false;
+}
+
+int file_rename_patiently(const char *from, const char *to)
+{
+	return platform_file_rename(from, to);
+}
+
+int platform_file_keep_writable(const char *path)
+{
+	(void)path;
+	return UV_ENOTSUP;
+}
+
 int platform_file_link(const char *from, const char *to)
 {
 	return give_name(from, to, true);

@@ -5,13 +5,14 @@
  */
 #include "daemon/platform/windows/child_output.h"
 
-#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
+#include <io.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "daemon/platform/platform.h"
+#include "daemon/platform/windows/file_names.h"
 #include "daemon/platform/windows/loop.h"
 #include "daemon/platform/windows/system.h"
 
@@ -84,10 +85,27 @@ static bool make_pipe(HANDLE *reader, HANDLE *writer)
 	return false;
 }
 
-static FILE *open_file(const char *path, const wchar_t *mode)
+/* NULL: it failed, and GetLastError says why. */
+static FILE *open_file(const char *path, DWORD disposition)
 {
 	wchar_t wide[TEXT_PATH_UNITS];
-	return text_to_wide(path, wide, TEXT_PATH_UNITS) ? _wfopen(wide, mode) : NULL;
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
+		return NULL;
+	HANDLE file = file_open_waiting(wide, GENERIC_READ | GENERIC_WRITE,
+	                                FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE,
+	                                NULL, disposition, FILE_ATTRIBUTE_NORMAL);
+	if (file == INVALID_HANDLE_VALUE)
+		return NULL;
+	const int fd = _open_osfhandle((intptr_t)file, _O_BINARY | _O_NOINHERIT);
+	FILE *stream = fd < 0 ? NULL : _fdopen(fd, "rb+");
+	if (stream != NULL)
+		return stream;
+	if (fd < 0)
+		CloseHandle(file);
+	else
+		(void)_close(fd);
+	SetLastError(ERROR_TOO_MANY_OPEN_FILES);
+	return NULL;
 }
 
 enum code output_make(struct output **output, uv_loop_t *loop, const char *path, HANDLE *writer,
@@ -101,10 +119,9 @@ enum code output_make(struct output **output, uv_loop_t *loop, const char *path,
 		return system_failure(error, GetLastError(), "cannot watch a pipe");
 	if (path == NULL)
 		return CODE_OK;
-	(*output)->holders = open_file(path, L"wbN");
+	(*output)->holders = open_file(path, CREATE_ALWAYS);
 	if ((*output)->holders == NULL)
-		return error_set(error, CODE_SYSTEM, "%s: cannot be written: %s", path,
-		                 strerror(errno));
+		return system_failure(error, GetLastError(), "%s: cannot be written", path);
 	return CODE_OK;
 }
 
@@ -145,7 +162,7 @@ struct output *output_find(uv_loop_t *loop, const char *path, const struct outpu
 	unsigned long pid;
 	uintptr_t theirs;
 	HANDLE pipe = NULL;
-	FILE *holders = open_file(path, L"rb+N");
+	FILE *holders = open_file(path, OPEN_EXISTING);
 	if (holders == NULL)
 		return NULL;
 	while (pipe == NULL && fscanf(holders, "%lu %" SCNuPTR, &pid, &theirs) == 2)

@@ -18,13 +18,11 @@
 
 #include "daemon/platform/child.h"
 #include "daemon/platform/files.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/windows/file_names.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/users.h"
-
-/* A virus scanner, an indexer or a backup opens each new file for a moment. Meanwhile it can be
- * neither renamed nor replaced, and perhaps not written. */
-enum { BUSY_TRIES = 20, BUSY_PAUSE_MS = 5 };
 
 const char PLATFORM_SEPARATORS[] = "\\/";
 const bool PLATFORM_GIVES_FILES = false;
@@ -116,14 +114,6 @@ int platform_directory_make(const char *path, int mode)
 	return reason == ERROR_SUCCESS ? 0 : system_uv_error(reason);
 }
 
-int platform_file_open(const char *path, int flags)
-{
-	uv_fs_t request;
-	const int result = uv_fs_open(NULL, &request, path, flags, 0, NULL);
-	uv_fs_req_cleanup(&request);
-	return result;
-}
-
 /* Not by uv_fs_fstat, here and below: that asks for much more, also about the volume. */
 int platform_file_check(int file)
 {
@@ -168,30 +158,6 @@ struct file_identity platform_file_identity(const char *path)
 	return (struct file_identity){.number = platform_file_number(path)};
 }
 
-/* After a failure: true if the call is worth repeating now. Leaves the last error as it is. */
-static bool wait_for_others(int *tries)
-{
-	const DWORD reason = GetLastError();
-	if ((reason != ERROR_SHARING_VIOLATION && reason != ERROR_ACCESS_DENIED) ||
-	    ++*tries > BUSY_TRIES)
-		return false;
-	(void)SleepEx(BUSY_PAUSE_MS, TRUE);
-	return true;
-}
-
-static int move(const char *from, const char *to, DWORD how)
-{
-	wchar_t source[TEXT_PATH_UNITS], target[TEXT_PATH_UNITS];
-	int tries = 0;
-	if (!text_to_wide(from, source, TEXT_PATH_UNITS) ||
-	    !text_to_wide(to, target, TEXT_PATH_UNITS))
-		return UV_EINVAL;
-	while (!MoveFileExW(source, target, how))
-		if (!wait_for_others(&tries))
-			return system_uv_error(GetLastError());
-	return 0;
-}
-
 /* NTFS overwrites in place. */
 void platform_file_avoid_copy_on_write(const char *path)
 {
@@ -204,11 +170,6 @@ bool platform_file_copies_on_write(const char *path)
 	return false;
 }
 
-int platform_file_rename(const char *from, const char *to)
-{
-	return move(from, to, MOVEFILE_REPLACE_EXISTING);
-}
-
 int platform_file_link(const char *from, const char *to)
 {
 	uv_fs_t request;
@@ -217,38 +178,21 @@ int platform_file_link(const char *from, const char *to)
 	return result;
 }
 
-int platform_file_remove(const char *path)
-{
-	uv_fs_t request;
-	const int result = uv_fs_unlink(NULL, &request, path, NULL);
-	uv_fs_req_cleanup(&request);
-	return result;
-}
-
 /* NTFS writes its journal in order: what is flushed takes all changes before it along. */
 int platform_sync_name(const char *path, const char *directory)
 {
 	wchar_t wide[TEXT_PATH_UNITS];
-	HANDLE file;
-	int tries = 0;
 	(void)directory;
 	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
 		return UV_EINVAL;
-	do
-		file = CreateFileW(wide, GENERIC_WRITE,
-		                   FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, NULL,
-		                   OPEN_EXISTING, FILE_ATTRIBUTE_NORMAL, NULL);
-	while (file == INVALID_HANDLE_VALUE && wait_for_others(&tries));
+	HANDLE file = file_open_waiting(wide, GENERIC_WRITE,
+	                                FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE,
+	                                NULL, OPEN_EXISTING, FILE_ATTRIBUTE_NORMAL);
 	if (file == INVALID_HANDLE_VALUE)
 		return system_uv_error(GetLastError());
 	const DWORD reason = FlushFileBuffers(file) ? ERROR_SUCCESS : GetLastError();
 	CloseHandle(file);
 	return reason == ERROR_SUCCESS ? 0 : system_uv_error(reason);
-}
-
-int platform_file_claim(const char *from, const char *to)
-{
-	return move(from, to, MOVEFILE_WRITE_THROUGH);
 }
 
 /* Who may change a file. */
@@ -346,8 +290,8 @@ static enum code open_secret(const char *path, HANDLE *file, struct error *error
 	wchar_t wide[TEXT_PATH_UNITS];
 	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
 		return error_set(error, CODE_INVALID, "%s: no path", path);
-	*file = CreateFileW(wide, GENERIC_READ, FILE_SHARE_READ | FILE_SHARE_DELETE, NULL,
-	                    OPEN_EXISTING, FILE_ATTRIBUTE_NORMAL, NULL);
+	*file = file_open_waiting(wide, GENERIC_READ, FILE_SHARE_READ | FILE_SHARE_DELETE, NULL,
+	                          OPEN_EXISTING, FILE_ATTRIBUTE_NORMAL);
 	return *file != INVALID_HANDLE_VALUE ? CODE_OK
 	                                     : system_failure(error, GetLastError(), "%s", path);
 }
@@ -429,9 +373,9 @@ static HANDLE open_file(const char *path, DWORD disposition)
 	if (!rights_for(wide, 0600, false, &attributes.lpSecurityDescriptor))
 		return INVALID_HANDLE_VALUE;
 	HANDLE file =
-	    CreateFileW(wide, GENERIC_READ | GENERIC_WRITE,
-	                FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, &attributes,
-	                disposition, FILE_ATTRIBUTE_TEMPORARY | FILE_FLAG_OPEN_REPARSE_POINT, NULL);
+	    file_open_waiting(wide, GENERIC_READ | GENERIC_WRITE,
+	                      FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, &attributes,
+	                      disposition, FILE_ATTRIBUTE_TEMPORARY | FILE_FLAG_OPEN_REPARSE_POINT);
 	const DWORD reason = GetLastError();
 	LocalFree(attributes.lpSecurityDescriptor);
 	SetLastError(reason);
@@ -498,12 +442,11 @@ enum code platform_shared_find(const char *path, size_t size, void **memory, str
 	return code;
 }
 
-enum code platform_shared_forget(const char *path, struct error *error)
+/* Returns an error of Windows. */
+static DWORD forget_once(const wchar_t *wide)
 {
-	wchar_t wide[TEXT_PATH_UNITS], aside[TEXT_PATH_UNITS + 16];
+	wchar_t aside[TEXT_PATH_UNITS + 16];
 	bool is_done = false;
-	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
-		return error_set(error, CODE_TOO_LARGE, "%s: the path is too long", path);
 	for (int i = 0; i < FORGOTTEN_MAX; i++) {
 		(void)text_format(aside, TEXT_PATH_UNITS + 16, L"%ls.old%d", wide, i);
 		(void)DeleteFileW(aside);
@@ -512,7 +455,21 @@ enum code platform_shared_forget(const char *path, struct error *error)
 			(void)DeleteFileW(aside);
 		}
 	}
-	return is_done ? CODE_OK : system_failure(error, GetLastError(), "%s: remove", path);
+	return is_done ? ERROR_SUCCESS : GetLastError();
+}
+
+enum code platform_shared_forget(const char *path, struct error *error)
+{
+	const struct instant began = platform_now();
+	wchar_t wide[TEXT_PATH_UNITS];
+	DWORD reason;
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
+		return error_set(error, CODE_TOO_LARGE, "%s: the path is too long", path);
+	do
+		reason = forget_once(wide);
+	while (reason == ERROR_SHARING_VIOLATION && platform_file_wait(UV_EBUSY, began));
+	return reason == ERROR_SUCCESS ? CODE_OK
+	                               : system_failure(error, reason, "%s: remove", path);
 }
 
 void platform_shared_close(void *memory, size_t size)

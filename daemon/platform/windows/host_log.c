@@ -19,6 +19,7 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/host_log.h"
 #include "daemon/platform/process.h"
+#include "daemon/platform/windows/file_names.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
@@ -217,7 +218,7 @@ static void make_older(void)
 	wchar_t path[TEXT_PATH_UNITS], older[TEXT_PATH_UNITS];
 	for (int age = KEPT - 1; age > 0; age--)
 		if (find_place(age, path) && find_place(age + 1, older))
-			(void)MoveFileExW(path, older, MOVEFILE_REPLACE_EXISTING);
+			(void)file_replace_once(path, older);
 }
 
 static void copy(HANDLE from, HANDLE to)
@@ -277,8 +278,12 @@ void host_log_trim(int out)
 
 int log_file_open(void)
 {
-	HANDLE file =
-	    open_place(0, FILE_APPEND_DATA | FILE_READ_ATTRIBUTES | SYNCHRONIZE, OPEN_ALWAYS);
+	wchar_t path[TEXT_PATH_UNITS];
+	if (!find_place(0, path))
+		return -1;
+	HANDLE file = file_open_waiting(path, FILE_APPEND_DATA | FILE_READ_ATTRIBUTES | SYNCHRONIZE,
+	                                FILE_SHARE_READ | FILE_SHARE_WRITE, NULL, OPEN_ALWAYS,
+	                                FILE_ATTRIBUTE_NORMAL);
 	const int fd = file == INVALID_HANDLE_VALUE
 	                   ? -1
 	                   : _open_osfhandle((intptr_t)file, _O_APPEND | _O_BINARY);

@@ -19,6 +19,7 @@ platform_sources = files(
   'dns_client.c',
   'expiry_trial.c',
   'fallback.c',
+  'file_names.c',
   'files.c',
   'filter.c',
   'firewall.c',

@@ -12,6 +12,7 @@
 #include <uv.h>
 
 #include "daemon/platform/process.h"
+#include "daemon/platform/windows/file_names.h"
 #include "daemon/platform/windows/host_log.h"
 #include "daemon/platform/windows/service_main.h"
 #include "daemon/platform/windows/spawn.h"
@@ -158,8 +159,9 @@ static HANDLE open_lock(const char *path, DWORD access, DWORD how)
 	SECURITY_ATTRIBUTES attributes = {.nLength = sizeof attributes, .bInheritHandle = FALSE};
 	if (how == OPEN_ALWAYS && !rights_for(wide, 0600, false, &attributes.lpSecurityDescriptor))
 		return INVALID_HANDLE_VALUE;
-	HANDLE file = CreateFileW(wide, access, FILE_SHARE_READ | FILE_SHARE_WRITE, &attributes,
-	                          how, FILE_ATTRIBUTE_NORMAL | FILE_FLAG_OPEN_REPARSE_POINT, NULL);
+	HANDLE file =
+	    file_open_waiting(wide, access, FILE_SHARE_READ | FILE_SHARE_WRITE, &attributes, how,
+	                      FILE_ATTRIBUTE_NORMAL | FILE_FLAG_OPEN_REPARSE_POINT);
 	const DWORD reason = GetLastError();
 	LocalFree(attributes.lpSecurityDescriptor);
 	SetLastError(reason);

@@ -125,7 +125,7 @@ static enum code set_aside(const char *run_dir, const char *name, struct error *
 	enum code code = file_path(from, run_dir, name, error);
 	if (code == CODE_OK)
 		code = file_path(to, run_dir, aside, error);
-	if (code == CODE_OK && platform_file_rename(from, to) < 0)
+	if (code == CODE_OK && file_rename_patiently(from, to) < 0)
 		return error_set(error, CODE_SYSTEM, "cannot rename %s", from);
 	return code;
 }
