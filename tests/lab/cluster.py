@@ -110,6 +110,7 @@ class Member(base.Member):
         self.binary = directory / "failoverd"  # its own, so that it can be replaced
         self.freezer = None
         self.settings = {}  # in the environment of its next daemon
+        self.launcher = []  # the words before the command of its next daemon
         self.is_honest = True  # what it recorded counts
         self.is_current = True  # its status follows the schema of this version
         for part in ("state", "run"):
@@ -299,7 +300,15 @@ class Cluster(Faults, base.Cluster):
                 member.host,
                 name,
                 member.directory / "run",
-                [member.binary, "run", "--log-level", "debug", *words, *member.options()],
+                [
+                    *member.launcher,
+                    member.binary,
+                    "run",
+                    "--log-level",
+                    "debug",
+                    *words,
+                    *member.options(),
+                ],
                 member.settings,
             )
             member.lives.append(member.daemon)

@@ -60,9 +60,9 @@ def memory(cluster, name):
 
 
 @contextlib.contextmanager
-def disk(cluster, name):
-    """Whoever writes to the state waits. The member has a disk by give_stalling_disk."""
-    place = cluster.members[name].directory / "state"
+def disk(cluster, name, place=None):
+    """Whoever writes there, by default to the state, waits. See give_stalling_disk."""
+    place = place or cluster.members[name].directory / "state"
     cluster.inside(name, ["fsfreeze", "--freeze", place])
     try:
         yield
@@ -70,14 +70,24 @@ def disk(cluster, name):
         cluster.inside(name, ["fsfreeze", "--unfreeze", place])
 
 
-def give_stalling_disk(cluster, name):
-    """The state of this member lies on a disk that `disk` can stall, from its next start on."""
+def give_stalling_disk(cluster, name, part="state"):
+    """This directory of the member lies on a disk that `disk` can stall, from its next start on."""
     member = cluster.members[name]
-    image = member.directory / "disk"
+    image = member.directory / f"{part}.disk"
     with open(image, "wb") as file:
         file.truncate(DISK_MIB << 20)
     subprocess.run(["mkfs.ext4", "-q", image], check=True)
-    cluster.inside(name, ["mount", "-o", "loop", image, member.directory / "state"])
+    cluster.inside(name, ["mount", "-o", "loop", image, member.directory / part])
+
+
+def give_stalling_log(cluster, name):
+    """The member's next daemon logs to a file on such a disk. Returns its path in the machine."""
+    member = cluster.members[name]
+    log = member.directory / "logs/failoverd.log"
+    log.parent.mkdir()
+    give_stalling_disk(cluster, name, log.parent.name)
+    member.launcher = ["sh", "-c", 'exec "$@" 2>>"$0"', log]
+    return log
 
 
 WANTS = {"processor": processor, "memory": memory, "disk": disk}

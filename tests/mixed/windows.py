@@ -201,7 +201,8 @@ class WindowsNodes:
             member.host,
             name,
             member.directory / "run",
-            self._machines[name].command(
+            member.launcher
+            + self._machines[name].command(
                 self.windows_program,
                 "run",
                 "--log-level",

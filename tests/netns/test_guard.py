@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from lab import LabError, Role, boottime
+from lab import LabError, Role, boottime, wants
+from lab.daemon import read
 
 VIP = "10.77.0.100/24"
 #: Each start leaves a line in a file: so one that nobody should have made shows.
@@ -453,3 +454,25 @@ def assert_left_in_time(cluster, name, stopped, lease_end):
     early = 1 if cluster.timing == "lan" else 0.001
     assert lease_end - early <= left[2] <= stopped + cluster.promise
     assert "sleep" not in cluster.alive(name)
+
+
+@pytest.mark.skipif(wants.why_not("disk") is not None, reason=f"{wants.why_not('disk')}")
+def test_a_stalled_log_keeps_nothing_alive_beside_a_worker_that_hangs(make, tmp_path):
+    """Fault 32: the guard removes the address first, and must not wait to log that."""
+    cluster = make(timing="lan", roles=[role_with_process(tmp_path)])
+    log = wants.give_stalling_log(cluster, "alpha")
+    alpha = cluster.boot().members["alpha"]
+
+    def runs():
+        return b"sleep\x001000\0" in [read(f"/proc/{pid}/cmdline") for pid in alpha.host.pids()]
+
+    assert runs()
+    with wants.disk(cluster, "alpha", log.parent):
+        alpha.daemon.stop_worker()
+        cluster.wait_for(lambda: not runs(), "the process is killed")
+        cluster.wait_up("web", "beta", seen_by="beta")
+    cluster.wait_for(
+        lambda: "guard: resource app: processes killed" in cluster.inside("alpha", ["cat", log]),
+        "the guard's lines are written",
+    )
+    alpha.daemon.cont_worker()

@@ -232,3 +232,30 @@ def test_networks_that_are_one_for_this_host_are_told_by_check(make):
     )
     shared = beta.host.run(check)[1]
     assert "networks 1 and 2 share the interface eth0 here" in shared, shared
+
+
+def test_a_member_runs_on_the_networks_that_it_has(make):
+    """Fault 35: an address of the member is missing at its start, comes, goes and returns."""
+    cluster = make(networks=2, roles=[Role("web", VIP)])
+    alpha, own = cluster.members["alpha"].host, cluster.switch.ports["alpha"][1].ipv4
+    down = f"network 2 is down on alpha: {own} is not an address of this host"
+
+    def shows_down(name):
+        return down in " ".join(cluster.command(name, "status")[1].split())
+
+    alpha.ip(f"addr del {own}/24 dev eth1")
+    checked = " ".join(cluster.checked("alpha").split())
+    assert "the daemon uses its other networks" in checked, checked
+    cluster.boot()
+    for verb in "add", "del", "add":
+        is_down = verb == "add"
+        cluster.wait_for(
+            lambda d=is_down: (
+                cluster.status("beta").paths("alpha") == [True, not d]
+                and shows_down("alpha") == shows_down("beta") == d
+            ),
+            f"both members show the network as {'down' if is_down else 'up'}",
+        )
+        alpha.ip(f"addr {verb} {own}/24 dev eth1")
+    cluster.wait_for(lambda: cluster.status("alpha").paths("beta") == [True, True], "it is back")
+    assert cluster.owner("web") == "alpha" and not cluster.said_anywhere("web: releas")

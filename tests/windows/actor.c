@@ -299,13 +299,49 @@ static int run_member(int count, wchar_t **words)
 	return run_beacon(4, words);
 }
 
-/* hold FILE: keeps the file open until its input ends, as a backup or a virus scanner does. */
+struct reading {
+	const wchar_t *path;
+	DWORD sharing, hold_ms;
+};
+
+static HANDLE open_to_read(const struct reading *reading)
+{
+	return CreateFileW(reading->path, GENERIC_READ, reading->sharing, NULL, OPEN_EXISTING, 0,
+	                   NULL);
+}
+
+static DWORD WINAPI read_again_and_again(void *context)
+{
+	const struct reading *reading = context;
+	for (;;) {
+		HANDLE file = open_to_read(reading);
+		if (file != INVALID_HANDLE_VALUE) {
+			Sleep(reading->hold_ms);
+			CloseHandle(file);
+		}
+		Sleep(reading->hold_ms / 2);
+	}
+	return 0;
+}
+
+/* hold SHARING MS FILE...: reads files until its input ends, as a backup or a virus scanner does.
+ * It keeps each open for MS at a time, or with 0 all the time. It skips a file that is in use. */
 static int hold_open(int count, wchar_t **words)
 {
-	const DWORD shares = FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE;
-	if (count < 3 || CreateFileW(words[2], GENERIC_READ, shares, NULL, OPEN_EXISTING, 0,
-	                             NULL) == INVALID_HANDLE_VALUE)
-		return 1;
+	static struct reading readings[64];
+	if (count < 5 || count - 4 > (int)(sizeof readings / sizeof *readings))
+		return 2;
+	for (int i = 4; i < count; i++) {
+		struct reading *reading = &readings[i - 4];
+		*reading = (struct reading){words[i], wcstoul(words[2], NULL, 10),
+		                            wcstoul(words[3], NULL, 10)};
+		if (reading->hold_ms > 0
+		        ? CreateThread(NULL, 0, read_again_and_again, reading, 0, NULL) == NULL
+		        : open_to_read(reading) == INVALID_HANDLE_VALUE &&
+		              GetLastError() != ERROR_SHARING_VIOLATION &&
+		              GetLastError() != ERROR_FILE_NOT_FOUND)
+			return 1;
+	}
 	(void)printf("open\n");
 	(void)fflush(stdout);
 	(void)getchar();

@@ -56,6 +56,8 @@ foreach name : ['paused', 'follow']
   test(name, python, args: [files(name + '.py'), failoverd_exe, actor],
     suite: ['unit', 'release'], is_parallel: false, timeout: 360)
 endforeach
+test('readers', python, args: [files('readers.py'), failoverd_exe, actor],
+  suite: ['unit', 'release'], is_parallel: false, timeout: 480)
 test('matches', python, args: [files('matches.py'), failoverd_exe],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('share', python, args: [files('share.py'), failoverd_exe],

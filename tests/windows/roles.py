@@ -13,7 +13,6 @@ import re
 import shutil
 import signal
 import socket
-import subprocess
 import sys
 from pathlib import Path
 
@@ -113,21 +112,6 @@ def a_service_that_comes_back_without_its_role_is_stopped(program):
     wait_until(lambda: read_log().count("app: up") == 2, LOG)
 
 
-def a_reader_of_the_state_hinders_neither_reload_nor_commands(program, actor):
-    with subprocess.Popen(
-        ["wine", actor, "hold", "C:/ProgramData/failoverd/state/state"],
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-        text=True,
-    ) as reader:
-        assert reader.stdout.readline() == "open\n"
-        releases = read_log().count("app: releas")
-        run(program, "reload")
-        run(program, "drain", "alpha", "--keep-roles")  # which is answered once it is stored
-        run(program, "resume", "alpha")
-        assert read_log().count("app: releas") == releases, read_log()
-
-
 def is_free(port):
     with socket.socket(type=socket.SOCK_DGRAM) as other, contextlib.suppress(OSError):
         other.bind(("127.0.0.1", port))
@@ -216,7 +200,6 @@ def main(program, actor, example):
             expect_settings(settings, "owner")
             a_service_that_hangs_is_restarted()
             a_service_that_comes_back_without_its_role_is_stopped(program)
-            a_reader_of_the_state_hinders_neither_reload_nor_commands(program, actor)
             the_guard_keeps_the_port_while_no_worker_runs(program, guard)
         expect_settings(settings, "standby")
     finally:

@@ -71,7 +71,6 @@ static struct worker_end until(enum guard_wake wanted)
 	return end;
 }
 
-/* It is held before, and says nothing. */
 static struct instant do_nothing(void *context)
 {
 	(void)context;
@@ -80,6 +79,7 @@ static struct instant do_nothing(void *context)
 
 static const struct guard_duty duty = {.run = do_nothing};
 
+/* It is held before, and says nothing. */
 static void start(void)
 {
 	char name[] = "worker of a test", word[] = "worker";

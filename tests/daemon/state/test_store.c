@@ -423,6 +423,11 @@ START_TEST(a_failed_write_is_reported_once_and_tried_again_until_it_succeeds)
 		(void)uv_run(&bench.loop, UV_RUN_ONCE);
 	ck_assert_uint_eq(bench.troubles, 1);
 	ck_assert_ptr_nonnull(store_trouble(bench.store));
+	/* A failure is no answer: the worker must not be replaced now. */
+	for (began = uv_now(&bench.loop); uv_now(&bench.loop) < began + 1500;) {
+		(void)uv_run(&bench.loop, UV_RUN_ONCE);
+		ck_assert(!store_probe(bench.store, span_ms(60000)));
+	}
 	ck_assert_int_eq(rename(away, bench.directory), 0);
 	while (bench.written < 1)
 		(void)uv_run(&bench.loop, UV_RUN_ONCE);

@@ -25,6 +25,7 @@ BOOL WINAPI DllMain(HINSTANCE self, DWORD reason, void *unused)
 	binding_begin();
 	scanning_begin();
 	pipe_rights_begin();
+	stalling_begin();
 #if HAS_NETWORK
 	network_begin();
 #endif

@@ -23,6 +23,7 @@ void pipe_rights_begin(void);
 void logons_begin(void);
 void binding_begin(void);
 void scanning_begin(void);
+void stalling_begin(void);
 void network_begin(void);
 
 /* Room for any SID. */

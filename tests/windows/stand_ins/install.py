@@ -23,7 +23,7 @@ TOOLS = "x86_64-w64-mingw32-"
 #: With this in its head, wine would look for the original by the name of the copy.
 BUILTIN = b"Wine builtin DLL"
 #: Each of our programs imports iphlpapi.dll, so that library brings the habits into all of them.
-HABITS = ["habits.c", "imports.c", "tokens.c", "logons.c", "binding.c", "scanning.c"]
+HABITS = ["habits.c", "imports.c", "tokens.c", "logons.c", "binding.c", "scanning.c", "stalling.c"]
 LIBRARIES = {
     "host": {"iphlpapi": HABITS},
     "network": {"iphlpapi": [*HABITS, "iphlpapi.c"], "fwpuclnt": ["fwpuclnt.c"]},
