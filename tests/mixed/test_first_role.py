@@ -42,7 +42,7 @@ class Site:
 
     def install_product(self, service, hosts=HOSTS):
         for name in hosts:
-            line = f"Z:{ACTOR} service"
+            line = f"Z:{ACTOR} service of-{service}"
             self.ask(
                 name,
                 "sc",
@@ -58,13 +58,20 @@ class Site:
             assert self.ask(name, "net", "start", service)[0] == 0
 
     def running(self, service, hosts=HOSTS):
-        return [name for name in hosts if "RUNNING" in self.ask(name, "sc", "query", service)[1]]
+        """By its process: wine's service manager calls a killed service running for ever."""
+
+        def runs(name):
+            pids = self.consoles[name].host.pids()
+            return any(f"of-{service}".encode() in read(f"/proc/{pid}/cmdline") for pid in pids)
+
+        return [name for name in hosts if runs(name)]
 
     def owner(self, service, address, hosts=HOSTS):
         """The only host that has either."""
-        [name] = self.running(service, hosts)
-        assert self.watch.standing(address) == [name]
-        return name
+        names = self.running(service, hosts)
+        logs = [read(self.drive(name) / "ProgramData/failoverd/failoverd.log") for name in hosts]
+        assert len(names) == 1 and self.watch.standing(address) == names, b"\n".join(logs).decode()
+        return names[0]
 
     def start_types(self, service, hosts=HOSTS):
         key = rf"HKLM\SYSTEM\CurrentControlSet\Services\{service}"
