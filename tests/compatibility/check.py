@@ -92,7 +92,8 @@ def command_facts(text):
         return
     operands = operands.replace("[OPTIONS]", "").replace("-- ", "")
     least = len(re.sub(r"\[.*\]", "", operands).split())
-    most = least + 3 if "..." in operands else len(operands.split())
+    # A list has no end in the help. A fixed one keeps the facts true if the list becomes optional.
+    most = 8 if "..." in operands else len(operands.split())
     for count in range(least, most + 1):
         yield f"{name} takes {count} operands"
     for option, value, rest in re.findall(r"^  (--[\w-]+)( \S+)?(.*(?:\n {3,}.*)*)", text, re.M):
