@@ -78,7 +78,8 @@ static bool orphan_is_gone(struct guard *guard)
 	struct shared_memory *memory = guard->memory;
 	const struct worker_id orphan = {atomic_load(&memory->worker_pid),
 	                                 atomic_load(&memory->worker_started)};
-	if (guard_host_end_orphan(&orphan)) {
+	struct error error = {.code = CODE_OK};
+	if (guard_host_end_orphan(&orphan, &error)) {
 		atomic_store(&memory->worker_pid, 0);
 		return true;
 	}
@@ -87,6 +88,9 @@ static bool orphan_is_gone(struct guard *guard)
 		          "guard: process %" PRId64
 		          " is the worker of an earlier guard: killing it",
 		          orphan.pid);
+	if (!guard->has_orphan && error.code != CODE_OK)
+		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: %s; retrying",
+		          error.text);
 	guard->has_orphan = true;
 	guard->start_at = instant_plus(platform_now(), span_ms(ORPHAN_AGAIN_MS));
 	return false;
@@ -644,7 +648,7 @@ static void shut_worker_down(struct shared_memory *memory, struct network *netwo
 			log_event(log, EVENT_ID_GUARD, LEVEL_ERROR,
 			          "guard: the worker was unresponsive for %d s: killing it",
 			          GUARD_HANG_LIMIT_S);
-			(void)guard_host_end_orphan(worker);
+			(void)guard_host_end_orphan(worker, NULL);
 		}
 		(void)guard_enforce_some(memory, network, platform_now(), false, filter, log);
 		uv_sleep(WATCH_MS);

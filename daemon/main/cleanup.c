@@ -158,9 +158,9 @@ static enum code end_worker(struct cleanup *cleanup, struct error *error)
 	(void)log_open_for_guard(&log, NULL);
 	const struct worker_id worker = validate_worker(cleanup->options->run_dir, memory, log);
 	log_close(log);
-	if (guard_host_end_orphan(&worker))
+	if (guard_host_end_orphan(&worker, NULL))
 		return CODE_OK;
-	while (!guard_host_end_orphan(&worker))
+	while (!guard_host_end_orphan(&worker, NULL))
 		if (!wait_again(end, PAUSE_MS))
 			return error_set(error, CODE_TIMEOUT,
 			                 "process %" PRId64

@@ -70,8 +70,9 @@ unsigned guard_host_wait(struct guard_host *host, struct instant until, struct w
 /* Passes the request to end on to the worker. */
 void guard_host_ask_worker(struct guard_host *host);
 void guard_host_kill_worker(struct guard_host *host);
-/* Kills a worker whose guard is gone. True: it is not there any more; else ask again. */
-bool guard_host_end_orphan(const struct worker_id *worker);
+/* Kills a worker whose guard is gone. True: it is not there any more; else ask again.
+ * `error`, which may be NULL, is set only if the worker could not be killed. */
+bool guard_host_end_orphan(const struct worker_id *worker, struct error *error);
 
 bool guard_host_worker_lives(const struct worker_id *worker);
 /* For the log: what becomes of resources on this system when guard and worker have both ended. */

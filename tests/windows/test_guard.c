@@ -120,11 +120,11 @@ START_TEST(the_worker_of_another_guard_is_ended)
 {
 	start();
 	const struct instant limit = in(PATIENCE_MS);
-	while (!guard_host_end_orphan(&worker))
+	while (!guard_host_end_orphan(&worker, NULL))
 		ck_assert(instant_before(platform_now(), limit));
 	(void)until(WAKE_WORKER_ENDED);
 	worker.started++; /* another process with that number */
-	ck_assert(guard_host_end_orphan(&worker));
+	ck_assert(guard_host_end_orphan(&worker, NULL));
 }
 END_TEST
 

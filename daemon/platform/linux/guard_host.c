@@ -460,8 +460,9 @@ bool guard_host_worker_lives(const struct worker_id *worker)
 	       (facts.state != 'Z' || !every_thread_ended(worker->pid));
 }
 
-bool guard_host_end_orphan(const struct worker_id *worker)
+bool guard_host_end_orphan(const struct worker_id *worker, struct error *error)
 {
+	(void)error; /* the worker has the guard's account, or the guard is root */
 	struct process facts;
 	if (!find_worker(worker, &facts))
 		return true;

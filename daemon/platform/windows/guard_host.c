@@ -101,23 +101,23 @@ static BOOL WINAPI on_console(DWORD event)
 
 /* Opening. */
 
+/* False: see GetLastError. No call follows one that has failed, as it could change that error. */
 static bool open_handles(struct guard_host *host)
 {
 	SECURITY_ATTRIBUTES inherited = {.nLength = sizeof inherited, .bInheritHandle = TRUE};
 	HANDLE self = GetCurrentProcess();
-	bool is_done = DuplicateHandle(
-	    self, self, self, &host->shared[GUARD_PROCESS],
-	    SYNCHRONIZE | PROCESS_DUP_HANDLE | PROCESS_QUERY_LIMITED_INFORMATION, TRUE, 0);
-	for (int i = 0; i < GUARD_EVENTS; i++) {
-		host->shared[i] = CreateEventW(&inherited, i == GUARD_GO, FALSE, NULL);
-		is_done = is_done && host->shared[i] != NULL;
-	}
-	host->shared[GUARD_PORTS] = kept_ports_create();
-	is_done = is_done && host->shared[GUARD_PORTS] != NULL;
-	host->timer = CreateWaitableTimerW(NULL, FALSE, NULL);
-	the_asked = host->asked = CreateEventW(NULL, FALSE, FALSE, NULL);
-	host->arguments = calloc(1, sizeof *host->arguments);
-	return is_done && host->timer != NULL && host->asked != NULL && host->arguments != NULL &&
+	if (!DuplicateHandle(self, self, self, &host->shared[GUARD_PROCESS],
+	                     SYNCHRONIZE | PROCESS_DUP_HANDLE | PROCESS_QUERY_LIMITED_INFORMATION,
+	                     TRUE, 0))
+		return false;
+	for (int i = 0; i < GUARD_EVENTS; i++)
+		if ((host->shared[i] = CreateEventW(&inherited, i == GUARD_GO, FALSE, NULL)) ==
+		    NULL)
+			return false;
+	return (host->shared[GUARD_PORTS] = kept_ports_create()) != NULL &&
+	       (host->timer = CreateWaitableTimerW(NULL, FALSE, NULL)) != NULL &&
+	       (the_asked = host->asked = CreateEventW(NULL, FALSE, FALSE, NULL)) != NULL &&
+	       (host->arguments = calloc(1, sizeof *host->arguments)) != NULL &&
 	       SetConsoleCtrlHandler(on_console, TRUE);
 }
 
@@ -129,7 +129,7 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 	if (!open_handles(made)) {
 		const DWORD reason = GetLastError();
 		guard_host_close(made);
-		return system_failure(error, reason, "guard");
+		return system_failure(error, reason, "cannot create its events and handles");
 	}
 	/* Leases expire in sleep, and the time of day that wakes the guard then may be wrong. libuv
 	 * wakes the worker in the same way. */
@@ -379,16 +379,16 @@ bool guard_host_worker_lives(const struct worker_id *worker)
 	return may_live;
 }
 
-bool guard_host_end_orphan(const struct worker_id *worker)
+bool guard_host_end_orphan(const struct worker_id *worker, struct error *error)
 {
 	HANDLE process;
-	const bool may_live = open_worker(worker, PROCESS_TERMINATE | PROCESS_DUP_HANDLE, &process);
-	if (process == NULL)
-		return !may_live;
+	if (!open_worker(worker, PROCESS_TERMINATE | PROCESS_DUP_HANDLE, &process))
+		return true;
 	/* Its children keep running only if their jobs are kept. The next worker adopts them. */
-	if (job_inherit(process))
-		(void)TerminateProcess(process, JOB_KILLED);
-	CloseHandle(process);
+	if (process == NULL || !job_inherit(process) || !TerminateProcess(process, JOB_KILLED))
+		(void)system_failure(error, GetLastError(), "cannot take over from that worker");
+	if (process != NULL)
+		CloseHandle(process);
 	return false;
 }
 

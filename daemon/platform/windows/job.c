@@ -203,8 +203,10 @@ bool job_inherit(HANDLE process)
 		if (exists)
 			CloseHandle(ours);
 		/* Free numbers and objects of other kinds are refused all the time. */
-		if (system_is_shortage(reason))
+		if (system_is_shortage(reason)) {
+			SetLastError(reason);
 			return false;
+		}
 	}
 	return true;
 }

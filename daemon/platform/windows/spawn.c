@@ -388,10 +388,9 @@ bool launch_pass_on(struct launch *launch)
 {
 	HANDLE self = GetCurrentProcess();
 	bool is_done = true;
-	for (int i = 0; i < 3; i++)
+	for (int i = 0; i < 3 && is_done; i++)
 		is_done = DuplicateHandle(self, (HANDLE)_get_osfhandle(i), self,
-		                          &launch->standard[i], 0, TRUE, DUPLICATE_SAME_ACCESS) &&
-		          is_done;
+		                          &launch->standard[i], 0, TRUE, DUPLICATE_SAME_ACCESS);
 	return is_done;
 }
 

@@ -220,7 +220,7 @@ START_TEST(an_orphan_is_not_killed_before_its_jobs_are_taken_over)
 		CloseHandle(job);
 		sweep_begin();
 		const bool is_gone =
-		    guard_host_end_orphan(&(struct worker_id){id->pid, id->started});
+		    guard_host_end_orphan(&(struct worker_id){id->pid, id->started}, NULL);
 		sweep_end();
 		sweep_expect(!is_gone, "the orphan counts as gone");
 		if (child_end_of(orphan.child->process).status != STILL_ACTIVE ||
