@@ -62,13 +62,13 @@ def called(nm, gcc, archives):
     exported = set()
     for library in LINKED | set(re.findall(r'"(\w+)\.dll"', text)):
         path = Path(output_of(gcc, f"-print-file-name=lib{library}.a").strip())
-        if path.is_absolute() and library != "ntdll":
+        if path.is_absolute() and library not in ("msvcrt", "ntdll"):
             exported |= set(re.findall(r"__imp_(\w+)", path.read_bytes().decode("latin-1")))
     needed = set(re.findall(r" U (?:__imp_)?(\w+)", output_of(nm, "-u", *archives)))
     assert "OpenServiceW" in needed & exported, "the objects or the libraries cannot be read"
     named = set(re.findall(r'"(\w*[A-Z]\w*)"', text))
     needed |= set(re.findall(r"\b([A-Z][a-z]\w+)\(", text))
-    # ntdll.dll also exports a C library, and mingw-w64 lacks some libraries.
+    # msvcrt.dll and ntdll.dll export a C library, and mingw-w64 lacks some libraries.
     native = {name for name in named if re.match(r"(Nt|Rtl|QueryInterrupt)[A-Z]", name)}
     return (needed | named) & exported | native
 
