@@ -49,7 +49,7 @@ jobs:
       matrix:
         system: [windows-2022, windows-2025]
     runs-on: ${{ matrix.system }}
-    timeout-minutes: 40
+    timeout-minutes: 60
     defaults:
       run:
         shell: powershell # 5.1
@@ -69,7 +69,16 @@ jobs:
         run: |
           $words = '/i failoverd.msi /qn /l*v report\install.log'
           exit (Start-Process msiexec.exe $words -Wait -PassThru).ExitCode
+      # These points come first and alone: a later one that hangs must not hide their verdicts.
+      - name: The first hour
+        run: |
+          $points = 'init and join', 'a network without a link', 'a stalled log',
+            'readers of the files', 'a withdrawn logon right', 'reload from a console',
+            'check beside an address', 'a probe by HTTPS'
+          & "$env:ProgramFiles\failoverd\verify.ps1" -Lab -Point $points -Report report\first-hour
+          exit $LASTEXITCODE
       - name: Verify
+        if: ${{ !cancelled() && steps.install.outcome == 'success' }}
         run: |
           & "$env:ProgramFiles\failoverd\verify.ps1" -Lab -Iis -Tests tests `
             -Upgrade upgrade.msi -Report report

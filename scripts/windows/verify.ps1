@@ -44,7 +44,7 @@ $ErrorActionPreference = 'Stop'
 $ProgressPreference = 'SilentlyContinue'
 Set-StrictMode -Version 1
 $Programs = $PSScriptRoot
-foreach ($part in 'common', 'lab', 'node', 'roles', 'addresses', 'shares', 'installer') {
+foreach ($part in 'common', 'lab', 'node', 'roles', 'habits', 'addresses', 'shares', 'installer') {
     . "$PSScriptRoot\verify\$part.ps1"
 }
 
@@ -64,6 +64,14 @@ $Points = [ordered]@{
     'long datagrams and bursts'     = 'Test-Datagrams'
     'dashboard as a service'        = 'Test-Dashboard'
     'moves by the module'           = 'Test-Module'
+    'init and join'                 = 'Test-InitAndJoin'
+    'a network without a link'      = 'Test-DeadNetwork'
+    'a stalled log'                 = 'Test-StalledLog'
+    'readers of the files'          = 'Test-OpenFiles'
+    'a withdrawn logon right'       = 'Test-LogonRight'
+    'reload from a console'         = 'Test-ReloadFromConsole'
+    'check beside an address'       = 'Test-CheckBesideAddress'
+    'a probe by HTTPS'              = 'Test-HttpsProbe'
     'takeover of a service'         = 'Test-Takeover'
     'restart of the daemon'         = 'Test-DaemonRecovery'
     'recovery actions of a role'    = 'Test-RoleRecovery'

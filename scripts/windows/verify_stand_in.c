@@ -1,17 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the roles of `verify.ps1 -Lab` run, and the one call that PowerShell lacks.
+ * What the roles of `verify.ps1 -Lab` run, and the calls that PowerShell lacks.
  *
  *   service             a service that does nothing
  *   try REPORT PATH...  reports its account, the error of opening each path, and a Ctrl+C
  *   freeze PID...       suspends these processes
+ *   runs PID            exits with 0 if this process runs
+ *   hold MARK PATH...   opens the files as a backup does, creates MARK, and ends when MARK is gone
+ *   stall MARK WORD...  runs the command; when MARK appears, blocks its output and removes MARK
+ *   allow|deny ACCOUNT  gives or takes the right "Log on as a batch job"
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <windows.h>
 
-enum { NAME_BYTES = 257 };
+#include <ntsecapi.h>
+
+enum { NAME_BYTES = 257, LOOK_AGAIN_MS = 50, LINE_BYTES = 4096 };
 
 static HANDLE stop; /* the handler of Ctrl+C gets no context */
 
@@ -82,6 +88,97 @@ static int freeze(char **pids)
 	return 0;
 }
 
+static int runs(const char *pid)
+{
+	HANDLE process = OpenProcess(SYNCHRONIZE, FALSE, strtoul(pid, NULL, 10));
+	return process != NULL && WaitForSingleObject(process, 0) == WAIT_TIMEOUT ? 0 : 1;
+}
+
+static BOOL exists(const char *path)
+{
+	return GetFileAttributesA(path) != INVALID_FILE_ATTRIBUTES;
+}
+
+/* A backup leaves out what it cannot open. */
+static int hold(const char *mark, char **paths)
+{
+	const DWORD shares = FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE;
+	unsigned count = 0;
+	for (; *paths != NULL; paths++)
+		count += CreateFileA(*paths, GENERIC_READ, shares, NULL, OPEN_EXISTING, 0, NULL) !=
+		         INVALID_HANDLE_VALUE;
+	FILE *file = count > 0 ? fopen(mark, "w") : NULL;
+	if (file == NULL || fclose(file) != 0)
+		return 1;
+	while (exists(mark))
+		Sleep(LOOK_AGAIN_MS);
+	return 0;
+}
+
+/* This write never ends, and every later write to the pipe waits behind it. */
+static DWORD WINAPI fill_pipe(void *pipe)
+{
+	static const char blanks[256 * 1024];
+	DWORD written;
+	return !WriteFile(pipe, blanks, sizeof blanks, &written, NULL);
+}
+
+static DWORD waiting_in(HANDLE pipe)
+{
+	DWORD count = 0;
+	return PeekNamedPipe(pipe, NULL, 0, NULL, &count, NULL) ? count : 0;
+}
+
+static void copy_output(HANDLE pipe)
+{
+	char bytes[LINE_BYTES];
+	DWORD length;
+	while (waiting_in(pipe) > 0 && ReadFile(pipe, bytes, sizeof bytes, &length, NULL))
+		(void)fwrite(bytes, 1, length, stdout);
+	(void)fflush(stdout);
+}
+
+static int stall(const char *mark, char **words)
+{
+	SECURITY_ATTRIBUTES inherited = {.nLength = sizeof inherited, .bInheritHandle = TRUE};
+	STARTUPINFOA startup = {.cb = sizeof startup, .dwFlags = STARTF_USESTDHANDLES};
+	PROCESS_INFORMATION made;
+	char line[LINE_BYTES] = "";
+	HANDLE pipe;
+	for (; *words != NULL; words++)
+		(void)snprintf(line + strlen(line), sizeof line - strlen(line), "\"%s\" ", *words);
+	if (!CreatePipe(&pipe, &startup.hStdError, &inherited, 0))
+		return 1;
+	startup.hStdOutput = startup.hStdError;
+	if (!CreateProcessA(NULL, line, NULL, NULL, TRUE, 0, NULL, NULL, &startup, &made))
+		return 1;
+	while (!exists(mark) && WaitForSingleObject(made.hProcess, LOOK_AGAIN_MS) == WAIT_TIMEOUT)
+		copy_output(pipe);
+	if (CreateThread(NULL, 0, fill_pipe, startup.hStdError, 0, NULL) == NULL)
+		return 1;
+	while (waiting_in(pipe) < LINE_BYTES)
+		Sleep(LOOK_AGAIN_MS);
+	(void)DeleteFileA(mark);
+	return WaitForSingleObject(made.hProcess, INFINITE) == WAIT_OBJECT_0 ? 0 : 1;
+}
+
+static int set_batch_right(const char *account, BOOL is_allowed)
+{
+	wchar_t name[] = L"SeBatchLogonRight";
+	LSA_UNICODE_STRING right = {sizeof name - sizeof *name, sizeof name, name};
+	LSA_OBJECT_ATTRIBUTES none = {0};
+	LSA_HANDLE policy = NULL;
+	BYTE sid[SECURITY_MAX_SID_SIZE];
+	char domain[NAME_BYTES];
+	DWORD sid_size = sizeof sid, domain_size = sizeof domain;
+	SID_NAME_USE use;
+	if (!LookupAccountNameA(NULL, account, sid, &sid_size, domain, &domain_size, &use) ||
+	    LsaOpenPolicy(NULL, &none, POLICY_CREATE_ACCOUNT | POLICY_LOOKUP_NAMES, &policy) != 0)
+		return 1;
+	return (is_allowed ? LsaAddAccountRights(policy, sid, &right, 1)
+	                   : LsaRemoveAccountRights(policy, sid, FALSE, &right, 1)) != 0;
+}
+
 int main(int count, char **words)
 {
 	char name[] = "";
@@ -93,5 +190,13 @@ int main(int count, char **words)
 		return try_paths(words[2], words + 3);
 	if (count > 2 && strcmp(words[1], "freeze") == 0)
 		return freeze(words + 2);
+	if (count == 3 && strcmp(words[1], "runs") == 0)
+		return runs(words[2]);
+	if (count > 3 && strcmp(words[1], "hold") == 0)
+		return hold(words[2], words + 3);
+	if (count > 3 && strcmp(words[1], "stall") == 0)
+		return stall(words[2], words + 3);
+	if (count == 3 && (strcmp(words[1], "allow") == 0 || strcmp(words[1], "deny") == 0))
+		return set_batch_right(words[2], words[1][0] == 'a');
 	return 2;
 }

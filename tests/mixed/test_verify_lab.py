@@ -12,7 +12,7 @@ from lab import Lab, paths, powershell
 from lab.daemon import read
 from lab.network import Switch
 
-from windows import BUILD, Windows
+from windows import BUILD, PROGRAM, Windows
 
 pytestmark = powershell.NEEDED
 PATIENCE = 900
@@ -26,11 +26,10 @@ class SpareHost:
         self.data = self.drive / "ProgramData/failoverd"
         shutil.copytree(paths.ROOT / "scripts/windows", self.programs)
         shutil.copy(BUILD / "scripts/windows/verify-stand-in.exe", self.programs)
-        program = shutil.copy(BUILD / "tests/windows/failoverd.exe", self.programs)
-        shutil.copy(BUILD / "tests/windows/failoverd-tools.exe", self.programs)
+        program = shutil.copy(PROGRAM, self.programs)
+        shutil.copy(PROGRAM.with_name("failoverd-tools.exe"), self.programs)
         (self.programs / "failoverd.sh").write_text(f'#!/bin/sh\nexec wine "{program}" "$@"\n')
         (self.programs / "failoverd.sh").chmod(0o755)
-        (self.drive / "who").mkdir()
         Switch(lab).connect(self.host, 1)
         self.machine.boot(self.host)
         assert self.host.run(self.machine.command(program, "service", "install"))[0] == 0
@@ -92,6 +91,19 @@ def test_services_and_the_c_tests(spare, tmp_path):
         dict.fromkeys(["the C tests", "moves by the module", "takeover of a service"], "OK"),
         tmp_path / "tests",
     )
+
+
+@pytest.mark.parametrize(
+    "points",
+    [
+        ("init and join", "a network without a link", "a stalled log"),
+        ("readers of the files", "reload from a console", "a withdrawn logon right"),
+        ("check beside an address", "a probe by HTTPS"),
+    ],
+    ids=["start", "reload", "console"],
+)
+def test_the_first_hour(spare, points):
+    spare.verify(dict.fromkeys(points, "OK"))
 
 
 def test_addresses(spare):

@@ -4,7 +4,7 @@
 param($Programs, $Points, $Tests, [switch] $Keep)
 
 $null = New-PSDrive C FileSystem "$env:WINEPREFIX/drive_c"
-$env:ProgramData = 'C:\ProgramData'
+$env:ProgramData, $env:ComSpec = 'C:\ProgramData', 'C:\windows\system32\cmd.exe'
 Import-Module "$Programs/Failoverd" -ArgumentList @{ Program = "$Programs/failoverd.sh" }
 
 # The stand-in for WFP has a file for each filter, and drops no packet.
@@ -17,12 +17,12 @@ function Test-Permitted {
     (& ${function:Test-Reachable} @args) -and ((Get-Filters permit) -or -not (Get-Filters block))
 }
 
-function Start-UnderWine($Program, $Words, $Directory) {
+function Start-UnderWine($Program, $Words, $Directory, [switch] $IsLive) {
     if ($Program -eq 'netsh.exe') {
         Set-Content ($Words -match '^file=' -replace '^file=') (
             @('<filters/>') + @(Get-Filters).ForEach{ "<name>failoverd $_</name>" })
     }
-    & ${function:Start-Tool} wine (@($Program) + $Words) $Directory
+    & ${function:Start-Tool} wine (@($Program) + $Words) $Directory -IsLive:$IsLive
 }
 
 function Read-Key($Path) { Get-ToolResult reg.exe 'query', $Path.Replace(':', '') }
@@ -42,10 +42,32 @@ function New-LabOnIPv6 {
     & ${function:New-Lab}
 }
 
+# The stand-in for the accounts has a file for each account that may log on as a batch job.
+function Set-BatchFile($Action) {
+    $file = 'C:\lab\batch\failoverd-services'
+    if ($Action -eq 'allow') { Set-Content $file '' } else { Remove-Item $file }
+}
+
+function Get-CimInstance($Class, $Filter) {
+    $name = $Filter -replace "^Name = '(.*)'$", '$1'
+    $row = (Invoke-Tool tasklist.exe '/fo', 'csv') -split "`n" -match 'verify-stand-in'
+    if (Test-Service $name RUNNING) { @{ ProcessId = @(ConvertFrom-Csv $row -Header a, b).b[0] } }
+}
+
+function New-CertificateInMemory {
+    $key, $kinds = [Security.Cryptography.RSA]::Create(2048), [Security.Cryptography.HashAlgorithmName]
+    [Security.Cryptography.X509Certificates.CertificateRequest]::new('CN=lab', $key, $kinds::SHA256,
+        [Security.Cryptography.RSASignaturePadding]::Pkcs1).
+        CreateSelfSigned([datetime]::Now.AddDays(-1), [datetime]::Now.AddDays(1))
+}
+
+function Set-Service { } # Wine has no recovery actions that would have to be switched off.
 function Get-NetRoute { @{ InterfaceIndex = 'eth0' } }
 function Get-True { $true }
 Set-Alias Test-Administrator Get-True
 Set-Alias Test-Reachable Test-Permitted
+Set-Alias Set-BatchRight Set-BatchFile
+Set-Alias New-ServerCertificate New-CertificateInMemory
 Set-Alias New-Lab New-LabOnIPv6
 Set-Alias Start-Tool Start-UnderWine
 

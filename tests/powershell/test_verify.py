@@ -88,6 +88,32 @@ POINTS = {
         "up 1>up 0",
         "-web>",
     ),
+    "a network without a link": (
+        """Fake Get-DeadAddress 192.0.2.1; Fake Get-ServiceProcess 7 7
+           Fake Get-Status @{ pid = 1 } @{ pid = 2 }
+           Fake Get-ToolResult (Ran 0) (Ran 6 'lacks 192.0.2.1')""",
+        "7 7>7 8",
+        "Ran 6>Ran 0",
+    ),
+    "a stalled log": (
+        """Fake Get-Status @{ pid = 1; resources = @{ pid = 2 }, @{ pid = 3 } }
+           Fake Test-Path $false; Fake Test-Process $false""",
+        "Process $false>Process $true",
+    ),
+    "a withdrawn logon right": (
+        """Fake Assert-Reload; Fake Get-ServiceProcess 7 7
+           Fake Get-ToolResult (Ran 1 'Log on as a batch job')
+           Fake Get-Status @{ risks = 'not monitored: batch job' } @{ risks = 'none' }""",
+        "7 7>7 8",
+        "Ran 1>Ran 0",
+        "not monitored>failed",
+        "none>batch job",
+    ),
+    "reload from a console": (
+        "Fake Assert-Reload; Fake Get-ToolResult (Ran 0 'nothing changes')",
+        "nothing changes>restarts",
+    ),
+    "check beside an address": ("Fake Get-ToolResult (Ran 0 'ok  addresses: x')", "ok >MISSING"),
     "restart of the daemon": ("Fake Get-Status @{ incarnation = 1 } @{ incarnation = 2 }", "2>1"),
     "recovery actions of a role": ("""Fake Invoke-Tool '"stray-gone"'""", "-gone>"),
     "service fix": (

@@ -48,15 +48,16 @@ function Test-Administrator {
 }
 
 # In a console of its own, so that no Ctrl+C passes between it and this script. No word has a quote,
-# or both a blank and a backslash at its end.
-function Start-Tool($Program, [string[]] $Words, $Directory) {
+# or both a blank and a backslash at its end. With -IsLive the caller reads the standard output.
+function Start-Tool($Program, [string[]] $Words, $Directory, [switch] $IsLive) {
     $start = [Diagnostics.ProcessStartInfo]::new($Program)
     $start.Arguments = $Words -replace '^(.* .*)$', '"$1"' -join ' '
     $start.WorkingDirectory = $Directory
     $start.UseShellExecute = $false
     $start.CreateNoWindow = $start.RedirectStandardOutput = $start.RedirectStandardError = $true
     $process = [Diagnostics.Process]::Start($start)
-    $streams = $process.StandardOutput.ReadToEndAsync(), $process.StandardError.ReadToEndAsync()
+    $streams = @($process.StandardError.ReadToEndAsync())
+    if (-not $IsLive) { $streams = @($process.StandardOutput.ReadToEndAsync()) + $streams }
     @{ Process = $process; Streams = $streams }
 }
 

@@ -37,7 +37,7 @@ function Assert-SpareHost {
     if ($line -notmatch [regex]::Escape("--config $Config $(Get-PlaceOptions alpha) ")) {
         throw "-Lab is for a spare host, and the service here has directories of its own: $line"
     }
-    if ((Test-Path $Config) -and (Get-Content $Config) -ccontains "name = $LabName") { return }
+    if ((Test-Path $Config) -and (Get-Content $Config) -cmatch "^name += $LabName$") { return }
     $found = @(Get-ChildItem $Data -Recurse -File -Force | Where-Object Extension -ne '.log')
     if ($found) { throw "-Lab is for a spare host, and this one has $($found[0].FullName)" }
 }
@@ -94,7 +94,9 @@ function Format-LabConfig($Resource, $Members, $Settings) {
 }
 
 # Returns when app is up on the first member. The cluster of the last point is kept if it fits.
-function Use-LabCluster($Resource, [string[]] $Members = 'alpha', $Settings = 'timing = wan') {
+# $Wrapper is the beginning of a command that runs the daemons in consoles.
+function Use-LabCluster($Resource, [string[]] $Members = 'alpha', $Settings = 'timing = wan',
+    [string[]] $Wrapper = @()) {
     Assert-Lab
     $text = (Format-LabConfig $Resource $Members $Settings) -join "`r`n"
     if ($text -eq $LabState.Text -and (Test-Owner $Members[0])) { return }
@@ -108,7 +110,8 @@ function Use-LabCluster($Resource, [string[]] $Members = 'alpha', $Settings = 't
     }
     foreach ($member in $Members) {
         if ($member -eq 'alpha') { $null = Invoke-Tool $Failoverd 'service', 'start'; continue }
-        $LabState.Consoles[$member] = Start-Tool $Failoverd (@('run') + (Get-PlaceOptions $member))
+        $program, $words = $Wrapper + $Failoverd + 'run' + (Get-PlaceOptions $member)
+        $LabState.Consoles[$member] = Start-Tool $program $words
     }
     try { Wait-Until "app is up on $($Members[0])" { Test-Owner $Members[0] } }
     catch { throw "$_ $((Get-Status $Members[0]).problems)" }

@@ -57,14 +57,15 @@ function Test-Module {
     "a service moved in $([int]$took.TotalMilliseconds) ms, and back by a drain"
 }
 
+# The service loses the role: a daemon in a console cannot tie a service to its own life, because a
+# job holds only processes of one session.
 function Test-Takeover {
     Use-ThreeMembers
-    Assert-Failoverd 'move', 'app', 'beta', '--wait'
-    Wait-Until 'alpha could take over' { Test-Next alpha }
-    Add-Undo { Stop-LabCluster }
-    Stop-Daemon (Get-Status beta)
-    $took = Measure-Until 'alpha starts its service' { Test-Service $LabServices.alpha RUNNING }
-    Assert-OnlyOn alpha
+    Add-Undo { Set-Service failoverd -StartupType Automatic; Stop-LabCluster }
+    Set-Service failoverd -StartupType Disabled # Otherwise Windows would start the daemon again.
+    Stop-Daemon (Get-Status)
+    $took = Measure-Until 'beta starts its service' { Test-Service $LabServices.beta RUNNING }
+    Assert-OnlyOn beta
     "the service ended with its daemon, and ran on the other node after $took ms (timing = wan)"
 }
 
