@@ -29,6 +29,7 @@ struct follow {
 	bool is_known;         /* there has been an answer since the start of the worker */
 	bool is_here;
 	bool is_starting; /* its role waits for the first answer */
+	bool is_adopted;  /* an earlier worker has found the followed system here */
 };
 
 static void answer_start(struct follow *follow)
@@ -47,6 +48,7 @@ static void answer_start(struct follow *follow)
 static void conclude(struct follow *follow, bool is_here, bool is_answer, const char *why)
 {
 	follow->resource->is_elsewhere = !is_here && is_answer;
+	resource_set_unmonitored(follow->resource, MONITOR_STATUS, "");
 	follow->is_known = true;
 	follow->is_here = is_here;
 	node_probes_set_presence(follow->resource, is_here, why);
@@ -105,17 +107,33 @@ static void catch_up_hear(struct resource *resource, const struct network_change
 
 /* A command. */
 
+/* A command that cannot run proves nothing, so the owner keeps the role. Another node has not shown
+ * that the followed system is there, and cannot take the role. */
+static void take_missed_run(struct follow *follow, const char *why)
+{
+	const bool was_here = follow->is_known ? follow->is_here : follow->is_adopted;
+	if (was_here && resource_may_act(follow->resource))
+		resource_set_unmonitored(follow->resource, MONITOR_STATUS, why);
+	else
+		conclude(follow, false, false, why);
+}
+
 static void on_ended(void *context, const struct program_end *end)
 {
 	struct follow *follow = context;
 	const bool is_answer = end->problem[0] == '\0' && !end->is_late && end->child.exited;
 	const bool is_here = is_answer && end->child.status == 0;
+	const bool has_missed = end->problem[0] != '\0' || end->child.failed_to_load;
 	char why[DETAIL_BYTES] = "the command ";
 	program_describe(end, &(struct given){.resource = follow->resource->config},
 	                 why + strlen(why), sizeof why - strlen(why));
 	program_close(follow->program);
 	follow->program = NULL;
 	timer_set(follow->next, follow->resource->config->status_interval);
+	if (has_missed) {
+		take_missed_run(follow, why);
+		return;
+	}
 	follow->late = end->is_late ? follow->late + 1 : 0;
 	/* A late run has found nothing out, so the last answer holds for a while. */
 	if (end->is_late && follow->is_here && follow->late < follow->resource->config->status_fall)
@@ -135,7 +153,7 @@ static void run_command(struct follow *follow)
 	                  config->status_timeout, &events, &error) == CODE_OK)
 		return;
 	timer_set(follow->next, config->status_interval);
-	conclude(follow, false, false, error.text);
+	take_missed_run(follow, error.text);
 }
 
 /* A service. A process reports its state (service_follow). That process has the daemon's account,
@@ -248,7 +266,9 @@ static void follow_kill(struct resource *resource, struct span limit)
 /* The next check shows whether it is still here. */
 static enum code follow_adopt(struct resource *resource, enum found *found, struct error *error)
 {
-	(void)resource, (void)error;
+	struct follow *follow = resource->kind;
+	(void)error;
+	follow->is_adopted = true;
 	*found = FOUND_UP;
 	return CODE_OK;
 }

@@ -83,12 +83,39 @@ START_TEST(a_command_that_hangs_finds_nothing)
 }
 END_TEST
 
+static bool is_unmonitored(struct stage *stage)
+{
+	struct resource_view view;
+	runner_view(stage->runner, 0, &view);
+	return view.unmonitored[0] != '\0';
+}
+
+START_TEST(only_the_owner_outlasts_a_command_that_cannot_run)
+{
+	struct stage *stage = stage_new();
+	char program[128];
+	(void)snprintf(program, sizeof program, "%s/look", stage->directory);
+	ck_assert_int_eq(symlink("/bin/true", program), 0);
+	stage_command(&add_follow(stage)->start, program);
+	stage_open(stage);
+	stage_start(stage, 0, 1);
+	ck_assert_int_eq(unlink(program), 0);
+	stage_until(stage, is_unmonitored, "the owner reports it");
+	ck_assert(stage_is_fit(stage));
+	stage->roles[0].may_act = false;
+	stage_release(stage, 0, 9, false);
+	stage_until(stage, stage_is_unfit, "a standby cannot take the role");
+	stage_close(stage);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_node_is_fit_while_the_command_finds_it,
 	    a_node_is_fit_while_it_has_the_address,
 	    a_command_that_hangs_finds_nothing,
+	    only_the_owner_outlasts_a_command_that_cannot_run,
 	};
 	return suite_run(&(struct suite){.name = "follow", .seconds = 60}, tests);
 }
