@@ -65,8 +65,8 @@ def libraries(program):
 
 
 def subprojects(text):
-    """(name, version) of each whose archive the text names. scripts/fetch-sources puts Debian's
-    version into the directory of a wrap file, which may be named after another one."""
+    """(name, version) of each whose archive the text names. A source from scripts/fetch-sources
+    has Debian's patches, so its version includes Debian's revision."""
     found = set()
     for directory in re.findall(r"\bsubprojects/([^/\s]+)/\S+\.a\b", text):
         name, version = re.fullmatch(r"(.+)-[vr]?([0-9.]+)", directory).groups()

@@ -225,7 +225,7 @@ build_windows() {
 		windows=build-windows-unoptimized
 		options+=(--cross-file scripts/cross/unoptimized.ini)
 	fi
-	{ compgen -G 'subprojects/libuv-*/' >/dev/null || scripts/fetch-sources &>>"$log"; } &&
+	scripts/fetch-sources --if-missing &>>"$log" &&
 		build $windows "${options[@]}" 2>>"$log" && return
 	fail
 	return 1
