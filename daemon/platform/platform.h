@@ -58,7 +58,7 @@ const char *platform_store_account(void);
 /* An account without privileges that always exists and can always run programs. Other software uses
  * it, too, so it runs only network probes, and only if the common account cannot. "": none. */
 const char *platform_spare_account(void);
-/* What a user who lacks the rights for a command has to do: "run this as root". */
+/* What a user who lacks the rights for a command has to do, as "run this as ...". */
 const char *platform_elevation_advice(void);
 /* Whose rights this process has. */
 enum code platform_self(struct user *user, struct error *error);

@@ -3,7 +3,7 @@
  * Windows refuses to bind a socket to an address that the host lacks, and to the static address of
  * an adapter without a link. Wine binds such a socket to all addresses.
  */
-#include "habits.h"
+#include "tests/windows/stand_ins/habits.h"
 
 #include <ws2tcpip.h>
 #include <iphlpapi.h>

@@ -2,7 +2,7 @@
 /*
  * Installs the habits of Windows in each program that loads this library, except in wine's own.
  */
-#include "habits.h"
+#include "tests/windows/stand_ins/habits.h"
 
 #include <string.h>
 
@@ -26,9 +26,7 @@ BOOL WINAPI DllMain(HINSTANCE self, DWORD reason, void *unused)
 	scanning_begin();
 	pipe_rights_begin();
 	stalling_begin();
-#if HAS_NETWORK
 	network_begin();
-#endif
 	/* Only the machines of tests/mixed/injection have it. It wraps the stand-ins, too. */
 	LoadLibraryA("C:\\lab\\injector.dll");
 	return TRUE;

@@ -3,7 +3,7 @@
  * Replaces functions in the import table of the program. Copies of wine's core libraries would not
  * find their halves for Linux, so those libraries cannot be replaced as a whole.
  */
-#include "habits.h"
+#include "tests/windows/stand_ins/habits.h"
 
 #include <stdlib.h>
 #include <string.h>

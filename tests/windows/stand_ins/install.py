@@ -25,7 +25,7 @@ BUILTIN = b"Wine builtin DLL"
 #: Each of our programs imports iphlpapi.dll, so that library brings the habits into all of them.
 HABITS = ["habits.c", "imports.c", "tokens.c", "logons.c", "binding.c", "scanning.c", "stalling.c"]
 LIBRARIES = {
-    "host": {"iphlpapi": HABITS},
+    "host": {"iphlpapi": [*HABITS, "host_network.c"]},
     "network": {"iphlpapi": [*HABITS, "iphlpapi.c"], "fwpuclnt": ["fwpuclnt.c"]},
 }
 #: Most tests start the daemon without `service install`, which would create these accounts.
@@ -46,11 +46,11 @@ def exported_by(library):
 def compile_to(output, *words):
     """Other machines may share the old file by a hard link, so the output is a new file."""
     output.unlink(missing_ok=True)
-    warnings = ["-Wall", "-Wextra", "-Werror"]
-    subprocess.run([TOOLS + "gcc", *warnings, "-o", output, *words], check=True, cwd=HERE)
+    options = ["-Wall", "-Wextra", "-Werror", f"-I{HERE.parents[2]}"]
+    subprocess.run([TOOLS + "gcc", *options, "-o", output, *words], check=True, cwd=HERE)
 
 
-def replace_library(prefix, name, sources, options):
+def replace_library(prefix, name, sources):
     system = prefix / "drive_c/windows/system32"
     library, original = system / f"{name}.dll", system / f"wine_{name}.dll"
     if not original.exists():
@@ -68,7 +68,7 @@ def replace_library(prefix, name, sources, options):
             for function in sorted(ours | exported_by(original))
         )
     )
-    compile_to(library, "-shared", *options, *sources, exports, "-lws2_32", "-lntdll")
+    compile_to(library, "-shared", *sources, exports, "-lws2_32", "-lntdll")
 
 
 def install(prefix, wants_network):
@@ -78,7 +78,7 @@ def install(prefix, wants_network):
     if installed == f"{kind} {version()}":
         return
     for name, sources in LIBRARIES[kind].items():
-        replace_library(prefix, name, sources, [f"-DHAS_NETWORK={int(kind == 'network')}"])
+        replace_library(prefix, name, sources)
     lab = prefix / "drive_c/lab"
     for directory in "accounts", "batch":
         (lab / directory).mkdir(parents=True, exist_ok=True)

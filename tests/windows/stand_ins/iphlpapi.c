@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "habits.h"
+#include "tests/windows/stand_ins/habits.h"
 
 /* The numbers of Linux on x86-64. */
 enum { SYS_READ = 0, SYS_WRITE = 1, SYS_CLOSE = 3, SYS_SOCKET = 41, SYS_SENDTO = 44 };

@@ -6,7 +6,7 @@
  * each logon for other servers to C:\lab\outbound, and the account of each built-in probe to
  * C:\lab\probes.
  */
-#include "habits.h"
+#include "tests/windows/stand_ins/habits.h"
 
 #include <lm.h>
 #include <ntsecapi.h>

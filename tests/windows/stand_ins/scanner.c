@@ -4,7 +4,7 @@
  *
  * `scanner start` starts the scanner in the background, and ends when the scanner is ready.
  */
-#include "habits.h"
+#include "tests/windows/stand_ins/habits.h"
 
 static const char READY[] = "Global\\lab-scanner-ready";
 enum { PATIENCE_MS = 60000 };

@@ -4,7 +4,7 @@
  * writer opens the file itself and hands the handle to scanner.exe. So the file is always open
  * before the writer's next step, and stays open when the writer ends.
  */
-#include "habits.h"
+#include "tests/windows/stand_ins/habits.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -15,8 +15,9 @@ enum { SCAN_MS = 300 };
 static ULONGLONG scan_ms(void)
 {
 	char text[16];
-	return GetEnvironmentVariableA("LAB_SCAN_MS", text, sizeof text) > 0 ? (ULONGLONG)atol(text)
-	                                                                     : SCAN_MS;
+	return GetEnvironmentVariableA("LAB_SCAN_MS", text, sizeof text) > 0
+	           ? (ULONGLONG)strtoul(text, NULL, 10)
+	           : SCAN_MS;
 }
 
 static HANDLE open_scanner(void)

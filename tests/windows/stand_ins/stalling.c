@@ -3,7 +3,7 @@
  * CreateProcess reads the program, so it waits while the system's disk is stalled. A frozen file
  * system cannot show that, because it stops only writes.
  */
-#include "habits.h"
+#include "tests/windows/stand_ins/habits.h"
 
 enum { LOOK_MS = 20 };
 

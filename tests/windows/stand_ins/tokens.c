@@ -4,7 +4,7 @@
  * not. The user is noted as the last entry of the token's default access control list, which wine
  * passes on to copies and to child processes, and which other processes can read.
  */
-#include "habits.h"
+#include "tests/windows/stand_ins/habits.h"
 
 #include <stdlib.h>
 #include <string.h>
