@@ -267,7 +267,8 @@ START_TEST(a_worker_whose_guard_dies_before_it_may_begin_never_does)
 	char lacking[400];
 	int status = 0;
 	ck_assert_int_eq(guard_host_open(&host, lacking, sizeof lacking, &error), CODE_OK);
-	ck_assert_int_eq(guard_host_spawn(host, argv, &worker, &error), CODE_OK);
+	ck_assert_int_eq(guard_host_spawn(host, argv, &(struct guard_duty){0}, &worker, &error),
+	                 CODE_OK);
 	ck_assert(guard_host_worker_lives(&worker));
 	guard_host_close(host);
 	ck_assert_int_eq(waitpid((pid_t)worker.pid, &status, 0), (pid_t)worker.pid);

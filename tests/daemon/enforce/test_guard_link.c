@@ -10,6 +10,7 @@
 
 #include "daemon/io/log.h"
 #include "daemon/platform/guard_host.h"
+#include "daemon/platform/process.h"
 #include "tests/suite.h"
 
 struct guard_channel {
@@ -60,6 +61,13 @@ bool guard_channel_collect(int64_t pid)
 {
 	(void)pid;
 	return true;
+}
+
+/* The log refers to this function, whose file would bring the real channel into the program. */
+enum code platform_hold_processor(enum hold_rank rank, struct error *error)
+{
+	(void)rank, (void)error;
+	return CODE_OK;
 }
 
 static bool never(void *context)
