@@ -41,8 +41,9 @@ struct guard {
 	struct network *network;
 	struct guard_host *host;
 	struct log *log;
-	struct permits *permits; /* NULL: it can kill no more than the worker's account can */
-	bool has_refused;        /* to kill something, and that is logged */
+	struct permits *permits;    /* NULL: it can kill no more than the worker's account can */
+	bool has_refused;           /* to kill something, and that is logged */
+	struct instant quiet_until; /* see enforce_filter */
 	char *const *argv, *const *reload_argv;
 	bool owes_reload;   /* until a worker is ready for it */
 	bool is_running;    /* there is a worker */
@@ -442,7 +443,7 @@ static bool may_kill(void *context, const struct ledger_entry *entry)
 
 static struct instant enforce(struct guard *guard, struct instant now, bool everything)
 {
-	const struct enforce_filter filter = {may_kill, guard};
+	const struct enforce_filter filter = {may_kill, guard, &guard->quiet_until};
 	return guard_enforce_some(guard->memory, guard->network, now, everything, &filter,
 	                          guard->log);
 }
@@ -543,7 +544,7 @@ static enum code open_guard(struct guard *guard, const struct guard_settings *se
 static void catch_up(struct guard *guard)
 {
 	struct shared_memory *memory = guard->memory;
-	const struct enforce_filter filter = {may_kill, guard};
+	const struct enforce_filter filter = {may_kill, guard, &guard->quiet_until};
 	const struct worker_id last = {atomic_load(&memory->worker_pid),
 	                               atomic_load(&memory->worker_started)};
 	if (last.pid == 0 || !ledger_is_used(memory) || guard_host_worker_lives(&last))
@@ -679,7 +680,7 @@ bool guard_release(const char *run_dir)
 	struct error error;
 	char path[FILE_PATH_BYTES];
 	struct release release = {.validation = {.run_dir = run_dir}};
-	const struct enforce_filter filter = {may_release, &release};
+	const struct enforce_filter filter = {may_release, &release, &(struct instant){0}};
 	/* Create no memory where no daemon has run. */
 	if (shared_memory_find(&memory, run_dir, &error) != CODE_OK)
 		return false;

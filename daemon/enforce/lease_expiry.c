@@ -26,6 +26,7 @@ enum {
 	RETURN_AGAIN_MS = 20,
 	GRACE_MIN_MS = 100,
 	REBOOT_AGAIN_MS = 1000,
+	LOG_AGAIN_MS = 10000,
 	LAST_LINE_MS = 50, /* for the log before a reboot */
 	REASON_BYTES = 200,
 };
@@ -49,24 +50,40 @@ static bool is_due(const struct shared_memory *memory, const struct ledger_entry
 	       (round->filter == NULL || round->filter->allows(round->filter->context, entry));
 }
 
-static bool removes(const struct ledger_entry *entry, struct network *network, struct log *log)
+/* A removal is retried every few milliseconds, so not each failure is logged. */
+static void log_failure(const struct ledger_entry *entry, const struct error *error,
+                        const struct round *round)
 {
-	struct error error;
-	const enum code code = network_remove(network, &entry->address, &error);
-	if (code == CODE_DAMAGED) /* removed, but other addresses went with it */
-		log_event(log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: resource %s: %s",
-		          entry->resource, error.text);
-	return code == CODE_OK || code == CODE_DAMAGED;
+	if (round->filter == NULL || instant_before(round->now, *round->filter->quiet_until))
+		return;
+	*round->filter->quiet_until = instant_plus(round->now, span_ms(LOG_AGAIN_MS));
+	log_event(round->log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: resource %s: %s; retrying",
+	          entry->resource, error->text);
 }
 
-/* True: confirmed down; an address is then on no interface of this host. */
-static bool bring_down(const struct ledger_entry *entry, struct network *network, struct log *log)
+/* True: the address is on no interface of this host. */
+static bool removes(const struct ledger_entry *entry, struct network *network,
+                    const struct round *round)
 {
+	struct error error;
 	bool is_here = true;
-	if (entry->kind != LEDGER_ADDRESS)
-		return guard_host_strike(&entry->child);
-	return removes(entry, network, log) &&
-	       network_present(network, &entry->address, &is_here, NULL) == CODE_OK && !is_here;
+	enum code code = network_remove(network, &entry->address, &error);
+	if (code == CODE_DAMAGED) /* removed, but other addresses went with it */
+		log_event(round->log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: resource %s: %s",
+		          entry->resource, error.text);
+	if (code == CODE_OK || code == CODE_DAMAGED)
+		code = network_present(network, &entry->address, &is_here, &error);
+	if (code != CODE_OK)
+		log_failure(entry, &error, round);
+	return code == CODE_OK && !is_here;
+}
+
+/* True: confirmed down. */
+static bool bring_down(const struct ledger_entry *entry, struct network *network,
+                       const struct round *round)
+{
+	return entry->kind == LEDGER_ADDRESS ? removes(entry, network, round)
+	                                     : guard_host_strike(&entry->child);
 }
 
 static void mark_released(struct shared_memory *memory, size_t i, const struct ledger_entry *entry,
@@ -99,7 +116,7 @@ static struct instant enforce_kind(struct shared_memory *memory, struct network 
 		if (!ledger_read(memory, i, &entry) || entry.kind != (uint32_t)kind ||
 		    !is_due(memory, &entry, round))
 			continue;
-		if (bring_down(&entry, network, round->log))
+		if (bring_down(&entry, network, round))
 			mark_released(memory, i, &entry, round);
 		else
 			next = instant_plus(platform_now(), span_ms(STRIKE_AGAIN_MS));

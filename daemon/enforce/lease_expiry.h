@@ -20,8 +20,11 @@ struct instant guard_enforce(struct shared_memory *memory, struct network *netwo
 struct enforce_filter {
 	bool (*allows)(void *context, const struct ledger_entry *entry);
 	void *context;
+	/* The rounds keep here until when they log no further failure. It is zero at first. */
+	struct instant *quiet_until;
 };
-/* The same for the entries that `filter` allows; NULL: all. It logs what it has brought down. */
+/* The same for the entries that `filter` allows; NULL: all. It logs what it has brought down and,
+ * with a filter, why it cannot remove an address. */
 struct instant guard_enforce_some(struct shared_memory *memory, struct network *network,
                                   struct instant now, bool everything,
                                   const struct enforce_filter *filter, struct log *log);

@@ -111,7 +111,7 @@ static void name_scripts(struct cleanup *cleanup, struct instant now)
  * at the same moment. */
 static enum code end_expired(struct cleanup *cleanup, struct error *error)
 {
-	const struct enforce_filter filter = {may_end, cleanup};
+	const struct enforce_filter filter = {may_end, cleanup, &(struct instant){0}};
 	struct ledger_entry overdue;
 	struct log *log = NULL;
 	struct network *network = NULL;

@@ -146,8 +146,8 @@ LAYERS = [
     Mutant(
         "guard-takes-it-for-gone",
         "daemon/enforce/lease_expiry.c",
-        "network_present(network, &entry->address, &is_here, NULL) == CODE_OK && !is_here;",
-        "is_here;",
+        "code == CODE_OK && !is_here;",
+        "code == CODE_OK;",
         "the guard has released an address when no interface has it",
         killers=("daemon/enforce_again",),
     ),

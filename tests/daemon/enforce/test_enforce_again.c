@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * An address that comes back while the guard removes it, because the worker asked for it just
- * before. The network is a stand-in.
+ * before, or that cannot be removed. The network is a stand-in.
  */
 #include "daemon/enforce/lease_expiry.h"
 
 #include <check.h>
+#include <stdio.h>
+#include <string.h>
 #include <uv.h>
 
 #include "daemon/platform/platform.h"
@@ -18,12 +20,15 @@ static struct network {
 	unsigned returns; /* so often it will be there again after a removal */
 	bool is_there;
 	unsigned takes_ms;
+	bool refuses;
 } network;
 
 enum code network_remove(struct network *from, const struct network_address *address,
                          struct error *error)
 {
-	(void)address, (void)error;
+	(void)address;
+	if (from->refuses)
+		return error_set(error, CODE_DENIED, "the system refuses");
 	uv_sleep(from->takes_ms);
 	from->is_there = from->returns > 0;
 	from->returns -= from->is_there;
@@ -72,11 +77,45 @@ START_TEST(a_slow_round_is_followed_by_a_longer_rest)
 }
 END_TEST
 
+static bool allows_all(void *context, const struct ledger_entry *entry)
+{
+	(void)context, (void)entry;
+	return true;
+}
+
+START_TEST(the_cause_of_a_failed_removal_is_logged_but_not_in_each_round)
+{
+	struct bench bench = bench_open();
+	const struct instant end = {LEASE_MS * 1000000};
+	const struct ledger_entry ip = {.kind = LEDGER_ADDRESS, .role = ROLE, .resource = "ip"};
+	const struct enforce_filter filter = {allows_all, NULL, &(struct instant){0}};
+	FILE *file = tmpfile();
+	struct log *log;
+	char line[256];
+	ck_assert_int_eq(log_open(&log, fileno(file), LEVEL_ERROR, NULL), CODE_OK);
+	ck_assert(ledger_add(bench.memory, &ip));
+	shared_memory_set_lease(bench.memory, ROLE, end, span_ms(LEASE_MS));
+	network = (struct network){.is_there = true, .refuses = true};
+	for (int ms = 0; ms < LEASE_MS; ms++)
+		(void)guard_enforce_some(bench.memory, &network, instant_plus(end, span_ms(ms)),
+		                         false, &filter, log);
+	log_close(log);
+	rewind(file);
+	ck_assert_ptr_nonnull(fgets(line, sizeof line, file));
+	ck_assert_ptr_nonnull(strstr(line, "guard: resource ip: the system refuses"));
+	ck_assert_ptr_null(fgets(line, sizeof line, file));
+	ck_assert(ledger_is_used(bench.memory));
+	(void)fclose(file);
+	bench_close(&bench);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    an_address_that_is_there_again_is_not_taken_for_released,
 	    a_slow_round_is_followed_by_a_longer_rest,
+	    the_cause_of_a_failed_removal_is_logged_but_not_in_each_round,
 	};
 	return suite_run(&(struct suite){.name = "enforce_again"}, tests);
 }
