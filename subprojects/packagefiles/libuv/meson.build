@@ -12,6 +12,7 @@ foreach name : ['advapi32', 'dbghelp', 'iphlpapi', 'ole32', 'psapi', 'shell32', 
   libraries += meson.get_compiler('c').find_library(name)
 endforeach
 libuv = static_library('uv',
+  'causes.c', # includes src/win/error.c
   'src/fs-poll.c',
   'src/idna.c',
   'src/inet.c',
@@ -28,7 +29,6 @@ libuv = static_library('uv',
   'src/win/core.c',
   'src/win/detect-wakeup.c',
   'src/win/dl.c',
-  'src/win/error.c',
   'src/win/fs-event.c',
   'src/win/fs.c',
   'src/win/getaddrinfo.c',
@@ -51,6 +51,6 @@ libuv = static_library('uv',
   'src/win/winsock.c',
   include_directories: [headers, include_directories('src')],
   c_args: ['-D_WIN32_WINNT=0x0A00', '-DWIN32_LEAN_AND_MEAN', '-D_CRT_DECLARE_NONSTDC_NAMES=0',
-    '-fno-strict-aliasing'])
+    '-fno-strict-aliasing', '-Dabort=uv__abort_with_cause'])
 libuv_dep = declare_dependency(link_with: libuv, include_directories: headers,
   dependencies: libraries)

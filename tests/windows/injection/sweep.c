@@ -29,6 +29,9 @@ static struct {
 	} run;
 } sweep;
 
+/* STATUS_INSUFFICIENT_RESOURCES, whose header collides with windows.h. */
+static const DWORD STATUS_OF_SHORTAGE = 0xC000009A;
+
 static bool gets_turn(uint32_t site)
 {
 	unsigned i = 0;
@@ -119,7 +122,8 @@ bool sweep_is_named(const char *text)
 	if (sweep.run.failed == NULL)
 		return false;
 	const DWORD error = sweep.run.failed->errors[sweep.error];
-	const int translated = system_uv_error(error);
+	const int translated =
+	    system_uv_error(error == STATUS_OF_SHORTAGE ? ERROR_NO_SYSTEM_RESOURCES : error);
 	return strstr(text, text_reason(error).text) != NULL ||
 	       (translated != UV_UNKNOWN && strstr(text, uv_strerror(translated)) != NULL);
 }

@@ -58,6 +58,20 @@ START_TEST(a_file_is_made_or_the_cause_is_named)
 }
 END_TEST
 
+START_TEST(libuv_names_the_cause_in_its_own_functions)
+{
+	while (sweep_next()) {
+		uv_fs_t request;
+		sweep_begin();
+		const int failed = uv_fs_stat(NULL, &request, "C:\\windows", NULL);
+		sweep_end();
+		uv_fs_req_cleanup(&request);
+		sweep_expect(failed == 0 || sweep_is_named(uv_strerror(failed)),
+		             uv_strerror(failed));
+	}
+}
+END_TEST
+
 /* A node whose interface is absent gives its roles away. Wine calls the loopback interface "lo". */
 START_TEST(an_interface_that_is_there_is_never_absent)
 {
@@ -107,6 +121,7 @@ int main(void)
 	    a_function_of_a_loaded_library_is_always_found,
 	    an_error_has_words_where_the_system_has_none,
 	    a_file_is_made_or_the_cause_is_named,
+	    libuv_names_the_cause_in_its_own_functions,
 	};
 	const struct suite suite = {.name = "failing host",
 	                            .teardown = sweep_judge,
