@@ -2,6 +2,7 @@
 /*
  * The guard on Windows: events and HANDLEs, all created before anything can go wrong.
  */
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -165,16 +166,19 @@ void guard_host_close(struct guard_host *host)
 
 /* The worker. */
 
-/* The worker reads it, and so do those that it starts without an environment of their own. */
-static void name_handles(const struct guard_host *host)
+/* The worker reads it, and so do those that it starts without an environment of their own.
+ * Without it the new process would take itself for a guard. False: see GetLastError. */
+static bool name_handles(const struct guard_host *host)
 {
 	wchar_t text[GUARD_VARIABLE_UNITS + 1];
 	int length = 0;
 	for (int i = 0; i < GUARD_HANDLES; i++)
 		length += text_format(text + length, (size_t)(GUARD_VARIABLE_UNITS + 1 - length),
 		                      L"%I64x ", (unsigned long long)(uintptr_t)host->shared[i]);
-	(void)SetEnvironmentVariableW(GUARD_CHANNEL_NAME, text);
-	(void)SetEnvironmentVariableW(GUARD_MANAGED_NAME, host->manager != NULL ? L"1" : NULL);
+	if (host->manager == NULL) /* the variable is seldom there to be removed */
+		(void)SetEnvironmentVariableW(GUARD_MANAGED_NAME, NULL);
+	return SetEnvironmentVariableW(GUARD_CHANNEL_NAME, text) &&
+	       (host->manager == NULL || SetEnvironmentVariableW(GUARD_MANAGED_NAME, L"1"));
 }
 
 static bool find_program(const struct guard_host *host, wchar_t program[TEXT_PATH_UNITS])
@@ -194,8 +198,7 @@ static bool spawn(struct guard_host *host, char *const argv[], PROCESS_INFORMATI
 	                        .flags = DETACHED_PROCESS | NORMAL_PRIORITY_CLASS,
 	                        .more_count = GUARD_HANDLES};
 	memcpy(launch.more, host->shared, sizeof host->shared);
-	name_handles(host);
-	const bool is_made = launch_pass_on(&launch) &&
+	const bool is_made = name_handles(host) && launch_pass_on(&launch) &&
 	                     find_program(host, host->arguments->program) &&
 	                     arguments_join((const char *const *)argv, host->arguments->line) &&
 	                     launch_process(&launch, made);
@@ -210,6 +213,7 @@ struct creation {
 	char *const *argv;
 	PROCESS_INFORMATION made;
 	DWORD failed;
+	atomic_bool is_over; /* the guard learns of the end even if it cannot wait for the thread */
 };
 
 static DWORD WINAPI create(void *context)
@@ -219,6 +223,7 @@ static DWORD WINAPI create(void *context)
 		const DWORD reason = GetLastError();
 		creation->failed = reason != ERROR_SUCCESS ? reason : ERROR_INVALID_PARAMETER;
 	}
+	creation->is_over = true;
 	return 0;
 }
 
@@ -242,9 +247,8 @@ enum code guard_host_spawn(struct guard_host *host, char *const argv[],
 	HANDLE thread = CreateThread(NULL, 0, create, &creation, 0, NULL);
 	if (thread == NULL)
 		return system_failure(error, GetLastError(), "guard: cannot create a thread");
-	for (DWORD ms = 0, result; (result = WaitForSingleObject(thread, ms)) != WAIT_OBJECT_0;
-	     ms = run_duty(duty))
-		if (result == WAIT_FAILED)
+	while (!creation.is_over)
+		if (WaitForSingleObject(thread, run_duty(duty)) == WAIT_FAILED)
 			Sleep(FAILED_PAUSE_MS);
 	CloseHandle(thread);
 	if (creation.failed != ERROR_SUCCESS)
