@@ -2,16 +2,17 @@
 """Plays stories while calls fail, and judges them. README.md explains the method."""
 
 import json
-from collections import Counter, deque
+from collections import Counter
 from typing import NamedTuple
 
 from lab import LabError, boottime
 from sites import ERRORS, Site
 from stories import LEASE_S, STORIES
 
-BATCH = 16
+#: So many sites fail in one play, and more if all of them were harmless in other cases.
+BATCH, BATCH_OF_HARMLESS = 24, 96
 #: These stories try all that they reach, for they adopt or release what runs.
-THOROUGH = ("dead_guard", "move", "hung_worker", "lost_lease")
+THOROUGH = ("dead_guard", "dead_worker", "move", "hung_worker", "lost_lease", "stop")
 #: libuv has words of its own for errors of Windows.
 WORDS_OF_LIBUV = {
     5: "operation not permitted",
@@ -20,6 +21,7 @@ WORDS_OF_LIBUV = {
     112: "no space left",
     1117: "i/o error",
     1450: "not enough memory",
+    0xC000009A: "not enough memory",
     10050: "network is down",
     10055: "no buffer space",
 }
@@ -33,21 +35,23 @@ class Case(NamedTuple):
     is_persistent: bool
 
     def __str__(self):
-        function, caller, process = self.site
         manner = "persistently" if self.is_persistent else "once"
-        return f"{self.story}: {function} in {caller} of {process}: {self.error} {manner}"
+        return f"{self.story}: {self.site}: {self.error} {manner}"
 
 
 class Outcome(NamedTuple):
     injected: list  # in the order of their first failures
     verdict: str  # "harmless", "explained", or one of VIOLATIONS
     details: str
+    suspect: Case | None  # the last to fail, if possible of those whose error is in the log
 
 
 def _names_cause(slot, lines):
     words = [slot.text, WORDS_OF_LIBUV.get(slot.number), f"error {slot.number}", f"({slot.number})"]
     if slot.number > 0xFFFF:
         words.append(f"0x{slot.number:x}")
+    if slot.number == 8:
+        words += ["no memory", "out of memory"]
     if slot.number == 5:
         words.append("may neither start nor stop it")
     return any(word and word in line for line in lines for word in words)
@@ -124,8 +128,10 @@ class Play:
         twice = self.stage.two_copies()
         verdict = "two copies" if twice else "harmless" if trouble is None else verdict
         details = "\n".join([*twice, trouble or "", *log[:150]])
-        injected = self._injected()
-        return Outcome(sorted(injected, key=lambda case: injected[case].since), verdict, details)
+        slots = self._injected()
+        injected = sorted(slots, key=lambda case: slots[case].since)
+        named = [case for case in injected if _names_cause(slots[case], log)]
+        return Outcome(injected, verdict, details, (named or injected or [None])[-1])
 
 
 def survey(stage, stories):
@@ -162,12 +168,20 @@ def rounds(reached):
 
 
 class Record:
-    """The verdicts so far, in a file with a line for each. The last line about a case counts."""
+    """The verdicts so far, in a file with a line for each. The last line about a case counts.
+    Campaigns that run at the same time may share the file."""
 
     def __init__(self, path):
         self.path = path
-        lines = path.read_text().splitlines() if path.exists() else []
+        self.read()
+
+    def read(self):
+        lines = self.path.read_text().split("\n")[:-1] if self.path.exists() else []
         self.verdicts = {entry["case"]: entry["verdict"] for entry in map(json.loads, lines)}
+
+    def sites_with(self, *verdicts):
+        """Returns the sites that have had one of these verdicts, as `str(site)` names them."""
+        return {case.split(": ")[1] for case, its in self.verdicts.items() if its in verdicts}
 
     def verdict(self, case):
         """Where a case keeps every worker from starting, the guard does the same in each story."""
@@ -186,37 +200,56 @@ class Record:
             )
 
 
-def _batches(cases):
-    """A process that fails at one site often does not reach the next, so those are kept apart."""
-    for story in STORIES:
-        own = [case for case in cases if case.story == story]
-        count = -(-len(own) // BATCH)
-        yield from (own[i::count] for i in range(count))
+def _next_batch(cases, record):
+    """Chooses cases of one story, first those that are likely to settle the most in one play."""
+    harmful = record.sites_with("explained", *VIOLATIONS)
+    harmless = record.sites_with("harmless") - harmful
+    likely = [case for case in cases if str(case.site) not in harmful]
+    if not likely:
+        return cases[:1]
+    story = Counter(case.story for case in likely).most_common(1)[0][0]
+    if any(case.story == "start" for case in likely):
+        story = "start"  # its verdicts settle cases of the other stories
+    own = [case for case in likely if case.story == story]
+    known = [case for case in own if str(case.site) in harmless]
+    if len(known) > BATCH:
+        return known[:BATCH_OF_HARMLESS]
+    # A process that fails at one site often does not reach the next, so those are kept apart.
+    return own[:: -(-len(own) // BATCH)]
+
+
+def _try(stage, batch, record, until):
+    """Many sites fail in one play. If that does any harm, they are tried apart, so that only the
+    message about a case itself can excuse it. Returns the cases that have got a verdict."""
+    if not batch or boottime() > until:
+        return {}
+    injected, verdict, details, suspect = Play(stage, batch[0].story, batch).run()
+    print(f"{batch[0].story}: {len(injected)} of {len(batch)} failed: {verdict}", flush=True)
+    if verdict == "two copies":
+        print(*injected, details, sep="\n", flush=True)
+        assert injected, "there were two copies without a failed call"
+    if len(injected) > 1 and verdict != "harmless":
+        found = _try(stage, [suspect], record, until)
+        others = [case for case in injected if case != suspect]
+        if found.get(suspect) != verdict:
+            for half in others[::2], others[1::2]:
+                found |= _try(stage, half, record, until)
+        return found
+    found = dict.fromkeys(injected, verdict) or dict.fromkeys(batch, "not reached again")
+    for case, its in found.items():
+        record.add(case, its, details if its in ("explained", *VIOLATIONS) else "")
+    return found
 
 
 def try_all(stage, cases, record, until):
-    """Many sites fail in one play. If that does any harm, they are tried apart, so that only the
-    message about a case itself can excuse it. A start ends at the site that has failed last."""
-    queue = deque(_batches(cases))
-    while queue and boottime() < until:
-        batch = queue.popleft()
-        injected, verdict, details = Play(stage, batch[0].story, batch).run()
-        print(f"{batch[0].story}: {len(injected)} of {len(batch)} failed: {verdict}", flush=True)
-        missed = [case for case in batch if case not in injected]
-        if len(injected) > 1 and verdict != "harmless" and batch[0].story == "start":
-            queue.appendleft(injected[-1:])
-            missed += injected[:-1]
-        elif len(injected) > 1 and verdict != "harmless":
-            queue.extendleft([injected[::2], injected[1::2]])
-        else:
-            for case in injected:
-                record.add(case, verdict, details if verdict != "harmless" else "")
-        if missed and injected:
-            queue.append(missed)
-        elif missed:
-            assert verdict != "two copies", f"without a failed call: {details}"
-            for case in missed:
-                record.add(case, "not reached again")
+    """Gives each case a verdict, unless the record has a good one or the time is over."""
+    while boottime() < until:
+        record.read()
+        cases = [case for case in cases if not record.is_settled(case)]
+        if not cases:
+            return
+        found = _try(stage, _next_batch(cases, record), record, until)
+        cases = [case for case in cases if case not in found]
 
 
 def summary(stage, reached, cases, record):

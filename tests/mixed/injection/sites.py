@@ -28,6 +28,9 @@ class Site(NamedTuple):
     caller: str  # "FILE:FUNCTION+OFFSET"
     process: str
 
+    def __str__(self):
+        return f"{self.function} in {self.caller} of {self.process}"
+
 
 class Slot(NamedTuple):
     index: int

@@ -13,6 +13,7 @@ from itertools import groupby
 
 from lab import Cluster, LabError, Role, boottime
 from lab.clients import serve
+from lab.host import WAIT
 from sites import Sites
 from windows import BOOT_TIMEOUT, BUILD, WindowsNodes
 
@@ -24,6 +25,7 @@ LEASE_S = int(os.environ.get("FAILOVERD_LEASE_MS", "6000")) // 1000
 RELEASE_S = LEASE_S // 2
 #: A story waits this long for each event. A program without a beat for SILENCE_S has ended.
 PATIENCE_S, SILENCE_S = 3 * LEASE_S, LEASE_S / 8
+LOOK_S = 0.1
 RESOURCES = {
     "service": {
         "type": "service",
@@ -121,6 +123,10 @@ class Stage(WindowsNodes, Cluster):
 
     def said_since(self, since):
         return [line for life in self.alpha.lives[-3:] for line in life.said("", since)]
+
+    def wait_for(self, predicate, what, timeout=WAIT):
+        """A look after each line of the logs would take the processor from the daemons."""
+        return super().wait_for(lambda: predicate() or time.sleep(LOOK_S), what, timeout)
 
     def until(self, predicate, what, timeout=PATIENCE_S):
         self.wait_for(lambda: predicate() or self.gives_up(), what, timeout)

@@ -28,6 +28,9 @@ def stage():
     [
         ("start", "worker", "WSAStartup"),
         ("start", "guard", "GetTokenInformation"),
+        ("start", "guard", "SetConsoleCtrlHandler"),
+        ("start", "guard", "SetEnvironmentVariableW"),
+        ("start", "guard", "WaitForSingleObject"),
         ("dead_worker", "unit watch", "OpenServiceW"),
         ("dead_worker", "worker", "GetProcessTimes"),
         ("dead_worker", "worker", "GetIfEntry2"),
@@ -55,8 +58,9 @@ def test_every_call_that_a_story_reaches(stage):
     record = Record(Path(os.environ.get("FAILOVERD_INJECT_RECORD", BUILD / f"injection-{digest}")))
     reached = survey(stage, os.environ.get("FAILOVERD_INJECT_STORIES", "").split() or STORIES)
     lists = [[case for case in cases if wanted.search(str(case))] for cases in rounds(reached)]
+    print({story: len(sites) for story, sites in reached.items()}, flush=True)
     for cases in lists:
-        try_all(stage, [case for case in cases if not record.is_settled(case)], record, until)
+        try_all(stage, cases, record, until)
     cases = [case for cases in lists for case in cases]
     print(*summary(stage, reached, cases, record), sep="\n")
     assert cases, "FAILOVERD_INJECT matches no case"
