@@ -103,10 +103,11 @@ POINTS = {
     "a withdrawn logon right": (
         """Fake Assert-Reload; Fake Get-ServiceProcess 7 7
            Fake Get-ToolResult (Ran 1 'Log on as a batch job')
-           Fake Get-Status @{ risks = 'not monitored: batch job' } @{ risks = 'none' }""",
+           Fake Get-Risks 'only a check' 'not monitored: batch job' 'none'""",
         "7 7>7 8",
         "Ran 1>Ran 0",
         "not monitored>failed",
+        "only a check>not monitored",
         "none>batch job",
     ),
     "reload from a console": (

@@ -31,11 +31,12 @@ stop_timeout = 1s
 
 
 @contextlib.contextmanager
-def daemon_with(program, sections):
+def daemon_with(program, sections, before_start=lambda: None):
     """A daemon whose role is up."""
     run(program, "service", "install")  # This makes the directory.
     run(program, "service", "uninstall")
     place = prepare(program, sections, timing="wan")
+    before_start()
     daemon = start(program, LOG)
     try:
         wait_until(lambda: "app: up" in LOG.read_text(errors="replace"), LOG)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A Group Policy takes the right "Log on as a batch job" from failoverd-services, which shows at
-the next reload. Nothing that runs is restarted, and giving the right back is the whole repair.
+"""A Group Policy takes the right "Log on as a batch job" from failoverd-services. Nothing that
+runs is restarted, what runs can still be stopped, and giving the right back is the whole repair.
 
 usage: logon_right.py FAILOVERD ACTOR
 """
@@ -18,7 +18,7 @@ from event_log import wait_until
 from service import PATIENCE_S, REFUSED, copy_to_drive, run
 
 RIGHT, ADVICE = LAB / "batch" / COMMON, "Log on as a batch job"
-ROLE = """[role app]
+PROBED = """[role app]
 resources = web, worker
 [resource web]
 type = process
@@ -29,10 +29,20 @@ probe = tcp 127.0.0.1:{port}
 probe_interval = 1s
 probe_timeout = 30s
 [resource worker]
-type = process
-command = {who}/worker sleep
-stop_timeout = 1s
+type = service
+unit = worker
 probe = exec {who}/probe
+probe_interval = 1s
+probe_timeout = 30s
+"""
+SCRIPT = """[role app]
+resources = script
+[resource script]
+type = script
+start = {who}/start
+stop = {who}/stop
+accept_overlap = yes
+probe = tcp 127.0.0.1:{port}
 probe_interval = 1s
 probe_timeout = 30s
 """
@@ -42,8 +52,8 @@ def status(program):
     return run(program, "status", expected=None)
 
 
-def network_probes_need_no_right(server):
-    """Each run of the probe connects once. The first may have come before the reload."""
+def expect_probes(server):
+    """Each run of the probe connects once. Earlier connections do not count."""
     server.setblocking(False)
     try:
         while server.accept():
@@ -52,36 +62,50 @@ def network_probes_need_no_right(server):
         server.settimeout(PATIENCE_S)
     for _ in range(4):
         server.accept()[0].close()
-    users = [line.split(maxsplit=1)[1] for line in lines(LAB / "logons")]
-    assert "LocalService" in users, users
-    assert lines(LAB / "probes")[-1] == "LOCAL SERVICE without handles", lines(LAB / "probes")
+
+
+def a_new_worker_keeps_the_logon(program, server):
+    RIGHT.unlink()
+    run(program, "reload")
+    expect_probes(server)
+    said = run(program, "check", expected=REFUSED)
+    assert "MISSING  script user" in said and ADVICE in said, said
+    assert ADVICE in status(program)
+    assert lines("start") == [COMMON] and not lines("stop")
+    run(program, "stop", "app")
+    wait_until(lambda: lines("stop") == [COMMON], LOG)
+
+
+def a_new_daemon_does_without_the_right(program, server):
+    expect_probes(server)
+    assert set(lines(LAB / "probes")) == {"LOCAL SERVICE without handles"}
+    said = status(program)
+    assert "worker is not monitored" in said and ADVICE in said, said
+    assert "degraded" in said and "web is not monitored" not in said, said
+    RIGHT.touch()
+    wait_until(lambda: lines("probe"), LOG)
+    run(program, "check")
+    wait_until(lambda: ADVICE not in status(program), LOG)
+    resources = json.loads(run(program, "status", "--json", expected=None))["resources"]
+    assert [(each["state"], each["restarts"]) for each in resources] == [("up", 0)] * 2, resources
 
 
 def main(program, actor):
     shutil.rmtree(WHO, ignore_errors=True)
     WHO.mkdir()
+    service = ["start=", "demand", "binPath=", f"Z:{actor} service"]
+    run("sc", "create", "worker", *service, expected=None)
     with socket.create_server(("127.0.0.1", 0)) as server:
-        who = f"'Z:{actor}' who C:/who"
-        with daemon_with(program, ROLE.format(who=who, port=server.getsockname()[1])):
-            assert lines(LAB / "probes")[-1] == f"{COMMON} without handles"
-            RIGHT.unlink()
-            try:
-                run(program, "reload")
-                network_probes_need_no_right(server)
-                said = status(program)
-                assert "worker is not monitored" in said and ADVICE in said, said
-                assert "degraded" in said and "web is not monitored" not in said, said
-                said = run(program, "check", expected=REFUSED)
-                assert "MISSING  worker user" in said and ADVICE in said, said
-            finally:
-                RIGHT.touch()
-            runs = len(lines("probe"))
-            wait_until(lambda: len(lines("probe")) > runs, LOG)
-            run(program, "check")
-            wait_until(lambda: ADVICE not in status(program), LOG)
-            resources = json.loads(run(program, "status", "--json", expected=None))["resources"]
-            assert [resource["state"] for resource in resources] == ["up", "up"], resources
-            assert len(lines("web")) == len(lines("worker")) == 1
+        values = {"who": f"'Z:{actor}' who C:/who", "port": server.getsockname()[1]}
+        try:
+            with daemon_with(program, SCRIPT.format(**values)):
+                a_new_worker_keeps_the_logon(program, server)
+            (LAB / "probes").unlink()
+            with daemon_with(program, PROBED.format(**values), RIGHT.unlink):
+                a_new_daemon_does_without_the_right(program, server)
+        finally:
+            RIGHT.touch()
+            run("sc", "delete", "worker")
 
 
 if __name__ == "__main__":

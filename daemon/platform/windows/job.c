@@ -183,6 +183,14 @@ HANDLE job_give(HANDLE job, HANDLE process)
 	           : NULL;
 }
 
+/* A new guard also takes over the tokens of the worker: see kept_logons.h. */
+static bool is_token(HANDLE handle)
+{
+	TOKEN_TYPE type;
+	DWORD length = 0;
+	return GetTokenInformation(handle, TokenType, &type, sizeof type, &length);
+}
+
 /* The numbers of HANDLEs are multiples of four, and Windows uses the smallest that is free: behind
  * as many free ones as the daemon ever has, there are no more. */
 bool job_inherit(HANDLE process)
@@ -200,7 +208,7 @@ bool job_inherit(HANDLE process)
 		                                        &facts, sizeof facts, NULL))
 			continue;
 		const DWORD reason = GetLastError();
-		if (exists)
+		if (exists && !is_token(ours))
 			CloseHandle(ours);
 		/* Free numbers and objects of other kinds are refused all the time. */
 		if (system_is_shortage(reason)) {

@@ -34,7 +34,7 @@ enum { JOB_PROCESSES_MAX = 64 };
 
 /* The first of them; returns how many. */
 unsigned job_list(HANDLE job, int64_t pids[JOB_PROCESSES_MAX]);
-/* This process keeps all the jobs that the other one has, too. False: it may lack some; see
+/* This process keeps all jobs and tokens that the other one has. False: it may lack some jobs; see
  * GetLastError. */
 bool job_inherit(HANDLE process);
 /* The process keeps the job from now on, by the HANDLE that is returned; NULL: it does not. */

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/platform/windows/kept_logons.h"
 #include "daemon/platform/windows/lsa.h"
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/users.h"
@@ -125,6 +126,10 @@ static enum code log_on(const struct user *user, struct error *error)
 		CloseHandle(full);
 	}
 	if (reason == ERROR_SUCCESS)
+		kept_logon_replace(account_sid(user), token);
+	else
+		token = kept_logon_find(account_sid(user));
+	if (token != NULL)
 		reason = keep_with_environment(user, token);
 	if (reason == ERROR_SUCCESS)
 		return CODE_OK;

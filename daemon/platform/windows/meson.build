@@ -35,6 +35,7 @@ platform_sources = files(
   'installation.c',
   'interface.c',
   'job.c',
+  'kept_logons.c',
   'kept_ports.c',
   'kerberos.c',
   'library.c',

@@ -75,16 +75,23 @@ function Test-OpenFiles {
 
 function Set-BatchRight($Action) { $null = Invoke-Tool $StandIn $Action, 'failoverd-services' }
 
+function Get-Risks { "$((Get-Status).risks)" }
+
+# After a reload the daemon still has the account's token. After a new start it has none.
 function Test-LogonRight {
-    Use-LabCluster ($ServiceRole + "probe = exec '$env:ComSpec' /c exit" + 'probe_interval = 2s')
-    $before = Get-RoleProcess
+    $sections = $ServiceRole + "probe = exec '$env:ComSpec' /c exit" + 'probe_interval = 2s'
+    Use-LabCluster $sections
     Add-Undo { Set-BatchRight allow }
     Set-BatchRight deny
     Assert-Reload
     Assert-Failoverd check 1 'Log on as a batch job'
-    Wait-Until 'status names the right' { "$((Get-Status).risks)" -match 'monitored.*batch job' }
+    Assert-That ((Get-Risks) -notmatch 'not monitored') 'the new worker cannot run the probe'
+    Stop-LabCluster
+    Use-LabCluster $sections
+    $before = Get-RoleProcess
+    Wait-Until 'status names the right' { (Get-Risks) -match 'not monitored.*batch job' }
     Set-BatchRight allow
-    Wait-Until 'the probe runs again' { "$((Get-Status).risks)" -notmatch 'batch job' }
+    Wait-Until 'the probe runs again' { (Get-Risks) -notmatch 'batch job' }
     Assert-That ((Get-RoleProcess) -eq $before) 'the service was restarted'
     'the service kept running, check and status named the right, and the probe came back with it'
 }
