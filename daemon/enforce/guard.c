@@ -59,12 +59,13 @@ struct guard {
 	bool has_repeated_cleanup;
 	bool has_orphan;                       /* and that is logged */
 	struct instant deaths[DEATHS_MAX - 1]; /* a ring of the previous ones */
-	unsigned death;                        /* next place in deaths */
-	struct span pause;                     /* before the next start, while it dies too often */
-	struct instant pause_end;              /* of that pause, while a worker cleans up */
-	struct instant start_at;               /* INSTANT_NEVER: it runs */
-	int64_t turned_at;                     /* of the worker's loop, as last seen */
-	struct span silent;                    /* since it changed, not counting suspension */
+	unsigned overdue_kills;   /* of workers in a row, while stop commands were due */
+	unsigned death;           /* next place in deaths */
+	struct span pause;        /* before the next start, while it dies too often */
+	struct instant pause_end; /* of that pause, while a worker cleans up */
+	struct instant start_at;  /* INSTANT_NEVER: it runs */
+	int64_t turned_at;        /* of the worker's loop, as last seen */
+	struct span silent;       /* since it changed, not counting suspension */
 	struct instant check_at;
 	struct instant overdue_at; /* of a worker that has missed a lease end; else INSTANT_NEVER */
 	struct instant manager_at; /* next keep-alive to the service manager */
@@ -330,21 +331,27 @@ static void check_worker(struct guard *guard, struct instant now)
 
 /* Only a worker can run stop commands, so one that sleeps through the end of their lease is
  * replaced while there is time for them. Its grace counts from when that is seen: this process may
- * have been paused along with it. */
+ * have been paused along with it. On a slow host each new worker would be killed while it creates
+ * the stop commands, so the grace doubles with each worker that is killed in a row. */
 static void check_stops(struct guard *guard, struct instant now)
 {
 	struct span grace;
 	if (!guard->is_running || !guard->is_ready || guard->task == WORKER_CLEANS_UP ||
 	    !guard_misses_stop(guard->memory, now, &grace)) {
 		guard->overdue_at = INSTANT_NEVER;
+		if (guard->is_running && guard->is_ready)
+			guard->overdue_kills = 0;
 		return;
 	}
+	if (guard->overdue_kills > 0)
+		grace = backoff(grace, span_ms(GUARD_HANG_LIMIT_S * 1000), guard->overdue_kills);
 	guard->overdue_at = instant_earlier(guard->overdue_at, instant_plus(now, grace));
 	if (!instant_reached(now, guard->overdue_at))
 		return;
 	log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
 	          "guard: the worker is unresponsive, and stop commands are due: killing it");
 	guard->overdue_at = INSTANT_NEVER;
+	guard->overdue_kills++;
 	guard_host_kill_worker(guard->host);
 }
 
