@@ -9,6 +9,7 @@ import re
 import shutil
 import signal
 import subprocess
+from unittest import mock
 
 import pytest
 
@@ -30,6 +31,7 @@ UNITS = {
         ["ledger", "spare", "byhand", "killed", "again", "twin", "named", "registers", "Ledger2"],
         IDLE,
     ),
+    "cold": IDLE,
     "picky": IDLE.replace("[Install]", "ExecStartPre=/bin/test ! -e /run/refuse\n[Install]"),
     "restarts": IDLE.replace("[Install]", "Restart=always\n[Install]"),
 }
@@ -312,6 +314,45 @@ def test_a_role_that_fails_is_undone_and_can_be_added_later(cluster):
     add(cluster, "picky", address)
     assert_runs_only_on_alpha(cluster, "picky", address)
     assert states(cluster, "picky.timer") == [["inactive", "disabled"]] * 2
+
+
+def test_nothing_is_started_again_beside_a_node_that_cannot_go_back(cluster):
+    words, lost = ("cold", "10.77.0.156", "--nodes", "beta,alpha"), []
+    cluster.systemctl("beta", "stop", "cold")
+
+    def cut_off(container, loses_all):
+        def run(*command, **more):
+            if loses_all and "switch" in command[:4]:
+                lost.append(container)
+            if lost:
+                return 255, "", "connection closed"
+            return type(container).run(container, *command, **more)
+
+        return mock.patch.object(container, "run", run)
+
+    with cut_off(cluster.containers["beta"], False), cut_off(cluster.containers["w1"], True):
+        report = add(cluster, *words, expected=REFUSED)
+    assert b"[role cold]" in path(cluster, "beta").read_bytes()
+    assert states(cluster, "cold")[0] == ["inactive", "disabled"]
+    assert "another node may run it" in report["errors"][-1], report
+    assert add(cluster, *words)["changed"]
+
+
+@pytest.mark.parametrize(
+    "begin, end, cause",
+    [
+        ("maintenance --cluster", "maintenance --cluster --end", "in maintenance"),
+        ("drain beta --wait", "resume beta", "is drained"),
+    ],
+)
+def test_no_service_is_stopped_for_a_role_that_could_not_start(cluster, begin, end, cause):
+    cluster.must("alpha", *begin.split())
+    try:
+        with unchanged(cluster):
+            report = add(cluster, "spare", FREE, "--nodes", "beta", expected=REFUSED)
+    finally:
+        cluster.must("alpha", *end.split())
+    assert cause in report["errors"][0], report
 
 
 def test_an_earlier_stop_of_that_name_does_not_hold(cluster):

@@ -60,8 +60,9 @@ struct addition {
 	struct turns members;        /* those that get the file */
 	cJSON *surveys[MEMBERS_MAX]; /* owned; in the order of `members` */
 	cJSON *report, *errors,
-	    *nodes;      /* the document of --json, which is owned, and two arrays in it */
-	bool is_changed; /* or would be, in a dry run */
+	    *nodes;             /* the document of --json, which is owned, and two arrays in it */
+	bool may_have_switched; /* a member may have used the new file */
+	bool is_changed;        /* or would be, in a dry run */
 };
 
 /* Prints the sentence, adds it to the report, and returns false. */
@@ -195,6 +196,22 @@ static bool find_members(struct addition *addition, const cJSON *status)
 	return is_ready;
 }
 
+/* The service is stopped before the role exists, so the cluster has to be able to start it. */
+static bool can_start_role(struct addition *addition, const cJSON *status)
+{
+	if (!json_is(json_get(status, "quorum"), "seen"))
+		return fail(addition, "the cluster has no quorum, so no node could start the role: "
+		                      "see `failoverd status`");
+	if (cJSON_IsObject(json_get(status, "maintenance")))
+		return fail(addition, "the cluster is in maintenance, so no node would start the "
+		                      "role: end the maintenance first");
+	for (uint8_t i = 0; i < addition->role.node_count; i++)
+		if (!json_is(json_named(json_get(status, "members"), addition->role.nodes[i].name),
+		             "paused"))
+			return true;
+	return fail(addition, "every node of the role is drained: run `failoverd resume` for one");
+}
+
 /* The answer comes from another host, so each value is parsed like the operator's own words. */
 static bool take_node(struct addition *addition, struct role_node *node, const cJSON *survey)
 {
@@ -323,6 +340,7 @@ static void show(struct addition *addition, char *unfixed, size_t size)
 
 static bool stop_service(void *context)
 {
+	((struct addition *)context)->may_have_switched = true;
 	return tell_nodes(context, "stop", "the service was not stopped", false);
 }
 
@@ -361,6 +379,16 @@ static bool carry_out(struct addition *addition)
 		/* If this fails, only a file is left that nothing reads. */
 		(void)tell_nodes(addition, "keep", "the saved settings were not removed", true);
 		return addition->is_changed = true;
+	}
+	/* The undo starts the service where it ran before, so no node may still run the role. */
+	if (addition->may_have_switched &&
+	    !tell_nodes(addition, "disown", "it may still run the role", true)) {
+		addition->is_changed = true;
+		return fail(
+		    addition,
+		    "role %s is not complete, and its service was not started again, because "
+		    "another node may run it: fix the cause and repeat this command",
+		    addition->role.name);
 	}
 	if (tell_nodes(addition, "undo", "the service was not put back as it was", true))
 		return fail(addition, "role %s was not added; the service is as it was before",
@@ -470,7 +498,8 @@ static enum exit_code decide(struct addition *addition, const cJSON *status)
 		return confirm_existing(addition, status);
 	else if (new_role_check_unique(&addition->role, &addition->host->config, &error) != CODE_OK)
 		(void)fail(addition, "%s", error.text);
-	else if (find_members(addition, status) && add(addition))
+	else if (find_members(addition, status) && can_start_role(addition, status) &&
+	         add(addition))
 		return options->dry_run ? EXIT_DONE : await_role(addition);
 	return EXIT_REFUSED;
 }

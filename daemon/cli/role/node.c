@@ -134,16 +134,12 @@ static bool is_released(const struct step *step)
 	return !is_busy;
 }
 
-static enum code undo(struct step *step)
+/* Succeeds when the daemon of this node neither runs the service nor would start it. */
+static enum code disown(struct step *step)
 {
 	const struct instant end = wait_deadline(step->options->timeout);
-	size_t length = 0;
 	bool is_managed;
-	enum code code = file_read(step->path, (uint8_t *)step->saved, sizeof step->saved, &length,
-	                           &step->error);
 
-	if (code != CODE_OK)
-		return code == CODE_NOT_FOUND ? CODE_OK : code;
 	find_manager(step, &is_managed);
 	if (is_managed)
 		return error_set(
@@ -151,8 +147,23 @@ static enum code undo(struct step *step)
 		    "the configuration of this node has a role with %s, so only the daemon "
 		    "may start it",
 		    service_title(step->unit).text);
-	while (!is_released(step) && wait_again(end, POLL_MS))
-		continue;
+	while (!is_released(step))
+		if (!wait_again(end, POLL_MS))
+			return error_set(&step->error, CODE_TIMEOUT,
+			                 "role %s is still being stopped on this node", step->role);
+	return CODE_OK;
+}
+
+static enum code undo(struct step *step)
+{
+	size_t length = 0;
+	enum code code = file_read(step->path, (uint8_t *)step->saved, sizeof step->saved, &length,
+	                           &step->error);
+
+	if (code != CODE_OK)
+		return code == CODE_NOT_FOUND ? CODE_OK : code;
+	if (disown(step) != CODE_OK)
+		return step->error.code;
 	for (size_t i = 0; i < length / sizeof *step->saved; i++)
 		if (services_restore(&step->saved[i], &step->error) != CODE_OK)
 			code = step->error.code;
@@ -172,7 +183,8 @@ static enum code keep(struct step *step)
 static const struct action {
 	const char *name;
 	enum code (*run)(struct step *step); /* NULL: the survey */
-} actions[] = {{"survey", NULL}, {"fix", fix}, {"stop", stop}, {"undo", undo}, {"keep", keep}};
+} actions[] = {{"survey", NULL},   {"fix", fix},   {"stop", stop},
+               {"disown", disown}, {"undo", undo}, {"keep", keep}};
 
 static enum code prepare(struct step *step, const cJSON *question)
 {
@@ -215,7 +227,7 @@ static enum exit_code run_role_step(const struct options *options)
 	while (action < end && strcmp(action->name, options->operands[0]) != 0)
 		action++;
 	if (action == end)
-		return command_misused(options, "expected survey, fix, stop, undo or keep");
+		return command_misused(options, "expected survey, fix, stop, disown, undo or keep");
 	if (file_read_input(input, sizeof input, &length, &error) != CODE_OK)
 		return command_fail(options, "%s", error.text);
 	(void)platform_outlive_readers(true); /* the step must finish if the login breaks */

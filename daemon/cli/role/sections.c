@@ -142,7 +142,12 @@ static bool has_unit(const struct config_resource *resource, const char *unit)
 
 static bool has_address(const struct config_resource *resource, const struct new_role *role)
 {
-	return memcmp(&resource->address, &role->address, sizeof role->address) == 0;
+	bool has = memcmp(&resource->address, &role->address, sizeof role->address) == 0;
+
+	for (uint8_t i = 0; i < resource->more_count; i++)
+		has |=
+		    memcmp(&resource->more[i].address, &role->address, sizeof role->address) == 0;
+	return has;
 }
 
 static bool has_record(const struct config_resource *resource, const struct new_role *role)
@@ -193,6 +198,8 @@ static const char *find_conflict(const struct config_resource *one, const struct
 			return "the name that the new resource needs: choose another --role-name";
 	if (has_unit(one, role->unit))
 		return "this service already, and a service can be in one resource only";
+	if (strcasecmp(one->followed_unit, role->unit) == 0 && role->unit[0] != '\0')
+		return "this service to follow, so another system starts and stops it";
 	if (has_address(one, role))
 		return "this address already: choose another one";
 	return has_record(one, role) ? "this DNS name already: choose another one" : NULL;

@@ -312,10 +312,13 @@ static void go_back(struct push *push, const struct version *before,
 	if (!stage_again(push) || switch_all(push) != EXIT_DONE) {
 		discard_all(push);
 		(void)fputs("failoverd: config: not all members have gone back: `failoverd check "
-		            "--all` shows which differ. When the cause is fixed:\n\n",
+		            "--all` shows which differ.",
 		            stderr);
-		print_command(push, has_switched_here(push) ? "push" : "rollback",
-		              push->site.options->without, stderr);
+		/* The command that has made the edit gives its own advice. */
+		(void)fputs(push->edit != NULL ? "\n" : " When the cause is fixed:\n\n", stderr);
+		if (push->edit == NULL)
+			print_command(push, has_switched_here(push) ? "push" : "rollback",
+			              push->site.options->without, stderr);
 		return;
 	}
 	const bool is_up = verification_wait_restored(verification);

@@ -104,6 +104,29 @@ START_TEST(a_name_server_adds_a_resource_that_points_to_the_address)
 }
 END_TEST
 
+START_TEST(what_another_system_manages_is_refused)
+{
+	static const struct role_words words[] = {{.service = "sql", .address = "10.0.0.100/24"},
+	                                          {.service = "new", .address = "10.0.0.51/24"}};
+	struct files *files =
+	    add(&(struct role_words){.service = "other", .address = "10.0.0.99/24"}, "other");
+	struct config_resource *follow = &files->config.resources[files->config.resource_count++];
+	struct error error;
+
+	*follow =
+	    (struct config_resource){.name = "beside", .followed_unit = "SQL", .more_count = 1};
+	ck_assert_int_eq(value_address("10.0.0.51", &follow->more[0].address, &error), CODE_OK);
+	for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+		struct new_role role = {0};
+
+		ck_assert_int_eq(new_role_read(&role, &words[i], &error), CODE_OK);
+		ck_assert_int_eq(new_role_check_unique(&role, &files->config, &error), CODE_EXISTS);
+		ck_assert_ptr_nonnull(strstr(error.text, "resource beside has this"));
+	}
+	free(files);
+}
+END_TEST
+
 START_TEST(a_name_that_the_file_would_read_differently_is_refused)
 {
 	static const char *const names[] = {"a\nb", "a\rb", "a ;b", " a",
@@ -120,6 +143,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    each_node_reads_its_own_names,
 	    a_name_server_adds_a_resource_that_points_to_the_address,
+	    what_another_system_manages_is_refused,
 	    a_name_that_the_file_would_read_differently_is_refused,
 	};
 	return suite_run(&(struct suite){.name = "new_role"}, tests);
