@@ -19,7 +19,7 @@ static bool follows_not_one_thing(const struct subject *on, struct evidence *evi
 	const int count = (resource->followed_unit[0] != '\0') + (resource->address.family != 0) +
 	                  (resource->start.word_count > 0);
 	(void)evidence;
-	return count != 1;
+	return resource->type == RESOURCE_FOLLOW && count != 1;
 }
 
 /* The value for all nodes identifies the resource, and decides what kind of thing is followed. */
@@ -27,7 +27,8 @@ static bool local_value_stands_alone(const struct subject *on, struct evidence *
 {
 	const struct config_resource *resource = resource_of(on);
 	const struct config_local *local = NULL;
-	while ((local = local_next(on->draft->config, on->a->index, local)) != NULL) {
+	while (resource->type == RESOURCE_FOLLOW &&
+	       (local = local_next(on->draft->config, on->a->index, local)) != NULL) {
 		const struct row *row = schema_row(local->row);
 		if ((row->value == VALUE_NETWORKS && resource->address.family == 0) ||
 		    (row->value == VALUE_UNIT && resource->followed_unit[0] == '\0')) {

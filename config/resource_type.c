@@ -10,7 +10,6 @@
 
 #include "config/digest.h"
 #include "config/dns.h"
-#include "config/follow.h"
 #include "config/health_port.h"
 #include "config/ocf.h"
 #include "config/probe.h"
@@ -107,7 +106,6 @@ static const struct type types[RESOURCE_TYPES] = {
                                        {"user", "root"}}},
     [RESOURCE_FOLLOW] = {.word = "follow",
                          .identity = digest_follow,
-                         .rules = follow_rules,
                          .keys = {{"service", OPTIONAL},
                                   {"address", OPTIONAL},
                                   {"command", OPTIONAL},
