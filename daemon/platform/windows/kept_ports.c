@@ -49,14 +49,17 @@ void kept_ports_add(const HANDLE *guard, SOCKET socket, const SOCKADDR_INET *at)
 	(void)UnmapViewOfFile(ports);
 }
 
-/* Removes the entry for `at`, or with NULL one of another process. Returns its socket, or NULL. */
-static HANDLE take_entry(const HANDLE *guard, const SOCKADDR_INET *at)
+/* Removes the entry for `at`, or with NULL one of another process. Returns its socket, or NULL.
+ * *failed is set if the list cannot be read. */
+static HANDLE take_entry(const HANDLE *guard, const SOCKADDR_INET *at, DWORD *failed)
 {
 	const uint64_t started = child_time_of(GetCurrentProcess());
 	struct kept_port *ports = map_list(guard);
 	HANDLE socket = NULL;
-	if (ports == NULL)
+	if (ports == NULL) {
+		*failed = GetLastError();
 		return NULL;
+	}
 	for (struct kept_port *port = ports; socket == NULL && port < ports + PORTS_MAX; port++) {
 		if (at != NULL ? memcmp(&port->at, at, sizeof *at) != 0
 		               : port->worker_started == started)
@@ -68,24 +71,30 @@ static HANDLE take_entry(const HANDLE *guard, const SOCKADDR_INET *at)
 	return socket;
 }
 
-/* The entry goes first: its number may soon name another object of the guard. */
-static bool release_one(const HANDLE *guard, const SOCKADDR_INET *at)
+/* The entry goes first: its number may soon name another object of the guard. Microsoft says
+ * that DuplicateHandle closes the source even if it fails, so that call is never repeated. */
+static bool release_one(const HANDLE *guard, const SOCKADDR_INET *at, DWORD *failed)
 {
-	HANDLE socket = take_entry(guard, at), ours;
-	if (socket != NULL &&
-	    DuplicateHandle(guard[GUARD_PROCESS], socket, GetCurrentProcess(), &ours, 0, FALSE,
+	HANDLE socket = take_entry(guard, at, failed), ours;
+	if (socket == NULL)
+		return false;
+	if (DuplicateHandle(guard[GUARD_PROCESS], socket, GetCurrentProcess(), &ours, 0, FALSE,
 	                    DUPLICATE_SAME_ACCESS | DUPLICATE_CLOSE_SOURCE))
 		CloseHandle(ours);
-	return socket != NULL;
+	else
+		*failed = GetLastError();
+	return true;
 }
 
-void kept_ports_release(const HANDLE *guard, const SOCKADDR_INET *at)
+DWORD kept_ports_release(const HANDLE *guard, const SOCKADDR_INET *at)
 {
-	(void)release_one(guard, at);
+	DWORD failed = NO_ERROR;
+	(void)release_one(guard, at, &failed);
+	return failed;
 }
 
 void kept_ports_release_earlier(const HANDLE *guard)
 {
-	while (release_one(guard, NULL))
+	while (release_one(guard, NULL, &(DWORD){0}))
 		;
 }

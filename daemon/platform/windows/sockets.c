@@ -128,8 +128,7 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
 		           ? address_is_missing(address, error)
 		           : system_failure(error, (uint32_t)reason, "cannot create a UDP socket");
 	}
-	if (is_kept)
-		kept_ports_release(keeper, &at);
+	const DWORD not_released = is_kept ? kept_ports_release(keeper, &at) : NO_ERROR;
 	const int reason =
 	    bind(made, (const struct sockaddr *)&at, length) == 0 ? 0 : WSAGetLastError();
 	const int failed = reason == 0 ? uv_udp_open(udp, made) : 0;
@@ -139,6 +138,10 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
 		return CODE_OK;
 	}
 	(void)closesocket(made);
+	if (not_released != NO_ERROR && (reason == WSAEADDRINUSE || reason == WSAEACCES))
+		return system_failure(error, not_released,
+		                      "cannot take over UDP port %u of %s from the guard", port,
+		                      address_string(address).text);
 	return reason != 0
 	           ? bind_error(address, port, reason, error)
 	           : error_set(error, CODE_SYSTEM, "listen for datagrams: %s", uv_strerror(failed));

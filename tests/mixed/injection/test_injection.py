@@ -34,6 +34,7 @@ def stage():
         ("dead_worker", "unit watch", "OpenServiceW"),
         ("dead_worker", "worker", "GetProcessTimes"),
         ("dead_worker", "worker", "GetIfEntry2"),
+        ("dead_worker", "worker", "MapViewOfFile"),
         ("dead_guard", "guard", "DuplicateHandle"),
         ("move", "unit stop", "EnumServicesStatusExW"),
     ],
