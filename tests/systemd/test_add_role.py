@@ -380,6 +380,7 @@ def test_a_killed_command_can_be_repeated(cluster):
         command.communicate(timeout=LONG)
     cluster.wait_for(lambda: not has_login(), "beta has switched", LONG)
     assert len({text for text, _ in files(cluster).values()}) == 2
+    assert "add-role: the command has not finished" in cluster.command("alpha", "check")[1]
     assert add(cluster, *words)["changed"]
     cluster.bring("killed", "alpha")  # beta waits only 30 seconds for the preferred node
     assert_runs_only_on_alpha(cluster, *words)

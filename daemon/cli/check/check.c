@@ -29,6 +29,7 @@ static const struct {
     {"processes", check_groups, ALWAYS},
     {"operators", check_operators, ALWAYS},
     {"digests", check_digest_key, ALWAYS},
+    {"files", check_unfinished_role, ALWAYS},
     {"directories", check_directories, ALWAYS},
     {"state", check_state, ALWAYS},
     {"port", check_port, ALWAYS},

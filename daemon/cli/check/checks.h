@@ -19,6 +19,7 @@ void check_user(struct check *check);
 void check_own_files(struct check *check);
 void check_groups(struct check *check);
 void check_operators(struct check *check);
+void check_unfinished_role(struct check *check);
 void check_digest_key(struct check *check);
 void check_directories(struct check *check);
 void check_state(struct check *check);

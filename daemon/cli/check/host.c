@@ -382,6 +382,32 @@ void check_own_files(struct check *check)
 	}
 }
 
+/* `config add-role` saves the settings of a service in FILE.undo-DIGEST, and removes that file when
+ * it ends. The daemon's own check says nothing, because it also runs during that command. */
+void check_unfinished_role(struct check *check)
+{
+	const char *config = check->options->config, *name = config + strlen(config);
+	char directory[FILE_PATH_BYTES], prefix[FILE_PATH_BYTES];
+	uv_fs_t request = {0};
+	uv_dirent_t entry;
+
+	while (name > config && strchr(PLATFORM_SEPARATORS, name[-1]) == NULL)
+		name--;
+	(void)snprintf(directory, sizeof directory, "%.*s.", (int)(name - config), config);
+	(void)snprintf(prefix, sizeof prefix, "%s.undo-", name);
+	if (!check->is_periodic && uv_fs_scandir(NULL, &request, directory, 0, NULL) >= 0)
+		while (uv_fs_scandir_next(&request, &entry) == 0)
+			if (strncmp(entry.name, prefix, strlen(prefix)) == 0)
+				check_warning(check, "add-role",
+				              "the command has not finished, so its service may be "
+				              "stopped and "
+				              "may not start with this host: repeat the command, "
+				              "or start and "
+				              "enable the service and remove %s",
+				              entry.name);
+	uv_fs_req_cleanup(&request);
+}
+
 void check_digest_key(struct check *check)
 {
 	if (check->config->setup.member_count > 1 && config_lacks_digest_key(check->config))

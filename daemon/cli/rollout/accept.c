@@ -31,6 +31,7 @@ struct accepting {
 	const char *sender; /* the name of the member at the address */
 	struct guest *guest;
 	enum exit_code result;
+	bool has_changed_service; /* for a role that is neither complete nor undone */
 };
 
 static void accepted(void *context, const char *words)
@@ -52,6 +53,12 @@ static void ended(void *context, const struct error *error)
 	struct accepting *accepting = context;
 
 	(void)command_fail(accepting->options, "%s", error->text);
+	if (accepting->has_changed_service)
+		(void)command_fail(
+		    accepting->options,
+		    "the service of the new role may be stopped, and no longer starts "
+		    "with this host: repeat `failoverd config add-role` on %s",
+		    accepting->sender);
 	guest_close(accepting->guest);
 }
 
@@ -85,8 +92,19 @@ static void add_text(cJSON *result, const char *name, struct buffer *text)
 	buffer_clear(text);
 }
 
-static void run_step(const struct options *options, const cJSON *order, cJSON *result)
+static void note_role_step(struct accepting *accepting, const char *const *words)
 {
+	if (strcmp(words[1], "role-step") != 0 || words[2] == NULL)
+		return;
+	if (strcmp(words[2], "fix") == 0)
+		accepting->has_changed_service = true;
+	else if (strcmp(words[2], "keep") == 0 || strcmp(words[2], "undo") == 0)
+		accepting->has_changed_service = false;
+}
+
+static void run_step(struct accepting *accepting, const cJSON *order, cJSON *result)
+{
+	const struct options *options = accepting->options;
 	const char *words[WORDS_MAX + 1], *input = json_string(order, "input", "");
 	const struct step *step = read_words(json_get(order, "words"), words);
 	const double limit_ms = json_double(order, "limit_ms");
@@ -100,6 +118,7 @@ static void run_step(const struct options *options, const cJSON *order, cJSON *r
 		                      "version of failoverd on all members\n");
 	} else {
 		(void)puts(step->text);
+		note_role_step(accepting, words);
 		code = transport_run_self(options, options->config, words, &pipes,
 		                          span_ms((int64_t)limit_ms));
 	}
@@ -131,7 +150,7 @@ static char *take_step(void *context, const char *text, size_t length)
 	const cJSON *end = json_get(order, "end");
 
 	if (end == NULL && json_get(order, "words") != NULL)
-		run_step(accepting->options, order, result);
+		run_step(accepting, order, result);
 	char *answer = order != NULL && end == NULL ? cJSON_PrintUnformatted(result) : NULL;
 	if (answer == NULL)
 		finish(accepting, cJSON_IsNumber(end) && end->valueint == EXIT_DONE);

@@ -712,7 +712,8 @@ static bool print_view(enum watcher watcher, enum service_sight sight,
                        const struct service_view *view)
 {
 	char text[SERVICE_ID_BYTES + SERVICE_TEXT_BYTES + 48];
-	if (watcher != WATCHER_FOLLOWER || sight == SIGHT_UP || view->state == SERVICE_ABSENT)
+	if (watcher != WATCHER_FOLLOWER || sight == SIGHT_UP || view->state == SERVICE_ABSENT ||
+	    view->state == SERVICE_FROZEN)
 		return print_sight(sight, sight == SIGHT_DOUBTFUL ? doubt_of(view) : view->text);
 	(void)snprintf(text, sizeof text, "the service %s does not run on this host", view->name);
 	return print_sight(sight, text);
