@@ -46,8 +46,8 @@ $resources = Get-ClusterResource
 
 # Any other parameter may be a secret, whatever its name. The import only reports that it is set.
 $used = 'Address', 'AppInstanceRegistration', 'CommandLine', 'CurrentDirectory', 'DnsName',
-    'EnableDhcp', 'EnableNetBIOS', 'HostRecordTTL', 'InteractWithDesktop', 'Name', 'Network',
-    'OverrideAddressMatch', 'PrefixLength', 'ProbeFailureThreshold', 'ProbePort',
+    'EnableDhcp', 'EnableNetBIOS', 'HostRecordTTL', 'InstanceName', 'InteractWithDesktop', 'Name',
+    'Network', 'OverrideAddressMatch', 'PrefixLength', 'ProbeFailureThreshold', 'ProbePort',
     'PublishPTRRecords', 'RegisterAllProvidersIP', 'RemapPipeNames', 'ServiceName', 'SharePath',
     'StartupParameters', 'SubnetMask', 'UseNetworkName'
 $parameters = @($resources | Get-ClusterParameter | Where-Object { $_.Value -isnot [byte[]] } |
