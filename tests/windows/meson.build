@@ -36,7 +36,7 @@ test('certificates', python, args: [files('certificates.py'), failoverd_exe],
 test('witnesses', python,
   args: [files('witnesses.py'), failoverd_exe, executable('own_roots', 'own_roots.c')],
   suite: ['unit', 'release'], is_parallel: false, timeout: 480)
-test('spn', python, suite: 'unit', timeout: 120,
+test('spn', python, suite: 'unit', is_parallel: false, timeout: 120,
   args: [files('spn.py'), failoverd_exe, shared_module('fake_ntdsapi', 'fake_ntdsapi.c')])
 test('event_texts', executable('test_windows_event_log', 'test_event_log.c',
     include_directories: root, dependencies: check),

@@ -73,12 +73,15 @@ def main(program, library):
         )
         said = check()
         assert re.search("^unknown +app spn: cannot ask a domain", said, re.M | re.I), said
-        shutil.copy(library, Path(place, "ntdsapi.dll"))
+        installed = Path(os.environ["WINEPREFIX"], "drive_c/windows/system32/ntdsapi.dll")
+        original = installed.read_bytes()
         try:
+            shutil.copyfile(library, installed)
             for name, account in services.items():
                 run("sc", "create", name, "binPath=", "C:\\none.exe", "obj=", account)
             said = check()
         finally:
+            installed.write_bytes(original)
             for name in services:
                 run("sc", "delete", name)
     for name, (_, verdict, text) in ROWS.items():
