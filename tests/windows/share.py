@@ -48,7 +48,9 @@ def it_is_tried_as_the_service(program):
     )
     assert "tried as you" not in said and PASSWORD not in said, said
     assert {line.split()[1] for line in lines(LAB / "logons")} == {"NetworkService"}
-    assert sorted(os.listdir(SHARE)) == ["failoverd-witness", f"votes.{1:016}", "votes.newest"]
+    # The files of the trial keep a name until the scanner has closed them.
+    kept = ["failoverd-witness", f"votes.{1:016}", "votes.newest"]
+    wait_until(lambda: sorted(os.listdir(SHARE)) == kept, LAB / "logons")
     wait_until(
         lambda: (
             "failoverd-trial" not in run("reg", "query", r"HKLM\SYSTEM\CurrentControlSet\Services")
