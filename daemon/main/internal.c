@@ -128,8 +128,6 @@ static enum exit_code run_health_port(const struct options *options)
 	}
 	const enum code code = health_port_serve((uint16_t)port, is_trial, &error);
 	(void)printf("%s\n", code == CODE_OK ? "ok" : error.text);
-	if (code == CODE_UNSUPPORTED)
-		return (enum exit_code)PROBE_EXIT_CANNOT_RUN;
 	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
 }
 
@@ -169,6 +167,8 @@ static enum exit_code run_probe(const struct options *options)
 	}
 	code = probe_ask(probe.kind, &question, &error);
 	(void)printf("%s\n", code == CODE_OK ? "ok" : error.text);
+	if (code == CODE_UNSUPPORTED)
+		return (enum exit_code)PROBE_EXIT_CANNOT_RUN;
 	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
 }
 

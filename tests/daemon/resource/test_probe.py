@@ -14,6 +14,7 @@ import time
 
 import pytest
 
+from lab import paths
 from lab.loopback import USER, free_port, until
 from lab.manual import Manual
 from typed import DONE, REFUSED, USAGE, Host, failoverd
@@ -35,6 +36,18 @@ def listening(family=socket.AF_INET, address="127.0.0.1"):
 def probe(*words):
     result = failoverd("internal", "probe", *words)
     return result.code, result.out.strip()
+
+
+@pytest.mark.ci
+def test_a_probe_that_may_not_look_tells_the_daemon_that_it_proves_nothing(tmp_path):
+    cannot_run = 4  # PROBE_EXIT_CANNOT_RUN
+    closed = tmp_path / "closed"
+    closed.mkdir(mode=0)
+    unprivileged = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] * (os.geteuid() == 0)
+    words = [*unprivileged, paths.FAILOVERD, "internal", "probe", "file", closed / "beat"]
+    done = subprocess.run(words, capture_output=True, text=True)
+    closed.rmdir()
+    assert done.returncode == cannot_run and "permission denied" in done.stdout, done
 
 
 @pytest.mark.ci
