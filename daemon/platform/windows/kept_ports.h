@@ -15,8 +15,8 @@
 HANDLE kept_ports_create(void);
 /* Gives the guard a HANDLE of `socket`, which is bound to `at`. */
 void kept_ports_add(const HANDLE *guard, SOCKET socket, const SOCKADDR_INET *at);
-/* Closes the guard's HANDLE for `at`, if it has one. Returns the error of a call that has failed, or
- * NO_ERROR. */
+/* Closes the guard's HANDLE for `at`, if it has one. Returns the error of a call that has failed,
+ * or NO_ERROR. */
 DWORD kept_ports_release(const HANDLE *guard, const SOCKADDR_INET *at);
 /* Closes all that other processes than this one have added. */
 void kept_ports_release_earlier(const HANDLE *guard);
