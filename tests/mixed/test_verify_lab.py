@@ -96,8 +96,13 @@ def test_services_and_the_c_tests(spare, tmp_path):
 @pytest.mark.parametrize(
     "points",
     [
-        ("init and join", "a network without a link", "a stalled log"),
-        ("readers of the files", "reload from a console", "a withdrawn logon right"),
+        ("init and join", "a stalled log"),
+        (
+            "readers of the files",
+            "reload from a console",
+            "a withdrawn logon right",
+            "a network without a link",
+        ),
         ("check beside an address", "a probe by HTTPS"),
     ],
     ids=["start", "reload", "console"],

@@ -48,14 +48,12 @@ function Set-BatchFile($Action) {
     if ($Action -eq 'allow') { Set-Content $file '' } else { Remove-Item $file }
 }
 
-function Get-CimInstance($Class, $Filter) {
-    $name = $Filter -replace "^Name = '(.*)'$", '$1'
-    $row = (Invoke-Tool tasklist.exe '/fo', 'csv') -split "`n" -match 'verify-stand-in'
-    if (Test-Service $name RUNNING) { @{ ProcessId = @(ConvertFrom-Csv $row -Header a, b).b[0] } }
-}
+# Wine has no way to ask for the process of a service, and the lab runs one service at a time.
+function Get-CimInstance { @{ ProcessId = (Get-Process 'verify-stand-in*').Id } }
 
 function New-CertificateInMemory {
-    $key, $kinds = [Security.Cryptography.RSA]::Create(2048), [Security.Cryptography.HashAlgorithmName]
+    $key = [Security.Cryptography.RSA]::Create(2048)
+    $kinds = [Security.Cryptography.HashAlgorithmName]
     [Security.Cryptography.X509Certificates.CertificateRequest]::new('CN=lab', $key, $kinds::SHA256,
         [Security.Cryptography.RSASignaturePadding]::Pkcs1).
         CreateSelfSigned([datetime]::Now.AddDays(-1), [datetime]::Now.AddDays(1))

@@ -342,7 +342,7 @@ def test_nothing_is_started_again_beside_a_node_that_cannot_go_back(cluster):
     "begin, end, cause",
     [
         ("maintenance --cluster", "maintenance --cluster --end", "in maintenance"),
-        ("drain beta --wait", "resume beta", "is drained"),
+        ("drain beta", "resume beta", "is drained"),
     ],
 )
 def test_no_service_is_stopped_for_a_role_that_could_not_start(cluster, begin, end, cause):

@@ -98,7 +98,7 @@ function Test-LogonRight {
 
 function Test-ReloadFromConsole {
     Use-LabCluster $ServiceRole
-    Assert-Failoverd 'reload', '--dry-run' 0 '^nothing changes'
+    Assert-Failoverd 'reload', '--dry-run' 0 '(?m)^nothing changes'
     Assert-Reload
     'a reload of the same file reports no change, and makes none'
 }
