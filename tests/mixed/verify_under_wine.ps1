@@ -49,7 +49,10 @@ function Set-BatchFile($Action) {
 }
 
 # Wine has no way to ask for the process of a service, and the lab runs one service at a time.
-function Get-CimInstance { @{ ProcessId = (Get-Process 'verify-stand-in*').Id } }
+function Get-CimInstance {
+    $service = Get-Process 'verify-stand-in*' | Where-Object CommandLine -match ' service'
+    @{ ProcessId = $service.Id }
+}
 
 function New-CertificateInMemory {
     $key = [Security.Cryptography.RSA]::Create(2048)
