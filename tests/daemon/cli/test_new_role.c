@@ -113,8 +113,8 @@ START_TEST(what_another_system_manages_is_refused)
 	struct config_resource *follow = &files->config.resources[files->config.resource_count++];
 	struct error error;
 
-	*follow =
-	    (struct config_resource){.name = "beside", .followed_unit = "SQL", .more_count = 1};
+	*follow = (struct config_resource){.name = "beside", .more_count = 1};
+	ck_assert_int_eq(new_role_read_unit("SQL", follow->followed_unit, &error), CODE_OK);
 	ck_assert_int_eq(value_address("10.0.0.51", &follow->more[0].address, &error), CODE_OK);
 	for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
 		struct new_role role = {0};
