@@ -63,8 +63,10 @@ def test_the_settings_are_those_of_the_golden_file(make):
             ("stunnel", "stunnel4", "cat /proc/self/fd/$2"),
             ("rsync", "rsync", "printf '%s\\n' \"$@\""),
         ):
+            # Only the first call is recorded, because later passes go on beside the test.
+            seen = node.top / f"{name}.seen"
             (node.top / name).write_text(
-                f'#!/bin/sh\n{show} >{node.top}/{name}.seen\nexec {shutil.which(real)} "$@"\n'
+                f'#!/bin/sh\ntest -e {seen} || {show} >{seen}\nexec {shutil.which(real)} "$@"\n'
             )
             (node.top / name).chmod(0o755)
         node.command[:0] = ["env", f"PATH={node.top}:/usr/bin:/bin"]
