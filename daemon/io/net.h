@@ -22,7 +22,7 @@ struct net_hooks {
 	void (*received)(void *context, struct arrival arrival, const uint8_t *bytes,
 	                 size_t length);
 	struct guard_channel *guard; /* keeps the ports bound; borrowed, may be NULL */
-	struct log *log; /* is told when a path goes down or up; borrowed, may be NULL */
+	struct log *log; /* Changes of a path's state are logged here. Borrowed; may be NULL. */
 };
 
 struct net;

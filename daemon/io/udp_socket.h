@@ -24,7 +24,7 @@ struct log;
 struct udp_settings {
 	uv_loop_t *loop;
 	struct guard_channel *guard; /* keeps the port bound between two workers; may be NULL */
-	struct log *log;             /* is told when the socket goes down or up; may be NULL */
+	struct log *log;             /* Changes of state are logged here. May be NULL. */
 	struct address address;
 	uint16_t port;
 	uint8_t dscp;

@@ -36,6 +36,7 @@ struct service_saved {
 /* Saves the settings of one service that services_fix may change, and whether it runs. */
 enum code services_save(const char *name, struct service_saved *saved, struct error *error);
 
-/* Puts those settings back, and starts the service if it ran. It goes on after a failure, and
- * returns the last. CODE_DAMAGED: services_save did not write these bytes. */
+/* Restores the saved settings, and starts the service if it was running. A failed step does not
+ * prevent the remaining steps; the last error is returned. CODE_DAMAGED: services_save did not
+ * write these bytes. */
 enum code services_restore(const struct service_saved *saved, struct error *error);

@@ -4,8 +4,8 @@
  * session is asynchronous: the caller waits for each step until the deadline of the whole request,
  * and cancels the request by closing its handle (Microsoft, "Concurrency in WinHTTP").
  *
- * WinHTTP is told to accept any certificate, and trust.c verifies it. That happens when WinHTTP
- * announces that it is about to send, which is after the handshake; a refusal closes the request
+ * The certificate checks of WinHTTP are disabled; trust.c verifies the certificate instead. It runs
+ * in the callback that precedes each request, after the handshake; a refusal closes the request
  * there. The body, which may hold a password, is written in a later step, and only to a server
  * that has passed.
  */
@@ -228,7 +228,7 @@ static enum code verify_server(struct exchange *exchange, struct error *error)
 	return code;
 }
 
-/* WinHTTP may connect anew within one request, so every announcement is checked. */
+/* WinHTTP may reconnect during a request, so the certificate is verified before every send. */
 static void on_sending(struct exchange *exchange)
 {
 	if (!exchange->needs_verification || exchange->is_closed)

@@ -22,7 +22,7 @@ struct ports_hooks {
 	void (*received)(void *context, const struct port *port, const struct sockaddr *from,
 	                 const uint8_t *bytes, size_t length);
 	struct guard_channel *guard; /* keeps the ports bound; borrowed, may be NULL */
-	struct log *log; /* is told when a port goes down or up; borrowed, may be NULL */
+	struct log *log; /* Changes of a port's state are logged here. Borrowed; may be NULL. */
 };
 
 enum code ports_open(struct ports **ports, uv_loop_t *loop, const struct ports_hooks *hooks,
