@@ -35,19 +35,34 @@ bool format_match_role(const void *at, const struct config *config, struct text 
 	return true;
 }
 
-/* The other hives belong to a user, or are views of this one. */
+/* Ignores case, and takes either slash, as PowerShell does. NULL: it begins otherwise. */
+static const char *after(const char *text, const char *prefix)
+{
+	for (; *prefix != '\0'; text++, prefix++)
+		if ((*text == '\\' ? '/' : tolower((unsigned char)*text)) != *prefix)
+			return NULL;
+	return text;
+}
+
+/* Accepts the hive as reg.exe, PowerShell and the address bar of regedit spell it, and stores the
+ * first of these spellings. The other hives belong to a user, or are views of this one. */
 enum code parse_registry(const char *text, char *at, struct error *error)
 {
+	static const char *const spellings[] = {"hklm/", "hklm:/", "hkey_local_machine/",
+	                                        "computer/hkey_local_machine/"};
 	static const char hive[] = "HKLM\\";
-	if (strncmp(text, hive, sizeof hive - 1) != 0 ||
-	    strchr(text + sizeof hive - 1, '\\') == NULL)
+	const char *key = NULL;
+	for (size_t i = 0; key == NULL && i < sizeof spellings / sizeof *spellings; i++)
+		key = after(text, spellings[i]);
+	if (key == NULL || strchr(key, '\\') == NULL)
 		return error_set(error, CODE_INVALID,
 		                 "'%s' is not a registry value or key; expected HKLM\\KEY\\NAME",
 		                 excerpt_of(text).text);
-	if (strlen(text) >= CONFIG_PATH_BYTES)
+	if (strlen(hive) + strlen(key) >= CONFIG_PATH_BYTES)
 		return error_set(error, CODE_TOO_LARGE, "'%s' is longer than %d characters",
 		                 excerpt_of(text).text, CONFIG_PATH_BYTES - 1);
-	memcpy(at, text, strlen(text) + 1);
+	memcpy(at, hive, strlen(hive));
+	memcpy(at + strlen(hive), key, strlen(key) + 1);
 	return CODE_OK;
 }
 
@@ -59,15 +74,6 @@ enum code parse_windows_service(const char *text, char *at, struct error *error)
 		                 excerpt_of(text).text);
 	memcpy(at, text, strlen(text) + 1);
 	return CODE_OK;
-}
-
-/* Ignores case, and takes either slash, as PowerShell does. NULL: it begins otherwise. */
-static const char *after(const char *text, const char *prefix)
-{
-	for (; *prefix != '\0'; text++, prefix++)
-		if ((*text == '\\' ? '/' : tolower((unsigned char)*text)) != *prefix)
-			return NULL;
-	return text;
 }
 
 const char *match_in_store(const char *certificate)
