@@ -23,6 +23,8 @@
 enum { ROLE = 7, PATIENCE_MS = 10000, EXIT_LOST = 9 };
 /* A guard that is not woken sleeps for at least LATE_MS beyond the end of the lease. */
 enum { LEASE_MS = 200, LATE_MS = 700 };
+/* With a release of 0, the guard grants workers 100, 200, 400 and 800 ms for a stop command. */
+enum { SLOW_STOP_MS = 500 };
 
 /* --- the worker */
 
@@ -111,6 +113,23 @@ static void close_and_wait(struct guard_channel *channel)
 		(void)pause();
 }
 
+/* Each worker misses the end of the lease of a script, and needs longer for the stop command than
+ * the first three are granted. */
+static void stop_slowly(const char *directory, struct guard_channel *channel)
+{
+	struct shared_memory *memory = map(directory);
+	const struct ledger_entry script = {.kind = LEDGER_SCRIPT, .role = ROLE, .resource = "db"};
+	(void)shared_memory_set_lease(memory, ROLE, platform_now(), span_ms(0));
+	if (!ledger_is_used(memory))
+		(void)ledger_add(memory, &script);
+	guard_channel_ready(channel);
+	(void)poll(NULL, 0, SLOW_STOP_MS);
+	atomic_store(&memory->worker_turned_at, platform_now().ns);
+	(void)alarm(PATIENCE_MS / 1000);
+	for (;;)
+		(void)pause();
+}
+
 static int rank_of(pid_t pid)
 {
 	struct sched_param place;
@@ -127,6 +146,8 @@ static int work(const char *how, const char *directory, struct guard_channel *ch
 		leave_something_up(directory, channel);
 	else if (strcmp(how, "close") == 0)
 		close_and_wait(channel);
+	else if (strcmp(how, "slow") == 0)
+		stop_slowly(directory, channel);
 	guard_channel_close(channel);
 	return strcmp(how, "rank") == 0 && rank_of(0) == rank_of(getppid()) ? 0 : 3;
 }
@@ -244,6 +265,20 @@ START_TEST(what_workers_that_die_too_often_left_up_is_released)
 }
 END_TEST
 
+/* On a busy host an earlier worker may get through, because the guard is late, too. */
+START_TEST(each_worker_that_is_killed_in_a_row_gets_longer_for_a_stop_command)
+{
+	struct post post = post_guard("slow");
+	const struct shared_memory *memory = post.bench.memory;
+	while (atomic_load(&memory->worker_turned_at) == 0 &&
+	       atomic_load(&memory->worker_task) == WORKER_RUNS)
+		(void)poll(NULL, 0, 1);
+	const unsigned task = atomic_load(&memory->worker_task);
+	relieve(&post);
+	ck_assert_msg(task == WORKER_RUNS, "five workers were killed before their stop command");
+}
+END_TEST
+
 START_TEST(a_channel_that_ends_before_the_worker_costs_nothing)
 {
 	struct post post = post_guard("close");
@@ -335,6 +370,7 @@ int main(int argc, char *argv[])
 	    a_worker_that_never_worked_ends_the_guard_with_its_status,
 	    a_worker_has_the_priority_of_its_guard_from_its_start,
 	    what_workers_that_die_too_often_left_up_is_released,
+	    each_worker_that_is_killed_in_a_row_gets_longer_for_a_stop_command,
 	    a_channel_that_ends_before_the_worker_costs_nothing,
 	    a_worker_whose_guard_dies_before_it_may_begin_never_does,
 	    a_program_that_refuses_releases_what_nobody_watches,
