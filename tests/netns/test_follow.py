@@ -77,6 +77,28 @@ def test_a_role_waits_for_the_probe_of_what_it_follows_and_does_not_fail(make, t
     assert cluster.status("beta").process("app") == pid
 
 
+@pytest.mark.parametrize("scope", ["ssis", "--cluster"])
+def test_in_a_maintenance_every_member_says_that_the_system_has_left_the_owner(make, scope):
+    cluster = following(make, address=NORTH)
+    change(cluster, "alpha", "add", NORTH)
+    cluster.start_all()
+    cluster.wait_up("ssis", "alpha")
+    cluster.settle()
+    cluster.must("alpha", "maintenance", scope)
+    change(cluster, "alpha", "del", NORTH)
+    change(cluster, "beta", "add", NORTH)
+    text = "ssis cannot run on alpha after the maintenance: 10.77.0.51 is not on this host"
+
+    def says(member):
+        return text in " ".join(cluster.command(member, "status")[1].split())
+
+    cluster.wait_for(lambda: all(map(says, cluster.members)), "status says so")
+    assert runs_on(cluster) == ["alpha"]
+    cluster.must("alpha", "maintenance", scope, "--end")
+    cluster.wait_up("ssis", "beta")
+    assert not says("beta")
+
+
 def recovering(make, ready, **keys):
     """The start of its program fails until the file exists."""
     app = {

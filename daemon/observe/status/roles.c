@@ -94,18 +94,20 @@ static void add_nodes(cJSON *to, const struct status_sources *from, const struct
 
 /* A standby that lacks something matters even while another is ready: a replica, for example, may
  * need its peers to take over. An owner that does gives the role up, unless a maintenance defers
- * that. */
+ * that. A followed system is normally absent from the standbys, so that counts only on the owner. */
 static void warn_of_unfit(cJSON *list, const struct status_sources *from,
-                          const struct role_view *view, struct instant now)
+                          const struct role_view *view, bool is_disarmed, struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
+	const bool is_deferred = view->maintenance_left.ns > 0 || is_disarmed;
 
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
 		const struct candidate_view *node = &view->candidates[i];
 		const bool owns = node->member == view->owner;
+		const bool lacks =
+		    node->unfit == UNFIT_RESOURCE || (owns && node->unfit == UNFIT_FOLLOW);
 
-		if (!node->reachable || node->unfit != UNFIT_RESOURCE ||
-		    (owns && view->maintenance_left.ns == 0))
+		if (!node->reachable || !lacks || (owns && !is_deferred))
 			continue;
 		const char *why = node->member == setup->self
 		                      ? host_role_why(&from->roles[view->setup_role])
@@ -685,9 +687,9 @@ static void add_role(cJSON *list, const struct status_health *health,
 	warn_of_copy(health, from->member, name, view);
 	advise_on_penalty(health->warnings, setup, view, outlook->exposures[view->setup_role].next);
 	if (view->owner != NO_MEMBER)
-		warn_of_unfit(health->risks, from, view, now);
+		warn_of_unfit(health->risks, from, view, outlook->self.disarmed_for.ns > 0, now);
 	else if (view->wanted == WANTED_STARTED)
-		warn_of_unfit(health->causes, from, view, now);
+		warn_of_unfit(health->causes, from, view, false, now);
 }
 
 void status_roles(cJSON *json, const struct status_health *health,
