@@ -30,13 +30,14 @@ enum { SERVICE_SAVED_WORDS = 2100 };
 /* Plain bytes, which a later process on the same host can read from a file. */
 struct service_saved {
 	char name[SERVICE_NAME_BYTES];
+	bool runs; /* services_restore starts it; the caller may change that */
 	uint64_t opaque[SERVICE_SAVED_WORDS];
 };
 
 /* Saves the settings of one service that services_fix may change, and whether it runs. */
 enum code services_save(const char *name, struct service_saved *saved, struct error *error);
 
-/* Restores the saved settings, and starts the service if it was running. A failed step does not
+/* Restores the saved settings, and starts the service if `runs` is set. A failed step does not
  * prevent the remaining steps; the last error is returned. CODE_DAMAGED: services_save did not
  * write these bytes. */
 enum code services_restore(const struct service_saved *saved, struct error *error);

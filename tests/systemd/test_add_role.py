@@ -31,7 +31,7 @@ UNITS = {
         ["ledger", "spare", "byhand", "killed", "again", "twin", "named", "registers", "Ledger2"],
         IDLE,
     ),
-    "cold": IDLE,
+    **dict.fromkeys(["cold", "typo", "moved", "late", "outside"], IDLE),
     "picky": IDLE.replace("[Install]", "ExecStartPre=/bin/test ! -e /run/refuse\n[Install]"),
     "restarts": IDLE.replace("[Install]", "Restart=always\n[Install]"),
 }
@@ -147,6 +147,34 @@ def before_step(cluster, member, step, action):
     finally:
         del container.run
     assert not pending
+
+
+def kill_before(cluster, step, *words):
+    """Kills the command when beta is about to take that step. The login goes on, as ssh does."""
+
+    def kill():
+        child = read(f"/proc/{command.pid}/task/{command.pid}/children")
+        os.kill(int(child), signal.SIGKILL)
+
+    def has_login():
+        search = "grep -qs 'root@bet[a]' /proc/*/cmdline"
+        return cluster.containers["alpha"].run("sh", "-c", search)[0] == 0
+
+    with before_step(cluster, "beta", step, kill):
+        command = start(cluster, "alpha", "config", "add-role", *words, *SSH)
+        command.communicate(timeout=LONG)
+    cluster.wait_for(lambda: not has_login(), f"beta has taken the step {step}", LONG)
+
+
+def login_fails(cluster, member, step):
+    container = cluster.containers[member]
+
+    def run(*words, **more):
+        if step in words[:4]:
+            return 255, "", "connection closed"
+        return type(container).run(container, *words, **more)
+
+    return mock.patch.object(container, "run", run)
 
 
 def assert_runs_only_on_alpha(cluster, unit, address):
@@ -335,6 +363,10 @@ def test_nothing_is_started_again_beside_a_node_that_cannot_go_back(cluster):
     assert b"[role cold]" in path(cluster, "beta").read_bytes()
     assert states(cluster, "cold")[0] == ["inactive", "disabled"]
     assert "another node may run it" in report["errors"][-1], report
+    with login_fails(cluster, "beta", "fix"):  # a repetition fails before it switches any member
+        report = add(cluster, *words, expected=REFUSED)
+    assert states(cluster, "cold")[0] == ["inactive", "disabled"]
+    assert "another node may run it" in report["errors"][-1], report
     assert add(cluster, *words)["changed"]
 
 
@@ -363,27 +395,47 @@ def test_an_earlier_stop_of_that_name_does_not_hold(cluster):
     assert add(cluster, "again", "10.77.0.154")["owner"] == "alpha"
 
 
-def test_a_killed_command_can_be_repeated(cluster):
+def test_a_killed_command_can_be_repeated_and_the_role_ends_up_on_its_first_node(cluster):
     words = ("killed", "10.77.0.155")
-
-    def kill():
-        """The login goes on, as that of ssh does."""
-        child = read(f"/proc/{command.pid}/task/{command.pid}/children")
-        os.kill(int(child), signal.SIGKILL)
-
-    def has_login():
-        search = "grep -qs 'root@bet[a]' /proc/*/cmdline"
-        return cluster.containers["alpha"].run("sh", "-c", search)[0] == 0
-
-    with before_step(cluster, "beta", "switch", kill):
-        command = start(cluster, "alpha", "config", "add-role", *words, *SSH)
-        command.communicate(timeout=LONG)
-    cluster.wait_for(lambda: not has_login(), "beta has switched", LONG)
+    kill_before(cluster, "switch", *words)
     assert len({text for text, _ in files(cluster).values()}) == 2
     assert "add-role: the command has not finished" in cluster.command("alpha", "check")[1]
-    assert add(cluster, *words)["changed"]
-    cluster.bring("killed", "alpha")  # beta waits only 30 seconds for the preferred node
+    cluster.wait_for(lambda: states(cluster, "killed")[1][0] == "active", "beta runs it", LONG)
+    report = add(cluster, *words)
+    assert report["changed"] and report["owner"] == "alpha", report
     assert_runs_only_on_alpha(cluster, *words)
+
+
+def test_a_corrected_command_that_fails_restores_the_first_settings(cluster):
+    with unchanged(cluster):
+        kill_before(cluster, "stop", "typo", "10.77.0.161")
+        assert states(cluster, "typo") == [["inactive", "disabled"]] * 2
+        with login_fails(cluster, "beta", "stop"):
+            add(cluster, "typo", "10.77.0.162", "--role-name", "other", expected=REFUSED)
+        assert states(cluster, "typo") == [["active", "enabled"]] * 2
+
+
+def test_a_service_that_was_started_by_hand_in_between_is_put_back_there_alone(cluster):
+    words = ("moved", "10.77.0.163")
+    cluster.systemctl("beta", "stop", "moved")
+    kill_before(cluster, "stop", *words)
+    cluster.systemctl("beta", "start", "moved")
+    with login_fails(cluster, "w1", "switch"):
+        add(cluster, *words, expected=REFUSED)
+    assert states(cluster, "moved") == [["inactive", "enabled"], ["active", "enabled"]]
+
+
+def test_a_repetition_finishes_a_command_that_was_killed_at_its_end(cluster):
+    words = ("late", "10.77.0.164", "--nodes", "beta,alpha")
+    kill_before(cluster, "keep", *words)
+    assert "add-role: the command has not finished" in cluster.command("alpha", "check")[1]
+    assert add(cluster, *words)["owner"] == "beta"
+    assert not any(left for _, left in files(cluster).values())
+
+
+def test_a_copy_on_a_member_outside_the_role_is_pointed_out(cluster):
+    report = add(cluster, "outside", FREE, "--nodes", "beta", "--dry-run")
+    assert "alpha: outside.service runs there, too" in report["screen"], report
 
 
 def test_a_static_record_is_checked_and_noted(cluster):

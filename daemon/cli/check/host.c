@@ -400,10 +400,9 @@ void check_unfinished_role(struct check *check)
 			if (strncmp(entry.name, prefix, strlen(prefix)) == 0)
 				check_warning(check, "add-role",
 				              "the command has not finished, so its service may be "
-				              "stopped and "
-				              "may not start with this host: repeat the command, "
-				              "or start and "
-				              "enable the service and remove %s",
+				              "stopped and may not start with this host: repeat "
+				              "the command; if the role exists, or you have "
+				              "restored the service by hand, remove %s",
 				              entry.name);
 	uv_fs_req_cleanup(&request);
 }

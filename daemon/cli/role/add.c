@@ -9,6 +9,7 @@
  *   3. The nodes save the settings of the service, and no longer start it themselves.
  *   4. All members stage the file, the nodes stop the service, and the members switch.
  *   5. The role has to come up. After any failure the members go back, and step 3 is undone.
+ *   6. If another node was faster than the first one of the role, the role is moved.
  *
  * The new file exists only in memory until it is pushed, and this host switches last. So the
  * command can be repeated after an interruption, and changes nothing once the role exists.
@@ -24,6 +25,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/prompt.h"
 #include "daemon/cli/base/turns.h"
+#include "daemon/cli/move.h"
 #include "daemon/cli/role/node.h"
 #include "daemon/cli/role/sections.h"
 #include "daemon/cli/role/survey.h"
@@ -32,6 +34,7 @@
 #include "daemon/io/wait.h"
 #include "daemon/main/host.h"
 #include "daemon/platform/console.h"
+#include "daemon/platform/service_manager.h"
 
 static const struct cli_option name_option = {
     .name = "--role-name", .value = "NAME", .help = "name of the new role (that of the service)"};
@@ -92,6 +95,31 @@ static struct role_node *node_named(struct addition *addition, const char *name)
 
 /* --- steps on the members */
 
+/* An interrupted command has brought the new file to this member already. */
+static bool is_ahead(const struct addition *addition, unsigned index)
+{
+	return json_equals(addition->surveys[index], "file", addition->after.digest);
+}
+
+static bool is_resumed(const struct addition *addition)
+{
+	for (unsigned i = 0; i < addition->members.count; i++)
+		if (is_ahead(addition, i))
+			return true;
+	return false;
+}
+
+/* Whether this command has found the service running outside the role, on that member or, for NULL,
+ * on any. */
+static bool has_run(const struct addition *addition, const char *member)
+{
+	for (unsigned i = 0; i < addition->members.count; i++)
+		if ((member == NULL || strcmp(addition->members.items[i].name, member) == 0) &&
+		    !is_ahead(addition, i) && json_is(addition->surveys[i], "runs"))
+			return true;
+	return false;
+}
+
 static char *write_question(struct addition *addition, const char *member)
 {
 	const struct new_role *role = &addition->role;
@@ -105,7 +133,9 @@ static char *write_question(struct addition *addition, const char *member)
 	json_text(question, "address", address_string(&role->address).text, true);
 	json_text(question, "dns_name", role->dns_name, true);
 	json_bool(question, "registers", role->dns_server[0] != '\0');
-	json_text(question, "digest", addition->after.digest, true);
+	/* After an interruption, somebody may have started the service on another host. */
+	if (has_run(addition, NULL))
+		json_bool(question, "ran", has_run(addition, member));
 	char *text = cJSON_PrintUnformatted(question);
 	cJSON_Delete(question);
 	return text;
@@ -143,12 +173,6 @@ static cJSON *ask(struct addition *addition, const char *member, const char *ste
 	return answer;
 }
 
-/* An interrupted command has brought the new file to this member already. */
-static bool is_ahead(const struct addition *addition, unsigned index)
-{
-	return json_equals(addition->surveys[index], "file", addition->after.digest);
-}
-
 /* Takes the step on each node of the role. If `goes_on`, it does so after a failure, too. */
 static bool tell_nodes(struct addition *addition, const char *step, const char *failure,
                        bool goes_on)
@@ -162,6 +186,16 @@ static bool tell_nodes(struct addition *addition, const char *step, const char *
 		cJSON_Delete(answer);
 	}
 	return is_done;
+}
+
+/* An interrupted command may have had other nodes, so every member is told. This host comes last:
+ * while it has saved settings, a repetition knows that others may have some, too. */
+static void forget_settings(struct addition *addition)
+{
+	for (unsigned i = 0; i < addition->members.count; i++)
+		if (!addition->members.items[i].is_left_out)
+			cJSON_Delete(ask(addition, addition->members.items[i].name, "keep",
+			                 "the saved settings were not removed"));
 }
 
 /* --- step 1 */
@@ -264,10 +298,8 @@ static bool survey_all(struct addition *addition)
 /* After an interruption, the host that has the address may be the owner of this very role. */
 static bool check_files_and_address(struct addition *addition)
 {
-	bool is_fit = true, is_resumed = false;
+	bool is_fit = true;
 
-	for (unsigned i = 0; i < addition->members.count; i++)
-		is_resumed |= is_ahead(addition, i);
 	for (unsigned i = 0; i < addition->members.count; i++) {
 		const char *name = addition->members.items[i].name;
 		const cJSON *survey = addition->surveys[i];
@@ -281,7 +313,7 @@ static bool check_files_and_address(struct addition *addition)
 			    "%s: its file differs from that of this host, or is not in use: "
 			    "run `failoverd config push` on the host with the right file first",
 			    name);
-		if (!is_resumed && json_string(survey, "taken", NULL) != NULL)
+		if (!is_resumed(addition) && json_string(survey, "taken", NULL) != NULL)
 			is_fit = fail(addition, "%s: %s", name, json_string(survey, "taken", ""));
 	}
 	return is_fit;
@@ -336,7 +368,22 @@ static void show(struct addition *addition, char *unfixed, size_t size)
 	(void)fflush(stdout);
 }
 
-/* --- steps 3 to 5 */
+/* That may be another instance with the same name, so it is no reason to refuse the role. */
+static void warn_of_other_copies(struct addition *addition)
+{
+	for (unsigned i = 0; i < addition->members.count; i++) {
+		const char *name = addition->members.items[i].name;
+
+		if (node_named(addition, name) == NULL && has_run(addition, name))
+			(void)fprintf(
+			    stderr,
+			    "warning: %s: %s runs there, too, and goes on beside the role: "
+			    "stop and disable it, or make %s a node of the role\n",
+			    name, service_title(addition->role.unit).text, name);
+	}
+}
+
+/* --- steps 3 to 6 */
 
 static bool stop_service(void *context)
 {
@@ -372,12 +419,27 @@ static bool push(struct addition *addition, bool is_trial, const char *unfixed)
 	return is_done;
 }
 
+/* The other nodes wait for the first one only briefly, and it may be the last to switch. If the
+ * move fails, the role goes on elsewhere, and the last line of the output says where. */
+static void move_to_first_node(const struct addition *addition)
+{
+	const char *name = addition->role.name, *first = addition->role.nodes[0].name;
+	cJSON *status = NULL;
+
+	if (client_status(addition->options, &status) == EXIT_DONE &&
+	    !json_equals(report_role(status, name), "owner", first) &&
+	    !json_is(json_named(json_get(status, "members"), first), "paused"))
+		(void)move_back(addition->options, name, first);
+	cJSON_Delete(status);
+}
+
 static bool carry_out(struct addition *addition)
 {
+	addition->may_have_switched = is_resumed(addition);
 	if (tell_nodes(addition, "fix", "the settings of the service were not changed", false) &&
 	    push(addition, false, NULL)) {
-		/* If this fails, only a file is left that nothing reads. */
-		(void)tell_nodes(addition, "keep", "the saved settings were not removed", true);
+		forget_settings(addition);
+		move_to_first_node(addition);
 		return addition->is_changed = true;
 	}
 	/* The undo starts the service where it ran before, so no node may still run the role. */
@@ -410,6 +472,7 @@ static bool add(struct addition *addition)
 	if (!survey_all(addition) || !compose(addition))
 		return fail(addition, "nothing was changed on any member");
 	show(addition, unfixed, sizeof unfixed);
+	warn_of_other_copies(addition);
 	if (!push(addition, true, unfixed))
 		return fail(addition,
 		            "the new file was refused; nothing was changed on any member");
@@ -451,8 +514,10 @@ static enum exit_code await_role(struct addition *addition)
 	return is_up ? EXIT_DONE : EXIT_UNHEALTHY;
 }
 
+/* A command that was interrupted at its very end has left the saved settings behind. */
 static enum exit_code confirm_existing(struct addition *addition, const cJSON *status)
 {
+	const struct options *options = addition->options;
 	const cJSON *member;
 
 	cJSON_ArrayForEach(member, json_get(status, "members"))
@@ -460,7 +525,7 @@ static enum exit_code confirm_existing(struct addition *addition, const cJSON *s
 		const char *name = json_string(member, "name", "?");
 
 		if (!turns_is_up(member) || !json_is(member, "config_differs") ||
-		    turns_is_listed(addition->options->without, name))
+		    turns_is_listed(options->without, name))
 			continue;
 		(void)fail(
 		    addition,
@@ -470,6 +535,12 @@ static enum exit_code confirm_existing(struct addition *addition, const cJSON *s
 		return EXIT_REFUSED;
 	}
 	(void)printf("Role %s exists already; nothing was changed\n", addition->role.name);
+	if (!options->dry_run && role_step_has_saved(options->config, addition->role.unit)) {
+		(void)puts("An interrupted command has left saved settings; removing them");
+		if (find_members(addition, status) &&
+		    reach_open(&addition->reach, options, &addition->host->config) == EXIT_DONE)
+			forget_settings(addition);
+	}
 	return await_role(addition);
 }
 

@@ -5,6 +5,8 @@
  */
 #include "daemon/cli/role/node.h"
 
+#include <ctype.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -25,12 +27,38 @@ enum { QUESTION_BYTES = 4096, SAVED_MAX = 64, POLL_MS = 200, PRIVATE = 0600 };
 struct step {
 	const struct options *options;
 	const char *role;
+	const cJSON *ran; /* see node.h; NULL: the saved settings decide */
 	char unit[CONFIG_UNIT_BYTES];
 	char path[FILE_PATH_BYTES]; /* of the saved settings */
 	size_t count;
 	struct service_saved saved[SAVED_MAX];
 	struct error error;
 };
+
+/* The name of a service may have any length and character, so the file is named by its digest. All
+ * spellings and aliases of a service give the same one. */
+static enum code name_file(char path[FILE_PATH_BYTES], const char *config, const char *unit,
+                           struct error *error)
+{
+	struct found_service found;
+
+	if (survey_service(unit, &found, &(struct error){0}) != CODE_OK)
+		(void)snprintf(found.unit, sizeof found.unit, "%s", unit);
+	for (char *letter = found.unit; *letter != '\0'; letter++)
+		*letter = (char)tolower((unsigned char)*letter);
+	if (snprintf(path, FILE_PATH_BYTES, "%s.undo-%016" PRIx64, config, name_id(found.unit)) >=
+	    FILE_PATH_BYTES)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the path of the configuration is too long");
+	return CODE_OK;
+}
+
+bool role_step_has_saved(const char *config, const char *unit)
+{
+	char path[FILE_PATH_BYTES];
+
+	return name_file(path, config, unit, &(struct error){0}) == CODE_OK && file_exists(path);
+}
 
 /* --- fix and stop */
 
@@ -164,9 +192,15 @@ static enum code undo(struct step *step)
 		return code == CODE_NOT_FOUND ? CODE_OK : code;
 	if (disown(step) != CODE_OK)
 		return step->error.code;
-	for (size_t i = 0; i < length / sizeof *step->saved; i++)
-		if (services_restore(&step->saved[i], &step->error) != CODE_OK)
+	for (size_t i = 0; i < length / sizeof *step->saved; i++) {
+		struct service_saved *saved = &step->saved[i];
+
+		if (step->ran != NULL && strncasecmp(saved->name, service_title(step->unit).text,
+		                                     sizeof saved->name) == 0)
+			saved->runs = cJSON_IsTrue(step->ran);
+		if (services_restore(saved, &step->error) != CODE_OK)
 			code = step->error.code;
+	}
 	if (code == CODE_OK)
 		file_remove(step->path);
 	return code;
@@ -188,14 +222,14 @@ static const struct action {
 
 static enum code prepare(struct step *step, const cJSON *question)
 {
-	const char *digest = json_string(question, "digest", "");
+	const enum code code =
+	    new_role_read_unit(json_string(question, "unit", ""), step->unit, &step->error);
 
 	step->role = json_string(question, "role", "");
-	if (digest[0] == '\0' || digest[strspn(digest, "0123456789abcdef")] != '\0' ||
-	    (size_t)snprintf(step->path, sizeof step->path, "%s.undo-%s", step->options->config,
-	                     digest) >= sizeof step->path)
-		return error_set(&step->error, CODE_INVALID, "the step lacks a valid digest");
-	return new_role_read_unit(json_string(question, "unit", ""), step->unit, &step->error);
+	step->ran = json_get(question, "ran");
+	return code == CODE_OK
+	           ? name_file(step->path, step->options->config, step->unit, &step->error)
+	           : code;
 }
 
 /* NULL follows a message. */

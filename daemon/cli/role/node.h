@@ -6,14 +6,21 @@
  *   survey   answers the question of survey.h
  *   fix      saves the settings of "unit", and keeps the host from starting it
  *   stop     stops it
- *   undo     restores what `fix` has saved, once "role" has ended on this node
+ *   disown   confirms that the daemon of this node has no role with it, and "role" has ended here
+ *   undo     restores what `fix` has saved; "ran", if present, says whether to start the service
  *   keep     forgets what `fix` has saved
  *
- * "digest" is that of the new configuration, and names the file with the saved settings. Every step
- * can be repeated, even after a kill.
+ * The saved settings are in one file for each service, so a command with other operands finds what
+ * an interrupted one has saved. Every step can be repeated, even after a kill.
  */
 #pragma once
+
+#include <stdbool.h>
 
 /* A step that has succeeded prints this, and then a JSON object, in one line. Output of the remote
  * login may precede it. */
 #define ANSWER_STEP "role-step: "
+
+/* Whether this host has saved settings of the service beside the configuration file `config`, which
+ * means that a command has not finished. Blocks while it asks the service manager. */
+bool role_step_has_saved(const char *config, const char *unit);

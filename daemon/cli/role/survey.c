@@ -238,10 +238,15 @@ cJSON *survey_member(const struct options *options, const cJSON *question)
 	struct survey survey = {.answer = cJSON_CreateObject()};
 	const char *name = json_string(question, "dns_name", "");
 	struct address address;
+	struct found_service found;
 
 	survey.problems = cJSON_AddArrayToObject(survey.answer, "problems");
 	survey.changes = cJSON_AddArrayToObject(survey.answer, "changes");
 	look_at_file(&survey, options);
+	json_bool(survey.answer, "runs",
+	          survey_service(json_string(question, "unit", ""), &found, &(struct error){0}) ==
+	                  CODE_OK &&
+	              found.runs);
 	if (!json_is(question, "is_node") ||
 	    !address_read(json_string(question, "address", ""), &address))
 		return survey.answer;

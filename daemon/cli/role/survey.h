@@ -17,6 +17,7 @@
  *   "file"        the digest of this member's file
  *   "is_in_use"   its daemon uses that file
  *   "problems"    sentences; each one prevents the role
+ *   "runs"        the service runs on this member
  *
  * and on a node, as far as they are known:
  *

@@ -156,6 +156,7 @@ enum code services_save(const char *name, struct service_saved *saved, struct er
 
 	memset(saved, 0, sizeof *saved);
 	(void)snprintf(saved->name, sizeof saved->name, "%s", name);
+	saved->runs = is_active(&state);
 	memcpy(saved->opaque, &state, sizeof state);
 	return code;
 }
@@ -171,7 +172,7 @@ enum code services_restore(const struct service_saved *saved, struct error *erro
 		return error_set(error, CODE_DAMAGED, "the saved settings of a unit are damaged");
 	if (is_enabled(&state))
 		code = order("enable", saved->name, &state, error);
-	if (is_active(&state) && order("start", saved->name, NULL, error) != CODE_OK)
+	if (saved->runs && order("start", saved->name, NULL, error) != CODE_OK)
 		code = CODE_SYSTEM;
 	return code;
 }

@@ -49,7 +49,6 @@ struct setting {
 struct settings {
 	DWORD start_type;
 	SERVICE_DELAYED_AUTO_START_INFO delay;
-	BOOL runs;
 	struct setting recovery, triggers;
 };
 static_assert(sizeof(struct settings) <= sizeof(uint64_t[SERVICE_SAVED_WORDS]), "they must fit");
@@ -95,7 +94,7 @@ static bool read_setting(SC_HANDLE service, DWORD level, struct setting *setting
 	return GetLastError() == ERROR_INVALID_LEVEL;
 }
 
-static bool read_settings(SC_HANDLE service, struct settings *settings)
+static bool read_settings(SC_HANDLE service, struct settings *settings, bool *runs)
 {
 	QUERY_SERVICE_CONFIGW *config = &settings->recovery.as.config; /* as scratch space */
 	SERVICE_STATUS_PROCESS status;
@@ -105,8 +104,8 @@ static bool read_settings(SC_HANDLE service, struct settings *settings)
 	    !QueryServiceConfigW(service, config, SETTING_BYTES, &size))
 		return false;
 	settings->start_type = config->dwStartType;
-	settings->runs = status.dwCurrentState != SERVICE_STOPPED &&
-	                 status.dwCurrentState != SERVICE_STOP_PENDING;
+	*runs = status.dwCurrentState != SERVICE_STOPPED &&
+	        status.dwCurrentState != SERVICE_STOP_PENDING;
 	if (!QueryServiceConfig2W(service, SERVICE_CONFIG_DELAYED_AUTO_START_INFO,
 	                          (BYTE *)&settings->delay, sizeof settings->delay, &size))
 		settings->delay.fDelayedAutostart = FALSE;
@@ -117,15 +116,17 @@ static bool read_settings(SC_HANDLE service, struct settings *settings)
 enum code services_save(const char *name, struct service_saved *saved, struct error *error)
 {
 	struct settings settings = {0};
+	bool runs = false;
 	struct opened opened;
 	enum code code =
 	    open_service(&opened, name, SERVICE_QUERY_CONFIG | SERVICE_QUERY_STATUS, error);
 
-	if (code == CODE_OK && !read_settings(opened.service, &settings))
+	if (code == CODE_OK && !read_settings(opened.service, &settings, &runs))
 		code = system_failure(error, GetLastError(), "%s: cannot read its settings", name);
 	close_service(&opened);
 	memset(saved, 0, sizeof *saved);
 	(void)snprintf(saved->name, sizeof saved->name, "%s", name);
+	saved->runs = runs;
 	memcpy(saved->opaque, &settings, sizeof settings);
 	return code;
 }
@@ -216,7 +217,7 @@ enum code services_restore(const struct service_saved *saved, struct error *erro
 	enum code code =
 	    open_service(&opened, saved->name, SERVICE_CHANGE_CONFIG | SERVICE_START, error);
 	if (code == CODE_OK) {
-		if (settings.runs && !StartServiceW(opened.service, 0, NULL) &&
+		if (saved->runs && !StartServiceW(opened.service, 0, NULL) &&
 		    GetLastError() != ERROR_SERVICE_ALREADY_RUNNING)
 			code = system_failure(error, GetLastError(), "%s: cannot start it again",
 			                      saved->name);
