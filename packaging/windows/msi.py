@@ -38,7 +38,8 @@ QUERIES = [
         for row in (("RemoveEnvironmentStrings", 3300), ("WriteEnvironmentStrings", 5200))
     ),
     # Others do not reach the privileged part from a console that is not elevated.
-    "UPDATE `Property` SET `Value` = 'PREVIOUS;NEWER;INSTALLDIR;DASHBOARD;PURGE' "
+    "UPDATE `Property` SET `Value` = 'PREVIOUS;NEWER;INSTALLDIR;DASHBOARD;PURGE;"
+    "DASHBOARD_CLIENTS' "
     "WHERE `Property` = 'SecureCustomProperties'",
     # A search runs only once, and has to run in the privileged part.
     "DELETE FROM `InstallUISequence` WHERE `Action` = 'AppSearch'",
@@ -187,7 +188,7 @@ def add_actions(product):
             Id=f"data.{name}",
             Property=name,
             Impersonate="yes",
-            Value=f"{function}|[INSTALLDIR]|[DASHBOARD]",
+            Value=f"{function}|[INSTALLDIR]|[DASHBOARD]|[DASHBOARD_CLIENTS]",
         )
         add(
             step.parentNode,

@@ -230,12 +230,27 @@ def files_are_there(version):
     assert "usage" in run(PROGRAMS / "failoverd-tools.exe", "replay", "--help")
 
 
+def dashboard_rule(dashboard):
+    return f"add {WEB_RULE} action=allow protocol=TCP localport={dashboard.split(':')[1]}"
+
+
+def the_clients_of_the_dashboard_can_be_named(dashboard):
+    install = "/i", "first", f"DASHBOARD={dashboard}"
+    log = msiexec(*install, "DASHBOARD_CLIENTS=any profile=public", expected=FAILED)
+    assert "DASHBOARD_CLIENTS is not" in log and f"add {WEB_RULE}" not in log
+    nothing_is_installed()
+    clients = "10.1.0.0/16,10.2.0.5-10.2.0.9,fd00::1"
+    log = msiexec(*install, f"DASHBOARD_CLIENTS={clients}")
+    assert f"{dashboard_rule(dashboard)} remoteip={clients}" in log
+    msiexec("/x", "first", "PURGE=1")
+
+
 def first_time(dashboard):
     log = msiexec("/i", "first", f"DASHBOARD={dashboard}")
     for protocol in "UDP", "TCP":  # the netsh of wine does nothing
         assert f"add {RULE} action=allow protocol={protocol}" in log
     assert f"add {RULE.replace('.exe', '-tools.exe')} action=allow protocol=TCP" in log
-    assert f"add {WEB_RULE} action=allow protocol=TCP localport={dashboard.split(':')[1]}" in log
+    assert f"{dashboard_rule(dashboard)} remoteip=LocalSubnet" in log
     assert not (PLACE / "failoverd.ini").exists()
     assert services() == {"failoverd", "failoverd-web"}
     run(PROGRAM, "status", expected=NOT_RUNNING)
@@ -316,6 +331,7 @@ def main(actor, *command):
     server_2012_r2_is_refused()
     server_2016_is_accepted_and_missing_parents_are_created()
     dashboard = f"127.0.0.1:{free_port()}"
+    the_clients_of_the_dashboard_can_be_named(dashboard)
     before = read_path()
     path = before + ";C:\\tools" * 300
     write_path(path)

@@ -23,6 +23,7 @@
 
 enum {
 	LINE_BYTES = 4096,
+	CLIENTS_BYTES = 512,
 	STOP_MS = 30000,
 	RESTART_MS = 5000,
 	HANDOVER_MS = 600000,
@@ -37,6 +38,7 @@ struct setup {
 	SC_HANDLE manager;
 	const char *directory; /* ends with a backslash */
 	const char *listen;    /* of the dashboard; "": it does not start by itself */
+	const char *clients;   /* of the dashboard, as netsh lists them; "": the local subnets */
 	char said[LINE_BYTES]; /* the output of the last program, or why the action failed */
 };
 
@@ -248,18 +250,26 @@ static void change_rule(struct setup *setup, const char *verb, const char *progr
 		               system32, verb, setup->directory, program, more));
 }
 
+/* The dashboard asks for no password, so its rule names the addresses that may connect. */
 static bool open_firewall(struct setup *setup)
 {
+	static const char allowed[] =
+	    "0123456789.:/-,abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 	const char *colon = strrchr(setup->listen, ':');
-	char dashboard[64];
+	const char *clients = setup->clients[0] != '\0' ? setup->clients : "LocalSubnet";
+	char dashboard[CLIENTS_BYTES + 64];
 
+	if (clients[strspn(clients, allowed)] != '\0' || strlen(clients) >= CLIENTS_BYTES)
+		return refuse(setup,
+		              "DASHBOARD_CLIENTS is not a list of addresses: separate them by "
+		              "commas without blanks, as in 10.1.0.0/16,10.2.0.5");
 	change_rule(setup, "add", PROGRAM_DAEMON, " action=allow protocol=UDP");
 	change_rule(setup, "add", PROGRAM_DAEMON, " action=allow protocol=TCP");
 	change_rule(setup, "add", PROGRAM_TOOLS, " action=allow protocol=TCP");
 	if (colon != NULL) {
 		(void)snprintf(dashboard, sizeof dashboard,
-		               " action=allow protocol=TCP localport=%lu",
-		               strtoul(colon + 1, NULL, 10));
+		               " action=allow protocol=TCP localport=%lu remoteip=%s",
+		               strtoul(colon + 1, NULL, 10), clients);
 		change_rule(setup, "add", PROGRAM_WEB, dashboard);
 	}
 	return true;
@@ -478,7 +488,7 @@ static char *cut(char *text)
 	return rest;
 }
 
-/* Its CustomActionData is ACTION|DIRECTORY|LISTEN. */
+/* Its CustomActionData is ACTION|DIRECTORY|LISTEN|CLIENTS. */
 __attribute__((dllexport)) UINT WINAPI msi_action(MSIHANDLE session);
 
 UINT WINAPI msi_action(MSIHANDLE session)
@@ -489,8 +499,9 @@ UINT WINAPI msi_action(MSIHANDLE session)
 	if (MsiGetPropertyW(session, L"CustomActionData", value, &size) != ERROR_SUCCESS ||
 	    !text_from_wide(value, data, sizeof data))
 		return ERROR_INSTALL_FAILURE;
-	char *directory = cut(data);
-	struct setup setup = {.session = session, .directory = directory, .listen = cut(directory)};
+	char *directory = cut(data), *listen = cut(directory);
+	struct setup setup = {
+	    .session = session, .directory = directory, .listen = listen, .clients = cut(listen)};
 	setup.manager = OpenSCManagerW(NULL, NULL, SC_MANAGER_CREATE_SERVICE);
 	const bool is_done =
 	    setup.manager != NULL ? act(&setup, data) : fail(&setup, "open the service manager");
