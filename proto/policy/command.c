@@ -439,10 +439,11 @@ static void clear_failures(struct step *step, const struct asked *asked)
 		return;
 	}
 	struct role *role = &m->roles[r];
-	bool already = role->failures == 0 && step_reached(step, role->retry_at);
+	bool already = role->failures == 0 && step_reached(step, role->retry_at) &&
+	               step_reached(step, role->lease_retry_at);
 	if (!already) {
-		role->failures = 0;
-		role->retry_at = step->now;
+		role->failures = role->short_reigns = 0;
+		role->retry_at = role->lease_retry_at = step->now;
 		step_persist(step);
 		step_changed(step);
 		step_log_limited(step,

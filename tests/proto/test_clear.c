@@ -84,11 +84,37 @@ START_TEST(a_node_that_never_failed_has_nothing_to_clear)
 }
 END_TEST
 
+/* An operator who has repaired the network need not sit out the back-off after a short lease. */
+START_TEST(the_back_off_after_a_lost_lease_is_cleared)
+{
+	struct cluster *c = cluster_settled(false);
+
+	while (c->members[ALPHA].roles[0].short_reigns < 3) {
+		while (cluster_owner(c) != ALPHA) {
+			cluster_request(c, THIRD, REQUEST_MOVE, ALPHA);
+			cluster_run(c, span_ms(500));
+		}
+		c->deaf[ALPHA] = c->mute[ALPHA] = true;
+		while (cluster_owner(c) != BETA)
+			cluster_run(c, span_ms(100));
+		c->deaf[ALPHA] = c->mute[ALPHA] = false;
+	}
+	cluster_run(c, span_ms(1000));
+	ck_assert_int_eq(seen_by(c, ALPHA).unfit, UNFIT_LEASE);
+	cluster_request(c, THIRD, REQUEST_CLEAR, ALPHA);
+	cluster_run(c, span_ms(300));
+	ck_assert_int_eq(c->last_answer.verdict, VERDICT_ACCEPTED);
+	ck_assert(seen_by(c, BETA).unfit == UNFIT_NOT);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    failures_are_seen_everywhere_with_their_time_until_they_are_cleared,
 	    what_was_cleared_is_on_disk,
+	    the_back_off_after_a_lost_lease_is_cleared,
 	    a_node_that_never_failed_has_nothing_to_clear,
 	};
 	return suite_run(&(struct suite){.name = "clear"}, tests);
