@@ -12,7 +12,7 @@ foreach name : ['advapi32', 'dbghelp', 'iphlpapi', 'ole32', 'psapi', 'shell32', 
   libraries += meson.get_compiler('c').find_library(name)
 endforeach
 libuv = static_library('uv',
-  'causes.c', # includes src/win/error.c
+  'causes.c', # includes src/win/error.c and src/win/thread.c
   'src/fs-poll.c',
   'src/idna.c',
   'src/inet.c',
@@ -43,7 +43,6 @@ libuv = static_library('uv',
   'src/win/snprintf.c',
   'src/win/stream.c',
   'src/win/tcp.c',
-  'src/win/thread.c',
   'src/win/tty.c',
   'src/win/udp.c',
   'src/win/util.c',
