@@ -89,16 +89,17 @@ class Play:
         return boottime() > self.since + LEASE_S and self._is_explained()
 
     def _prepare(self):
-        for is_last in (False, False, True):
+        # An earlier story may have left harm that shows only now.
+        for remedy in (self.stage.repair, self.stage.reboot, None):
             steps = STORIES[self.story](self.stage)
             try:
                 next(steps)
                 return steps
             except LabError as error:
                 print(error, *self.stage.said_since(0)[-30:], sep="\n", flush=True)
-                if is_last:
+                if remedy is None:
                     raise
-                self.stage.repair()  # an earlier story has left harm that showed only now
+                remedy()
         raise AssertionError
 
     def run(self):

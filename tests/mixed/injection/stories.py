@@ -182,6 +182,7 @@ class Stage(WindowsNodes, Cluster):
             if self.is_up(name) and all(map(self._is_ready, set(self.nodes) - {name})):
                 return True
             if self.owner(ROLE, "w1") != name:
+                self.command("w1", "clear", ROLE)  # a node backs off after short leases
                 self.command("w1", "move", ROLE, name)
             self.pass_time(0.3)
             return False
@@ -194,6 +195,11 @@ class Stage(WindowsNodes, Cluster):
         self.end_alpha()
         self._start_alpha()
         self.command("alpha", "clear", ROLE)
+
+    def reboot(self):
+        """Wine's service manager may wait for ever for a service that was killed in its start."""
+        self.power_off("alpha")
+        self.power_on("alpha")
 
 
 # A story prepares the stage, and yields when calls are to begin failing. It may yield once more
@@ -275,11 +281,18 @@ def lost_lease(stage):
 
 
 def hung_worker(stage):
+    """The guard replaces the worker after the lease, and the new one may win the role again."""
     stage.bring("alpha")
-    worker = stage.alpha.daemon.worker
+    worker, before = stage.alpha.daemon.worker, stage.running_on("alpha")
     yield
     stage.alpha.daemon.stop_worker()
-    _taken_over(stage)
+
+    def is_back():
+        now = stage.running_on("alpha")
+        return all(now.get(what) != before[what] for what in before) and stage.is_up("alpha")
+
+    stage.wait_for(lambda: stage.is_up("beta") or is_back(), "the role is back", 2 * PATIENCE_S)
+    stage.pass_time(0.5)
     yield
     if worker in stage.alpha.daemon.all():
         stage.alpha.daemon.cont_worker()
