@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/io/log.h"
 #include "daemon/platform/sockets.h"
 
 enum {
@@ -53,6 +54,7 @@ struct control {
 	unsigned waiting; /* connections that libuv has announced; it takes no more meanwhile */
 	unsigned handles; /* open ones: listener, timers, clients */
 	unsigned client_count;
+	int logged_error; /* of libuv: the last one that cost a client its connection */
 	struct control_client *clients[CONTROL_CLIENTS_MAX];
 	void (*closed)(void *context); /* not NULL: closing */
 	void *closed_context;          /* borrowed */
@@ -137,13 +139,28 @@ struct reply {
 	char text[];
 };
 
+/* A client that has left is not worth a line, and an error that lasts is worth only one. */
+static void drop_for_error(struct control_client *client, int error)
+{
+	struct control *control = client->control;
+	const bool has_left = error == UV_EPIPE || error == UV_ECONNRESET || error == UV_EOF ||
+	                      error == UV_ECANCELED || error == UV_ENOTCONN;
+
+	if (!has_left && error != control->logged_error) {
+		control->logged_error = error;
+		log_write(control->hooks.log, LEVEL_WARNING,
+		          "the connection to a command has failed: %s", uv_strerror(error));
+	}
+	control_drop(client);
+}
+
 static void reply_sent(uv_write_t *write, int status)
 {
 	struct control_client *client = write->handle->data;
 
 	free(write->data);
 	if (status != 0)
-		control_drop(client);
+		drop_for_error(client, status);
 }
 
 void control_reply(struct control_client *client, const char *text)
@@ -169,9 +186,12 @@ void control_reply(struct control_client *client, const char *text)
 	reply->text[length] = '\n';
 	reply->write.data = reply;
 	buffer = uv_buf_init(reply->text, (unsigned)length + 1);
-	if (uv_write(&reply->write, (uv_stream_t *)&client->pipe, &buffer, 1, reply_sent) != 0) {
+	const int failed =
+	    uv_write(&reply->write, (uv_stream_t *)&client->pipe, &buffer, 1, reply_sent);
+
+	if (failed != 0) {
 		free(reply);
-		control_drop(client);
+		drop_for_error(client, failed);
 	}
 }
 
@@ -311,8 +331,10 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
 	(void)buffer;
 	if (length == UV_EOF)
 		control_end(client);
-	else if (client->is_unreadable || (length < 0 && length != UV_ENOBUFS))
+	else if (client->is_unreadable)
 		control_drop(client);
+	else if (length < 0 && length != UV_ENOBUFS)
+		drop_for_error(client, (int)length);
 	else if (length > 0)
 		take_bytes(client, (size_t)length);
 }

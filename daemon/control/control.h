@@ -26,6 +26,7 @@ struct access;
 struct cJSON;
 struct control;
 struct control_client;
+struct log;
 
 struct control_hooks {
 	void *context; /* borrowed until control_close's `closed` */
@@ -37,11 +38,11 @@ struct control_hooks {
 	void (*replied)(void *context, struct control_client *client, const char *text);
 	/* No client may change anything. */
 	bool is_for_readers;
+	struct log *log; /* borrowed, and may be NULL; it gets the failures of the system */
 };
 
 /* Listens at `path` for those who have access, which is owned from now on, also after a failure;
- * what has that name is removed: the caller has the lock. `log` is not needed: every failure is the
- * client's. */
+ * what has that name is removed: the caller has the lock. */
 enum code control_open(struct control **control, uv_loop_t *loop, const char *path,
                        struct access *access, const struct control_hooks *hooks,
                        struct error *error);

@@ -395,7 +395,7 @@ enum code address_lifetime_adopt(struct address_lifetime *lifetime, struct netwo
 enum code address_lifetime_remove(struct address_lifetime *lifetime, struct network *network,
                                   const struct network_address *address, struct error *error)
 {
-	blocking_begin();
+	blocking_begin("the renewal of an address lifetime");
 	uv_mutex_lock(&lifetime->mutex);
 	struct entry *entry = place_of(lifetime, address);
 	if (entry != NULL) {

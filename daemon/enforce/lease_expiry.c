@@ -50,11 +50,12 @@ static bool is_due(const struct shared_memory *memory, const struct ledger_entry
 	       (round->filter == NULL || round->filter->allows(round->filter->context, entry));
 }
 
-/* A removal is retried every few milliseconds, so not each failure is logged. */
+/* A removal or a kill is retried every few milliseconds, so not each failure is logged. */
 static void log_failure(const struct ledger_entry *entry, const struct error *error,
                         const struct round *round)
 {
-	if (round->filter == NULL || instant_before(round->now, *round->filter->quiet_until))
+	if (error->code == CODE_OK || round->filter == NULL ||
+	    instant_before(round->now, *round->filter->quiet_until))
 		return;
 	*round->filter->quiet_until = instant_plus(round->now, span_ms(LOG_AGAIN_MS));
 	log_event(round->log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: resource %s: %s; retrying",
@@ -82,8 +83,12 @@ static bool removes(const struct ledger_entry *entry, struct network *network,
 static bool bring_down(const struct ledger_entry *entry, struct network *network,
                        const struct round *round)
 {
-	return entry->kind == LEDGER_ADDRESS ? removes(entry, network, round)
-	                                     : guard_host_strike(&entry->child);
+	struct error error = {0};
+	if (entry->kind == LEDGER_ADDRESS)
+		return removes(entry, network, round);
+	const bool is_down = guard_host_strike(&entry->child, &error);
+	log_failure(entry, &error, round);
+	return is_down;
 }
 
 static void mark_released(struct shared_memory *memory, size_t i, const struct ledger_entry *entry,
@@ -142,7 +147,9 @@ static struct instant enforce_services(struct shared_memory *memory, const struc
 		    !is_due(memory, &entry, round))
 			continue;
 		const struct service_mark mark = service_mark_of(&entry.child);
-		const bool is_down = service_strike(entry.child.group, mark);
+		struct error error = {0};
+		const bool is_down = service_strike(entry.child.group, mark, &error);
+		log_failure(&entry, &error, round);
 		if (is_down && !was_down && mark.stop_limit.ns == 0)
 			mark_released(memory, i, &entry, round);
 		else if (!is_down && was_down)

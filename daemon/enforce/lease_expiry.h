@@ -24,7 +24,7 @@ struct enforce_filter {
 	struct instant *quiet_until;
 };
 /* The same for the entries that `filter` allows; NULL: all. It logs what it has brought down and,
- * with a filter, why it cannot remove an address. */
+ * with a filter, why it cannot remove an address or kill a process. */
 struct instant guard_enforce_some(struct shared_memory *memory, struct network *network,
                                   struct instant now, bool everything,
                                   const struct enforce_filter *filter, struct log *log);

@@ -25,6 +25,7 @@ static const struct datagram_match match_magic = {
 /* What has happened since the socket was last examined. */
 struct traffic {
 	bool has_received, has_sent, has_failed_to_send;
+	int read_error; /* of libuv, if it has stopped reading for it */
 };
 
 struct udp_socket {
@@ -55,7 +56,9 @@ static void on_datagram(uv_udp_t *udp, ssize_t length, const uv_buf_t *buffer,
 {
 	struct udp_socket *socket = udp->data;
 
-	/* An error belongs to something sent earlier; cut datagrams are longer than any of ours. */
+	if (length < 0 && !uv_is_active((uv_handle_t *)udp))
+		socket->traffic.read_error = (int)length;
+	/* Other errors belong to something sent earlier; cut datagrams are longer than ours. */
 	if (length <= 0 || from == NULL || (flags & UV_UDP_PARTIAL) != 0 || socket->is_closing)
 		return;
 	socket->traffic.has_received = true;
@@ -202,6 +205,10 @@ static void examine_silent(struct udp_socket *socket, struct error *down)
 	if (platform_check_address(&socket->settings.address, down) != CODE_OK || cannot_send)
 		if (!PLATFORM_UDP_OUTLASTS_ADDRESS)
 			close_queues(socket, 0);
+	if (down->code == CODE_OK && socket->traffic.read_error != 0)
+		(void)error_set(down, CODE_SYSTEM, "cannot receive datagrams at %s: %s",
+		                address_string(&socket->settings.address).text,
+		                uv_strerror(socket->traffic.read_error));
 }
 
 void udp_socket_check(struct udp_socket *socket, struct instant now)

@@ -21,32 +21,35 @@ struct blocking_monitor {
 	uv_mutex_t mutex; /* protects the rest, and is held during `work` */
 	uv_cond_t closing;
 	bool is_closing;
-	int depth; /* of the blocking calls that the loop is in */
+	int depth;        /* of the blocking calls that the loop is in */
+	const char *what; /* of the outermost one */
 };
 
 /* The same functions are called by the loop, by other threads and by other programs, and only the
  * calling thread tells them apart. */
 static _Thread_local struct blocking_monitor *monitor_of_thread;
 
-static void change_depth(int change)
+static void change_depth(int change, const char *what)
 {
 	struct blocking_monitor *monitor = monitor_of_thread;
 
 	if (monitor != NULL) {
 		uv_mutex_lock(&monitor->mutex);
+		if (monitor->depth == 0)
+			monitor->what = what;
 		monitor->depth += change;
 		uv_mutex_unlock(&monitor->mutex);
 	}
 }
 
-void blocking_begin(void)
+void blocking_begin(const char *what)
 {
-	change_depth(1);
+	change_depth(1, what);
 }
 
 void blocking_end(void)
 {
-	change_depth(-1);
+	change_depth(-1, NULL);
 }
 
 /* The loop has to be overdue twice in a row. After a pause of the whole process it is overdue once,
@@ -65,7 +68,7 @@ static void run_monitor(void *context)
 		    instant_since(instant_plus(instant_earlier(due, now), settings->grace), now);
 
 		if (left.ns <= 0 && was_overdue && monitor->depth > 0)
-			settings->work(settings->context);
+			settings->work(settings->context, monitor->what);
 		was_overdue = left.ns <= 0;
 		(void)uv_cond_timedwait(&monitor->closing, &monitor->mutex,
 		                        (uint64_t)(was_overdue ? settings->interval : left).ns);

@@ -14,15 +14,16 @@
 
 /* These enclose a call that may block. They nest, and do nothing in a thread that has
  * no monitor. The caller must hold no lock, and expect the monitor's `work` to have run in between.
- * blocking_end waits for a call of `work` that is under way. */
-void blocking_begin(void);
+ * blocking_end waits for a call of `work` that is under way. `what` is a constant that
+ * completes the sentence "the event loop waits for". */
+void blocking_begin(const char *what);
 void blocking_end(void);
 
 struct blocking_settings {
 	struct span grace;    /* how long the loop may be overdue before `work` is called */
 	struct span interval; /* between two calls of `work` */
-	void (*work)(void *context);
-	void *context; /* borrowed until blocking_monitor_close */
+	void (*work)(void *context, const char *what); /* `what` is that of the outermost call */
+	void *context;                                 /* borrowed until blocking_monitor_close */
 };
 
 struct blocking_monitor;

@@ -118,10 +118,10 @@ enum code child_environment_make(struct child_environment *made, const char *con
                                  const struct command *secret_files, struct error *error);
 
 struct child_end {
-	bool known;       /* false: another process collected the status, and the rest is invalid */
-	bool exited;      /* by itself, with `status` */
-	bool was_killed;  /* as by platform_child_kill, also by others */
-	bool never_began; /* it is proven that it was killed before its program ran */
+	bool known;          /* false: the rest is invalid, except that `meaning` may say why */
+	bool exited;         /* by itself, with `status` */
+	bool was_killed;     /* as by platform_child_kill, also by others */
+	bool never_began;    /* it is proven that it was killed before its program ran */
 	bool failed_to_load; /* the system could not load or initialize a library of its program */
 	int status;
 	char cause[CHILD_CAUSE_BYTES];   /* otherwise, the name of what ended it */

@@ -96,8 +96,9 @@ void guard_host_notify_manager(struct guard_host *host, enum manager_word word);
 /* How often the manager wants to hear that the guard is alive; 0: it does not. */
 struct span guard_host_manager_interval(const struct guard_host *host);
 
-/* Kills the child and what can be found of it without scanning the host. True: nothing is left. */
-bool guard_host_strike(const struct child_id *id);
+/* Kills the child and what can be found of it without scanning the host. True: nothing is left.
+ * `error`, which may be NULL, is set only if the system refused a call. */
+bool guard_host_strike(const struct child_id *id, struct error *error);
 
 /* The worker's side. None of it blocks. */
 

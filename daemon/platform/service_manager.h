@@ -158,9 +158,10 @@ enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
  * when a lease expires. Blocks for about ten milliseconds at most, and needs no memory for what it
  * finds at once. True: none is left. The manager may restart the service until it is asked to stop
  * it, so repeat the call until then. `name` is as in service_view. Stop commands, as identified by
- * `mark`, are spared but count as processes: they may be the only way to end its work.
+ * `mark`, are spared but count as processes: they may be the only way to end its work. `error`,
+ * which may be NULL, is set only if the system refused a call.
  */
-bool service_strike(const char *name, struct service_mark mark);
+bool service_strike(const char *name, struct service_mark mark, struct error *error);
 /* Whether no process of the service runs. */
 bool service_is_empty(const char *name);
 /* False: it runs in a process that does other work, too, so only a stop order ends it. */

@@ -265,6 +265,9 @@ static void describe_end(struct task *task, struct child_end end)
 	if (was_killed && tracking_guard_killed(task->resource))
 		snprintf(task->problem, sizeof task->problem,
 		         "was killed by the guard when the lease expired");
+	else if (!end.known && end.meaning[0] != '\0')
+		snprintf(task->problem, sizeof task->problem,
+		         "ended, but its status cannot be read: %s", end.meaning);
 	else if (!end.known)
 		snprintf(task->problem, sizeof task->problem,
 		         "ended with unknown status, because an earlier daemon started it");

@@ -137,7 +137,7 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 	}
 }
 
-static void take_turn(void *context)
+static void take_turn(void *context, const char *what)
 {
 	struct renewer *renewer = context;
 	const struct renewer_settings *settings = &renewer->settings;
@@ -146,7 +146,7 @@ static void take_turn(void *context)
 		return;
 	if (!renewer->has_run)
 		log_write(settings->log, LEVEL_INFO,
-		          "the event loop waits for the system: a second thread renews the leases");
+		          "the event loop waits for %s: a second thread renews the leases", what);
 	renewer->has_run = true;
 	renewer->turns++;
 	net_read_now(settings->net, &(struct net_hooks){.context = renewer, .received = received});

@@ -123,12 +123,13 @@ static enum code open_control(struct daemon *daemon, struct error *error)
 	    .self_check = &daemon->self_check,
 	};
 	const struct control_hooks answers = dispatcher_open(&daemon->dispatcher, &settings);
-	const struct control_hooks hooks =
+	struct control_hooks hooks =
 	    command_log_open(&daemon->command_log, daemon->journal, &answers);
 	char path[FILE_PATH_BYTES];
 	struct access *access = NULL;
 	enum code code = file_path(path, daemon->run_dir, "control.sock", error);
 
+	hooks.log = daemon->log;
 	if (code != CODE_OK)
 		return code;
 	if (platform_access_open(&access, daemon->config.group, error) != CODE_OK)

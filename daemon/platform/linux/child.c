@@ -211,7 +211,7 @@ static int number_of(const char *signal)
 bool platform_process_is_stopped(int64_t pid)
 {
 	struct process process;
-	blocking_begin();
+	blocking_begin("the state of a process");
 	const bool is_stopped = procfs_look(pid, &process) && process.state == 'T';
 	blocking_end();
 	return is_stopped;

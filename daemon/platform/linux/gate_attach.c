@@ -234,7 +234,7 @@ static int attach_filter(const struct gate_hooks *hooks, unsigned way, unsigned 
 enum code gate_attach(const struct gate_hooks *hooks, unsigned index, struct error *error)
 {
 	for (unsigned way = 0; way < DIRECTIONS; way++) {
-		blocking_begin();
+		blocking_begin("the kernel's network lock");
 		int reason = attach_link(hooks, way, index);
 		if (reason == EINVAL)
 			reason = attach_filter(hooks, way, index);
@@ -334,7 +334,7 @@ enum code gate_detach(const char *directory, const unsigned *keep, size_t keep_c
 			const struct pin pin = list.pins[i];
 			if ((unsigned)pin.kind != kind || is_among(pin.index, keep, keep_count))
 				continue;
-			blocking_begin();
+			blocking_begin("the kernel's network lock");
 			int reason = detach_one(directory, pin);
 			blocking_end();
 			if (reason != 0)

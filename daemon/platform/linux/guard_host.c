@@ -495,7 +495,7 @@ struct span guard_host_manager_interval(const struct guard_host *host)
 
 /* A group's number is not given to others while the group has members, so it is this child's if its
  * leader is this child, or gone. */
-bool guard_host_strike(const struct child_id *id)
+bool guard_host_strike(const struct child_id *id, struct error *error)
 {
 	struct process leader;
 	bool group_gone = cgroup_is_empty(id->group);
@@ -506,7 +506,11 @@ bool guard_host_strike(const struct child_id *id)
 		return group_gone; /* the number has been reused */
 	/* Of another user, and not killed for lack of the right to: it lives, and must not be taken
 	 * for gone. */
-	bool signalled = kill(-(pid_t)id->pid, SIGKILL) == 0 || errno == EPERM;
+	const int failed = kill(-(pid_t)id->pid, SIGKILL) == 0 ? 0 : errno;
+	const bool signalled = failed == 0 || failed == EPERM;
+	if (failed == EPERM && id->group[0] == '\0')
+		(void)error_set(error, CODE_DENIED, "cannot kill process %lld: %s",
+		                (long long)id->pid, strerror(failed));
 	if (has_leader && leader.state != 'Z') {
 		procfs_kill(&leader);
 		return false;

@@ -473,7 +473,7 @@ void network_flush_route_cache(struct network *network, const struct address *ad
 	char buffer[2 * REQUEST_BYTES] __attribute__((aligned(8)));
 	size_t length = put_throw_route(buffer, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_APPEND, address);
 	length += put_throw_route(buffer + length, RTM_DELROUTE, 0, address);
-	blocking_begin();
+	blocking_begin("the kernel's network lock");
 	(void)mnl_socket_sendto(network->requests, buffer, length);
 	blocking_end();
 }

@@ -169,7 +169,7 @@ int netlink_ask(struct network *network, struct nlmsghdr *request, mnl_cb_t each
 		request->nlmsg_seq = ++network->sequence;
 		/* The kernel takes its network lock within these calls, even on a socket that does
 		 * not block. */
-		blocking_begin();
+		blocking_begin("the kernel's network lock");
 		result = mnl_socket_sendto(network->requests, request, request->nlmsg_len) < 0
 		             ? errno
 		             : read_answer(network, each, context);

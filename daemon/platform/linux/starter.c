@@ -179,7 +179,7 @@ static int strike(const struct starter *starter)
 	const struct child_id *id = &starter->request.id;
 	if (starter->checks_signals && !permits_have_unit(starter->settings->permits, id->group))
 		return service_is_empty(id->group);
-	return service_strike(id->group, service_mark_of(id));
+	return service_strike(id->group, service_mark_of(id), NULL);
 }
 
 /* Only its user can read the environment of a process. Any other variable may be a secret. */

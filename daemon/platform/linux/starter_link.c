@@ -79,7 +79,7 @@ static int ask(struct starter_request *request, size_t length, const int *fds, s
 	}
 	if (sendmsg(link.fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT) < 0 && errno != EPIPE)
 		return -1;
-	blocking_begin();
+	blocking_begin("the starter");
 	for (int waits = 0; waits < WAITS_MAX && poll(&link, 1, WAIT_MS) != 1; waits++)
 		continue;
 	blocking_end();

@@ -103,8 +103,13 @@ struct child_end child_end_of(HANDLE process)
 {
 	struct child_end end = {.known = false};
 	DWORD status;
-	if (process == NULL || !GetExitCodeProcess(process, &status))
+	if (process == NULL)
 		return end;
+	if (!GetExitCodeProcess(process, &status)) {
+		(void)snprintf(end.meaning, sizeof end.meaning, "%.*s", CHILD_CAUSE_BYTES - 1,
+		               text_reason(GetLastError()).text);
+		return end;
+	}
 	end.known = true;
 	end.was_killed = status == JOB_KILLED;
 	/* Programs that return -1 have not crashed. */
@@ -229,7 +234,7 @@ void platform_child_go(struct child *child)
 	child->thread = NULL;
 	/* A child that kept its job itself would outlive guard and worker. */
 	if (child->unresumed != NO_ERROR || child->unkept != NO_ERROR)
-		job_kill(child->job);
+		(void)job_kill(child->job);
 	else
 		pass_on(child);
 	watch_again(child->end);
@@ -332,7 +337,7 @@ bool platform_child_is_gone(struct child *child)
 bool platform_child_kill(struct child *child)
 {
 	if (child->job != NULL)
-		job_kill(child->job);
+		(void)job_kill(child->job);
 	return platform_child_is_gone(child);
 }
 
@@ -346,8 +351,8 @@ void platform_child_close(struct child *child)
 	/* A killed process has its program open until it has ended, and an installer may replace
 	 * that file as soon as the service has stopped. */
 	if (child->is_tied && !child_has_ended(child->process)) {
-		job_kill(child->job);
-		blocking_begin();
+		(void)job_kill(child->job);
+		blocking_begin("the end of a process");
 		(void)WaitForSingleObject(child->process, TIED_END_MS);
 		blocking_end();
 	}
@@ -408,7 +413,9 @@ bool child_strike(const struct child_id *id, DWORD *failed)
 	*failed = open_child(id, &process, &job);
 	const bool is_gone = child_has_ended(process) && (job == NULL || job_is_empty(job));
 	if (job != NULL) {
-		job_kill(job);
+		const DWORD refusal = job_kill(job);
+		if (!is_gone && *failed == NO_ERROR)
+			*failed = refusal;
 		CloseHandle(job);
 	}
 	if (process != NULL) {
@@ -428,7 +435,7 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
 	*was_there = false;
 	while (!child_strike(id, &failed)) {
 		*was_there = true;
-		if (failed == ERROR_ACCESS_DENIED)
+		if (instant_reached(platform_now(), until) && failed == ERROR_ACCESS_DENIED)
 			return error_set(error, CODE_DENIED,
 			                 "process %lld, which an earlier daemon started, cannot be "
 			                 "killed by this user: stop it by hand",
@@ -436,7 +443,7 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
 		if (instant_reached(platform_now(), until) && failed != NO_ERROR)
 			return system_failure(
 			    error, failed,
-			    "cannot find process %lld, which an earlier daemon started",
+			    "cannot kill process %lld, which an earlier daemon started",
 			    (long long)id->pid);
 		if (instant_reached(platform_now(), until))
 			return error_set(error, CODE_TIMEOUT,
@@ -532,7 +539,7 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 {
 	const struct output_events heard = child_output_events(child);
 	enum code code = arguments_of(options->command, &start->arguments, error);
-	blocking_begin();
+	blocking_begin("a secret file or a logon");
 	if (code == CODE_OK)
 		code = child_environment_make(&start->variables, options->environment,
 		                              options->secret_files, error);

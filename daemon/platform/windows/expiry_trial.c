@@ -37,7 +37,7 @@ static enum code renew_and_watch(struct network *network, const struct network_a
 	enum code code = network_extend(network, spare, SECONDS, error);
 	const struct instant renewed = platform_now();
 	struct instant seen = renewed;
-	while (code == CODE_OK && WaitForSingleObject(stop, LOOK_MS) == WAIT_TIMEOUT) {
+	while (code == CODE_OK && !fallback_is_stopped(stop, LOOK_MS)) {
 		bool is_present = true;
 		const struct instant before = platform_now();
 		code = network_present(network, spare, &is_present, error);

@@ -135,8 +135,7 @@ static DWORD WINAPI measure(void *context)
 		ReleaseSRWLockExclusive(&fallback->lock);
 		if (error.code == CODE_UNSUPPORTED)
 			fallback->lifetime = FALLBACK_NONE;
-		if (error.code == CODE_UNSUPPORTED ||
-		    WaitForSingleObject(fallback->stop, pause) != WAIT_TIMEOUT)
+		if (error.code == CODE_UNSUPPORTED || fallback_is_stopped(fallback->stop, pause))
 			return 0;
 	}
 	fallback->lifetime = FALLBACK_ACTIVE;

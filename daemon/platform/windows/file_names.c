@@ -41,7 +41,7 @@ static bool wait_for_reader(int failed, struct instant began, int limit_ms)
 	if (failed != UV_EBUSY ||
 	    instant_reached(platform_now(), instant_plus(began, span_ms(limit_ms))))
 		return false;
-	blocking_begin();
+	blocking_begin("a file that another program has open (resource busy or locked)");
 	(void)SleepEx(PAUSE_MS, TRUE);
 	blocking_end();
 	return true;

@@ -311,7 +311,7 @@ static DWORD WINAPI keep(void *context)
 		filter->failed = look(filter);
 		(void)SetEvent(filter->looked);
 	} while (!(filter->is_off && filter->failed == NO_ERROR) &&
-	         WaitForSingleObject(filter->stop, LOOK_MS) == WAIT_TIMEOUT);
+	         !fallback_is_stopped(filter->stop, LOOK_MS));
 	close_session(filter);
 	return 0;
 }

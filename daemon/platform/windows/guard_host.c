@@ -416,7 +416,11 @@ struct span guard_host_manager_interval(const struct guard_host *host)
 }
 
 /* A job that is not there has nothing running in it: job.h. */
-bool guard_host_strike(const struct child_id *id)
+bool guard_host_strike(const struct child_id *id, struct error *error)
 {
-	return child_strike(id, &(DWORD){0});
+	DWORD failed;
+	const bool is_gone = child_strike(id, &failed);
+	if (failed != NO_ERROR)
+		(void)system_failure(error, failed, "cannot kill process %lld", (long long)id->pid);
+	return is_gone;
 }

@@ -153,10 +153,13 @@ bool job_has(HANDLE job, int64_t pid)
 
 /* If the job refuses, its processes are killed one by one. Callers repeat this until it is
  * empty. */
-void job_kill(HANDLE job)
+DWORD job_kill(HANDLE job)
 {
 	int64_t pids[JOB_PROCESSES_MAX];
-	const unsigned count = TerminateJobObject(job, JOB_KILLED) ? 0 : job_list(job, pids);
+	if (TerminateJobObject(job, JOB_KILLED))
+		return NO_ERROR;
+	const DWORD failed = GetLastError();
+	const unsigned count = job_list(job, pids);
 	for (unsigned i = 0; i < count; i++) {
 		HANDLE process = open_member(job, pids[i], PROCESS_TERMINATE);
 		if (process == NULL)
@@ -164,6 +167,7 @@ void job_kill(HANDLE job)
 		(void)TerminateProcess(process, JOB_KILLED);
 		CloseHandle(process);
 	}
+	return failed;
 }
 
 unsigned job_list(HANDLE job, int64_t pids[JOB_PROCESSES_MAX])

@@ -28,7 +28,9 @@ bool job_is_empty(HANDLE job);
 bool job_has(HANDLE job, int64_t pid);
 /* What it kills ends with this status. */
 #define JOB_KILLED ((DWORD)DBG_TERMINATE_PROCESS)
-void job_kill(HANDLE job);
+/* Returns an error number of Windows if the job refused. Its processes are then killed one by one,
+ * as far as they can be. */
+DWORD job_kill(HANDLE job);
 
 enum { JOB_PROCESSES_MAX = 64 };
 

@@ -12,6 +12,7 @@
 #include "config/config.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_manager.h"
+#include "daemon/platform/windows/child.h"
 #include "daemon/platform/windows/system.h"
 
 enum { NEEDS_BYTES = 4096 };
@@ -98,10 +99,11 @@ bool scm_has_died(const SERVICE_STATUS_PROCESS *status)
 {
 	if (status->dwProcessId == 0)
 		return false;
-	HANDLE process = open_process(status->dwProcessId, SYNCHRONIZE);
+	HANDLE process =
+	    open_process(status->dwProcessId, SYNCHRONIZE | PROCESS_QUERY_LIMITED_INFORMATION);
 	if (process == NULL)
 		return GetLastError() == ERROR_INVALID_PARAMETER;
-	const bool has_died = WaitForSingleObject(process, 0) == WAIT_OBJECT_0;
+	const bool has_died = child_has_ended(process);
 	CloseHandle(process);
 	return has_died;
 }

@@ -18,6 +18,7 @@
 #include "daemon/platform/windows/iis.h"
 #include "daemon/platform/windows/job.h"
 #include "daemon/platform/windows/scm.h"
+#include "daemon/platform/windows/system.h"
 
 enum {
 	ANSWER_MS = 50, /* the manager usually answers within one */
@@ -113,7 +114,8 @@ struct question {
 	char unit[CHILD_GROUP_BYTES];
 	bool is_order; /* to kill it */
 	_Atomic int answer;
-	_Atomic int owners; /* the last one frees it */
+	_Atomic DWORD failed; /* why there is no answer, or why the order was not carried out */
+	_Atomic int owners;   /* the last one frees it */
 };
 
 static void let_go(struct question *question)
@@ -122,32 +124,60 @@ static void let_go(struct question *question)
 		free(question);
 }
 
-/* Even finding the name may read the registry, and so the disk. */
-static enum heard answer_of(const struct question *question)
+static DWORD kill_main_process(SC_HANDLE service, const wchar_t *name,
+                               const SERVICE_STATUS_PROCESS *status)
+{
+	HANDLE process = scm_process(service, name, status, PROCESS_TERMINATE);
+	if (process == NULL)
+		return GetLastError();
+	const DWORD failed = TerminateProcess(process, JOB_KILLED) ? NO_ERROR : GetLastError();
+	CloseHandle(process);
+	return failed;
+}
+
+/* Interprets the last error of a call that has failed. */
+static enum heard absent_or_unknown(struct question *question)
+{
+	const DWORD failed = GetLastError();
+	if (scm_is_absent(failed))
+		return HEARD_EMPTY;
+	question->failed = failed;
+	return HEARD_NOTHING;
+}
+
+static enum heard answer_about(struct question *question, SC_HANDLE service, const wchar_t *name)
 {
 	SERVICE_STATUS_PROCESS status = {0};
+	if (!scm_query(service, &status)) {
+		question->failed = GetLastError();
+		return HEARD_NOTHING;
+	}
+	if (status.dwProcessId == 0 || scm_has_died(&status))
+		return HEARD_EMPTY;
+	/* The service also runs where its process cannot be killed: a protected or shared one. */
+	if (question->is_order)
+		question->failed = kill_main_process(service, name, &status);
+	return HEARD_RUNS;
+}
+
+/* Even finding the name may read the registry, and so the disk. */
+static enum heard answer_of(struct question *question)
+{
 	wchar_t name[SCM_NAME_UNITS];
 	if (!scm_name_of(question->unit, name))
-		return scm_is_absent(GetLastError()) ? HEARD_EMPTY : HEARD_NOTHING;
+		return absent_or_unknown(question);
 	SC_HANDLE manager = OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT);
-	if (manager == NULL)
+	if (manager == NULL) {
+		question->failed = GetLastError();
 		return HEARD_NOTHING;
+	}
 	SC_HANDLE service = OpenServiceW(manager, name, SERVICE_QUERY_STATUS);
-	const bool is_known =
-	    service != NULL ? scm_query(service, &status) : scm_is_absent(GetLastError());
-	/* Also where the process cannot be killed, because it is protected or shared. */
-	const bool runs = status.dwProcessId != 0 && !scm_has_died(&status);
-	HANDLE process = runs && question->is_order
-	                     ? scm_process(service, name, &status, PROCESS_TERMINATE)
-	                     : NULL;
-	if (process != NULL)
-		(void)TerminateProcess(process, JOB_KILLED);
-	if (process != NULL)
-		CloseHandle(process);
+	const enum heard heard =
+	    service != NULL ? answer_about(question, service, name) : absent_or_unknown(question);
 	if (service != NULL)
 		CloseServiceHandle(service);
 	CloseServiceHandle(manager);
-	return !is_known ? HEARD_NOTHING : runs ? HEARD_RUNS : HEARD_EMPTY;
+	return heard;
 }
 
 static DWORD WINAPI answer(void *context)
@@ -158,9 +188,10 @@ static DWORD WINAPI answer(void *context)
 	return 0;
 }
 
-/* HEARD_NOTHING: no answer in time. */
-static enum heard ask(const char *unit, bool is_order)
+/* HEARD_NOTHING: no answer in time. *failed is an error number of Windows, or NO_ERROR. */
+static enum heard ask(const char *unit, bool is_order, DWORD *failed)
 {
+	*failed = ERROR_NOT_ENOUGH_MEMORY;
 	struct question *question = calloc(1, sizeof *question);
 	if (question == NULL)
 		return HEARD_NOTHING;
@@ -169,49 +200,61 @@ static enum heard ask(const char *unit, bool is_order)
 	atomic_store(&question->owners, 2);
 	HANDLE thread = CreateThread(NULL, 0, answer, question, 0, NULL);
 	if (thread == NULL) {
+		*failed = GetLastError();
 		free(question);
 		return HEARD_NOTHING;
 	}
-	(void)WaitForSingleObject(thread, ANSWER_MS);
+	if (WaitForSingleObject(thread, ANSWER_MS) == WAIT_FAILED)
+		Sleep(ANSWER_MS);
 	CloseHandle(thread);
 	const enum heard told = (enum heard)atomic_load(&question->answer);
+	*failed = question->failed;
 	let_go(question);
 	return told;
 }
 
 /* The contract. */
 
-static bool has_empty_job(const char *unit, bool is_order)
+static bool has_empty_job(const char *unit, bool is_order, DWORD *failed)
 {
 	char name[CHILD_GROUP_BYTES];
 	bool is_denied;
 	job_name_of(unit, name);
 	HANDLE job = job_open(name, &is_denied);
+	*failed = job == NULL && is_denied ? GetLastError() : NO_ERROR;
 	if (job == NULL)
 		return !is_denied;
 	const bool is_empty = job_is_empty(job);
 	if (!is_empty && is_order)
-		job_kill(job);
+		*failed = job_kill(job);
 	CloseHandle(job);
 	return is_empty;
 }
 
 bool service_group_is_empty(const char *unit)
 {
-	return has_empty_job(unit, false);
+	return has_empty_job(unit, false, &(DWORD){0});
 }
 
 /* The job first: it takes no answer. Services have no stop commands here. */
-bool service_strike(const char *name, struct service_mark mark)
+bool service_strike(const char *name, struct service_mark mark, struct error *error)
 {
+	DWORD of_job, of_manager;
 	(void)mark;
-	const bool is_empty = has_empty_job(name, true);
-	return ask(name, true) == HEARD_EMPTY && is_empty;
+	const bool is_empty = has_empty_job(name, true, &of_job);
+	const enum heard heard = ask(name, true, &of_manager);
+	/* A process that its job has just killed refuses to be killed once more. */
+	const DWORD failed = is_empty ? of_manager : of_job;
+	if (failed != NO_ERROR)
+		(void)system_failure(error, failed, "cannot kill the service %s",
+		                     service_title(name).text);
+	return heard == HEARD_EMPTY && is_empty;
 }
 
 bool service_is_empty(const char *name)
 {
-	return has_empty_job(name, false) && ask(name, false) == HEARD_EMPTY;
+	DWORD failed;
+	return has_empty_job(name, false, &failed) && ask(name, false, &failed) == HEARD_EMPTY;
 }
 
 bool service_can_be_killed(const char *name)

@@ -329,9 +329,14 @@ static DWORD set_anchor(struct access *access, const wchar_t *name)
 	if (anchor == INVALID_HANDLE_VALUE)
 		return GetLastError();
 	access->anchor = anchor;
-	for (int i = 0; i < INSTANCES; i++)
+	DWORD refusal = ERROR_SUCCESS;
+	for (int i = 0; i < INSTANCES; i++) {
 		clients[i] = CreateFileW(name, CLIENT_RIGHTS, 0, NULL, OPEN_EXISTING, 0, NULL);
-	const DWORD failed = DisconnectNamedPipe(anchor) ? ERROR_SUCCESS : GetLastError();
+		refusal = clients[i] == INVALID_HANDLE_VALUE ? GetLastError() : refusal;
+	}
+	DWORD failed = DisconnectNamedPipe(anchor) ? ERROR_SUCCESS : GetLastError();
+	if (failed != ERROR_SUCCESS && refusal != ERROR_SUCCESS)
+		failed = refusal;
 	for (int i = 0; i < INSTANCES; i++)
 		if (clients[i] != INVALID_HANDLE_VALUE)
 			CloseHandle(clients[i]);

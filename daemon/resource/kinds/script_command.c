@@ -272,7 +272,7 @@ bool script_kill_unit(struct resource *resource)
 			return script_task_has_processes(resource->config);
 	}
 	return has_killable_unit(resource->config) &&
-	       !service_strike(resource->config->unit, resource->mark);
+	       !service_strike(resource->config->unit, resource->mark, NULL);
 }
 
 /* A failed reload is not a failure of the resource: `status` decides that. Processes that it leaves

@@ -71,7 +71,8 @@ static SERVICE_STATUS_PROCESS status_now(void)
 static void run_service(void)
 {
 	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
-	for (; status_now().dwCurrentState != SERVICE_RUNNING; Sleep(1)) {
+	for (; status_now().dwCurrentState != SERVICE_RUNNING || service_is_empty(UNITS[0]);
+	     Sleep(1)) {
 		ck_assert(instant_before(platform_now(), end));
 		(void)StartServiceA(services[0], 0, NULL);
 	}
@@ -116,6 +117,28 @@ START_TEST(the_guard_never_finds_a_running_service_empty)
 		const bool is_empty = service_is_empty(UNITS[0]);
 		sweep_end();
 		sweep_expect(!is_empty, "the service counts as empty");
+	}
+}
+END_TEST
+
+/* The guard repeats the kill every few milliseconds, and logs the cause that it gets. */
+START_TEST(the_guard_kills_a_service_or_names_the_cause)
+{
+	while (sweep_next()) {
+		struct error error = {0};
+		run_service();
+		const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
+		HANDLE process = OpenProcess(SYNCHRONIZE, FALSE, status_now().dwProcessId);
+		bool is_down = false;
+		sweep_begin();
+		while (!is_down && error.code == CODE_OK && instant_before(platform_now(), end))
+			is_down = service_strike(UNITS[0], (struct service_mark){0}, &error);
+		sweep_end();
+		sweep_expect(is_down ? WaitForSingleObject(process, 0) == WAIT_OBJECT_0
+		                     : sweep_is_named(error.text),
+		             is_down ? "it still runs" : error.text);
+		CloseHandle(process);
+		stop_service();
 	}
 }
 END_TEST
@@ -192,6 +215,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_service_that_runs_is_never_absent_or_down,
 	    the_guard_never_finds_a_running_service_empty,
+	    the_guard_kills_a_service_or_names_the_cause,
 	    no_dependency_is_overlooked,
 	    a_stop_works_or_names_its_cause,
 	    a_service_is_put_into_its_job_or_the_cause_is_named,
