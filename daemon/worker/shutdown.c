@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "config/config.h"
+#include "daemon/io/file.h"
 #include "daemon/io/log.h"
 #include "daemon/observe/notify/states.h"
 #include "daemon/platform/files.h"
@@ -311,6 +312,18 @@ enum { LOOK_EVERY_MS = 2000 };
 
 static const char *const names[RUN_DIRECTORY_FILES] = {"memory", "control.sock"};
 
+/* A file that cannot be examined just now is no reason to hand every role over. */
+static bool is_lost(const struct run_directory_file *file)
+{
+	const uint64_t number = platform_file_number(file->path);
+
+	if (number != 0)
+		return number != file->number;
+	const int failed = file_stat(file->path, &(uv_stat_t){0});
+
+	return failed == UV_ENOENT || failed == UV_ENOTDIR;
+}
+
 static void look(uv_timer_t *timer)
 {
 	struct run_directory *directory = timer->data;
@@ -318,7 +331,7 @@ static void look(uv_timer_t *timer)
 	for (size_t i = 0; i < RUN_DIRECTORY_FILES; i++) {
 		const struct run_directory_file *file = &directory->files[i];
 
-		if (file->number == 0 || platform_file_number(file->path) == file->number)
+		if (file->number == 0 || !is_lost(file))
 			continue;
 		(void)uv_timer_stop(timer);
 		directory->settings.lost(directory->settings.context, file->name);

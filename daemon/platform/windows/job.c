@@ -124,12 +124,12 @@ bool job_is_empty(HANDLE job)
 	                              sizeof facts, NULL) &&
 	    facts.ActiveProcesses == 0)
 		return true;
-	if (!read_list(job, pids, &count))
-		return false;
-	for (unsigned i = 0; i < count; i++)
-		if (!is_console(pids[i]))
-			return false;
-	return true;
+	bool is_empty = read_list(job, pids, &count);
+	const DWORD failed = is_empty || count > 0 ? NO_ERROR : GetLastError();
+	for (unsigned i = 0; i < count && is_empty; i++)
+		is_empty = is_console(pids[i]);
+	SetLastError(failed);
+	return is_empty;
 }
 
 /* NULL: the process is not known to be in the job. */

@@ -24,6 +24,7 @@ HANDLE job_make(const char *whose, const struct child_limits *limits, char name[
 HANDLE job_shared(const char *name);
 /* NULL: nothing is left of it; or it cannot be opened, and then *is_denied: see GetLastError. */
 HANDLE job_open(const char *name, bool *is_denied);
+/* False: GetLastError is NO_ERROR, or says why the job may only be thought to have processes. */
 bool job_is_empty(HANDLE job);
 bool job_has(HANDLE job, int64_t pid);
 /* What it kills ends with this status. */

@@ -225,15 +225,20 @@ static bool has_empty_job(const char *unit, bool is_order, DWORD *failed)
 	if (job == NULL)
 		return !is_denied;
 	const bool is_empty = job_is_empty(job);
-	if (!is_empty && is_order)
-		*failed = job_kill(job);
+	*failed = is_empty ? NO_ERROR : GetLastError();
+	const DWORD refusal = !is_empty && is_order ? job_kill(job) : NO_ERROR;
+	if (refusal != NO_ERROR)
+		*failed = refusal;
 	CloseHandle(job);
 	return is_empty;
 }
 
 bool service_group_is_empty(const char *unit)
 {
-	return has_empty_job(unit, false, &(DWORD){0});
+	DWORD failed;
+	const bool is_empty = has_empty_job(unit, false, &failed);
+	SetLastError(failed);
+	return is_empty;
 }
 
 /* The job first: it takes no answer. Services have no stop commands here. */

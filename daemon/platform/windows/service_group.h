@@ -12,5 +12,6 @@
 bool service_group_take(const char *unit, HANDLE process);
 /* The same without the costly search for children; gives the job to each keeper that lacks it. */
 bool service_group_keep(const char *unit, HANDLE process);
-/* Whether that job is empty; does not involve the manager. */
+/* Whether that job is empty; does not involve the manager. False: GetLastError is NO_ERROR, or says
+ * why the job cannot be examined. */
 bool service_group_is_empty(const char *unit);

@@ -153,6 +153,21 @@ static void judge_process(const SERVICE_STATUS_PROCESS *status, struct service_v
 	(void)snprintf(view->text, sizeof view->text, "stopped: its process has ended");
 }
 
+/* A job that cannot be examined matters only once the main process has ended. */
+static enum code look_for_processes(const struct service_manager *manager,
+                                    const SERVICE_STATUS_PROCESS *status, struct service_view *view,
+                                    struct error *error)
+{
+	view->has_processes = status->dwProcessId != 0 && !scm_has_died(status);
+	if (view->has_processes || service_group_is_empty(manager->unit))
+		return CODE_OK;
+	view->has_processes = true;
+	if (GetLastError() == NO_ERROR)
+		return CODE_OK;
+	return system_failure(error, GetLastError(), "%s: cannot find out whether its job is empty",
+	                      manager->unit);
+}
+
 static void open_process(struct service_manager *manager, const SERVICE_STATUS_PROCESS *status)
 {
 	if (manager->process != NULL)
@@ -246,9 +261,7 @@ enum code service_look(struct service_manager *manager, struct service_view *vie
 		               text_reason(manager->untaken).text);
 	track_requests(manager, view);
 	view->is_ordered = manager->was_ordered;
-	view->has_processes = !service_group_is_empty(manager->unit) ||
-	                      (status.dwProcessId != 0 && !scm_has_died(&status));
-	return CODE_OK;
+	return look_for_processes(manager, &status, view, error);
 }
 
 static VOID CALLBACK on_notice(void *notice)

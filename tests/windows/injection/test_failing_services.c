@@ -109,6 +109,24 @@ START_TEST(a_service_that_runs_is_never_absent_or_down)
 }
 END_TEST
 
+/* A stop would wait for processes that are not there, until its time is over. */
+START_TEST(a_stopped_service_has_no_processes_or_the_cause_is_named)
+{
+	struct service_view view;
+	struct error error;
+	run_service();
+	ck_assert_int_eq(look(false, &view, NULL), CODE_OK);
+	stop_service();
+	while (sweep_next()) {
+		sweep_begin();
+		const enum code code = look(true, &view, &error);
+		sweep_end();
+		sweep_expect(code == CODE_OK ? !view.has_processes : sweep_is_named(error.text),
+		             code == CODE_OK ? "it has processes" : error.text);
+	}
+}
+END_TEST
+
 START_TEST(the_guard_never_finds_a_running_service_empty)
 {
 	run_service();
@@ -214,6 +232,7 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_service_that_runs_is_never_absent_or_down,
+	    a_stopped_service_has_no_processes_or_the_cause_is_named,
 	    the_guard_never_finds_a_running_service_empty,
 	    the_guard_kills_a_service_or_names_the_cause,
 	    no_dependency_is_overlooked,
