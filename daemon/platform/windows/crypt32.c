@@ -49,17 +49,33 @@ void crypt32_release(struct crypt32 *lib)
 		(void)LocalFree(lib->decoded[--lib->decoded_count]);
 }
 
+void crypt32_note_failure(struct crypt32 *lib)
+{
+	if (system_is_shortage(GetLastError()))
+		lib->shortage = GetLastError();
+}
+
+enum code crypt32_conclude(const struct crypt32 *lib, enum code code, struct error *error)
+{
+	return lib->shortage == 0
+	           ? code
+	           : error_set(error, CODE_UNSUPPORTED, "cannot read a certificate or a key: %s",
+	                       text_reason(lib->shortage).text);
+}
+
 /* The caller frees the result with LocalFree. */
-static void *decode(const struct crypt32 *lib, const char *type, struct der der)
+static void *decode(struct crypt32 *lib, const char *type, struct der der)
 {
 	void *decoded = NULL;
 	DWORD size = 0;
 
-	return der.length > 0 && lib->decode(X509_ASN_ENCODING, type, der.bytes, (DWORD)der.length,
-	                                     CRYPT_DECODE_ALLOC_FLAG | CRYPT_DECODE_NOCOPY_FLAG,
-	                                     NULL, &decoded, &size)
-	           ? decoded
-	           : NULL;
+	if (der.length == 0)
+		return NULL;
+	if (lib->decode(X509_ASN_ENCODING, type, der.bytes, (DWORD)der.length,
+	                CRYPT_DECODE_ALLOC_FLAG | CRYPT_DECODE_NOCOPY_FLAG, NULL, &decoded, &size))
+		return decoded;
+	crypt32_note_failure(lib);
+	return NULL;
 }
 
 const void *crypt32_decode(struct crypt32 *lib, const char *type, struct der der)
@@ -136,7 +152,7 @@ static bool read_common_name(const struct crypt32 *lib, CERT_RDN_ATTR *attribute
 	       text_from_wide(wide, text, NAME_TEXT_BYTES);
 }
 
-void crypt32_visit_names(const struct crypt32 *lib, const CERT_CONTEXT *certificate,
+void crypt32_visit_names(struct crypt32 *lib, const CERT_CONTEXT *certificate,
                          void (*visit)(void *context, enum name_kind kind, const char *name),
                          void *context)
 {
@@ -145,7 +161,9 @@ void crypt32_visit_names(const struct crypt32 *lib, const CERT_CONTEXT *certific
 	    lib->extension(szOID_SUBJECT_ALT_NAME2, info->cExtension, info->rgExtension);
 	CRYPT_SEQUENCE_OF_ANY *others =
 	    extension != NULL ? decode(lib, X509_SEQUENCE_OF_ANY, der_of(extension->Value)) : NULL;
-	CERT_NAME_INFO *subject = decode(lib, X509_NAME, der_of(info->Subject));
+	CERT_NAME_INFO *subject = extension != NULL && others == NULL
+	                              ? NULL
+	                              : decode(lib, X509_NAME, der_of(info->Subject));
 	char text[NAME_TEXT_BYTES];
 	enum name_kind kind;
 

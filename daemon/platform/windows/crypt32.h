@@ -38,12 +38,19 @@ struct crypt32 {
 
 	void *decoded[CRYPT32_DECODED_MAX]; /* owned */
 	unsigned decoded_count;
+	DWORD shortage; /* the error of a call that has failed for lack of memory; 0: none has */
 };
 
 /* CODE_UNSUPPORTED: the library or a function is missing. Blocks on the disk. */
 enum code crypt32_load(struct crypt32 *lib, struct error *error);
 /* Frees all that has been decoded. The functions remain usable. */
 void crypt32_release(struct crypt32 *lib);
+
+/* Call this after a function of the library has failed, so that a shortage is remembered. */
+void crypt32_note_failure(struct crypt32 *lib);
+/* Returns `code`, or CODE_UNSUPPORTED after a shortage: then whatever was concluded about a
+ * certificate or a key proves nothing. */
+enum code crypt32_conclude(const struct crypt32 *lib, enum code code, struct error *error);
 
 /* The result points into `der`, so no secret is copied, and it lasts until crypt32_release. NULL:
  * the bytes are not of that type. */
@@ -86,7 +93,8 @@ enum name_kind { NAME_COMMON, NAME_DNS, NAME_ADDRESS };
 
 /* Calls `visit` with each DNS name and IP address among the alternative names, and then with each
  * common name of the subject. The text is UTF-8, an address as inet_ntop writes it, and is valid
- * during the call. A name of more than 255 bytes, or with a zero in it, is left out. */
-void crypt32_visit_names(const struct crypt32 *lib, const CERT_CONTEXT *certificate,
+ * during the call. A name of more than 255 bytes, or with a zero in it, is left out. So are all
+ * names if the alternative names cannot be decoded. */
+void crypt32_visit_names(struct crypt32 *lib, const CERT_CONTEXT *certificate,
                          void (*visit)(void *context, enum name_kind kind, const char *name),
                          void *context);

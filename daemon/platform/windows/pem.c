@@ -143,7 +143,9 @@ enum code pem_load_client(struct crypt32 *lib, const char *path, const char *key
 
 		made = der.length > 0 ? lib->create(X509_ASN_ENCODING, der.bytes, (DWORD)der.length)
 		                      : NULL;
-		code = made == NULL ? no_certificate(path, error)
+		if (der.length > 0 && made == NULL)
+			crypt32_note_failure(lib);
+		code = made == NULL ? crypt32_conclude(lib, no_certificate(path, error), error)
 		                    : attach_key(lib, made, key_path, error);
 	}
 	pem_free(pem);

@@ -121,32 +121,52 @@ static bool load_bcrypt(struct bcrypt *api)
 }
 
 /* Signs with the scalar, and verifies with the point. */
-static enum code check_blob(const struct curve *curve, struct ec_blob *blob)
+static NTSTATUS sign_and_verify(const struct bcrypt *api, BCRYPT_ALG_HANDLE algorithm,
+                                const struct curve *curve, struct ec_blob *blob)
 {
-	const ULONG not_supported = 0xc00000bb;
 	uint8_t hash[32] = {1}, signature[2 * SCALAR_BYTES_MAX];
-	struct bcrypt api;
-	BCRYPT_ALG_HANDLE algorithm = NULL;
 	BCRYPT_KEY_HANDLE public = NULL, private = NULL;
 	ULONG length = 0;
+	NTSTATUS status = api->import(algorithm, NULL, BCRYPT_ECCPRIVATE_BLOB, &private,
+	                              (UCHAR *)blob, blob_size(curve, 3), 0);
 
-	if (!load_bcrypt(&api) || api.open(&algorithm, curve->algorithm, NULL, 0) != 0)
-		return CODE_UNSUPPORTED;
-	const NTSTATUS status = api.import(algorithm, NULL, BCRYPT_ECCPRIVATE_BLOB, &private,
-	                                   (UCHAR *)blob, blob_size(curve, 3), 0);
 	blob->head.dwMagic = curve->public_magic;
-	(void)api.import(algorithm, NULL, BCRYPT_ECCPUBLIC_BLOB, &public, (UCHAR *)blob,
-	                 blob_size(curve, 2), 0);
-	const bool is_pair = public != NULL && private != NULL &&
-	                     api.sign(private, NULL, hash, sizeof hash, signature, 2 * curve->bytes,
-	                              &length, 0) == 0 &&
-	                     api.verify(public, NULL, hash, sizeof hash, signature, length, 0) == 0;
+	if (status == 0)
+		status = api->import(algorithm, NULL, BCRYPT_ECCPUBLIC_BLOB, &public, (UCHAR *)blob,
+		                     blob_size(curve, 2), 0);
+	if (status == 0)
+		status = api->sign(private, NULL, hash, sizeof hash, signature, 2 * curve->bytes,
+		                   &length, 0);
+	if (status == 0)
+		status = api->verify(public, NULL, hash, sizeof hash, signature, length, 0);
 	if (public != NULL)
-		(void)api.destroy(public);
+		(void)api->destroy(public);
 	if (private != NULL)
-		(void)api.destroy(private);
-	(void)api.close(algorithm, 0);
-	return is_pair ? CODE_OK : (ULONG)status == not_supported ? CODE_UNSUPPORTED : CODE_DENIED;
+		(void)api->destroy(private);
+	return status;
+}
+
+static enum code check_blob(struct crypt32 *lib, const struct curve *curve, struct ec_blob *blob)
+{
+	const ULONG not_supported = 0xc00000bb;
+	struct bcrypt api;
+	BCRYPT_ALG_HANDLE algorithm = NULL;
+
+	if (!load_bcrypt(&api)) {
+		crypt32_note_failure(lib);
+		return CODE_UNSUPPORTED;
+	}
+	NTSTATUS status = api.open(&algorithm, curve->algorithm, NULL, 0);
+	const bool is_open = status == 0;
+	if (is_open) {
+		status = sign_and_verify(&api, algorithm, curve, blob);
+		(void)api.close(algorithm, 0);
+	}
+	if ((ULONG)status == STATUS_NO_MEMORY)
+		lib->shortage = ERROR_NOT_ENOUGH_MEMORY;
+	if (!is_open || (ULONG)status == not_supported)
+		return CODE_UNSUPPORTED;
+	return status == 0 ? CODE_OK : CODE_DENIED;
 }
 
 /* NULL: the certificate has another curve, a compressed point, or no curve at all. */
@@ -173,21 +193,22 @@ enum code private_key_check(struct crypt32 *lib, const CERT_CONTEXT *certificate
 	struct der key;
 
 	if (!crypt32_unwrap_key(lib, file, &key))
-		return CODE_INVALID;
+		return crypt32_conclude(lib, CODE_INVALID, error);
 	if (has_algorithm(certificate, szOID_RSA_RSA) ||
 	    has_algorithm(certificate, szOID_RSA_SSA_PSS)) {
 		code = is_rsa_pair(lib, certificate, key) ? CODE_OK : CODE_DENIED;
 	} else if (has_algorithm(certificate, "1.3.101.112")) {
 		code = is_ed25519_pair(lib, certificate, key) ? CODE_OK : CODE_DENIED;
 	} else if (curve != NULL) {
-		code = fill_blob(lib, certificate, curve, key, &blob) ? check_blob(curve, &blob)
-		                                                      : CODE_DENIED;
+		code = fill_blob(lib, certificate, curve, key, &blob)
+		           ? check_blob(lib, curve, &blob)
+		           : CODE_DENIED;
 		sodium_memzero(&blob, sizeof blob);
 	}
 	if (code == CODE_UNSUPPORTED)
-		return error_set(error, code,
-		                 "this Windows cannot check keys of that algorithm or curve");
-	return code;
+		(void)error_set(error, code,
+		                "this Windows cannot check keys of that algorithm or curve");
+	return crypt32_conclude(lib, code, error);
 }
 
 /* --- storing a key. Both functions that do so fill in the rest of `place`, and return 0 or an
@@ -314,6 +335,8 @@ enum code private_key_attach(struct crypt32 *lib, const CERT_CONTEXT *certificat
 	}
 	if (failure == 0 && !lib->set_property(certificate, CERT_KEY_PROV_INFO_PROP_ID, 0, &place))
 		failure = GetLastError();
-	return failure == 0 ? CODE_OK
-	                    : system_failure(error, failure, "cannot put the key into a key store");
+	if (failure == 0)
+		return CODE_OK;
+	return crypt32_conclude(
+	    lib, system_failure(error, failure, "cannot put the key into a key store"), error);
 }

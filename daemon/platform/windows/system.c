@@ -75,7 +75,9 @@ struct reason text_reason(unsigned long number)
 bool system_is_shortage(unsigned long number)
 {
 	return number == ERROR_NO_SYSTEM_RESOURCES || number == ERROR_NOT_ENOUGH_MEMORY ||
-	       number == ERROR_NOT_ENOUGH_QUOTA || number == ERROR_COMMITMENT_LIMIT;
+	       number == ERROR_NOT_ENOUGH_QUOTA || number == ERROR_COMMITMENT_LIMIT ||
+	       number == ERROR_OUTOFMEMORY || number == (DWORD)E_OUTOFMEMORY ||
+	       number == (DWORD)SEC_E_INSUFFICIENT_MEMORY;
 }
 
 int system_uv_error(unsigned long number)
@@ -123,9 +125,11 @@ system_any system_function(const char *library, const char *name)
 {
 	/* Never from the directory of the program or of its parent. It stays loaded. */
 	HMODULE module = LoadLibraryExA(library, NULL, LOAD_LIBRARY_SEARCH_SYSTEM32);
+	const DWORD reason = GetLastError();
 	/* Callers remember a function as missing, so a shortage of memory must not hide one. */
 	if (module == NULL)
 		module = GetModuleHandleA(library);
+	SetLastError(reason);
 	return module == NULL ? NULL : (system_any)GetProcAddress(module, name);
 }
 

@@ -47,8 +47,8 @@ static void compare_name(void *context, enum name_kind kind, const char *name)
 		search->is_found |= kind != NAME_ADDRESS && is_dns_match(name, search->host);
 }
 
-enum code trust_check_name(const struct crypt32 *lib, const CERT_CONTEXT *certificate,
-                           const char *host, struct error *error)
+enum code trust_check_name(struct crypt32 *lib, const CERT_CONTEXT *certificate, const char *host,
+                           struct error *error)
 {
 	const int family = strchr(host, ':') != NULL ? AF_INET6 : AF_INET;
 	struct in6_addr address;
@@ -61,6 +61,8 @@ enum code trust_check_name(const struct crypt32 *lib, const CERT_CONTEXT *certif
 	crypt32_visit_names(lib, certificate, compare_name, &search);
 	if (search.is_found)
 		return CODE_OK;
+	if (crypt32_conclude(lib, CODE_OK, error) != CODE_OK)
+		return CODE_UNSUPPORTED;
 	for (char *at = search.seen; *at != '\0'; at++)
 		if (*at < ' ' || *at > '~')
 			*at = '?';
@@ -75,6 +77,8 @@ static enum code explain(DWORD verdict, bool has_authorities, struct error *erro
 	const HRESULT result = (HRESULT)verdict;
 	const bool is_unknown = result == CERT_E_UNTRUSTEDROOT || result == CERT_E_CHAINING;
 
+	if (system_is_shortage(verdict))
+		return system_failure(error, verdict, "cannot verify the server's certificate");
 	if (is_unknown && has_authorities)
 		return error_set(
 		    error, CODE_DENIED,
@@ -114,7 +118,7 @@ static DWORD judge_chain(const struct crypt32 *lib, const CERT_CHAIN_CONTEXT *ch
 	if ((faults & CERT_TRUST_IS_PARTIAL_CHAIN) != 0)
 		return (DWORD)CERT_E_CHAINING;
 	if (!lib->verify_policy(CERT_CHAIN_POLICY_SSL, chain, &policy, &status))
-		return (DWORD)TRUST_E_FAIL;
+		return GetLastError() != 0 ? GetLastError() : (DWORD)TRUST_E_FAIL;
 	return status.dwError == 0 && faults != 0 ? (DWORD)TRUST_E_FAIL : status.dwError;
 }
 

@@ -20,7 +20,10 @@ static enum code open_certificate(struct crypt32 *lib, struct der der,
 	if (code != CODE_OK)
 		return code;
 	*certificate = lib->create(X509_ASN_ENCODING, der.bytes, (DWORD)der.length);
-	return *certificate != NULL ? CODE_OK : CODE_INVALID;
+	if (*certificate != NULL)
+		return CODE_OK;
+	crypt32_note_failure(lib);
+	return crypt32_conclude(lib, CODE_INVALID, error);
 }
 
 static void close_certificate(struct crypt32 *lib, const CERT_CONTEXT *certificate)
@@ -64,7 +67,7 @@ enum code platform_certificate_read(struct der certificate,
 		return code;
 	code = visit_parts(&lib, opened, visit, context, ends_ms);
 	close_certificate(&lib, opened);
-	return code;
+	return crypt32_conclude(&lib, code, error);
 }
 
 enum code platform_certificate_check_key(struct der certificate, struct der key,
@@ -98,8 +101,7 @@ static void compare_name(void *context, enum name_kind kind, const char *name)
 	    text_to_wide(name, wide, TEXT_PATH_UNITS) && _wcsicmp(wide, search->name) == 0;
 }
 
-static bool has_name(const struct crypt32 *lib, const CERT_CONTEXT *certificate,
-                     const wchar_t *name)
+static bool has_name(struct crypt32 *lib, const CERT_CONTEXT *certificate, const wchar_t *name)
 {
 	enum { THUMBPRINT_BYTES = 20 };
 	uint8_t thumbprint[THUMBPRINT_BYTES];
@@ -108,17 +110,18 @@ static bool has_name(const struct crypt32 *lib, const CERT_CONTEXT *certificate,
 	wchar_t text[TEXT_PATH_UNITS];
 	DWORD size = sizeof thumbprint;
 
-	if (lib->property(certificate, CERT_SHA1_HASH_PROP_ID, thumbprint, &size) &&
-	    text_to_wide(sodium_bin2hex(hex, sizeof hex, thumbprint, size), text,
-	                 TEXT_PATH_UNITS) &&
-	    _wcsicmp(text, name) == 0)
+	if (!lib->property(certificate, CERT_SHA1_HASH_PROP_ID, thumbprint, &size))
+		crypt32_note_failure(lib);
+	else if (text_to_wide(sodium_bin2hex(hex, sizeof hex, thumbprint, size), text,
+	                      TEXT_PATH_UNITS) &&
+	         _wcsicmp(text, name) == 0)
 		return true;
 	crypt32_visit_names(lib, certificate, compare_name, &search);
 	return search.is_found;
 }
 
 /* Returns its length, or 0. The bytes break a tie, as hosts order a store differently. */
-static size_t copy_latest(const struct crypt32 *lib, HCERTSTORE store, const wchar_t *name,
+static size_t copy_latest(struct crypt32 *lib, HCERTSTORE store, const wchar_t *name,
                           uint8_t *bytes, size_t size)
 {
 	FILETIME latest = {0};
@@ -136,6 +139,7 @@ static size_t copy_latest(const struct crypt32 *lib, HCERTSTORE store, const wch
 		length = one->cbCertEncoded;
 		memcpy(bytes, one->pbCertEncoded, length);
 	}
+	crypt32_note_failure(lib); /* of the call that has ended the list */
 	return length;
 }
 
@@ -161,6 +165,8 @@ enum code platform_certificate_find(const char *place, uint8_t *bytes, size_t si
 		return system_failure(error, GetLastError(), "cannot open the store");
 	*length = copy_latest(&lib, store, name, bytes, size);
 	(void)lib.close_store(store, 0);
+	if (crypt32_conclude(&lib, CODE_OK, error) != CODE_OK)
+		return CODE_UNSUPPORTED;
 	return *length > 0 ? CODE_OK
 	                   : error_set(error, CODE_NOT_FOUND,
 	                               "no certificate there has this thumbprint or name");
