@@ -419,6 +419,13 @@ static bool read_number(const struct exchange *exchange, DWORD header, DWORD *nu
 	                            WINHTTP_NO_HEADER_INDEX);
 }
 
+/* A header that is missing, too long or no number counts as absent. After a shortage it may be
+ * there, and a body without its length could be cut short unnoticed. */
+static DWORD failure_of_header(bool is_read)
+{
+	return is_read || !system_is_shortage(GetLastError()) ? 0 : last_error();
+}
+
 static DWORD read_head(const struct exchange *exchange, struct http_response *response)
 {
 	wchar_t tag[HTTP_TAG_BYTES];
@@ -427,10 +434,12 @@ static DWORD read_head(const struct exchange *exchange, struct http_response *re
 	if (!read_number(exchange, WINHTTP_QUERY_STATUS_CODE, &status))
 		return last_error();
 	response->status = status;
-	if (exchange->api.header(exchange->request, WINHTTP_QUERY_ETAG,
-	                         WINHTTP_HEADER_NAME_BY_INDEX, tag, &size, WINHTTP_NO_HEADER_INDEX))
+	const bool has_tag =
+	    exchange->api.header(exchange->request, WINHTTP_QUERY_ETAG,
+	                         WINHTTP_HEADER_NAME_BY_INDEX, tag, &size, WINHTTP_NO_HEADER_INDEX);
+	if (has_tag)
 		(void)text_from_wide(tag, response->tag, sizeof response->tag);
-	return 0;
+	return failure_of_header(has_tag);
 }
 
 /* A read waits until its buffer is full, so it asks only for what has arrived. */
@@ -439,10 +448,13 @@ static DWORD read_body(struct exchange *exchange, const struct http_response *re
 	const struct winhttp *api = &exchange->api;
 	DWORD promised = 0;
 	uint64_t total = 0;
+	const DWORD unread =
+	    failure_of_header(response->status == HTTP_STATUS_NO_CONTENT ||
+	                      response->status == HTTP_STATUS_NOT_MODIFIED ||
+	                      read_number(exchange, WINHTTP_QUERY_CONTENT_LENGTH, &promised));
 
-	if (response->status != HTTP_STATUS_NO_CONTENT &&
-	    response->status != HTTP_STATUS_NOT_MODIFIED)
-		(void)read_number(exchange, WINHTTP_QUERY_CONTENT_LENGTH, &promised);
+	if (unread != 0)
+		return unread;
 	for (;; total += exchange->count) {
 		DWORD failure = await(exchange, api->await_data(exchange->request, NULL));
 
@@ -465,6 +477,8 @@ static enum code explain(const struct exchange *exchange, DWORD failure, struct 
 	static const char no_key[] = "Windows lets this process use no TLS, or not the private key "
 				     "of its client certificate";
 	static const char no_means[] = "this host is short of memory, handles or ports";
+	static const char no_end[] =
+	    "the server closed the connection before the end of its answer";
 	static const char no_handshake[] =
 	    "the TLS handshake failed: check that the port speaks TLS in a version that this "
 	    "Windows "
@@ -477,8 +491,8 @@ static enum code explain(const struct exchange *exchange, DWORD failure, struct 
 	    {ERROR_WINHTTP_TIMEOUT, CODE_TIMEOUT, "the request timed out"},
 	    {ERROR_WINHTTP_NAME_NOT_RESOLVED, CODE_SYSTEM, "the name cannot be looked up"},
 	    {ERROR_WINHTTP_CANNOT_CONNECT, CODE_SYSTEM, "the server accepts no connection"},
-	    {ERROR_WINHTTP_CONNECTION_ERROR, CODE_SYSTEM,
-	     "the server closed the connection before the end of its answer"},
+	    {ERROR_WINHTTP_CONNECTION_ERROR, CODE_SYSTEM, no_end},
+	    {WSAECONNRESET, CODE_SYSTEM, no_end},
 	    {ERROR_WINHTTP_INVALID_SERVER_RESPONSE, CODE_SYSTEM,
 	     "the server's answer is empty, or is not HTTP"},
 	    {ERROR_WINHTTP_HEADER_SIZE_OVERFLOW, CODE_SYSTEM, "the server's headers are too long"},

@@ -22,7 +22,22 @@ struct request {
 	unsigned link;          /* the interface on which it is a neighbour; 0: it is none */
 	SOCKADDR_INET source;   /* this host's address there */
 	DWORD limit_ms;
+	_Atomic DWORD shortage; /* the error with which this host has failed to ask; 0: none */
 };
+
+/* Silence proves nothing if this host was too short of memory to ask. Returns false. */
+static bool note_failure(struct request *request, DWORD number)
+{
+	if (system_is_shortage(number) || number == IP_NO_RESOURCES)
+		request->shortage = number;
+	return false;
+}
+
+static enum code cannot_ask(DWORD number, struct error *error)
+{
+	return error_set(error, CODE_UNSUPPORTED, "this host cannot ping: %s",
+	                 text_reason(number).text);
+}
 
 /* The headers of MinGW lack this function, and the reply for IPv6. */
 typedef DWORD(WINAPI *send_echo)(HANDLE icmp, HANDLE event, void *routine, void *context,
@@ -33,7 +48,7 @@ struct reply_v6 {
 	ULONG status;
 };
 
-static bool echo_v4(const struct request *request)
+static bool echo_v4(struct request *request)
 {
 	const send_echo call = (send_echo)system_function("iphlpapi.dll", "IcmpSendEcho2Ex");
 	char data[] = "failoverd";
@@ -43,10 +58,12 @@ static bool echo_v4(const struct request *request)
 	} reply;
 	const HANDLE icmp = call != NULL ? IcmpCreateFile() : INVALID_HANDLE_VALUE;
 	if (icmp == INVALID_HANDLE_VALUE)
-		return false;
+		return note_failure(request, GetLastError());
 	const DWORD count = call(icmp, NULL, NULL, NULL, request->from.Ipv4.sin_addr.s_addr,
 	                         request->to.Ipv4.sin_addr.s_addr, data, sizeof data, NULL, &reply,
 	                         sizeof reply, request->limit_ms);
+	if (count == 0)
+		(void)note_failure(request, GetLastError());
 	(void)IcmpCloseHandle(icmp);
 	/* A router's "unreachable" is a reply, too. */
 	return count > 0 && reply.head.Status == IP_SUCCESS;
@@ -61,10 +78,12 @@ static bool echo_v6(struct request *request)
 	} reply;
 	const HANDLE icmp = Icmp6CreateFile();
 	if (icmp == INVALID_HANDLE_VALUE)
-		return false;
+		return note_failure(request, GetLastError());
 	const DWORD count =
 	    Icmp6SendEcho2(icmp, NULL, NULL, NULL, &request->from.Ipv6, &request->to.Ipv6, data,
 	                   sizeof data, NULL, &reply, sizeof reply, request->limit_ms);
+	if (count == 0)
+		(void)note_failure(request, GetLastError());
 	(void)IcmpCloseHandle(icmp);
 	return count > 0 && reply.head.status == IP_SUCCESS;
 }
@@ -124,8 +143,11 @@ static const char *find_way(struct network *network, const struct ping_target *t
 	                         ? ERROR_NOT_SUPPORTED
 	                         : network->api->get_route(NULL, index, NULL, &request->to, 0,
 	                                                   &route, &request->source);
-	if (failed != NO_ERROR)
+	(void)note_failure(request, failed);
+	if (failed != NO_ERROR && request->shortage == 0)
 		return failed == ERROR_NOT_SUPPORTED && !is_bound ? NULL : "no route";
+	if (failed != NO_ERROR)
+		return NULL; /* ask_until reports it */
 	if (is_bound)
 		request->from =
 		    request->source; /* Windows sends by the interface that has the source */
@@ -140,20 +162,35 @@ static void start(LPTHREAD_START_ROUTINE work, struct request *request)
 	const HANDLE thread = CreateThread(NULL, 0, work, request, 0, NULL);
 	if (thread != NULL)
 		(void)CloseHandle(thread);
+	else
+		request->shortage = GetLastError();
 }
 
-static enum code ask_until(struct request *requests, unsigned count, DWORD limit_ms)
+static DWORD shortage_of(const struct request *requests, unsigned count)
+{
+	for (unsigned i = 0; i < count; i++)
+		if (requests[i].shortage != 0)
+			return requests[i].shortage;
+	return 0;
+}
+
+static enum code ask_until(struct request *requests, unsigned count, DWORD limit_ms,
+                           struct error *error)
 {
 	for (unsigned i = 0; i < count; i++)
 		if (requests[i].link != 0)
 			start(resolve, &requests[i]);
-	for (DWORD ms = 0; ms < limit_ms; ms += PING_AGAIN_MS) {
+	for (DWORD ms = 0; ms < limit_ms && shortage_of(requests, count) == 0;
+	     ms += PING_AGAIN_MS) {
 		for (unsigned i = 0; i < count; i++)
 			start(echo, &requests[i]);
-		if (WaitForSingleObject(requests->answered, PING_AGAIN_MS) == WAIT_OBJECT_0)
-			return CODE_OK;
+		const DWORD result = WaitForSingleObject(requests->answered, PING_AGAIN_MS);
+		if (result != WAIT_TIMEOUT)
+			return result == WAIT_OBJECT_0 ? CODE_OK
+			                               : cannot_ask(GetLastError(), error);
 	}
-	return CODE_TIMEOUT;
+	const DWORD shortage = shortage_of(requests, count);
+	return shortage == 0 ? CODE_TIMEOUT : cannot_ask(shortage, error);
 }
 
 /* The requests and their event are left to the threads. */
@@ -161,14 +198,16 @@ enum code platform_ping(const struct ping_targets *targets, struct span limit, s
 {
 	const DWORD limit_ms = (DWORD)(limit.ns / 1000000);
 	const HANDLE answered = CreateEventW(NULL, TRUE, FALSE, NULL);
+	if (answered == NULL)
+		return cannot_ask(GetLastError(), error);
 	struct request *requests = calloc(PING_TARGETS_MAX, sizeof *requests);
 	struct network *network = NULL;
 	char text[PING_TARGET_BYTES];
 	unsigned count = 0;
-	if (answered == NULL || requests == NULL)
-		(void)error_set(error, CODE_SYSTEM, "out of memory");
-	else
-		(void)network_open_unsubscribed(&network, error);
+	if (requests == NULL)
+		return cannot_ask(ERROR_NOT_ENOUGH_MEMORY, error);
+	if (network_open_unsubscribed(&network, error) != CODE_OK)
+		error->code = CODE_UNSUPPORTED;
 	/* Backwards, so that the error is about the first. */
 	for (unsigned i = targets->count; network != NULL && i-- > 0;) {
 		requests[count] = (struct request){
@@ -182,7 +221,7 @@ enum code platform_ping(const struct ping_targets *targets, struct span limit, s
 	}
 	network_close(network);
 	if (count > 0)
-		return ask_until(requests, count, limit_ms);
+		return ask_until(requests, count, limit_ms, error);
 	free(requests);
 	return error->code;
 }

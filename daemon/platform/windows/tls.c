@@ -28,6 +28,12 @@ struct handshake {
 	char input[INPUT_BYTES];
 };
 
+/* Whether this error of Windows is about the host that asks, and not about the server. */
+static bool is_local(DWORD number)
+{
+	return number == WSAENOBUFS || number == WSAEMFILE || system_is_shortage(number);
+}
+
 /* A name can have several addresses, and a server may listen on only one of them. */
 static enum code connect_to(const char *host, uint16_t port, SOCKET *connected, struct error *error)
 {
@@ -54,14 +60,15 @@ static enum code connect_to(const char *host, uint16_t port, SOCKET *connected, 
 	uv_freeaddrinfo(request.addrinfo);
 	if (number == 0)
 		return CODE_OK;
-	return error_set(
-	    error, number == WSAENOBUFS || number == WSAEMFILE ? CODE_UNSUPPORTED : CODE_SYSTEM,
-	    "cannot connect to %s, port %u: %s", host, port,
-	    uv_strerror(uv_translate_sys_error(number)));
+	const int known = uv_translate_sys_error(number);
+	const struct reason reason = text_reason((DWORD)number);
+	return error_set(error, is_local((DWORD)number) ? CODE_UNSUPPORTED : CODE_SYSTEM,
+	                 "cannot connect to %s, port %u: %s", host, port,
+	                 known != UV_UNKNOWN ? uv_strerror(known) : reason.text);
 }
 
-/* Gives Schannel the input so far, keeps what it has not used, and sends its reply. A failure to
- * send shows when the server's next message does not come. */
+/* Gives Schannel the input so far, keeps what it has not used, and sends its reply. If that
+ * cannot be sent, the result is the error of the socket. */
 static SECURITY_STATUS step(struct handshake *shake)
 {
 	const ULONG wishes = ISC_REQ_ALLOCATE_MEMORY | ISC_REQ_CONFIDENTIALITY | ISC_REQ_STREAM |
@@ -77,8 +84,12 @@ static SECURITY_STATUS step(struct handshake *shake)
 	    is_first ? NULL : &input, 0, &shake->context, &output, &granted, NULL);
 
 	if (out.pvBuffer != NULL) {
-		(void)send(shake->socket, out.pvBuffer, (int)out.cbBuffer, 0);
+		const int sent = send(shake->socket, out.pvBuffer, (int)out.cbBuffer, 0);
+		const int number = WSAGetLastError();
+
 		(void)shake->sspi->FreeContextBuffer(out.pvBuffer);
+		if (sent < 0 && status == SEC_I_CONTINUE_NEEDED)
+			return number;
 	}
 	if (status == SEC_I_CONTINUE_NEEDED) {
 		const ULONG unused =
@@ -90,6 +101,12 @@ static SECURITY_STATUS step(struct handshake *shake)
 	return status;
 }
 
+static enum code fail_handshake(DWORD number, struct error *error)
+{
+	return error_set(error, is_local(number) ? CODE_UNSUPPORTED : CODE_SYSTEM,
+	                 "the TLS handshake failed: %s", text_reason(number).text);
+}
+
 static enum code shake_hands(struct handshake *shake, struct error *error)
 {
 	SECURITY_STATUS status = step(shake);
@@ -99,6 +116,8 @@ static enum code shake_hands(struct handshake *shake, struct error *error)
 			const int got = recv(shake->socket, shake->input + shake->length,
 			                     (int)(INPUT_BYTES - shake->length), 0);
 
+			if (got < 0 && WSAGetLastError() != WSAECONNRESET)
+				return fail_handshake((DWORD)WSAGetLastError(), error);
 			if (got <= 0)
 				return error_set(error, CODE_SYSTEM,
 				                 "the server has ended the TLS handshake: check "
@@ -107,9 +126,7 @@ static enum code shake_hands(struct handshake *shake, struct error *error)
 		}
 		status = step(shake);
 	}
-	return status == SEC_E_OK ? CODE_OK
-	                          : error_set(error, CODE_SYSTEM, "the TLS handshake failed: %s",
-	                                      text_reason((DWORD)status).text);
+	return status == SEC_E_OK ? CODE_OK : fail_handshake((DWORD)status, error);
 }
 
 static enum code read_certificate(struct handshake *shake, const char *name,

@@ -81,7 +81,8 @@ static enum code probe_ask_file(const struct probe_question *question, struct er
 	uv_stat_t facts;
 	const int failed = file_stat(question->path, &facts);
 	const int64_t changed = (int64_t)facts.st_mtim.tv_sec;
-	if (failed == UV_EACCES || failed == UV_EPERM || is_local_shortage(failed))
+	if (failed == UV_EACCES || failed == UV_EPERM || failed == UV_EBUSY ||
+	    is_local_shortage(failed))
 		return error_set(error, CODE_UNSUPPORTED, "%s: %s", question->path,
 		                 uv_strerror(failed));
 	if (failed != 0)
@@ -100,9 +101,11 @@ static enum code probe_ask_file(const struct probe_question *question, struct er
 static enum code probe_ask_key(const struct probe_question *question, struct error *error)
 {
 	platform_no_core_dumps();
-	return certificate_check_key(question->certificate != NULL ? question->certificate
-	                                                           : question->path,
-	                             question->path, error);
+	const enum code code = certificate_check_key(
+	    question->certificate != NULL ? question->certificate : question->path, question->path,
+	    error);
+	/* A file that is missing, forbidden or wrong has another code, and fails the probe. */
+	return code == CODE_SYSTEM ? (error->code = CODE_UNSUPPORTED) : code;
 }
 
 /* --- ping */
