@@ -468,7 +468,8 @@ static enum code identify(struct vote_store *store, bool *is_new, struct error *
 	const enum code code = file_create(file, MODE, (const uint8_t *)text, length, error);
 	*is_new = code == CODE_OK;
 	/* An NFS server may refuse to create another user's file without saying that it exists. */
-	return !*is_new && time_of(file) >= 0 ? read_identity(place, file, error) : code;
+	const bool exists = code == CODE_EXISTS || (!*is_new && time_of(file) >= 0);
+	return exists ? read_identity(place, file, error) : code;
 }
 
 static void disown(struct vote_store *store)
