@@ -41,7 +41,9 @@ static void fix_service(void *context, const struct service *service)
 	struct fixing *fixing = context;
 	struct error error;
 
-	if (service->is_absent)
+	if (service->doubt.code != CODE_OK)
+		fixing->result = command_fail(fixing->options, "%s", service->doubt.text);
+	else if (service->is_absent)
 		print_change(service->name, "not on this host");
 	else if (services_fix(service->name, print_change, &error) == CODE_OK)
 		(void)printf("only the daemon starts %s\n", service->name);

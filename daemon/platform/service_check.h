@@ -26,6 +26,8 @@ struct service {
 	bool is_hollow;    /* it runs nothing itself, but groups others */
 	bool is_outdated;  /* its files have changed, and the manager has not read them */
 	bool is_restarted; /* by the manager, when it has failed */
+	/* Unless its code is CODE_OK, a query has failed, and only the name is certain. */
+	struct error doubt;
 };
 
 enum service_fault {

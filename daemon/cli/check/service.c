@@ -199,6 +199,10 @@ static void check_starter(void *context, const struct service *found)
 	if (service->is_absent && row->is_guess)
 		return;
 	row->found++;
+	if (service->doubt.code != CODE_OK) {
+		check_unknown(row->check, what, "%s", service->doubt.text);
+		return;
+	}
 	row->has_named |= service->is_named;
 	if (service->is_named && !service->is_absent && !row->is_guess)
 		check_dependencies(row->check, row->resource, service);
@@ -489,7 +493,9 @@ static void judge_unit(void *context, const struct service *service)
 	char remedy[SERVICE_REMEDY_BYTES];
 	struct error error;
 
-	if (service->is_absent)
+	if (service->doubt.code != CODE_OK)
+		check_unknown(unit->check, unit->row, "%s", service->doubt.text);
+	if (service->is_absent || service->doubt.code != CODE_OK)
 		return;
 	if (find_defect(unit, service, &error)) {
 		check_missing(unit->check, unit->row, "%s", error.text);

@@ -51,9 +51,11 @@ struct answer {
 static DWORD collect(HANDLE process, HANDLE pipe, struct answer *answer)
 {
 	DWORD length = 0;
-	if (WaitForSingleObject(process, PATIENCE_MS) != WAIT_OBJECT_0) {
-		(void)TerminateProcess(process, ERROR_TIMEOUT);
-		return ERROR_TIMEOUT;
+	const DWORD result = WaitForSingleObject(process, PATIENCE_MS);
+	if (result != WAIT_OBJECT_0) {
+		const DWORD reason = result == WAIT_TIMEOUT ? ERROR_TIMEOUT : GetLastError();
+		(void)TerminateProcess(process, reason);
+		return reason;
 	}
 	if (!GetExitCodeProcess(process, &answer->exit_code) ||
 	    !PeekNamedPipe(pipe, answer->line, ANSWER_BYTES - 1, &length, NULL, NULL))
@@ -173,18 +175,20 @@ enum code iis_order(SC_HANDLE manager, const char *unit, bool is_start, struct e
 	return code == CODE_OK ? iis_set_manual(unit, NULL, error) : code;
 }
 
-bool iis_is_automatic(const char *unit)
+enum code iis_is_automatic(const char *unit, bool *is_automatic, struct error *error)
 {
 	struct answer answer;
-	return appcmd("list", unit, kind_of(unit)->get_automatic, &answer, NULL) != CODE_OK ||
-	       _stricmp(answer.line, "false") != 0;
+	const enum code code = appcmd("list", unit, kind_of(unit)->get_automatic, &answer, error);
+	*is_automatic = _stricmp(answer.line, "false") != 0;
+	return code;
 }
 
 enum code iis_set_manual(const char *unit, void (*changed)(const char *unit, const char *how),
                          struct error *error)
 {
 	struct answer answer;
-	if (!iis_is_automatic(unit))
+	bool is_automatic;
+	if (iis_is_automatic(unit, &is_automatic, NULL) == CODE_OK && !is_automatic)
 		return CODE_OK;
 	const enum code code = appcmd("set", unit, kind_of(unit)->set_manual, &answer, error);
 	if (code == CODE_OK && changed != NULL)

@@ -18,7 +18,7 @@ enum code iis_look(SC_HANDLE manager, const char *unit, struct service_view *vie
 /* Starts or stops it; that may still be under way afterwards. */
 enum code iis_order(SC_HANDLE manager, const char *unit, bool is_start, struct error *error);
 /* Whether IIS starts it by itself. True if that is unknown. */
-bool iis_is_automatic(const char *unit);
+enum code iis_is_automatic(const char *unit, bool *is_automatic, struct error *error);
 /* As services_fix; `changed` may be NULL. */
 enum code iis_set_manual(const char *unit, void (*changed)(const char *unit, const char *how),
                          struct error *error);

@@ -36,42 +36,38 @@ union answer {
 	BYTE room[CONFIG_BYTES];
 };
 
-static bool has_start_type(SC_HANDLE handle, DWORD type)
+enum setting { HAS_RECOVERY, HAS_TRIGGERS, IS_AUTOMATIC, IS_DISABLED, SETTINGS };
+
+/* A kill at the end of a lease sets recovery actions off, and their command may start the service,
+ * too. A system that does not know a setting has none. False: see GetLastError. */
+static bool read_settings(SC_HANDLE handle, bool is_set[SETTINGS])
 {
 	union answer answer;
 	DWORD size;
-	return QueryServiceConfigW(handle, &answer.config, sizeof answer, &size) &&
-	       answer.config.dwStartType == type;
-}
-
-static bool is_automatic(SC_HANDLE handle)
-{
-	return has_start_type(handle, SERVICE_AUTO_START);
-}
-
-static bool is_disabled(SC_HANDLE handle)
-{
-	return has_start_type(handle, SERVICE_DISABLED);
+	memset(is_set, 0, SETTINGS * sizeof *is_set);
+	if (!QueryServiceConfigW(handle, &answer.config, sizeof answer, &size))
+		return false;
+	is_set[IS_AUTOMATIC] = answer.config.dwStartType == SERVICE_AUTO_START;
+	is_set[IS_DISABLED] = answer.config.dwStartType == SERVICE_DISABLED;
+	const bool has_actions = QueryServiceConfig2W(handle, SERVICE_CONFIG_FAILURE_ACTIONS,
+	                                              answer.room, sizeof answer, &size);
+	if (!has_actions && GetLastError() != ERROR_INVALID_LEVEL)
+		return false;
+	for (DWORD i = 0; has_actions && i < answer.actions.cActions; i++)
+		is_set[HAS_RECOVERY] |= answer.actions.lpsaActions[i].Type != SC_ACTION_NONE;
+	if (QueryServiceConfig2W(handle, SERVICE_CONFIG_TRIGGER_INFO, answer.room, sizeof answer,
+	                         &size)) {
+		is_set[HAS_TRIGGERS] = answer.triggers.count > 0;
+		return true;
+	}
+	is_set[HAS_TRIGGERS] = GetLastError() == ERROR_INSUFFICIENT_BUFFER;
+	return is_set[HAS_TRIGGERS] || GetLastError() == ERROR_INVALID_LEVEL;
 }
 
 static bool set_manual(SC_HANDLE handle)
 {
 	return ChangeServiceConfigW(handle, SERVICE_NO_CHANGE, SERVICE_DEMAND_START,
 	                            SERVICE_NO_CHANGE, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
-}
-
-/* A kill at the end of a lease sets them off. A command may start the service, too. */
-static bool has_recovery(SC_HANDLE handle)
-{
-	union answer answer;
-	DWORD size;
-	if (!QueryServiceConfig2W(handle, SERVICE_CONFIG_FAILURE_ACTIONS, answer.room,
-	                          sizeof answer, &size))
-		return false;
-	for (DWORD i = 0; i < answer.actions.cActions; i++)
-		if (answer.actions.lpsaActions[i].Type != SC_ACTION_NONE)
-			return true;
-	return false;
 }
 
 /* Without a list Windows would leave them as they are. */
@@ -81,30 +77,19 @@ static bool remove_recovery(SC_HANDLE handle)
 	return ChangeServiceConfig2W(handle, SERVICE_CONFIG_FAILURE_ACTIONS, &none);
 }
 
-static bool has_triggers(SC_HANDLE handle)
-{
-	union answer answer;
-	DWORD size;
-	return QueryServiceConfig2W(handle, SERVICE_CONFIG_TRIGGER_INFO, answer.room, sizeof answer,
-	                            &size)
-	           ? answer.triggers.count > 0
-	           : GetLastError() == ERROR_INSUFFICIENT_BUFFER;
-}
-
 static bool remove_triggers(SC_HANDLE handle)
 {
 	return ChangeServiceConfig2W(handle, SERVICE_CONFIG_TRIGGER_INFO, &(struct triggers){0});
 }
 
 static const struct {
-	bool (*is_set)(SC_HANDLE handle);
 	bool (*fix)(SC_HANDLE handle);
 	const char *starter, *change;
-} settings[] = {
-    {has_recovery, remove_recovery, "recovery actions", "recovery actions removed"},
-    {has_triggers, remove_triggers, "triggers", "triggers removed"},
-    {is_automatic, set_manual, "start type", "start type changed from Automatic to Manual"},
-    {is_disabled, set_manual, NULL, "start type changed from Disabled to Manual"},
+} settings[SETTINGS] = {
+    [HAS_RECOVERY] = {remove_recovery, "recovery actions", "recovery actions removed"},
+    [HAS_TRIGGERS] = {remove_triggers, "triggers", "triggers removed"},
+    [IS_AUTOMATIC] = {set_manual, "start type", "start type changed from Automatic to Manual"},
+    [IS_DISABLED] = {set_manual, NULL, "start type changed from Disabled to Manual"},
 };
 
 struct survey {
@@ -136,15 +121,17 @@ static enum code survey_one(SC_HANDLE manager, const wchar_t *name, void *contex
 {
 	struct survey *survey = context;
 	char title[SERVICE_NAME_BYTES];
+	bool is_set[SETTINGS] = {false};
 	enum code code = CODE_OK;
 	(void)scm_unit_of(name, title);
 	SC_HANDLE handle = OpenServiceW(manager, name, SERVICE_QUERY_CONFIG);
-	if (handle == NULL)
-		return system_failure(error, GetLastError(), "%s: cannot read its settings", title);
-	const bool matters = !survey->is_dependant || !is_disabled(handle);
-	for (size_t i = 0; matters && code == CODE_OK && i < sizeof settings / sizeof *settings;
-	     i++) {
-		if (!settings[i].is_set(handle))
+	if (handle == NULL || !read_settings(handle, is_set))
+		code = system_failure(error, GetLastError(), "%s: cannot read its settings", title);
+	if (handle != NULL)
+		CloseServiceHandle(handle);
+	const bool matters = !survey->is_dependant || !is_set[IS_DISABLED];
+	for (size_t i = 0; matters && code == CODE_OK && i < SETTINGS; i++) {
+		if (!is_set[i])
 			continue;
 		if (survey->changed != NULL)
 			code = fix_setting(manager, name, i, survey, error);
@@ -157,7 +144,6 @@ static enum code survey_one(SC_HANDLE manager, const wchar_t *name, void *contex
 			            survey->is_dependant ? " of its dependant " : "",
 			            survey->is_dependant ? title : "");
 	}
-	CloseServiceHandle(handle);
 	return code;
 }
 
@@ -174,14 +160,24 @@ static enum code survey_all(SC_HANDLE manager, const wchar_t *name, struct surve
 
 /* One service. */
 
+static void note_silence(struct service *service)
+{
+	const DWORD reason = GetLastError();
+	(void)system_failure(&service->doubt, reason, "%s: cannot ask the service control manager",
+	                     service->name);
+}
+
 static void describe(SC_HANDLE manager, const wchar_t *name, SC_HANDLE handle,
                      struct service *service)
 {
 	SERVICE_STATUS_PROCESS status;
 	struct survey survey = {0};
-	(void)survey_all(manager, name, &survey, NULL);
-	service->is_active = scm_query(handle, &status) && status.dwCurrentState != SERVICE_STOPPED;
-	service->is_masked = is_disabled(handle);
+	if (!scm_query(handle, &status)) {
+		note_silence(service);
+		return;
+	}
+	(void)survey_all(manager, name, &survey, &service->doubt);
+	service->is_active = status.dwCurrentState != SERVICE_STOPPED;
 	service->is_automatic = survey.starters[0] != '\0';
 	if (service->is_automatic)
 		(void)snprintf(service->wanted_by, sizeof service->wanted_by, "Windows (%.240s)",
@@ -211,16 +207,19 @@ static void look_at(const struct search *search, const wchar_t *name)
 	union answer answer;
 	DWORD size;
 	struct service service = {.is_named = search->program == NULL};
+	(void)scm_unit_of(name, service.name);
 	SC_HANDLE handle =
 	    OpenServiceW(search->manager, name, SERVICE_QUERY_CONFIG | SERVICE_QUERY_STATUS);
 	const bool is_known =
 	    handle != NULL && QueryServiceConfigW(handle, &answer.config, sizeof answer, &size);
+	service.is_absent = !is_known && scm_is_absent(GetLastError());
+	if (!is_known && !service.is_absent)
+		note_silence(&service);
 	const bool is_sought = search->program == NULL ||
 	                       (is_known && runs(answer.config.lpBinaryPathName, search->program));
-	(void)scm_unit_of(name, service.name);
+	service.is_masked = is_known && answer.config.dwStartType == SERVICE_DISABLED;
 	if (is_known && is_sought)
 		describe(search->manager, name, handle, &service);
-	service.is_absent = !is_known;
 	if (handle != NULL)
 		CloseServiceHandle(handle);
 	if (is_sought)
@@ -231,12 +230,13 @@ static void look_at_iis(const struct search *search, const char *unit)
 {
 	struct service service = {.is_named = true};
 	struct service_view view;
-	if (iis_look(search->manager, unit, &view, NULL) != CODE_OK)
-		return;
+	const bool is_known = iis_look(search->manager, unit, &view, &service.doubt) == CODE_OK;
 	(void)snprintf(service.name, sizeof service.name, "%s", unit);
-	service.is_absent = view.state == SERVICE_ABSENT;
-	service.is_active = !service.is_absent && view.state != SERVICE_DOWN;
-	service.is_automatic = !service.is_absent && iis_is_automatic(unit);
+	service.is_absent = is_known && view.state == SERVICE_ABSENT;
+	if (is_known && !service.is_absent) {
+		service.is_active = view.state != SERVICE_DOWN;
+		(void)iis_is_automatic(unit, &service.is_automatic, &service.doubt);
+	}
 	if (service.is_automatic)
 		(void)snprintf(service.wanted_by, sizeof service.wanted_by, "IIS");
 	memcpy(service.remedy, FIX, sizeof FIX);
@@ -245,13 +245,27 @@ static void look_at_iis(const struct search *search, const char *unit)
 
 /* All of them. */
 
-static void look_at_all(const struct search *search)
+static void report_silence(const struct search *search, const char *name)
+{
+	const DWORD reason = GetLastError();
+	struct service service = {0};
+	(void)snprintf(service.name, sizeof service.name, "%s", name);
+	SetLastError(reason);
+	note_silence(&service);
+	search->found(search->context, &service);
+}
+
+/* False: see GetLastError. */
+static bool look_at_all(const struct search *search)
 {
 	DWORD count;
 	ENUM_SERVICE_STATUS_PROCESSW *all = scm_list(search->manager, SERVICE_STATE_ALL, &count);
+	if (all == NULL)
+		return false;
 	for (DWORD i = 0; i < count; i++)
 		look_at(search, all[i].lpServiceName);
 	free(all);
+	return true;
 }
 
 /* "failoverd internal unit start NAME", "sc.exe start NAME", "net.exe start NAME". */
@@ -276,18 +290,24 @@ void services_of(const struct command *command,
 	wchar_t name[SCM_NAME_UNITS], program[TEXT_PATH_UNITS];
 	const char *named = name_in(command);
 	struct search search = {.found = found, .context = context};
-	if (command->word_count > 0)
-		search.manager =
-		    OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT | SC_MANAGER_ENUMERATE_SERVICE);
-	if (search.manager == NULL)
+	if (command->word_count == 0)
 		return;
+	search.manager =
+	    OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT | SC_MANAGER_ENUMERATE_SERVICE);
+	if (search.manager == NULL) {
+		report_silence(&search, named != NULL ? named : command->words);
+		return;
+	}
 	if (named != NULL && iis_is_unit(named)) {
 		look_at_iis(&search, named);
 	} else if (named != NULL && scm_name_of(named, name)) {
 		look_at(&search, name);
+	} else if (named != NULL && GetLastError() != ERROR_INVALID_NAME) {
+		report_silence(&search, named);
 	} else if (text_to_wide(command->words, program, TEXT_PATH_UNITS)) {
 		search.program = program;
-		look_at_all(&search);
+		if (!look_at_all(&search))
+			report_silence(&search, command->words);
 	}
 	CloseServiceHandle(search.manager);
 }
@@ -333,7 +353,8 @@ enum code services_fix(const char *name, void (*changed)(const char *service, co
 	if (iis_is_unit(name))
 		return iis_set_manual(name, changed, error);
 	if (!scm_name_of(name, wide))
-		return error_set(error, CODE_INVALID, "%s: invalid service name", name);
+		return system_failure(error, GetLastError(), "%s: cannot look up the service",
+		                      name);
 	SC_HANDLE manager =
 	    OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT | SC_MANAGER_ENUMERATE_SERVICE);
 	if (manager == NULL)
@@ -468,19 +489,23 @@ enum code platform_file_version(const char *path, uint32_t version[FILE_VERSION_
 	void *found = NULL;
 
 	if (measure == NULL || get == NULL || query == NULL)
-		return error_set(error, CODE_UNSUPPORTED, "%s: cannot load version.dll", path);
+		return error_set(error, CODE_UNSUPPORTED, "%s: cannot load version.dll: %s", path,
+		                 text_reason(GetLastError()).text);
 	/* The loader takes only backslashes. */
 	if (!text_to_wide(path, wide, TEXT_PATH_UNITS) ||
 	    GetFullPathNameW(wide, TEXT_PATH_UNITS, full, NULL) == 0)
 		return error_set(error, CODE_INVALID, "%s: not UTF-8", path);
 	const DWORD size = measure(NEUTRAL, full, &unused);
-	if (size == 0)
-		return error_set(error, CODE_INVALID, "%s: cannot read a version resource: %s",
-		                 path, text_reason(GetLastError()).text);
-	void *info = malloc(size);
-	const bool is_read = info != NULL && get(NEUTRAL, full, 0, size, info) &&
-	                     query(info, L"\\", &found, &length) &&
-	                     length >= sizeof(VS_FIXEDFILEINFO);
+	void *info = size > 0 ? malloc(size) : NULL;
+	if (info == NULL || !get(NEUTRAL, full, 0, size, info)) {
+		const DWORD reason = size > 0 && info == NULL ? ERROR_OUTOFMEMORY : GetLastError();
+		free(info);
+		return error_set(error, system_is_shortage(reason) ? CODE_SYSTEM : CODE_INVALID,
+		                 "%s: cannot read a version resource: %s", path,
+		                 text_reason(reason).text);
+	}
+	const bool is_read =
+	    query(info, L"\\", &found, &length) && length >= sizeof(VS_FIXEDFILEINFO);
 	if (is_read)
 		memcpy(version, (char *)found + offsetof(VS_FIXEDFILEINFO, dwFileVersionMS),
 		       FILE_VERSION_WORDS * sizeof *version);

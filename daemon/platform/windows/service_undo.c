@@ -107,8 +107,9 @@ static bool read_settings(SC_HANDLE service, struct settings *settings, bool *ru
 	*runs = status.dwCurrentState != SERVICE_STOPPED &&
 	        status.dwCurrentState != SERVICE_STOP_PENDING;
 	if (!QueryServiceConfig2W(service, SERVICE_CONFIG_DELAYED_AUTO_START_INFO,
-	                          (BYTE *)&settings->delay, sizeof settings->delay, &size))
-		settings->delay.fDelayedAutostart = FALSE;
+	                          (BYTE *)&settings->delay, sizeof settings->delay, &size) &&
+	    GetLastError() != ERROR_INVALID_LEVEL)
+		return false;
 	return read_setting(service, SERVICE_CONFIG_FAILURE_ACTIONS, &settings->recovery) &&
 	       read_setting(service, SERVICE_CONFIG_TRIGGER_INFO, &settings->triggers);
 }
