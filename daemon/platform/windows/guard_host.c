@@ -136,7 +136,10 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 	 * wakes the worker in the same way. */
 	made->power = power_open(made->shared[GUARD_LOOK]);
 	made->terminal = terminal_open();
-	made->manager = manager_open(made->asked);
+	if (manager_open(&made->manager, made->asked, error) != CODE_OK) {
+		guard_host_close(made);
+		return CODE_SYSTEM;
+	}
 	event_log_begin();
 	harden(lacking, size);
 	*host = made;

@@ -6,6 +6,7 @@
  */
 #include "daemon/platform/windows/service_main.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "daemon/platform/installation.h"
@@ -16,6 +17,7 @@ enum {
 	PROGRESS_MS = 2000,
 	PROGRESS_LIMIT_MS = 20000,
 	CLOSE_MS = 1000,
+	REPORT_AGAIN_MS = 500,
 };
 
 struct manager {
@@ -26,12 +28,14 @@ struct manager {
 	SERVICE_STATUS status;        /* of the service's thread */
 	_Atomic DWORD state;          /* to be reported */
 	HANDLE state_due, stopped;
+	DWORD failure; /* why `handle` is NULL */
 };
 
 /* The manager calls without a context. */
 static struct manager *the_manager;
 
-static void report(struct manager *manager, DWORD state)
+/* Returns 0 or an error of Windows. */
+static DWORD report(struct manager *manager, DWORD state)
 {
 	const bool is_pending = state == SERVICE_START_PENDING || state == SERVICE_STOP_PENDING;
 	SERVICE_STATUS *status = &manager->status;
@@ -43,7 +47,7 @@ static void report(struct manager *manager, DWORD state)
 	/* The second comes before other services and the network end. */
 	status->dwControlsAccepted =
 	    state == SERVICE_RUNNING ? SERVICE_ACCEPT_STOP | SERVICE_ACCEPT_PRESHUTDOWN : 0;
-	(void)SetServiceStatus(manager->handle, status);
+	return SetServiceStatus(manager->handle, status) ? NO_ERROR : GetLastError();
 }
 
 static DWORD WINAPI on_control(DWORD control, DWORD type, void *data, void *context)
@@ -59,33 +63,51 @@ static DWORD WINAPI on_control(DWORD control, DWORD type, void *data, void *cont
 	return NO_ERROR;
 }
 
+/* A report that has failed is repeated, because the manager accepts no stop for a service that it
+ * believes to be starting. */
+static void report_until_stopped(struct manager *manager)
+{
+	DWORD failure = NO_ERROR;
+	for (DWORD state = SERVICE_START_PENDING; state != SERVICE_STOPPED;) {
+		const DWORD before = failure;
+		if (WaitForSingleObject(manager->state_due,
+		                        failure == NO_ERROR ? INFINITE : REPORT_AGAIN_MS) ==
+		    WAIT_FAILED)
+			Sleep(REPORT_AGAIN_MS);
+		state = manager->state;
+		failure = report(manager, state);
+		if (failure != NO_ERROR && before == NO_ERROR)
+			(void)fprintf(
+			    stderr, "failoverd: cannot report to the service control manager: %s\n",
+			    text_reason(failure).text);
+	}
+}
+
 static void WINAPI serve(DWORD count, LPWSTR *words)
 {
 	struct manager *manager = the_manager;
 	(void)count;
 	(void)words;
 	manager->handle = RegisterServiceCtrlHandlerExW(L"failoverd", on_control, manager);
-	DWORD state = manager->handle != NULL ? SERVICE_START_PENDING : SERVICE_STOPPED;
-	if (manager->handle != NULL)
-		report(manager, state);
-	(void)SetEvent(manager->answered);
-	if (state == SERVICE_STOPPED)
+	if (manager->handle == NULL) {
+		manager->failure = GetLastError();
+		(void)SetEvent(manager->answered);
 		return;
-	while (state != SERVICE_STOPPED &&
-	       WaitForSingleObject(manager->state_due, INFINITE) == WAIT_OBJECT_0) {
-		state = manager->state;
-		report(manager, state);
 	}
+	(void)report(manager, SERVICE_START_PENDING);
+	(void)SetEvent(manager->answered);
+	report_until_stopped(manager);
 	(void)SetEvent(manager->stopped);
 }
 
 /* Returns at once where the manager did not start this process, else when the service has ended. */
 static DWORD WINAPI dispatch(void *context)
 {
-	const struct manager *manager = context;
+	struct manager *manager = context;
 	wchar_t name[] = L"";
 	const SERVICE_TABLE_ENTRYW table[] = {{name, serve}, {NULL, NULL}};
-	(void)StartServiceCtrlDispatcherW(table);
+	if (!StartServiceCtrlDispatcherW(table))
+		manager->failure = GetLastError();
 	(void)SetEvent(manager->answered);
 	return 0;
 }
@@ -135,30 +157,40 @@ bool manager_is_parent(void)
 	return find_parent() == PARENT_MANAGER;
 }
 
-struct manager *manager_open(HANDLE asked)
+/* Returns 0 if the manager has started this process, and otherwise an error of Windows. */
+static DWORD connect_to_manager(struct manager *made)
 {
+	if ((made->answered = CreateEventW(NULL, TRUE, FALSE, NULL)) == NULL ||
+	    (made->state_due = CreateEventW(NULL, FALSE, FALSE, NULL)) == NULL ||
+	    (made->stopped = CreateEventW(NULL, TRUE, FALSE, NULL)) == NULL ||
+	    (made->thread = CreateThread(NULL, 0, dispatch, made, 0, NULL)) == NULL ||
+	    WaitForSingleObject(made->answered, INFINITE) != WAIT_OBJECT_0)
+		return GetLastError();
+	return made->failure;
+}
+
+enum code manager_open(struct manager **manager, HANDLE asked, struct error *error)
+{
+	*manager = NULL;
 	/* Some systems keep others waiting for 10 s before they say that they are no services. */
 	if (find_parent() == PARENT_OTHER)
-		return NULL;
-	struct manager *made = calloc(1, sizeof *made);
+		return CODE_OK;
+	struct manager *made = the_manager = calloc(1, sizeof *made);
 	if (made == NULL)
-		return NULL;
+		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->asked = asked;
-	made->answered = CreateEventW(NULL, TRUE, FALSE, NULL);
-	made->state_due = CreateEventW(NULL, FALSE, FALSE, NULL);
-	made->stopped = CreateEventW(NULL, TRUE, FALSE, NULL);
 	made->state = SERVICE_START_PENDING;
-	the_manager = made;
-	if (made->answered != NULL && made->state_due != NULL && made->stopped != NULL)
-		made->thread = CreateThread(NULL, 0, dispatch, made, 0, NULL);
-	if (made->thread != NULL)
-		(void)WaitForSingleObject(made->answered, INFINITE);
-	if (made->handle != NULL)
-		return made;
-	if (made->thread != NULL)
-		(void)WaitForSingleObject(made->thread, INFINITE);
-	free_manager(made);
-	return NULL;
+	const DWORD failure = connect_to_manager(made);
+	if (failure == NO_ERROR) {
+		*manager = made;
+		return CODE_OK;
+	}
+	if (made->thread == NULL || WaitForSingleObject(made->thread, CLOSE_MS) == WAIT_OBJECT_0)
+		free_manager(made); /* else its thread still has it */
+	return failure == ERROR_FAILED_SERVICE_CONTROLLER_CONNECT
+	           ? CODE_OK
+	           : system_failure(error, failure,
+	                            "cannot connect to the service control manager");
 }
 
 static void set_state(struct manager *manager, DWORD state)
@@ -196,7 +228,8 @@ void manager_close(struct manager *manager)
 		manager->status.dwServiceSpecificExitCode = EXIT_FAILURE;
 	}
 	set_state(manager, SERVICE_STOPPED);
-	(void)WaitForSingleObject(manager->stopped, INFINITE);
+	if (WaitForSingleObject(manager->stopped, INFINITE) == WAIT_FAILED)
+		Sleep(CLOSE_MS);
 	if (WaitForSingleObject(manager->thread, CLOSE_MS) == WAIT_OBJECT_0)
 		free_manager(manager); /* else its thread still has it */
 }
@@ -212,7 +245,9 @@ static void CALLBACK end_process(void *manager, BOOLEAN is_late)
 void platform_run_as_service(void)
 {
 	HANDLE asked = CreateEventW(NULL, TRUE, FALSE, NULL), wait = NULL;
-	struct manager *manager = asked != NULL ? manager_open(asked) : NULL;
+	struct manager *manager = NULL;
+	if (asked == NULL || manager_open(&manager, asked, NULL) != CODE_OK)
+		ExitProcess(EXIT_FAILURE);
 	manager_notify(manager, MANAGER_READY);
 	if (manager != NULL && !RegisterWaitForSingleObject(&wait, asked, end_process, manager,
 	                                                    INFINITE, WT_EXECUTEONLYONCE))
