@@ -256,11 +256,16 @@ static enum code lock_out(const struct options *options, struct error *error)
 	return code == CODE_EXISTS ? error_wrap(error, "stop the daemon first") : code;
 }
 
-static bool is_directory(const char *path)
+/* A directory that cannot be examined may have records, so that is an error. */
+static enum code find_directory(const char *path, bool *is_there, struct error *error)
 {
 	uv_stat_t facts;
+	const int failed = file_stat(path, &facts);
 
-	return file_stat(path, &facts) == 0 && (facts.st_mode & S_IFMT) == S_IFDIR;
+	*is_there = failed == 0 && (facts.st_mode & S_IFMT) == S_IFDIR;
+	return failed == 0 || failed == UV_ENOENT || failed == UV_ENOTDIR
+	           ? CODE_OK
+	           : file_failure(error, path, "examine", failed);
 }
 
 static enum exit_code finish(struct cleanup *cleanup, enum code code, const struct error *error)
@@ -287,8 +292,8 @@ enum exit_code run_cleanup(const struct options *options)
 {
 	struct cleanup cleanup = {.options = options};
 	struct error error;
-	const bool has_run_dir = is_directory(options->run_dir);
-	enum code code = CODE_OK;
+	bool has_run_dir;
+	enum code code = find_directory(options->run_dir, &has_run_dir, &error);
 	if (has_run_dir && !option_is_set(options, &expired_option))
 		code = lock_out(options, &error);
 	if (code == CODE_OK && has_run_dir) {

@@ -49,6 +49,13 @@ def test_cleanup_ends_what_a_killed_daemon_left(cluster):
     assert cleanup(cluster.alpha).stdout == "nothing was left here\n"
 
 
+def test_cleanup_fails_if_it_cannot_examine_the_run_directory(cluster, tmp_path):
+    loop = tmp_path / "loop"
+    loop.symlink_to(loop)
+    result = cluster.alpha.command("cleanup", "--run-dir", str(loop))
+    assert result.returncode == REFUSED and str(loop) in result.stderr, result
+
+
 def test_cleanup_ends_a_worker_without_a_guard_first(cluster):
     cluster.start().owned("alpha")
     pid, worker = service(cluster.alpha), cluster.alpha.worker
