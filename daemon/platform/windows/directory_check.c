@@ -132,31 +132,38 @@ static enum code check_upwards(wchar_t *path, struct error *error)
 	return code;
 }
 
-/* Shortens `path` to the part that exists. False: that is not on a drive of this host. */
-static bool resolve(wchar_t *path, wchar_t resolved[TEXT_PATH_UNITS])
+/* Shortens `path` to the part that exists. Returns 0 or an error of Windows, which is
+ * ERROR_INVALID_DRIVE if that part is not on a drive of this host. */
+static DWORD resolve(wchar_t *path, wchar_t resolved[TEXT_PATH_UNITS])
 {
 	while (GetFileAttributesW(path) == INVALID_FILE_ATTRIBUTES)
 		if ((GetLastError() != ERROR_FILE_NOT_FOUND &&
 		     GetLastError() != ERROR_PATH_NOT_FOUND) ||
 		    !go_up(path))
-			return false;
+			return GetLastError();
 	HANDLE file = open_name(path, 0);
 	if (file == INVALID_HANDLE_VALUE)
-		return false;
+		return GetLastError();
 	const DWORD length = GetFinalPathNameByHandleW(file, resolved, TEXT_PATH_UNITS, 0);
+	const DWORD reason = length == 0 ? GetLastError() : ERROR_INVALID_DRIVE;
 	CloseHandle(file);
-	return length > PREFIX_UNITS && length < TEXT_PATH_UNITS &&
-	       has_drive(resolved + PREFIX_UNITS);
+	const bool is_local =
+	    length > PREFIX_UNITS && length < TEXT_PATH_UNITS && has_drive(resolved + PREFIX_UNITS);
+	return is_local ? ERROR_SUCCESS : reason;
 }
 
 enum code directory_check(const char *path, struct error *error)
 {
 	wchar_t given[TEXT_PATH_UNITS], full[TEXT_PATH_UNITS] = L"", resolved[TEXT_PATH_UNITS];
-	if (!text_to_wide(path, given, TEXT_PATH_UNITS) ||
-	    GetFullPathNameW(given, TEXT_PATH_UNITS, full, NULL) >= TEXT_PATH_UNITS ||
-	    !has_drive(full) || !resolve(full, resolved))
+	const bool is_on_drive =
+	    text_to_wide(path, given, TEXT_PATH_UNITS) &&
+	    GetFullPathNameW(given, TEXT_PATH_UNITS, full, NULL) < TEXT_PATH_UNITS &&
+	    has_drive(full);
+	const DWORD reason = is_on_drive ? resolve(full, resolved) : ERROR_INVALID_DRIVE;
+	if (reason != ERROR_SUCCESS)
 		return error_set(error, CODE_DENIED,
-		                 "%s cannot be opened on a drive of this host: %s", path, REMEDY);
+		                 "%s cannot be opened on a drive of this host (%s): %s", path,
+		                 text_reason(reason).text, REMEDY);
 	const enum code code = check_upwards(full, error);
 	return code == CODE_OK ? check_upwards(resolved + PREFIX_UNITS, error) : code;
 }

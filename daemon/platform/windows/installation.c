@@ -71,9 +71,9 @@ static enum code failed(DWORD reason, const char *what, struct error *error)
 	if (reason == ERROR_ACCESS_DENIED)
 		return error_set(error, CODE_DENIED,
 		                 "only administrators may %s: open the console as one", what);
-	/* It did not get as far as to talk to the manager. */
 	if (reason == ERROR_SERVICE_REQUEST_TIMEOUT)
-		return ended(error);
+		return system_failure(
+		    error, reason, "cannot %s, and its log or `failoverd check` may say why", what);
 	return system_failure(error, reason, "cannot %s", what);
 }
 
@@ -165,8 +165,10 @@ static DWORD enter(struct service *service, const wchar_t *line, const wchar_t *
 
 static void lack(struct installation *installation, const char *name)
 {
+	const struct reason reason = text_reason(GetLastError());
 	char *text = installation->lacking;
 	text_append_item(text, sizeof installation->lacking, ", ", name);
+	text_append(text, sizeof installation->lacking, " (%s)", reason.text);
 }
 
 /* A running daemon may have raised it. */
@@ -219,9 +221,10 @@ static enum code tighten(const char *directory, struct error *error)
 	BOOL has_list = FALSE, is_default = FALSE;
 	PACL list = NULL;
 	DWORD reason = ERROR_INVALID_SECURITY_DESCR;
-	if (text_to_wide(directory, wide, TEXT_PATH_UNITS) &&
-	    rights_for(wide, PLACE_MODE, true, &rights) && rights != NULL &&
-	    GetSecurityDescriptorDacl(rights, &has_list, &list, &is_default))
+	if (!text_to_wide(directory, wide, TEXT_PATH_UNITS) ||
+	    !rights_for(wide, PLACE_MODE, true, &rights))
+		reason = GetLastError();
+	else if (rights != NULL && GetSecurityDescriptorDacl(rights, &has_list, &list, &is_default))
 		reason = SetNamedSecurityInfoW(wide, SE_FILE_OBJECT,
 		                               DACL_SECURITY_INFORMATION |
 		                                   PROTECTED_DACL_SECURITY_INFORMATION,
@@ -270,7 +273,8 @@ static enum code check_places(const struct platform_places *places, struct error
 	char programs[FILE_PATH_BYTES];
 	wchar_t own[TEXT_PATH_UNITS];
 	if (!arguments_own_program(own) || !text_from_wide(own, programs, sizeof programs))
-		return error_set(error, CODE_TOO_LARGE, "the path of this program is too long");
+		return system_failure(error, GetLastError(),
+		                      "cannot find the path of this program");
 	strrchr(programs, '\\')[1] = '\0';
 	const char *const directories[] = {programs, places->state_dir, places->run_dir};
 	enum code code = check_file(places->config, error);
@@ -292,7 +296,9 @@ enum code platform_install_directory(const char *path, struct error *error)
 	/* Left to the installer, a parent could inherit rights to replace what is below it. */
 	if (strlen(parent) < strlen(path) && text_to_wide(parent, wide, TEXT_PATH_UNITS) &&
 	    GetFileAttributesW(wide) == INVALID_FILE_ATTRIBUTES) {
-		const enum code code = platform_install_directory(parent, error);
+		enum code code = system_failure(error, GetLastError(), "%s", parent);
+		if (code == CODE_NOT_FOUND)
+			code = platform_install_directory(parent, error);
 		if (code != CODE_OK)
 			return code;
 	}
@@ -336,8 +342,10 @@ enum code platform_install(struct installation *installation, struct error *erro
 	static const char what[] = "install a service";
 	wchar_t line[ARGUMENTS_UNITS], account[ACCOUNT_UNITS];
 	struct service service;
+	SetLastError(ERROR_FILENAME_EXCED_RANGE); /* unless a call of Windows fails */
 	if (!make_line(installation->words, line))
-		return error_set(error, CODE_TOO_LARGE, "the paths are too long for a service");
+		return system_failure(error, GetLastError(),
+		                      "cannot make the service's command line");
 	if (installation->user != NULL && !name_account(installation->user, account))
 		return error_set(error, CODE_INVALID, "'%s' is not a valid user name",
 		                 installation->user);
@@ -360,10 +368,12 @@ enum code platform_install(struct installation *installation, struct error *erro
 
 /* After that. */
 
-static DWORD state_of(const struct service *service)
+static enum code read_state(const struct service *service, DWORD *state, struct error *error)
 {
-	SERVICE_STATUS status;
-	return QueryServiceStatus(service->service, &status) ? status.dwCurrentState : 0;
+	SERVICE_STATUS status = {0};
+	const bool is_known = QueryServiceStatus(service->service, &status);
+	*state = status.dwCurrentState;
+	return is_known ? CODE_OK : failed(GetLastError(), "query the service", error);
 }
 
 enum code platform_uninstall(struct error *error)
@@ -371,7 +381,10 @@ enum code platform_uninstall(struct error *error)
 	static const char what[] = "remove a service";
 	struct service service;
 	enum code code = open_service(&service, DELETE | SERVICE_QUERY_STATUS, what, error);
-	if (code == CODE_OK && state_of(&service) != SERVICE_STOPPED)
+	DWORD state = 0;
+	if (code == CODE_OK)
+		code = read_state(&service, &state, error);
+	if (code == CODE_OK && state != SERVICE_STOPPED)
 		code = error_set(error, CODE_EXISTS, "it is running: failoverd service stop");
 	else if (code == CODE_OK && !DeleteService(service.service))
 		code = failed(GetLastError(), what, error);
@@ -386,9 +399,10 @@ static enum code wait_for(const struct service *service, DWORD wanted, struct sp
 {
 	const struct instant until = instant_plus(platform_now(), limit);
 	for (;;) {
-		const DWORD state = state_of(service);
-		if (state == wanted)
-			return CODE_OK;
+		DWORD state;
+		const enum code code = read_state(service, &state, error);
+		if (code != CODE_OK || state == wanted)
+			return code;
 		if (state == SERVICE_STOPPED)
 			return ended(error);
 		if (instant_reached(platform_now(), until))

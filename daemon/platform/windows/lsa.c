@@ -196,6 +196,7 @@ static bool create(const char *name)
 		password[i] = (wchar_t)('!' + randombytes_uniform('~' - '!'));
 	const DWORD result = add(NULL, 1, &user, NULL);
 	sodium_memzero(password, sizeof password);
+	SetLastError(result);
 	return result == NERR_Success || result == NERR_UserExists;
 }
 
@@ -206,10 +207,15 @@ bool lsa_add(const char *name)
 	LSA_OBJECT_ATTRIBUTES none = {0};
 	LSA_HANDLE policy = NULL;
 	struct user user;
-	if (is_domain_controller() || !create(name) || lsa_find(name, &user, NULL) != CODE_OK ||
-	    LsaOpenPolicy(NULL, &none, POLICY_CREATE_ACCOUNT | POLICY_LOOKUP_NAMES, &policy) != 0)
+	SetLastError(ERROR_NOT_SUPPORTED); /* a domain controller has no local accounts */
+	if (is_domain_controller() || !create(name) || lsa_find(name, &user, NULL) != CODE_OK)
 		return false;
-	const bool is_allowed = LsaAddAccountRights(policy, account_sid(&user), &right, 1) == 0;
-	(void)LsaClose(policy);
-	return is_allowed;
+	NTSTATUS status =
+	    LsaOpenPolicy(NULL, &none, POLICY_CREATE_ACCOUNT | POLICY_LOOKUP_NAMES, &policy);
+	if (status == 0) {
+		status = LsaAddAccountRights(policy, account_sid(&user), &right, 1);
+		(void)LsaClose(policy);
+	}
+	SetLastError(LsaNtStatusToWinError(status));
+	return status == 0;
 }

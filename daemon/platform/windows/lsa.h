@@ -20,5 +20,6 @@ DWORD lsa_log_on(const char *name, HANDLE *token);
 /* Likewise, a copy of this process's token that gives servers these credentials. */
 DWORD lsa_log_on_outbound(const wchar_t *name, const wchar_t *domain, const wchar_t *password,
                           HANDLE *token);
-/* Makes the account if it is missing, with a password that nobody knows, and allows lsa_log_on. */
+/* Makes the account if it is missing, with a password that nobody knows, and allows lsa_log_on.
+ * False: see GetLastError. */
 bool lsa_add(const char *name);

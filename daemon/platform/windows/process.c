@@ -246,7 +246,7 @@ enum code platform_become(const char *program, char *const argv[], struct error 
 	(void)argv;
 	if (!arguments_installed_program(program, path) ||
 	    !text_from_wide(path, shown, sizeof shown))
-		return error_set(error, CODE_TOO_LARGE, "%s: the path is too long", program);
+		return system_failure(error, GetLastError(), "%s: cannot find its path", program);
 	if (!launch_pass_on(&launch) || !launch_process(&launch, &made)) {
 		const DWORD reason = GetLastError();
 		(void)system_failure(error, reason, "%s", shown);
@@ -254,8 +254,10 @@ enum code platform_become(const char *program, char *const argv[], struct error 
 	}
 	if (has_console)
 		(void)SetConsoleCtrlHandler(leave_to_child, TRUE);
-	(void)WaitForSingleObject(made.hProcess, INFINITE);
-	(void)GetExitCodeProcess(made.hProcess, &code);
+	if (WaitForSingleObject(made.hProcess, INFINITE) != WAIT_OBJECT_0 ||
+	    !GetExitCodeProcess(made.hProcess, &code))
+		return system_failure(error, GetLastError(), "%s: cannot wait for its result",
+		                      shown);
 	exit((int)code);
 }
 
