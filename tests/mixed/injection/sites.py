@@ -44,7 +44,8 @@ class Slot(NamedTuple):
 class Symbols:
     """Only a build without link-time optimization knows the file of each function."""
 
-    def __init__(self):
+    def __init__(self, program):
+        self._program = program
         file, found, sections = "", {}, self._dump("-h")
         text = int(re.search(r"\.text +\w+ +(\w+)", sections)[1], 16) - BASE
         for line in self._dump("-t").splitlines():
@@ -54,9 +55,8 @@ class Symbols:
                 found[text + int(match[1], 16)] = f"{file}:{match[2]}"
         self._starts, self._names = sorted(found), found
 
-    @staticmethod
-    def _dump(option):
-        return subprocess.check_output([OBJDUMP, option, PROGRAM], text=True)
+    def _dump(self, option):
+        return subprocess.check_output([OBJDUMP, option, self._program], text=True)
 
     def name(self, address):
         start = self._starts[bisect.bisect_right(self._starts, address) - 1]
@@ -80,8 +80,9 @@ def _string(field):
 class Sites:
     """Those of one machine. A site exists from its first call on."""
 
-    def __init__(self, drive):
-        self.symbols = Symbols()
+    def __init__(self, drive, program=PROGRAM):
+        self.symbols = Symbols(program)
+        self._tools = Symbols(program.with_name("failoverd-tools.exe"))
         with open(drive / "call-sites", "w+b") as file:
             file.truncate(SLOTS * SLOT.size)
             self._memory = mmap.mmap(file.fileno(), 0)
@@ -91,7 +92,8 @@ class Sites:
         for index, fields in enumerate(SLOT.iter_unpack(self._memory[:])):
             _, address, calls, failures, _, _, number, since, function, process, text = fields
             if address != 0:
-                site = Site(_string(function), self.symbols.name(address), _string(process))
+                symbols = self._tools if _string(process) == "tools" else self.symbols
+                site = Site(_string(function), symbols.name(address), _string(process))
                 found[site] = Slot(index, calls, failures, since, number, _string(text))
         return found
 

@@ -34,6 +34,16 @@ static struct {
 uintptr_t injector_decide(unsigned stub, const char *caller, intptr_t *result);
 void injector_enter(void);
 
+/* These two set their count to zero before they do anything else, and libuv relies on that. The
+ * entry has saved the fourth argument two words above the result. */
+static void clear_count(const struct function *function, const intptr_t *result)
+{
+	DWORD *count = (DWORD *)result[2];
+	if ((strcmp(function->name, "ReadFile") == 0 || strcmp(function->name, "WriteFile") == 0) &&
+	    count != NULL)
+		*count = 0;
+}
+
 /* Returns the function to continue with, or 0 after it has set the result of a failed call. */
 __attribute__((used)) uintptr_t injector_decide(unsigned stub, const char *caller, intptr_t *result)
 {
@@ -45,6 +55,7 @@ __attribute__((used)) uintptr_t injector_decide(unsigned stub, const char *calle
 		*result = (intptr_t)error;
 		return 0;
 	}
+	clear_count(function, result);
 	*result = function->returns == RETURNS_ZERO ? 0 : -1;
 	SetLastError(error);
 	return 0;

@@ -71,19 +71,26 @@ DWORD injector_choose(const struct function *function, uint32_t site)
 	return error;
 }
 
-/* Names this process "guard", "worker", or after its internal command. False: it is none of
- * those. */
+/* Names this process "guard", "worker", or after its internal command. While the file
+ * C:\lab\commands exists, a command is named "command" or "tools", after its program. False: this
+ * process is none of those. */
 static BOOL name_process(void)
 {
 	const char *line = GetCommandLineA(), *helper = strstr(line, " internal ");
+	const BOOL has_commands =
+	    GetFileAttributesA("C:\\lab\\commands") != INVALID_FILE_ATTRIBUTES;
 	char kind[12], verb[12];
-	if (helper != NULL && sscanf(helper, " internal %11s %11s", kind, verb) == 2)
+	if (has_commands && GetModuleHandleA("failoverd-tools.exe") != NULL)
+		(void)snprintf(process, sizeof process, "tools");
+	else if (helper != NULL && sscanf(helper, " internal %11s %11s", kind, verb) == 2)
 		(void)snprintf(process, sizeof process, "%s %s", kind,
 		               strcmp(kind, "unit") == 0 ? verb : "helper");
 	else if (strstr(line, " run ") != NULL)
 		(void)snprintf(process, sizeof process, "%s",
 		               GetEnvironmentVariableA("FAILOVERD_GUARD", NULL, 0) > 0 ? "worker"
 		                                                                       : "guard");
+	else if (has_commands && GetModuleHandleA("failoverd.exe") != NULL)
+		(void)snprintf(process, sizeof process, "command");
 	return process[0] != '\0';
 }
 

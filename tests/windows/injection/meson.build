@@ -9,14 +9,25 @@ injector = static_library('injection', 'injector.c', include_directories: root,
   sources: custom_target(output: 'functions.inc', input: 'functions.ini', capture: true,
     command: [python, functions_py, 'rows']))
 
-foreach name : ['failing_children', 'failing_host', 'failing_services']
+foreach name : ['failing_children', 'failing_host', 'failing_matches', 'failing_services',
+    'failing_undo']
   test(name, executable('test_' + name, 'test_' + name + '.c', 'sweep.c', include_directories: root,
       link_with: [daemon_fixtures, injector], dependencies: [daemon, check]),
     depends: actor, suite: name == 'failing_host' ? 'unit' : ['unit', 'release'],
     protocol: 'exitcode', timeout: 600)
 endforeach
 
-# For tests/mixed/injection.
-shared_module('injector', 'library.c', name_prefix: '', include_directories: root,
+test('failing_witnesses', python, suite: ['unit', 'release'], timeout: 1200,
+  args: [files('stores.py'), executable('test_failing_witnesses', 'test_failing_witnesses.c',
+    'sweep.c', include_directories: root, link_with: [daemon_fixtures, injector],
+    dependencies: [daemon, check])])
+
+# For commands.py and tests/mixed/injection.
+injector_dll = shared_module('injector', 'library.c', name_prefix: '', include_directories: root,
   link_with: injector, link_args: '-static')
 executable('pulse', 'pulse.c')
+
+foreach name : ['probes', 'iis', 'installation', 'settings', 'daemon', 'cleanup', 'share']
+  test('failing_' + name, python, suite: ['unit', 'release'], is_parallel: false, timeout: 1800,
+    args: [files('commands.py'), failoverd_exe, injector_dll, actor, appcmd, name])
+endforeach

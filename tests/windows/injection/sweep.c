@@ -6,6 +6,7 @@
 
 #include <check.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <uv.h>
 
@@ -51,6 +52,8 @@ static bool fails(const struct function *function, uint32_t site)
 	run->failed = function;
 	run->failed_site = site;
 	sweep.injected++;
+	if (getenv("FAILOVERD_SWEEP_VERBOSE") != NULL)
+		(void)printf("injected: %s at 0x%x\n", function->name, site);
 	return true;
 }
 
@@ -124,7 +127,9 @@ bool sweep_is_named(const char *text)
 	const DWORD error = sweep.run.failed->errors[sweep.error];
 	const int translated =
 	    system_uv_error(error == STATUS_OF_SHORTAGE ? ERROR_NO_SYSTEM_RESOURCES : error);
-	return strstr(text, text_reason(error).text) != NULL ||
+	char number[32];
+	(void)snprintf(number, sizeof number, "(error %lu)", error);
+	return strstr(text, text_reason(error).text) != NULL || strstr(text, number) != NULL ||
 	       (translated != UV_UNKNOWN && strstr(text, uv_strerror(translated)) != NULL);
 }
 
