@@ -82,10 +82,12 @@ static void set_next(struct probe_run *run, bool has_succeeded)
 	run->pause = backoff(run->pause, interval, 1);
 }
 
+/* A built-in probe has a verdict only if it exits with 0 or 1. It exits with PROBE_EXIT_CANNOT_RUN
+ * if it could not ask, and on Windows with other numbers if it aborts or cannot be loaded. */
 static bool could_not_ask(const struct probe_run *run, struct task_end end)
 {
 	return end.could_not_run || (run->options.probe->kind != PROBE_EXEC && end.exited &&
-	                             end.number == PROBE_EXIT_CANNOT_RUN);
+	                             end.number != 0 && end.number != 1);
 }
 
 static void on_ended(void *context, const char *problem)
