@@ -119,14 +119,20 @@ static FILE *stream_of(int index)
 	return index == 0 ? stdout : stderr;
 }
 
-static void relay(HANDLE pipe, FILE *to)
+/* Returns 0 or an error of Windows. */
+static DWORD relay(HANDLE pipe, FILE *to)
 {
 	char bytes[512];
 	DWORD length = 0;
-	while (PeekNamedPipe(pipe, NULL, 0, NULL, &length, NULL) && length > 0 &&
-	       ReadFile(pipe, bytes, sizeof bytes, &length, NULL))
+	while (PeekNamedPipe(pipe, NULL, 0, NULL, &length, NULL)) {
+		if (length == 0)
+			return ERROR_SUCCESS;
+		if (!ReadFile(pipe, bytes, sizeof bytes, &length, NULL))
+			break;
 		(void)fwrite(bytes, 1, length, to);
-	(void)fflush(to);
+		(void)fflush(to);
+	}
+	return GetLastError();
 }
 
 static DWORD await_end(SC_HANDLE service, HANDLE readers[STREAMS], int *exit_code)
@@ -138,8 +144,11 @@ static DWORD await_end(SC_HANDLE service, HANDLE readers[STREAMS], int *exit_cod
 		Sleep(PAUSE_MS);
 		if (!QueryServiceStatus(service, &status))
 			return GetLastError();
-		for (int i = 0; i < STREAMS; i++)
-			relay(readers[i], stream_of(i));
+		for (int i = 0; i < STREAMS; i++) {
+			const DWORD reason = relay(readers[i], stream_of(i));
+			if (reason != ERROR_SUCCESS)
+				return reason;
+		}
 	}
 	const bool has_code = status.dwWin32ExitCode == ERROR_SERVICE_SPECIFIC_ERROR;
 	*exit_code = has_code ? (int)status.dwServiceSpecificExitCode : 0;
@@ -233,7 +242,8 @@ static struct rerun *the_rerun(void)
 	return &rerun;
 }
 
-static bool join_console(wchar_t **words)
+/* Returns 0 or an error of Windows. */
+static DWORD join_console(wchar_t **words)
 {
 	HANDLE console = OpenProcess(PROCESS_DUP_HANDLE, FALSE, wcstoul(words[WORD_PID], NULL, 10));
 	bool is_done = console != NULL;
@@ -245,11 +255,12 @@ static bool join_console(wchar_t **words)
 		          freopen("NUL", "wb", stream_of(i)) != NULL &&
 		          _dup2(_open_osfhandle((intptr_t)pipe, 0), _fileno(stream_of(i))) == 0;
 	}
+	const DWORD reason = GetLastError() != ERROR_SUCCESS ? GetLastError() : ERROR_BROKEN_PIPE;
 	if (console != NULL)
 		CloseHandle(console);
 	/* This fails on a drive that the person has mapped; only relative paths need it. */
 	(void)SetCurrentDirectoryW(words[WORD_DIRECTORY]);
-	return is_done;
+	return is_done ? ERROR_SUCCESS : reason;
 }
 
 static void WINAPI ignore_control(DWORD control)
@@ -262,9 +273,11 @@ static void WINAPI serve(DWORD count, wchar_t **words)
 	SERVICE_STATUS_HANDLE handle = RegisterServiceCtrlHandlerW(words[0], ignore_control);
 	SERVICE_STATUS status = {.dwServiceType = SERVICE_WIN32_OWN_PROCESS,
 	                         .dwCurrentState = SERVICE_RUNNING};
-	(void)SetServiceStatus(handle, &status);
-	status.dwWin32ExitCode = ERROR_BROKEN_PIPE;
-	if (count == 1 + WORDS && join_console(words + 1)) {
+	/* The console then tries the share by itself, so the command must not run here, too. */
+	if (handle == NULL || !SetServiceStatus(handle, &status))
+		ExitProcess(EXIT_FAILURE);
+	status.dwWin32ExitCode = count == 1 + WORDS ? join_console(words + 1) : ERROR_BROKEN_PIPE;
+	if (status.dwWin32ExitCode == ERROR_SUCCESS) {
 		const int code = the_rerun()->run(the_rerun()->context);
 		status.dwServiceSpecificExitCode = (DWORD)code;
 		status.dwWin32ExitCode = code == 0 ? ERROR_SUCCESS : ERROR_SERVICE_SPECIFIC_ERROR;
