@@ -25,7 +25,6 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/prompt.h"
 #include "daemon/cli/base/turns.h"
-#include "daemon/cli/move.h"
 #include "daemon/cli/role/node.h"
 #include "daemon/cli/role/sections.h"
 #include "daemon/cli/role/survey.h"
@@ -420,16 +419,29 @@ static bool push(struct addition *addition, bool is_trial, const char *unfixed)
 }
 
 /* The other nodes wait for the first one only briefly, and it may be the last to switch. If the
- * move fails, the role goes on elsewhere, and the last line of the output says where. */
+ * move is refused or fails, the role goes on elsewhere, and the last line of the output says where.
+ * Waits until the role is up under a later epoch. */
 static void move_to_first_node(const struct addition *addition)
 {
+	const struct options *options = addition->options;
+	const struct instant end = wait_deadline(span_plus(options->timeout, span_ms(SERVICE_MS)));
 	const char *name = addition->role.name, *first = addition->role.nodes[0].name;
 	cJSON *status = NULL;
 
-	if (client_status(addition->options, &status) == EXIT_DONE &&
-	    !json_equals(report_role(status, name), "owner", first) &&
-	    !json_is(json_named(json_get(status, "members"), first), "paused"))
-		(void)move_back(addition->options, name, first);
+	(void)client_status(options, &status);
+	const cJSON *role = report_role(status, name);
+	const double epoch = json_double(role, "epoch");
+	bool is_moving = role != NULL && !json_equals(role, "owner", first) &&
+	                 json_is(view_node(role, first), "ready") &&
+	                 client_command(options, "move", name, first) == EXIT_DONE;
+
+	while (is_moving && wait_again(end, POLL_MS)) {
+		cJSON_Delete(status);
+		(void)client_status(options, &status);
+		role = report_role(status, name);
+		is_moving =
+		    !json_equals(role, "phase", "up") || json_double(role, "epoch") <= epoch;
+	}
 	cJSON_Delete(status);
 }
 
