@@ -22,6 +22,7 @@ PLACE = re.compile(r"(?<!%)%(?:\.\*)?(?:02)?(?:zu|[sducx])|\{[a-z]\}")
 # Not of a file: a caller's buffer, and a lack of memory. Help is shown for required keys.
 # The last two are for the manual, see test_manual.py.
 ELSEWHERE = [
+    "hkey_local_machine/",  # This is read in a file, and never said.
     "the printed configuration has",
     "the INI library failed",
     "not enough memory",

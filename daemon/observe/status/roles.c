@@ -94,7 +94,7 @@ static void add_nodes(cJSON *to, const struct status_sources *from, const struct
 
 /* A standby that lacks something matters even while another is ready: a replica, for example, may
  * need its peers to take over. An owner that does gives the role up, unless a maintenance defers
- * that. A followed system is normally absent from the standbys, so that counts only on the owner. */
+ * that. A followed system is normally absent from the standbys, so only the owner counts. */
 static void warn_of_unfit(cJSON *list, const struct status_sources *from,
                           const struct role_view *view, bool is_disarmed, struct instant now)
 {
