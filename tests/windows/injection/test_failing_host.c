@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The ledger's file, interfaces and the words for errors, while calls of Windows fail.
+ * The run directory, interfaces and the words for errors, while calls of Windows fail.
  */
 #include <check.h>
 #include <io.h>
@@ -10,6 +10,7 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
+#include "daemon/worker/shutdown.h"
 #include "tests/suite.h"
 #include "tests/windows/injection/injector.h"
 #include "tests/windows/injection/sweep.h"
@@ -72,6 +73,41 @@ START_TEST(libuv_names_the_cause_in_its_own_functions)
 }
 END_TEST
 
+static void note_loss(void *context, const char *name)
+{
+	(void)name;
+	*(bool *)context = true;
+}
+
+/* A worker that misses a file of its run directory hands over every role. */
+START_TEST(a_file_of_the_run_directory_is_gone_only_if_it_was_removed)
+{
+	static const char memory[] = "C:\\failoverd-failing-run\\memory";
+	static struct run_directory directory;
+	bool is_lost = false;
+	const struct run_directory_settings settings = {.loop = uv_default_loop(),
+	                                                .path = "C:\\failoverd-failing-run",
+	                                                .lost = note_loss,
+	                                                .context = &is_lost};
+	(void)platform_directory_make(settings.path, 0700);
+	(void)platform_file_remove(memory);
+	ck_assert_int_eq(_close(platform_file_make(memory, 0600)), 0);
+	ck_assert_int_eq(run_directory_open(&directory, &settings, NULL), CODE_OK);
+	const uv_timer_cb look = directory.look.timer_cb;
+	while (sweep_next()) {
+		sweep_begin();
+		look(&directory.look);
+		sweep_end();
+		sweep_expect(!is_lost, "the file counts as gone");
+		is_lost = false;
+	}
+	ck_assert(DeleteFileA(memory) && RemoveDirectoryA(settings.path));
+	look(&directory.look);
+	ck_assert(is_lost);
+	run_directory_close(&directory);
+}
+END_TEST
+
 /* A node whose interface is absent gives its roles away. Wine calls the loopback interface "lo". */
 START_TEST(an_interface_that_is_there_is_never_absent)
 {
@@ -120,6 +156,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_function_of_a_loaded_library_is_always_found,
 	    an_error_has_words_where_the_system_has_none,
+	    a_file_of_the_run_directory_is_gone_only_if_it_was_removed,
 	    a_file_is_made_or_the_cause_is_named,
 	    libuv_names_the_cause_in_its_own_functions,
 	};
