@@ -12,8 +12,9 @@
 #include <string.h>
 
 #include "daemon/platform/windows/system.h"
+#include "daemon/platform/windows/users.h"
 
-enum { SCALAR_BYTES_MAX = 66, KEY_NAME_UNITS = 64, ACCOUNT_UNITS = 257 };
+enum { SCALAR_BYTES_MAX = 66, KEY_NAME_UNITS = 64 };
 
 static bool is_equal(struct der a, struct der b)
 {
@@ -294,16 +295,16 @@ static DWORD store(struct crypt32 *lib, const CERT_CONTEXT *certificate, struct 
 	return failure;
 }
 
-static void name_key(const CERT_CONTEXT *certificate, wchar_t name[KEY_NAME_UNITS])
+/* The SID stands for the account, because GetUserNameW calls NetworkService by the name of the
+ * computer. */
+static void name_key(const CERT_CONTEXT *certificate, const struct user *self,
+                     wchar_t name[KEY_NAME_UNITS])
 {
-	wchar_t account[ACCOUNT_UNITS] = L"";
-	DWORD units = ACCOUNT_UNITS;
 	crypto_generichash_state state;
 	uint64_t digest[2];
 
-	(void)GetUserNameW(account, &units);
 	(void)crypto_generichash_init(&state, NULL, 0, sizeof digest);
-	(void)crypto_generichash_update(&state, (const uint8_t *)account, sizeof account);
+	(void)crypto_generichash_update(&state, account_sid(self), sizeof self->identity);
 	(void)crypto_generichash_update(&state, certificate->pbCertEncoded,
 	                                certificate->cbCertEncoded);
 	(void)crypto_generichash_final(&state, (uint8_t *)digest, sizeof digest);
@@ -316,17 +317,20 @@ enum code private_key_attach(struct crypt32 *lib, const CERT_CONTEXT *certificat
 {
 	wchar_t name[KEY_NAME_UNITS];
 	CRYPT_KEY_PROV_INFO place = {.pwszContainerName = name};
+	struct user self;
 
 	if (!has_algorithm(certificate, szOID_RSA_RSA) && find_curve(certificate) == NULL)
 		return error_set(error, CODE_UNSUPPORTED,
 		                 "the TLS of Windows cannot use a key of this kind: get a client "
 		                 "certificate with RSA, or with ECDSA on P-256, P-384 or P-521");
-	const enum code code = private_key_check(lib, certificate, file, error);
+	enum code code = private_key_check(lib, certificate, file, error);
 	if (code == CODE_DENIED)
 		return error_set(error, code, "the private key does not belong to the certificate");
+	if (code == CODE_OK)
+		code = platform_self(&self, error);
 	if (code != CODE_OK)
 		return code;
-	name_key(certificate, name);
+	name_key(certificate, &self, name);
 	DWORD failure = store(lib, certificate, file, &place);
 	if (failure != 0) {
 		/* An account without a profile has no key store of its own. */
