@@ -88,9 +88,11 @@ int platform_file_make(const char *path, int mode)
 		return UV_ENOENT;
 	if (!rights_for(wide, mode, false, &attributes.lpSecurityDescriptor))
 		return system_uv_error(GetLastError());
-	HANDLE made = CreateFileW(wide, GENERIC_WRITE | READ_CONTROL | FILE_READ_ATTRIBUTES,
-	                          FILE_SHARE_READ | FILE_SHARE_DELETE, &attributes, CREATE_NEW,
-	                          FILE_ATTRIBUTE_NORMAL, NULL);
+	/* Without GENERIC_READ, a write to a share is sometimes denied ("Files", in Microsoft's page
+	 * on CreateFile). */
+	HANDLE made =
+	    CreateFileW(wide, GENERIC_READ | GENERIC_WRITE, FILE_SHARE_READ | FILE_SHARE_DELETE,
+	                &attributes, CREATE_NEW, FILE_ATTRIBUTE_NORMAL, NULL);
 	const DWORD reason = GetLastError();
 	LocalFree(attributes.lpSecurityDescriptor);
 	if (made == INVALID_HANDLE_VALUE)
