@@ -18,7 +18,7 @@ actor = executable('actor', 'actor.c', '../../daemon/platform/windows/canary.c',
   link_args: '-municode')
 appcmd = executable('appcmd', 'appcmd.c')
 foreach name : ['access', 'child', 'datagrams', 'dependants', 'dns', 'fence', 'guard', 'host',
-    'log_file', 'network', 'registry', 'service_undo', 'services']
+    'log_file', 'network', 'reasons', 'registry', 'service_undo', 'services']
   program = executable('test_windows_' + name, 'test_' + name + '.c',
     include_directories: root, link_with: daemon_fixtures, dependencies: [daemon, check])
   test(name, program, depends: actor, suite: 'unit', protocol: 'exitcode', timeout: 120)

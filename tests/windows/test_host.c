@@ -189,6 +189,19 @@ START_TEST(a_device_is_no_file)
 }
 END_TEST
 
+/* The test holds the lock as another process does while it asks. */
+START_TEST(one_who_asks_about_a_lock_is_not_taken_for_its_holder)
+{
+	const char *path = path_of("asked");
+	OVERLAPPED at = {.Offset = 0x7fffffff};
+	HANDLE file = CreateFileA(path, GENERIC_READ, FILE_SHARE_READ | FILE_SHARE_WRITE, NULL,
+	                          OPEN_ALWAYS, 0, NULL);
+	ck_assert(LockFileEx(file, LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0, &at));
+	ck_assert_int_eq(platform_check_lock(path, NULL), CODE_OK);
+	ck_assert(CloseHandle(file));
+}
+END_TEST
+
 START_TEST(a_lock_is_seen_by_others_and_names_its_holder)
 {
 	const char *path = path_of("lock");
@@ -230,6 +243,7 @@ int main(void)
 	    a_dot_stands_for_this_host_in_the_name_of_an_account,
 	};
 	const TTest *const last[SUITE_TESTS_MAX] = {
+	    one_who_asks_about_a_lock_is_not_taken_for_its_holder,
 	    a_lock_is_seen_by_others_and_names_its_holder,
 	};
 	const struct suite suite = {

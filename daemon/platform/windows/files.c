@@ -88,8 +88,7 @@ int platform_file_make(const char *path, int mode)
 		return UV_ENOENT;
 	if (!rights_for(wide, mode, false, &attributes.lpSecurityDescriptor))
 		return system_uv_error(GetLastError());
-	/* Without GENERIC_READ, a write to a share is sometimes denied ("Files", in Microsoft's page
-	 * on CreateFile). */
+	/* Microsoft warns that a share may deny a write to a HANDLE without GENERIC_READ. */
 	HANDLE made =
 	    CreateFileW(wide, GENERIC_READ | GENERIC_WRITE, FILE_SHARE_READ | FILE_SHARE_DELETE,
 	                &attributes, CREATE_NEW, FILE_ATTRIBUTE_NORMAL, NULL);

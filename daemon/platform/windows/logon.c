@@ -109,8 +109,10 @@ static DWORD keep_with_environment(const struct user *user, HANDLE token)
 	const destroy_block destroy =
 	    (destroy_block)system_function("userenv.dll", "DestroyEnvironmentBlock");
 	void *environment = NULL;
-	if (create == NULL || destroy == NULL || !create(&environment, token, FALSE))
-		return ERROR_BAD_ENVIRONMENT;
+	if (create == NULL || destroy == NULL)
+		return ERROR_PROC_NOT_FOUND;
+	if (!create(&environment, token, FALSE))
+		return GetLastError();
 	if (keep(user, (struct logon){token, environment}))
 		return ERROR_SUCCESS;
 	(void)destroy(environment);

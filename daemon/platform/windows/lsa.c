@@ -149,8 +149,9 @@ DWORD lsa_log_on(const char *name, HANDLE *token)
 	wchar_t wide[NAME_BYTES] = L"";
 	if (!text_to_wide(name, wide, NAME_BYTES))
 		return ERROR_INVALID_NAME;
-	if (!privilege_take(SE_TCB_NAME))
-		return ERROR_PRIVILEGE_NOT_HELD;
+	const DWORD failed = privilege_take(SE_TCB_NAME);
+	if (failed != ERROR_SUCCESS)
+		return failed;
 	if (built_in(name) == WinNullSid)
 		return log_on_local(wide, token);
 	return LogonUserW(wide, L"NT AUTHORITY", NULL, LOGON32_LOGON_SERVICE,

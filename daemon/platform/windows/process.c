@@ -142,11 +142,11 @@ static OVERLAPPED locked_byte(void)
 	return (OVERLAPPED){.Offset = 0x7fffffff};
 }
 
-static bool take(HANDLE file)
+/* `kind` is LOCKFILE_EXCLUSIVE_LOCK, or 0 for a shared lock. */
+static bool take(HANDLE file, DWORD kind)
 {
 	OVERLAPPED at = locked_byte();
-	return LockFileEx(file, LOCKFILE_EXCLUSIVE_LOCK | LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0,
-	                  &at) != 0;
+	return LockFileEx(file, kind | LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0, &at) != 0;
 }
 
 static HANDLE open_lock(const char *path, DWORD access, DWORD how)
@@ -192,7 +192,7 @@ enum code platform_lock(const char *path, struct error *error)
 	HANDLE file = open_lock(path, GENERIC_READ | GENERIC_WRITE, OPEN_ALWAYS);
 	if (file == INVALID_HANDLE_VALUE)
 		return system_failure(error, GetLastError(), "%s: open", path);
-	for (int tries = 0; !take(file); tries++) {
+	for (int tries = 0; !take(file, LOCKFILE_EXCLUSIVE_LOCK); tries++) {
 		const DWORD reason = GetLastError();
 		if (reason == ERROR_LOCK_VIOLATION && tries < TRIES) {
 			Sleep(PAUSE_MS);
@@ -270,7 +270,8 @@ enum code platform_check_lock(const char *path, struct error *error)
 		return CODE_OK;
 	if (file == INVALID_HANDLE_VALUE)
 		return system_failure(error, GetLastError(), "%s: open", path);
-	if (take(file))
+	/* The lock is shared, so that two who ask do not take each other for the holder. */
+	if (take(file, 0))
 		(void)UnlockFileEx(file, 0, 1, 0, &at);
 	else
 		code = GetLastError() == ERROR_LOCK_VIOLATION
@@ -305,6 +306,8 @@ enum code platform_hold_memory(struct error *error)
 {
 	/* Load it now: a reboot must not wait for a disk. */
 	(void)system_function("user32.dll", "ExitWindowsEx");
+	/* When the host has to be rebooted, it may lack the memory to enable this privilege. */
+	(void)privilege_take_shutdown();
 	(void)privilege_take(SE_INC_WORKING_SET_NAME);
 	if (SetProcessWorkingSetSizeEx(GetCurrentProcess(), KEPT_BYTES, MOST_BYTES,
 	                               QUOTA_LIMITS_HARDWS_MIN_ENABLE |

@@ -30,14 +30,17 @@ bool text_from_wide(const wchar_t *text, char *out, size_t size)
 	return made > 0;
 }
 
+/* FormatMessageW does not cut a text that is too long for its buffer, but fails. */
+enum { MESSAGE_UNITS = 1024, MESSAGE_BYTES = 3 * MESSAGE_UNITS };
+
 /* In English, like all our messages; a host may lack that language. */
-static bool write_message(unsigned long number, DWORD language, char *out, size_t size)
+static bool write_message(unsigned long number, DWORD language, char out[MESSAGE_BYTES])
 {
-	wchar_t wide[TEXT_REASON_BYTES];
+	wchar_t wide[MESSAGE_UNITS];
 	const DWORD flags = FORMAT_MESSAGE_FROM_SYSTEM | FORMAT_MESSAGE_IGNORE_INSERTS |
 	                    FORMAT_MESSAGE_MAX_WIDTH_MASK;
-	return FormatMessageW(flags, NULL, number, language, wide, TEXT_REASON_BYTES, NULL) > 0 &&
-	       text_from_wide(wide, out, size);
+	return FormatMessageW(flags, NULL, number, language, wide, MESSAGE_UNITS, NULL) > 0 &&
+	       text_from_wide(wide, out, MESSAGE_BYTES);
 }
 
 int text_format(wchar_t *out, size_t size, const wchar_t *format, ...)
@@ -52,23 +55,38 @@ int text_format(wchar_t *out, size_t size, const wchar_t *format, ...)
 	return end;
 }
 
+/* A text that has to be cut gets its number, by which the operator can look up the rest. */
+static struct reason fit_message(const char *message, unsigned long number)
+{
+	struct reason reason;
+	char end[sizeof "... (error 4294967295)"] = "";
+	size_t length = strlen(message);
+	while (length > 0 && strchr(" .\r\n", message[length - 1]) != NULL)
+		length--;
+	if (length >= sizeof reason.text) {
+		(void)snprintf(end, sizeof end, "... (error %lu)", number);
+		length = sizeof reason.text - sizeof end;
+		while ((message[length] & 0xc0) == 0x80) /* inside a character of UTF-8 */
+			length--;
+	}
+	memcpy(reason.text, message, length);
+	memcpy(reason.text + length, end, strlen(end) + 1);
+	return reason;
+}
+
 struct reason text_reason(unsigned long number)
 {
 	struct reason reason;
+	char message[MESSAGE_BYTES];
 	const DWORD english = MAKELANGID(LANG_ENGLISH, SUBLANG_ENGLISH_US);
-	if (!write_message(number, english, reason.text, sizeof reason.text) &&
-	    !write_message(number, 0, reason.text, sizeof reason.text)) {
-		const int known = uv_translate_sys_error((int)number);
-		if (known == UV_UNKNOWN)
-			(void)snprintf(reason.text, sizeof reason.text, "error %lu", number);
-		else
-			(void)snprintf(reason.text, sizeof reason.text, "%s (error %lu)",
-			               uv_strerror(known), number);
-		return reason;
-	}
-	size_t length = strlen(reason.text);
-	while (length > 0 && strchr(" .\r\n", reason.text[length - 1]) != NULL)
-		reason.text[--length] = '\0';
+	if (write_message(number, english, message) || write_message(number, 0, message))
+		return fit_message(message, number);
+	const int known = uv_translate_sys_error((int)number);
+	if (known == UV_UNKNOWN)
+		(void)snprintf(reason.text, sizeof reason.text, "error %lu", number);
+	else
+		(void)snprintf(reason.text, sizeof reason.text, "%s (error %lu)",
+		               uv_strerror(known), number);
 	return reason;
 }
 
@@ -150,27 +168,27 @@ enum code system_load(const char *library, const struct library_function *functi
 
 /* Privileges, through process tokens. */
 
-static bool enable(LUID privilege)
+static DWORD enable(LUID privilege)
 {
 	TOKEN_PRIVILEGES wanted = {.PrivilegeCount = 1,
 	                           .Privileges = {{privilege, SE_PRIVILEGE_ENABLED}}};
 	HANDLE token = NULL;
 	if (!OpenProcessToken(GetCurrentProcess(), TOKEN_ADJUST_PRIVILEGES | TOKEN_QUERY, &token))
-		return false;
-	/* The call succeeds even if it enabled nothing; only the last error shows that. */
-	const bool is_on = AdjustTokenPrivileges(token, FALSE, &wanted, 0, NULL, NULL) != 0 &&
-	                   GetLastError() == ERROR_SUCCESS;
+		return GetLastError();
+	/* The call sets the last error even if it succeeds, which it does if it enabled nothing. */
+	(void)AdjustTokenPrivileges(token, FALSE, &wanted, 0, NULL, NULL);
+	const DWORD reason = GetLastError();
 	CloseHandle(token);
-	return is_on;
+	return reason == ERROR_NOT_ALL_ASSIGNED ? ERROR_PRIVILEGE_NOT_HELD : reason;
 }
 
-bool privilege_take(const char *name)
+unsigned long privilege_take(const char *name)
 {
 	LUID privilege;
-	return LookupPrivilegeValueA(NULL, name, &privilege) && enable(privilege);
+	return LookupPrivilegeValueA(NULL, name, &privilege) ? enable(privilege) : GetLastError();
 }
 
-bool privilege_take_shutdown(void)
+unsigned long privilege_take_shutdown(void)
 {
 	enum { SHUTDOWN = 19 }; /* a fixed number: [MS-LSAD], section 3.1.1.2.1 */
 	return enable((LUID){.LowPart = SHUTDOWN});

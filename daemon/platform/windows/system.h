@@ -54,7 +54,8 @@ enum code system_load(const char *library, const struct library_function *functi
 
 /* An account has privileges, but most are disabled until requested. */
 
-/* Switches it on, as SE_SHUTDOWN_NAME. False: this process does not have it. */
-bool privilege_take(const char *name);
+/* Enables a privilege, such as SE_SHUTDOWN_NAME. Returns 0 or an error number of Windows, which is
+ * ERROR_PRIVILEGE_NOT_HELD if this process does not have the privilege. */
+unsigned long privilege_take(const char *name);
 /* The same for SE_SHUTDOWN_NAME. It does not ask the LSA process, which may wait for a disk. */
-bool privilege_take_shutdown(void);
+unsigned long privilege_take_shutdown(void);

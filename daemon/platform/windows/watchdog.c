@@ -65,6 +65,10 @@ void platform_watchdog_abandon(struct watchdog_device *device)
 
 enum { NS_PER_MS = 1000000, WORDS_BYTES = 512 };
 
+/* The header that defines these collides with the others of Windows. */
+static const NTSTATUS NOT_IMPLEMENTED = (NTSTATUS)0xc0000002;
+static const NTSTATUS PRIVILEGE_NOT_HELD = (NTSTATUS)0xc0000061;
+
 /* The thread owns this. The caller cannot wait until a thread has made a copy, because no thread
  * starts while another one loads a library from a stalled disk. */
 struct words {
@@ -134,8 +138,8 @@ static DWORD WINAPI reboot_orderly(void *unused)
 }
 
 /* A stop error, after which Windows restarts at once (as it is set up), as its own failover cluster
- * does where a node hangs. */
-static void stop_system(void)
+ * does where a node hangs. Returns only if it fails. */
+static NTSTATUS stop_system(void)
 {
 	enum { SHUT_DOWN_SYSTEM = 6 };
 	static const NTSTATUS SYSTEM_PROCESS_TERMINATED = (NTSTATUS)0xc000021a;
@@ -143,19 +147,27 @@ static void stop_system(void)
 	                                      void *arguments, int option, ULONG *response);
 	const raise_error stop = (raise_error)system_function("ntdll.dll", "NtRaiseHardError");
 	ULONG response = 0;
-	if (stop != NULL)
-		(void)stop(SYSTEM_PROCESS_TERMINATED, 0, 0, NULL, SHUT_DOWN_SYSTEM, &response);
+	return stop == NULL
+	           ? NOT_IMPLEMENTED
+	           : stop(SYSTEM_PROCESS_TERMINATED, 0, 0, NULL, SHUT_DOWN_SYSTEM, &response);
 }
 
+/* The reboot is tried even if enabling the privilege fails, as it may have been enabled before. */
 enum code platform_reboot_now(struct error *error)
 {
-	if (!privilege_take_shutdown())
-		return error_set(error, CODE_DENIED,
-		                 "this host cannot be rebooted: the daemon lacks the user right "
-		                 "\"Shut down the system\"");
+	const DWORD unprivileged = privilege_take_shutdown();
 	HANDLE thread = CreateThread(NULL, 0, reboot_orderly, NULL, 0, NULL);
 	if (thread != NULL)
 		(void)WaitForSingleObject(thread, PLATFORM_REBOOT_MS);
-	stop_system();
-	return error_set(error, CODE_SYSTEM, "this host failed to reboot");
+	const NTSTATUS status = stop_system();
+	if (unprivileged != ERROR_SUCCESS && unprivileged != ERROR_PRIVILEGE_NOT_HELD)
+		return error_set(error, CODE_SYSTEM,
+		                 "this host cannot be rebooted: cannot enable the privilege: %s",
+		                 text_reason(unprivileged).text);
+	if (status == PRIVILEGE_NOT_HELD)
+		return error_set(error, CODE_DENIED,
+		                 "this host cannot be rebooted: the daemon lacks the user right "
+		                 "\"Shut down the system\"");
+	return error_set(error, CODE_SYSTEM, "this host failed to reboot (status 0x%lx)",
+	                 (unsigned long)status);
 }
