@@ -330,6 +330,23 @@ def test_clear_ends_a_stop_that_can_never_succeed(make):
     cluster.wait_for(lambda: cluster.command("w1", "status")[0] == 0, "all is well")
 
 
+def test_a_repeated_clear_does_not_interrupt_the_check_that_it_waits_for(make):
+    """A script that clears until the role is back is faster than this status command."""
+    status = "/bin/sh -c 'sleep 2; exit 4'"  # it cannot tell
+    app = {"type": "script", "start": "/bin/true", "stop": "/bin/false", "status": status}
+    app |= {"status_timeout": "30s", "status_interval": "1h"}
+    cluster = make(timing="lan", roles=[Role("web", resources={"app": app})])
+    cluster.boot()
+    cluster.must("beta", "move", "web", "beta")
+    cluster.wait_for(lambda: PROBLEM in cluster.command("w1", "status")[1], "w1 reports it")
+
+    def is_cleared():
+        cluster.command("w1", "clear", "web", "alpha")
+        return "cleared by an operator" in cluster.log("alpha")
+
+    cluster.wait_for(is_cleared, "it counts as down", PATIENCE / 2)
+
+
 def test_a_reload_does_not_turn_a_failed_stop_into_a_release(make):
     app = {"type": "script", "start": "/bin/true", "stop": "/bin/false"}
     cluster = make(timing="lan", roles=[Role("web", resources={"app": app})])

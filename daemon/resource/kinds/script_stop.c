@@ -427,6 +427,9 @@ void script_stop_clear(struct script *script)
 	}
 	if (!script->resource->may_run || script->phase == SCRIPT_RUNNING)
 		return;
+	/* A second request would kill the check of the first, and a loop of them every check. */
+	if (script->clearance != NOT_CLEARED)
+		return;
 	script->clearance = CLEAR_ASKED;
 	script->rest = REST_FIRST; /* The operator may have repaired the stop command. */
 	script->is_sparing = false;
