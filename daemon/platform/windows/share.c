@@ -17,6 +17,7 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/platform/windows/lsa.h"
+#include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/service_main.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
@@ -137,13 +138,17 @@ static DWORD relay(HANDLE pipe, FILE *to)
 
 static DWORD await_end(SC_HANDLE service, HANDLE readers[STREAMS], int *exit_code)
 {
-	SERVICE_STATUS status = {0};
+	SERVICE_STATUS_PROCESS status = {0};
 	for (int waited = 0; status.dwCurrentState != SERVICE_STOPPED; waited += PAUSE_MS) {
 		if (waited > RERUN_MS)
 			return ERROR_TIMEOUT;
+		/* Before the query, because a service reports its end before its process ends. */
+		const bool has_died = scm_has_died(&status);
 		Sleep(PAUSE_MS);
-		if (!QueryServiceStatus(service, &status))
+		if (!scm_query(service, &status))
 			return GetLastError();
+		if (has_died && status.dwCurrentState != SERVICE_STOPPED)
+			return ERROR_PROCESS_ABORTED;
 		for (int i = 0; i < STREAMS; i++) {
 			const DWORD reason = relay(readers[i], stream_of(i));
 			if (reason != ERROR_SUCCESS)
@@ -284,7 +289,8 @@ static void WINAPI serve(DWORD count, wchar_t **words)
 		(void)fflush(NULL);
 	}
 	status.dwCurrentState = SERVICE_STOPPED;
-	(void)SetServiceStatus(handle, &status);
+	if (!SetServiceStatus(handle, &status))
+		ExitProcess(EXIT_FAILURE);
 }
 
 bool platform_serve_rerun(int (*run)(const void *context), const void *context)
