@@ -25,9 +25,14 @@ OWN_WORDS = {
     0xC0000022: "Access denied",
 }
 
-#: These cases may change a message without naming their error. README.md has the first two as
-#: limits. The others only leave a number in the place of words or of a name.
-KNOWN = r"^install: GetNamedSecurityInfoW|share\.c:serve|: (FormatMessageW|LookupAccountSidW) "
+#: These cases may change a message without naming their error. README.md has the first three as
+#: limits. The last only leaves a number in the place of words or of a name.
+KNOWN = (
+    "^install: GetNamedSecurityInfoW",
+    r"share\.c:serve",
+    "^probe tcp: WSAIoctl",
+    ": (FormatMessageW|LookupAccountSidW) ",
+)
 
 
 class Result(NamedTuple):
@@ -130,7 +135,9 @@ class Sweeper:
             if result.code == HANGS or not is_true(result):
                 self._report("false", title, result, usual)
             elif (
-                not is_usual and not names_cause(slot, result.text) and not re.search(KNOWN, title)
+                not is_usual
+                and not names_cause(slot, result.text)
+                and not re.search("|".join(KNOWN), title)
             ):
                 self._report("unexplained", title, result, usual)
         self._tried |= set(injected)

@@ -208,6 +208,12 @@ def daemon(sweeper):
     )
 
 
+def copy_records(source, target):
+    """A file that was removed keeps another name until the scanner has closed it."""
+    removed = shutil.ignore_patterns("removed-*")
+    shutil.copytree(source / "run", target / "run", ignore=removed, dirs_exist_ok=True)
+
+
 def cleanup(sweeper):
     """The run directory is copied from a daemon that ran the service, as if it had died."""
 
@@ -219,8 +225,8 @@ def cleanup(sweeper):
         return sweeper.run("internal", "unit", "status", "failing").code == DOWN
 
     def leave_behind():
-        shutil.rmtree(DATA / "run")
-        shutil.copytree(PLACE / "run", DATA / "run")
+        shutil.rmtree(DATA / "run", ignore_errors=True)  # see copy_records
+        copy_records(PLACE, DATA)
         unit("start")
 
     remove("failing")
@@ -231,7 +237,7 @@ def cleanup(sweeper):
     sweeper.must("service", "install")
     sweeper.must("service", "start")
     wait_for(lambda: sweeper.run("am-i", "app").code == DONE, "the role is up")
-    shutil.copytree(DATA / "run", PLACE / "run")
+    copy_records(DATA, PLACE)
     sweeper.must("service", "stop")
     sweeper.sweep("cleanup", partial(sweeper.run, "cleanup"), if_done(is_stopped), leave_behind)
     unit("start")  # so that wine can stop it
