@@ -160,12 +160,13 @@ static enum code end_worker(struct cleanup *cleanup, struct error *error)
 	log_close(log);
 	if (guard_host_end_orphan(&worker, NULL))
 		return CODE_OK;
-	while (!guard_host_end_orphan(&worker, NULL))
+	struct error cause = {.text = "it does not end"};
+	while (!guard_host_end_orphan(&worker, &cause))
 		if (!wait_again(end, PAUSE_MS))
 			return error_set(error, CODE_TIMEOUT,
 			                 "process %" PRId64
-			                 ", a worker without a guard, cannot be killed",
-			                 worker.pid);
+			                 ", a worker without a guard, cannot be killed: %s",
+			                 worker.pid, cause.text);
 	(void)snprintf(line, sizeof line, "process %" PRId64 ", a worker without a guard: killed",
 	               worker.pid);
 	print_line(cleanup, line);

@@ -61,6 +61,7 @@ def execute(*words):
 
 def names_cause(slot, text):
     words = [slot.text, WORDS_OF_LIBUV.get(slot.number), f"error {slot.number}", f"({slot.number})"]
+    words += [f"0x{slot.number:x}"] * (slot.number > 0xFFFF)
     own = OWN_WORDS.get(slot.number)
     return any(word and word in text for word in words) or bool(own and re.search(own, text))
 
