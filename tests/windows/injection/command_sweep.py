@@ -21,6 +21,7 @@ PATIENCE_S, HANGS = 60, "hangs"
 OWN_WORDS = {
     5: "only administrators may|may neither start nor stop",
     8: "(out of|short of|no) memory",
+    33: "resource busy or locked",
     0xC0000017: "Not enough memory",
     0xC0000022: "Access denied",
 }
