@@ -151,7 +151,8 @@ static void observe(struct script *script)
 static void skip_status(struct script *script, const char *problem)
 {
 	char why[DETAIL_BYTES] = "";
-	text_append(why, sizeof why, "its status cannot be asked: %s", problem);
+	text_append(why, sizeof why, "its status cannot be asked, so its stop may fail too: %s",
+	            problem);
 	resource_set_unmonitored(script->resource, MONITOR_STATUS, why);
 	watch_on(script);
 }
