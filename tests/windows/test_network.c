@@ -348,6 +348,23 @@ START_TEST(an_address_is_removed_wherever_it_is)
 }
 END_TEST
 
+static DWORD WINAPI lack_protocol(ADDRESS_FAMILY family, MIB_UNICASTIPADDRESS_TABLE **table)
+{
+	return family == AF_INET6 ? ERROR_NOT_SUPPORTED : get_addresses(family, table);
+}
+
+/* A removal that fails is a failed stop, after which the role may not start elsewhere. */
+START_TEST(a_host_without_ipv6_has_no_such_address)
+{
+	const struct network_address address = role_address("2001:db8::100", "Ethernet");
+	bool has = true;
+	api.get_addresses = lack_protocol;
+	ck_assert_int_eq(network_remove(network, &address, NULL), CODE_OK);
+	ck_assert_int_eq(network_has_own(network, ETHERNET, ADDRESS_IPV6, &has, NULL), CODE_OK);
+	ck_assert(!has);
+}
+END_TEST
+
 START_TEST(an_address_that_does_not_go_is_no_success)
 {
 	const struct network_address address = role_address("10.0.0.100", "Ethernet");
@@ -552,6 +569,7 @@ int main(void)
 	    an_address_of_another_host_is_taken_back,
 	    an_interface_that_is_gone_is_named,
 	    an_address_is_removed_wherever_it_is,
+	    a_host_without_ipv6_has_no_such_address,
 	    an_address_that_does_not_go_is_no_success,
 	    a_system_without_the_functions_says_so,
 	    an_interface_has_several_names,

@@ -38,6 +38,11 @@ bool address_is_own(const MIB_UNICASTIPADDRESS_ROW *row)
 	return !is_of_link && !row->SkipAsSource && row->DadState == IpDadStatePreferred;
 }
 
+bool address_table_is_empty(DWORD failed)
+{
+	return failed == ERROR_NOT_FOUND || failed == ERROR_NOT_SUPPORTED;
+}
+
 static bool is_at(const MIB_UNICASTIPADDRESS_ROW *row, const struct address *address)
 {
 	struct address found;
@@ -50,7 +55,7 @@ static struct search look_up(const struct network *network, const struct address
 	struct search search = {.count = 0};
 	MIB_UNICASTIPADDRESS_TABLE *table = NULL;
 	search.failed = network->api->get_addresses(sockaddr_family(address->family), &table);
-	if (search.failed == ERROR_NOT_FOUND) /* no address of this family at all */
+	if (address_table_is_empty(search.failed))
 		search.failed = NO_ERROR;
 	if (search.failed != NO_ERROR || table == NULL)
 		return search;
@@ -282,7 +287,7 @@ enum code network_has_own(struct network *network, unsigned index, uint8_t famil
 	MIB_UNICASTIPADDRESS_TABLE *table = NULL;
 	const DWORD failed = network->api->get_addresses(sockaddr_family(family), &table);
 	*has = false;
-	if (failed == ERROR_NOT_FOUND)
+	if (address_table_is_empty(failed))
 		return CODE_OK;
 	if (failed != NO_ERROR)
 		return system_failure(error, failed, "cannot look up the host's own addresses");

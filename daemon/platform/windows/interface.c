@@ -264,7 +264,8 @@ static unsigned find_in_network(const struct network *network, const struct soug
 	unsigned found = 0;
 	const DWORD failed = api->get_addresses(sockaddr_family(sought->network.family), &table);
 	if (failed != NO_ERROR)
-		return failed == ERROR_NOT_FOUND ? 0 : recall_in_network(network->known, sought);
+		return address_table_is_empty(failed) ? 0
+		                                      : recall_in_network(network->known, sought);
 	for (ULONG i = 0; i < table->NumEntries && found == 0; i++)
 		if (address_is_own(&table->Table[i]) &&
 		    sockaddr_read(&table->Table[i].Address, &address) && is_in(&address, sought))

@@ -70,3 +70,6 @@ enum code network_open_by(struct network **network, const struct ip_api *api, bo
 
 /* Whether the host's own connections may start from the address: see network_has_own. */
 bool address_is_own(const MIB_UNICASTIPADDRESS_ROW *row);
+/* Whether this error of GetUnicastIpAddressTable says that the host has no address of the family,
+ * or lacks its protocol. */
+bool address_table_is_empty(DWORD failed);
