@@ -165,6 +165,12 @@ enum code connections_reset(const struct address *address, bool is_present, size
 	*count = resetting.done > 0 ? resetting.done : resetting.count;
 	if (failed == NO_ERROR && resetting.done == 0)
 		failed = resetting.failed;
+	/* Windows' own text for this number speaks of a missing message. */
+	if (failed == ERROR_MR_MID_NOT_FOUND)
+		return error_set(
+		    error, CODE_SYSTEM,
+		    "cannot reset TCP connections: they have just closed, or the daemon "
+		    "does not run as an administrator");
 	if (failed != NO_ERROR)
 		return system_failure(error, failed, "cannot reset TCP connections");
 	return resetting.count > 0 ? connections_can_reset(family, error) : CODE_OK;
