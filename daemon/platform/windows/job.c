@@ -112,7 +112,7 @@ static bool read_list(HANDLE job, int64_t pids[JOB_PROCESSES_MAX], unsigned *cou
 		memcpy(&pid, first + i * sizeof pid, sizeof pid);
 		pids[i] = (int64_t)pid;
 	}
-	return is_whole && listed <= JOB_PROCESSES_MAX;
+	return is_whole && *count >= listed && *count >= answer.list.NumberOfAssignedProcesses;
 }
 
 bool job_is_empty(HANDLE job)

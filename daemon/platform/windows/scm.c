@@ -78,9 +78,8 @@ bool scm_query(SC_HANDLE service, SERVICE_STATUS_PROCESS *status)
 	if (!QueryServiceStatusEx(service, SC_STATUS_PROCESS_INFO, (BYTE *)status, sizeof *status,
 	                          &size))
 		return false;
-	/* Such a process lives on for its other services. */
-	if (status->dwCurrentState == SERVICE_STOPPED &&
-	    (status->dwServiceType & SERVICE_WIN32_SHARE_PROCESS) != 0)
+	/* That number is never valid (QueryServiceStatusEx), and another process may have it. */
+	if (status->dwCurrentState == SERVICE_STOPPED)
 		status->dwProcessId = 0;
 	return true;
 }
@@ -108,18 +107,55 @@ bool scm_has_died(const SERVICE_STATUS_PROCESS *status)
 	return has_died;
 }
 
-ENUM_SERVICE_STATUS_PROCESSW *scm_list(SC_HANDLE manager, DWORD state, DWORD *count)
+bool scm_may_run(const SERVICE_STATUS_PROCESS *status)
 {
-	enum { LIST_BYTES = 256 * 1024 }; /* the most that the manager returns */
-	ENUM_SERVICE_STATUS_PROCESSW *all = malloc(LIST_BYTES);
-	DWORD more;
-	if (all != NULL &&
-	    EnumServicesStatusExW(manager, SC_ENUM_PROCESS_INFO, SERVICE_WIN32, state, (BYTE *)all,
-	                          LIST_BYTES, &more, count, NULL, NULL))
+	const DWORD state = status->dwCurrentState;
+	/* Only a start or a stop may lack the number. Wine may report a dead one as running. */
+	if (status->dwProcessId == 0)
+		return state == SERVICE_START_PENDING || state == SERVICE_STOP_PENDING;
+	return state != SERVICE_STOPPED && !scm_has_died(status);
+}
+
+enum { PAGE_BYTES = 256 * 1024 }; /* the most that one call of EnumServicesStatusExW returns */
+
+/* Returns an error number of Windows. */
+static DWORD append_page(struct scm_entry **all, DWORD *count,
+                         const ENUM_SERVICE_STATUS_PROCESSW *page, DWORD listed)
+{
+	if (listed > DEPENDANTS_ROWS - *count)
+		return ERROR_MORE_DATA;
+	/* The spare entry keeps an empty list from being NULL. */
+	struct scm_entry *longer = realloc(*all, (*count + listed + 1) * sizeof *longer);
+	if (longer == NULL)
+		return ERROR_NOT_ENOUGH_MEMORY;
+	*all = longer;
+	for (DWORD i = 0; i < listed; i++) {
+		struct scm_entry *entry = &longer[(*count)++];
+		(void)text_format(entry->name, SCM_NAME_UNITS, L"%ls", page[i].lpServiceName);
+		entry->pid = page[i].ServiceStatusProcess.dwProcessId;
+	}
+	return NO_ERROR;
+}
+
+struct scm_entry *scm_list(SC_HANDLE manager, DWORD state, DWORD *count)
+{
+	ENUM_SERVICE_STATUS_PROCESSW *page = malloc(PAGE_BYTES);
+	struct scm_entry *all = NULL;
+	DWORD resume = 0, failed = page == NULL ? ERROR_NOT_ENOUGH_MEMORY : NO_ERROR;
+	*count = 0;
+	for (bool is_last = false; !is_last && failed == NO_ERROR;) {
+		DWORD more, listed = 0;
+		is_last =
+		    EnumServicesStatusExW(manager, SC_ENUM_PROCESS_INFO, SERVICE_WIN32, state,
+		                          (BYTE *)page, PAGE_BYTES, &more, &listed, &resume, NULL);
+		const bool has_page = is_last || (GetLastError() == ERROR_MORE_DATA && listed > 0);
+		failed = has_page ? append_page(&all, count, page, listed) : GetLastError();
+	}
+	free(page);
+	if (failed == NO_ERROR)
 		return all;
-	const DWORD reason = all == NULL ? ERROR_NOT_ENOUGH_MEMORY : GetLastError();
 	free(all);
-	SetLastError(reason);
+	SetLastError(failed);
 	*count = 0;
 	return NULL;
 }
@@ -133,9 +169,9 @@ static bool has_company(const SERVICE_STATUS_PROCESS *status)
 	SC_HANDLE manager = OpenSCManagerW(NULL, NULL, SC_MANAGER_ENUMERATE_SERVICE);
 	if (manager == NULL)
 		return true;
-	ENUM_SERVICE_STATUS_PROCESSW *all = scm_list(manager, SERVICE_ACTIVE, &count);
+	struct scm_entry *all = scm_list(manager, SERVICE_ACTIVE, &count);
 	for (DWORD i = 0; i < count; i++)
-		same += all[i].ServiceStatusProcess.dwProcessId == status->dwProcessId;
+		same += all[i].pid == status->dwProcessId;
 	free(all);
 	CloseServiceHandle(manager);
 	return same != 1;
@@ -223,7 +259,8 @@ size_t dependants_of(const struct dependants_row *rows, size_t count, const wcha
 /* Windows starts what a service depends on, and stop orders include its dependants. A dependency on
  * a load order group starts no service on demand. */
 
-enum { CONFIG_BYTES = 8 * 1024 /* the most Windows has */, DEPENDANTS_BYTES = 64 * 1024 };
+/* These are the largest buffers that QueryServiceConfigW and EnumDependentServicesW accept. */
+enum { CONFIG_BYTES = 8 * 1024, DEPENDANTS_BYTES = 64000 };
 
 static void report(const struct service_link_sink *sink, const wchar_t *name, unsigned effects)
 {
@@ -463,7 +500,7 @@ static enum code stop_one(SC_HANDLE manager, const wchar_t *name, void *progress
 /* What needs it. */
 
 struct table {
-	ENUM_SERVICE_STATUS_PROCESSW *services; /* owned */
+	struct scm_entry *services; /* owned */
 	struct dependants_row rows[DEPENDANTS_ROWS];
 	wchar_t *needs[DEPENDANTS_ROWS]; /* owned */
 	size_t order[DEPENDANTS_ROWS];
@@ -475,15 +512,11 @@ static bool read_table(SC_HANDLE manager, DWORD state, struct table *table)
 	table->services = scm_list(manager, state, &table->count);
 	if (table->services == NULL)
 		return false;
-	if (table->count > DEPENDANTS_ROWS) {
-		SetLastError(ERROR_MORE_DATA);
-		return false;
-	}
 	for (DWORD i = 0; i < table->count; i++) {
-		table->needs[i] = scm_copy_needs(table->services[i].lpServiceName);
+		table->needs[i] = scm_copy_needs(table->services[i].name);
 		if (table->needs[i] == NULL)
 			return false;
-		table->rows[i] = (struct dependants_row){.name = table->services[i].lpServiceName,
+		table->rows[i] = (struct dependants_row){.name = table->services[i].name,
 		                                         .needs = table->needs[i]};
 	}
 	return true;

@@ -24,10 +24,21 @@ bool scm_unit_of(const wchar_t *name, char unit[SERVICE_ID_BYTES]);
 
 /* It is set up to run in a process with other services. Does not ask the manager. */
 bool scm_is_shared(const wchar_t *name);
-/* The services in `state`, SERVICE_ACTIVE or SERVICE_STATE_ALL. The caller frees them. NULL, with a
+
+struct scm_entry {
+	wchar_t name[SCM_NAME_UNITS];
+	DWORD pid;
+};
+
+/* The services in `state`, SERVICE_ACTIVE or SERVICE_STATE_ALL; at most DEPENDANTS_ROWS. Windows
+ * leaves out those whose status this process may not query. The caller frees them. NULL, with a
  * count of 0: see GetLastError. */
-ENUM_SERVICE_STATUS_PROCESSW *scm_list(SC_HANDLE manager, DWORD state, DWORD *count);
+struct scm_entry *scm_list(SC_HANDLE manager, DWORD state, DWORD *count);
+/* The process number of a stopped service is 0. False, with a status of zeros: see GetLastError. */
 bool scm_query(SC_HANDLE service, SERVICE_STATUS_PROCESS *status);
+/* The service is not stopped, and its process is not known to have ended. Windows need not name the
+ * process of a service that is starting or stopping. */
+bool scm_may_run(const SERVICE_STATUS_PROCESS *status);
 /* Its process has ended, whatever the manager reports. */
 bool scm_has_died(const SERVICE_STATUS_PROCESS *status);
 /* The process of the service. NULL: see GetLastError, which is NO_ERROR if the service has no

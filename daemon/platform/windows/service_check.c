@@ -259,11 +259,11 @@ static void report_silence(const struct search *search, const char *name)
 static bool look_at_all(const struct search *search)
 {
 	DWORD count;
-	ENUM_SERVICE_STATUS_PROCESSW *all = scm_list(search->manager, SERVICE_STATE_ALL, &count);
+	struct scm_entry *all = scm_list(search->manager, SERVICE_STATE_ALL, &count);
 	if (all == NULL)
 		return false;
 	for (DWORD i = 0; i < count; i++)
-		look_at(search, all[i].lpServiceName);
+		look_at(search, all[i].name);
 	free(all);
 	return true;
 }

@@ -152,7 +152,7 @@ static enum heard answer_about(struct question *question, SC_HANDLE service, con
 		question->failed = GetLastError();
 		return HEARD_NOTHING;
 	}
-	if (status.dwProcessId == 0 || scm_has_died(&status))
+	if (!scm_may_run(&status))
 		return HEARD_EMPTY;
 	/* The service also runs where its process cannot be killed: a protected or shared one. */
 	if (question->is_order)

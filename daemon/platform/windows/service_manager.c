@@ -32,7 +32,7 @@ const struct span SERVICE_DOWN_GRACE = {3 * 1000000000LL};
 
 struct service_manager {
 	SC_HANDLE manager;
-	SC_HANDLE service; /* NULL: there is none of this name */
+	SC_HANDLE service; /* NULL: there was none of this name, or it is being deleted */
 	wchar_t name[SCM_NAME_UNITS];
 	char unit[SERVICE_ID_BYTES];
 	HANDLE process; /* of the service when it was last up; NULL: none */
@@ -158,7 +158,7 @@ static enum code look_for_processes(const struct service_manager *manager,
                                     const SERVICE_STATUS_PROCESS *status, struct service_view *view,
                                     struct error *error)
 {
-	view->has_processes = status->dwProcessId != 0 && !scm_has_died(status);
+	view->has_processes = scm_may_run(status);
 	if (view->has_processes || service_group_is_empty(manager->unit))
 		return CODE_OK;
 	view->has_processes = true;
@@ -235,13 +235,16 @@ enum code service_look(struct service_manager *manager, struct service_view *vie
 		view->is_ordered = manager->was_ordered;
 		return code;
 	}
-	if (manager->service == NULL) {
+	if (manager->service == NULL)
+		manager->service =
+		    OpenServiceW(manager->manager, manager->name, SERVICE_QUERY_STATUS);
+	if (manager->service == NULL && scm_is_absent(GetLastError())) {
 		view->state = SERVICE_ABSENT;
 		(void)snprintf(view->text, sizeof view->text, "%.100s: there is no such service",
 		               manager->unit);
 		return CODE_OK;
 	}
-	if (!scm_query(manager->service, &status))
+	if (manager->service == NULL || !scm_query(manager->service, &status))
 		return system_failure(error, GetLastError(),
 		                      "%s: cannot ask the service control manager", manager->unit);
 	for (size_t i = 0; i < sizeof states / sizeof *states; i++)
@@ -270,20 +273,34 @@ static VOID CALLBACK on_notice(void *notice)
 	manager->is_notified = false;
 }
 
-/* The notice comes once, to this thread during an alertable wait. */
+static bool tells_of_deletion(const SERVICE_NOTIFYW *notice)
+{
+	return notice->dwNotificationStatus == ERROR_SERVICE_MARKED_FOR_DELETE ||
+	       (notice->dwNotificationTriggered & SERVICE_NOTIFY_DELETE_PENDING) != 0;
+}
+
+/* The notice comes once, to this thread during an alertable wait. An installer cannot create a
+ * deleted service again while it is open, so from then on it is opened only for each look. */
 static void ask_for_notice(struct service_manager *manager)
 {
 	const DWORD changes = SERVICE_NOTIFY_STOPPED | SERVICE_NOTIFY_START_PENDING |
 	                      SERVICE_NOTIFY_STOP_PENDING | SERVICE_NOTIFY_RUNNING |
 	                      SERVICE_NOTIFY_PAUSED | SERVICE_NOTIFY_PAUSE_PENDING |
-	                      SERVICE_NOTIFY_CONTINUE_PENDING;
+	                      SERVICE_NOTIFY_CONTINUE_PENDING | SERVICE_NOTIFY_DELETE_PENDING;
 	if (manager->is_notified || manager->service == NULL)
 		return;
+	const bool is_deleted = tells_of_deletion(&manager->notice);
 	manager->notice = (SERVICE_NOTIFYW){.dwVersion = SERVICE_NOTIFY_STATUS_CHANGE,
 	                                    .pfnNotifyCallback = on_notice,
 	                                    .pContext = manager};
-	manager->is_notified =
-	    NotifyServiceStatusChangeW(manager->service, changes, &manager->notice) == NO_ERROR;
+	const DWORD failed =
+	    is_deleted ? ERROR_SERVICE_MARKED_FOR_DELETE
+		       : NotifyServiceStatusChangeW(manager->service, changes, &manager->notice);
+	manager->is_notified = failed == NO_ERROR;
+	if (failed == ERROR_SERVICE_MARKED_FOR_DELETE) {
+		CloseServiceHandle(manager->service);
+		manager->service = NULL;
+	}
 }
 
 void service_wait(struct service_manager *manager, struct span limit)
