@@ -8,8 +8,8 @@
 
 #include "daemon/platform/fallback.h"
 
-/* Waits up to `ms` milliseconds, and returns whether the event `stop` is set. A wait that fails only
- * passes the time: the thread that asks must not end for it, as nobody would notice. */
+/* Waits up to `ms` milliseconds, and returns whether the event `stop` is set. A wait that fails
+ * only passes the time: the thread that asks must not end for it, as nobody would notice. */
 static inline bool fallback_is_stopped(HANDLE stop, DWORD ms)
 {
 	const DWORD result = WaitForSingleObject(stop, ms);
