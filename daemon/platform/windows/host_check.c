@@ -125,22 +125,15 @@ static int try_port(const struct address *address, uint16_t port)
 
 enum code platform_check_port(const struct address *address, uint16_t port, struct error *error)
 {
-	char text[ADDRESS_TEXT_BYTES];
 	WSADATA unused;
-	address_format(address, text);
 	int failed = WSAStartup(MAKEWORD(2, 2), &unused);
 	if (failed == 0) {
 		failed = try_port(address, port);
 		(void)WSACleanup();
 	}
-	if (failed == WSAEADDRINUSE || failed == WSAEACCES)
-		return error_set(error, CODE_EXISTS,
-		                 "UDP port %u of %s is in use by another process", port, text);
-	if (failed == WSAEADDRNOTAVAIL || failed == WSAEAFNOSUPPORT)
+	if (failed == WSAEAFNOSUPPORT)
 		return address_is_missing(address, error);
-	if (failed != 0)
-		return system_failure(error, (uint32_t)failed, "UDP port %u of %s", port, text);
-	return CODE_OK;
+	return failed == 0 ? CODE_OK : socket_bind_error(address, port, failed, error);
 }
 
 /* By job objects, which nothing can leave. */

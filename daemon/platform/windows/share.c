@@ -47,7 +47,8 @@ enum code platform_share_log_in(const char *login, const char *password_file, st
 	char password[PASSWORD_BYTES];
 	wchar_t wide_login[CONFIG_LOGIN_BYTES], wide_password[PASSWORD_BYTES];
 	size_t length = 0;
-	(void)RevertToSelf();
+	if (!RevertToSelf())
+		return system_failure(error, GetLastError(), "cannot end the logon for the share");
 	const enum code code =
 	    platform_secret_read(password_file, password, sizeof password, &length, error);
 	if (code != CODE_OK)

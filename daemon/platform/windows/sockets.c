@@ -96,16 +96,22 @@ static bool set_options(SOCKET made, ADDRESS_FAMILY family, uint8_t dscp)
 	       (family == AF_INET || set_option(made, IPPROTO_IPV6, IPV6_V6ONLY, 1));
 }
 
-static enum code bind_error(const struct address *address, uint16_t port, int reason,
+enum code socket_bind_error(const struct address *address, uint16_t port, int reason,
                             struct error *error)
 {
 	char text[ADDRESS_TEXT_BYTES];
 	address_format(address, text);
 	if (reason == WSAEADDRNOTAVAIL)
 		return address_is_missing(address, error);
+	/* Hyper-V and containers reserve ranges of ports, in which no process is seen to listen. */
 	if (reason == WSAEADDRINUSE || reason == WSAEACCES)
-		return error_set(error, CODE_EXISTS,
-		                 "UDP port %u of %s is in use by another process", port, text);
+		return error_set(
+		    error, CODE_EXISTS, "UDP port %u of %s is in use by another process%s", port,
+		    text,
+		    reason == WSAEADDRINUSE
+			? ""
+			: ", or Windows has reserved it: see `netsh interface ipv4 show "
+			  "excludedportrange protocol=udp`");
 	return system_failure(error, (uint32_t)reason, "cannot listen on UDP port %u of %s", port,
 	                      text);
 }
@@ -143,7 +149,7 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
 		                      "cannot take over UDP port %u of %s from the guard", port,
 		                      address_string(address).text);
 	return reason != 0
-	           ? bind_error(address, port, reason, error)
+	           ? socket_bind_error(address, port, reason, error)
 	           : error_set(error, CODE_SYSTEM, "listen for datagrams: %s", uv_strerror(failed));
 }
 
