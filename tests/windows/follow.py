@@ -28,17 +28,19 @@ def main(program, actor):
         run("net", "start", SQL)
         with role_up(program, "beside, master", SECTIONS):
             assert f"{SQL} is installed" in run(program, "check", expected=None)
-            for count, (away, back) in enumerate(
+            for count, (away, back, state) in enumerate(
                 [
-                    (("net", "stop", SQL), ("net", "start", SQL)),
-                    ((actor, "control", SQL, PAUSE), (actor, "control", SQL, CONTINUE)),
+                    (("net", "stop", SQL), ("net", "start", SQL), ""),
+                    ((actor, "control", SQL, PAUSE), (actor, "control", SQL, CONTINUE), ": paus"),
                 ],
                 1,
             ):
                 run(*away)
                 wait_until(lambda n=count: read_log().count("app: released") == n, LOG)
                 assert is_in("STOPPED", "master")
-                wait_for_status(program, f"the service {SQL} does not run on this host", "app")
+                wait_for_status(
+                    program, f"the service {SQL} does not run on this host{state}", "app"
+                )
                 run(*back)
                 wait_until(lambda n=count: read_log().count("app: up") == n + 1, LOG)
             assert "failed" not in read_log(), read_log()

@@ -712,10 +712,11 @@ static bool print_view(enum watcher watcher, enum service_sight sight,
                        const struct service_view *view)
 {
 	char text[SERVICE_ID_BYTES + SERVICE_TEXT_BYTES + 48];
-	if (watcher != WATCHER_FOLLOWER || sight == SIGHT_UP || view->state == SERVICE_ABSENT ||
-	    view->state == SERVICE_FROZEN)
+	if (watcher != WATCHER_FOLLOWER || sight == SIGHT_UP || view->state == SERVICE_ABSENT)
 		return print_sight(sight, sight == SIGHT_DOUBTFUL ? doubt_of(view) : view->text);
-	(void)snprintf(text, sizeof text, "the service %s does not run on this host", view->name);
+	const bool is_paused = view->state == SERVICE_FROZEN;
+	(void)snprintf(text, sizeof text, "the service %s does not run on this host%s%s",
+	               view->name, is_paused ? ": " : "", is_paused ? view->text : "");
 	return print_sight(sight, text);
 }
 
