@@ -79,9 +79,11 @@ class Node:
         """Runs the daemon until its status has the witness as a member that is up."""
         places = ["--state-dir", f"Z:{self.place}/state", "--run-dir", f"Z:{self.place}/run"]
 
+        screens = []
+
         def is_up():
-            said = run(self.program, "status", *places[2:], expected=None)
-            return re.search(r"^ *cloud +.*\bup\b", said, re.M)
+            screens.append(run(self.program, "status", *places[2:], expected=None))
+            return re.search(r"^ *cloud +.*\bup\b", screens[-1], re.M)
 
         with (self.place / "log").open("w") as log:
             daemon = subprocess.Popen(
@@ -92,6 +94,9 @@ class Node:
             )
         try:
             wait_until(is_up, self.place / "log")
+        except AssertionError:
+            print(*dict.fromkeys(screens), sep="\n")
+            raise
         finally:
             stop(daemon)
 

@@ -18,6 +18,7 @@ WORDS_OF_LIBUV = {
     5: "operation not permitted",
     8: "not enough memory",
     32: "resource busy",
+    33: "resource busy",
     112: "no space left",
     1117: "i/o error",
     1450: "not enough memory",
@@ -25,6 +26,12 @@ WORDS_OF_LIBUV = {
     10050: "network is down",
     10055: "no buffer space",
 }
+#: The daemon explains some refusals in its own words. Windows refuses a pipe whose name is taken.
+REFUSALS = (
+    "may neither start nor stop it",
+    "cannot read it",
+    "another process has this named pipe",
+)
 VIOLATIONS = ("two copies", "unexplained")
 
 
@@ -53,7 +60,7 @@ def _names_cause(slot, lines):
     if slot.number == 8:
         words += ["no memory", "out of memory"]
     if slot.number == 5:
-        words.append("may neither start nor stop it")
+        words += REFUSALS
     return any(word and word in line for line in lines for word in words)
 
 
