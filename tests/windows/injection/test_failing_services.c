@@ -67,12 +67,31 @@ static SERVICE_STATUS_PROCESS status_now(void)
 	return status;
 }
 
+static HANDLE open_service_process(void)
+{
+	return OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, FALSE, status_now().dwProcessId);
+}
+
+static bool process_runs(HANDLE process)
+{
+	DWORD status = 0;
+	return GetExitCodeProcess(process, &status) && status == STILL_ACTIVE;
+}
+
+/* Wine's manager goes on reporting a service as running after its process was killed. */
+static bool service_runs(void)
+{
+	HANDLE process = open_service_process();
+	const bool runs = status_now().dwCurrentState == SERVICE_RUNNING && process_runs(process);
+	CloseHandle(process);
+	return runs;
+}
+
 /* Starts the first service unless it runs, and puts it into no job. */
 static void run_service(void)
 {
 	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
-	for (; status_now().dwCurrentState != SERVICE_RUNNING || service_is_empty(UNITS[0]);
-	     Sleep(1)) {
+	for (; !service_runs(); Sleep(1)) {
 		ck_assert(instant_before(platform_now(), end));
 		(void)StartServiceA(services[0], 0, NULL);
 	}
@@ -146,14 +165,13 @@ START_TEST(the_guard_kills_a_service_or_names_the_cause)
 		struct error error = {0};
 		run_service();
 		const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
-		HANDLE process = OpenProcess(SYNCHRONIZE, FALSE, status_now().dwProcessId);
+		HANDLE process = open_service_process();
 		bool is_down = false;
 		sweep_begin();
 		while (!is_down && error.code == CODE_OK && instant_before(platform_now(), end))
 			is_down = service_strike(UNITS[0], (struct service_mark){0}, &error);
 		sweep_end();
-		sweep_expect(is_down ? WaitForSingleObject(process, 0) == WAIT_OBJECT_0
-		                     : sweep_is_named(error.text),
+		sweep_expect(is_down ? !process_runs(process) : sweep_is_named(error.text),
 		             is_down ? "it still runs" : error.text);
 		CloseHandle(process);
 		stop_service();
