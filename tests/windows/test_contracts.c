@@ -238,10 +238,40 @@ START_TEST(a_watched_service_can_be_installed_again)
 }
 END_TEST
 
+static HANDLE may_answer;
+static _Atomic int connections;
+
+static SC_HANDLE WINAPI connect_late(const wchar_t *host, const wchar_t *database, DWORD access)
+{
+	(void)host, (void)database;
+	connections++;
+	(void)WaitForSingleObject(may_answer, INFINITE);
+	return OpenSCManagerA(NULL, NULL, access);
+}
+
+/* On a busy host no answer comes within a round of the guard, which must learn of it all the same.
+ * Only one connection is let through, so a later question would never be answered. */
+START_TEST(an_answer_that_comes_after_its_round_counts_in_the_next)
+{
+	enum { ROUNDS_MAX = 600 };
+	const struct service_mark mark = {0};
+	may_answer = CreateEventA(NULL, FALSE, FALSE, NULL);
+	replace("advapi32.dll", "OpenSCManagerW", (void (*)(void))connect_late);
+	while (connections == 0)
+		ck_assert(!service_strike(UNIT, mark, NULL));
+	ck_assert(!service_strike(UNIT, mark, NULL));
+	ck_assert_int_eq(connections, 1);
+	ck_assert(SetEvent(may_answer));
+	for (int round = 0; !service_strike(UNIT, mark, NULL); round++)
+		ck_assert_int_lt(round, ROUNDS_MAX);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_dependant_on_the_last_page_of_the_list_is_found,
+	    an_answer_that_comes_after_its_round_counts_in_the_next,
 	    a_job_whose_list_is_incomplete_is_not_empty,
 	    a_pending_service_without_a_process_number_is_not_down,
 	    the_process_number_of_a_stopped_service_is_ignored,

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <tlhelp32.h>
 
+#include "daemon/platform/platform.h"
 #include "daemon/platform/service_manager.h"
 #include "daemon/platform/windows/child.h"
 #include "daemon/platform/windows/guard_channel.h"
@@ -22,6 +23,8 @@
 
 enum {
 	ANSWER_MS = 50, /* the manager usually answers within one */
+	/* After a longer pause between two kills, the service may have been started again. */
+	ORDER_LAPSES_MS = 1000,
 	FAMILY_MAX = 64,
 	/* For a process, and for what it takes to kill it. */
 	ACCESS = PROCESS_TERMINATE | PROCESS_QUERY_INFORMATION | PROCESS_SET_QUOTA |
@@ -116,7 +119,18 @@ struct question {
 	_Atomic int answer;
 	_Atomic DWORD failed; /* why there is no answer, or why the order was not carried out */
 	_Atomic int owners;   /* the last one frees it */
+	_Atomic bool is_answered;
+
+	/* The rest belongs to the thread that asks. */
+	HANDLE thread;
+	struct instant awaited_at;
+	struct question *next;
 };
+
+/* The orders whose answers were late. Kills are repeated, and the next one waits on for that answer:
+ * if each asked anew, a busy host would never be seen to have ended the service, and a manager that
+ * hangs would cost a thread each time. */
+static _Thread_local struct question *late_orders;
 
 static void let_go(struct question *question)
 {
@@ -184,32 +198,74 @@ static DWORD WINAPI answer(void *context)
 {
 	struct question *question = context;
 	atomic_store(&question->answer, (int)answer_of(question));
+	question->is_answered = true;
 	let_go(question);
 	return 0;
+}
+
+/* NULL: see GetLastError. */
+static struct question *begin_question(const char *unit, bool is_order)
+{
+	struct question *question = calloc(1, sizeof *question);
+	if (question == NULL) {
+		SetLastError(ERROR_NOT_ENOUGH_MEMORY);
+		return NULL;
+	}
+	(void)snprintf(question->unit, sizeof question->unit, "%s", unit);
+	question->is_order = is_order;
+	atomic_store(&question->owners, 2);
+	question->thread = CreateThread(NULL, 0, answer, question, 0, NULL);
+	if (question->thread != NULL)
+		return question;
+	const DWORD reason = GetLastError();
+	free(question);
+	SetLastError(reason);
+	return NULL;
+}
+
+static void end_question(struct question *question)
+{
+	CloseHandle(question->thread);
+	let_go(question);
+}
+
+/* Takes the order for this service out of the list. NULL: there is none, or it has lapsed. */
+static struct question *take_late_order(const char *unit)
+{
+	struct question **link = &late_orders;
+	while (*link != NULL && strcmp((*link)->unit, unit) != 0)
+		link = &(*link)->next;
+	struct question *order = *link;
+	if (order == NULL)
+		return NULL;
+	*link = order->next;
+	if (instant_before(platform_now(),
+	                   instant_plus(order->awaited_at, span_ms(ORDER_LAPSES_MS))))
+		return order;
+	end_question(order);
+	return NULL;
 }
 
 /* HEARD_NOTHING: no answer in time. *failed is an error number of Windows, or NO_ERROR. */
 static enum heard ask(const char *unit, bool is_order, DWORD *failed)
 {
-	*failed = ERROR_NOT_ENOUGH_MEMORY;
-	struct question *question = calloc(1, sizeof *question);
+	struct question *question = is_order ? take_late_order(unit) : NULL;
+	if (question == NULL)
+		question = begin_question(unit, is_order);
+	*failed = question == NULL ? GetLastError() : NO_ERROR;
 	if (question == NULL)
 		return HEARD_NOTHING;
-	(void)snprintf(question->unit, sizeof question->unit, "%s", unit);
-	question->is_order = is_order;
-	atomic_store(&question->owners, 2);
-	HANDLE thread = CreateThread(NULL, 0, answer, question, 0, NULL);
-	if (thread == NULL) {
-		*failed = GetLastError();
-		free(question);
+	if (WaitForSingleObject(question->thread, ANSWER_MS) == WAIT_FAILED)
+		Sleep(ANSWER_MS);
+	if (is_order && !question->is_answered) {
+		question->awaited_at = platform_now();
+		question->next = late_orders;
+		late_orders = question;
 		return HEARD_NOTHING;
 	}
-	if (WaitForSingleObject(thread, ANSWER_MS) == WAIT_FAILED)
-		Sleep(ANSWER_MS);
-	CloseHandle(thread);
 	const enum heard told = (enum heard)atomic_load(&question->answer);
 	*failed = question->failed;
-	let_go(question);
+	end_question(question);
 	return told;
 }
 
