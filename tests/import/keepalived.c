@@ -175,7 +175,17 @@ START_TEST(what_is_not_used_is_reported_with_its_line)
 	    {"track_script { s }", "vrrp_script s {\nscript x y\n}", "f:7: script x [y]\n"},
 	    {"authentication { auth_pass 1234 }", "", "f:4: auth_pass (hidden)\n"},
 	    {"", "$A=1\n$PASS=1234\n@^a @^b x",
-	     "f:6: $A=1\n;     f:7: $PASS\n;     f:8: @^a @^b x\n"},
+	     "f:6: $A (hidden)\n;     f:7: $PASS (hidden)\n;     f:8: @^a @^b x\n"},
+	    {"auth_hmac {\nkey 1 hex:001234\n}", "",
+	     "keep:\n;     f:4: auth_hmac\n;     f:5: key (hidden)\n"},
+	    {"auth_hmac { key 1 \"a 1234\" }", "", "f:4: key (hidden)\n"},
+	    {"auth_hmac {\nkey 1 $K\n}", "$K=1234", "f:8: $K (hidden)\n"},
+	    {"auth_hmac {\n@^a @^b key 1 1234\n}", "", "f:5: @^a @^b key (hidden)\n"},
+	    {"", "SSL {\npassword 1234\n}", "f:7: password (hidden)\n"},
+	    {"", "vrrp_script s {\nscript \"mysql -p1234\"\n}",
+	     "f:7: script \"mysql -p (hidden)\n"},
+	    {"", "vrrp_script s {\nscript \"curl http://a:1234@b\"\n}", "curl http:// (hidden)\n"},
+	    {"", "virtual_server a {\npath /up?Token=1234\n}", "path /up?Token (hidden)\n"},
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
 		char text[512];

@@ -3,6 +3,7 @@
  * Reports each line that the translation has noted, and each that has a word which it has not used.
  * Nothing here decides what is used: the tables only give advice.
  */
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -40,6 +41,7 @@ static const char PREEMPT[] =
     "Left out, as keepalived ignores it with state MASTER, priority 255 or nopreempt";
 static const char COUNT[] =
     "Left out: the probe asks once a second whether any process has the name";
+static const char NO_PASSWORD[] = "Every datagram is signed, so there is no password to keep";
 static const char ANNOUNCE[] = "The owner announces its addresses on a schedule of its own";
 
 struct advice {
@@ -69,7 +71,8 @@ static const struct advice keywords[] = {
     {"notify_deleted", EVENTS},
     {"notify_master_rx_lower_pri", EVENTS},
     {"*notify_priority_changes", EVENTS},
-    {"authentication", "Every datagram is signed, so there is no password to keep"},
+    {"authentication", NO_PASSWORD},
+    {"auth_hmac", NO_PASSWORD},
     {"use_ipvlan", "The address is on the interface itself"},
     {"use_vmac*",
      "An address has a virtual MAC address only if the first file says so and gives it no 'dev'"},
@@ -233,6 +236,55 @@ static void advise(struct block *block, const char *inherited)
 	}
 }
 
+/* --- secrets */
+
+/* What announces a secret, in small letters. The secret follows the name that contains a part of a
+ * name, and it follows any other sign at once. */
+static const struct sign {
+	const char *text;
+	bool is_part_of_name;
+} signs[] = {
+    {"pass", true},  {"secret", true}, {"token", true}, {"key", true},   {"authorization", true},
+    {"hex:", false}, {"://", false},   {" -p", false},  {" -a ", false}, {" -u ", false},
+};
+
+static bool begins_with(const char *text, const char *small)
+{
+	while (*small != '\0' && tolower((unsigned char)*text) == *small)
+		text++, small++;
+	return *small == '\0';
+}
+
+/* Where the first secret of a line may begin; NULL: the line has none. The value of any parameter
+ * may be one. A URL has one only in its user information or its query. */
+static char *find_secret(char *line)
+{
+	for (char *at = line; *at != '\0'; at++) {
+		if (*at == '$' && at[strcspn(at, "= \t")] == '=')
+			return at + strcspn(at, "=");
+		for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
+			if (!begins_with(at, signs[i].text) ||
+			    (*at == ':' && strpbrk(at, "@?") == NULL))
+				continue;
+			return at + (signs[i].is_part_of_name ? strcspn(at, "= \t")
+			                                      : strlen(signs[i].text));
+		}
+	}
+	return NULL;
+}
+
+/* Replaces the rest of a row from the first secret after the position `from`. Returns whether
+ * further words of the same line may be secret. */
+static bool hide_secret(struct text *row, size_t from)
+{
+	char *secret = find_secret(row->bytes + from);
+	if (secret != NULL && secret[strspn(secret, "\"] \t\r")] != '\0') {
+		*secret = '\0';
+		text_append(row->bytes, sizeof row->bytes, " (hidden)");
+	}
+	return secret != NULL;
+}
+
 /* --- writing */
 
 struct report {
@@ -294,24 +346,28 @@ static void write_line(struct report *report, const struct keepalived_source *so
                        const struct block *line, const char *why)
 {
 	struct text row = {0};
-	bool is_secret = false;
 	begin_row(source, line->line, &row);
+	const size_t words = strlen(row.bytes);
 	for (unsigned i = 0; i < line->word_count; i++) {
 		const struct word *word = &line->words[i];
 		const bool is_rest = line->words[0].is_used && !word->is_used;
 		const char *quote =
 		    strchr(word->text, ' ') != NULL || *word->text == '\0' ? "\"" : "";
 		if (strlen(row.bytes) + 2 * WORD_LENGTH > sizeof row.bytes) {
+			if (hide_secret(&row, words)) {
+				write_row(report, why, &row);
+				return;
+			}
 			write_row(report, why, &row);
 			text_clear(&row);
 			begin_row(source, line->line, &row);
 		}
 		text_append(row.bytes, sizeof row.bytes, " %s%s%.*s%s%s",
-		            is_rest && word[-1].is_used ? "[" : "", quote, WORD_LENGTH,
-		            is_secret ? "(hidden)" : word->text, quote,
+		            is_rest && word[-1].is_used ? "[" : "", quote, WORD_LENGTH, word->text,
+		            quote,
 		            is_rest && (i + 1 == line->word_count || word[1].is_used) ? "]" : "");
-		is_secret = is_secret || strcmp(word->text, "auth_pass") == 0;
 	}
+	(void)hide_secret(&row, words);
 	write_row(report, why, &row);
 }
 
@@ -337,7 +393,6 @@ static void write_advice(struct report *report, const char *why)
 	}
 }
 
-/* The value of a parameter may be a password. */
 static void write_unread(struct report *report, unsigned index)
 {
 	const struct keepalived_source *source = &report->import->sources[index];
@@ -347,14 +402,12 @@ static void write_unread(struct report *report, unsigned index)
 		struct text row = {0};
 		if (report->import->uses[index][line] == LINE_PASSED_OVER) {
 			begin_row(source, line, &row);
-			char *words = row.bytes + strlen(row.bytes), *secret;
+			const size_t words = strlen(row.bytes);
 			text_append(
 			    row.bytes, sizeof row.bytes, " %.*s",
 			    (int)(length - blanks < WORD_LENGTH ? length - blanks : WORD_LENGTH),
 			    at + blanks);
-			if ((secret = strstr(words, "pass")) != NULL ||
-			    (secret = strstr(words, "PASS")) != NULL)
-				secret[strcspn(secret, "= \t")] = '\0';
+			(void)hide_secret(&row, words);
 			write_row(report, UNREAD, &row);
 		}
 		at += length + (at[length] == '\n');
