@@ -28,7 +28,7 @@ static const struct type types[RESOURCE_TYPES] = {
                       .identity = digest_address,
                       .rules = address_rules,
                       .keys = {{"address", REQUIRED},
-                               {"interface", REQUIRED},
+                               {"interface", OPTIONAL},
                                {"track", OPTIONAL},
                                {"vlan", OPTIONAL},
                                {"mac", OPTIONAL},

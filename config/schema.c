@@ -269,6 +269,7 @@ static const struct row rows[] = {
      .otherwise = "none", .help = "the virtual addresses with their prefix lengths"},
     {"interface", IN_RESOURCE, VALUE_INTERFACE, false,
      offsetof(struct config, resources[0].interface), RESOURCE,
+     .otherwise = "the interface in the address's network",
      .help = "the network interface that gets the address"},
     {"track", IN_RESOURCE, VALUE_INTERFACES, false, offsetof(struct config, resources[0].track),
      RESOURCE, .otherwise = "none", .help = "further interfaces that have to be up on the owner"},

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "config/digest.h"
+#include "config/local.h"
 #include "config/resource_type.h"
 #include "config/value.h"
 
@@ -124,6 +125,18 @@ void address_list_update(struct config *config)
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		if (config->resources[i].turn != 0)
 			fill(config, i, config->resources[i].whole, config->resources[i].turn);
+}
+
+void address_interface(const struct config_resource *resource, char out[CONFIG_INTERFACE_BYTES])
+{
+	struct address network = resource->address;
+	memcpy(out, resource->interface, CONFIG_INTERFACE_BYTES);
+	if (out[0] != '\0')
+		return;
+	for (unsigned bit = resource->prefix; bit < ADDRESS_BYTES * 8; bit++)
+		network.bytes[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
+	snprintf(out, CONFIG_INTERFACE_BYTES, "%.43s/%u", address_string(&network).text,
+	         resource->prefix);
 }
 
 enum code take_network(const struct field *field, void *at, const char *text, struct error *error)
@@ -305,7 +318,31 @@ static bool address_is_in_both(const struct subject *on, struct evidence *eviden
 	return *evidence->text[0] != '\0';
 }
 
+/* The host need not have an address in a VLAN, and every interface is in the link-local network. */
+static bool interface_cannot_be_found(const struct subject *on, struct evidence *evidence)
+{
+	struct config *config = on->draft->config;
+	struct config_resource resource;
+	(void)evidence;
+	for (uint8_t m = 0; m < config->setup.member_count; m++) {
+		if (!config->setup.members[m].is_node)
+			continue;
+		local_resolve(config, on->a->index, m, &resource);
+		bool is_needed = resource.vlan != 0 || address_is_link_local(&resource.address);
+		for (uint8_t i = 0; i < resource.more_count; i++)
+			is_needed |= address_is_link_local(&resource.more[i].address);
+		if (is_needed && resource.interface[0] == '\0')
+			return true;
+	}
+	return false;
+}
+
 const struct rule address_rules[] = {
+    {RULE_ERROR, interface_cannot_be_found, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "vlan"},
+              {SECTION_RESOURCE, "address"},
+              {SECTION_RESOURCE, "interface"}},
+     .sentence = "{a} needs the key 'interface', because it has a VLAN or a link-local address"},
     {RULE_ERROR, addresses_are_the_same, .a = IN_RESOURCE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "address"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a} and {b} have the same address {x}"},
@@ -336,7 +373,7 @@ const struct rule address_rules[] = {
 
 /* Whether an address of this member is in the resource's network. A host prefix matches none. */
 
-static bool is_in(const struct config_resource *resource, const struct address *address)
+bool address_is_in_network(const struct config_resource *resource, const struct address *address)
 {
 	if (address->family != resource->address.family)
 		return false;
@@ -352,7 +389,8 @@ static uint8_t paths_of(const struct config *config, const struct config_resourc
 	const struct config_member *self = &config->members[config->setup.self];
 	uint8_t paths = 0;
 	for (uint8_t i = 0; i < self->address_count; i++)
-		if (type_is_address(resource) && is_in(resource, &self->addresses[i]))
+		if (type_is_address(resource) &&
+		    address_is_in_network(resource, &self->addresses[i]))
 			paths |= (uint8_t)(1u << i);
 	return paths;
 }

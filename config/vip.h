@@ -23,6 +23,13 @@ void address_list_expand(struct config *config);
 /* Copies the settings to them again, after local_apply has changed the first. */
 void address_list_update(struct config *config);
 
+/* The key `interface`. Without that key, the address's network in the form "10.0.0.0/24", which
+ * network_index resolves to the interface that is in this network. */
+void address_interface(const struct config_resource *resource, char out[CONFIG_INTERFACE_BYTES]);
+
+/* Whether `address` is in the network of the resource's address. */
+bool address_is_in_network(const struct config_resource *resource, const struct address *address);
+
 enum code take_network(const struct field *field, void *at, const char *text, struct error *error);
 
 bool format_networks(const void *at, const struct config *config, struct text *out);

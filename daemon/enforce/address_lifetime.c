@@ -358,6 +358,24 @@ static void put(struct address_lifetime *lifetime, uint8_t role,
 	uv_mutex_unlock(&lifetime->mutex);
 }
 
+/* Ends the extensions of an address, and waits for one that is under way. Returns whether the
+ * address was being extended. */
+static bool unlist(struct address_lifetime *lifetime, const struct network_address *address)
+{
+	blocking_begin("the renewal of an address lifetime");
+	uv_mutex_lock(&lifetime->mutex);
+	struct entry *entry = place_of(lifetime, address);
+	const bool was_listed = entry != NULL && entry->is_used;
+	if (entry != NULL) {
+		entry->is_used = false;
+		while (lifetime->busy == (int)(entry - lifetime->entries))
+			uv_cond_wait(&lifetime->rested, &lifetime->mutex);
+	}
+	uv_mutex_unlock(&lifetime->mutex);
+	blocking_end();
+	return was_listed;
+}
+
 enum code address_lifetime_add(struct address_lifetime *lifetime, struct network *network,
                                uint8_t role, const struct network_address *address,
                                struct error *error)
@@ -371,13 +389,16 @@ enum code address_lifetime_add(struct address_lifetime *lifetime, struct network
 	uv_mutex_lock(&lifetime->mutex);
 	const struct lifetime_lease lease = lifetime->leases[role];
 	uv_mutex_unlock(&lifetime->mutex);
+	/* The address may change its form, and an extension would bring the old form back. */
+	const bool was_listed = unlist(lifetime, address);
 	struct instant now = platform_now();
 	uint32_t seconds = seconds_under(&lease, now);
 	/* Expiring a little late is better than never. */
 	seconds = seconds == 0 ? 1 : seconds;
 	enum code code = network_add(network, address, seconds, error);
-	if (code == CODE_OK)
-		put(lifetime, role, address, earliest_end(now, seconds));
+	if (code == CODE_OK || was_listed)
+		put(lifetime, role, address,
+		    code == CODE_OK ? earliest_end(now, seconds) : INSTANT_PAST);
 	return code;
 }
 
@@ -395,16 +416,7 @@ enum code address_lifetime_adopt(struct address_lifetime *lifetime, struct netwo
 enum code address_lifetime_remove(struct address_lifetime *lifetime, struct network *network,
                                   const struct network_address *address, struct error *error)
 {
-	blocking_begin("the renewal of an address lifetime");
-	uv_mutex_lock(&lifetime->mutex);
-	struct entry *entry = place_of(lifetime, address);
-	if (entry != NULL) {
-		entry->is_used = false;
-		while (lifetime->busy == (int)(entry - lifetime->entries))
-			uv_cond_wait(&lifetime->rested, &lifetime->mutex);
-	}
-	uv_mutex_unlock(&lifetime->mutex);
-	blocking_end();
+	(void)unlist(lifetime, address);
 	return network_remove(network, address, error);
 }
 

@@ -11,6 +11,7 @@
 
 #include "config/print.h"
 #include "config/resource_type.h"
+#include "config/vip.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/platform/fallback.h"
 #include "daemon/platform/gate.h"
@@ -33,7 +34,7 @@ static bool slots_next_address(const struct config *config, uint8_t role, uint8_
 			continue;
 		*address =
 		    (struct network_address){.address = found->address, .prefix = found->prefix};
-		memcpy(address->interface, found->interface, sizeof address->interface);
+		address_interface(found, address->interface);
 		return true;
 	}
 	return false;

@@ -10,6 +10,7 @@
 
 #include "config/print.h"
 #include "config/resource_type.h"
+#include "config/vip.h"
 #include "daemon/base/timer.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
@@ -25,7 +26,7 @@ enum {
 };
 
 /* What is known since the role was seen to be down. All zero: it was not. */
-struct finding {
+struct use_finding {
 	bool is_down; /* at the last tick */
 	bool was_asked, has_answered;
 	bool is_in_use;
@@ -39,7 +40,7 @@ struct sought {
 	struct network_address address;
 	uint8_t role, resource;
 	struct network_conflicts *ear; /* owned; NULL: not needed so far */
-	struct finding finding;
+	struct use_finding finding;
 };
 
 struct address_use {
@@ -59,7 +60,7 @@ static bool cares(const void *context)
 
 static void heard(void *context, const uint8_t station[STATION_BYTES])
 {
-	struct finding *finding = &((struct sought *)context)->finding;
+	struct use_finding *finding = &((struct sought *)context)->finding;
 
 	finding->has_answered = true;
 	memcpy(finding->station, station, STATION_BYTES);
@@ -127,7 +128,7 @@ static void report(const struct address_use *use, const struct sought *sought)
 
 static void conclude(const struct address_use *use, struct sought *sought)
 {
-	struct finding *finding = &sought->finding;
+	struct use_finding *finding = &sought->finding;
 	const bool was_in_use = finding->is_in_use;
 
 	if (finding->has_answered) {
@@ -145,12 +146,12 @@ static void conclude(const struct address_use *use, struct sought *sought)
  * it. So it is not that of an owner that was just leaving, or whose heartbeat was on its way. */
 static void update(struct address_use *use, struct sought *sought)
 {
-	struct finding *finding = &sought->finding;
+	struct use_finding *finding = &sought->finding;
 	uint64_t epoch = 0;
 	const bool down = is_down(use->settings.member, sought->role, &epoch);
 
 	if (!down || !finding->is_down || finding->epoch != epoch) {
-		*finding = (struct finding){.is_down = down, .epoch = epoch};
+		*finding = (struct use_finding){.is_down = down, .epoch = epoch};
 		return;
 	}
 	conclude(use, sought);
@@ -197,7 +198,7 @@ static struct sought seek(const struct config *config, uint8_t role, uint8_t res
 	                        .role = role,
 	                        .resource = resource};
 
-	memcpy(sought.address.interface, of->interface, sizeof sought.address.interface);
+	address_interface(of, sought.address.interface);
 	return sought;
 }
 

@@ -12,7 +12,7 @@ packages_runners=(python3-pytest python3-pytest-xdist mandoc binutils git)
 # The agent for file systems wants kmod, which its package does not depend on.
 packages_test_ci=(strace tmux haproxy resource-agents kmod curl openssl bind9 bind9-dnsutils)
 packages_test=("${packages_test_ci[@]}" openipmi ipmitool fish zsh
-	krb5-kdc krb5-admin-server prometheus etcd-server etcd-client)
+	dnsmasq-base krb5-kdc krb5-admin-server prometheus etcd-server etcd-client)
 packages_windows=(gcc-mingw-w64-x86-64 dpkg-dev wixl msitools lowdown osslsigncode openssl)
 # Programs for Windows run where the processor is theirs.
 [ "$(uname -m)" != x86_64 ] || packages_windows+=(wine wine64)

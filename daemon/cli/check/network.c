@@ -305,8 +305,31 @@ static void check_tracked(struct check *check, struct network *network,
 	}
 }
 
-void check_vip(struct check *check, const struct config_resource *resource)
+/* Fills in the interface that the daemon would choose, if the file names none. */
+static bool find_interface(struct check *check, struct network *network,
+                           struct config_resource *resource)
 {
+	const struct network_address address = vip_address(resource);
+	struct network_link link;
+
+	if (resource->interface[0] != '\0')
+		return true;
+	if (network_link(network, address.interface, &link) == LINK_ABSENT) {
+		check_missing(
+		    check, resource->name,
+		    "no interface of this host has an address in the network %s; set the key "
+		    "'interface'",
+		    address.interface);
+		return false;
+	}
+	memcpy(resource->interface, link.interface, sizeof resource->interface);
+	return true;
+}
+
+void check_vip(struct check *check, const struct config_resource *configured)
+{
+	struct config_resource resolved = *configured;
+	const struct config_resource *resource = &resolved;
 	struct network *network = NULL;
 	struct error error = {0};
 	struct network_link link;
@@ -314,6 +337,10 @@ void check_vip(struct check *check, const struct config_resource *resource)
 
 	if (network_open(&network, &error) != CODE_OK) {
 		check_missing(check, resource->name, "%s", error.text);
+		return;
+	}
+	if (!find_interface(check, network, &resolved)) {
+		network_close(network);
 		return;
 	}
 	switch (network_link(network, resource->interface, &link)) {
@@ -336,7 +363,7 @@ void check_vip(struct check *check, const struct config_resource *resource)
 	check_subinterface(check, network, resource);
 	check_arp(check, network, resource);
 	check_interference(check, network, resource);
-	check_leftover(check, network, resource);
+	check_leftover(check, network, configured);
 	network_close(network);
 }
 

@@ -11,6 +11,12 @@
  * Where no network decides, Linux takes the first address of the interface, so a role's is kept
  * behind the host's own. If the host has no address in its network, a route of lowest priority
  * leads there.
+ *
+ * Neither is done for an address that is alone, which means that the host has no other address in
+ * its network. It keeps its prefix and is not deprecated, because DHCP servers and routing daemons
+ * learn the network from it. The metric ROLE_METRIC then tells it from the host's own (Linux 4.18).
+ * When the host gets an address there, the role's takes the first form. It does not change back
+ * while it is present: the host's own address is usually gone only for a moment.
  */
 #include <errno.h>
 #include <linux/if_addr.h>
@@ -33,45 +39,74 @@ struct own {
 	bool is_ahead;  /* and a primary address of the host after it */
 };
 
-static bool is_equal(const struct nlattr *attribute, const struct address *address)
+static bool is_equal(const struct address *a, const struct address *b)
 {
-	const size_t width = address_bytes(address->family);
-	return attribute != NULL && mnl_attr_get_payload_len(attribute) == width &&
-	       memcmp(mnl_attr_get_payload(attribute), address->bytes, width) == 0;
-}
-
-static bool is_around(const struct nlattr *local, uint8_t prefix,
-                      const struct network_address *role)
-{
-	size_t width = address_bytes(role->address.family);
-	if (local == NULL || mnl_attr_get_payload_len(local) != width || prefix > role->prefix)
-		return false;
-	const uint8_t *bytes = mnl_attr_get_payload(local);
-	for (unsigned bit = 0; bit < prefix; bit++)
-		if (((bytes[bit / 8] ^ role->address.bytes[bit / 8]) & 0x80 >> bit % 8) != 0)
-			return false;
-	return true;
+	return netlink_share_prefix(a, b, 8 * (unsigned)address_bytes(a->family));
 }
 
 static int look_for_own(const struct nlmsghdr *message, void *context)
 {
 	struct own *own = context;
-	const struct ifaddrmsg *body = mnl_nlmsg_get_payload(message);
-	const struct nlattr *table[IFA_MAX + 1] = {NULL};
-	if (message->nlmsg_type != RTM_NEWADDR || body->ifa_index != own->index)
+	const struct network_address *role = own->role;
+	struct netlink_address found;
+	if (!netlink_read_address(message, &found) || found.index != own->index)
 		return MNL_CB_OK;
-	mnl_attr_parse(message, sizeof *body, netlink_take_ifa, table);
-	uint32_t flags =
-	    table[IFA_FLAGS] == NULL ? body->ifa_flags : mnl_attr_get_u32(table[IFA_FLAGS]);
-	const struct nlattr *local =
-	    table[IFA_LOCAL] != NULL ? table[IFA_LOCAL] : table[IFA_ADDRESS];
-	if (!netlink_is_own(body, flags)) {
-		own->is_passed |= own->role != NULL && is_equal(local, &own->role->address);
+	if (!found.is_own) {
+		own->is_passed |= role != NULL && is_equal(&found.local, &role->address);
 		return MNL_CB_OK;
 	}
-	own->has |= own->role == NULL || is_around(local, body->ifa_prefixlen, own->role);
-	own->is_ahead |= own->is_passed && (flags & IFA_F_SECONDARY) == 0;
+	own->has |=
+	    role == NULL || (found.prefix <= role->prefix &&
+	                     netlink_share_prefix(&found.local, &role->address, found.prefix));
+	own->is_ahead |= own->is_passed && (found.flags & IFA_F_SECONDARY) == 0;
 	return MNL_CB_OK;
+}
+
+/* What decides the form of a role's address. */
+struct company {
+	const struct network_address *role;
+	unsigned index;   /* of the interface that the role's address belongs on */
+	bool is_shared;   /* the network of another address of the host overlaps with its own */
+	bool is_single;   /* it is present as a /32, or deprecated */
+	bool is_prefixed; /* it is present in the form of an address that is alone */
+};
+
+/* Whether the entry is a role's address in the form that it has while it is alone. */
+static bool is_prefixed(const struct netlink_address *found)
+{
+	return found->is_marked &&
+	       (found->local.family == AF_INET || (found->flags & IFA_F_DEPRECATED) == 0);
+}
+
+static int look_for_company(const struct nlmsghdr *message, void *context)
+{
+	struct company *company = context;
+	const struct network_address *role = company->role;
+	struct netlink_address found;
+	if (!netlink_read_address(message, &found))
+		return MNL_CB_OK;
+	if (!is_equal(&found.local, &role->address)) {
+		const uint8_t bits = found.prefix < role->prefix ? found.prefix : role->prefix;
+		company->is_shared |=
+		    found.is_own && netlink_share_prefix(&found.local, &role->address, bits);
+	} else if (found.index == company->index) {
+		company->is_prefixed |= is_prefixed(&found);
+		company->is_single |= !is_prefixed(&found) && !found.is_own;
+	}
+	return MNL_CB_OK;
+}
+
+/* Whether the address is to keep its prefix. On the loopback interface, a prefix would make the
+ * whole network local. */
+static bool is_alone(struct network *network, const struct network_address *address, unsigned index,
+                     struct company *company)
+{
+	const uint8_t family = address->address.family;
+	*company = (struct company){.role = address, .index = index};
+	return address->prefix < 8 * address_bytes(family) && index != LOOPBACK_INDEX &&
+	       !address_is_link_local(&address->address) &&
+	       netlink_each_address(network, family, 0, look_for_company, company) == 0 &&
+	       !company->is_shared && !company->is_single;
 }
 
 enum code network_has_own(struct network *network, unsigned index, uint8_t family, bool *has,
@@ -101,6 +136,10 @@ static int look_around(struct network *network, const struct network_address *ad
 bool network_is_ahead(struct network *network, const struct network_address *address)
 {
 	struct own own;
+	struct company company;
+	if (!is_alone(network, address, netlink_place(network, address), &company) &&
+	    company.is_prefixed)
+		return true;
 	return address->address.family == AF_INET && look_around(network, address, &own) == 0 &&
 	       own.is_ahead;
 }
@@ -119,9 +158,9 @@ struct secondaries {
 static int collect_secondary(const struct nlmsghdr *message, void *context)
 {
 	struct secondaries *all = context;
-	const struct ifaddrmsg *body = mnl_nlmsg_get_payload(message);
-	if (message->nlmsg_type != RTM_NEWADDR || body->ifa_index != all->index ||
-	    (body->ifa_flags & IFA_F_SECONDARY) == 0)
+	struct netlink_address found;
+	if (!netlink_read_address(message, &found) || found.index != all->index ||
+	    (found.flags & IFA_F_SECONDARY) == 0 || found.is_marked)
 		return MNL_CB_OK;
 	if (all->count < KEPT_MAX && message->nlmsg_len <= REQUEST_BYTES)
 		memcpy(all->messages[all->count], message, message->nlmsg_len);
@@ -134,7 +173,7 @@ static void list_secondaries(struct network *network, struct secondaries *all)
 	(void)netlink_each_address(network, AF_INET, all->index, collect_secondary, all);
 }
 
-/* Brings back no address that this daemon added for a role: a /32 is never secondary. */
+/* Brings back no address that this daemon added for a role. */
 static int remove_and_restore(struct network *network, struct nlmsghdr *request, unsigned index,
                               struct netlink_loss *loss)
 {
@@ -155,22 +194,29 @@ static int remove_and_restore(struct network *network, struct nlmsghdr *request,
 	return reason;
 }
 
+/* Has the kernel keep the other addresses of a network. Returns whether it will. */
+static bool promote_secondaries(struct network *network, unsigned index)
+{
+	if (netlink_setting(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES) != 0)
+		return true;
+	/* The request may fail although the setting is on, so read it back. */
+	(void)netlink_set(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES, 1);
+	return netlink_setting(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES) != 0;
+}
+
 /* Sends `request`, which removes the first IPv4 address of its network at the interface, so that
  * the others stay. Where they cannot be made to, it is sent all the same, they are added again, and
  * `loss` grows. Returns as netlink_ask. */
 static int netlink_remove_first(struct network *network, struct nlmsghdr *request, unsigned index,
                                 struct netlink_loss *loss)
 {
-	/* The request may fail although the setting is on, so read it back. */
-	(void)netlink_set(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES, 1);
-	if (netlink_setting(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES) == 0)
+	if (!promote_secondaries(network, index))
 		return remove_and_restore(network, request, index, loss);
 	return netlink_ask(network, request, NULL, NULL);
 }
 
 enum { FOUND_MAX = 8, SINGLE_BITS = 32 /* of IPv4 */ };
 
-enum { LOOPBACK_INDEX = 1 }; /* in every network namespace (Linux, net/core/dev.c) */
 static const uint32_t FOREVER = UINT32_MAX;
 
 /* Entries of the kernel's table with one address. */
@@ -178,12 +224,7 @@ struct search {
 	const struct address *address;
 	unsigned index; /* 0: on any interface */
 	unsigned count;
-	struct {
-		unsigned index;
-		uint8_t prefix;
-		uint32_t flags;
-		bool is_twin; /* see step_behind */
-	} found[FOUND_MAX];
+	struct netlink_address found[FOUND_MAX];
 };
 
 static struct nlmsghdr *begin_address(void *buffer, uint16_t type, uint16_t flags,
@@ -229,24 +270,10 @@ static enum code failure(const struct network_address *address, const char *what
 static int collect(const struct nlmsghdr *message, void *context)
 {
 	struct search *search = context;
-	const struct ifaddrmsg *body = mnl_nlmsg_get_payload(message);
-	const struct nlattr *table[IFA_MAX + 1] = {NULL};
-	if (message->nlmsg_type != RTM_NEWADDR || body->ifa_family != search->address->family ||
-	    (search->index != 0 && body->ifa_index != search->index))
-		return MNL_CB_OK;
-	mnl_attr_parse(message, sizeof *body, netlink_take_ifa, table);
-	const struct nlattr *local =
-	    table[IFA_LOCAL] != NULL ? table[IFA_LOCAL] : table[IFA_ADDRESS];
-	if (!is_equal(local, search->address))
-		return MNL_CB_OK;
-	if (search->count < FOUND_MAX) {
-		search->found[search->count].index = body->ifa_index;
-		search->found[search->count].prefix = body->ifa_prefixlen;
-		search->found[search->count].flags =
-		    table[IFA_FLAGS] == NULL ? body->ifa_flags : mnl_attr_get_u32(table[IFA_FLAGS]);
-		search->found[search->count].is_twin = table[IFA_ADDRESS] == NULL;
-		search->count++;
-	}
+	struct netlink_address found;
+	if (netlink_read_address(message, &found) && is_equal(&found.local, search->address) &&
+	    (search->index == 0 || found.index == search->index) && search->count < FOUND_MAX)
+		search->found[search->count++] = found;
 	return MNL_CB_OK;
 }
 
@@ -263,20 +290,23 @@ static enum code interface_missing(const struct network_address *address, struct
 }
 
 /* The form in which the kernel has it. */
-static struct network_address form_of(const struct network_address *address)
+static struct network_address form_of(const struct network_address *address, bool keeps_prefix)
 {
 	struct network_address form = *address;
-	if (form.address.family == AF_INET)
+	if (form.address.family == AF_INET && !keeps_prefix)
 		form.prefix = SINGLE_BITS;
 	return form;
 }
 
-/* Without a preferred lifetime it is deprecated. */
-static void put_lifetimes(struct nlmsghdr *message, uint32_t seconds)
+/* Marks the address as that of a role. Without a preferred lifetime it is deprecated. */
+static void put_lifetimes(struct nlmsghdr *message, uint32_t seconds, bool keeps_prefix)
 {
-	const struct ifa_cacheinfo lifetimes = {.ifa_valid = seconds == NETWORK_FOR_EVER ? FOREVER
-	                                                                                 : seconds};
+	const uint32_t valid = seconds == NETWORK_FOR_EVER ? FOREVER : seconds;
+	const struct ifa_cacheinfo lifetimes = {.ifa_valid = valid,
+	                                        .ifa_prefered = keeps_prefix ? valid : 0};
 	mnl_attr_put(message, IFA_CACHEINFO, sizeof lifetimes, &lifetimes);
+	if (keeps_prefix)
+		mnl_attr_put_u32(message, IFA_RT_PRIORITY, ROLE_METRIC);
 }
 
 /*
@@ -286,22 +316,22 @@ static void put_lifetimes(struct nlmsghdr *message, uint32_t seconds)
  * last step is for programs that follow the notifications and take the two for one. 0, or an errno.
  */
 static int step_behind(struct network *network, const struct network_address *address,
-                       unsigned index, uint32_t seconds)
+                       unsigned index, uint32_t seconds, bool keeps_prefix)
 {
 	static const struct {
 		bool adds, is_twin;
 	} steps[] = {{true, true}, {false, false}, {true, false}, {false, true}, {true, false}};
-	const struct network_address form = form_of(address);
 	int reason = 0;
 	for (size_t i = 0; reason == 0 && i < sizeof steps / sizeof *steps; i++) {
 		char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-		const bool adds = steps[i].adds;
+		const bool adds = steps[i].adds, has_prefix = keeps_prefix && !steps[i].is_twin;
+		const struct network_address form = form_of(address, has_prefix);
 		struct nlmsghdr *message =
 		    begin_address(buffer, adds ? RTM_NEWADDR : RTM_DELADDR,
 		                  adds ? NLM_F_ACK | NLM_F_CREATE | NLM_F_REPLACE : NLM_F_ACK,
 		                  &form, index, steps[i].is_twin);
 		if (adds)
-			put_lifetimes(message, seconds);
+			put_lifetimes(message, seconds, has_prefix);
 		reason = netlink_ask(network, message, NULL, NULL);
 	}
 	return reason;
@@ -323,7 +353,7 @@ static enum code fit_in(struct network *network, const struct network_address *a
 	if (reason != 0)
 		return failure(address, "add a route for", reason, error);
 	if (own.is_ahead && own.index == index)
-		reason = step_behind(network, address, index, seconds);
+		reason = step_behind(network, address, index, seconds, false);
 	return reason == 0 ? CODE_OK : failure(address, "reorder", reason, error);
 }
 
@@ -364,6 +394,29 @@ static uint32_t flags_of_new(struct network *network, const struct network_addre
 	return IFA_F_NODAD;
 }
 
+/* Removes the prefixed form of an IPv4 address, whose /32 has been added. 0, or an errno. */
+static int drop_prefix(struct network *network, const struct network_address *address,
+                       unsigned index)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct netlink_loss loss = {0};
+	struct nlmsghdr *request =
+	    begin_address(buffer, RTM_DELADDR, NLM_F_ACK, address, index, false);
+	const int reason = netlink_remove_first(network, request, index, &loss);
+	return reason == EADDRNOTAVAIL ? 0 : reason;
+}
+
+/* An IPv4 address that is alone still belongs behind the host's addresses in other networks. */
+static enum code keep_behind(struct network *network, const struct network_address *address,
+                             unsigned index, uint32_t seconds, struct error *error)
+{
+	struct own own;
+	int reason = look_around(network, address, &own);
+	if (reason == 0 && own.is_ahead && own.index == index)
+		reason = step_behind(network, address, index, seconds, true);
+	return reason == 0 ? CODE_OK : failure(address, "reorder", reason, error);
+}
+
 enum code network_add(struct network *network, const struct network_address *address,
                       uint32_t seconds, struct error *error)
 {
@@ -374,21 +427,29 @@ enum code network_add(struct network *network, const struct network_address *add
 	if (index == 0)
 		return interface_missing(address, error);
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-	const struct network_address form = form_of(address);
+	struct company company;
+	const bool is_four = address->address.family == AF_INET;
+	/* An address that expires must not take along one that the host gets later. */
+	const bool keeps_prefix = is_alone(network, address, index, &company) &&
+	                          (!is_four || promote_secondaries(network, index));
+	const struct network_address form = form_of(address, keeps_prefix);
 	struct nlmsghdr *message =
 	    begin_address(buffer, RTM_NEWADDR, NLM_F_ACK | NLM_F_CREATE, &form, index, false);
 	bool is_new = false;
 	if (form.address.family == AF_INET6)
 		mnl_attr_put_u32(message, IFA_FLAGS, flags_of_new(network, &form, index, seconds));
-	put_lifetimes(message, seconds);
+	put_lifetimes(message, seconds, keeps_prefix);
 	int reason = put_address(network, message, &is_new);
+	if (reason == 0 && is_four && !keeps_prefix && company.is_prefixed)
+		reason = drop_prefix(network, address, index);
 	if (reason == ENODEV)
 		return interface_missing(address, error);
 	if (reason != 0)
 		return failure(address, "add", reason, error);
-	if (form.address.family == AF_INET)
-		return fit_in(network, address, index, seconds, is_new, error);
-	return CODE_OK;
+	if (!is_four)
+		return CODE_OK;
+	return keeps_prefix ? keep_behind(network, address, index, seconds, error)
+	                    : fit_in(network, address, index, seconds, is_new, error);
 }
 
 bool network_expires(void)
@@ -411,7 +472,7 @@ static int extend_one(struct network *network, const struct network_address *add
 	struct nlmsghdr *message = begin_address(buffer, RTM_NEWADDR, NLM_F_ACK | NLM_F_REPLACE,
 	                                         &found, search->found[i].index, false);
 	mnl_attr_put_u32(message, IFA_FLAGS, flags & (IFA_F_NODAD | IFA_F_NOPREFIXROUTE));
-	put_lifetimes(message, seconds);
+	put_lifetimes(message, seconds, is_prefixed(&search->found[i]));
 	return netlink_ask(network, message, NULL, NULL);
 }
 
@@ -424,7 +485,7 @@ enum code network_extend(struct network *network, const struct network_address *
 	int reason = look_up(network, &search);
 	bool is_found = false;
 	for (unsigned i = 0; reason == 0 && i < search.count; i++) {
-		if (search.found[i].is_twin)
+		if (!search.found[i].has_peer)
 			continue;
 		is_found = true;
 		reason = extend_one(network, address, &search, i, seconds);
@@ -444,8 +505,8 @@ static int remove_one(struct network *network, const struct network_address *add
 	struct network_address found = *address;
 	unsigned index = search->found[i].index;
 	found.prefix = search->found[i].prefix;
-	struct nlmsghdr *request =
-	    begin_address(buffer, RTM_DELADDR, NLM_F_ACK, &found, index, search->found[i].is_twin);
+	struct nlmsghdr *request = begin_address(buffer, RTM_DELADDR, NLM_F_ACK, &found, index,
+	                                         !search->found[i].has_peer);
 	const bool is_first = found.address.family == AF_INET && found.prefix < SINGLE_BITS &&
 	                      (search->found[i].flags & IFA_F_SECONDARY) == 0;
 	int reason = is_first ? netlink_remove_first(network, request, index, loss)
@@ -498,15 +559,15 @@ enum code network_present(struct network *network, const struct network_address 
 enum code network_is_in_place(struct network *network, const struct network_address *address,
                               bool *stands, struct error *error)
 {
-	const struct network_address form = form_of(address);
 	struct search search = {.address = &address->address,
 	                        .index = netlink_place(network, address)};
 	*stands = false;
 	if (search.index == 0)
 		return CODE_OK;
 	int reason = look_up(network, &search);
-	for (unsigned i = 0; i < search.count; i++)
-		*stands |= search.found[i].prefix == form.prefix && !search.found[i].is_twin;
+	for (const struct netlink_address *at = search.found; at < search.found + search.count;
+	     at++)
+		*stands |= at->prefix == form_of(address, at->is_marked).prefix && at->has_peer;
 	return reason == 0 ? CODE_OK : failure(address, "look for", reason, error);
 }
 
@@ -566,8 +627,10 @@ static bool is_affected(struct network *network, const struct network_address *a
                         enum affected affected)
 {
 	struct own own;
+	struct company company;
 	if (affected == AFFECTS_ALONE)
-		return look_around(network, address, &own) == 0 && !own.has;
+		return look_around(network, address, &own) == 0 && !own.has &&
+		       !is_alone(network, address, netlink_place(network, address), &company);
 	if (affected == AFFECTS_STATION)
 		return netlink_has_station(address);
 	return affected == AFFECTS_ALL || network_has_subinterface(address);

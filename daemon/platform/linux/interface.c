@@ -12,6 +12,7 @@
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -30,10 +31,48 @@ static int take_link(const struct nlmsghdr *message, void *context)
 	return MNL_CB_STOP;
 }
 
-/* The kernel finds it by an alternative name as well. */
+/* The search for the interface that is in a network. */
+struct in_network {
+	struct address network;
+	uint8_t prefix;
+	unsigned index; /* of the best interface so far */
+	int rank;       /* the bits that its network is known to share with the one sought */
+};
+
+static int rank_interface(const struct nlmsghdr *message, void *context)
+{
+	struct in_network *sought = context;
+	struct netlink_address found;
+	if (!netlink_read_address(message, &found) || !found.is_own ||
+	    found.index == LOOPBACK_INDEX)
+		return MNL_CB_OK;
+	const uint8_t bits = found.prefix < sought->prefix ? found.prefix : sought->prefix;
+	if (bits > sought->rank && netlink_share_prefix(&found.local, &sought->network, bits)) {
+		sought->index = found.index;
+		sought->rank = bits;
+	}
+	return MNL_CB_OK;
+}
+
+/* `text` has the form "10.0.0.0/24". */
+static unsigned index_in_network(struct network *network, const char *text)
+{
+	char head[ADDRESS_TEXT_BYTES];
+	const size_t length = strcspn(text, "/");
+	struct in_network sought = {.prefix = (uint8_t)strtoul(text + length + 1, NULL, 10)};
+	snprintf(head, sizeof head, "%.*s", (int)length, text);
+	if (!address_read(head, &sought.network) ||
+	    netlink_each_address(network, sought.network.family, 0, rank_interface, &sought) != 0)
+		return 0;
+	return sought.index;
+}
+
+/* The kernel finds an interface by an alternative name as well. */
 unsigned network_index(struct network *network, const char *interface)
 {
 	struct ifreq request;
+	if (strchr(interface, '/') != NULL)
+		return index_in_network(network, interface);
 	/* The first characters of a longer name could be another one's. */
 	if (strlen(interface) >= sizeof request.ifr_name)
 		return 0;

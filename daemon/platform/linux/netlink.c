@@ -200,13 +200,49 @@ int netlink_take_ifa(const struct nlattr *attribute, void *context)
 	return MNL_CB_OK;
 }
 
-bool netlink_is_own(const struct ifaddrmsg *body, uint32_t flags)
+static uint32_t number_in(const struct nlattr *attribute, uint32_t otherwise)
 {
+	return attribute != NULL && mnl_attr_get_payload_len(attribute) == sizeof(uint32_t)
+	           ? mnl_attr_get_u32(attribute)
+	           : otherwise;
+}
+
+bool netlink_read_address(const struct nlmsghdr *message, struct netlink_address *address)
+{
+	const struct ifaddrmsg *body = mnl_nlmsg_get_payload(message);
+	const struct nlattr *table[IFA_MAX + 1] = {NULL};
+	if ((message->nlmsg_type != RTM_NEWADDR && message->nlmsg_type != RTM_DELADDR) ||
+	    (body->ifa_family != AF_INET && body->ifa_family != AF_INET6))
+		return false;
+	mnl_attr_parse(message, sizeof *body, netlink_take_ifa, table);
+	/* On point-to-point links IFA_ADDRESS is the other end. */
+	const struct nlattr *local =
+	    table[IFA_LOCAL] != NULL ? table[IFA_LOCAL] : table[IFA_ADDRESS];
+	const size_t width = address_bytes(body->ifa_family);
+	if (local == NULL || mnl_attr_get_payload_len(local) != width)
+		return false;
+	*address = (struct netlink_address){.local.family = body->ifa_family,
+	                                    .index = body->ifa_index,
+	                                    .prefix = body->ifa_prefixlen,
+	                                    .flags = number_in(table[IFA_FLAGS], body->ifa_flags),
+	                                    .has_peer = table[IFA_ADDRESS] != NULL,
+	                                    .is_marked = number_in(table[IFA_RT_PRIORITY], 0) ==
+	                                                 ROLE_METRIC};
+	memcpy(address->local.bytes, mnl_attr_get_payload(local), width);
 	/* The scope of an IPv6 address marks it as link-local; that of an IPv4 address is whatever
 	 * was set. Late in a DHCP lease the host's own may be deprecated, and is still used. */
 	const bool may_be_of_role = body->ifa_family == AF_INET6 || body->ifa_prefixlen == 32;
-	return body->ifa_scope < RT_SCOPE_LINK &&
-	       !(may_be_of_role && (flags & IFA_F_DEPRECATED) != 0);
+	address->is_own = body->ifa_scope < RT_SCOPE_LINK && !address->is_marked &&
+	                  !(may_be_of_role && (address->flags & IFA_F_DEPRECATED) != 0);
+	return true;
+}
+
+bool netlink_share_prefix(const struct address *a, const struct address *b, unsigned bits)
+{
+	for (unsigned bit = 0; bit < bits && bit < ADDRESS_BYTES * 8; bit++)
+		if (((a->bytes[bit / 8] ^ b->bytes[bit / 8]) & 0x80 >> bit % 8) != 0)
+			return false;
+	return a->family == b->family;
 }
 
 static int take_part(const struct nlattr *attribute, void *context)
@@ -282,38 +318,15 @@ struct network_listener {
 	struct watch *watch;
 };
 
-struct found {
-	const struct nlattr *local, *flags;
-};
-
-static int take_local(const struct nlattr *attribute, void *context)
-{
-	struct found *found = context;
-	uint16_t type = mnl_attr_get_type(attribute);
-	/* On point-to-point links IFA_ADDRESS is the other end. */
-	if (type == IFA_LOCAL || (type == IFA_ADDRESS && found->local == NULL))
-		found->local = attribute;
-	if (type == IFA_FLAGS && mnl_attr_get_payload_len(attribute) == sizeof(uint32_t))
-		found->flags = attribute;
-	return MNL_CB_OK;
-}
-
 static bool read_address(const struct nlmsghdr *message, struct network_change *change)
 {
-	const struct ifaddrmsg *body = mnl_nlmsg_get_payload(message);
-	struct found found = {NULL, NULL};
-	if (body->ifa_family != AF_INET && body->ifa_family != AF_INET6)
-		return false;
-	mnl_attr_parse(message, sizeof *body, take_local, &found);
-	size_t width = address_bytes(body->ifa_family);
-	if (found.local == NULL || mnl_attr_get_payload_len(found.local) != width)
+	struct netlink_address found;
+	if (!netlink_read_address(message, &found))
 		return false;
 	change->news = message->nlmsg_type == RTM_NEWADDR ? NEWS_ADDRESS_HERE : NEWS_ADDRESS_GONE;
-	change->index = body->ifa_index;
-	change->address.family = body->ifa_family;
-	memcpy(change->address.bytes, mnl_attr_get_payload(found.local), width);
-	change->is_own = netlink_is_own(body, found.flags == NULL ? body->ifa_flags
-	                                                          : mnl_attr_get_u32(found.flags));
+	change->index = found.index;
+	change->address = found.local;
+	change->is_own = found.is_own;
 	return true;
 }
 

@@ -17,6 +17,8 @@ enum { NETLINK_BUFFER_BYTES = 32768 };
 enum { OWN_PROTOCOL = 250 };
 /* The metric of the daemon's routes. */
 static const uint32_t BEHIND_ALL_OTHERS = UINT32_MAX;
+/* The metric of a role's address that has its own prefix; see address.c. */
+static const uint32_t ROLE_METRIC = UINT32_MAX - 1;
 
 /*
  * The packet socket of an address family, for announcements and rivals. Not one for each address:
@@ -112,8 +114,23 @@ bool netlink_is_local(struct network *network, const struct address *address, un
 bool netlink_next_hop(struct network *network, const struct address *from,
                       struct netlink_neighbour *hop);
 
-/* Whether an address is one of the host's own; see network_has_own. */
-bool netlink_is_own(const struct ifaddrmsg *body, uint32_t flags);
+enum { LOOPBACK_INDEX = 1 }; /* in every network namespace (Linux, net/core/dev.c) */
+
+/* An entry of the kernel's table of addresses. */
+struct netlink_address {
+	struct address local;
+	unsigned index; /* of its interface */
+	uint8_t prefix;
+	uint32_t flags; /* IFA_F_ */
+	bool has_peer;  /* false for the peer 0.0.0.0 only */
+	bool is_marked; /* it has the metric ROLE_METRIC */
+	bool is_own;    /* it is one of the host's own; see network_has_own */
+};
+
+/* Parses a message about an IP address; false: it is about something else. */
+bool netlink_read_address(const struct nlmsghdr *message, struct netlink_address *address);
+/* Whether two addresses have the same family, and the same first `bits` bits. */
+bool netlink_share_prefix(const struct address *a, const struct address *b, unsigned bits);
 
 /* Has the network of an IPv4 address be reached from it over the interface, behind all other ways,
  * or not any more. The route goes with the address, too. 0, or an errno. */

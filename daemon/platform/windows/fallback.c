@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "config/resource_type.h"
+#include "config/vip.h"
 
 enum {
 	FAMILIES = 2,
@@ -65,7 +66,7 @@ static struct network_address spare_for(const struct config *config,
 	const bool is_four = beside->address.family == ADDRESS_IPV4;
 	struct network_address spare = {.address = beside->address, .prefix = is_four ? 32 : 128};
 	memcpy(spare.address.bytes, is_four ? four : six, ADDRESS_BYTES);
-	memcpy(spare.interface, beside->interface, sizeof spare.interface);
+	address_interface(beside, spare.interface);
 	return spare;
 }
 

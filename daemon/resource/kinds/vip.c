@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/vip.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/io/handover.h"
 #include "daemon/platform/connections.h"
@@ -143,16 +144,8 @@ static void clear_up(struct vip *vip)
 
 enum { LINE_BYTES = 256 };
 
-struct network_address vip_address(const struct config_resource *resource)
-{
-	struct network_address address = {.address = resource->address, .prefix = resource->prefix};
-	memcpy(address.interface, resource->interface, sizeof address.interface);
-	address.vlan = resource->vlan;
-	memcpy(address.station, resource->station, sizeof address.station);
-	return address;
-}
-
-/* The interface matches by name, or by the index that the name has now. */
+/* The interface matches by name, or by the index that the name has now. Any interface matches if
+ * the file names none. */
 static bool matches(const struct resource_site *site, const struct config_resource *config,
                     const struct leftover *leftover)
 {
@@ -161,7 +154,7 @@ static bool matches(const struct resource_site *site, const struct config_resour
 	       memcmp(asked.address.bytes, found->address.bytes, sizeof asked.address.bytes) == 0 &&
 	       asked.vlan == found->vlan &&
 	       memcmp(asked.station, found->station, sizeof asked.station) == 0 &&
-	       (strcmp(asked.interface, found->interface) == 0 ||
+	       (config->interface[0] == '\0' || strcmp(asked.interface, found->interface) == 0 ||
 	        (found->index != 0 &&
 	         network_index(site->network, asked.interface) == found->index));
 }
@@ -257,6 +250,8 @@ static enum code vip_adopt(struct resource *resource, enum found *found, struct 
 	enum code code = tracking_find(resource, "address", &record, error);
 	if (code == CODE_NOT_FOUND)
 		return CODE_OK;
+	if (code == CODE_OK)
+		vip_recall_link(vip, record.address.index);
 	if (code == CODE_OK)
 		code = find_address(vip, &is_present, &is_here, error);
 	if (code == CODE_OK && !is_here && !resource_may_act(resource)) {
@@ -597,7 +592,7 @@ static bool is_of_own_link(const struct vip *vip, const struct network_link *lin
 
 static void on_link_event(struct vip *vip, const struct network_change *change)
 {
-	unsigned index = network_index(vip->resource->site->network, vip->address.interface);
+	const unsigned index = vip_link_index(vip);
 	if (is_of_own_link(vip, &change->link) && is_on_link(vip))
 		look_for_removal(vip, "");
 	/* The name now refers to another interface, or to none. */
@@ -634,9 +629,13 @@ static void on_address_event(struct vip *vip, const struct network_change *chang
 {
 	const bool is_its_link = change->index == vip->address.index;
 	if (!is_same(&change->address, &vip->address.address)) {
-		/* The host may have an interface of its own for the VLAN. */
-		if ((is_its_link || vip->address.vlan != 0) && change->is_own &&
-		    change->address.family == vip->address.address.family)
+		if (change->is_own && vip->resource->config->interface[0] == '\0')
+			link_changed(vip, vip_follow_network(vip));
+		/* The host may have an interface of its own for the VLAN. An address in the same
+		 * network takes the prefix from this one, whatever its interface. */
+		if ((is_its_link || vip->address.vlan != 0 ||
+		     address_is_in_network(vip->resource->config, &change->address)) &&
+		    change->is_own && change->address.family == vip->address.address.family)
 			on_own_address(vip);
 	} else if (!is_its_link && !network_has_subinterface(&vip->address)) {
 		return;
@@ -720,7 +719,7 @@ static enum code vip_open(struct resource *resource, struct error *error)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}
 	(void)network_link(resource->site->network, vip->address.interface, &link);
-	vip->address.index = link.index;
+	vip_set_link(vip, &link);
 	interface_state_init(&vip->interface_state, &link, vip_has_own(vip));
 	(void)vip_update_tracked(vip, NULL);
 	vip_report_fitness(vip);

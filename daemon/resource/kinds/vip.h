@@ -145,6 +145,15 @@ void vip_abandon_teardowns(struct teardowns *teardowns);
  * interface_state_change. */
 unsigned vip_query_link(struct vip *vip);
 unsigned vip_update_link(struct vip *vip, const struct network_link *link);
+/* Notes the index of the interface, and its name if the file gives none. */
+void vip_set_link(struct vip *vip, const struct network_link *link);
+/* The index of the interface that the address belongs on, as far as links decide that; 0: none. */
+unsigned vip_link_index(const struct vip *vip);
+/* Both are for an address without the key `interface`. The first is called when the host's own
+ * addresses have changed, and returns as vip_query_link. The second takes the interface of an
+ * earlier worker if no interface is in the address's network now. */
+unsigned vip_follow_network(struct vip *vip);
+void vip_recall_link(struct vip *vip, unsigned index);
 /* Queries only if in doubt; for the path of a takeover. */
 void vip_confirm_link(struct vip *vip);
 /* Whether the interface has an address of its own. True if the lookup fails: the wait is only a

@@ -2,11 +2,29 @@
 /*
  * Follows the interface under a virtual address and those of its key `track`, and decides whether
  * they are usable. Never touches the address.
+ *
+ * Without the key `interface`, the address belongs on the interface that has an address of the host
+ * in its network. While no interface has one, the address stays with the last, whatever its name.
  */
 #include <stdio.h>
 #include <string.h>
 
+#include "config/vip.h"
 #include "daemon/resource/kinds/vip.h"
+
+struct network_address vip_address(const struct config_resource *resource)
+{
+	struct network_address address = {.address = resource->address, .prefix = resource->prefix};
+	address_interface(resource, address.interface);
+	address.vlan = resource->vlan;
+	memcpy(address.station, resource->station, sizeof address.station);
+	return address;
+}
+
+static bool is_named(const struct vip *vip)
+{
+	return vip->resource->config->interface[0] != '\0';
+}
 
 static bool lacks_own(const struct interface_state *state)
 {
@@ -128,6 +146,9 @@ void vip_report_fitness(struct vip *vip)
 	bool is_fit = interface_state_is_fit(&vip->interface_state, vip->state == VIP_PRESENT,
 	                                     vip->is_present, now, problem, sizeof problem);
 	snprintf(why, sizeof why, "interface %s %s", vip->address.interface, problem);
+	if (!is_named(vip) && vip->interface_state.link.state == LINK_ABSENT)
+		snprintf(why, sizeof why, "no interface has an address in the network %s",
+		         vip_address(vip->resource->config).interface);
 	for (uint8_t i = 0; is_fit && i < track->count; i++) {
 		is_fit = vip->tracked[i].state == LINK_UP;
 		if (!is_fit)
@@ -148,10 +169,23 @@ bool vip_has_own(const struct vip *vip)
 	        has);
 }
 
+void vip_set_link(struct vip *vip, const struct network_link *link)
+{
+	vip->address.index = link->index;
+	if (!is_named(vip) && link->index != 0)
+		memcpy(vip->address.interface, link->interface, sizeof vip->address.interface);
+}
+
+unsigned vip_link_index(const struct vip *vip)
+{
+	return is_named(vip) ? network_index(vip->resource->site->network, vip->address.interface)
+	                     : vip->address.index;
+}
+
 unsigned vip_update_link(struct vip *vip, const struct network_link *link)
 {
 	unsigned change = interface_state_update(&vip->interface_state, link, platform_now());
-	vip->address.index = link->index;
+	vip_set_link(vip, link);
 	(void)interface_state_set_own(&vip->interface_state, vip_has_own(vip), platform_now());
 	return change;
 }
@@ -159,16 +193,34 @@ unsigned vip_update_link(struct vip *vip, const struct network_link *link)
 unsigned vip_query_link(struct vip *vip)
 {
 	struct network_link link;
-	(void)network_link(vip->resource->site->network, vip->address.interface, &link);
+	struct network *network = vip->resource->site->network;
+	const struct network_address configured = vip_address(vip->resource->config);
+	if (network_link(network, configured.interface, &link) == LINK_ABSENT && !is_named(vip) &&
+	    vip->address.index != 0)
+		(void)network_link_of(network, vip->address.index, &link);
 	return vip_update_link(vip, &link);
+}
+
+unsigned vip_follow_network(struct vip *vip)
+{
+	const struct network_address configured = vip_address(vip->resource->config);
+	const unsigned index = network_index(vip->resource->site->network, configured.interface);
+	return index == 0 || index == vip->address.index ? 0 : vip_query_link(vip);
+}
+
+void vip_recall_link(struct vip *vip, unsigned index)
+{
+	if (is_named(vip) || vip->address.index != 0)
+		return;
+	vip->address.index = index;
+	(void)vip_query_link(vip);
+	vip_report_fitness(vip);
 }
 
 /* Events keep the state current, unless the name has moved to another interface. */
 void vip_confirm_link(struct vip *vip)
 {
-	if (vip->interface_state.link.state != LINK_UP ||
-	    network_index(vip->resource->site->network, vip->address.interface) !=
-	        vip->address.index)
+	if (vip->interface_state.link.state != LINK_UP || vip_link_index(vip) != vip->address.index)
 		(void)vip_query_link(vip);
 }
 

@@ -299,6 +299,9 @@ START_TEST(an_interface_that_answers_for_no_role_says_by_which_setting)
 	ck_assert_int_eq(network_answers(network, &apart, why), CODE_UNSUPPORTED);
 	net_fixture_ip("address del 10.9.0.1/24 dev left0");
 	set_ignored("left0", 2);
+	/* The prefix of an address that is alone makes its neighbours part of the network. */
+	ck_assert_int_eq(network_answers(network, &address, why), CODE_OK);
+	address.prefix = 32;
 	ck_assert_int_eq(network_answers(network, &address, why), CODE_UNSUPPORTED);
 	ck_assert_str_eq(why, "net.ipv4.conf.left0.arp_ignore is 2; expected 0 or 1");
 	ck_assert_int_eq(network_answers(network, &six, why), CODE_OK);

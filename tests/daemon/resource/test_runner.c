@@ -279,7 +279,7 @@ START_TEST(an_address_somebody_removes_is_put_back_however_often)
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	for (unsigned i = 0; i < 12; i++) {
-		net_fixture_ip("address del 10.9.0.100/32 dev left0");
+		net_fixture_ip("address del 10.9.0.100/24 dev left0");
 		ck_assert(!stage_has_address("10.9.0.100"));
 		stage_until(stage, has_address, "the address is back");
 	}
@@ -424,7 +424,7 @@ START_TEST(nothing_starts_without_the_right_to_act)
 	stage->roles[0].may_act = true;
 	stage_until(stage, has_address, "the address is there");
 	stage->roles[0].may_act = false;
-	net_fixture_ip("address del 10.9.0.100/32 dev left0");
+	net_fixture_ip("address del 10.9.0.100/24 dev left0");
 	stage_for(stage, 100);
 	ck_assert(!stage_has_address("10.9.0.100"));
 	stage_release(stage, 0, 1, true);

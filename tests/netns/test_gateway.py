@@ -1,0 +1,148 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A role as the gateway of a network: its interface, and the prefix of its addresses."""
+
+import json
+import sys
+
+from lab import Role, boottime
+
+VIP, OWN, CLIENT = "10.77.0.100", "10.77.0.11", "10.77.0.200"
+GATEWAY, GATEWAY6 = "192.168.5.1", "fd05::1"
+
+#: Asks for a lease as in RFC 2131, and prints the address, the mask and the router.
+DHCP = """
+import socket
+end = socket.socket(type=socket.SOCK_DGRAM)
+end.setsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST, 1)
+end.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, b"eth0")
+end.bind(("", 68)), end.settimeout(10)
+head = bytes.fromhex("01010600 00000001 0000 8000") + bytes(16) + bytes([2] * 6) + bytes(202)
+def ask(options):
+    end.sendto(head + bytes.fromhex("63825363") + options + b"\\xff", ("255.255.255.255", 67))
+    answer, found, at = end.recv(2000), {}, 240
+    while answer[at] != 255:
+        found[answer[at]] = answer[at + 2:at + 2 + answer[at + 1]]
+        at += 2 + answer[at + 1]
+    return answer[16:20], found
+offered, options = ask(bytes([53, 1, 1]))
+leased, options = ask(bytes([53, 1, 3, 50, 4]) + offered + bytes([54, 4]) + options[54])
+assert options[53] == bytes([5]), options
+print(*map(socket.inet_ntoa, (leased, options[1], options[3])))
+"""
+
+
+def addresses(host, interface):
+    """The global addresses by their text with the prefix length, in the kernel's order."""
+    shown = json.loads(host.plumb(["ip", "-json", "addr", "show", "dev", interface]))
+    return {
+        f"{each['local']}/{each['prefixlen']}": each
+        for each in shown[0]["addr_info"]
+        if each["scope"] == "global"
+    }
+
+
+def boot_gateway(make, role):
+    """Of all machines, only the client has an address of its own in the gateway's network."""
+    cluster = make(timing="lan", roles=[role])
+    cluster.client = cluster.lab.host("client")
+    cluster.switch.connect(cluster.client, 200)
+    cluster.client.ip("addr add 192.168.5.200/24 dev eth0")
+    return cluster.boot()
+
+
+def wait_address(cluster, name, interface, text):
+    host = cluster.members[name].host
+    cluster.wait_for(
+        lambda: text in addresses(host, interface),
+        lambda: f"{text} among {list(addresses(host, interface))}",
+    )
+
+
+def test_an_address_without_an_interface_follows_its_network_across_a_rename(make):
+    role = Role("web", f"{VIP}/24", vip_keys={"interface": None})
+    cluster = make(timing="lan", networks=2, roles=[role]).boot()
+    prober = cluster.probe("web")
+    assert f"{VIP}/32" in addresses(cluster.members["alpha"].host, "eth0")
+    cluster.members["beta"].host.ip(
+        "link set eth0 down", "link set eth0 name ens3", "link set ens3 up"
+    )
+    cluster.settle()
+    assert "ens3" in cluster.checked("beta")
+    cluster.must("alpha", "move", "web", "beta", "--wait")
+    prober.wait_owner("beta")
+    since = boottime()
+    cluster.must("beta", "reload", "--force")
+    cluster.wait_log("beta", f"{VIP} on interface ens3 continues", after=since)
+
+
+def test_an_address_without_an_interface_waits_for_its_network_and_moves_with_it(make):
+    role = Role("gate", f"{GATEWAY}/24", nodes=["alpha"], vip_keys={"interface": None})
+    cluster = make(timing="lan", roles=[role])
+    host = cluster.members["alpha"].host
+    host.ip("link add lan0 up type veth peer name lan1", "link set lan1 up")
+    cluster.start_all()
+    cluster.wait_log("alpha", "no interface has an address in the network 192.168.5.0/24")
+    assert "set the key 'interface'" in cluster.checked("alpha")
+    host.ip("addr add 192.168.5.2/24 dev lan0")
+    wait_address(cluster, "alpha", "lan0", f"{GATEWAY}/32")
+    host.ip("addr add 192.168.5.2/24 dev lan1", "addr del 192.168.5.2/24 dev lan0")
+    wait_address(cluster, "alpha", "lan1", f"{GATEWAY}/32")
+    assert addresses(host, "lan0") == {}
+
+
+def test_dnsmasq_gives_a_lease_and_advertises_the_prefix_after_a_move(make):
+    dnsmasq = (
+        "/usr/sbin/dnsmasq --keep-in-foreground --conf-file=/dev/null --port=0 --pid-file= "
+        "--user=root --group=root --leasefile-ro --no-ping --interface=eth0 --log-facility=- "
+        "--dhcp-range=192.168.5.50,192.168.5.50 --dhcp-range=fd05::,ra-only"
+    )
+    role = Role(
+        "gate",
+        f"{GATEWAY}/24, {GATEWAY6}/64",
+        resources={"dnsmasq": {"type": "process", "command": dnsmasq, "ready_delay": "500ms"}},
+    )
+    cluster = boot_gateway(make, role)
+    for owner in "alpha", "beta":
+        guest = cluster.lab.host(f"guest-{owner}")
+        cluster.switch.connect(guest, 210 + len(owner))
+        guest.set_kernel(net__ipv6__conf__eth0__accept_ra=2, net__ipv4__conf__all__rp_filter=0)
+        guest.ip("link set eth0 down", "link set eth0 up")
+        lease = guest.plumb([sys.executable, "-IS", "-c", DHCP]).split()
+        assert lease == ["192.168.5.50", "255.255.255.0", GATEWAY]
+        cluster.wait_for(
+            lambda guest=guest: any(
+                text.startswith("fd05:") and each["preferred_life_time"] > 60
+                for text, each in addresses(guest, "eth0").items()
+            ),
+            "an address from the advertised prefix",
+        )
+        if owner == "alpha":
+            cluster.must("alpha", "move", "gate", "beta", "--wait")
+
+
+def test_an_address_gives_up_its_prefix_when_the_host_gets_one_in_its_network(make):
+    role = Role("gate", f"{GATEWAY}/24, 192.168.5.3/24, {GATEWAY6}/64")
+    cluster = boot_gateway(make, role)
+    host = cluster.members["alpha"].host
+    cluster.pass_time(1)  # for extensions of the lifetimes, which must keep the form
+    found = addresses(host, "eth0")
+    assert {f"{GATEWAY}/24", "192.168.5.3/24"} <= set(found)
+    assert not found[f"{GATEWAY6}/64"].get("deprecated")
+    since = boottime()
+    host.ip(
+        f"route add 203.0.113.0/24 via 192.168.5.9 src {GATEWAY}",
+        "addr add 192.168.5.2/24 dev eth0",
+        "addr add fd05::2/64 dev eth0 nodad",
+    )
+    cluster.wait_for(
+        lambda: addresses(host, "eth0")[f"{GATEWAY6}/64"].get("deprecated"), "the deprecation"
+    )
+    four = [text for text in addresses(host, "eth0") if "." in text]
+    assert four[:2] == [f"{OWN}/24", "192.168.5.2/24"]
+    assert set(four[2:]) == {f"{GATEWAY}/32", "192.168.5.3/32"}
+    assert "src 192.168.5.2" in host.plumb(["ip", "route", "get", "192.168.5.9"])
+    assert "src fd05::2" in host.plumb(["ip", "route", "get", "fd05::9"])
+    assert GATEWAY in host.plumb(["ip", "route", "show", "203.0.113.0/24"])
+    assert cluster.said_anywhere("another program", since) == []
+    cluster.must("alpha", "move", "gate", "beta", "--wait")
+    assert {"192.168.5.2/24", "fd05::2/64"} <= set(addresses(host, "eth0"))
