@@ -30,6 +30,7 @@ enum {
 	CONFIG_INTERFACE_BYTES = 48, /* a GUID of Windows in braces; Linux has 15 characters */
 	CONFIG_TRACKED_MAX = 8,      /* interfaces in one `track` */
 	CONFIG_PATH_BYTES = 256,
+	CONFIG_ROUTE_BYTES = 240,
 	CONFIG_AGENT_BYTES = 96,        /* "ocf:PROVIDER:NAME" */
 	CONFIG_UNIT_BYTES = 256,        /* UNIT_NAME_MAX of systemd */
 	CONFIG_HOST_BYTES = 254,        /* of a full host name, without the final dot: RFC 1035 */
@@ -124,6 +125,7 @@ enum resource_type {
 	RESOURCE_PROBE,
 	RESOURCE_HEALTH_PORT,
 	RESOURCE_REPLICATED,
+	RESOURCE_ROUTE,
 	RESOURCE_TYPES
 };
 
@@ -229,6 +231,8 @@ struct config_resource {
 	struct span ttl;
 	char tsig_key[CONFIG_PATH_BYTES]; /* one of both signs, or none */
 	char keytab[CONFIG_PATH_BYTES];
+	/* route: one of both is set; see route.h */
+	char route[CONFIG_ROUTE_BYTES], rule[CONFIG_ROUTE_BYTES];
 	/* health_port */
 	uint16_t port;
 	/* replicated */

@@ -22,6 +22,7 @@
 #include "config/replicated.h"
 #include "config/resource_type.h"
 #include "config/role.h"
+#include "config/route.h"
 #include "config/service.h"
 #include "config/suggest.h"
 #include "config/value.h"
@@ -551,6 +552,8 @@ static const struct kind {
     [VALUE_SIGNAL] = {"signal name", .parse = value_signal},
     [VALUE_OCF_AGENT] = {"ocf:PROVIDER:NAME", .parse = ocf_agent},
     [VALUE_PARAMETER] = {.what = "text"},
+    [VALUE_ROUTE] = {"route", .parse = route_parse},
+    [VALUE_RULE] = {"routing rule", .parse = route_parse_rule},
     [VALUE_UNIT] = {"unit name", .parse = unit_parse},
     [VALUE_START_PARAMETERS] = {"words", take_start_parameters, format_command, .is_list = false},
     [VALUE_HOST] = {"full host name", .parse = dns_host},

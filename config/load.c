@@ -328,8 +328,8 @@ static void complete_config(struct config *config)
 static void check_rules(const struct draft *draft)
 {
 	static const struct rule *const tables[] = {
-	    cluster_rules, member_rules, witness_rules,  role_rules,       fence_rules,
-	    probe_rules,   match_rules,  watchdog_rules, everywhere_rules, follow_rules};
+	    cluster_rules, member_rules,   witness_rules,    role_rules,   fence_rules, probe_rules,
+	    match_rules,   watchdog_rules, everywhere_rules, follow_rules, local_rules};
 
 	for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++)
 		config_rules_apply(draft, tables[i], NULL);

@@ -196,3 +196,54 @@ const struct config_local *local_next(const struct config *config, uint8_t resou
 		next++;
 	return next < end ? next : NULL;
 }
+
+/* Rules for keys that each node needs, whether the value is for all nodes or for that one. */
+
+/* The host need not have an address in a VLAN, and every interface is in the link-local network. */
+static bool interface_cannot_be_found(const struct subject *on, struct evidence *evidence)
+{
+	struct config *config = on->draft->config;
+	struct config_resource resource;
+	(void)evidence;
+	if (!type_is_address(&config->resources[on->a->index]))
+		return false;
+	for (uint8_t m = 0; m < config->setup.member_count; m++) {
+		if (!config->setup.members[m].is_node)
+			continue;
+		local_resolve(config, on->a->index, m, &resource);
+		bool is_needed = resource.vlan != 0 || address_is_link_local(&resource.address);
+		for (uint8_t i = 0; i < resource.more_count; i++)
+			is_needed |= address_is_link_local(&resource.more[i].address);
+		if (is_needed && resource.interface[0] == '\0')
+			return true;
+	}
+	return false;
+}
+
+static bool route_has_not_one_key(const struct subject *on, struct evidence *evidence)
+{
+	struct config *config = on->draft->config;
+	struct config_resource resource;
+	(void)evidence;
+	if (config->resources[on->a->index].type != RESOURCE_ROUTE)
+		return false;
+	for (uint8_t m = 0; m < config->setup.member_count; m++) {
+		local_resolve(config, on->a->index, m, &resource);
+		if (config->setup.members[m].is_node &&
+		    (resource.route[0] != '\0') == (resource.rule[0] != '\0'))
+			return true;
+	}
+	return false;
+}
+
+const struct rule local_rules[] = {
+    {RULE_ERROR, interface_cannot_be_found, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "vlan"},
+              {SECTION_RESOURCE, "address"},
+              {SECTION_RESOURCE, "interface"}},
+     .sentence = "{a} needs the key 'interface', because it has a VLAN or a link-local address"},
+    {RULE_ERROR, route_has_not_one_key, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "rule"}, {SECTION_RESOURCE, "route"}, {SECTION_RESOURCE, "type"}},
+     .sentence = "{a} needs exactly one of the keys 'route' and 'rule' for every node"},
+    {.sentence = NULL},
+};

@@ -9,6 +9,7 @@
 
 #include "config/draft.h"
 #include "config/field.h"
+#include "config/rules.h"
 
 /* Parses `key` as KEY.NODE; false if it has another form. Mistakes become findings. */
 bool local_take(struct draft *draft, const struct section *section, unsigned line, const char *key,
@@ -23,3 +24,6 @@ void local_resolve(struct config *config, uint8_t resource, uint8_t member,
 /* Iterates over the values of a resource: NULL before the first and after the last. */
 const struct config_local *local_next(const struct config *config, uint8_t resource,
                                       const struct config_local *before);
+
+/* The rules that judge a resource with the values of each node. */
+extern const struct rule local_rules[];

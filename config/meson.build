@@ -33,6 +33,7 @@ config_sources = files(
   'replicated.c',
   'resource_type.c',
   'role.c',
+  'route.c',
   'rules.c',
   'schema.c',
   'service.c',

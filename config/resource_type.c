@@ -14,6 +14,7 @@
 #include "config/ocf.h"
 #include "config/probe.h"
 #include "config/replicated.h"
+#include "config/route.h"
 #include "config/service.h"
 #include "config/vip.h"
 
@@ -166,6 +167,13 @@ static const struct type types[RESOURCE_TYPES] = {
                                       {"directory", OPTIONAL},
                                       {"environment", OPTIONAL}},
                              .defaults = {{"status_interval", "1s"}, {"restart", "none"}}},
+    [RESOURCE_ROUTE] = {.word = "route",
+                        .identity = digest_by_name,
+                        .rules = route_rules,
+                        .keys = {{"route", OPTIONAL}, {"rule", OPTIONAL}},
+                        .defaults = {{"start_timeout", "5s"},
+                                     {"stop_timeout", "5s"},
+                                     {"restart_dependents", "no"}}},
 };
 
 const struct type *type_at(enum resource_type type)

@@ -282,6 +282,11 @@ static const struct row rows[] = {
     {"tickle", IN_RESOURCE, VALUE_BOOL, false, offsetof(struct config, resources[0].tickle),
      RESOURCE, .defaults = {"no"}, .help = "whether a new owner tells the clients of a lost one"},
 
+    {"route", IN_RESOURCE, VALUE_ROUTE, false, offsetof(struct config, resources[0].route),
+     RESOURCE, .otherwise = "none", .help = "the route that the owner has"},
+    {"rule", IN_RESOURCE, VALUE_RULE, false, offsetof(struct config, resources[0].rule), RESOURCE,
+     .otherwise = "none", .help = "the routing rule that the owner has"},
+
     {"command", IN_RESOURCE, VALUE_COMMAND, false, offsetof(struct config, resources[0].start),
      RESOURCE, .otherwise = "none", .help = "the program to run, which stays in the foreground"},
     {"start", IN_RESOURCE, VALUE_COMMAND, false, offsetof(struct config, resources[0].start),

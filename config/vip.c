@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "config/digest.h"
-#include "config/local.h"
 #include "config/resource_type.h"
 #include "config/value.h"
 
@@ -318,31 +317,7 @@ static bool address_is_in_both(const struct subject *on, struct evidence *eviden
 	return *evidence->text[0] != '\0';
 }
 
-/* The host need not have an address in a VLAN, and every interface is in the link-local network. */
-static bool interface_cannot_be_found(const struct subject *on, struct evidence *evidence)
-{
-	struct config *config = on->draft->config;
-	struct config_resource resource;
-	(void)evidence;
-	for (uint8_t m = 0; m < config->setup.member_count; m++) {
-		if (!config->setup.members[m].is_node)
-			continue;
-		local_resolve(config, on->a->index, m, &resource);
-		bool is_needed = resource.vlan != 0 || address_is_link_local(&resource.address);
-		for (uint8_t i = 0; i < resource.more_count; i++)
-			is_needed |= address_is_link_local(&resource.more[i].address);
-		if (is_needed && resource.interface[0] == '\0')
-			return true;
-	}
-	return false;
-}
-
 const struct rule address_rules[] = {
-    {RULE_ERROR, interface_cannot_be_found, .a = IN_RESOURCE,
-     .keys = {{SECTION_RESOURCE, "vlan"},
-              {SECTION_RESOURCE, "address"},
-              {SECTION_RESOURCE, "interface"}},
-     .sentence = "{a} needs the key 'interface', because it has a VLAN or a link-local address"},
     {RULE_ERROR, addresses_are_the_same, .a = IN_RESOURCE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "address"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a} and {b} have the same address {x}"},

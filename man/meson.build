@@ -27,6 +27,7 @@ manuals = files(
   'failoverd-resource-probe.5.md',
   'failoverd-resource-process.5.md',
   'failoverd-resource-replicated.5.md',
+  'failoverd-resource-route.5.md',
   'failoverd-resource-script.5.md',
   'failoverd-resource-service.5.md',
   'failoverd-resource-vip.5.md',

@@ -427,6 +427,7 @@ void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *cha
 		break;
 	case NEWS_ADDRESS_GONE:
 	case NEWS_ADDRESS_HERE:
+	case NEWS_ROUTE:
 		return;
 	}
 	look_soon(keeper);

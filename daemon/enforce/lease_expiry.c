@@ -14,6 +14,7 @@
 #include "daemon/io/log.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/routes.h"
 #include "daemon/platform/service_manager.h"
 
 enum {
@@ -79,6 +80,20 @@ static bool removes(const struct ledger_entry *entry, struct network *network,
 	return code == CODE_OK && !is_here;
 }
 
+/* True: the route is gone. A text that is no route, such as "route none", has added nothing. */
+static bool removes_route(const struct ledger_entry *entry, struct network *network,
+                          const struct round *round)
+{
+	struct route_entry route;
+	struct error error;
+	bool was_present;
+	if (route_read(entry->child.group, &route, NULL) != CODE_OK ||
+	    routes_remove(network, &route, &was_present, &error) == CODE_OK)
+		return true;
+	log_failure(entry, &error, round);
+	return false;
+}
+
 /* True: confirmed down. */
 static bool bring_down(const struct ledger_entry *entry, struct network *network,
                        const struct round *round)
@@ -86,6 +101,8 @@ static bool bring_down(const struct ledger_entry *entry, struct network *network
 	struct error error = {0};
 	if (entry->kind == LEDGER_ADDRESS)
 		return removes(entry, network, round);
+	if (entry->kind == LEDGER_ROUTE)
+		return removes_route(entry, network, round);
 	const bool is_down = guard_host_strike(&entry->child, &error);
 	log_failure(entry, &error, round);
 	return is_down;
@@ -95,6 +112,7 @@ static void mark_released(struct shared_memory *memory, size_t i, const struct l
                           const struct round *round)
 {
 	const char *what = entry->kind == LEDGER_ADDRESS   ? "address removed"
+	                   : entry->kind == LEDGER_ROUTE   ? "route removed"
 	                   : entry->kind == LEDGER_COMMAND ? "command killed"
 	                   : entry->kind == LEDGER_SCRIPT  ? "service killed"
 	                                                   : "processes killed";
@@ -178,6 +196,7 @@ static struct instant enforce_all(struct shared_memory *memory, struct network *
 {
 	const struct instant began = platform_now();
 	struct instant a = enforce_kind(memory, network, round, LEDGER_ADDRESS);
+	a = instant_earlier(a, enforce_kind(memory, network, round, LEDGER_ROUTE));
 	struct instant b = enforce_kind(memory, network, round, LEDGER_CHILD);
 	struct instant c = enforce_kind(memory, network, round, LEDGER_COMMAND);
 	struct instant d = enforce_services(memory, round);

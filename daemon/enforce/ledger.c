@@ -274,7 +274,7 @@ static struct instant end_of(const struct ledger_role *role, enum ledger_kind ki
 {
 	struct instant end = {read_ns(&role->lease_end)};
 	struct span release = {read_ns(&role->release)};
-	if (kind == LEDGER_ADDRESS)
+	if (kind == LEDGER_ADDRESS || kind == LEDGER_ROUTE)
 		return end;
 	return instant_plus(end, span_times(span_divided(release, 4), 3));
 }

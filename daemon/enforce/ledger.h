@@ -37,6 +37,7 @@ enum ledger_kind {
 	 * its name, and the guard keeps killing its processes until `stop` has run, because its
 	 * manager may restart it. Other scripts are listed only for escalation. */
 	LEDGER_SCRIPT,
+	LEDGER_ROUTE, /* a route or a routing rule; `child.group` has the text for route_read */
 };
 
 enum ledger_state {

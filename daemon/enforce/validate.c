@@ -37,7 +37,7 @@ bool validate_by_permits(const struct permits *permits, enum ledger_kind kind,
 {
 	if (kind == LEDGER_SCRIPT)
 		return child->group[0] == '\0' || permits_have_unit(permits, child->group);
-	return kind == LEDGER_ADDRESS || permits_have_child(permits, child);
+	return kind == LEDGER_ADDRESS || kind == LEDGER_ROUTE || permits_have_child(permits, child);
 }
 
 static bool is_permitted(const char *run_dir, enum ledger_kind kind, const struct child_id *child)
@@ -57,7 +57,8 @@ enum code validate_target(const struct validation *validation, enum ledger_kind 
 		                 "resource %s: not killing what is recorded for it: the daemon did "
 		                 "not start that",
 		                 resource);
-	if (kind == LEDGER_ADDRESS || !validation_is_needed(validation->run_dir))
+	if (kind == LEDGER_ADDRESS || kind == LEDGER_ROUTE ||
+	    !validation_is_needed(validation->run_dir))
 		return CODE_OK;
 	if (kind == LEDGER_SCRIPT) {
 		if (child->group[0] == '\0' || has_unit(validation->config, child->group))

@@ -89,7 +89,8 @@ enum code network_present(struct network *network, const struct network_address 
 enum code network_is_in_place(struct network *network, const struct network_address *address,
                               bool *stands, struct error *error);
 
-/* Whether it precedes an address of the host's own, and network_add would put that right. */
+/* Whether it precedes an address of the host's own, or keeps a prefix that it now shares with one,
+ * and network_add would put that right. */
 bool network_is_ahead(struct network *network, const struct network_address *address);
 
 /* Where an address was found on this host. */
@@ -160,13 +161,15 @@ bool network_hides_uplink(struct network *network, unsigned index, struct networ
  * CODE_NOT_FOUND: no route. Waits as network_add. */
 enum code network_route(struct network *network, const struct address *from,
                         const struct address *to, unsigned *index, struct error *error);
-/* Only the index, without waiting; 0: absent. */
+/* Only the index; 0: absent. It waits only for a network, such as "10.0.0.0/24", which stands for
+ * the interface that has an address of the host's own there. */
 unsigned network_index(struct network *network, const char *interface);
 
 enum network_news {
 	NEWS_ADDRESS_GONE, /* address, is_own, index */
 	NEWS_ADDRESS_HERE, /* address, is_own, index */
 	NEWS_LINK,         /* link; index is set even if it is now absent */
+	NEWS_ROUTE,        /* a route to `address` was deleted or replaced; all zero: a rule */
 	NEWS_MISSED,       /* some news were lost: look again at everything */
 };
 

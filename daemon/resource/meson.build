@@ -16,6 +16,7 @@ resource_sources = files(
   'interference.c',
   'kinds/follow.c',
   'kinds/inert.c',
+  'kinds/route.c',
   'kinds/table.c',
   'kinds/vip.c',
   'kinds/vip_announce.c',

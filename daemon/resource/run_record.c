@@ -127,7 +127,7 @@ static bool is_sound(const struct leftover *leftover)
 		return leftover->child.pid > 1;
 	if (leftover->kind == LEFTOVER_SCRIPT)
 		return leftover->stop.word_count > 0;
-	return leftover->kind == LEFTOVER_UNKNOWN ||
+	return leftover->kind == LEFTOVER_UNKNOWN || leftover->child.group[0] != '\0' ||
 	       (leftover->address.interface[0] != '\0' && leftover->address.address.family != 0);
 }
 

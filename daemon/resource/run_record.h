@@ -21,7 +21,7 @@
 enum leftover_kind {
 	LEFTOVER_CHILD,   /* a process: child */
 	LEFTOVER_SCRIPT,  /* something `stop` must be run for */
-	LEFTOVER_ADDRESS, /* address */
+	LEFTOVER_ADDRESS, /* address; or a route, whose text is in child.group */
 	LEFTOVER_UNKNOWN, /* something that only an operator can end; see cleanup.h */
 };
 enum { LEFTOVER_KINDS = LEFTOVER_UNKNOWN + 1 };

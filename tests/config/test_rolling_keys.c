@@ -24,8 +24,8 @@ static const char base[] =
     "[node alpha]\naddress = 10.0.0.1\nkey = W63ugvYOMQEzJgFXS76qPgBQRE6WoXALhZnA9xcaJj0=\n"
     "[node beta]\naddress = 10.0.0.2\nkey = 6zwrjYb+M24zPt+ZT/yAavEG4x2tNYMrTjqOkFRPLT8=\n"
     "[witness w1]\naddress = 10.0.0.3\nkey = VVJ9PY4uGQOen/elI9DlN8VBn8jSLS8wtKQ2xTKg67g=\n"
-    "[witness share]\n" STORE
-    "[role ledger]\nnodes = beta, alpha\nresources = ip, app, job, disk, web, name, lb, beside\n"
+    "[witness share]\n" STORE "[role ledger]\nnodes = beta, alpha\nresources = ip, app, job, disk, "
+                              "web, name, lb, beside, way, policy\n"
     "[resource ip]\ntype = vip\naddress = 10.0.9.1/24\ninterface = eth0\n"
     "[resource app]\ntype = process\ncommand = /opt/app\n"
     "[resource job]\ntype = script\nstart = /opt/start\nstop = /opt/stop\nstatus = /opt/ok\n"
@@ -37,6 +37,8 @@ static const char base[] =
     "[resource post]\ntype = process\ncommand = /opt/post\n"
     "[role store]\nnodes = alpha, beta\nresources = data\n"
     "[role front]\nnodes = alpha, beta\nresources = door\n"
+    "[resource way]\ntype = route\nroute = default via 10.0.9.254\n"
+    "[resource policy]\ntype = route\nrule = table 7 priority 100\n"
     "[resource beside]\ntype = follow\nservice = mssql\n"
     "[resource lb]\ntype = health_port\nport = 59999\n"
     "[resource data]\ntype = replicated\ndriver = postgresql\n"
@@ -220,6 +222,8 @@ static const struct edit {
     {SECTION_RESOURCE, "tsig_key", "[resource name]", "[resource name]\ntsig_key = /etc/k",
      DEFINITION},
     {SECTION_RESOURCE, "keytab", "[resource name]", "[resource name]\nkeytab = /etc/k", DEFINITION},
+    {SECTION_RESOURCE, "route", "10.0.9.254", "10.0.9.253", DEFINITION},
+    {SECTION_RESOURCE, "rule", "table 7", "table 8", DEFINITION},
     {SECTION_RESOURCE, "port", "59999", "59998", DEFINITION | IDENTITY},
     {SECTION_RESOURCE, "driver", "postgresql", "valkey", DEFINITION | IDENTITY},
     {SECTION_RESOURCE, "copies", "postgresql", "postgresql\ncopies = 1", DEFINITION},
@@ -258,7 +262,7 @@ static const struct edit {
     {SECTION_MATCH, "differ", "[match file]", "[match file]\ndiffer = yes", SAME},
     {SECTION_MATCH, "on_mismatch", "[match file]", "[match file]\non_mismatch = not_ready", SAME},
 };
-enum { EDITS = sizeof edits / sizeof *edits, TEXT_BYTES = 2048 };
+enum { EDITS = sizeof edits / sizeof *edits, TEXT_BYTES = 4096 };
 
 static struct config *load(const char *text)
 {

@@ -31,6 +31,7 @@ void check_firewall(struct check *check, const char *subject, const char *progra
                     uint16_t port);
 void check_paths(struct check *check);
 void check_vip(struct check *check, const struct config_resource *resource);
+void check_role_route(struct check *check, const struct config_resource *resource);
 
 /* --- cloud.c */
 

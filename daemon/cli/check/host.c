@@ -24,7 +24,7 @@
 /* What the resources of this host need. */
 struct needs {
 	bool has_any;
-	bool has_address;
+	bool has_address, has_route;
 	bool has_user;
 };
 
@@ -35,6 +35,7 @@ static void add_needs(struct check *check, const struct config_resource *resourc
 	(void)check;
 	needs->has_any = true;
 	needs->has_address |= type_is_address(resource);
+	needs->has_route |= resource->type == RESOURCE_ROUTE;
 	needs->has_user |= resource->user[0] != '\0';
 }
 
@@ -44,7 +45,7 @@ static enum need need_of(const struct config *config, const struct needs *needs,
 {
 	switch (right) {
 	case RIGHT_ADDRESSES:
-		return needs->has_address ? NEED_REQUIRED : NEED_NONE;
+		return needs->has_address || needs->has_route ? NEED_REQUIRED : NEED_NONE;
 	case RIGHT_GATE:
 		/* Where no right would give a gate, check_layers says so. */
 		if (!needs->has_address || config->gate == USE_OFF || fallback_exists())

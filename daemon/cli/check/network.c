@@ -15,6 +15,7 @@
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
+#include "daemon/platform/routes.h"
 #include "daemon/platform/sockets.h"
 #include "daemon/resource/kinds/vip.h"
 
@@ -365,6 +366,18 @@ void check_vip(struct check *check, const struct config_resource *configured)
 	check_interference(check, network, resource);
 	check_leftover(check, network, configured);
 	network_close(network);
+}
+
+/* The gateway and the interface of a route may come with the role, so neither is looked for. */
+void check_role_route(struct check *check, const struct config_resource *resource)
+{
+	char text[ROUTE_TEXT_BYTES];
+	struct error error;
+
+	if (route_text(resource, text) && routes_are_supported(&error) != CODE_OK)
+		check_missing(check, resource->name, "%s", error.text);
+	else
+		check_ok(check, resource->name, "%s", text);
 }
 
 /* --- the heartbeat port */

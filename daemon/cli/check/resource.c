@@ -484,6 +484,7 @@ static void check_resource(struct check *check, const struct config_resource *re
 	    [RESOURCE_DNS] = check_dns,
 	    [RESOURCE_HEALTH_PORT] = check_health_port,
 	    [RESOURCE_REPLICATED] = check_replicated,
+	    [RESOURCE_ROUTE] = check_role_route,
 	};
 
 	(void)context;

@@ -392,7 +392,7 @@ static struct span stop_time_of(const struct config_resource *config)
 {
 	struct service_view unit;
 	if (type_is_address(config) || type_at(config->type)->is_in_background ||
-	    config->type == RESOURCE_FOLLOW)
+	    config->type == RESOURCE_FOLLOW || config->type == RESOURCE_ROUTE)
 		return (struct span){0};
 	if (config->unit[0] != '\0' && config->stop_timeout.ns == 0 &&
 	    look_up_unit(config->unit, &unit))

@@ -38,6 +38,7 @@ platform_sources = files(
   'reboot.c',
   'remains.c',
   'replaced_code.c',
+  'routes.c',
   'run_as.c',
   'service_check.c',
   'service_group.c',

@@ -352,6 +352,30 @@ static bool read_link(const struct nlmsghdr *message, struct network_change *cha
 	return true;
 }
 
+static int take_destination(const struct nlattr *attribute, void *context)
+{
+	struct address *address = context;
+	const size_t length = mnl_attr_get_payload_len(attribute);
+	if (mnl_attr_get_type(attribute) == RTA_DST && length <= sizeof address->bytes)
+		memcpy(address->bytes, mnl_attr_get_payload(attribute), length);
+	return MNL_CB_OK;
+}
+
+/* A route that another one replaces has no notification of its own. */
+static bool read_route(const struct nlmsghdr *message, struct network_change *change)
+{
+	const struct rtmsg *body = mnl_nlmsg_get_payload(message);
+	if (message->nlmsg_type == RTM_DELROUTE ||
+	    (message->nlmsg_type == RTM_NEWROUTE && (message->nlmsg_flags & NLM_F_REPLACE) != 0)) {
+		change->address.family = body->rtm_family;
+		mnl_attr_parse(message, sizeof *body, take_destination, &change->address);
+	} else if (message->nlmsg_type != RTM_DELRULE) {
+		return false;
+	}
+	change->news = NEWS_ROUTE;
+	return true;
+}
+
 static int hand_over(const struct nlmsghdr *message, void *context)
 {
 	const struct network_listener *listener = context;
@@ -364,7 +388,7 @@ static int hand_over(const struct nlmsghdr *message, void *context)
 		procfs_describe(message->nlmsg_pid, change.by, sizeof change.by);
 	else if (message->nlmsg_type == RTM_NEWLINK || message->nlmsg_type == RTM_DELLINK)
 		is_known = read_link(message, &change);
-	if (is_known)
+	if (is_known || read_route(message, &change))
 		listener->heard(listener->context, &change);
 	return MNL_CB_OK;
 }

@@ -15,6 +15,8 @@ enum { NETLINK_BUFFER_BYTES = 32768 };
 /* The protocol of the route that network_flush_route_cache adds and deletes. The kernel has
  * assigned no RTPROT_ name to it. */
 enum { OWN_PROTOCOL = 250 };
+/* The protocol of the routes and rules of roles, which has no name either. */
+enum { ROLE_PROTOCOL = 251 };
 /* The metric of the daemon's routes. */
 static const uint32_t BEHIND_ALL_OTHERS = UINT32_MAX;
 /* The metric of a role's address that has its own prefix; see address.c. */

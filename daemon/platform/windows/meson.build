@@ -47,6 +47,7 @@ platform_sources = files(
   'private_key.c',
   'process.c',
   'registry_walk.c',
+  'routes.c',
   'run_as.c',
   'scm.c',
   'service_check.c',

@@ -85,7 +85,7 @@ static void unknown_clear(struct resource *resource)
 	const char *name = resource->config->name;
 	log_write(site->log, LEVEL_WARNING, "resource %s: counts as down: cleared by an operator",
 	          name);
-	for (enum ledger_kind kind = 0; site->memory != NULL && kind <= LEDGER_SCRIPT; kind++)
+	for (enum ledger_kind kind = 0; site->memory != NULL && kind <= LEDGER_ROUTE; kind++)
 		ledger_drop(site->memory, kind, name);
 	run_record_remove(site->run_dir, unknown_parts->what, name);
 	resource->may_run = resource->is_stop_final = false;

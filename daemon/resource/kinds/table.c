@@ -17,6 +17,7 @@ const struct resource_ops *resource_kind(enum resource_type type)
 	    [RESOURCE_PROBE] = &inert_ops,
 	    [RESOURCE_HEALTH_PORT] = &health_port_ops,
 	    [RESOURCE_REPLICATED] = &replicated_ops,
+	    [RESOURCE_ROUTE] = &route_ops,
 	};
 	return kinds[type];
 }

@@ -15,6 +15,7 @@ extern const struct resource_ops follow_ops;
 extern const struct resource_ops dns_ops;
 extern const struct resource_ops inert_ops;
 extern const struct resource_ops health_port_ops, replicated_ops;
+extern const struct resource_ops route_ops;
 
 /* NULL is never returned: every type has its kind. */
 const struct resource_ops *resource_kind(enum resource_type type);

@@ -659,6 +659,8 @@ static void vip_network(struct resource *resource, const struct network_change *
 	case NEWS_ADDRESS_HERE:
 		on_address_event(vip, change);
 		break;
+	case NEWS_ROUTE:
+		break;
 	case NEWS_MISSED:
 		link_changed(vip, vip_query_link(vip));
 		on_tracked(vip, NULL);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/route.h"
 #include "config/text.h"
 #include "config/value.h"
 #include "daemon/tools/import/keepalived/role.h"
@@ -16,6 +17,8 @@ static const char INVALID[] =
 static const char TAKEN[] = "Left out, as an earlier line has this address";
 static const char NOT_EVERYWHERE[] =
     "The files of the hosts differ in this. Here all nodes do as the first file says";
+static const char UNWATCHED[] = "A script adds this, and nothing repairs it: "
+				"failoverd-resource-route(5) lacks one of its words";
 static const char OTHER_MAC[] =
     "The virtual MAC address is another one here, and so is the name of its interface";
 
@@ -297,20 +300,45 @@ static unsigned read_route(const struct block *line, char *out, size_t size)
 	return count;
 }
 
-/* `prepend` leaves a route of the host to the same destination alone. */
+/* For what a resource of type route cannot express. `prepend` leaves a route of the host to the
+ * same destination alone. */
+static void describe_script(const char *words, bool is_rule, struct action *action)
+{
+	const char *family = strchr(words, ':') != NULL ? "-6 " : "", *what = action->name;
+	text_append(action->undo, sizeof action->undo, "ip %s%s del %s; true", family, what, words);
+	text_append(action->script, sizeof action->script, "ip %s%s del %s 2>&-; ip %s%s %s %s",
+	            family, what, words, family, what, is_rule ? "add" : "prepend", words);
+}
+
+/* The value for the key `route` or `rule`; false: there is none. keepalived numbers the rules that
+ * have no priority downwards from 16384. */
+static bool describe_value(const struct block *line, const char *words, bool is_rule,
+                           struct action *action)
+{
+	char numbered[2 * CONFIG_ROUTE_BYTES];
+	unsigned priority = 16384;
+	if (!is_rule)
+		return route_parse(words, action->script, NULL) == CODE_OK;
+	if (route_parse_rule(words, action->script, NULL) == CODE_OK)
+		return true;
+	for (const struct block *at = line->outer->inner; at != line; at = at->next)
+		priority--;
+	(void)snprintf(numbered, sizeof numbered, "%s priority %u", words, priority);
+	return route_parse_rule(numbered, action->script, NULL) == CODE_OK;
+}
+
 static void add_route(struct keepalived *import, struct keepalived_role *role, unsigned host,
                       struct block *line, bool is_rule)
 {
 	struct action action;
 	char words[sizeof action.script / 2 - 24] = "";
 	const unsigned count = read_route(line, words, sizeof words);
-	const char *family = strchr(words, ':') != NULL ? "-6 " : "",
-		   *what = is_rule ? "rule" : "route";
 	memset(&action, 0, sizeof action);
-	text_append(action.name, sizeof action.name, "%s", what);
-	text_append(action.undo, sizeof action.undo, "ip %s%s del %s; true", family, what, words);
-	text_append(action.script, sizeof action.script, "ip %s%s del %s 2>&-; ip %s%s %s %s",
-	            family, what, words, family, what, is_rule ? "add" : "prepend", words);
+	text_append(action.name, sizeof action.name, "%s", is_rule ? "rule" : "route");
+	if (count > 0 && !describe_value(line, words, is_rule, &action)) {
+		describe_script(words, is_rule, &action);
+		block_note(line, UNWATCHED);
+	}
 	for (const struct part *part = role->parts; part < role->parts + role->part_count; part++)
 		if (part->lines[host] != NULL && strcmp(part->action.script, action.script) == 0)
 			return;
@@ -335,6 +363,18 @@ void role_find_routes(struct keepalived *import, struct keepalived_role *role)
 void route_write(struct keepalived *import, const struct keepalived_role *role,
                  const struct part *part)
 {
+	const char *values[MEMBERS_MAX];
+	if (part->action.undo[0] == '\0') {
+		for (unsigned host = 0; host < MEMBERS_MAX; host++)
+			values[host] =
+			    (part->hosts >> host & 1) != 0 ? part->action.script : "none";
+		sheet_key(&import->sheet, "type", "route");
+		write_by_host(import, role, part->action.name, values,
+		              (role->hosts & ~part->hosts) == 0 ? part->action.script : "none");
+		sheet_key(&import->sheet, "critical",
+		          "no ; the role stays while this cannot be added");
+		return;
+	}
 	sheet_key(&import->sheet, "type", "script");
 	script_write(import, role, part, "start", "", part->action.script);
 	script_write(import, role, part, "stop", "", part->action.undo);

@@ -156,9 +156,8 @@ static const struct advice options[] = {
     {"brd", "The address has no broadcast address of its own here"},
     {"broadcast", "The address has no broadcast address of its own here"},
     {"scope", "The scope of an address cannot be chosen: see failoverd-resource-vip(5)"},
-    {"peer",
-     "An address cannot have a peer here: add a route to it with a resource of type script"},
-    {"no_track", "A missing address is always added again; a missing route never is"},
+    {"peer", "An address cannot have a peer here: add a route to it with a resource of type route"},
+    {"no_track", "A missing address or route is always added again"},
     {NULL, NULL},
 };
 

@@ -13,7 +13,7 @@ enum part_kind { PART_ADDRESS, PART_ROUTE, PART_CHECK };
 /* What some hosts have alike. Compared as bytes. */
 struct action {
 	char script[CONFIG_COMMAND_BYTES / 4 * 3]; /* leaves room for a shell around it */
-	char undo[CONFIG_COMMAND_BYTES / 4 * 3];   /* of a route */
+	char undo[CONFIG_COMMAND_BYTES / 4 * 3];   /* of a route that a script adds */
 	char name[NAME_BYTES], user[NAME_BYTES];
 	int weight; /* 0: a failure bars the node */
 	bool is_reversed;

@@ -1,0 +1,298 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Parses routes and routing rules by a table of their keywords, and checks resources of type
+ * `route`.
+ */
+#include "config/route.h"
+
+#include <ctype.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/text.h"
+#include "config/value.h"
+
+enum { TABLE_DEFAULT = 253, TABLE_MAIN = 254, TABLE_LOCAL = 255, DEVICE_LENGTH_MAX = 15 };
+
+static const char NONE[] = "none";
+
+/* --- values. Each parser returns whether the word is valid. */
+
+static bool read_number(const char *word, void *at)
+{
+	char *end;
+	const bool is_hex = strncmp(word, "0x", 2) == 0;
+	const unsigned long long number = strtoull(word, &end, is_hex ? 16 : 10);
+	*(uint32_t *)at = (uint32_t)number;
+	return isdigit((unsigned char)*word) && *end == '\0' && number <= UINT32_MAX;
+}
+
+/* Copies the part before a slash. Returns the part after it, or NULL if there is no slash. */
+static const char *split(const char *word, char head[CONFIG_ROUTE_BYTES])
+{
+	const size_t length = strcspn(word, "/");
+	snprintf(head, CONFIG_ROUTE_BYTES, "%.*s", (int)length, word);
+	return word[length] == '/' ? word + length + 1 : NULL;
+}
+
+static bool read_network(const char *word, void *at)
+{
+	struct config_network *network = at;
+	char head[CONFIG_ROUTE_BYTES];
+	const char *tail = split(word, head);
+	if (strcmp(word, "default") == 0 || strcmp(word, "all") == 0)
+		return true;
+	if (!address_read(head, &network->address))
+		return false;
+	const uint32_t bits = network->address.family == ADDRESS_IPV4 ? 32 : 128;
+	uint32_t prefix = bits;
+	if (tail != NULL && (!read_number(tail, &prefix) || prefix > bits))
+		return false;
+	network->prefix = (uint8_t)prefix;
+	for (uint32_t bit = prefix; bit < bits; bit++)
+		network->address.bytes[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
+	return true;
+}
+
+static bool read_address(const char *word, void *at)
+{
+	return address_read(word, &((struct config_network *)at)->address);
+}
+
+static bool read_device(const char *word, void *at)
+{
+	return strlen(word) <= DEVICE_LENGTH_MAX && strchr(word, '/') == NULL &&
+	       value_interface(word, at, NULL) == CODE_OK;
+}
+
+/* The three names stand for `first` and the numbers after it. */
+static bool read_name(const char *word, const char *const names[3], uint32_t first, uint32_t *at)
+{
+	for (uint32_t i = 0; i < 3; i++)
+		if (strcmp(word, names[i]) == 0) {
+			*at = first + i;
+			return true;
+		}
+	return false;
+}
+
+static bool read_table(const char *word, void *at)
+{
+	static const char *const names[] = {"default", "main", "local"};
+	return read_name(word, names, TABLE_DEFAULT, at) ||
+	       (read_number(word, at) && *(uint32_t *)at != 0);
+}
+
+static bool read_scope(const char *word, void *at)
+{
+	static const char *const names[] = {"global", "link", "host"};
+	return read_name(word, names, ROUTE_SCOPE_GLOBAL, at);
+}
+
+static bool read_mark(const char *word, void *at)
+{
+	struct route_mark *mark = at;
+	char head[CONFIG_ROUTE_BYTES];
+	const char *tail = split(word, head);
+	mark->mask = UINT32_MAX;
+	return read_number(head, &mark->value) && (tail == NULL || read_number(tail, &mark->mask));
+}
+
+/* --- keywords */
+
+enum { OF_ROUTE = 1, OF_RULE = 2, OF_BOTH = 3 };
+
+static const char A_NETWORK[] = "a network", AN_ADDRESS[] = "an address", A_NUMBER[] = "a number",
+		  A_DEVICE[] = "an interface name", A_TABLE[] = "the number of a table, or main";
+
+static const struct keyword {
+	const char *word;
+	unsigned of;
+	size_t offset;
+	bool (*read)(const char *word, void *at); /* NULL: the keyword alone sets `constant` */
+	const char *expected;
+	uint32_t constant;
+} keywords[] = {
+    {"to", OF_BOTH, offsetof(struct route_entry, to), read_network, A_NETWORK, 0},
+    {"table", OF_BOTH, offsetof(struct route_entry, table), read_table, A_TABLE, 0},
+    {"priority", OF_BOTH, offsetof(struct route_entry, priority), read_number, A_NUMBER, 0},
+    {"preference", OF_BOTH, offsetof(struct route_entry, priority), read_number, A_NUMBER, 0},
+    {"metric", OF_ROUTE, offsetof(struct route_entry, priority), read_number, A_NUMBER, 0},
+    {"via", OF_ROUTE, offsetof(struct route_entry, gateway), read_address, AN_ADDRESS, 0},
+    {"src", OF_ROUTE, offsetof(struct route_entry, source), read_address, AN_ADDRESS, 0},
+    {"dev", OF_ROUTE, offsetof(struct route_entry, device), read_device, A_DEVICE, 0},
+    {"mtu", OF_ROUTE, offsetof(struct route_entry, mtu), read_number, A_NUMBER, 0},
+    {"scope", OF_ROUTE, offsetof(struct route_entry, scope), read_scope, "global, link or host", 0},
+    {"pref", OF_RULE, offsetof(struct route_entry, priority), read_number, A_NUMBER, 0},
+    {"lookup", OF_RULE, offsetof(struct route_entry, table), read_table, A_TABLE, 0},
+    {"from", OF_RULE, offsetof(struct route_entry, from), read_network, A_NETWORK, 0},
+    {"iif", OF_RULE, offsetof(struct route_entry, incoming), read_device, A_DEVICE, 0},
+    {"oif", OF_RULE, offsetof(struct route_entry, device), read_device, A_DEVICE, 0},
+    {"fwmark", OF_RULE, offsetof(struct route_entry, mark), read_mark, "MARK or MARK/MASK", 0},
+    {"not", OF_RULE, offsetof(struct route_entry, is_negated), .constant = true},
+    {"onlink", OF_ROUTE, offsetof(struct route_entry, is_on_link), .constant = true},
+    {"inet", OF_BOTH, offsetof(struct route_entry, family), .constant = ADDRESS_IPV4},
+    {"inet6", OF_BOTH, offsetof(struct route_entry, family), .constant = ADDRESS_IPV6},
+    {"unicast", OF_ROUTE, offsetof(struct route_entry, action), .constant = ROUTE_UNICAST},
+    {"local", OF_ROUTE, offsetof(struct route_entry, action), .constant = ROUTE_LOCAL},
+    {"throw", OF_ROUTE, offsetof(struct route_entry, action), .constant = ROUTE_THROW},
+    {"blackhole", OF_BOTH, offsetof(struct route_entry, action), .constant = ROUTE_BLACKHOLE},
+    {"unreachable", OF_BOTH, offsetof(struct route_entry, action), .constant = ROUTE_UNREACHABLE},
+    {"prohibit", OF_BOTH, offsetof(struct route_entry, action), .constant = ROUTE_PROHIBIT},
+};
+
+struct reader {
+	const char *rest;
+	char word[CONFIG_ROUTE_BYTES];
+	bool is_set[sizeof(struct route_entry)]; /* by the offset of a field */
+};
+
+static bool next_word(struct reader *reader)
+{
+	reader->rest += strspn(reader->rest, " \t");
+	const size_t length = strcspn(reader->rest, " \t");
+	snprintf(reader->word, sizeof reader->word, "%.*s", (int)length, reader->rest);
+	reader->rest += length;
+	return length > 0;
+}
+
+static const struct keyword *find_keyword(const char *word, bool is_rule)
+{
+	for (size_t i = 0; i < sizeof keywords / sizeof *keywords; i++)
+		if ((keywords[i].of & (is_rule ? OF_RULE : OF_ROUTE)) != 0 &&
+		    strcmp(keywords[i].word, word) == 0)
+			return &keywords[i];
+	return NULL;
+}
+
+/* The destination of a route needs no keyword. */
+static enum code read_keyword(struct reader *reader, struct route_entry *entry, struct error *error)
+{
+	const struct keyword *keyword = find_keyword(reader->word, entry->is_rule);
+	const size_t to = offsetof(struct route_entry, to);
+	if (keyword == NULL && !entry->is_rule && !reader->is_set[to] &&
+	    read_network(reader->word, &entry->to)) {
+		reader->is_set[to] = true;
+		return CODE_OK;
+	}
+	if (keyword == NULL)
+		return error_set(error, CODE_INVALID,
+		                 "'%s' is not understood; see failoverd-resource-route(5)",
+		                 excerpt_of(reader->word).text);
+	if (reader->is_set[keyword->offset])
+		return error_set(error, CODE_INVALID, "'%s' repeats an earlier setting",
+		                 keyword->word);
+	reader->is_set[keyword->offset] = true;
+	void *at = (char *)entry + keyword->offset;
+	if (keyword->read == NULL)
+		*(uint32_t *)at = keyword->constant;
+	else if (!next_word(reader) || !keyword->read(reader->word, at))
+		return error_set(error, CODE_INVALID, "expected %s after '%s'", keyword->expected,
+		                 keyword->word);
+	return CODE_OK;
+}
+
+static enum code find_family(struct route_entry *entry, struct error *error)
+{
+	const struct config_network *all[] = {&entry->to, &entry->from, &entry->gateway,
+	                                      &entry->source};
+	for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
+		const uint8_t family = all[i]->address.family;
+		if (family != 0 && entry->family != 0 && family != entry->family)
+			return error_set(error, CODE_INVALID, "IPv4 and IPv6 cannot be mixed");
+		if (family != 0)
+			entry->family = family;
+	}
+	if (entry->family == 0)
+		entry->family = ADDRESS_IPV4;
+	return CODE_OK;
+}
+
+/* Returns what the entry lacks, or NULL. */
+static const char *find_gap(const struct reader *reader, const struct route_entry *entry)
+{
+	const bool is_forwarded = entry->action == ROUTE_UNICAST || entry->action == ROUTE_LOCAL;
+	const bool has_next_hop = entry->gateway.address.family != 0 || entry->device[0] != '\0';
+	if (entry->is_rule && !reader->is_set[offsetof(struct route_entry, priority)])
+		return "a priority, such as 'priority 100'";
+	if (entry->is_rule)
+		return NULL;
+	if (!reader->is_set[offsetof(struct route_entry, to)])
+		return "a destination, such as default or 10.1.0.0/16";
+	if (is_forwarded != has_next_hop)
+		return is_forwarded ? "'via' or 'dev'" : "neither 'via' nor 'dev' for such a route";
+	return NULL;
+}
+
+enum code route_read(const char *text, struct route_entry *entry, struct error *error)
+{
+	struct reader reader = {.rest = text};
+	enum code code = CODE_OK;
+	(void)next_word(&reader);
+	*entry = (struct route_entry){.is_rule = strcmp(reader.word, "rule") == 0};
+	while (code == CODE_OK && next_word(&reader))
+		code = read_keyword(&reader, entry, error);
+	if (code != CODE_OK)
+		return code;
+	if (find_gap(&reader, entry) != NULL)
+		return error_set(error, CODE_INVALID, "expected %s", find_gap(&reader, entry));
+	if (entry->table == 0)
+		entry->table = entry->action == ROUTE_LOCAL ? TABLE_LOCAL : TABLE_MAIN;
+	return find_family(entry, error);
+}
+
+bool route_text(const struct config_resource *resource, char text[ROUTE_TEXT_BYTES])
+{
+	const bool is_rule = resource->rule[0] != '\0';
+	const char *words = is_rule ? resource->rule : resource->route;
+	snprintf(text, ROUTE_TEXT_BYTES, "%s %s", is_rule ? "rule" : "route", words);
+	return words[0] != '\0' && strcmp(words, NONE) != 0;
+}
+
+/* Stores the words with one blank between them. */
+static enum code parse(const char *what, const char *text, char *out, struct error *error)
+{
+	struct route_entry entry;
+	struct reader reader = {.rest = text};
+	char whole[ROUTE_TEXT_BYTES];
+	if (strlen(text) >= CONFIG_ROUTE_BYTES)
+		return error_set(error, CODE_INVALID, "a %s can have at most %d characters", what,
+		                 CONFIG_ROUTE_BYTES - 1);
+	snprintf(whole, sizeof whole, "%s %s", what, text);
+	const enum code code = strcmp(text, NONE) == 0 ? CODE_OK : route_read(whole, &entry, error);
+	memset(out, 0, CONFIG_ROUTE_BYTES);
+	while (code == CODE_OK && next_word(&reader))
+		text_append_item(out, CONFIG_ROUTE_BYTES, " ", reader.word);
+	return code;
+}
+
+enum code route_parse(const char *text, char *out, struct error *error)
+{
+	return parse("route", text, out, error);
+}
+
+enum code route_parse_rule(const char *text, char *out, struct error *error)
+{
+	return parse("rule", text, out, error);
+}
+
+/* --- rules of the configuration */
+
+/* The stop of either resource would remove the route of both. */
+static bool routes_are_the_same(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *all = on->draft->config->resources;
+	char one[ROUTE_TEXT_BYTES], other[ROUTE_TEXT_BYTES];
+	(void)evidence;
+	return route_text(&all[on->a->index], one) && route_text(&all[on->b->index], other) &&
+	       strcmp(one, other) == 0;
+}
+
+const struct rule route_rules[] = {
+    {RULE_ERROR, routes_are_the_same, .a = IN_RESOURCE, .b = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "rule"}, {SECTION_RESOURCE, "route"}},
+     .sentence = "{a} and {b} are the same route or rule; list one resource in both roles"},
+    {.sentence = NULL},
+};

@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Adds and removes the routes and rules of roles, which have the protocol ROLE_PROTOCOL. The kernel
+ * refuses a duplicate, so the request that adds an entry also tells whether it was present. The
+ * tables are never listed: those of a router may hold a million routes.
+ */
+#include "daemon/platform/routes.h"
+
+#include <errno.h>
+#include <linux/fib_rules.h>
+#include <string.h>
+
+#include "daemon/platform/linux/netlink.h"
+#include "daemon/platform/linux/sockets.h"
+
+enum { REQUEST_BYTES = 512 };
+
+static const struct {
+	uint8_t of_route, of_rule;
+} actions[] = {
+    [ROUTE_UNICAST] = {RTN_UNICAST, FR_ACT_TO_TBL},
+    [ROUTE_LOCAL] = {RTN_LOCAL, FR_ACT_UNSPEC},
+    [ROUTE_BLACKHOLE] = {RTN_BLACKHOLE, FR_ACT_BLACKHOLE},
+    [ROUTE_UNREACHABLE] = {RTN_UNREACHABLE, FR_ACT_UNREACHABLE},
+    [ROUTE_PROHIBIT] = {RTN_PROHIBIT, FR_ACT_PROHIBIT},
+    [ROUTE_THROW] = {RTN_THROW, FR_ACT_UNSPEC},
+};
+
+enum code routes_are_supported(struct error *error)
+{
+	(void)error;
+	return CODE_OK;
+}
+
+enum code routes_follow(struct network *network, struct error *error)
+{
+	int groups[] = {RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_IPV4_RULE,
+	                RTNLGRP_IPV6_RULE};
+	for (size_t i = 0; i < sizeof groups / sizeof *groups; i++)
+		if (mnl_socket_setsockopt(network->news, NETLINK_ADD_MEMBERSHIP, &groups[i],
+		                          sizeof groups[i]) != 0)
+			return error_set(error, CODE_SYSTEM, "cannot watch the routes: %s",
+			                 strerror(errno));
+	return CODE_OK;
+}
+
+static void put_address(struct nlmsghdr *message, uint16_t type, const struct address *address)
+{
+	if (address->family != 0)
+		mnl_attr_put(message, type, address_bytes(address->family), address->bytes);
+}
+
+/* Without the keyword `scope`, the scope is the one that ip-route(8) chooses. */
+static uint8_t scope_of(const struct route_entry *entry)
+{
+	static const uint8_t scopes[] = {[ROUTE_SCOPE_GLOBAL] = RT_SCOPE_UNIVERSE,
+	                                 [ROUTE_SCOPE_LINK] = RT_SCOPE_LINK,
+	                                 [ROUTE_SCOPE_HOST] = RT_SCOPE_HOST};
+	if (entry->scope != ROUTE_SCOPE_AUTO)
+		return scopes[entry->scope];
+	if (entry->action == ROUTE_LOCAL)
+		return RT_SCOPE_HOST;
+	return entry->action == ROUTE_UNICAST && entry->gateway.address.family == 0
+	           ? RT_SCOPE_LINK
+	           : RT_SCOPE_UNIVERSE;
+}
+
+static void put_route(struct nlmsghdr *message, const struct route_entry *entry, unsigned index)
+{
+	struct rtmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->rtm_family = (uint8_t)entry->family;
+	body->rtm_dst_len = entry->to.prefix;
+	body->rtm_protocol = ROLE_PROTOCOL;
+	body->rtm_scope = scope_of(entry);
+	body->rtm_type = actions[entry->action].of_route;
+	body->rtm_flags = entry->is_on_link ? RTNH_F_ONLINK : 0;
+	mnl_attr_put_u32(message, RTA_TABLE, entry->table);
+	mnl_attr_put_u32(message, RTA_PRIORITY, entry->priority);
+	put_address(message, RTA_DST, &entry->to.address);
+	put_address(message, RTA_GATEWAY, &entry->gateway.address);
+	put_address(message, RTA_PREFSRC, &entry->source.address);
+	if (index != 0)
+		mnl_attr_put_u32(message, RTA_OIF, index);
+	if (entry->mtu == 0)
+		return;
+	struct nlattr *metrics = mnl_attr_nest_start(message, RTA_METRICS);
+	mnl_attr_put_u32(message, RTAX_MTU, entry->mtu);
+	mnl_attr_nest_end(message, metrics);
+}
+
+static void put_rule(struct nlmsghdr *message, const struct route_entry *entry)
+{
+	struct fib_rule_hdr *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->family = (uint8_t)entry->family;
+	body->dst_len = entry->to.prefix;
+	body->src_len = entry->from.prefix;
+	body->action = actions[entry->action].of_rule;
+	body->flags = entry->is_negated ? FIB_RULE_INVERT : 0;
+	mnl_attr_put_u8(message, FRA_PROTOCOL, ROLE_PROTOCOL);
+	mnl_attr_put_u32(message, FRA_PRIORITY, entry->priority);
+	put_address(message, FRA_DST, &entry->to.address);
+	put_address(message, FRA_SRC, &entry->from.address);
+	if (entry->action == ROUTE_UNICAST)
+		mnl_attr_put_u32(message, FRA_TABLE, entry->table);
+	if (entry->incoming[0] != '\0')
+		mnl_attr_put_strz(message, FRA_IIFNAME, entry->incoming);
+	if (entry->device[0] != '\0')
+		mnl_attr_put_strz(message, FRA_OIFNAME, entry->device);
+	if (entry->mark.mask == 0)
+		return;
+	mnl_attr_put_u32(message, FRA_FWMARK, entry->mark.value);
+	mnl_attr_put_u32(message, FRA_FWMASK, entry->mark.mask);
+}
+
+/* Returns 0 or an errno. A route whose interface was renamed is removed from any interface. */
+static int change(struct network *network, const struct route_entry *entry, bool adds)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
+	if (adds)
+		message->nlmsg_flags |= entry->is_rule ? NLM_F_CREATE | NLM_F_EXCL : NLM_F_CREATE;
+	if (entry->is_rule) {
+		message->nlmsg_type = adds ? RTM_NEWRULE : RTM_DELRULE;
+		put_rule(message, entry);
+		return netlink_ask(network, message, NULL, NULL);
+	}
+	const bool has_device = entry->device[0] != '\0';
+	const unsigned index = has_device ? network_index(network, entry->device) : 0;
+	if (adds && has_device && index == 0)
+		return ENODEV;
+	message->nlmsg_type = adds ? RTM_NEWROUTE : RTM_DELROUTE;
+	put_route(message, entry, index);
+	return netlink_ask(network, message, NULL, NULL);
+}
+
+static const char *explain(int reason)
+{
+	static const struct {
+		int reason;
+		const char *text;
+	} texts[] = {
+	    {ENETUNREACH, "its gateway is in no network of this host"},
+	    {EHOSTUNREACH, "its gateway is in no network of this host"},
+	    {ENETDOWN, "its interface is down"},
+	    {ENODEV, "its interface does not exist"},
+	    {EINVAL, "the kernel refuses it; is its source an address of this host?"},
+	    {EPERM, "the daemon needs CAP_NET_ADMIN"},
+	};
+	for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
+		if (texts[i].reason == reason)
+			return texts[i].text;
+	return strerror(reason);
+}
+
+enum code routes_add(struct network *network, const struct route_entry *entry, bool *is_new,
+                     struct error *error)
+{
+	const int reason = change(network, entry, true);
+	*is_new = reason == 0;
+	if (reason == 0 || reason == EEXIST)
+		return CODE_OK;
+	return error_set(error, CODE_SYSTEM, "cannot add the %s: %s",
+	                 entry->is_rule ? "rule" : "route", explain(reason));
+}
+
+/* A kernel without the address family, or without rules, has no such entry. */
+enum code routes_remove(struct network *network, const struct route_entry *entry, bool *was_present,
+                        struct error *error)
+{
+	const int reason = change(network, entry, false);
+	*was_present = reason == 0;
+	if (reason == 0 || reason == ESRCH || reason == ENOENT || reason == EAFNOSUPPORT ||
+	    reason == EOPNOTSUPP)
+		return CODE_OK;
+	return error_set(error, CODE_SYSTEM, "cannot remove the %s: %s",
+	                 entry->is_rule ? "rule" : "route", explain(reason));
+}

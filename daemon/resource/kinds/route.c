@@ -1,0 +1,359 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Kind `route`: a route or a routing rule that the owner of a role has.
+ *
+ * Linux deletes IPv4 routes without a notification when their interface goes down or loses an
+ * address. So the entry is added again after every event that may have taken it away, which changes
+ * nothing if it is present. An entry that cannot be added shows as failed, and the attempts go on.
+ * Only a critical resource reports that failure to the reconciler, after GRACE_MS: an optional one
+ * would use up its restarts during a long outage, and then not return with its network.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/base/timer.h"
+#include "daemon/platform/routes.h"
+#include "daemon/resource/kinds/table.h"
+#include "daemon/resource/leftover.h"
+#include "daemon/resource/tracking.h"
+
+enum {
+	GRACE_MS = 2000,
+	RETRY_MS = 20,       /* within the grace period, and for a removal */
+	RETRY_LATE_MS = 500, /* after it */
+	PAUSE_MS = 10,       /* between two repairs, against a program that keeps removing it */
+	LOG_AGAIN_MS = 10000,
+};
+
+static_assert(ROUTE_TEXT_BYTES <= (int)CHILD_GROUP_BYTES, "records hold the text as a group");
+
+static const char WHAT[] = "route";
+
+enum route_state {
+	ROUTE_ABSENT,
+	ROUTE_ADDING, /* the start has not been answered */
+	ROUTE_KEPT,
+	ROUTE_FAILED, /* that was reported, and the attempts go on until the stop */
+	ROUTE_REMOVING,
+};
+
+struct route {
+	struct resource *resource;
+	char text[ROUTE_TEXT_BYTES];
+	struct route_entry entry;
+	bool is_none; /* this node has nothing to add */
+	enum route_state state;
+	struct timer *timer;          /* owned */
+	struct instant missing_since; /* INSTANT_NEVER: the last attempt has succeeded */
+	struct instant repair_at;     /* the next repair is not earlier */
+	struct instant log_at;        /* likewise, the next line about a repair */
+};
+
+/* --- run records */
+
+static enum code write_record(const struct route *route, struct error *error)
+{
+	struct leftover leftover;
+	tracking_init_record(route->resource, LEFTOVER_ADDRESS, &leftover);
+	memcpy(leftover.child.group, route->text, sizeof route->text);
+	return tracking_add(route->resource, WHAT, &leftover, error);
+}
+
+static bool matches(const struct resource_site *site, const struct config_resource *config,
+                    const struct leftover *leftover)
+{
+	char text[ROUTE_TEXT_BYTES];
+	(void)site, (void)route_text(config, text);
+	return strcmp(text, leftover->child.group) == 0;
+}
+
+static enum code define(const struct resource_site *site, const struct leftover *leftover,
+                        struct config_resource *config, struct error *error)
+{
+	const char *text = leftover->child.group, *words = text + strcspn(text, " ");
+	(void)site;
+	words += *words == ' ';
+	config->type = RESOURCE_ROUTE;
+	return strncmp(text, "rule", 4) == 0 ? route_parse_rule(words, config->rule, error)
+	                                     : route_parse(words, config->route, error);
+}
+
+/* A text that is no route, such as "route none", has added nothing. */
+static enum code remove_and_report(const struct cleaning *cleaning, const char *resource,
+                                   const char *text, struct error *error)
+{
+	struct route_entry entry;
+	char line[CHILD_GROUP_BYTES + sizeof ": removed"];
+	bool was_present = false;
+	if (route_read(text, &entry, NULL) != CODE_OK)
+		return CODE_OK;
+	const enum code code = routes_remove(cleaning->site.network, &entry, &was_present, error);
+	snprintf(line, sizeof line, "%s: removed", text);
+	if (was_present)
+		clean_report(cleaning, resource, line);
+	return code;
+}
+
+static enum code end(const struct cleaning *cleaning, const struct leftover *leftover,
+                     struct error *error)
+{
+	return remove_and_report(cleaning, leftover->resource, leftover->child.group, error);
+}
+
+/* Without the right to remove a route, this daemon has not added one either. */
+static enum code route_sweep(const struct cleaning *cleaning, const struct config_resource *config,
+                             struct error *error)
+{
+	struct leftover record;
+	char text[ROUTE_TEXT_BYTES];
+	(void)error;
+	if (route_text(config, text) && run_record_find(cleaning->site.run_dir, WHAT, config->name,
+	                                                &record, NULL) == CODE_NOT_FOUND)
+		(void)remove_and_report(cleaning, config->name, text, NULL);
+	return CODE_OK;
+}
+
+static const struct resource_part parts[] = {
+    {WHAT, .is_in_ledger = true, .kind = LEDGER_ROUTE, .is_adopted = true, .matches = matches,
+     .define = define, .end = end},
+    {.what = NULL},
+};
+
+/* --- adding, keeping, removing */
+
+static bool is_missing(const struct route *route)
+{
+	return instant_before(route->missing_since, INSTANT_NEVER);
+}
+
+static bool is_critical(const struct resource *resource)
+{
+	const struct config *config = resource->site->config;
+	const uint8_t role = resource_role(resource);
+	for (uint8_t i = 0;
+	     role < config->setup.role_count && i < config->roles[role].resource_count; i++)
+		if (&config->resources[config->roles[role].resources[i]] == resource->config)
+			return config_is_critical(config, role, i);
+	return false;
+}
+
+static void note_missing(struct route *route, const struct error *error)
+{
+	struct resource *resource = route->resource;
+	const struct instant now = platform_now();
+	if (!is_missing(route)) {
+		route->missing_since = now;
+		log_write(resource->site->log, LEVEL_WARNING, "resource %s: %s; trying again",
+		          resource->config->name, error->text);
+	}
+	const bool is_late = instant_since(now, route->missing_since).ns >= span_ms(GRACE_MS).ns;
+	timer_set(route->timer, span_ms(is_late ? RETRY_LATE_MS : RETRY_MS));
+	if (route->state == ROUTE_ADDING && !is_critical(resource)) {
+		route->state = ROUTE_KEPT;
+		resource_report(resource, REPORT_UP);
+	}
+	if (route->state != ROUTE_ADDING && route->state != ROUTE_KEPT)
+		return;
+	snprintf(resource->detail, sizeof resource->detail, "%.*s", DETAIL_BYTES - 1, error->text);
+	if (is_late && is_critical(resource)) {
+		route->state = ROUTE_FAILED;
+		resource_report(resource, REPORT_FAILED);
+	} else if (route->state == ROUTE_KEPT) {
+		tracking_observe(resource, false);
+	}
+}
+
+/* The guard may have removed the entry, which the ledger then lists as released. */
+static void note_repair(struct route *route)
+{
+	const struct resource *resource = route->resource;
+	const struct instant now = platform_now();
+	(void)write_record(route, NULL);
+	route->repair_at = instant_plus(now, span_ms(PAUSE_MS));
+	if (!is_missing(route) && instant_before(now, route->log_at))
+		return;
+	route->log_at = instant_plus(now, span_ms(LOG_AGAIN_MS));
+	log_write(resource->site->log, LEVEL_WARNING, "resource %s: %s was missing; restored",
+	          resource->config->name, route->text);
+}
+
+static void note_present(struct route *route, bool is_new)
+{
+	struct resource *resource = route->resource;
+	const bool is_start = route->state == ROUTE_ADDING;
+	if (is_new && !is_start)
+		note_repair(route);
+	route->missing_since = INSTANT_NEVER;
+	route->state = ROUTE_KEPT;
+	if (is_start) {
+		resource_report(resource, REPORT_UP);
+	} else if (resource->failed_at.ns != 0) {
+		resource->detail[0] = '\0';
+		tracking_observe(resource, true);
+	}
+}
+
+/* Removes the entry, and answers with `report` once it is gone. */
+static void leave(struct route *route, enum kind_report report)
+{
+	struct resource *resource = route->resource;
+	struct error error;
+	bool was_present;
+	timer_stop(route->timer);
+	if (!route->is_none &&
+	    routes_remove(resource->site->network, &route->entry, &was_present, &error) !=
+	        CODE_OK &&
+	    route->state != ROUTE_ABSENT && !is_missing(route)) {
+		route->state = ROUTE_REMOVING;
+		snprintf(resource->detail, sizeof resource->detail, "%.*s", DETAIL_BYTES - 1,
+		         error.text);
+		timer_set(route->timer, span_ms(RETRY_MS));
+		return;
+	}
+	route->state = ROUTE_ABSENT;
+	tracking_remove(resource, WHAT);
+	resource_report(resource, report);
+}
+
+/* Checks the lease again afterwards, because the process may have been paused in between. */
+static void add(struct route *route)
+{
+	struct resource *resource = route->resource;
+	struct network *network = resource->site->network;
+	struct error error;
+	enum code code = CODE_OK;
+	bool is_new = false;
+	if (!route->is_none && resource_may_act(resource))
+		code = routes_add(network, &route->entry, &is_new, &error);
+	if (resource_may_act(resource)) {
+		if (code == CODE_OK)
+			note_present(route, is_new);
+		else
+			note_missing(route, &error);
+	} else if (route->state == ROUTE_ADDING) {
+		leave(route, REPORT_REFUSED);
+	} else {
+		if (is_new)
+			(void)routes_remove(network, &route->entry, &is_new, NULL);
+		timer_set(route->timer, span_ms(RETRY_MS));
+	}
+}
+
+static void resume(void *context)
+{
+	struct route *route = context;
+	const struct instant now = platform_now();
+	if (route->state == ROUTE_REMOVING)
+		leave(route, REPORT_DOWN);
+	else if (route->state != ROUTE_ABSENT && instant_before(now, route->repair_at))
+		timer_set(route->timer, instant_since(route->repair_at, now));
+	else if (route->state != ROUTE_ABSENT)
+		add(route);
+}
+
+static void route_start(struct resource *resource)
+{
+	struct route *route = resource->kind;
+	struct error error;
+	if (write_record(route, &error) != CODE_OK) {
+		resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
+		return;
+	}
+	route->state = ROUTE_ADDING;
+	route->missing_since = INSTANT_NEVER;
+	add(route);
+}
+
+static void route_stop(struct resource *resource)
+{
+	leave(resource->kind, REPORT_DOWN);
+}
+
+static void route_kill(struct resource *resource, struct span limit)
+{
+	(void)limit;
+	route_stop(resource);
+}
+
+static void route_look(struct resource *resource)
+{
+	struct route *route = resource->kind;
+	if (route->state == ROUTE_FAILED)
+		route->state = ROUTE_KEPT;
+	timer_set(route->timer, span_ms(0));
+}
+
+/* The entry may have gone while no worker ran. */
+static enum code route_adopt(struct resource *resource, enum found *found, struct error *error)
+{
+	struct route *route = resource->kind;
+	struct leftover record;
+	const enum code code = tracking_find(resource, WHAT, &record, error);
+	*found = FOUND_NOTHING;
+	if (code != CODE_OK)
+		return code == CODE_NOT_FOUND ? CODE_OK : code;
+	route->state = ROUTE_KEPT;
+	timer_set(route->timer, span_ms(0));
+	*found = FOUND_UP;
+	return CODE_OK;
+}
+
+/* Other events come in bursts, so the timer handles them together. */
+static void route_network(struct resource *resource, const struct network_change *change)
+{
+	struct route *route = resource->kind;
+	const uint8_t *destination = route->entry.to.address.bytes;
+	if (route->state == ROUTE_ABSENT || route->is_none)
+		return;
+	if (change->news == NEWS_ROUTE) {
+		if (route->entry.is_rule
+		        ? change->address.family == 0
+		        : memcmp(change->address.bytes, destination, ADDRESS_BYTES) == 0)
+			resume(route);
+	} else if (change->news != NEWS_ADDRESS_HERE || is_missing(route)) {
+		timer_set(route->timer, span_ms(0));
+	}
+}
+
+static void route_close(struct resource *resource)
+{
+	struct route *route = resource->kind;
+	timer_close(route->timer);
+	free(route);
+}
+
+static enum code route_open(struct resource *resource, struct error *error)
+{
+	struct error why = {.code = CODE_OK};
+	struct route *route = calloc(1, sizeof *route);
+	if (route != NULL)
+		route->timer = timer_open(resource->site->loop, resume, route);
+	if (route == NULL || route->timer == NULL) {
+		free(route);
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	}
+	resource->kind = route;
+	route->resource = resource;
+	route->missing_since = INSTANT_NEVER;
+	route->repair_at = route->log_at = INSTANT_PAST;
+	route->is_none = !route_text(resource->config, route->text) ||
+	                 route_read(route->text, &route->entry, NULL) != CODE_OK;
+	resource_set_fit(resource,
+	                 route->is_none || routes_follow(resource->site->network, &why) == CODE_OK,
+	                 why.text);
+	return CODE_OK;
+}
+
+const struct resource_ops route_ops = {
+    .open = route_open,
+    .close = route_close,
+    .adopt = route_adopt,
+    .start = route_start,
+    .stop = route_stop,
+    .kill = route_kill,
+    .look = route_look,
+    .network = route_network,
+    .parts = parts,
+    .sweep = route_sweep,
+};

@@ -1,0 +1,149 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Routes and routing rules as a part of a role: they come with it, are repaired, and go with it."""
+
+import signal
+
+import pytest
+
+from lab import Role, boottime
+
+#: The key of each resource, and what `ip` shows of it.
+ENTRIES = {
+    "default": ("route", "default via 10.90.0.254", "default via 10.90.0.254 dev lan0 proto 251"),
+    "six": ("route", "fd99::/64 via fd90::fe src fd90::1 metric 7", "fd99::/64 via fd90::fe"),
+    "direct": ("route", "10.98.0.0/16 dev lan0 table 700 mtu 1300", "dev lan0 table 700 proto 251"),
+    "hole": ("route", "blackhole 10.97.0.0/16", "blackhole 10.97.0.0/16 proto 251"),
+    "policy": ("rule", "from 10.90.0.1 fwmark 0x2/3 table 700 priority 100", "0x2/0x3 lookup 700"),
+    "policy6": ("rule", "not to fd96::/64 iif lan0 prohibit pref 101", "iif lan0 prohibit"),
+}
+ALL = set(ENTRIES)
+
+
+def shown(host):
+    return host.plumb(["sh", "-c", "ip route show table all; ip rule; ip -6 rule"])
+
+
+def present(cluster, name):
+    text = shown(cluster.members[name].host)
+    return {resource for resource, (_, _, line) in ENTRIES.items() if line in text}
+
+
+def wait_present(cluster, name, expected):
+    cluster.wait_for(
+        lambda: present(cluster, name) == expected, lambda: shown(cluster.members[name].host)
+    )
+
+
+def boot(make, **keys):
+    """The addresses of the role are the only ones on lan0, as on the inside of a gateway."""
+    resources = {
+        "inside": {"type": "vip", "address": "10.90.0.1/24, fd90::1/64", "interface": "lan0"},
+        **{
+            name: {"type": "route", key: value, "user": None, **keys}
+            for name, (key, value, _) in ENTRIES.items()
+        },
+    }
+    cluster = make(timing="lan", roles=[Role("gate", "10.77.0.100/24", resources=resources)])
+    for name in cluster.nodes:
+        cluster.members[name].host.ip(
+            "link add lan0 up type veth peer name lan1", "link set lan1 up"
+        )
+    return cluster.boot()
+
+
+@pytest.mark.ci
+@pytest.mark.keys(resource="route rule")
+def test_routes_come_with_the_role_are_repaired_and_go_with_it(make):
+    cluster = boot(make)
+    host = cluster.members["alpha"].host
+    assert present(cluster, "alpha") == ALL and present(cluster, "beta") == set()
+    for damage in (
+        "ip route del default; ip route del fd99::/64; ip route flush table 700",
+        "ip rule del priority 100; ip -6 rule del priority 101",
+        "ip addr flush dev lan0",
+        "ip route replace default via 10.77.0.200",
+    ):
+        host.plumb(["sh", "-ec", damage])
+        wait_present(cluster, "alpha", ALL)
+    assert cluster.owner("gate") == "alpha"
+    assert "via 10.90.0.254" in host.plumb(["ip", "route", "get", "198.51.100.1"])
+    cluster.must("alpha", "move", "gate", "beta", "--wait")
+    assert present(cluster, "alpha") == set() and present(cluster, "beta") == ALL
+    assert "default via 10.77.0.200" in shown(host), "the route of the host stays"
+
+
+def test_the_guard_removes_the_routes_when_the_lease_ends(make):
+    cluster = boot(make)
+    daemon = cluster.members["alpha"].daemon
+    daemon.stop_worker()
+    cluster.wait_up("gate", "beta", seen_by="beta")
+    assert present(cluster, "alpha") == set()
+    cluster.wait_log("alpha", "guard: resource default: route removed")
+    daemon.cont_worker()
+
+
+def test_cleanup_removes_the_routes(make):
+    cluster = boot(make)
+    alpha = cluster.members["alpha"]
+    alpha.daemon.kill_both()
+    options = alpha.options("config", "state-dir", "run-dir")
+    code, text = alpha.host.run([alpha.binary, "cleanup", *options])
+    assert code == 0 and "blackhole 10.97.0.0/16: removed" in text, text
+    assert present(cluster, "alpha") == set()
+
+
+def test_a_new_worker_keeps_repairs_and_replaces_routes(make):
+    cluster = boot(make)
+    alpha = cluster.members["alpha"]
+    since = boottime()
+    cluster.must("alpha", "reload", "--force")
+    assert present(cluster, "alpha") == ALL and cluster.said_anywhere("restored", since) == []
+    alpha.daemon.stop_worker()
+    alpha.host.ip("route del default")
+    alpha.daemon.kill_worker(signal.SIGKILL)
+    wait_present(cluster, "alpha", ALL)
+    cluster.settle()
+    for member in cluster.members.values():
+        file = member.directory / "failoverd.ini"
+        file.write_text(file.read_text().replace("10.97.0.0/16", "10.95.0.0/16"))
+    cluster.must("alpha", "reload", "--force")
+    cluster.wait_for(lambda: "blackhole 10.95.0.0/16" in shown(alpha.host), "the new route")
+    assert present(cluster, "alpha") == ALL - {"hole"}
+
+
+def boot_with_uplink(make, **keys):
+    route = {"type": "route", "route": "default via 10.91.0.254 dev wan0", "user": None, **keys}
+    role = Role("gate", "10.77.0.100/24", resources={"uplink": route})
+    cluster = make(timing="lan", roles=[role])
+    for name in cluster.nodes:
+        cluster.members[name].host.ip(
+            "link add wan0 up type veth peer name wan1",
+            "link set wan1 up",
+            "addr add 10.91.0.1/24 dev wan0",
+        )
+    return cluster.boot()
+
+
+def test_status_reports_an_optional_route_until_its_link_returns(make):
+    cluster = boot_with_uplink(make, critical="no")
+    host = cluster.members["alpha"].host
+    host.ip("link set wan0 down")
+    for name in "alpha", "beta":
+        cluster.wait_for(
+            lambda name=name: "uplink: the role runs without it" in str(cluster.status(name).json),
+            f"the report of {name}",
+        )
+    code, text = cluster.command("alpha", "status")[:2]
+    assert code != 0 and "cannot add the route" in text, text
+    host.ip("link set wan0 up")
+    cluster.wait_for(lambda: "default via 10.91.0.254" in shown(host), "the route")
+    cluster.wait_for(lambda: cluster.command("alpha", "status")[0] == 0, "a healthy status")
+    assert cluster.status("alpha").restarts("uplink") == 0
+
+
+def test_a_critical_route_that_cannot_be_repaired_moves_the_role(make):
+    cluster = boot_with_uplink(make, restart="none")
+    cluster.members["alpha"].host.ip("addr flush dev wan0")
+    cluster.wait_up("gate", "beta")
+    assert cluster.said_anywhere("cannot add the route")
+    assert "default via 10.91.0.254" in shown(cluster.members["beta"].host)
