@@ -25,6 +25,7 @@ resource_sources = files(
   'leftover.c',
   'resource.c',
   'run_record.c',
+  'stale_flows.c',
   'stop_time.c',
   'task.c',
   'tracking.c',

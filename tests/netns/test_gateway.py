@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A role as the gateway of a network: its interface, and the prefix of its addresses."""
+"""A role as the gateway of a network: its interface, its prefixes, and its published ports."""
 
 import json
 import sys
+
+import pytest
 
 from lab import Role, boottime
 
@@ -146,3 +148,60 @@ def test_an_address_gives_up_its_prefix_when_the_host_gets_one_in_its_network(ma
     assert cluster.said_anywhere("another program", since) == []
     cluster.must("alpha", "move", "gate", "beta", "--wait")
     assert {"192.168.5.2/24", "fd05::2/64"} <= set(addresses(host, "eth0"))
+
+
+#: Sends from one socket, and prints each answer that differs from the one before.
+SENDER = """
+import select, socket, sys, time
+end = socket.socket(socket.AF_INET6 if ":" in sys.argv[1] else socket.AF_INET, socket.SOCK_DGRAM)
+last = None
+while True:
+    end.sendto(b"?", (sys.argv[1], 5300))
+    time.sleep(0.005)
+    while select.select([end], [], [], 0)[0]:
+        answer = end.recv(100).decode()
+        if answer != last:
+            print("answered by", last := answer, flush=True)
+"""
+#: As a container engine, it publishes port 5300 on a target that differs at each start, and does
+#: that some time after it has been started.
+CONTAINER = """
+import os, pathlib, socket, subprocess, sys, time
+count = pathlib.Path(__file__).with_suffix("." + os.environ["FAILOVERD_NODE"])
+count.write_text(count.read_text() + "x" if count.exists() else "x")
+life, to, six = len(count.read_text()), sys.argv[1], ":" in sys.argv[1]
+time.sleep(float(sys.argv[2]))
+rule = f"ip6 daddr {to} udp dport 5300 dnat to [{to}]" if six else (
+    f"ip daddr {to} udp dport 5300 dnat to {to}")
+subprocess.run(["/usr/sbin/nft", "flush chain inet engine published;",
+                f"add rule inet engine published {rule}:{5300 + life}"], check=True)
+end = socket.socket(socket.AF_INET6 if six else socket.AF_INET, socket.SOCK_DGRAM)
+end.bind((sys.argv[1], 5300 + life))
+while True:
+    end.sendto(f"{count.suffix[1:]} {life}".encode(), end.recvfrom(100)[1])
+"""
+ENGINE = """table inet engine {
+chain published { type nat hook prerouting priority -100; }
+chain outgoing { type nat hook postrouting priority 100; oifname "none" masquerade; }
+}
+"""
+
+
+@pytest.mark.parametrize("vip, delay", [(f"{VIP}/24", 0), ("fd77::64/64", 1.5)])
+def test_a_steady_udp_sender_reaches_a_published_port_after_a_move_and_a_restart(
+    make, tmp_path, vip, delay
+):
+    address, program = vip.split("/")[0], tmp_path / "container.py"
+    program.write_text(CONTAINER)
+    command = f"{sys.executable} -IS {program} {address} {delay}"
+    role = Role("web", vip, resources={"container": {"type": "process", "command": command}})
+    cluster = make(timing="lan", roles=[role])
+    for name in cluster.nodes:
+        cluster.members[name].host.plumb(["nft", "-f", "-"], ENGINE)
+    cluster.boot()
+    sender = cluster.client.start("sender", [sys.executable, "-IS", "-c", SENDER, address])
+    sender.wait_line("answered by alpha 1")
+    cluster.must("alpha", "move", "web", "beta", "--wait")
+    sender.wait_line("answered by beta 1")
+    cluster.must("beta", "restart", "container")
+    sender.wait_line("answered by beta 2")

@@ -11,6 +11,7 @@ platform_sources = files(
   'clock.c',
   'confine.c',
   'connections.c',
+  'conntrack.c',
   'console.c',
   'descendants.c',
   'discard.c',

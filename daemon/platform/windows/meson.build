@@ -12,6 +12,7 @@ platform_sources = files(
   'child_output.c',
   'clock.c',
   'connections.c',
+  'conntrack.c',
   'console.c',
   'crypt32.c',
   'directory_check.c',

@@ -7,6 +7,7 @@
 
 #include "config/everywhere.h"
 #include "daemon/resource/engine/runner_state.h"
+#include "daemon/resource/stale_flows.h"
 #include "daemon/resource/tracking.h"
 
 enum { PAUSE_MS = 1 };
@@ -338,6 +339,10 @@ static void on_report(struct resource *resource, enum kind_report report)
 	                                         [REPORT_REFUSED] = INPUT_REFUSED,
 	                                         [REPORT_DOWN] = INPUT_DOWN};
 	enum input_kind kind = inputs[report];
+	const struct runner *runner = resource->owner;
+	if (report == REPORT_UP)
+		stale_flows_delete(runner->flows,
+		                   instance_of(resource)->roles & runner->table.listed);
 	if (report == REPORT_DOWN)
 		resource->proven_at = INSTANT_NEVER;
 	if (resource->stop_mode == STOP_STRAY) {

@@ -13,6 +13,7 @@
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/kinds/vip.h"
 #include "daemon/resource/probe/probe.h"
+#include "daemon/resource/stale_flows.h"
 #include "daemon/resource/tracking.h"
 
 /* Returns NULL after the last place of the role. */
@@ -484,9 +485,11 @@ static enum code open_all(struct runner *runner, const struct runner_settings *s
 {
 	const struct config *config = settings->config;
 	runner->alarm = timer_open(runner->site.loop, on_alarm, runner);
+	runner->flows = stale_flows_open(&runner->site);
 	runner->roles[config->setup.role_count].occasion = (struct occasion){"start", ""};
-	enum code code = runner->alarm != NULL ? table_open(&runner->table, config, error)
-	                                       : error_set(error, CODE_SYSTEM, "out of memory");
+	enum code code = runner->alarm != NULL && runner->flows != NULL
+	                     ? table_open(&runner->table, config, error)
+	                     : error_set(error, CODE_SYSTEM, "out of memory");
 	if (code == CODE_OK)
 		code = history_open(&runner->histories, &runner->table, error);
 	if (code == CODE_OK)
@@ -563,6 +566,7 @@ void runner_close(struct runner *runner, void (*closed)(void *context), void *co
 	for (uint8_t r = 0; r < runner->site.config->setup.role_count; r++)
 		hook_close(runner->roles[r].hook);
 	timer_close(runner->alarm);
+	stale_flows_close(runner->flows);
 	vip_abandon_teardowns(&runner->teardowns);
 	hook_debts_close(runner->debts);
 	network_listener_close(runner->listener);

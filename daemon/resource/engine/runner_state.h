@@ -65,6 +65,7 @@ struct runner {
 	struct teardowns teardowns;
 	struct hook_debts *debts;          /* owned; NULL: no role has a hook */
 	struct network_listener *listener; /* owned */
+	struct stale_flows *flows;         /* owned */
 	struct timer *alarm;               /* owned */
 	uv_idle_t idle;
 	bool is_step_due; /* An input was recorded, and the rules have not been applied since. */

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The connection tracking table of the host's packet filter. Nothing here logs, and any thread may
+ * call it.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "config/address.h"
+#include "proto/base/error.h"
+
+/* False: the table is empty, or the system has none. Does not block. */
+bool conntrack_has_entries(void);
+
+/* The UDP flows that clients have sent to any of these addresses. */
+struct conntrack_filter {
+	const struct address *destinations;
+	size_t count;
+	bool spares_answered; /* a flow that has seen a reply does not count */
+};
+
+/* Deletes the entries of these flows, and counts them. Blocks: some milliseconds, and a few
+ * microseconds for each entry of the table. */
+enum code conntrack_delete(const struct conntrack_filter *filter, size_t *deleted,
+                           struct error *error);

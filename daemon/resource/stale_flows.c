@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Schedules the passes over the conntrack table. One pass runs at a time, and serves all roles.
+ */
+#include "daemon/resource/stale_flows.h"
+
+#include <stdlib.h>
+
+#include "daemon/base/timer.h"
+#include "daemon/platform/conntrack.h"
+
+static const int64_t PAUSES_MS[] = {250, 750, 1000, 3000, 5000, 20000};
+enum { PAUSES = sizeof PAUSES_MS / sizeof *PAUSES_MS };
+
+struct pass {
+	uv_work_t work;
+	struct stale_flows *flows; /* NULL: it is closed */
+	struct address addresses[CONFIG_RESOURCES_MAX];
+	struct conntrack_filter filter;
+	size_t deleted;
+	struct error error;
+};
+
+struct stale_flows {
+	const struct resource_site *site;
+	struct timer *timer; /* owned */
+	struct pass *pass;   /* under way, and frees itself; NULL: none is */
+	uint64_t started;    /* roles that still need the pass for all entries */
+	uint64_t recent;     /* roles that need the later passes */
+	unsigned pause;      /* the next one in PAUSES_MS */
+	bool has_failed;     /* the last pass did, and that was logged */
+};
+
+static void schedule(struct stale_flows *flows)
+{
+	if (flows->started != 0)
+		timer_set(flows->timer, span_ms(0));
+	else if (flows->pause < PAUSES)
+		timer_set(flows->timer, span_ms(PAUSES_MS[flows->pause++]));
+	else
+		flows->recent = 0;
+}
+
+static void run(uv_work_t *work)
+{
+	struct pass *pass = work->data;
+	(void)conntrack_delete(&pass->filter, &pass->deleted, &pass->error);
+}
+
+static void ended(uv_work_t *work, int status)
+{
+	struct pass *pass = work->data;
+	struct stale_flows *flows = pass->flows;
+	(void)status;
+	if (flows != NULL) {
+		if (pass->error.code != CODE_OK && !flows->has_failed)
+			log_write(flows->site->log, LEVEL_WARNING,
+			          "%s; a steady UDP sender may not reach a published port",
+			          pass->error.text);
+		if (pass->deleted > 0)
+			log_write(flows->site->log, LEVEL_DEBUG,
+			          "deleted the conntrack entries of %zu UDP flows", pass->deleted);
+		flows->has_failed = pass->error.code != CODE_OK;
+		flows->pass = NULL;
+		schedule(flows);
+	}
+	free(pass);
+}
+
+static void list_addresses(const struct config *config, uint64_t roles, struct pass *pass)
+{
+	pass->filter.destinations = pass->addresses;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		for (uint8_t i = 0; (roles >> r & 1) != 0 && i < config->roles[r].resource_count;
+		     i++) {
+			const struct config_resource *resource =
+			    &config->resources[config->roles[r].resources[i]];
+			if (type_is_address(resource) && pass->filter.count < CONFIG_RESOURCES_MAX)
+				pass->addresses[pass->filter.count++] = resource->address;
+		}
+}
+
+static void begin_pass(void *context)
+{
+	struct stale_flows *flows = context;
+	const uint64_t started = flows->started;
+	struct pass *pass = conntrack_has_entries() ? calloc(1, sizeof *pass) : NULL;
+	flows->started = 0;
+	if (pass != NULL) {
+		pass->work.data = pass;
+		pass->flows = flows;
+		pass->filter.spares_answered = started == 0;
+		list_addresses(flows->site->config, started != 0 ? started : flows->recent, pass);
+	}
+	if (pass != NULL && pass->filter.count > 0 &&
+	    uv_queue_work(flows->site->loop, &pass->work, run, ended) == 0) {
+		flows->pass = pass;
+		return;
+	}
+	free(pass);
+	schedule(flows);
+}
+
+struct stale_flows *stale_flows_open(const struct resource_site *site)
+{
+	struct stale_flows *flows = calloc(1, sizeof *flows);
+	if (flows != NULL)
+		flows->timer = timer_open(site->loop, begin_pass, flows);
+	if (flows == NULL || flows->timer == NULL) {
+		free(flows);
+		return NULL;
+	}
+	flows->site = site;
+	timer_unref(flows->timer);
+	return flows;
+}
+
+void stale_flows_delete(struct stale_flows *flows, uint64_t roles)
+{
+	const struct setup *setup = &flows->site->config->setup;
+	for (uint64_t before = 0; before != roles;) {
+		before = roles;
+		for (uint8_t r = 0; r < setup->role_count; r++)
+			roles |= (roles >> r & 1) != 0 ? setup->roles[r].with : 0;
+	}
+	flows->started |= roles;
+	flows->recent |= roles;
+	flows->pause = 0;
+	if (flows->pass == NULL)
+		schedule(flows);
+}
+
+void stale_flows_close(struct stale_flows *flows)
+{
+	if (flows == NULL)
+		return;
+	if (flows->pass != NULL)
+		flows->pass->flows = NULL;
+	timer_close(flows->timer);
+	free(flows);
+}
