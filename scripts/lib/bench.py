@@ -28,6 +28,7 @@ from cost import measure_crowd, measure_floor, measure_large
 from database import measure_database
 from faults import FAULT_MEASUREMENTS
 from gate import measure_gate
+from lost_route import measure_lost_route
 from many import measure_many, measure_storm
 from operating import measure_commands, measure_differences, measure_web
 from peers import PEER_MEASUREMENTS
@@ -216,6 +217,7 @@ ROWS = {
     **PEERS,
     **BESIDE,
     "death": measure_death,
+    "lost-route": measure_lost_route,
     "windows": measure_windows,
     "replicated-move": measure_replicated_moves,
     "windows-move": measure_windows_move,
@@ -239,6 +241,7 @@ def parse():
         + ", ".join(BESIDE)
         + "; death (of a unit; boots a container, as root); "
         "clients (that wait on a TCP connection, beside keepalived; as root); "
+        "lost-route (until it is back, beside keepalived); "
         "database (PostgreSQL, beside Patroni; boots containers, as root); "
         "replicated-move (PostgreSQL and Redis, beside another build; as root); "
         "windows (under wine); windows-move (likewise, beside another "
