@@ -29,14 +29,17 @@ KEEPALIVED = f"""vrrp_instance web {{
     }}
 }}
 """
-FAULTS = {"ip route del": "ip route del default", "ip addr flush": "ip addr flush dev lan0"}
+FAULTS = {
+    "ip route del": "ip route del default",
+    "ip addr flush": "ip -loops 1 addr flush dev lan0",
+}
 #: Prints the milliseconds from the kernel's notification of the loss to that of the new route.
 WATCH = """
 import socket, struct, subprocess, sys, time
 NEWROUTE, DELROUTE, DELADDR, IPV4_ADDRESSES_AND_ROUTES = 24, 25, 21, 0x50
 news = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW)
 news.bind((0, IPV4_ADDRESSES_AND_ROUTES)), news.settimeout(30)
-fault, lost = subprocess.Popen(sys.argv[1].split()), None
+fault, lost = subprocess.Popen(sys.argv[1].split(), stderr=subprocess.DEVNULL), None
 while True:
     message, now = news.recv(65536), time.monotonic()
     kind, prefix = struct.unpack_from("H", message, 4)[0], message[17]

@@ -58,9 +58,10 @@ def test_routes_come_with_the_role_are_repaired_and_go_with_it(make):
     host = cluster.members["alpha"].host
     assert present(cluster, "alpha") == ALL and present(cluster, "beta") == set()
     for damage in (
-        "ip route del default; ip route del fd99::/64; ip route flush table 700",
+        "ip route del default; ip route del fd99::/64; ip route del 10.98.0.0/16 table 700",
         "ip rule del priority 100; ip -6 rule del priority 101",
-        "ip addr flush dev lan0",
+        # The addresses are back before a second round, so `ip` calls every flush incomplete.
+        "ip -loops 1 addr flush dev lan0 2>&1 | grep -q 'remains incomplete'",
         "ip route replace default via 10.77.0.200",
     ):
         host.plumb(["sh", "-ec", damage])
