@@ -3,7 +3,7 @@
 # Guess: dnsmasq advertises a prefix for the lease time of its dhcp-range, whether the range names
 # the prefix or constructs it from an address of the interface.
 # Behaviour: a constructed prefix gets no more than the remaining lifetime of that address. Behind
-# an address whose short lifetime is renewed all the time, the addresses of clients expire in seconds.
+# an address whose short lifetime is renewed all the time, those of clients expire in seconds.
 # Output: "named: long", "constructed: short".
 # Seen 2027-01-04 with dnsmasq 2.90 of Debian 12.
 set -eu
