@@ -15,6 +15,17 @@
 #include "config/option.h"
 #include "config/value.h"
 
+const char *fence_agent_name(const struct config_fence *fence)
+{
+	const char *slash = strrchr(fence->agent, '/');
+	return slash == NULL ? fence->agent : slash + 1;
+}
+
+bool fence_is_sbd(const struct config_fence *fence)
+{
+	return strcmp(fence_agent_name(fence), "fence_sbd") == 0;
+}
+
 /* Such an agent reports a machine as off that has just migrated to another host. */
 static bool calls_missing_off(const struct config_fence *fence)
 {
@@ -29,12 +40,10 @@ static bool calls_missing_off(const struct config_fence *fence)
 /* These ask the management controller of a physical machine for its chassis power. Hypervisor
  * agents may report a paused machine as off, outlet agents see only one power supply, and for
  * storage agents "off" is not about power. */
-static bool reads_chassis_power(const char *agent)
+static bool reads_chassis_power(const char *name)
 {
 	static const char *const families[] = {"fence_ipmilan", "fence_redfish", "fence_ilo",
 	                                       "fence_idrac",   "fence_drac",    "fence_imm"};
-	const char *slash = strrchr(agent, '/');
-	const char *name = slash == NULL ? agent : slash + 1;
 	for (size_t i = 0; i < sizeof families / sizeof *families; i++)
 		if (strncmp(name, families[i], strlen(families[i])) == 0)
 			return true;
@@ -44,10 +53,10 @@ static bool reads_chassis_power(const char *agent)
 static bool may_be_asked(const struct config_fence *fence)
 {
 	/* Without `verify` the agent may not know the status action, and fence instead. */
-	if (!fence->verify || calls_missing_off(fence))
+	if (!fence->verify || calls_missing_off(fence) || fence_is_sbd(fence))
 		return false;
 	return fence->early_status == EARLY_YES ||
-	       (fence->early_status == EARLY_AUTO && reads_chassis_power(fence->agent));
+	       (fence->early_status == EARLY_AUTO && reads_chassis_power(fence_agent_name(fence)));
 }
 
 const struct config_fence *fences_for_status(const struct config *config, uint8_t member)

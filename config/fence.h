@@ -11,6 +11,11 @@
 
 /* The agent that is asked whether the member is already off, or NULL. */
 const struct config_fence *fences_for_status(const struct config *config, uint8_t member);
+/* The name of the agent's program without its directory; borrowed from the section. */
+const char *fence_agent_name(const struct config_fence *fence);
+/* Whether the agent is fence_sbd. It leaves a message on a disk, which the node may take msgwait to
+ * obey. Its status shows only that message, and says nothing about the node. */
+bool fence_is_sbd(const struct config_fence *fence);
 /* Fills in the fencing fields of the setup. */
 void fences_complete(struct config *config);
 

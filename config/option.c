@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "config/command.h"
+#include "config/schema.h"
 #include "config/value.h"
 
 const char OPTION_PASSWORD_FILE[] = "password_file";
@@ -16,6 +17,15 @@ const char OPTION_PASSWORD_FILE[] = "password_file";
 /* The daemon chooses the action. `option` is an old name for `action`; current agents ignore it and
  * fall back to a reboot. */
 static const char *const reserved[] = {"action", "option"};
+
+const char *option_agent_name(const char *stored)
+{
+	static const char prefix[] = "param.";
+	if (strncmp(stored, prefix, strlen(prefix)) != 0)
+		return stored;
+	const char *name = stored + strlen(prefix);
+	return row_find(SECTION_FENCE, name) != NULL ? name : stored;
+}
 
 bool option_next(const struct agent_options *options, const char **name, const char **value)
 {
@@ -95,7 +105,7 @@ enum code option_add_fence(struct agent_options *options, const char *name, cons
                            struct error *error)
 {
 	char path[CONFIG_PATH_BYTES];
-	const enum code code = check_name(name, error);
+	const enum code code = check_name(option_agent_name(name), error);
 	if (strcmp(name, OPTION_PASSWORD_FILE) == 0 && value_path(value, path, error) != CODE_OK)
 		return error_wrap(error, "%s", name);
 	return code == CODE_OK ? option_add(options, name, value, error) : code;

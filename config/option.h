@@ -15,6 +15,10 @@ enum { OPTION_NAME_BYTES = 48 };
 /* "password_file", as a store has it: the agent gets the line of that file as "password". */
 extern const char OPTION_PASSWORD_FILE[];
 
+/* The name by which a fence agent knows an option. A name that is also a key of [fence NODE], such
+ * as `timeout`, is written and stored as param.NAME. The result is borrowed from `stored`. */
+const char *option_agent_name(const char *stored);
+
 /* Inserts an option. CODE_EXISTS: duplicate. CODE_TOO_LARGE: too many. */
 enum code option_add(struct agent_options *options, const char *name, const char *value,
                      struct error *error);

@@ -7,6 +7,7 @@
 #include "daemon/fence/agent.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <sodium.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -14,6 +15,7 @@
 #include <string.h>
 
 #include "config/command.h"
+#include "config/fence.h"
 #include "config/option.h"
 #include "config/print.h"
 #include "config/text.h"
@@ -36,10 +38,11 @@
 enum {
 	ACTION_BYTES = 32,
 	LINES_BYTES = CHILD_INPUT_BYTES - ACTION_BYTES,
-	QUOTES_BYTES = 2, /* around a secret */
+	QUOTES_BYTES = 2,   /* around a secret */
+	IMPLIED_BYTES = 32, /* the line of add_implied */
 };
 
-static_assert(CONFIG_OPTIONS_BYTES + CONFIG_COMMAND_BYTES +
+static_assert(CONFIG_OPTIONS_BYTES + CONFIG_COMMAND_BYTES + IMPLIED_BYTES +
                       MASK_SECRETS_MAX * (MASK_SECRET_BYTES + QUOTES_BYTES) <=
                   LINES_BYTES,
               "options and secrets always fit");
@@ -98,10 +101,26 @@ static enum code add_option(struct agent_stdin *input, const char *name, const c
                             struct error *error)
 {
 	if (strcmp(name, OPTION_PASSWORD_FILE) != 0)
-		add_line(input, name, value, false);
+		add_line(input, option_agent_name(name), value, false);
 	else if (add_secret(input, "password", value, error) != CODE_OK)
 		return error_wrap(error, "%s", name);
 	return CODE_OK;
+}
+
+/* What two agents must be told, after the options of the section, because the last line counts.
+ * fence_sbd waits for msgwait in every case only with this method: see action_of. fence_kdump does
+ * not use the fence-agents library, and gives up after a minute unless it is told otherwise. */
+static void add_implied(struct agent_stdin *input, const struct config_fence *fence)
+{
+	char seconds[24];
+	if (fence_is_sbd(fence))
+		add_line(input, "method", "cycle", false);
+	if (strcmp(fence_agent_name(fence), "fence_kdump") == 0 &&
+	    option_find(&fence->options, "param.timeout", NULL) == NULL) {
+		(void)snprintf(seconds, sizeof seconds, "%" PRId64,
+		               (fence->timeout.ns + 999999999) / 1000000000);
+		add_line(input, "timeout", seconds, false);
+	}
 }
 
 enum code agent_stdin_open(struct agent_stdin **input, const struct config_fence *fence,
@@ -128,6 +147,7 @@ enum code agent_stdin_open(struct agent_stdin **input, const struct config_fence
 		agent_stdin_close(made);
 		return code;
 	}
+	add_implied(made, fence);
 	*input = made;
 	return CODE_OK;
 }
@@ -253,18 +273,11 @@ enum fence_method metadata_method(const char *text)
 	return FENCE_POWER;
 }
 
-const char *metadata_agent_name(const struct config_fence *fence)
-{
-	const char *slash = strrchr(fence->agent, '/');
-
-	return slash == NULL ? fence->agent : slash + 1;
-}
-
 /* The agents for disks must not pass for power switches when they are missing or broken.
  * A site's own script that does not know `status` may power the node off whatever it is asked. */
 enum fence_method metadata_assumed(const struct config_fence *fence)
 {
-	const char *name = metadata_agent_name(fence);
+	const char *name = fence_agent_name(fence);
 	const bool is_packaged = strncmp(name, "fence_", strlen("fence_")) == 0;
 
 	if (strcmp(name, "fence_scsi") == 0 || strcmp(name, "fence_mpath") == 0)
@@ -289,6 +302,31 @@ static const char *const stage_words[] = {
     [STAGE_ON] = "on",
     [STAGE_STATUS] = "status",
 };
+
+/* The `off` of fence_sbd succeeds at once if a message is in the slot, although an earlier attempt
+ * or another node may have written it a moment ago. Its `reboot`, which Pacemaker uses, always
+ * writes the message and waits for msgwait. */
+static const char *action_of(const struct config_fence *fence, enum stage stage)
+{
+	return stage == STAGE_OFF && fence_is_sbd(fence) ? "reboot" : stage_words[stage];
+}
+
+/* A node that sbd has reset clears its slot when it boots, so the status cannot confirm a reset. */
+static bool is_verified(const struct config_fence *fence)
+{
+	return fence->verify && !fence_is_sbd(fence);
+}
+
+/* The option disable_timeout would do the same, but an agent without the library may refuse it. */
+const char *agent_timeout_variable(const struct config_fence *fence)
+{
+	static const char *const own[] = {"power_timeout", "shell_timeout", "login_timeout",
+	                                  "power-timeout", "shell-timeout", "login-timeout"};
+	for (size_t i = 0; i < sizeof own / sizeof *own; i++)
+		if (option_find(&fence->options, own[i], NULL) != NULL)
+			return NULL;
+	return strcmp(fence->agent, "command") == 0 ? NULL : "PCMK_service=pacemaker-fenced";
+}
 
 struct agent {
 	uv_loop_t *loop;
@@ -407,14 +445,14 @@ static void on_cut(void *context)
 enum { ENVIRONMENT_WORDS = 6, ENVIRONMENT_WORD_BYTES = 8 + USER_PATH_BYTES };
 
 struct environment {
-	const char *words[ENVIRONMENT_WORDS + 2]; /* with ON_MARK, and NULL behind the last */
+	const char *words[ENVIRONMENT_WORDS + 3]; /* with two fixed words, and NULL at the end */
 	char texts[ENVIRONMENT_WORDS][ENVIRONMENT_WORD_BYTES];
 };
 
 /* Agents that use ssh or a cloud API look for keys and settings in the home directory. */
-static void fill_environment(struct environment *environment, const struct user *self,
-                             enum stage stage)
+static void fill_environment(struct environment *environment, const struct agent *agent)
 {
+	const struct user *self = &agent->account.user;
 	const struct {
 		const char *name, *value;
 	} rows[ENVIRONMENT_WORDS] = {
@@ -428,7 +466,9 @@ static void fill_environment(struct environment *environment, const struct user 
 		               rows[i].value);
 		environment->words[i] = environment->texts[i];
 	}
-	environment->words[count] = stage == STAGE_ON ? ON_MARK : NULL;
+	if (agent->stage == STAGE_ON)
+		environment->words[count++] = ON_MARK;
+	environment->words[count] = agent_timeout_variable(&agent->fence);
 }
 
 static void on_ended(void *context, const struct program_end *end);
@@ -442,7 +482,7 @@ static enum code run(struct agent *agent, enum stage stage, struct error *error)
 	agent->last_line[0] = '\0';
 	redact_init(&agent->mask, take_masked, agent);
 	output_lines_init(&agent->lines, show_line, agent);
-	fill_environment(&environment, &agent->account.user, stage);
+	fill_environment(&environment, agent);
 	struct child_options options = {
 	    .command = stage == STAGE_STATUS ? &agent->commands.status : &agent->commands.off,
 	    .environment = environment.words,
@@ -454,8 +494,8 @@ static enum code run(struct agent *agent, enum stage stage, struct error *error)
 	};
 	if (stage != STAGE_METADATA) {
 		agent_stdin_hide_secrets(agent->input, &agent->mask);
-		options.input =
-		    agent_stdin_text(agent->input, stage_words[stage], &options.input_length);
+		options.input = agent_stdin_text(agent->input, action_of(&agent->fence, stage),
+		                                 &options.input_length);
 	}
 	const enum code code =
 	    program_start(&agent->program, agent->loop, &options, PROGRAM_NO_LIMIT, &events, error);
@@ -496,7 +536,8 @@ bool agent_would_run(const struct config_fence *fence, const struct child_option
 	if (agent_stdin_open(&input, fence, &error) != CODE_OK)
 		return false;
 	for (int stage = STAGE_OFF; !is_so && stage <= STAGE_STATUS; stage++) {
-		const char *text = agent_stdin_text(input, stage_words[stage], &length);
+		const char *text =
+		    agent_stdin_text(input, action_of(fence, (enum stage)stage), &length);
 		is_so = has_input(options, text, length);
 	}
 	agent_stdin_close(input);
@@ -542,7 +583,7 @@ static void finish_off(struct agent *agent)
 	snprintf(text, sizeof text, "%s%s",
 	         agent->order.method == FENCE_FABRIC ? "cut off from the storage" : "powered off",
 	         agent->fence.verify ? " and verified" : ", not verified");
-	finish(agent, true, text);
+	finish(agent, true, fence_is_sbd(&agent->fence) ? "reset, and msgwait has passed" : text);
 }
 
 /* A node that is only cut off keeps running, and the votes for all its roles become free. So each
@@ -570,7 +611,7 @@ static void judge_switch(struct agent *agent, int status)
 		         status);
 		add_last_line(agent, text);
 		finish(agent, false, text);
-	} else if (agent->fence.verify) {
+	} else if (is_verified(&agent->fence)) {
 		if (run(agent, STAGE_STATUS, &error) != CODE_OK)
 			finish(agent, false, error.text);
 	} else if (agent->stage == STAGE_OFF) {

@@ -3,7 +3,7 @@
  * Runs one fence agent against one node: an action and its verification, or only a status query.
  * Implements the interface of the fence-agents package.
  *
- * An agent reads key=value lines from standard input. Nothing is passed on the command line or in
+ * An agent reads key=value lines from standard input. No option is passed on the command line or in
  * the environment, which other users can read. Exit status 0 of `off` means done; exit status 2 of
  * `status` means that the node is off. With `agent = command`, ordinary commands take the place of
  * an agent.
@@ -68,9 +68,6 @@ enum fence_method metadata_method(const char *text);
  * fence_mpath, else FENCE_UNKNOWN. */
 enum fence_method metadata_assumed(const struct config_fence *fence);
 
-/* The name of the program without its directory; borrowed from the section. */
-const char *metadata_agent_name(const struct config_fence *fence);
-
 enum { AGENT_TEXT_BYTES = ERROR_TEXT_BYTES };
 
 struct agent_order {
@@ -111,6 +108,11 @@ void agent_close(struct agent *agent);
 /* Kills an `on` that a killed worker left running: it could undo a later fencing. Blocks for at
  * most 20 ms. */
 void agent_end_orphan(const char *run_dir);
+
+/* The word of the environment that turns off the time-outs of the fence-agents library, as under
+ * Pacemaker, so that only `timeout` limits the agent. NULL: the section sets such a time-out,
+ * or has commands in place of an agent. */
+const char *agent_timeout_variable(const struct config_fence *fence);
 
 /* Whether an agent of `fence` has the command and the input of `options` at one of its stages.
  * Blocks on the disk. */

@@ -19,6 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/fence.h"
 #include "config/print.h"
 #include "config/text.h"
 #include "daemon/base/timer.h"
@@ -163,7 +164,7 @@ static void fail(struct unfencer *unfencer, const char *text)
 {
 	char why[CONFIG_PATH_BYTES + AGENT_TEXT_BYTES];
 
-	(void)snprintf(why, sizeof why, "%s %s", metadata_agent_name(section_of(unfencer)), text);
+	(void)snprintf(why, sizeof why, "%s %s", fence_agent_name(section_of(unfencer)), text);
 	log_write(unfencer->settings.log, LEVEL_ERROR, "fence %s: unfencing failed: %s",
 	          section_of(unfencer)->name, why);
 	unfencer->is_needed = unfencer->has_failed = true;

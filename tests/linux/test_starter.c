@@ -124,6 +124,8 @@ static void expect(struct attempt request)
 	ck_assert_str_eq(output_of(&options), request.output);
 }
 
+#define AGENT_ENVIRONMENT "PCMK_service=pacemaker-fenced"
+
 static const struct attempt requests[] = {
     {"0\n", START, .environment = {ENVIRONMENT, "FAILOVERD_EPOCH=7", "USER=root"}},
     {REFUSED, "/bin/echo -u", .environment = {ENVIRONMENT}},
@@ -142,11 +144,11 @@ static const struct attempt requests[] = {
     {REFUSED, START,
      .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
                      ENVIRONMENT}},
-    {"action=off\nip=a\n", "/bin/cat", .input = "action=off\nip=a\n"},
-    {REFUSED, "/bin/cat", .input = "action=off\nip=b\n"},
-    {REFUSED, "/bin/cat", .input = "action=off\nip=a\nother=1\n"},
-    {REFUSED, "/bin/cat", {"OTHER=1"}, .input = "action=off\nip=a\n"},
-    {REFUSED, "/bin/cat", .input = "action=off\nip=a\n", .user = "daemon"},
+    {"action=off\nip=a\n", "/bin/cat", {AGENT_ENVIRONMENT}, .input = "action=off\nip=a\n"},
+    {REFUSED, "/bin/cat", {AGENT_ENVIRONMENT}, .input = "action=off\nip=b\n"},
+    {REFUSED, "/bin/cat", {AGENT_ENVIRONMENT}, .input = "action=off\nip=a\nother=1\n"},
+    {REFUSED, "/bin/cat", {AGENT_ENVIRONMENT, "OTHER=1"}, .input = "action=off\nip=a\n"},
+    {REFUSED, "/bin/cat", {AGENT_ENVIRONMENT}, .input = "action=off\nip=a\n", .user = "daemon"},
 };
 
 START_TEST(a_command_runs_only_as_it_is_configured)

@@ -9,6 +9,7 @@
 
 #include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "config/fence.h"
@@ -188,6 +189,8 @@ static bool fencing_fails(const struct check *check, uint8_t member)
 	return fails;
 }
 
+static bool outlasts_msgwait(const struct config_fence *fence, struct error *why);
+
 /* Checks each agent for a node whose roles this one may take over. An agent that fails is only a
  * warning: MISSING would stop the reload that repairs it. That row is not named "fence NAME",
  * because the status repeats those rows and already reports the failure. */
@@ -206,7 +209,8 @@ void check_fences(struct check *check)
 		if (!switches && !is_asked)
 			continue;
 		if (find_agent(fence, switches ? FENCE_TO_SWITCH : FENCE_TO_ASK, is_asked, &text) !=
-		    CODE_OK)
+		        CODE_OK ||
+		    !outlasts_msgwait(fence, &text))
 			check_missing(check, name.text, "%s", text.text);
 		else if (fencing_fails(check, fence->member))
 			check_warning(
@@ -233,6 +237,7 @@ struct reply {
 	struct agent *agent; /* while it runs */
 	struct agent_result result;
 	bool is_reserved;
+	long msgwait_s; /* from the header of an sbd device; 0: none was printed */
 	char last_line[LINE_BYTES];
 };
 
@@ -242,6 +247,8 @@ static void on_line(void *context, const char *line, uint64_t left_out)
 	struct reply *answer = context;
 
 	(void)left_out;
+	if (strstr(line, "(msgwait)") != NULL && strchr(line, ':') != NULL)
+		answer->msgwait_s = strtol(strchr(line, ':') + 1, NULL, 10);
 	answer->is_reserved |= strstr(line, "registrants") != NULL;
 	if (line[strspn(line, " ")] != '\0')
 		(void)snprintf(answer->last_line, sizeof answer->last_line, "%s",
@@ -272,20 +279,55 @@ static void run_agent(const struct config_fence *fence, struct agent_order order
 }
 
 /* Runs the reader like the `is_off` of a section, with the user and the time-out of this one. */
-static bool is_reserved(const struct config_fence *fence, const struct reader *reader,
-                        const char *device, int length, struct error *why)
+static void read_device(const struct config_fence *fence, const struct reader *reader,
+                        const char *device, int length, struct reply *answer)
 {
 	struct config_fence as = {.agent = "command", .timeout = fence->timeout};
 	char command[CONFIG_COMMAND_BYTES];
-	struct reply answer;
+	struct error error;
 
 	memcpy(as.user, fence->user, sizeof as.user);
 	(void)snprintf(command, sizeof command, "'%s' %s '%.*s'",
 	               option_find(&fence->options, reader->option, reader->program),
 	               reader->arguments, length, device);
-	if (option_add(&as.options, "is_off", command, why) != CODE_OK)
-		return false;
-	run_agent(&as, (struct agent_order){.purpose = FENCE_TO_ASK}, &answer);
+	if (option_add(&as.options, "is_off", command, &error) == CODE_OK)
+		run_agent(&as, (struct agent_order){.purpose = FENCE_TO_ASK}, answer);
+	else
+		*answer = (struct reply){.result.text = "the command that reads it is too long"};
+}
+
+/* An sbd that is killed before msgwait has passed never confirms a fencing. A device that cannot be
+ * read is left to the daemon's test of the agent, because `check` may lack the right to read it. */
+static bool outlasts_msgwait(const struct config_fence *fence, struct error *why)
+{
+	enum { MARGIN_S = 5 }; /* for the agent to start, and to read and write the slot */
+	static const struct reader sbd = {"fence_sbd", "sbd_path", "/usr/sbin/sbd", "dump -d"};
+	const char *at = fence_is_sbd(fence) ? option_find(&fence->options, "devices", "") : "";
+	const long own_s = strtol(option_find(&fence->options, "power_timeout", "0"), NULL, 10);
+	struct reply answer;
+
+	for (; *(at += strspn(at, ", ")) != '\0'; at += strcspn(at, ", ")) {
+		read_device(fence, &sbd, at, (int)strcspn(at, ", "), &answer);
+		if (answer.msgwait_s > 0 &&
+		    (fence->timeout.ns / 1000000000 - MARGIN_S < answer.msgwait_s ||
+		     (own_s > 0 && own_s <= answer.msgwait_s))) {
+			(void)error_set(
+			    why, CODE_INVALID,
+			    "sbd waits for %ld s (msgwait), so its agent would always time "
+			    "out: make timeout at least %d s longer, and set no power_timeout",
+			    answer.msgwait_s, MARGIN_S);
+			return false;
+		}
+	}
+	return true;
+}
+
+static bool is_reserved(const struct config_fence *fence, const struct reader *reader,
+                        const char *device, int length, struct error *why)
+{
+	struct reply answer;
+
+	read_device(fence, reader, device, length, &answer);
 	if (!answer.is_reserved)
 		(void)error_set(why, CODE_NOT_FOUND,
 		                "%.*s is not reserved for registered nodes, so a fenced node can "
@@ -301,9 +343,9 @@ static bool are_disks_reserved(const struct config_fence *fence, struct error *t
 {
 	const char *const all = option_find(&fence->options, "devices", "");
 
-	(void)error_set(text, CODE_OK, "%s: this node is unfenced", metadata_agent_name(fence));
+	(void)error_set(text, CODE_OK, "%s: this node is unfenced", fence_agent_name(fence));
 	for (size_t i = 0; i < sizeof readers / sizeof *readers; i++) {
-		if (strcmp(readers[i].agent, metadata_agent_name(fence)) != 0 || all[0] == '\0')
+		if (strcmp(readers[i].agent, fence_agent_name(fence)) != 0 || all[0] == '\0')
 			continue;
 		for (const char *at = all; *(at += strspn(at, ", ")) != '\0';
 		     at += strcspn(at, ", "))
@@ -333,7 +375,7 @@ static void check_access(struct check *check, const char *row, const struct conf
 		check_ok(check, row, "%s", text.text);
 	} else if (!answer.result.is_on && !answer.result.is_off) {
 		check_missing(check, row, "this node cannot be unfenced: %s %s",
-		              metadata_agent_name(fence), answer.result.text);
+		              fence_agent_name(fence), answer.result.text);
 	} else if (!check_is_file_in_use(check)) {
 		check_warning(check, row,
 		              "this node is not unfenced yet: the daemon does that when it has a "
@@ -344,7 +386,7 @@ static void check_access(struct check *check, const char *row, const struct conf
 			    &text, CODE_NOT_FOUND,
 			    "this node is not unfenced: %s reports it off, so it has no "
 			    "access to its storage; see `failoverd status`",
-			    metadata_agent_name(fence));
+			    fence_agent_name(fence));
 		check_missing(check, row, "%s", text.text);
 	}
 }
@@ -373,7 +415,7 @@ static void check_fabric(struct check *check, const struct config_fence *fence)
 		    "it protects only roles with fence = before-takeover, and that node has none";
 	if (problem != NULL) {
 		check_missing(check, row, "%s needs unfencing and does not power the node off: %s",
-		              metadata_agent_name(fence), problem);
+		              fence_agent_name(fence), problem);
 	} else if (fence->member == config->setup.self) {
 		check_access(check, row, fence);
 	}

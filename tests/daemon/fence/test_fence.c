@@ -196,7 +196,8 @@ START_TEST(secret_from_a_file_reaches_the_agent_and_nobody_else)
 	const char *journal = fence_fixture_read(lab, "journal");
 	ck_assert_ptr_nonnull(strstr(journal, "options action,behave,password,place\n"));
 	ck_assert_ptr_null(strstr(journal, "shows"));
-	ck_assert_ptr_nonnull(strstr(journal, "environment HOME,LC_ALL,LOGNAME,PATH,SHELL,USER\n"));
+	ck_assert_ptr_nonnull(
+	    strstr(journal, "environment HOME,LC_ALL,LOGNAME,PATH,PCMK_service,SHELL,USER\n"));
 	ck_assert_ptr_nonnull(strstr(lab->said, "login with *** failed\n"));
 	ck_assert_ptr_nonnull(strstr(lab->said, "pieces: ***!\n"));
 	ck_assert_ptr_nonnull(strstr(lab->said, "x***x***\n"));
