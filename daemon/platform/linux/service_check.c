@@ -17,6 +17,7 @@
 #include "config/config.h"
 #include "config/text.h"
 #include "daemon/platform/linux/spawn.h"
+#include "daemon/platform/linux/unit_start.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/platform/x509.h"
 
@@ -233,34 +234,18 @@ static bool is_set(const char *trigger)
 	return is;
 }
 
-/* Debian generates the links of PostgreSQL's clusters from files of their own. */
-static void write_remedy(struct service *service, const char *enabled)
-{
-	char version[16], cluster[64];
-	if (sscanf(service->name, "postgresql@%15[0-9]-%63[^.].service", version, cluster) == 2 &&
-	    strcmp(service->wanted_by, "postgresql.service") == 0)
-		(void)snprintf(service->remedy, sizeof service->remedy,
-		               "write manual into /etc/postgresql/%s/%s/start.conf and run "
-		               "systemctl daemon-reload",
-		               version, cluster);
-	else
-		(void)snprintf(service->remedy, sizeof service->remedy, "systemctl disable %s",
-		               enabled);
-}
-
 static void finish(struct block *block, void (*found)(void *context, const struct service *service),
                    void *context)
 {
 	struct service *service = &block->service;
 	const bool is_meant = block->command == NULL || block->is_meant;
 	if (is_meant && service->name[0] != '\0' && strcmp(service->name, OWN_UNIT) != 0) {
-		const char *enabled = service->name;
-		if (service->wanted_by[0] == '\0' && block->triggers[0] != '\0' &&
-		    is_set(block->triggers)) {
+		if (service->wanted_by[0] != '\0') {
+			unit_start_remedy(service->name, service->wanted_by, service->remedy);
+		} else if (block->triggers[0] != '\0' && is_set(block->triggers)) {
 			memcpy(service->wanted_by, block->triggers, sizeof service->wanted_by);
-			enabled = block->triggers;
+			unit_start_remedy(block->triggers, "", service->remedy);
 		}
-		write_remedy(service, enabled);
 		service->is_named = block->command == NULL;
 		found(context, service);
 	}

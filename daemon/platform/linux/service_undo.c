@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 
 #include "daemon/platform/linux/spawn.h"
+#include "daemon/platform/linux/unit_start.h"
 
 enum { ORDER_WAIT_S = 300, VALUE_BYTES = 1024, STATE_BYTES = 32 };
 
@@ -35,14 +36,29 @@ static enum code read_property(const char *unit, const char *property, char *out
 	               : error_set(error, CODE_SYSTEM, "`systemctl show %s` gives no answer", unit);
 }
 
+/* Whether systemd has generated the unit from an init script that starts at boot. systemctl
+ * enables and disables such a script like a unit. */
+static bool is_enabled_script(const char *unit)
+{
+	static const char scripts[] = "/etc/init.d/";
+	char source[sizeof scripts] = "", wanted_by[STATE_BYTES] = "";
+
+	(void)read_property(unit, "SourcePath", source, sizeof source, NULL);
+	return strcmp(source, scripts) == 0 &&
+	       read_property(unit, "WantedBy", wanted_by, sizeof wanted_by, NULL) == CODE_OK &&
+	       wanted_by[0] != '\0';
+}
+
 static enum code read_state(const char *unit, struct unit_state *state, struct error *error)
 {
 	const enum code code =
 	    read_property(unit, "UnitFileState", state->file, sizeof state->file, error);
 
-	return code != CODE_OK
-	           ? code
-	           : read_property(unit, "ActiveState", state->active, sizeof state->active, error);
+	if (code != CODE_OK)
+		return code;
+	if (strcmp(state->file, "generated") == 0 && is_enabled_script(unit))
+		(void)snprintf(state->file, sizeof state->file, "enabled");
+	return read_property(unit, "ActiveState", state->active, sizeof state->active, error);
 }
 
 static bool is_enabled(const struct unit_state *state)
@@ -54,6 +70,68 @@ static bool is_active(const struct unit_state *state)
 {
 	return strcmp(state->active, "active") == 0 || strcmp(state->active, "activating") == 0 ||
 	       strcmp(state->active, "reloading") == 0;
+}
+
+#define RELOAD " and run systemctl daemon-reload"
+
+static void remedy_for_generated(const char *unit, char out[SERVICE_REMEDY_BYTES])
+{
+	char source[200] = "";
+
+	(void)read_property(unit, "SourcePath", source, sizeof source, NULL);
+	if (strstr(source, "/containers/systemd/") != NULL) /* a quadlet of podman */
+		(void)snprintf(out, SERVICE_REMEDY_BYTES,
+		               "remove the [Install] section from %s" RELOAD, source);
+	else if (strcmp(source, "/etc/fstab") == 0)
+		(void)snprintf(out, SERVICE_REMEDY_BYTES,
+		               "add noauto to its options in /etc/fstab" RELOAD);
+	else
+		(void)snprintf(out, SERVICE_REMEDY_BYTES,
+		               "it is generated, so turn off its start in %s" RELOAD,
+		               source[0] != '\0' ? source : "the file that its generator reads");
+}
+
+void unit_start_remedy(const char *unit, const char *wanted_by, char out[SERVICE_REMEDY_BYTES])
+{
+	struct unit_state state = {0};
+	char version[16], cluster[64];
+
+	(void)read_state(unit, &state, NULL);
+	/* Debian generates the links of PostgreSQL's clusters from files of their own. */
+	if (sscanf(unit, "postgresql@%15[0-9]-%63[^.].service", version, cluster) == 2 &&
+	    strcmp(wanted_by, "postgresql.service") == 0)
+		(void)snprintf(out, SERVICE_REMEDY_BYTES,
+		               "write manual into /etc/postgresql/%s/%s/start.conf" RELOAD, version,
+		               cluster);
+	else if (strcmp(state.file, "generated") == 0)
+		remedy_for_generated(unit, out);
+	else if (is_enabled(&state) || state.file[0] == '\0')
+		(void)snprintf(out, SERVICE_REMEDY_BYTES, "systemctl disable %s%s",
+		               strcmp(state.file, "enabled-runtime") == 0 ? "--runtime " : "",
+		               unit);
+	else if (wanted_by[0] == '\0')
+		(void)snprintf(out, SERVICE_REMEDY_BYTES, "systemctl %s --now %s",
+		               strcmp(state.file, "disabled") == 0 ? "disable" : "mask", unit);
+	else
+		(void)snprintf(
+		    out, SERVICE_REMEDY_BYTES,
+		    "remove it from Wants= and Requires= of %.180s, or its link from that "
+		    "unit's .wants or .requires directory," RELOAD,
+		    wanted_by);
+}
+
+/* CODE_UNSUPPORTED: another unit pulls this one in, and the error says how to end that. */
+static enum code check_not_wanted(const char *unit, struct error *error)
+{
+	char wanted_by[SERVICE_NAME_BYTES], remedy[SERVICE_REMEDY_BYTES];
+	const enum code code = read_property(unit, "WantedBy", wanted_by, sizeof wanted_by, error);
+
+	if (code != CODE_OK || wanted_by[0] == '\0')
+		return code;
+	wanted_by[strcspn(wanted_by, " ")] = '\0';
+	unit_start_remedy(unit, wanted_by, remedy);
+	return error_set(error, CODE_UNSUPPORTED, "%s is also started by %s: %s", unit, wanted_by,
+	                 remedy);
 }
 
 /* The links of a unit that is enabled only until the next boot are in another directory. */
@@ -118,6 +196,9 @@ static enum code visit(const struct walk *walk, const char *unit, bool is_trigge
 		code = check_not_linked(unit, error);
 	if (code == CODE_OK && is_enabled(&state))
 		code = change(walk, unit, &state, error);
+	/* A plan cannot tell whether an enabled unit is still wanted once it is disabled. */
+	if (code == CODE_OK && (walk->changed != NULL || !is_enabled(&state)))
+		code = check_not_wanted(unit, error);
 	if (code == CODE_OK && is_trigger && is_active(&state))
 		code = change(walk, unit, NULL, error);
 	return code;

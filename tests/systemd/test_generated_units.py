@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Units that start at boot although they are not enabled. The test follows the advice of `check`
+for each. Debian 12 has no quadlets, so a generator of the test writes what podman's would."""
+
+import pytest
+
+from test_check import AS_SERVICE, FILE, rows
+
+RELOAD = " and run systemctl daemon-reload"
+QUADLET = "/etc/containers/systemd/other.container"
+UNIT = "/etc/systemd/system/other.service"
+SERVICE = "[Service]\\nExecStart=/bin/sleep infinity\\n"
+GENERATOR = "/etc/systemd/system-generators/quadlet"
+TARGET = "/etc/systemd/system/multi-user.target.d"
+#: How each comes about, the advice, and how an administrator follows it.
+KINDS = {
+    "quadlet": (
+        f"""mkdir -p /etc/containers/systemd
+        printf '[Container]\\nImage=other\\n[Install]\\nWantedBy=multi-user.target\\n' >{QUADLET}
+        cat >{GENERATOR} <<'END'
+#!/bin/sh
+printf '[Unit]\\nSourcePath={QUADLET}\\n{SERVICE}' >$1/other.service
+grep -q WantedBy {QUADLET} || exit 0
+mkdir -p $1/multi-user.target.wants
+ln -s ../other.service $1/multi-user.target.wants/
+END
+        chmod +x {GENERATOR}""",
+        f"remove the [Install] section from {QUADLET}{RELOAD}",
+        f"sed -i '/Install/,$d' {QUADLET}; systemctl daemon-reload",
+    ),
+    "wanted": (
+        f"""printf '{SERVICE}' >{UNIT}; mkdir -p {TARGET}
+        printf '[Unit]\\nWants=other.service\\n' >{TARGET}/other.conf""",
+        "remove it from Wants= and Requires= of multi-user.target, or its link from that unit's "
+        f".wants or .requires directory,{RELOAD}",
+        f"rm {TARGET}/other.conf; systemctl daemon-reload",
+    ),
+}
+#: The same for those that systemctl can disable.
+FIXABLE = {
+    "init-script": (
+        """printf '%s\\n' '#!/bin/sh' '### BEGIN INIT INFO' '# Provides: other' \\
+            '# Default-Start: 2 3 4 5' '### END INIT INFO' >/etc/init.d/other
+        chmod +x /etc/init.d/other; update-rc.d other defaults""",
+        "systemctl disable other.service",
+    ),
+    "until-reboot": (
+        f"""printf '{SERVICE}[Install]\\nWantedBy=multi-user.target\\n' >{UNIT}
+        systemctl enable --runtime other""",
+        "systemctl disable --runtime other.service",
+    ),
+}
+
+
+@pytest.fixture
+def shell(web):
+    def run(text):
+        web.containers["beta"].must("sh", "-ec", text)
+
+    yield run
+    run(
+        f"""rm -rf {QUADLET} {UNIT} {GENERATOR} {TARGET}/other.conf {FILE} /etc/init.d/other \\
+            /etc/rc?.d/???other /run/systemd/system/*.wants/other.service
+        systemctl daemon-reload"""
+    )
+
+
+def advice(web):
+    found = [row for row in rows(web, AS_SERVICE) if "is also started by" in row]
+    return found[0].partition("on any node: ")[2] if found else None
+
+
+def plan(web):
+    """The exit code and the words of a dry run of add-role."""
+    words = ("other", "10.77.0.150", "--nodes", "beta", "--dry-run", "--", "ssh", "root@%m")
+    with web.logins("beta"):
+        code, out, err = web.command("beta", "config", "add-role", *words, timeout=240)
+    return code, " ".join((out + err).split())
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_unit_that_systemctl_cannot_disable_is_not_called_disabled(web, shell, kind):
+    make, expected, follow = KINDS[kind]
+    shell(f"{make}\nsystemctl daemon-reload")
+    assert advice(web) == expected
+    code, out, _ = web.command("beta", "service", "fix", "--config", FILE)
+    assert code != 0 and "other.service" not in out
+    code, text = plan(web)
+    assert code != 0 and expected in text and "disabled" not in text, text
+    shell(follow)
+    assert advice(web) is None
+
+
+@pytest.mark.parametrize("kind", FIXABLE)
+def test_a_unit_that_systemctl_can_disable_is_disabled(web, shell, kind):
+    make, expected = FIXABLE[kind]
+    shell(f"{make}\nsystemctl daemon-reload")
+    assert advice(web) == expected
+    assert "other.service: disabled" in plan(web)[1]
+    shell(expected)
+    assert advice(web) is None
