@@ -53,6 +53,8 @@ OWN_MACHINES = (
     "test_first_start.py",
     "test_sandbox.py",
     "test_directory.py",
+    "test_file_locks.py",
+    "test_sessions.py",
 )
 VIP = "10.77.0.100/24"
 APP = {"app": {"type": "process", "command": "/bin/sleep infinity", "user": "sam"}}

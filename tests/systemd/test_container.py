@@ -9,6 +9,7 @@ import pytest
 
 from conftest import open_lab
 from lab import boottime, paths
+from lab.clients import TCP_PORT, Session
 from nodes import PATIENCE, EquippedCluster, Manual, make_product
 from nodes.fresh import make_installed
 
@@ -33,6 +34,7 @@ cat >serve <<'END'
 trap 'echo $$ >>/srv/beacon/orderly; exit 0' TERM
 /usr/local/bin/beacon /srv/beacon/wiki &
 /bin/busybox httpd -f -p 8080 -h /www &
+/bin/busybox nc -ll -p 7000 -e /bin/busybox sh -c 'echo wiki; read line' &
 wait
 END
 chmod +x serve
@@ -110,3 +112,23 @@ def test_the_container_of_an_owner_whose_worker_hangs_ends_before_another_starts
     wiki.signal("alpha", signal.SIGSTOP, wiki.worker("alpha"))
     wiki.wait_up("wiki", "beta", seen_by="beta", timeout=PATIENCE)
     wiki.wait_for(lambda: wiki.status("alpha"), "alpha has a new worker", PATIENCE)
+
+
+@pytest.mark.recipes("failoverd-examples.7: CONTAINER")
+def test_a_waiting_client_of_the_container_opens_a_new_session(shared_wiki):
+    """Each change is checked for a second copy by itself: a container that returns to a node has
+    the process ids of the one before, so its beacon looks like the same one."""
+    wiki = shared_wiki
+    wait_well(wiki)
+    wiki.bring("wiki", "alpha")
+    session = Session(wiki, wiki.members["w1"].host, "10.0.0.107", TCP_PORT)
+    for change, owner in (
+        (lambda: wiki.must("alpha", "move", "wiki", "beta", "--wait", timeout=PATIENCE), "beta"),
+        (lambda: wiki.power_off("beta"), "alpha"),
+    ):
+        with session.is_renewed():
+            since = boottime()
+            change()
+            wiki.wait_up("wiki", owner, seen_by=owner, timeout=PATIENCE)
+        assert not wiki.meetings("wiki", since), "it ran twice"
+    wiki.power_on("beta")

@@ -13,6 +13,7 @@ test('architecture', python, args: [files('architecture.py'), meson.project_sour
   suite: 'tidy')
 test('faults', python, args: [files('faults.py'), meson.project_source_root()], suite: 'tidy')
 test('keys', python, args: [files('keys.py'), keys, meson.project_source_root()], suite: 'tidy')
+test('recipes', python, args: [files('recipes.py'), meson.project_source_root()], suite: 'tidy')
 test('status fields', python, args: [files('status_fields.py'), meson.project_source_root()],
   suite: 'tidy')
 test('mutants', python, args: [files('../mutants/mutants.py'), '--check'], suite: 'tidy')

@@ -19,6 +19,7 @@ import keys  # noqa: E402
 import links  # noqa: E402
 import mutant  # noqa: E402
 import parts  # noqa: E402
+import recipes  # noqa: E402
 import rows  # noqa: E402
 import symbols  # noqa: E402
 import tidy  # noqa: E402
@@ -563,6 +564,29 @@ class Keys(unittest.TestCase):
             "which is no key",
             self.violations(self.MARK.replace("port", "port dock") + self.TEST)[0],
         )
+
+
+class Recipes(unittest.TestCase):
+    MANUAL = {"man/failoverd-cookbook.7.md": "## MAIL\n\n```ini\n[role mail]\n```\n## WORDS\n"}
+    MARK = '@pytest.mark.recipes("failoverd-cookbook.7: MAIL")\n'
+    TEST = "def test_a(make):\n    make()\n"
+
+    def violations(self, text, files=MANUAL):
+        with plant({**files, "tests/netns/test_a.py": text}) as root:
+            return list(recipes.violations(root))
+
+    def test_a_marked_test_covers_a_recipe(self):
+        self.assertEqual(self.violations(self.MARK + self.TEST), [])
+
+    def test_nothing_else_does(self):
+        for before in ("", "# " + self.MARK, "@pytest.mark.skip\n" + self.MARK):
+            self.assertIn("MAIL: no test holds state", self.violations(before + self.TEST)[0])
+
+    def test_an_example_file_is_a_recipe(self):
+        self.assertIn("a.ini: no test", self.violations("", {"examples/linux/a.ini": ""})[0])
+
+    def test_a_claim_of_no_recipe_is_reported(self):
+        self.assertIn("which is no recipe", self.violations(self.MARK + self.TEST, {})[0])
 
 
 if __name__ == "__main__":

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """A cluster that is set up as failoverd-network(7) says, and a client beyond its router."""
 
+import contextlib
 from pathlib import Path
 
 import pytest
 
 from lab import Prober, Role, boottime, claims
+from lab.clients import Session, serve
 from lab.manual import Manual
 from lab.network import IPV4, IPV6
 from lab.programs import equip
@@ -57,6 +59,7 @@ class Site:
     def __init__(self, cluster, programs, addresses):
         self.cluster, self.programs = cluster, programs
         self.router, client = cluster.lab.host("router"), cluster.lab.host("client")
+        self.client = client
         cluster.switch.connect(self.router, 1)
         equip(self.router, programs)
         self.router.set_kernel(net__ipv4__ip_forward=1, net__ipv6__conf__all__forwarding=1)
@@ -112,6 +115,23 @@ class Site:
             if since is not None:
                 longest = max((outage["ms"] for outage in client.outages(since)), default=0)
                 print(f"\n{what}: {client.address} was away for {longest:.0f} ms")
+
+    def renew_sessions(self, keepalive=False):
+        """A client that waits on each address learns of a move and of a power cut."""
+        for name in self.cluster.nodes:
+            serve(self.cluster.members[name].host)
+        first, second = self.boot()
+        sessions = [
+            Session(self.cluster, self.client, prober.address, keepalive=keepalive)
+            for prober in self.clients
+        ]
+        for change, owner in (self.move, second), (self.cluster.power_off, first):
+            with contextlib.ExitStack() as stack:
+                for session in sessions:
+                    stack.enter_context(session.is_renewed(by=owner))
+                change(second)
+                self.wait_served(owner)
+                self.cluster.wait_up("web", owner, PATIENCE, seen_by=owner)
 
     def changes(self, since):
         return [name for client in self.clients for name in client.changes(since)]

@@ -78,6 +78,11 @@ def test_the_client_follows_a_move_and_a_power_cut_and_the_old_owner_returns(mak
     assert [line for when, line in vpc.api.lines if when > since and "Replace" in line] == []
 
 
+@pytest.mark.recipes("failoverd-network.7: A provider's API")
+def test_a_waiting_client_with_keepalives_opens_a_new_session(make):
+    Vpc(make).renew_sessions(keepalive=True)
+
+
 def test_an_owner_that_is_cut_off_gives_up_the_address_and_stays_a_standby(make):
     vpc = Vpc(make)
     owner, other = vpc.boot()

@@ -167,6 +167,11 @@ def test_clients_follow_a_move_and_a_power_cut(site):
     site.wait_served(second, site.move(second), f"{site.user}, move back")
 
 
+@pytest.mark.recipes("failoverd-network.7: ROUTED NETWORKS")
+def test_a_waiting_client_opens_a_new_session(site):
+    site.renew_sessions()
+
+
 def test_a_frozen_owner_loses_the_route_for_good(site):
     owner, other = site.boot()
     site.wait_served(other, site.cluster.freeze(owner), f"{site.user}, frozen")
