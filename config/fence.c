@@ -13,7 +13,27 @@
 #include <strings.h>
 
 #include "config/option.h"
+#include "config/schema.h"
 #include "config/value.h"
+
+const char *option_agent_name(const char *stored)
+{
+	static const char prefix[] = "param.";
+	if (strncmp(stored, prefix, strlen(prefix)) != 0)
+		return stored;
+	const char *name = stored + strlen(prefix);
+	return row_find(SECTION_FENCE, name) != NULL ? name : stored;
+}
+
+enum code option_add_fence(struct agent_options *options, const char *name, const char *value,
+                           struct error *error)
+{
+	char path[CONFIG_PATH_BYTES];
+	const enum code code = option_check_name(option_agent_name(name), error);
+	if (strcmp(name, OPTION_PASSWORD_FILE) == 0 && value_path(value, path, error) != CODE_OK)
+		return error_wrap(error, "%s", name);
+	return code == CODE_OK ? option_add(options, name, value, error) : code;
+}
 
 const char *fence_agent_name(const struct config_fence *fence)
 {

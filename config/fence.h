@@ -16,6 +16,12 @@ const char *fence_agent_name(const struct config_fence *fence);
 /* Whether the agent is fence_sbd. It leaves a message on a disk, which the node may take msgwait to
  * obey. Its status shows only that message, and says nothing about the node. */
 bool fence_is_sbd(const struct config_fence *fence);
+/* The name by which a fence agent knows an option. A name that is also a key of [fence NODE], such
+ * as `timeout`, is written and stored as param.NAME. The result is borrowed from `stored`. */
+const char *option_agent_name(const char *stored);
+/* As option_add, for a fence agent. CODE_INVALID: a reserved name or a bad value. */
+enum code option_add_fence(struct agent_options *options, const char *name, const char *value,
+                           struct error *error);
 /* Fills in the fencing fields of the setup. */
 void fences_complete(struct config *config);
 

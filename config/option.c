@@ -9,7 +9,6 @@
 #include <strings.h>
 
 #include "config/command.h"
-#include "config/schema.h"
 #include "config/value.h"
 
 const char OPTION_PASSWORD_FILE[] = "password_file";
@@ -17,15 +16,6 @@ const char OPTION_PASSWORD_FILE[] = "password_file";
 /* The daemon chooses the action. `option` is an old name for `action`; current agents ignore it and
  * fall back to a reboot. */
 static const char *const reserved[] = {"action", "option"};
-
-const char *option_agent_name(const char *stored)
-{
-	static const char prefix[] = "param.";
-	if (strncmp(stored, prefix, strlen(prefix)) != 0)
-		return stored;
-	const char *name = stored + strlen(prefix);
-	return row_find(SECTION_FENCE, name) != NULL ? name : stored;
-}
 
 bool option_next(const struct agent_options *options, const char **name, const char **value)
 {
@@ -48,7 +38,7 @@ const char *option_find(const struct agent_options *options, const char *wanted,
 	return otherwise;
 }
 
-static enum code check_name(const char *name, struct error *error)
+enum code option_check_name(const char *name, struct error *error)
 {
 	static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 				      "0123456789_-";
@@ -72,7 +62,7 @@ enum code option_check_secrets(const struct command *files, struct error *error)
 		const char *word = command_word(files, i);
 		char name[CONFIG_COMMAND_BYTES];
 		(void)snprintf(name, sizeof name, "%.*s", (int)strcspn(word, "="), word);
-		code = check_name(name, error);
+		code = option_check_name(name, error);
 	}
 	return code;
 }
@@ -99,14 +89,4 @@ enum code option_add(struct agent_options *options, const char *name, const char
 	memcpy(at + strlen(name) + 1, value, strlen(value) + 1);
 	options->length = (uint16_t)(options->length + added);
 	return CODE_OK;
-}
-
-enum code option_add_fence(struct agent_options *options, const char *name, const char *value,
-                           struct error *error)
-{
-	char path[CONFIG_PATH_BYTES];
-	const enum code code = check_name(option_agent_name(name), error);
-	if (strcmp(name, OPTION_PASSWORD_FILE) == 0 && value_path(value, path, error) != CODE_OK)
-		return error_wrap(error, "%s", name);
-	return code == CODE_OK ? option_add(options, name, value, error) : code;
 }

@@ -15,16 +15,11 @@ enum { OPTION_NAME_BYTES = 48 };
 /* "password_file", as a store has it: the agent gets the line of that file as "password". */
 extern const char OPTION_PASSWORD_FILE[];
 
-/* The name by which a fence agent knows an option. A name that is also a key of [fence NODE], such
- * as `timeout`, is written and stored as param.NAME. The result is borrowed from `stored`. */
-const char *option_agent_name(const char *stored);
-
 /* Inserts an option. CODE_EXISTS: duplicate. CODE_TOO_LARGE: too many. */
 enum code option_add(struct agent_options *options, const char *name, const char *value,
                      struct error *error);
-/* The same for a fence agent. CODE_INVALID: a reserved name or a bad value. */
-enum code option_add_fence(struct agent_options *options, const char *name, const char *value,
-                           struct error *error);
+/* CODE_INVALID: a fence agent cannot be given an option of this name. */
+enum code option_check_name(const char *name, struct error *error);
 /* CODE_INVALID: the `secret_files` of a fence agent set a reserved name. */
 enum code option_check_secrets(const struct command *files, struct error *error);
 
