@@ -127,9 +127,9 @@ struct question {
 	struct question *next;
 };
 
-/* The orders whose answers were late. Kills are repeated, and the next one waits on for that answer:
- * if each asked anew, a busy host would never be seen to have ended the service, and a manager that
- * hangs would cost a thread each time. */
+/* The orders whose answers were late. Kills are repeated, and the next one waits on for that
+ * answer: if each asked anew, a busy host would never be seen to have ended the service, and a
+ * manager that hangs would cost a thread each time. */
 static _Thread_local struct question *late_orders;
 
 static void let_go(struct question *question)
