@@ -172,6 +172,24 @@ static bool format_bool(const void *at, const struct config *config, struct text
 	return true;
 }
 
+static enum code take_negated_bool(const struct field *field, void *at, const char *text,
+                                   struct error *error)
+{
+	bool is_yes = true;
+	const enum code code = take_bool(field, &is_yes, text, error);
+	*(bool *)at = !is_yes;
+	return code;
+}
+
+/* "yes" is the same as no key. */
+static bool format_negated_bool(const void *at, const struct config *config, struct text *out)
+{
+	(void)config;
+	if (*(const bool *)at)
+		text_add(out, "no");
+	return *(const bool *)at;
+}
+
 /* Numbers and durations. */
 
 static enum code take_number(const struct field *field, void *at, const char *text,
@@ -500,6 +518,7 @@ static const struct kind {
 	enum code (*parse)(const char *text, char *at, struct error *error);
 } kinds[VALUES] = {
     [VALUE_BOOL] = {"yes or no", take_bool, format_bool, .is_list = false},
+    [VALUE_NEGATED_BOOL] = {"yes or no", take_negated_bool, format_negated_bool, .is_list = false},
     [VALUE_SWITCH] = {NULL, take_switch, .get = get_switch},
     [VALUE_CHOICE] = {NULL, take_choice, .get = get_choice},
     [VALUE_NUMBER] = {"number", take_number, format_number, .is_list = false},

@@ -119,6 +119,12 @@ static bool role_waits_for_nothing(const struct subject *on, struct evidence *ev
 	return role_of(on)->after == 0 && role_of(on)->after_timeout.ns != 0;
 }
 
+static bool role_influences_nothing(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return role_of(on)->with == 0 && role_of(on)->lacks_influence;
+}
+
 /* The role that it is colocated with, or ROLES_MAX. */
 static uint8_t leader_of(const struct setup *setup, uint8_t role)
 {
@@ -699,6 +705,9 @@ const struct rule role_rules[] = {
     {RULE_WARNING, role_waits_for_nothing, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "after_timeout"}, {SECTION_ROLE, "after"}},
      .sentence = "{a} has after_timeout, but no key 'after', so it waits for nothing"},
+    {RULE_WARNING, role_influences_nothing, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "influence"}, {SECTION_ROLE, "with"}},
+     .sentence = "{a} has influence = no, but no key 'with', so the key has no effect"},
     {RULE_WARNING, role_cannot_follow_everywhere, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "nodes"}, {SECTION_ROLE, "with"}},
      .sentence = "{a} is down while '{x}' is on {y}, which is not among its nodes"},

@@ -65,6 +65,7 @@ static void init_roles(struct member *m, const struct setup *setup, struct insta
 		role->claim.policy.open_since = role->claim.policy.reserved_since = INSTANT_NEVER;
 		role->retry_at = role->lease_retry_at = now;
 		role->failed_at = role->returned_at = role->added_until = INSTANT_PAST;
+		role->influence = (struct influence){INSTANT_NEVER, INSTANT_PAST, 0};
 		role->up_since = INSTANT_NEVER;
 		role->better_since = INSTANT_NEVER;
 		role->unowned_since = INSTANT_NEVER;

@@ -22,6 +22,7 @@ void constraint_text(const struct setup *setup, struct constraint constraint,
 	    [CONSTRAINT_FOLLOWER] = {"", ", which follows it, cannot run there"},
 	    [CONSTRAINT_REPLICA] = {"only on a node with a current copy of ", ""},
 	    [CONSTRAINT_PRIMARY] = {"a current replica of ", " is preferred to the primary"},
+	    [CONSTRAINT_INFLUENCE] = {"", ", which follows it, can run only on another node"},
 	};
 	out[0] = '\0';
 	if (constraint.kind != CONSTRAINT_NONE)

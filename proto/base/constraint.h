@@ -19,8 +19,9 @@ enum constraint_kind {
 	CONSTRAINT_LOAD,       /* the node has not even the capacity for it alone */
 	CONSTRAINT_REPLICA,    /* the node has no current copy of the role's data */
 	CONSTRAINT_PRIMARY,    /* the node has the role's primary, and another a current replica */
+	CONSTRAINT_INFLUENCE,  /* the role follows this one, and can run only on another node */
 };
-enum { CONSTRAINT_KINDS = CONSTRAINT_PRIMARY + 1 };
+enum { CONSTRAINT_KINDS = CONSTRAINT_INFLUENCE + 1 };
 
 struct constraint {
 	enum constraint_kind kind;

@@ -91,6 +91,7 @@ struct setup_role {
 	uint64_t with_replica;     /* one at most: it needs a current copy; see read_only.c */
 	uint64_t after;            /* it starts when they are up, wherever that is, ... */
 	struct span after_timeout; /* ... or after it was owned for so long */
+	bool lacks_influence;      /* this follower never makes its leader move */
 	uint16_t load;             /* of the capacity of its node; 0 counts as 1 */
 	uint16_t priority;         /* the higher one stays where not both can be */
 	/* Of replicated data; see in_sync.c. */

@@ -411,6 +411,8 @@ void forecast_failure(struct forecast *f, uint16_t down)
 	take_over(s);
 	if (add_last_resorts(f, down, reasons))
 		scheduler_run(s);
+	if (!f->is_disarmed)
+		scheduler_reunite_all(s);
 	for (uint8_t r = 0; r < s->setup->role_count; r++)
 		if (s->nodes[r] == NO_MEMBER)
 			f->roles[r] = reasons[r];
@@ -441,6 +443,8 @@ static bool move(struct forecast *f, uint8_t r, uint8_t target)
 	settle(s);
 	if (moves) {
 		follow_primary(f, r);
+		if (!disarm_is_on(f->member, f->now))
+			scheduler_reunite_all(s);
 	} else {
 		if (barred_by_copy(f, r, named & (uint16_t)~member_bit(s->nodes[r])) != 0)
 			s->constraints[r] =

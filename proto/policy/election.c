@@ -102,17 +102,10 @@ static bool retire_may_begin(struct step *step, uint8_t r)
 /* The daemon has just begun: for a lease it waits to hear of a node that can take the role, for
  * nothing is stopped before it is known where it goes. Without one, the role stops. */
 static void begin_release(struct step *step, uint8_t r, enum release_reason reason,
-                          uint64_t successor, uint8_t asked_on)
+                          uint64_t successor, uint8_t asked_on, struct constraint constraint)
 {
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
-	struct constraint constraint = {CONSTRAINT_NONE, 0};
-	if (reason == RELEASE_CONSTRAINT)
-		constraint = placement_forbids(m, r, m->setup->self);
-	if (reason == RELEASE_PENALTY && read_only_penalty(m, r, m->setup->self) > 0) {
-		reason = RELEASE_CONSTRAINT;
-		constraint = (struct constraint){CONSTRAINT_PRIMARY, read_only_source(m->setup, r)};
-	}
 	if (!claim_release(step, r, reason, successor))
 		return;
 	/* Roles leave a paused node for any other, and need not stay there. */
@@ -132,7 +125,15 @@ static void begin_release(struct step *step, uint8_t r, enum release_reason reas
 static void election_release(struct step *step, uint8_t r, enum release_reason reason,
                              uint64_t successor)
 {
-	begin_release(step, r, reason, successor, NO_MEMBER);
+	const struct member *m = step->m;
+	struct constraint constraint = {CONSTRAINT_NONE, 0};
+	if (reason == RELEASE_CONSTRAINT)
+		constraint = placement_forbids(m, r, m->setup->self);
+	if (reason == RELEASE_PENALTY && read_only_penalty(m, r, m->setup->self) > 0) {
+		reason = RELEASE_CONSTRAINT;
+		constraint = (struct constraint){CONSTRAINT_PRIMARY, read_only_source(m->setup, r)};
+	}
+	begin_release(step, r, reason, successor, NO_MEMBER, constraint);
 }
 
 /* Holds a role that is retired, under a lease: gives it up as soon as it is known to whom. */
@@ -280,7 +281,7 @@ static void seeking_update(struct step *step, uint8_t r)
 
 void election_move(struct step *step, uint8_t r, uint64_t successor, uint8_t asked_on)
 {
-	begin_release(step, r, RELEASE_MOVE, successor, asked_on);
+	begin_release(step, r, RELEASE_MOVE, successor, asked_on, (struct constraint){CONSTRAINT_NONE, 0});
 }
 
 static void release_to_best(struct step *step, uint8_t r, enum release_reason reason)
@@ -349,7 +350,7 @@ static bool is_displaced(const struct member *m, uint8_t r, struct instant now)
 
 static void holding_update(struct step *step, uint8_t r)
 {
-	uint8_t better;
+	uint8_t better, follower = 0;
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
 	const enum release_reason lack = role->resources_fit ? RELEASE_NETWORK : RELEASE_UNFIT;
@@ -371,6 +372,9 @@ static void holding_update(struct step *step, uint8_t r)
 		release_to_best(step, r, RELEASE_CONSTRAINT);
 	else if (role->record.wanted == WANTED_STOPPED && !role->operation.active)
 		election_release(step, r, RELEASE_STOP, 0);
+	else if ((better = failback_follower_node(step, r, &follower)) != NO_MEMBER)
+		begin_release(step, r, RELEASE_CONSTRAINT, m->setup->members[better].id, NO_MEMBER,
+		              (struct constraint){CONSTRAINT_INFLUENCE, follower});
 	else if ((better = failback_better_node(step, r)) != NO_MEMBER)
 		election_release(step, r, RELEASE_PENALTY, m->setup->members[better].id);
 	else if ((better = failback_target(step, r)) != NO_MEMBER)

@@ -7,15 +7,21 @@
  *
  * An owner hands a role to a node with a lower penalty (penalty.c) in the same way. That lowers the
  * penalty of the role, and failback never raises it, so the two do not undo each other.
+ *
+ * It also hands a role over when a follower with `influence` can run only elsewhere. The other two
+ * moves take every running follower along and avoid nodes on which one has failed, so neither
+ * undoes this one.
  */
 #include "proto/policy/failback.h"
 
 #include "proto/policy/fitness.h"
+#include "proto/policy/flapping.h"
 #include "proto/policy/maintenance.h"
 #include "proto/policy/penalty.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/rank.h"
+#include "proto/policy/request.h"
 #include "proto/policy/scheduler.h"
 #include "proto/state/disarm.h"
 #include "proto/state/peers.h"
@@ -26,6 +32,8 @@ enum {
 	/* ... gets it back only after this time, twice as long each time, up to LASTING. */
 	FIRST_S = 30,
 	RETURNS_MAX = 7,
+	/* In this time every node has reported a fault that hit all of them at once. */
+	SETTLING_HEARTBEATS = 2,
 };
 
 static void count_return(uint8_t *returns, struct instant left_at, struct instant now)
@@ -58,6 +66,10 @@ void failback_taken(struct step *step, uint8_t r)
 		role->ranking.left_at = INSTANT_PAST;
 	count_return(&role->ranking.returns, role->ranking.left_at, step->now);
 	role->ranking.better = 0;
+	if (fitness_is_successor(step, r) && role->successor_placed)
+		role->influence.left_at = INSTANT_PAST;
+	count_return(&role->influence.returns, role->influence.left_at, step->now);
+	role->influence.since = INSTANT_NEVER;
 }
 
 static struct span wait_of(struct span wait, uint8_t returns)
@@ -100,6 +112,28 @@ static bool has_any(const struct member *m, uint64_t roles, uint8_t node)
 	return false;
 }
 
+/* The followers that are to run and may make the role move. */
+static uint64_t influential_followers(const struct member *m, uint8_t r)
+{
+	uint64_t roles = set_has(m->leaders, r) ? scheduler_influencers(m->setup, r) : 0;
+	for (uint8_t o = 0; roles != 0 && o < m->setup->role_count; o++)
+		if (o == r || m->roles[o].record.wanted != WANTED_STARTED)
+			roles &= ~role_bit(o);
+	return roles;
+}
+
+/* Whether one of these followers has failed on `node`; with `is_often`, whether it is broken. */
+static bool has_follower_failed(const struct member *m, uint8_t r, uint8_t node, bool is_often)
+{
+	for (uint64_t left = influential_followers(m, r); left != 0; left &= left - 1) {
+		const uint8_t follower = (uint8_t)__builtin_ctzll(left);
+		if (is_often ? placement_is_broken(m, follower, node)
+		             : m->peers[node].roles[follower].report.failures > 0)
+			return true;
+	}
+	return false;
+}
+
 /*
  * The nodes that the role prefers to this one: those that it lists earlier, and those without a
  * role that it avoids. Of two roles that avoid each other only the later one moves away. So every
@@ -120,7 +154,7 @@ static uint16_t preferred_nodes(const struct member *m, uint8_t r, struct instan
 		const bool is_better =
 		    has_any(m, avoided, node) ? is_crowded && is_earlier : is_crowded || is_earlier;
 		if (is_better && own != PENALTY_UNKNOWN && penalty_of(m, r, node) <= own &&
-		    quarantine_left(m, node, now).ns == 0 &&
+		    quarantine_left(m, node, now).ns == 0 && !has_follower_failed(m, r, node, false) &&
 		    (m->roles[r].failures > 0 || m->peers[node].roles[r].report.failures == 0))
 			nodes |= member_bit(node);
 	}
@@ -176,7 +210,7 @@ static uint16_t better_nodes(const struct step *step, uint8_t r)
 	for (uint8_t i = 0; i < role->node_count; i++) {
 		const uint8_t node = role->nodes[i];
 		if (penalty_of(m, r, node) < own && quarantine_left(m, node, step->now).ns == 0 &&
-		    !placement_is_broken(m, r, node))
+		    !placement_is_broken(m, r, node) && !has_follower_failed(m, r, node, true))
 			nodes |= member_bit(node);
 	}
 	return nodes == 0 ? 0 : nodes & rank_targets(m, r, step->now);
@@ -201,5 +235,64 @@ uint8_t failback_better_node(struct step *step, uint8_t r)
 		ranking->better_since = step->now;
 	else
 		ranking->left_at = step->now;
+	return target;
+}
+
+/* Whether a follower is down here, and none is on its way up or down. A follower whose stop has
+ * failed keeps its claim, and so keeps the family here. */
+static bool misses_follower(const struct member *m, uint8_t r)
+{
+	bool misses = false;
+	for (uint64_t left = influential_followers(m, r); left != 0; left &= left - 1) {
+		const enum claim_state claim = m->roles[__builtin_ctzll(left)].claim.state;
+		if (claim != CLAIM_NONE && claim != CLAIM_HOLDING)
+			return false;
+		misses |= claim == CLAIM_NONE;
+	}
+	return misses;
+}
+
+/* A follower that is being stopped, or that failover_limit holds back, would gain nothing. */
+static uint8_t reuniting_target(const struct member *m, uint8_t r, struct instant now,
+                                uint8_t *follower)
+{
+	const uint16_t targets = rank_targets(m, r, now);
+	struct schedule s;
+	if (targets == 0)
+		return NO_MEMBER;
+	rank_observe(m, scheduler_scope(m->setup, r), now, &s);
+	for (uint64_t left = influential_followers(m, r); left != 0; left &= left - 1) {
+		const uint8_t o = (uint8_t)__builtin_ctzll(left);
+		if (s.nodes[o] == NO_MEMBER &&
+		    (request_is_pending(m, o, REQUEST_STOP, now) || flapping_wait(m, o, now).ns > 0))
+			s.wanted &= ~role_bit(o);
+	}
+	scheduler_run(&s);
+	if (s.nodes[r] != m->setup->self)
+		return NO_MEMBER;
+	*follower = scheduler_reunite(&s, r, targets);
+	return *follower == ROLES_MAX ? NO_MEMBER : s.nodes[r];
+}
+
+uint8_t failback_follower_node(struct step *step, uint8_t r, uint8_t *follower)
+{
+	const struct member *m = step->m;
+	struct role *role = &step->m->roles[r];
+	struct influence *influence = &role->influence;
+	uint8_t target = NO_MEMBER;
+	if (m->setup->roles[r].with == 0 && misses_follower(m, r) &&
+	    may_hand_over(step, r, RELEASE_CONSTRAINT))
+		target = reuniting_target(m, r, step->now, follower);
+	if (target == NO_MEMBER) {
+		influence->since = INSTANT_NEVER;
+		return NO_MEMBER;
+	}
+	influence->since = instant_earlier(influence->since, step->now);
+	const struct instant due = instant_later(
+	    instant_plus(influence->since, span_times(m->timing.heartbeat, SETTLING_HEARTBEATS)),
+	    instant_plus(role->claim.since, wait_of((struct span){0}, influence->returns)));
+	if (!step_reached(step, due))
+		return NO_MEMBER;
+	influence->left_at = step->now;
 	return target;
 }

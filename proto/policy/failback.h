@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The return of a role to a preferred node, and its hand-over to one with a lower penalty.
+ * The return of a role to a preferred node, and its hand-over to a node that has a lower penalty or
+ * can run its followers.
  */
 #pragma once
 
@@ -13,5 +14,7 @@
 uint8_t failback_target(struct step *step, uint8_t role);
 /* Likewise a node that has had a lower penalty for long enough. */
 uint8_t failback_better_node(struct step *step, uint8_t role);
+/* Likewise a node that can run a follower which cannot run here; *follower is then set to it. */
+uint8_t failback_follower_node(struct step *step, uint8_t role, uint8_t *follower);
 /* This member became the owner. */
 void failback_taken(struct step *step, uint8_t role);

@@ -44,10 +44,10 @@ void penalty_hear(struct step *step, const struct event *event)
 	                                 .text = event->as.penalty.why});
 }
 
-/* The role, and its followers that are to run. */
+/* The role, and its followers that are to run and have influence. */
 static uint64_t family_of(const struct member *m, uint8_t r)
 {
-	uint64_t family = set_has(m->leaders, r) ? scheduler_family(m->setup, r) : 0;
+	uint64_t family = set_has(m->leaders, r) ? scheduler_influencers(m->setup, r) : 0;
 	for (uint8_t o = 0; family != 0 && o < m->setup->role_count; o++)
 		if (m->roles[o].record.wanted != WANTED_STARTED)
 			family &= ~role_bit(o);

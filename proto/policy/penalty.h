@@ -14,7 +14,8 @@ void penalty_begin(struct member *m, uint8_t role);
 /* EVENT_PENALTY. */
 void penalty_hear(struct step *step, const struct event *event);
 
-/* Of the role and its followers that are to run, as `node` last reported; or PENALTY_UNKNOWN. */
+/* Of the role and its followers that are to run and have influence, as `node` last reported; or
+ * PENALTY_UNKNOWN. */
 uint16_t penalty_of(const struct member *m, uint8_t role, uint8_t node);
 /* For so long a node must have had a lower penalty before the role moves there. */
 struct span penalty_wait(const struct member *m, uint8_t role);

@@ -168,6 +168,13 @@ static bool is_electable(const struct member *m, uint8_t r, uint8_t node, uint8_
 	       (readiness == READINESS_LIMIT && flapping_wait(m, r, now).ns == 0);
 }
 
+/* Whether nothing but a wait keeps the node from the role. */
+static bool is_retrying(struct standing standing)
+{
+	return standing.unfit == UNFIT_NOT || standing.unfit == UNFIT_FAILED ||
+	       standing.unfit == UNFIT_LEASE || unfit_is_transient(standing.unfit);
+}
+
 /* A node that reports a constraint is left to the scheduler, unless the scheduler cannot see the
  * reason: a role that is still stopping there, another configuration, or the state of a copy. */
 static struct candidates candidates_of(const struct member *m, uint8_t r, uint16_t opaque,
@@ -187,6 +194,8 @@ static struct candidates candidates_of(const struct member *m, uint8_t r, uint16
 			candidates.fit |= bit;
 		if ((candidates.fit & bit) != 0 && is_electable(m, r, node, lost, now))
 			candidates.ready |= bit;
+		if ((candidates.ready & bit) == 0 && is_retrying(standing))
+			candidates.retrying |= bit;
 		candidates.penalties[node] =
 		    penalty_add(standing.penalty, read_only_penalty(m, r, node));
 		if (standing.mismatch)

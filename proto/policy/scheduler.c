@@ -34,16 +34,28 @@ uint8_t scheduler_leader(const struct setup *setup, uint8_t r)
 	return setup->roles[r].with == 0 ? ROLES_MAX : first(setup->roles[r].with);
 }
 
-uint64_t scheduler_family(const struct setup *setup, uint8_t r)
+/* `r` and the roles that follow it; with `needs_influence`, only through roles that have that. */
+static uint64_t gather_followers(const struct setup *setup, uint8_t r, bool needs_influence)
 {
 	uint64_t family = role_bit(r);
 	for (uint64_t before = 0; family != before;) {
 		before = family;
 		for (uint8_t o = 0; o < setup->role_count; o++)
-			if ((setup->roles[o].with & family) != 0)
+			if ((setup->roles[o].with & family) != 0 &&
+			    !(needs_influence && setup->roles[o].lacks_influence))
 				family |= role_bit(o);
 	}
 	return family;
+}
+
+uint64_t scheduler_family(const struct setup *setup, uint8_t r)
+{
+	return gather_followers(setup, r, false);
+}
+
+uint64_t scheduler_influencers(const struct setup *setup, uint8_t r)
+{
+	return gather_followers(setup, r, true);
 }
 
 uint64_t scheduler_scope(const struct setup *setup, uint8_t r)
@@ -497,4 +509,98 @@ bool scheduler_move(struct schedule *s, uint8_t r, uint16_t targets)
 	memcpy(s->nodes, nodes, sizeof nodes);
 	s->stickiness = stickiness;
 	return false;
+}
+
+/* --- a family that moves for the sake of a follower */
+
+/* 0, 1, or 2 for any greater number. */
+static unsigned failures_on(const struct candidates *candidates, uint8_t node)
+{
+	return (unsigned)set_has(candidates->failed, node) + set_has(candidates->broken, node);
+}
+
+/* A follower that will be retried where it is needs a node on which it has failed less often. So a
+ * follower that fails everywhere moves its family at most twice to each node, and then never. */
+static bool has_better_chance(const struct candidates *candidates, uint8_t from, uint8_t to)
+{
+	return !set_has(candidates->broken | candidates->mismatch, to) &&
+	       (!set_has(candidates->retrying, from) ||
+	        failures_on(candidates, to) < failures_on(candidates, from));
+}
+
+/* Whether the change from `before` to `after` stops only roles that matter less than `follower`,
+ * and takes no role to a node on which it is broken. */
+static bool is_worth_it(const struct schedule *before, const struct schedule *after,
+                        uint64_t family, uint8_t follower)
+{
+	const struct setup_role *roles = before->setup->roles;
+	for (uint64_t left = before->scope; left != 0; left &= left - 1) {
+		const uint8_t r = first(left);
+		if (before->nodes[r] == NO_MEMBER || before->nodes[r] == after->nodes[r])
+			continue;
+		if (set_has(family, r) ? set_has(before->candidates[r].broken, after->nodes[r])
+		                       : roles[r].priority >= roles[follower].priority)
+			return false;
+	}
+	return true;
+}
+
+/* The first follower of `down` that gains by a move of the family of `r` to `node`, or ROLES_MAX.
+ * Sets *cost to what speaks against that node. */
+static uint8_t try_node(const struct schedule *s, uint8_t r, uint64_t down, uint8_t node,
+                        uint32_t *cost)
+{
+	uint64_t hopeful = 0;
+	for (; down != 0; down &= down - 1) {
+		const struct candidates *candidates = &s->candidates[first(down)];
+		if (set_has(candidates->ready, node) &&
+		    has_better_chance(candidates, s->nodes[r], node))
+			hopeful |= role_bit(first(down));
+	}
+	if (hopeful == 0)
+		return ROLES_MAX;
+	struct schedule after = *s;
+	if (!scheduler_move(&after, r, member_bit(node)))
+		return ROLES_MAX;
+	*cost = after.costs[r][node];
+	for (; hopeful != 0; hopeful &= hopeful - 1)
+		if (after.nodes[first(hopeful)] == node &&
+		    is_worth_it(s, &after, scheduler_family(s->setup, r), first(hopeful)))
+			return first(hopeful);
+	return ROLES_MAX;
+}
+
+uint8_t scheduler_reunite(struct schedule *s, uint8_t r, uint16_t targets)
+{
+	uint64_t down = scheduler_influencers(s->setup, r) & s->wanted;
+	uint8_t best = NO_MEMBER, follower = ROLES_MAX;
+	uint32_t least = UINT32_MAX, cost = 0;
+	for (uint64_t left = down; left != 0; left &= left - 1)
+		if (s->nodes[first(left)] != NO_MEMBER)
+			down &= ~role_bit(first(left));
+	if (s->nodes[r] == NO_MEMBER)
+		return ROLES_MAX;
+	for (uint8_t node = 0; down != 0 && node < s->setup->member_count; node++) {
+		if (!set_has(targets, node) || set_has(s->quarantined, node))
+			continue;
+		const uint8_t gainer = try_node(s, r, down, node, &cost);
+		if (gainer == ROLES_MAX || cost >= least)
+			continue;
+		least = cost;
+		best = node;
+		follower = gainer;
+	}
+	if (best != NO_MEMBER)
+		(void)scheduler_move(s, r, member_bit(best));
+	return follower;
+}
+
+void scheduler_reunite_all(struct schedule *s)
+{
+	for (uint8_t i = 0; i < s->setup->role_count; i++) {
+		const uint8_t r = s->order[i];
+		if (set_has(s->scope, r) && s->setup->roles[r].with == 0 &&
+		    !set_has(s->stickiness.pinned, r) && !set_has(s->paused, s->nodes[r]))
+			(void)scheduler_reunite(s, r, UINT16_MAX);
+	}
 }

@@ -31,6 +31,7 @@ struct candidates {
 	uint16_t mismatch; /* have another definition of it: fit for a takeover, not for a move */
 	uint16_t failed;   /* it has failed there */
 	uint16_t broken;   /* so often that no other role is stopped for it there */
+	uint16_t retrying; /* are not ready, but will try to run it after a wait */
 	uint16_t penalties[MEMBERS_MAX];
 };
 
@@ -74,6 +75,9 @@ struct schedule {
 uint8_t scheduler_leader(const struct setup *setup, uint8_t role);
 /* `role` and all roles that follow it, directly or not. */
 uint64_t scheduler_family(const struct setup *setup, uint8_t role);
+/* `role` and those of its family that may make it move: they, and every role between them and
+ * `role`, have `influence`. */
+uint64_t scheduler_influencers(const struct setup *setup, uint8_t role);
 /* `role` and all roles that can have a bearing on its place. */
 uint64_t scheduler_scope(const struct setup *setup, uint8_t role);
 
@@ -103,3 +107,12 @@ struct constraint scheduler_waits_for(const struct schedule *schedule, uint8_t r
  * is as before, and constraints[role] names the role that is in the way, if one is.
  */
 bool scheduler_move(struct schedule *schedule, uint8_t role, uint16_t targets);
+
+/*
+ * After scheduler_run: moves the family of `role`, which follows no other, to the best of `targets`
+ * on which a follower with influence can run that is down now. Every role of the family that runs
+ * comes along. Returns that follower; ROLES_MAX: the family stays, and `schedule` is unchanged.
+ */
+uint8_t scheduler_reunite(struct schedule *schedule, uint8_t role, uint16_t targets);
+/* The same for every family that is neither in maintenance nor on a paused node. */
+void scheduler_reunite_all(struct schedule *schedule);

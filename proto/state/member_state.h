@@ -198,6 +198,13 @@ struct ranking {
 	struct instant awaited_since; /* results, at a cold start; INSTANT_NEVER: not yet */
 };
 
+/* The moves of a leader for the sake of its followers; see failback.c. */
+struct influence {
+	struct instant since;   /* such a move has been due since then; INSTANT_NEVER: it is not */
+	struct instant left_at; /* the last one left this node; INSTANT_PAST: there was none */
+	uint8_t returns;        /* such moves in a row that did not last */
+};
+
 /* Whether a replica applies what it receives within max_lag. */
 enum replay_lag { REPLAY_UNKNOWN, REPLAY_TIMELY, REPLAY_LATE };
 
@@ -233,6 +240,7 @@ struct role {
 	bool follows, yields, is_checking; /* as in EVENT_FITNESS */
 	uint16_t penalty;                  /* as in EVENT_PENALTY */
 	struct ranking ranking;
+	struct influence influence;
 	struct read_only read_only;
 	uint8_t failures;
 	struct instant failed_at; /* the last failure here; INSTANT_PAST: none is known */

@@ -130,6 +130,8 @@ static const struct edit {
     {SECTION_ROLE, "never_with", "[role ledger]", "[role ledger]\nnever_with = mail", DEFINITION},
     {SECTION_ROLE, "avoid", "[role ledger]", "[role ledger]\navoid = mail", DEFINITION},
     {SECTION_ROLE, "with", "[role ledger]", "[role ledger]\nwith = mail", DEFINITION},
+    {SECTION_ROLE, "influence", "[role ledger]", "[role ledger]\nwith = mail\ninfluence = no",
+     DEFINITION},
     {SECTION_ROLE, "with_replica", "[role ledger]", "[role ledger]\nwith_replica = store",
      DEFINITION},
     {SECTION_ROLE, "after", "[role ledger]", "[role ledger]\nafter = mail", DEFINITION},

@@ -76,6 +76,8 @@ static bool take(struct plan *plan, uint8_t r, const char *word)
 	}
 	if (strcmp(word, "release_mode=gate") == 0)
 		return plan->roles[r].is_gated = true;
+	if (strcmp(word, "influence=no") == 0)
+		return plan->roles[r].lacks_influence = true;
 	const char *value = word_value(word, "after_timeout");
 	if (value != NULL)
 		return word_duration(value, &plan->roles[r].after_timeout.ns);

@@ -30,6 +30,7 @@ struct plan_role {
 	uint8_t paths; /* as setup_role.paths */
 	uint64_t never_with, avoid, with, with_replica, after;
 	struct span after_timeout;
+	bool lacks_influence;
 	uint16_t load, priority;
 	uint8_t copies, min_copies; /* of the first role only: database.h */
 	struct span max_lag;

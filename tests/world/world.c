@@ -103,6 +103,7 @@ static void setup_roles(const struct plan *plan, struct setup *setup, uint8_t co
 		out->never_with = role->never_with;
 		out->avoid = role->avoid;
 		out->with = role->with;
+		out->lacks_influence = role->lacks_influence;
 		out->with_replica = role->with_replica;
 		out->after = role->after;
 		out->after_timeout = role->after_timeout;

@@ -93,6 +93,8 @@ void reload_schedule_make(struct reload_schedule *out, const struct setup *after
 	for (uint8_t r = 0; r < after->role_count; r++)
 		observe_role(s, r, status);
 	scheduler_run(s);
+	if (!cJSON_IsObject(json_get(status, "maintenance")))
+		scheduler_reunite_all(s);
 }
 
 static const cJSON *role_seen(const struct reload_schedule *made, uint8_t r)
