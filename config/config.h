@@ -168,6 +168,7 @@ struct config_resource {
 	struct span probe_timeout;       /* 0: not set, see probe_time_limit */
 	char probe_user[NAME_BYTES];     /* "": see account_of_probe */
 	uint16_t probe_rise, probe_fall; /* consecutive successes to start, failures to fail */
+	struct span penalty_wait; /* derived: as that of setup_role, for this resource alone */
 	uint16_t probe_weight;           /* the penalty while one fails; 0: they do not rank */
 	bool probe_standby;              /* asked while it is down, too */
 	bool probe_lease;                /* its role keeps the lease only while they succeed */

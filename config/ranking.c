@@ -58,6 +58,8 @@ void ranking_find(struct config *config)
 			    wait.ns > 0 || probe_is_of_node(&config->resources[index]);
 			if (wait.ns > role->penalty_wait.ns)
 				role->penalty_wait = wait;
+			if (wait.ns > config->resources[index].penalty_wait.ns)
+				config->resources[index].penalty_wait = wait;
 		}
 	}
 }

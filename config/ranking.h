@@ -6,5 +6,5 @@
 
 #include "config/config.h"
 
-/* Sets probes_nodes and penalty_wait of each role. */
+/* Sets probes_nodes and penalty_wait of each role, and penalty_wait of each resource. */
 void ranking_find(struct config *config);

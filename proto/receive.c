@@ -24,6 +24,7 @@
 #include "proto/policy/candidacy.h"
 #include "proto/policy/client_path.h"
 #include "proto/policy/flapping.h"
+#include "proto/policy/penalty.h"
 #include "proto/policy/readiness.h"
 #include "proto/policy/rejoin.h"
 #include "proto/policy/request.h"
@@ -148,6 +149,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	    .stamp = page->stamp,
 	    .at = step->now,
 	    .made_after = echoed,
+	    .penalty_fell_at = penalty_fell_at(heard, report, step->now),
 	    .fresh_until = fresh_until,
 	    .same_since = since,
 	    .promise = gated_promise(page->timing, report),
@@ -158,8 +160,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	if (has_record)
 		record_hear(step, r, &report->record);
 	const bool is_put_off = rejoin_hear(step, r, sender, page);
-	/* A voter without memory does not know which of the epochs that it hears of it granted
-	 * itself. */
+	/* A voter without memory does not know which of these epochs it has granted itself. */
 	if (m->relearning)
 		voter_raise_top(&m->roles[r].voter, report->top);
 	else if (!is_put_off)

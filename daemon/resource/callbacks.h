@@ -70,7 +70,8 @@ struct runner_callbacks {
 	void (*fitness)(void *context, uint8_t role, bool fit, const char *why);
 	/* Of a role with probes_nodes: the sum of the weights of its probes that fail here, or
 	 * PENALTY_UNKNOWN. Called at first, and on each change of it or of `why`. May be NULL. */
-	void (*penalty)(void *context, uint8_t role, uint16_t sum, const char *why);
+	void (*penalty)(void *context, uint8_t role, uint16_t sum, const char *why,
+	                struct penalty_waits waits);
 	/* The role's resources last proved at `at` that they work; from the first such call on, its
 	 * lease depends on that. INSTANT_NEVER: it no longer does. May be NULL. */
 	void (*proven)(void *context, uint8_t role, uint64_t epoch, struct instant at);

@@ -649,7 +649,7 @@ static void fitness(void *context, uint8_t role, bool fit, const char *why)
 		refresh_maintenance(context, role);
 }
 
-static void penalty(void *context, uint8_t role, uint16_t sum, const char *why)
+static void penalty(void *context, uint8_t role, uint16_t sum, const char *why, struct penalty_waits waits)
 {
 	struct daemon *daemon = context;
 	char *known = daemon->roles[role].penalty_why;
@@ -658,7 +658,7 @@ static void penalty(void *context, uint8_t role, uint16_t sum, const char *why)
 	daemon->roles[role].penalty = sum;
 	(void)snprintf(known, HOST_ROLE_WHY_BYTES, "%s", why);
 	events_step(daemon,
-	            (struct event){.kind = EVENT_PENALTY, .as.penalty = {role, sum, known}});
+	            (struct event){.kind = EVENT_PENALTY, .as.penalty = {role, sum, known, waits}});
 	effects_note_penalty(daemon, role, before);
 }
 

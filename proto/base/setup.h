@@ -58,6 +58,12 @@ static inline uint16_t penalty_add(uint16_t a, uint16_t b)
 	return a + b < PENALTY_UNKNOWN ? (uint16_t)(a + b) : PENALTY_UNKNOWN;
 }
 
+/* The least and the greatest penalty_wait of the resources whose probes fail on a node. Both are 0
+ * if none fails, or if they are not known. */
+struct penalty_waits {
+	struct span shortest, longest;
+};
+
 struct setup_role {
 	char name[NAME_BYTES];
 	uint64_t id;

@@ -83,8 +83,9 @@ static struct span wait_of(struct span wait, uint8_t returns)
 static struct span failback_wait(const struct member *m, uint8_t r)
 {
 	struct span wait = m->setup->roles[r].failback;
-	if (penalty_of(m, r, m->setup->self) > 0 && penalty_wait(m, r).ns > wait.ns)
-		wait = penalty_wait(m, r);
+	const struct span skew = span_plus(penalty_waits_of(m, r).longest, m->timing.lease);
+	if (penalty_of(m, r, m->setup->self) > 0 && skew.ns > wait.ns)
+		wait = skew;
 	return wait_of(wait, m->roles[r].returns);
 }
 
@@ -228,7 +229,12 @@ uint8_t failback_better_node(struct step *step, uint8_t r)
 	}
 	if (nodes == 0 ||
 	    !step_reached(step, instant_plus(ranking->better_since,
-	                                     wait_of(penalty_wait(m, r), ranking->returns))))
+	                                     wait_of(penalty_waits_of(m, r).shortest, ranking->returns))))
+		return NO_MEMBER;
+	bool is_confirmed = false;
+	for (uint8_t node = 0; node < m->setup->member_count; node++)
+		is_confirmed |= set_has(nodes, node) && penalty_is_confirmed(m, r, node, step->now);
+	if (!is_confirmed)
 		return NO_MEMBER;
 	const uint8_t target = harmless_target(m, r, nodes, step->now);
 	if (target == NO_MEMBER)

@@ -4,6 +4,11 @@
  * the weights of those that fail on it, its penalty. The scheduler prefers the lowest, and an owner
  * hands over to a node that is better (failback.c). Safety does not depend on any of this.
  *
+ * A target that fails for all nodes must move nothing, but the nodes notice that at different
+ * moments. Only a probe that fails on the owner can make another node look better for that reason.
+ * So each rise of the owner's penalty counts once the others must have noticed the same, by the
+ * timing of the probe that caused it. Slower probes do not delay it.
+ *
  * A node without results yet reports PENALTY_UNKNOWN: it is the last choice for a role that needs a
  * node, and no role moves to it or from it because of penalties.
  */
@@ -26,10 +31,56 @@ void penalty_begin(struct member *m, uint8_t r)
 	role->ranking.awaited_since = INSTANT_NEVER;
 }
 
+/* The wait of the whole role stands in for one that is not known. */
+static struct span bounded(struct span wait, const struct setup_role *role)
+{
+	return wait.ns > 0 && wait.ns < role->penalty_wait.ns ? wait : role->penalty_wait;
+}
+
+/* If all entries are in use, the one that ends first takes this rise as well. */
+static void add_rise(struct ranking *ranking, uint16_t weight, struct span wait, struct instant now)
+{
+	struct penalty_rise *entry = &ranking->rises[0];
+	for (uint8_t i = 1; i < PENALTY_RISES_MAX && entry->weight != 0; i++)
+		if (ranking->rises[i].weight == 0 ||
+		    instant_before(ranking->rises[i].noticed_by, entry->noticed_by))
+			entry = &ranking->rises[i];
+	if (entry->weight == 0 || instant_reached(now, entry->noticed_by))
+		*entry = (struct penalty_rise){0, now};
+	entry->weight = penalty_add(entry->weight, weight);
+	entry->noticed_by = instant_later(entry->noticed_by, instant_plus(now, wait));
+}
+
+/* The probe that has begun to fail is the quickest if only the shortest wait has changed. Otherwise
+ * it is taken to be the slowest. No rise has to wait longer than the slowest probe that fails. */
+static void note_change(struct step *step, uint8_t r, uint16_t sum, struct penalty_waits waits)
+{
+	const struct setup_role *setup = &step->m->setup->roles[r];
+	struct role *role = &step->m->roles[r];
+	struct ranking *ranking = &role->ranking;
+	const uint16_t before = role->penalty == PENALTY_UNKNOWN ? 0 : role->penalty;
+	if (sum == 0 || sum == PENALTY_UNKNOWN) {
+		ranking->waits = (struct penalty_waits){0};
+		memset(ranking->rises, 0, sizeof ranking->rises);
+		return;
+	}
+	waits = (struct penalty_waits){bounded(waits.shortest, setup), bounded(waits.longest, setup)};
+	const bool is_quickest = waits.shortest.ns < ranking->waits.shortest.ns &&
+	                         waits.longest.ns == ranking->waits.longest.ns;
+	for (uint8_t i = 0; i < PENALTY_RISES_MAX; i++)
+		ranking->rises[i].noticed_by = instant_earlier(
+		    ranking->rises[i].noticed_by, instant_plus(step->now, waits.longest));
+	if (sum > before)
+		add_rise(ranking, (uint16_t)(sum - before),
+		         is_quickest ? waits.shortest : waits.longest, step->now);
+	ranking->waits = waits;
+}
+
 void penalty_hear(struct step *step, const struct event *event)
 {
 	struct role *role = &step->m->roles[event->as.penalty.role];
 	const uint16_t before = role->penalty, sum = event->as.penalty.sum;
+	note_change(step, event->as.penalty.role, sum, event->as.penalty.waits);
 	if (sum == before)
 		return;
 	role->penalty = sum;
@@ -72,15 +123,53 @@ uint16_t penalty_of(const struct member *m, uint8_t r, uint8_t node)
 	return sum;
 }
 
-/* The report of a node that is still reachable may be a lease old. */
-struct span penalty_wait(const struct member *m, uint8_t r)
+struct penalty_waits penalty_waits_of(const struct member *m, uint8_t r)
 {
-	struct span longest = read_only_delay(m->setup, r);
+	struct penalty_waits all = {0};
+	if (read_only_penalty(m, r, m->setup->self) > 0)
+		all.shortest = all.longest = span_plus(read_only_delay(m->setup, r), m->timing.lease);
 	for (uint64_t left = family_of(m, r); left != 0; left &= left - 1) {
-		const struct span wait = m->setup->roles[__builtin_ctzll(left)].penalty_wait;
-		longest = wait.ns > longest.ns ? wait : longest;
+		const struct penalty_waits own = m->roles[__builtin_ctzll(left)].ranking.waits;
+		if (own.shortest.ns != 0 && (all.shortest.ns == 0 || own.shortest.ns < all.shortest.ns))
+			all.shortest = own.shortest;
+		all.longest = own.longest.ns > all.longest.ns ? own.longest : all.longest;
 	}
-	return span_plus(longest, m->timing.lease);
+	return all;
+}
+
+struct instant penalty_fell_at(const struct peer_role_report *before,
+                               const struct role_report *report, struct instant now)
+{
+	return before->known && report->penalty >= before->report.penalty ? before->penalty_fell_at
+	                                                                  : now;
+}
+
+/* What `node` reports of the role was true at this time or later. It was made after the page that
+ * it echoes, and the report of a node that is reachable is at most a lease old. */
+static struct instant reported_at(const struct member *m, uint8_t r, uint8_t node,
+                                  struct instant now)
+{
+	return instant_later(m->peers[node].roles[r].made_after,
+	                     instant_minus(now, m->timing.lease));
+}
+
+/* A penalty that has fallen on the other node may be about to fall here, too. */
+bool penalty_is_confirmed(const struct member *m, uint8_t r, uint8_t node, struct instant now)
+{
+	uint16_t rival = penalty_of(m, r, node);
+	for (uint64_t left = family_of(m, r); left != 0; left &= left - 1) {
+		const uint8_t o = (uint8_t)__builtin_ctzll(left);
+		const struct ranking *ranking = &m->roles[o].ranking;
+		const struct instant at = reported_at(m, o, node, now);
+		if (ranking->waits.longest.ns > 0 &&
+		    instant_before(at, instant_plus(m->peers[node].roles[o].penalty_fell_at,
+		                                    ranking->waits.longest)))
+			return false;
+		for (uint8_t i = 0; i < PENALTY_RISES_MAX; i++)
+			if (instant_before(at, ranking->rises[i].noticed_by))
+				rival = penalty_add(rival, ranking->rises[i].weight);
+	}
+	return rival < penalty_of(m, r, m->setup->self);
 }
 
 /* An operator cannot have accepted a penalty that was not known yet. */

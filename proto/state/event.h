@@ -92,6 +92,7 @@ struct event {
 			uint8_t role;
 			uint16_t sum;    /* or PENALTY_UNKNOWN */
 			const char *why; /* borrowed until the next step; see PENALTY_WHY_BYTES */
+			struct penalty_waits waits;
 		} penalty;
 		struct {
 			uint8_t role;

@@ -188,8 +188,17 @@ struct operation {
 	bool already; /* nothing had to change */
 };
 
+/* A rise of this node's penalty, whose cause other nodes may have yet to notice. */
+struct penalty_rise {
+	uint16_t weight;           /* 0: the entry is unused */
+	struct instant noticed_by; /* a node with the same fault has noticed it by then */
+};
+enum { PENALTY_RISES_MAX = 3 };
+
 /* See penalty.c. */
 struct ranking {
+	struct penalty_waits waits; /* as in EVENT_PENALTY, but never 0 while there is a penalty */
+	struct penalty_rise rises[PENALTY_RISES_MAX];
 	uint16_t better;              /* nodes that have had a lower penalty than this owner ... */
 	struct instant better_since;  /* ... all the time since then */
 	struct instant left_at;       /* it last handed the role to one; INSTANT_PAST: not yet */

@@ -39,8 +39,8 @@ POLICY = [
     Mutant(
         "hand-over-without-wait",
         "proto/policy/penalty.c",
-        "longest = wait.ns > longest.ns ? wait : longest;",
-        "longest.ns = wait.ns * 0;",
+        "return wait.ns > 0 && wait.ns < role->penalty_wait.ns ? wait : role->penalty_wait;",
+        "return (struct span){1 + 0 * (wait.ns + role->penalty_wait.ns)};",
         "a target that fails for all nodes moves no role",
         killers=("scenario/penalty",),
     ),

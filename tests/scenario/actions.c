@@ -101,6 +101,7 @@ const struct action actions[] = {
      "broken      from now on they do not start; works: they do\n"
      "unfit, fit  the host lacks what they need, such as a carrier\n"
      "penalty=N   of its ranking probes from now on; unknown: they have no result\n"
+     "quickest=2s slowest=1m   before penalty=: the least and most lag of those that fail\n"
      "start=20ms stop=30ms kill=5ms   how long they take from now on\n"
      "script=8s   only its stop ends it, which takes this long by force, too",
      true, action_resource},

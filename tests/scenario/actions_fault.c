@@ -393,6 +393,11 @@ static bool change(const struct target *target, const char *word)
 		changes[i].make(target);
 		return true;
 	}
+	struct penalty_waits *waits = &world->hosts[target->host].penalty_waits[target->role];
+	if (word_value(word, "quickest") != NULL)
+		return word_duration(word_value(word, "quickest"), &waits->shortest.ns);
+	if (word_value(word, "slowest") != NULL)
+		return word_duration(word_value(word, "slowest"), &waits->longest.ns);
 	if (word_value(word, "penalty") != NULL)
 		return change_penalty(target, word_value(word, "penalty"));
 	return change_time(&world->hosts[target->host].behaviour[target->role], word);

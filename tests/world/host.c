@@ -480,7 +480,8 @@ void host_tell_penalty(struct world *world, uint8_t h, uint8_t role)
 	    setup_role_lists(&host->setup.roles[role], host->setup.self))
 		host_step(world, h,
 		          &(struct event){.kind = EVENT_PENALTY,
-		                          .as.penalty = {role, host->penalties[role], ""}});
+		                          .as.penalty = {role, host->penalties[role], "",
+ host->penalty_waits[role]}});
 }
 
 void host_cleaned(struct world *world, uint8_t h)

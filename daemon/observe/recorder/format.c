@@ -329,12 +329,20 @@ static_assert((int)PENALTY_WHY_BYTES <= (int)ENTRY_REASON_BYTES, "it is recorded
 
 static void pack_penalty(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
-	uint64_t sum = entry->event.as.penalty.sum;
+	enum { HAS_WAITS = UINT16_MAX + 1 }; /* earlier recordings have none */
+	struct penalty_waits *waits = &entry->event.as.penalty.waits;
+	uint64_t sum = entry->event.as.penalty.sum | (waits->longest.ns != 0 ? HAS_WAITS : 0u);
 
 	pack_role(codec, &entry->event.as.penalty.role);
 	varint_u64(codec, &sum);
 	entry->event.as.penalty.sum = (uint16_t)sum;
 	pack_reason(codec, history, &entry->event.as.penalty.why);
+	if ((sum & HAS_WAITS) == 0) {
+		*waits = (struct penalty_waits){0};
+		return;
+	}
+	varint_i64(codec, &waits->shortest.ns);
+	varint_i64(codec, &waits->longest.ns);
 }
 
 static uint64_t pack_number(struct codec *codec, uint64_t value, uint64_t max)

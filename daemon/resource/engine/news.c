@@ -125,16 +125,23 @@ static void report_penalty(const struct runner *runner, uint8_t r)
 {
 	const struct local_role *local = role_at(runner, r);
 	char why[PENALTY_WHY_BYTES] = "";
+	struct penalty_waits waits = {0};
 	uint16_t sum = 0;
 	for (uint8_t l = 0; l < local->listing_count; l++) {
 		const struct resource *resource = runner->resources[local->listings[l].instance];
 		sum = penalty_add(sum, resource->penalty);
-		if (resource->penalty_why[0] != '\0')
-			text_append(why, sizeof why, "%s%s: %s", why[0] != '\0' ? "; " : "",
-			            resource->config->name, resource->penalty_why);
+		if (resource->penalty_why[0] == '\0')
+			continue;
+		text_append(why, sizeof why, "%s%s: %s", why[0] != '\0' ? "; " : "",
+		            resource->config->name, resource->penalty_why);
+		const struct span wait = resource->config->penalty_wait;
+		if (waits.shortest.ns == 0 || wait.ns < waits.shortest.ns)
+			waits.shortest = wait;
+		if (wait.ns > waits.longest.ns)
+			waits.longest = wait;
 	}
 	plain_make(why); /* The text may have been cut within a character. */
-	runner->hooks.penalty(runner->hooks.context, r, sum, sum == PENALTY_UNKNOWN ? "" : why);
+	runner->hooks.penalty(runner->hooks.context, r, sum, sum == PENALTY_UNKNOWN ? "" : why, waits);
 }
 
 /* Each bit is read only when its turn has come, because a callback may cancel later ones. */
