@@ -489,7 +489,9 @@ bool candidacy_is_due(struct step *step, uint8_t r)
 	role->obstacle = obstacle_of(step, r, &to_run);
 	bool is_successor = fitness_is_successor(step, r);
 	bool is_added = added_holds_back(step, r);
-	if (role->obstacle == OBSTACLE_NONE && !is_successor &&
+	/* A wait for a better node is of no use to a role that can only come here. */
+	const bool has_choice = !is_successor && !owns_its_leader(step->m, r);
+	if (role->obstacle == OBSTACLE_NONE && has_choice &&
 	    (is_added || better_is_still_starting(step, r) || penalty_holds_back(step, r)))
 		role->obstacle = OBSTACLE_BOOT;
 	if (role->obstacle != OBSTACLE_NONE)
