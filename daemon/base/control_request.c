@@ -38,6 +38,8 @@ static const struct field {
     {"end", FIELD_FLAG, offsetof(struct control_request, ends), 0, FLAG},
     {"others_are_off", FIELD_FLAG, offsetof(struct control_request, others_are_off), 0, FLAG},
     {"keep_roles", FIELD_FLAG, offsetof(struct control_request, keeps_roles), 0, FLAG},
+    {"returns", FIELD_FLAG, offsetof(struct control_request, returns), 0, FLAG},
+    {"vacates", FIELD_FLAG, offsetof(struct control_request, vacates), 0, FLAG},
     {"cluster", FIELD_TEXT, offsetof(struct control_request, cluster), NAME_BYTES, NAME},
 };
 enum { FIELDS = sizeof fields / sizeof fields[0] };

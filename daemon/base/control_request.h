@@ -31,6 +31,7 @@ struct control_request {
 	const char *document; /* of ask and status */
 	const char *cluster;  /* on a witness of many clusters */
 	bool keeps_roles;     /* drain --keep-roles; only for the journal */
+	bool returns, vacates; /* the purpose of a move; see enum move_purpose */
 	bool reloads;         /* restart --reload */
 	bool ends;            /* maintenance --end */
 	bool others_are_off;  /* force-quorum --others-are-off */

@@ -103,6 +103,24 @@ static enum exit_code move_with_replica(const struct options *options,
 	return result;
 }
 
+/* The role has no node to go to while this one is paused, and stays down until then. */
+static enum exit_code vacate(const struct options *options, const char *role)
+{
+	const struct control_request request = {
+	    .action = "move", .role = role, .limit = options->timeout, .vacates = true};
+	cJSON *answer = NULL;
+	enum exit_code result = client_fetch(options, &request, &answer);
+
+	if (result == EXIT_DONE && !json_is(answer, "ok"))
+		result = client_print("drain", answer);
+	cJSON_Delete(answer);
+	if (result == EXIT_DONE)
+		result = procedure_await_release(options, role, options->operands[0]);
+	if (result == EXIT_DONE)
+		(void)printf("%s has left %s\n", role, options->operands[0]);
+	return result;
+}
+
 /* *tried: how many roles of the plan have had their turn. */
 static enum exit_code move_all(const struct options *options, const cJSON *roles, int *tried)
 {
@@ -117,8 +135,10 @@ static enum exit_code move_all(const struct options *options, const cJSON *roles
 		if (!json_equals(role, "owner", options->operands[0]) || !is_leader(role))
 			continue;
 		(void)printf("%s:\n", order.role);
-		result =
-		    (is_with_replica(role) ? move_with_replica : move_and_wait)(options, &order);
+		if (json_is(role, "gives_way"))
+			result = vacate(options, order.role);
+		else
+			result = (is_with_replica(role) ? move_with_replica : move_and_wait)(options, &order);
 	}
 	return result;
 }
@@ -131,7 +151,7 @@ static void return_role(const struct options *options, const cJSON *role)
 		return;
 	procedure_recover(options, name);
 	if (procedure_await(options, name, NULL, NULL) == EXIT_DONE)
-		(void)move_back(options, name, json_string(role, "owner", "?"));
+		(void)move_back(options, name, json_string(role, "owner", "?"), json_is(role, "placed"));
 }
 
 /* Resumes the node, and returns the roles that have left it, the last one first; then those that
@@ -255,7 +275,7 @@ static enum exit_code fail_back(const struct options *options, const char *node)
 			continue;
 		if (penalty_on(status, role, node) > penalty_on(status, role, owner))
 			(void)printf("%s stays on %s, which has a lower penalty\n", name, owner);
-		else if (move_back(options, name, node) != EXIT_DONE)
+		else if (move_back(options, name, node, true) != EXIT_DONE)
 			result = EXIT_REFUSED;
 	}
 	cJSON_Delete(status);

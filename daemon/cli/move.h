@@ -12,6 +12,9 @@ struct move_order {
 	/* Part of a drain, which has printed the plan and must resume the old owner as soon as the
 	 * role fails on the target. */
 	bool is_step;
+	/* The role returns to a node that no operator had chosen, so it may fail back from
+	 * there. */
+	bool returns;
 	/* NULL: each phase is printed. Otherwise only this is set: from the beginning of the stop
 	 * until the role is up; 0 if it was there already, or did not get there. */
 	struct span *outage;
@@ -21,5 +24,6 @@ struct move_order {
  * displaces to other nodes. Says on stderr what went wrong. */
 enum exit_code move_and_wait(const struct options *options, const struct move_order *order);
 /* The same for a role that returns to `node`, which may have just been resumed. Refused if another
- * role would be left without a node. */
-enum exit_code move_back(const struct options *options, const char *role, const char *node);
+ * role would be left without a node. With `is_placed` the move counts as an operator's choice. */
+enum exit_code move_back(const struct options *options, const char *role, const char *node,
+                         bool is_placed);

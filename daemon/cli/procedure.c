@@ -135,6 +135,8 @@ static enum procedure_verdict judge_role(const struct procedure *procedure, cons
 		return PROCEDURE_UNCERTAIN;
 	if (json_is(role, "writes_wait"))
 		return PROCEDURE_STOPS;
+	if (procedure_moves(role) && json_is(role, "gives_way"))
+		return PROCEDURE_GIVES_WAY;
 	if (procedure_moves(role))
 		return json_string(role, "next", NULL) == NULL ? PROCEDURE_STOPS
 		                                               : PROCEDURE_HARMLESS;
@@ -159,7 +161,7 @@ enum procedure_verdict procedure_judge(const struct procedure *procedure)
 
 static void print_role(const struct procedure *procedure, const cJSON *role, FILE *out)
 {
-	static const char *const words[] = {[PROCEDURE_STOPS] = "stops",
+	static const char *const words[] = {[PROCEDURE_GIVES_WAY] = "stops", [PROCEDURE_STOPS] = "stops",
 	                                    [PROCEDURE_UNCERTAIN] = "cannot tell",
 	                                    [PROCEDURE_REFUSED] = "stays"};
 	const enum procedure_verdict verdict = judge_role(procedure, role);
@@ -208,6 +210,28 @@ void procedure_explain(const struct procedure *procedure)
 	if (judge_role(procedure, role) == PROCEDURE_REFUSED &&
 	    json_string(role, "reason", NULL) != NULL)
 		print_role(procedure, role, stderr);
+}
+
+bool procedure_explains_problems(const struct options *options, const cJSON *status,
+                                 const char *node)
+{
+	const struct control_request request = {.action = "plan-drain", .members = node};
+	const int problems = cJSON_GetArraySize(json_get(status, "problems"));
+	cJSON *plan = NULL;
+	const cJSON *role;
+	struct error error;
+	int explained = 0;
+
+	if (client_query(options->run_dir, span_ms(REPORT_MS), &request, &plan, &error) != CODE_OK)
+		return false;
+	/* The status has one problem for each role that is down. */
+	cJSON_ArrayForEach(role, json_get(plan, "roles"))
+	{
+		if (json_is(role, "gives_way") && json_string(role, "owner", NULL) == NULL)
+			explained++;
+	}
+	cJSON_Delete(plan);
+	return explained > 0 && explained == problems;
 }
 
 /* --- waiting */
@@ -309,4 +333,27 @@ enum exit_code procedure_await(const struct options *options, const char *role, 
 		              to != NULL ? to : "any node", role);
 		return EXIT_REFUSED;
 	}
+}
+
+enum exit_code procedure_await_release(const struct options *options, const char *role,
+                                       const char *node)
+{
+	const struct instant end = wait_deadline(options->timeout);
+	struct instant busy_until = INSTANT_PAST;
+
+	do {
+		cJSON *status = NULL;
+		const enum exit_code result = client_status(options, &status);
+		const cJSON *seen = json_named(json_get(status, "roles"), role);
+		const bool is_down = json_equals(view_node(seen, node), "phase", "down");
+
+		if (!options->has_timeout && is_any_under_way(status))
+			busy_until = wait_deadline(span_ms(GAP_MS));
+		cJSON_Delete(status);
+		if (result != EXIT_DONE || is_down)
+			return result;
+	} while (wait_again(instant_later(end, busy_until), LOOK_EVERY_MS));
+	(void)fprintf(stderr, "failoverd: move: %s has not stopped on %s; see `failoverd status %s`\n",
+	              role, node, role);
+	return EXIT_REFUSED;
 }

@@ -28,7 +28,8 @@ struct procedure {
 /* In increasing severity. */
 enum procedure_verdict {
 	PROCEDURE_HARMLESS,
-	PROCEDURE_STOPS,     /* another role gives way, and no node is left for it */
+	PROCEDURE_GIVES_WAY, /* a role stops because one with a higher priority has its last node */
+	PROCEDURE_STOPS,     /* a role stops for another reason, and no node is left for it */
 	PROCEDURE_UNCERTAIN, /* the members do not all hear each other */
 	PROCEDURE_REFUSED,   /* a role that has to move cannot */
 };
@@ -60,6 +61,11 @@ bool procedure_can_pause(const struct options *options, const char *caller, cons
 /* After the owner has refused a move: prints on stderr what the plan knows of the reason. */
 void procedure_explain(const struct procedure *procedure);
 
+/* Whether every problem of `status` is a role that is down because it gives way to a higher
+ * priority while `node` is drained. Prints nothing, and asks the daemon once. */
+bool procedure_explains_problems(const struct options *options, const cJSON *status,
+                                 const char *node);
+
 /* Whether failover is suspended. False, too, if the daemon does not answer. */
 bool procedure_is_disarmed(const struct options *options);
 /* After a role has failed on the target of a move. In a disarmed cluster no other node would take
@@ -71,3 +77,6 @@ void procedure_recover(const struct options *options, const char *role);
  * run out while a role starts or stops. */
 enum exit_code procedure_await(const struct options *options, const char *role, const char *from,
                                const char *to);
+/* Waits likewise until `node` has released the role. */
+enum exit_code procedure_await_release(const struct options *options, const char *role,
+                                       const char *node);

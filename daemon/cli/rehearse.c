@@ -340,7 +340,8 @@ static enum exit_code go(struct rehearsal *rehearsal, const char *to)
 	const char *from = rehearsal->at;
 	struct span outage = {0};
 	struct error error;
-	const struct move_order order = {.role = rehearsal->role, .target = to, .outage = &outage};
+	const cJSON *before = json_named(json_get(rehearsal->status, "roles"), rehearsal->role);
+	const struct move_order order = {.role = rehearsal->role, .target = to, .returns = to == rehearsal->home && !json_is(before, "placed"), .outage = &outage};
 	enum exit_code result = await_node(rehearsal, to);
 
 	if (result == EXIT_DONE)
@@ -378,7 +379,7 @@ static enum exit_code return_displaced(const struct rehearsal *rehearsal)
 			   *owner = json_string(role, "owner", NULL);
 
 		if ((rehearsal->displaced >> place & 1) != 0 && owner != NULL &&
-		    move_back(rehearsal->options, name, owner) != EXIT_DONE)
+		    move_back(rehearsal->options, name, owner, json_is(role, "placed")) != EXIT_DONE)
 			result = EXIT_REFUSED;
 	}
 	return result;

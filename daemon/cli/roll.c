@@ -375,20 +375,11 @@ struct roll {
 	struct roll_progress progress;
 };
 
-/* Whether all members are well, `except` one whose turn was interrupted ("": none): it is to be
- * repaired. If not, and `says_why` is set, prints the first reason. */
-static bool is_well(const cJSON *status, const char *except, bool says_why)
+/* If a member other than `except` is not up, and `says_why` is set, prints its state. */
+static bool are_all_up(const cJSON *status, const char *except, bool says_why)
 {
-	const cJSON *problem = cJSON_GetArrayItem(json_get(status, "problems"), 0);
 	const cJSON *member;
 
-	if (except[0] == '\0' && !json_is(status, "healthy")) {
-		if (says_why)
-			(void)fprintf(stderr, "failoverd: roll: %s\n",
-			              problem == NULL ? "not healthy"
-			                              : cJSON_GetStringValue(problem));
-		return false;
-	}
 	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
 		const char *name = json_string(member, "name", "?");
@@ -401,6 +392,22 @@ static bool is_well(const cJSON *status, const char *except, bool says_why)
 		return false;
 	}
 	return true;
+}
+
+/* Whether all members are well, `except` one whose turn was interrupted ("": none): it is to be
+ * repaired. If not, and `says_why` is set, prints the first reason. */
+static bool is_well(const cJSON *status, const char *except, bool says_why)
+{
+	const cJSON *problem = cJSON_GetArrayItem(json_get(status, "problems"), 0);
+
+	if (except[0] == '\0' && !json_is(status, "healthy")) {
+		if (says_why)
+			(void)fprintf(stderr, "failoverd: roll: %s\n",
+			              problem == NULL ? "not healthy"
+			                              : cJSON_GetStringValue(problem));
+		return false;
+	}
+	return are_all_up(status, except, says_why);
 }
 
 static enum exit_code fail(const struct error *error)
@@ -475,9 +482,9 @@ static bool run(const struct options *options, const char *member)
 
 /* --- one member */
 
-/* Waits until all members have been well for SETTLED_MS. The daemon of this host may restart
- * meanwhile. */
-static bool wait_until_well(const struct options *options, const char *member)
+/* Waits until all members have been well for SETTLED_MS. While `member` is paused, roles may be
+ * down that give way to a higher priority. The daemon of this host may restart meanwhile. */
+static bool wait_until_well(const struct options *options, const char *member, bool is_paused)
 {
 	const struct instant end = wait_deadline(options->timeout);
 	struct instant settled_at = INSTANT_NEVER;
@@ -488,7 +495,8 @@ static bool wait_until_well(const struct options *options, const char *member)
 		struct error error;
 		const bool well = client_query(options->run_dir, span_ms(ASK_AGAIN_MS), &request,
 		                               &status, &error) == CODE_OK &&
-		                  is_well(status, "", false);
+		                  (is_well(status, "", false) ||
+ (is_paused && are_all_up(status, "", false) && procedure_explains_problems(options, status, member)));
 
 		cJSON_Delete(status);
 		settled_at = well ? instant_earlier(settled_at, wait_deadline(span_ms(SETTLED_MS)))
@@ -599,13 +607,14 @@ static bool are_others_there(const struct roll *roll, const struct member_turn *
 	return is_so;
 }
 
-/* Whether all roles would keep running through the last step. If not, prints why. */
+/* Whether all roles would keep running through the last step, except those that give way to a
+ * higher priority. If not, prints why. */
 static bool is_harmless(struct procedure *procedure, const struct options *options, bool loses_last)
 {
 	procedure->loses_last = loses_last;
 	if (procedure_plan_patiently(procedure, options, "roll") != EXIT_DONE)
 		return false;
-	if (procedure_judge(procedure) == PROCEDURE_HARMLESS)
+	if (procedure_judge(procedure) <= PROCEDURE_GIVES_WAY)
 		return true;
 	(void)fprintf(stderr, "failoverd: roll: refused, since %s %s:\n", procedure->last,
 	              loses_last ? "must not go down" : "could not be drained");
@@ -651,6 +660,16 @@ static bool prepare(struct roll *roll, const struct member_turn *turn, const str
 	return false;
 }
 
+/* The roles that had to give way come up again before the next turn. */
+static enum exit_code await_return(const struct options *options, const char *member)
+{
+	cJSON *status = NULL;
+	const bool is_healthy = client_status(options, &status) == EXIT_DONE && json_is(status, "healthy");
+
+	cJSON_Delete(status);
+	return is_healthy || wait_until_well(options, member, false) ? EXIT_DONE : EXIT_REFUSED;
+}
+
 static enum exit_code take_turn(struct roll *roll, const struct member_turn *turn)
 {
 	struct options one = *roll->options;
@@ -668,7 +687,7 @@ static enum exit_code take_turn(struct roll *roll, const struct member_turn *tur
 	    has_run(roll, turn) || (prepare(roll, turn, &one) && run(roll->options, turn->name));
 
 	if (!is_ready || !record(roll, turn, ROLL_SETTLE) ||
-	    !wait_until_well(roll->options, turn->name) ||
+	    !wait_until_well(roll->options, turn->name, turn->is_node) ||
 	    !wait_until_ready(roll->options, turn->name) ||
 	    !copies_await_node(roll->options, turn->name)) {
 		/* The command may have left the host half changed: no role may return to it. */
@@ -684,7 +703,9 @@ static enum exit_code take_turn(struct roll *roll, const struct member_turn *tur
 
 	if (resumed != EXIT_DONE)
 		return resumed;
-	return roll_progress_finish(&roll->progress, &error) == CODE_OK ? EXIT_DONE : fail(&error);
+	if (roll_progress_finish(&roll->progress, &error) != CODE_OK)
+		return fail(&error);
+	return await_return(roll->options, turn->name);
 }
 
 static void print_progress(const struct roll_progress *progress)

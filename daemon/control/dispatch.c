@@ -235,6 +235,7 @@ static void submit(struct dispatcher *dispatcher, struct control_client *client,
 	    (struct pending_command){++dispatcher->last_handle, client, *about};
 	control_keep(client, true);
 	event.as.request.kind = about->kind;
+	event.as.request.purpose = about->purpose;
 	event.as.request.role = about->role;
 	event.as.request.target = about->target;
 	if (request_is_restart(about->kind) && about->resource != NULL)
@@ -278,11 +279,18 @@ static bool has_copy(const struct call *call, const struct answer_about *about)
 	return false;
 }
 
+static enum move_purpose purpose_of(enum request_kind kind, const struct control_request *request)
+{
+	if (kind == REQUEST_MOVE && request->vacates)
+		return MOVE_VACATES;
+	return kind == REQUEST_MOVE && request->returns ? MOVE_RETURNS : MOVE_PLACES;
+}
+
 static void submit_command(struct dispatcher *dispatcher, const struct call *call,
                            enum request_kind kind)
 {
 	struct answer_about about = {
-	    .kind = kind, .target = NO_MEMBER, .limit = call->request->limit};
+	    .kind = kind, .purpose = purpose_of(kind, call->request), .target = NO_MEMBER, .limit = call->request->limit};
 	const bool is_removed =
 	    about.kind == REQUEST_CLEAR && find_removed(dispatcher, call->request->role, &about);
 

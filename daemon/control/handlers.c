@@ -156,7 +156,9 @@ static void add_role(cJSON *list, const struct status_sources *from,
 	const uint8_t source = read_only_source(setup, r);
 	cJSON *json = cJSON_CreateObject();
 	char reason[FORECAST_TEXT_BYTES];
+	struct role_view view;
 
+	member_view_role(forecast->member, r, forecast->now, &view);
 	status_forecast_reason(setup, role, reason);
 	if (forecast->is_disarmed && role->next == NO_MEMBER && reason[0] == '\0')
 		(void)snprintf(
@@ -175,6 +177,10 @@ static void add_role(cJSON *list, const struct status_sources *from,
 	json_member(json, "owner", setup, role->owner);
 	json_member(json, "next", setup, role->is_uncertain ? NO_MEMBER : role->next);
 	(void)cJSON_AddBoolToObject(json, "uncertain", role->is_uncertain || unready != NO_MEMBER);
+	if (role->next == NO_MEMBER && scheduler_gives_way(&forecast->schedule, r))
+		(void)cJSON_AddBoolToObject(json, "gives_way", true);
+	if (view.placed)
+		(void)cJSON_AddBoolToObject(json, "placed", true);
 	json_ms(json, "wait_ms", role->wait);
 	status_copies_forecast(json, from, forecast, r, reason);
 	json_text(json, "reason", reason, true);

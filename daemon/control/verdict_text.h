@@ -15,6 +15,7 @@
 /* What was asked, to explain what was answered. */
 struct answer_about {
 	enum request_kind kind;
+	enum move_purpose purpose;
 	uint8_t role;             /* index of setup.roles; ignored for pause and resume */
 	uint8_t target;           /* index of a member; NO_MEMBER: none was named */
 	char removed[NAME_BYTES]; /* the name of `role` if the setup lacks it; else "" */

@@ -463,6 +463,18 @@ bool forecast_move(struct forecast *f, uint8_t r, uint8_t target)
 	return moves;
 }
 
+/* After a move that has failed: a role that has to give way on the other nodes stops, as it would
+ * if its node were lost. */
+static bool stop_outranked(struct forecast *f, uint8_t r)
+{
+	struct schedule *s = &f->schedule;
+	if (!scheduler_gives_way(s, r))
+		return false;
+	scheduler_evict(s, r);
+	scheduler_run(s);
+	return true;
+}
+
 bool forecast_drain(struct forecast *f, uint8_t node, uint8_t target)
 {
 	struct schedule *s = &f->schedule;
@@ -483,7 +495,7 @@ bool forecast_drain(struct forecast *f, uint8_t node, uint8_t target)
 		const uint8_t r = s->order[i];
 		/* A retired role leaves, whether or not another node takes it. */
 		if (s->nodes[r] == node && s->setup->roles[r].with == 0)
-			is_empty &= move(f, r, target) || s->setup->roles[r].retired;
+			is_empty &= move(f, r, target) || s->setup->roles[r].retired || (target == NO_MEMBER && stop_outranked(f, r));
 	}
 	close_step(f, 0, false);
 	s->paused = was_paused;

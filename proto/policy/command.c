@@ -171,6 +171,7 @@ static void move(struct step *step, uint8_t r, const struct asked *asked)
 		give_verdict(step, asked, VERDICT_ALREADY, 0, m->self_id);
 		return;
 	}
+	const bool vacates = request->purpose == MOVE_VACATES && m->paused;
 	enum verdict verdict = VERDICT_ACCEPTED;
 	uint8_t detail = 0, target = NO_MEMBER;
 	if (request->follows != role->claim.epoch)
@@ -181,9 +182,9 @@ static void move(struct step *step, uint8_t r, const struct asked *asked)
 		verdict = VERDICT_STOPPED;
 	else if (request->target != 0)
 		verdict = judge_target(step, r, target = member_index(m, request->target), &detail);
-	else if ((target = best_target(step, r)) == NO_MEMBER)
+	else if ((target = best_target(step, r)) == NO_MEMBER && !vacates)
 		verdict = VERDICT_NO_TARGET;
-	if (verdict == VERDICT_ACCEPTED || (verdict == VERDICT_UNFIT && detail == UNFIT_STALE)) {
+	if (target != NO_MEMBER && (verdict == VERDICT_ACCEPTED || (verdict == VERDICT_UNFIT && detail == UNFIT_STALE))) {
 		const enum move_wait wait =
 		    in_sync_prepare_move(step, r, target, asked->requester, request->id);
 		if (wait == MOVE_WAIT)
@@ -193,7 +194,7 @@ static void move(struct step *step, uint8_t r, const struct asked *asked)
 	uint64_t target_id = target == NO_MEMBER ? request->target : m->setup->members[target].id;
 	give_verdict(step, asked, verdict, detail, target_id);
 	if (verdict == VERDICT_ACCEPTED)
-		election_move(step, r, target_id, member_index(step->m, asked->requester));
+		election_move(step, r, target_id, member_index(step->m, asked->requester), request->purpose);
 }
 
 static void set_wanted(struct step *step, uint8_t r, const struct asked *asked)

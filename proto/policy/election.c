@@ -108,8 +108,7 @@ static void begin_release(struct step *step, uint8_t r, enum release_reason reas
 	struct role *role = &m->roles[r];
 	if (!claim_release(step, r, reason, successor))
 		return;
-	/* Roles leave a paused node for any other, and need not stay there. */
-	role->claim.policy.placed = reason == RELEASE_MOVE && !m->paused;
+	role->claim.policy.placed = false;
 	step_log(step, (struct decision){.kind = DECISION_RELEASING,
 	                                 .role = role->id,
 	                                 .epoch = role->claim.epoch,
@@ -279,9 +278,11 @@ static void seeking_update(struct step *step, uint8_t r)
 
 /* --- owning */
 
-void election_move(struct step *step, uint8_t r, uint64_t successor, uint8_t asked_on)
+void election_move(struct step *step, uint8_t r, uint64_t successor, uint8_t asked_on, enum move_purpose purpose)
 {
 	begin_release(step, r, RELEASE_MOVE, successor, asked_on, (struct constraint){CONSTRAINT_NONE, 0});
+	/* Roles leave a paused node for any other, and need not stay there. */
+	step->m->roles[r].claim.policy.placed = purpose == MOVE_PLACES && !step->m->paused;
 }
 
 static void release_to_best(struct step *step, uint8_t r, enum release_reason reason)

@@ -15,6 +15,8 @@ void election_seek(struct step *step, uint8_t role);
 void election_update(struct step *step, uint8_t role);
 /* After claim_released. */
 void election_released(struct step *step, uint8_t role);
-/* Hands the role over to `successor`, a member id, for an operator on the member `asked_on`. */
-void election_move(struct step *step, uint8_t role, uint64_t successor, uint8_t asked_on);
+/* Hands the role over to `successor`, a member id or 0, for an operator on the member
+ * `asked_on`. */
+void election_move(struct step *step, uint8_t role, uint64_t successor, uint8_t asked_on,
+                   enum move_purpose purpose);
 void election_failed(struct step *step, uint8_t role, uint64_t epoch);

@@ -238,6 +238,7 @@ void request_submit(struct step *step, const struct event *event)
 	m->requests[m->request_count++] = (struct own_request){
 	    .request = {.id = (uint64_t)m->incarnation << 32 | ++m->request_counter,
 	                .kind = event->as.request.kind,
+	                .purpose = event->as.request.purpose,
 	                .role = about_role ? m->roles[r].id : 0,
 	                .target = event->as.request.target == NO_MEMBER
 	                              ? 0

@@ -482,6 +482,17 @@ struct constraint scheduler_waits_for(const struct schedule *s, uint8_t r)
 	return UNCONSTRAINED;
 }
 
+bool scheduler_gives_way(const struct schedule *s, uint8_t r)
+{
+	for (; r != ROLES_MAX; r = scheduler_leader(s->setup, r)) {
+		const struct constraint why = s->constraints[r];
+		if ((why.kind == CONSTRAINT_NEVER_WITH || why.kind == CONSTRAINT_CAPACITY) &&
+		    s->setup->roles[why.role].priority > s->setup->roles[r].priority)
+			return true;
+	}
+	return false;
+}
+
 bool scheduler_move(struct schedule *s, uint8_t r, uint16_t targets)
 {
 	const struct stickiness stickiness = s->stickiness;

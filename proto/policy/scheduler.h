@@ -101,6 +101,10 @@ void scheduler_run(struct schedule *schedule);
 /* CONSTRAINT_AFTER if a start of `role` or of its leader would wait for a role that has no node. */
 struct constraint scheduler_waits_for(const struct schedule *schedule, uint8_t role);
 
+/* Whether the last call has kept `role`, or a role that it follows, from a node only because a role
+ * with a higher priority is there. */
+bool scheduler_gives_way(const struct schedule *schedule, uint8_t role);
+
 /*
  * A planned move of `role` with all its followers to the best of `targets`, and then scheduler_run
  * for the roles that this displaces. False: no target can start those that run now; then `nodes`

@@ -97,6 +97,9 @@ static enum code check_request(const struct heartbeat *heartbeat, uint8_t index,
 	if ((unsigned)request->kind >= REQUEST_KINDS)
 		return error_set(error, CODE_INVALID, "request %u: unknown kind %u", index,
 		                 (unsigned)request->kind);
+	if ((unsigned)request->purpose >= (request->kind == REQUEST_MOVE ? MOVE_PURPOSES : 1))
+		return error_set(error, CODE_INVALID, "request %u: unknown purpose %u", index,
+		                 (unsigned)request->purpose);
 	if ((request->role != 0) != request_needs[request->kind].role)
 		return error_set(error, CODE_INVALID, "request %u: %s with%s a role", index,
 		                 request_word(request->kind), request->role == 0 ? "out" : "");

@@ -95,6 +95,14 @@ static inline bool request_is_seed(enum request_kind kind)
 	return kind == REQUEST_SEED || kind == REQUEST_RESEED;
 }
 
+/* What a move is for. */
+enum move_purpose {
+	MOVE_PLACES,  /* an operator chooses the node, and no failback undoes that */
+	MOVE_RETURNS, /* a procedure puts the role back where the scheduler had placed it */
+	MOVE_VACATES, /* it leaves a paused node, even if no other node can take it */
+};
+enum { MOVE_PURPOSES = MOVE_VACATES + 1 };
+
 /* Whether the target carries it out on its copy of replicated data; see policy/copy_command.c. */
 static inline bool request_is_for_copy(enum request_kind kind)
 {
@@ -117,6 +125,7 @@ static inline bool request_is_for_resources(enum request_kind kind)
 struct request {
 	uint64_t id; /* unique for its sender, even across restarts; 0: none */
 	enum request_kind kind;
+	enum move_purpose purpose; /* MOVE_PLACES for every other kind */
 	uint64_t role; /* 0 for pause and resume */
 	/* Member id; 0 for move: the best other node. For restart and reload the name_id of a
 	 * resource; 0: the whole role. For a maintenance see maintenance_target. */

@@ -133,14 +133,15 @@ static enum code get_membership(struct reader *reader, struct heartbeat *heartbe
 
 /* Requests. */
 
-enum { BIT_NOTE = 1 << 7 }; /* in the byte of the kind */
+/* In the byte of the kind. */
+enum { PURPOSE_SHIFT = 5, BITS_KIND = (1 << PURPOSE_SHIFT) - 1, BIT_NOTE = 1 << 7 };
 
 static void put_request(struct writer *writer, const struct request *request)
 {
 	const bool has_note = request->note[0] != '\0';
 
 	writer_put(writer, request->id, 8);
-	writer_put(writer, request->kind | (has_note ? BIT_NOTE : 0u), 1);
+	writer_put(writer, request->kind | request->purpose << PURPOSE_SHIFT | (has_note ? BIT_NOTE : 0u), 1);
 	writer_put(writer, request->role, 8);
 	writer_put(writer, request->target, 8);
 	writer_put(writer, request->follows, 8);
@@ -153,7 +154,8 @@ static struct request get_request(struct reader *reader)
 	struct request request = {0};
 	request.id = reader_take(reader, 8);
 	const uint64_t kind = reader_take(reader, 1);
-	request.kind = (enum request_kind)(kind & ~(uint64_t)BIT_NOTE);
+	request.kind = (enum request_kind)(kind & BITS_KIND);
+	request.purpose = (enum move_purpose)((kind & ~(uint64_t)BIT_NOTE) >> PURPOSE_SHIFT);
 	request.role = reader_take(reader, 8);
 	request.target = reader_take(reader, 8);
 	request.follows = reader_take(reader, 8);

@@ -56,8 +56,8 @@ struct heartbeat page_crowded(void)
 	}
 	page.has_requests = true;
 	for (; page.request_count < REQUESTS_MAX; page.request_count++)
-		page.requests[page.request_count] =
-		    (struct request){1u + page.request_count, REQUEST_MOVE, 2, 3, 4, ""};
+		page.requests[page.request_count] = (struct request){
+		    1u + page.request_count, REQUEST_MOVE, MOVE_PLACES, 2, 3, 4, ""};
 	for (; page.answer_count < ANSWERS_MAX; page.answer_count++)
 		page.answers[page.answer_count] =
 		    (struct answer){1u + page.answer_count, 1, VERDICT_UNFIT, 2, 3};

@@ -177,8 +177,10 @@ END_TEST
 static void command(struct cluster *c, struct heartbeat *page)
 {
 	page->request_count = 2;
-	page->requests[0] = (struct request){1, REQUEST_STOP, c->setups[0].roles[0].id, 0, 0, ""};
-	page->requests[1] = (struct request){2, REQUEST_PAUSE, 0, c->members[BETA].self_id, 0, ""};
+	page->requests[0] =
+	    (struct request){.id = 1, .kind = REQUEST_STOP, .role = c->setups[0].roles[0].id};
+	page->requests[1] =
+	    (struct request){.id = 2, .kind = REQUEST_PAUSE, .target = c->members[BETA].self_id};
 	page->disarm = (struct disarm_report){.counter = 1, .by = page->sender, .left_ms = 60000};
 }
 

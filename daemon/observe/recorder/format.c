@@ -206,10 +206,16 @@ static void pack_reason(struct codec *codec, struct entry_history *history, cons
 
 static void pack_request(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
-	uint8_t kind = (uint8_t)entry->event.as.request.kind;
+	enum { KINDS = 32 }; /* the purpose of a move shares the byte */
+	uint8_t both = (uint8_t)(entry->event.as.request.kind + KINDS * entry->event.as.request.purpose);
 
-	pack_index(codec, &kind, REQUEST_KINDS);
+	pack_index(codec, &both, KINDS * MOVE_PURPOSES);
+	const uint8_t kind = both % KINDS;
+
+	if (kind >= REQUEST_KINDS || (both != kind && kind != REQUEST_MOVE))
+		codec->has_failed = true;
 	entry->event.as.request.kind = kind;
+	entry->event.as.request.purpose = both / KINDS;
 	pack_role(codec, &entry->event.as.request.role);
 	pack_byte(codec, &entry->event.as.request.target);
 	if (entry->event.as.request.target >= MEMBERS_MAX &&
