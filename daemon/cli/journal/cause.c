@@ -131,6 +131,16 @@ static bool failed_before(const struct incident *incident, const struct journal_
 	return false;
 }
 
+/* Whether the resource of `failed` was up again on the owner at `loss`. */
+static bool has_recovered(const struct incident *incident, const struct journal_entry *failed,
+                          const struct journal_entry *loss)
+{
+	const struct journal_entry *up = own_last(incident, loss, "resource-up");
+	while (is_later(up, failed) && strcmp(up->resource, failed->resource) != 0)
+		up = own_last(incident, up, "resource-up");
+	return is_later(up, failed);
+}
+
 static void describe_failure(struct cause *cause, const struct incident *incident,
                              const struct journal_entry *loss)
 {
@@ -138,7 +148,7 @@ static void describe_failure(struct cause *cause, const struct incident *inciden
 	while (failed != NULL && !entry_is_failure(failed))
 		failed = own_last(incident, failed, "resource-failed");
 	describe(cause, "it failed on %s", incident->from);
-	if (failed == NULL)
+	if (failed == NULL || has_recovered(incident, failed, loss))
 		return;
 	if (failed_before(incident, failed))
 		describe(cause, ", and its restarts were used up");
@@ -150,7 +160,7 @@ static void describe_unfit(struct cause *cause, const struct incident *incident,
 {
 	const struct journal_entry *unable = own_last(incident, loss, "unable");
 	describe(cause, "%s cannot run it", incident->from);
-	if (unable != NULL)
+	if (is_later(unable, own_last(incident, loss, "fit")))
 		describe(cause, ": %s", after_name(after_name(unable->text)));
 }
 
@@ -442,7 +452,8 @@ static void describe_hand_over(struct cause *cause, const struct incident *incid
 	const struct journal_entry *sign = &incident->entries[incident->sign];
 	const struct journal_entry *candidates = incident_last(
 	    incident, incident->sign, (struct wanted_entry){"candidates", NULL, NULL});
-	if (command_before(incident, sign, "pause", incident->from, "") != NULL) {
+	if (is_later(command_before(incident, sign, "pause", incident->from, ""),
+	             command_before(incident, sign, "resume", incident->from, ""))) {
 		describe(cause, "%s was ", incident->from);
 		describe_who(cause, incident, "drained", sign, "pause", incident->from);
 		return;
@@ -482,11 +493,52 @@ static void explain_by_others(struct cause *cause, const struct incident *incide
 
 /* --- the cause */
 
+/* Whether `later` shows that the obstacle which `unowned` names is gone, or no longer known. */
+static bool ends_obstacle(const struct journal_entry *unowned, const struct journal_entry *later)
+{
+	static const struct {
+		const char *obstacle; /* NULL: any */
+		const char *event;    /* in the journal of the same member */
+	} endings[] = {
+	    {NULL, "unowned"}, {NULL, "seeking"}, {NULL, "acquired"}, {NULL, "owner-seen"},
+	    {NULL, "daemon-started"},
+	    {"no-quorum", "quorum-back"}, {"maintenance", "maintenance-over"},
+	    {"abstaining", "may-vote"}, {"fencing", "fenced"}, {"fence-failed", "fenced"},
+	    {"unfit", "fit"}, {"unfit", "resumed"}, {"unfit", "cleared"},
+	};
+	if (later->role[0] != '\0' && strcmp(later->role, unowned->role) != 0)
+		return false;
+	if (strcmp(later->member, unowned->member) != 0)
+		return entry_is(later, "acquired");
+	for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++)
+		if (entry_is(later, endings[i].event) &&
+		    (endings[i].obstacle == NULL || strcmp(endings[i].obstacle, unowned->reason) == 0))
+			return true;
+	return false;
+}
+
+static bool is_in_force(const struct incident *incident, const struct journal_entry *unowned)
+{
+	for (size_t i = incident_index(incident, unowned) + 1; i < incident->end; i++)
+		if (ends_obstacle(unowned, &incident->entries[i]))
+			return false;
+	return true;
+}
+
+/* The last report of an obstacle that is still in force; NULL: there is none. */
+static const struct journal_entry *find_obstacle(const struct incident *incident)
+{
+	const struct wanted_entry report = {"unowned", NULL, NULL};
+	const struct journal_entry *unowned = incident_last(incident, incident->end, report);
+	while (unowned != NULL && !is_in_force(incident, unowned))
+		unowned = incident_last(incident, incident_index(incident, unowned), report);
+	return unowned;
+}
+
 /* What keeps a role down that no node is starting. */
 static void describe_obstacle(struct cause *cause, const struct incident *incident)
 {
-	const struct journal_entry *unowned =
-	    incident_last(incident, incident->end, (struct wanted_entry){"unowned", NULL, NULL});
+	const struct journal_entry *unowned = find_obstacle(incident);
 	const struct journal_entry *wanted =
 	    incident_last(incident, incident->end, (struct wanted_entry){"wanted", NULL, NULL});
 	if (wanted != NULL && incident_index(incident, wanted) > incident->sign &&

@@ -43,6 +43,38 @@ static const struct story {
 		 "not come up",
     },
     {
+	/* The obstacle has ended, and that of beta has not. */
+	.lines = {UP_ON_ALPHA, "5000 alpha releasing 1 reason=failed", "5004 alpha released 1",
+                  "8000 beta unowned 1 reason=unfit :web: no owner: it is paused",
+                  "9000 alpha unowned 1 reason=maintenance :web: no owner: in maintenance",
+                  "9900 alpha maintenance-over 0"},
+	.question = {.is_majority = true},
+	.cause = "web is down: it failed on alpha; beta cannot acquire it: it is paused",
+    },
+    {
+	/* Another daemon reported the obstacle. */
+	.lines = {UP_ON_ALPHA, "5000 alpha releasing 1 reason=failed", "5004 alpha released 1",
+                  "8000 beta unowned 1 reason=booting :web: no owner: a node is booting",
+                  "9900 beta daemon-started 0 reason=boot"},
+	.question = {.is_majority = true},
+	.cause = "web is down: it failed on alpha",
+    },
+    {
+	/* The carrier was back long before the node gave the role up. */
+	.lines = {UP_ON_ALPHA,
+                  "50 alpha unable 1 :web: not possible here: resource ip: eth0 has no carrier",
+                  "90 alpha fit 1", "5000 alpha releasing 1 reason=unfit",
+                  "5002 alpha interrupted 1 reason=release", "5060 alpha owner-seen 2 peer=beta"},
+	.cause = "web went from alpha to beta: alpha cannot run it",
+    },
+    {
+	/* The drain was over when the node gave the role up. */
+	.lines = {SEEN_ON_BETA, "1000 alpha command 0 reason=pause peer=beta",
+                  "2000 alpha command 0 reason=resume peer=beta", "9000 alpha acquired 2",
+                  "9009 alpha up 2"},
+	.cause = "web went from beta to alpha: beta released it",
+    },
+    {
 	/* The command had brought the role to the node that has now given it up. */
 	.lines = {UP_ON_ALPHA, "1000 alpha command 1 reason=move",
                   "1001 alpha releasing 1 reason=move", "1004 alpha released 1",
