@@ -169,11 +169,11 @@ struct config_resource {
 	char probe_user[NAME_BYTES];     /* "": see account_of_probe */
 	uint16_t probe_rise, probe_fall; /* consecutive successes to start, failures to fail */
 	struct span penalty_wait; /* derived: as that of setup_role, for this resource alone */
-	uint16_t probe_weight;           /* the penalty while one fails; 0: they do not rank */
-	bool probe_standby;              /* asked while it is down, too */
-	bool probe_lease;                /* its role keeps the lease only while they succeed */
-	bool restart_dependents;         /* see needs_restarted_by */
-	bool has_needs;                  /* false: it needs all that precede it */
+	uint16_t probe_weight;    /* the penalty while one fails; 0: they do not rank */
+	bool probe_standby;       /* asked while it is down, too */
+	bool probe_lease;         /* its role keeps the lease only while they succeed */
+	bool restart_dependents;  /* see needs_restarted_by */
+	bool has_needs;           /* false: it needs all that precede it */
 	uint8_t need_count;
 	uint8_t needs[CONFIG_ROLE_RESOURCES_MAX]; /* indexes, all of them in its roles */
 

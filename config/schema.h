@@ -39,10 +39,10 @@ enum value_kind {
 	/* For any key. */
 	VALUE_BOOL,
 	VALUE_NEGATED_BOOL, /* yes or no, in a bool that is set by "no" */
-	VALUE_SWITCH, /* one of two words, in a bool */
-	VALUE_CHOICE, /* one of the words, in an enum */
-	VALUE_NUMBER, /* uint16_t */
-	VALUE_SIZE,   /* uint64_t */
+	VALUE_SWITCH,       /* one of two words, in a bool */
+	VALUE_CHOICE,       /* one of the words, in an enum */
+	VALUE_NUMBER,       /* uint16_t */
+	VALUE_SIZE,         /* uint64_t */
 	VALUE_SPAN,
 	VALUE_SECONDS, /* a span in whole seconds */
 	VALUE_NAME,

@@ -25,16 +25,16 @@ enum {
 struct control_request {
 	const char *action; /* the only required field */
 	const char *role, *node;
-	const char *members;  /* separated by commas */
-	struct span limit;    /* how long the client waits, or a maintenance lasts */
-	const char *reason;   /* --reason */
-	const char *document; /* of ask and status */
-	const char *cluster;  /* on a witness of many clusters */
-	bool keeps_roles;     /* drain --keep-roles; only for the journal */
+	const char *members;   /* separated by commas */
+	struct span limit;     /* how long the client waits, or a maintenance lasts */
+	const char *reason;    /* --reason */
+	const char *document;  /* of ask and status */
+	const char *cluster;   /* on a witness of many clusters */
+	bool keeps_roles;      /* drain --keep-roles; only for the journal */
 	bool returns, vacates; /* the purpose of a move; see enum move_purpose */
-	bool reloads;         /* restart --reload */
-	bool ends;            /* maintenance --end */
-	bool others_are_off;  /* force-quorum --others-are-off */
+	bool reloads;          /* restart --reload */
+	bool ends;             /* maintenance --end */
+	bool others_are_off;   /* force-quorum --others-are-off */
 	char storage[REQUEST_STORAGE_BYTES];
 };
 

@@ -138,12 +138,14 @@ static enum exit_code move_all(const struct options *options, const cJSON *roles
 		if (json_is(role, "gives_way"))
 			result = vacate(options, order.role);
 		else
-			result = (is_with_replica(role) ? move_with_replica : move_and_wait)(options, &order);
+			result = (is_with_replica(role) ? move_with_replica
+			                                : move_and_wait)(options, &order);
 	}
 	return result;
 }
 
-static void return_role(const struct options *options, const cJSON *role)
+/* `before` is the status at the beginning of the drain. */
+static void return_role(const struct options *options, const cJSON *role, const cJSON *before)
 {
 	const char *name = json_string(role, "name", "?");
 
@@ -151,12 +153,13 @@ static void return_role(const struct options *options, const cJSON *role)
 		return;
 	procedure_recover(options, name);
 	if (procedure_await(options, name, NULL, NULL) == EXIT_DONE)
-		(void)move_back(options, name, json_string(role, "owner", "?"), json_is(role, "placed"));
+		(void)move_back(options, name, json_string(role, "owner", "?"),
+		                json_is(json_named(json_get(before, "roles"), name), "placed"));
 }
 
 /* Resumes the node, and returns the roles that have left it, the last one first; then those that
  * had made room for them. */
-static void undo(const struct options *options, const cJSON *roles, int tried)
+static void undo(const struct options *options, const cJSON *roles, int tried, const cJSON *before)
 {
 	const char *node = options->operands[0];
 	const cJSON *role;
@@ -174,26 +177,30 @@ static void undo(const struct options *options, const cJSON *roles, int tried)
 	}
 	for (int i = tried; i-- > 0;)
 		if (json_equals(cJSON_GetArrayItem(roles, i), "owner", node))
-			return_role(options, cJSON_GetArrayItem(roles, i));
+			return_role(options, cJSON_GetArrayItem(roles, i), before);
 	cJSON_ArrayForEach(role, roles)
 	{
 		if (tried > 0 && !json_equals(role, "owner", node))
-			return_role(options, role);
+			return_role(options, role, before);
 	}
 }
 
 static enum exit_code carry_out(struct procedure *procedure, const struct options *options,
                                 bool was_paused)
 {
-	enum exit_code result = client_command(options, "pause", NULL, options->operands[0]);
+	cJSON *before = NULL;
+	enum exit_code result = client_status(options, &before);
 	int tried = 0;
 
+	if (result == EXIT_DONE)
+		result = client_command(options, "pause", NULL, options->operands[0]);
 	if (result == EXIT_DONE)
 		result = plan_again(procedure, options);
 	if (result == EXIT_DONE)
 		result = move_all(options, json_get(procedure->plan, "roles"), &tried);
 	if (result != EXIT_DONE && !was_paused)
-		undo(options, json_get(procedure->plan, "roles"), tried);
+		undo(options, json_get(procedure->plan, "roles"), tried, before);
+	cJSON_Delete(before);
 	return result;
 }
 

@@ -390,7 +390,8 @@ enum exit_code move_and_wait(const struct options *options, const struct move_or
 	return result;
 }
 
-enum exit_code move_back(const struct options *options, const char *role, const char *node, bool is_placed)
+enum exit_code move_back(const struct options *options, const char *role, const char *node,
+                         bool is_placed)
 {
 	struct procedure procedure = {.role = role, .target = node, .is_unsettled = true};
 	enum exit_code result = procedure_plan_patiently(&procedure, options, "move");
@@ -405,7 +406,8 @@ enum exit_code move_back(const struct options *options, const char *role, const 
 	if (result != EXIT_DONE || is_there)
 		return result;
 	(void)printf("%s:\n", role);
-	return move_and_wait(options, &(struct move_order){.role = role, .target = node, .returns = !is_placed});
+	return move_and_wait(
+	    options, &(struct move_order){.role = role, .target = node, .returns = !is_placed});
 }
 
 static enum exit_code print_plan(struct procedure *procedure, const struct options *options)

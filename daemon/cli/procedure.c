@@ -161,7 +161,8 @@ enum procedure_verdict procedure_judge(const struct procedure *procedure)
 
 static void print_role(const struct procedure *procedure, const cJSON *role, FILE *out)
 {
-	static const char *const words[] = {[PROCEDURE_GIVES_WAY] = "stops", [PROCEDURE_STOPS] = "stops",
+	static const char *const words[] = {[PROCEDURE_GIVES_WAY] = "stops",
+	                                    [PROCEDURE_STOPS] = "stops",
 	                                    [PROCEDURE_UNCERTAIN] = "cannot tell",
 	                                    [PROCEDURE_REFUSED] = "stays"};
 	const enum procedure_verdict verdict = judge_role(procedure, role);
@@ -210,6 +211,24 @@ void procedure_explain(const struct procedure *procedure)
 	if (judge_role(procedure, role) == PROCEDURE_REFUSED &&
 	    json_string(role, "reason", NULL) != NULL)
 		print_role(procedure, role, stderr);
+}
+
+bool procedure_are_all_up(const cJSON *status, const char *except, bool says_why)
+{
+	const cJSON *member;
+
+	cJSON_ArrayForEach(member, json_get(status, "members"))
+	{
+		const char *name = json_string(member, "name", "?");
+
+		if (turns_is_up(member) || strcmp(name, except) == 0)
+			continue;
+		if (says_why)
+			(void)fprintf(stderr, "failoverd: roll: %s is %s\n", name,
+			              json_string(member, "state", "?"));
+		return false;
+	}
+	return true;
 }
 
 bool procedure_explains_problems(const struct options *options, const cJSON *status,
@@ -353,7 +372,8 @@ enum exit_code procedure_await_release(const struct options *options, const char
 		if (result != EXIT_DONE || is_down)
 			return result;
 	} while (wait_again(instant_later(end, busy_until), LOOK_EVERY_MS));
-	(void)fprintf(stderr, "failoverd: move: %s has not stopped on %s; see `failoverd status %s`\n",
+	(void)fprintf(stderr,
+	              "failoverd: move: %s has not stopped on %s; see `failoverd status %s`\n",
 	              role, node, role);
 	return EXIT_REFUSED;
 }

@@ -61,6 +61,9 @@ bool procedure_can_pause(const struct options *options, const char *caller, cons
 /* After the owner has refused a move: prints on stderr what the plan knows of the reason. */
 void procedure_explain(const struct procedure *procedure);
 
+/* Whether every member of `status` other than `except` is up. If not, and `says_why` is set, prints
+ * the state of the first that is not, as the reason why a roll cannot go on. */
+bool procedure_are_all_up(const cJSON *status, const char *except, bool says_why);
 /* Whether every problem of `status` is a role that is down because it gives way to a higher
  * priority while `node` is drained. Prints nothing, and asks the daemon once. */
 bool procedure_explains_problems(const struct options *options, const cJSON *status,

@@ -341,7 +341,11 @@ static enum exit_code go(struct rehearsal *rehearsal, const char *to)
 	struct span outage = {0};
 	struct error error;
 	const cJSON *before = json_named(json_get(rehearsal->status, "roles"), rehearsal->role);
-	const struct move_order order = {.role = rehearsal->role, .target = to, .returns = to == rehearsal->home && !json_is(before, "placed"), .outage = &outage};
+	const struct move_order order = {.role = rehearsal->role,
+	                                 .target = to,
+	                                 .returns =
+	                                     to == rehearsal->home && !json_is(before, "placed"),
+	                                 .outage = &outage};
 	enum exit_code result = await_node(rehearsal, to);
 
 	if (result == EXIT_DONE)
@@ -379,7 +383,8 @@ static enum exit_code return_displaced(const struct rehearsal *rehearsal)
 			   *owner = json_string(role, "owner", NULL);
 
 		if ((rehearsal->displaced >> place & 1) != 0 && owner != NULL &&
-		    move_back(rehearsal->options, name, owner, json_is(role, "placed")) != EXIT_DONE)
+		    move_back(rehearsal->options, name, owner, json_is(role, "placed")) !=
+		        EXIT_DONE)
 			result = EXIT_REFUSED;
 	}
 	return result;

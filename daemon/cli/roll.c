@@ -375,25 +375,6 @@ struct roll {
 	struct roll_progress progress;
 };
 
-/* If a member other than `except` is not up, and `says_why` is set, prints its state. */
-static bool are_all_up(const cJSON *status, const char *except, bool says_why)
-{
-	const cJSON *member;
-
-	cJSON_ArrayForEach(member, json_get(status, "members"))
-	{
-		const char *name = json_string(member, "name", "?");
-
-		if (turns_is_up(member) || strcmp(name, except) == 0)
-			continue;
-		if (says_why)
-			(void)fprintf(stderr, "failoverd: roll: %s is %s\n", name,
-			              json_string(member, "state", "?"));
-		return false;
-	}
-	return true;
-}
-
 /* Whether all members are well, `except` one whose turn was interrupted ("": none): it is to be
  * repaired. If not, and `says_why` is set, prints the first reason. */
 static bool is_well(const cJSON *status, const char *except, bool says_why)
@@ -407,7 +388,7 @@ static bool is_well(const cJSON *status, const char *except, bool says_why)
 			                              : cJSON_GetStringValue(problem));
 		return false;
 	}
-	return are_all_up(status, except, says_why);
+	return procedure_are_all_up(status, except, says_why);
 }
 
 static enum exit_code fail(const struct error *error)
@@ -496,7 +477,8 @@ static bool wait_until_well(const struct options *options, const char *member, b
 		const bool well = client_query(options->run_dir, span_ms(ASK_AGAIN_MS), &request,
 		                               &status, &error) == CODE_OK &&
 		                  (is_well(status, "", false) ||
- (is_paused && are_all_up(status, "", false) && procedure_explains_problems(options, status, member)));
+		                   (is_paused && procedure_are_all_up(status, "", false) &&
+		                    procedure_explains_problems(options, status, member)));
 
 		cJSON_Delete(status);
 		settled_at = well ? instant_earlier(settled_at, wait_deadline(span_ms(SETTLED_MS)))
@@ -664,7 +646,8 @@ static bool prepare(struct roll *roll, const struct member_turn *turn, const str
 static enum exit_code await_return(const struct options *options, const char *member)
 {
 	cJSON *status = NULL;
-	const bool is_healthy = client_status(options, &status) == EXIT_DONE && json_is(status, "healthy");
+	const bool is_healthy =
+	    client_status(options, &status) == EXIT_DONE && json_is(status, "healthy");
 
 	cJSON_Delete(status);
 	return is_healthy || wait_until_well(options, member, false) ? EXIT_DONE : EXIT_REFUSED;

@@ -289,8 +289,10 @@ static enum move_purpose purpose_of(enum request_kind kind, const struct control
 static void submit_command(struct dispatcher *dispatcher, const struct call *call,
                            enum request_kind kind)
 {
-	struct answer_about about = {
-	    .kind = kind, .purpose = purpose_of(kind, call->request), .target = NO_MEMBER, .limit = call->request->limit};
+	struct answer_about about = {.kind = kind,
+	                             .purpose = purpose_of(kind, call->request),
+	                             .target = NO_MEMBER,
+	                             .limit = call->request->limit};
 	const bool is_removed =
 	    about.kind == REQUEST_CLEAR && find_removed(dispatcher, call->request->role, &about);
 

@@ -156,16 +156,13 @@ static void add_role(cJSON *list, const struct status_sources *from,
 	const uint8_t source = read_only_source(setup, r);
 	cJSON *json = cJSON_CreateObject();
 	char reason[FORECAST_TEXT_BYTES];
-	struct role_view view;
 
-	member_view_role(forecast->member, r, forecast->now, &view);
 	status_forecast_reason(setup, role, reason);
 	if (forecast->is_disarmed && role->next == NO_MEMBER && reason[0] == '\0')
 		(void)snprintf(
 		    reason, sizeof reason,
 		    "the cluster is in maintenance until `failoverd maintenance --cluster --end`");
 	const uint8_t unready = reason[0] == '\0' ? find_unready_copy(forecast, r) : NO_MEMBER;
-
 	if (unready != NO_MEMBER)
 		(void)snprintf(reason, sizeof reason,
 		               "%s has a current copy and may take over, but it is not ready",
@@ -179,8 +176,6 @@ static void add_role(cJSON *list, const struct status_sources *from,
 	(void)cJSON_AddBoolToObject(json, "uncertain", role->is_uncertain || unready != NO_MEMBER);
 	if (role->next == NO_MEMBER && scheduler_gives_way(&forecast->schedule, r))
 		(void)cJSON_AddBoolToObject(json, "gives_way", true);
-	if (view.placed)
-		(void)cJSON_AddBoolToObject(json, "placed", true);
 	json_ms(json, "wait_ms", role->wait);
 	status_copies_forecast(json, from, forecast, r, reason);
 	json_text(json, "reason", reason, true);

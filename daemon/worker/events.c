@@ -649,7 +649,8 @@ static void fitness(void *context, uint8_t role, bool fit, const char *why)
 		refresh_maintenance(context, role);
 }
 
-static void penalty(void *context, uint8_t role, uint16_t sum, const char *why, struct penalty_waits waits)
+static void penalty(void *context, uint8_t role, uint16_t sum, const char *why,
+                    struct penalty_waits waits)
 {
 	struct daemon *daemon = context;
 	char *known = daemon->roles[role].penalty_why;

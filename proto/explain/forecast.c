@@ -495,7 +495,8 @@ bool forecast_drain(struct forecast *f, uint8_t node, uint8_t target)
 		const uint8_t r = s->order[i];
 		/* A retired role leaves, whether or not another node takes it. */
 		if (s->nodes[r] == node && s->setup->roles[r].with == 0)
-			is_empty &= move(f, r, target) || s->setup->roles[r].retired || (target == NO_MEMBER && stop_outranked(f, r));
+			is_empty &= move(f, r, target) || s->setup->roles[r].retired ||
+			            (target == NO_MEMBER && stop_outranked(f, r));
 	}
 	close_step(f, 0, false);
 	s->paused = was_paused;

@@ -184,7 +184,8 @@ static void move(struct step *step, uint8_t r, const struct asked *asked)
 		verdict = judge_target(step, r, target = member_index(m, request->target), &detail);
 	else if ((target = best_target(step, r)) == NO_MEMBER && !vacates)
 		verdict = VERDICT_NO_TARGET;
-	if (target != NO_MEMBER && (verdict == VERDICT_ACCEPTED || (verdict == VERDICT_UNFIT && detail == UNFIT_STALE))) {
+	if (target != NO_MEMBER &&
+	    (verdict == VERDICT_ACCEPTED || (verdict == VERDICT_UNFIT && detail == UNFIT_STALE))) {
 		const enum move_wait wait =
 		    in_sync_prepare_move(step, r, target, asked->requester, request->id);
 		if (wait == MOVE_WAIT)
@@ -194,7 +195,8 @@ static void move(struct step *step, uint8_t r, const struct asked *asked)
 	uint64_t target_id = target == NO_MEMBER ? request->target : m->setup->members[target].id;
 	give_verdict(step, asked, verdict, detail, target_id);
 	if (verdict == VERDICT_ACCEPTED)
-		election_move(step, r, target_id, member_index(step->m, asked->requester), request->purpose);
+		election_move(step, r, target_id, member_index(step->m, asked->requester),
+		              request->purpose);
 }
 
 static void set_wanted(struct step *step, uint8_t r, const struct asked *asked)

@@ -278,9 +278,11 @@ static void seeking_update(struct step *step, uint8_t r)
 
 /* --- owning */
 
-void election_move(struct step *step, uint8_t r, uint64_t successor, uint8_t asked_on, enum move_purpose purpose)
+void election_move(struct step *step, uint8_t r, uint64_t successor, uint8_t asked_on,
+                   enum move_purpose purpose)
 {
-	begin_release(step, r, RELEASE_MOVE, successor, asked_on, (struct constraint){CONSTRAINT_NONE, 0});
+	begin_release(step, r, RELEASE_MOVE, successor, asked_on,
+	              (struct constraint){CONSTRAINT_NONE, 0});
 	/* Roles leave a paused node for any other, and need not stay there. */
 	step->m->roles[r].claim.policy.placed = purpose == MOVE_PLACES && !step->m->paused;
 }

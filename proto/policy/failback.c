@@ -155,7 +155,8 @@ static uint16_t preferred_nodes(const struct member *m, uint8_t r, struct instan
 		const bool is_better =
 		    has_any(m, avoided, node) ? is_crowded && is_earlier : is_crowded || is_earlier;
 		if (is_better && own != PENALTY_UNKNOWN && penalty_of(m, r, node) <= own &&
-		    quarantine_left(m, node, now).ns == 0 && !has_follower_failed(m, r, node, false) &&
+		    quarantine_left(m, node, now).ns == 0 &&
+		    !has_follower_failed(m, r, node, false) &&
 		    (m->roles[r].failures > 0 || m->peers[node].roles[r].report.failures == 0))
 			nodes |= member_bit(node);
 	}
@@ -227,9 +228,9 @@ uint8_t failback_better_node(struct step *step, uint8_t r)
 		ranking->better = nodes;
 		ranking->better_since = step->now;
 	}
-	if (nodes == 0 ||
-	    !step_reached(step, instant_plus(ranking->better_since,
-	                                     wait_of(penalty_waits_of(m, r).shortest, ranking->returns))))
+	if (nodes == 0 || !step_reached(step, instant_plus(ranking->better_since,
+	                                                   wait_of(penalty_waits_of(m, r).shortest,
+	                                                           ranking->returns))))
 		return NO_MEMBER;
 	bool is_confirmed = false;
 	for (uint8_t node = 0; node < m->setup->member_count; node++)
@@ -269,8 +270,8 @@ static uint8_t reuniting_target(const struct member *m, uint8_t r, struct instan
 	rank_observe(m, scheduler_scope(m->setup, r), now, &s);
 	for (uint64_t left = influential_followers(m, r); left != 0; left &= left - 1) {
 		const uint8_t o = (uint8_t)__builtin_ctzll(left);
-		if (s.nodes[o] == NO_MEMBER &&
-		    (request_is_pending(m, o, REQUEST_STOP, now) || flapping_wait(m, o, now).ns > 0))
+		if (s.nodes[o] == NO_MEMBER && (request_is_pending(m, o, REQUEST_STOP, now) ||
+		                                flapping_wait(m, o, now).ns > 0))
 			s.wanted &= ~role_bit(o);
 	}
 	scheduler_run(&s);

@@ -64,7 +64,8 @@ static void note_change(struct step *step, uint8_t r, uint16_t sum, struct penal
 		memset(ranking->rises, 0, sizeof ranking->rises);
 		return;
 	}
-	waits = (struct penalty_waits){bounded(waits.shortest, setup), bounded(waits.longest, setup)};
+	waits =
+	    (struct penalty_waits){bounded(waits.shortest, setup), bounded(waits.longest, setup)};
 	const bool is_quickest = waits.shortest.ns < ranking->waits.shortest.ns &&
 	                         waits.longest.ns == ranking->waits.longest.ns;
 	for (uint8_t i = 0; i < PENALTY_RISES_MAX; i++)
@@ -127,10 +128,12 @@ struct penalty_waits penalty_waits_of(const struct member *m, uint8_t r)
 {
 	struct penalty_waits all = {0};
 	if (read_only_penalty(m, r, m->setup->self) > 0)
-		all.shortest = all.longest = span_plus(read_only_delay(m->setup, r), m->timing.lease);
+		all.shortest = all.longest =
+		    span_plus(read_only_delay(m->setup, r), m->timing.lease);
 	for (uint64_t left = family_of(m, r); left != 0; left &= left - 1) {
 		const struct penalty_waits own = m->roles[__builtin_ctzll(left)].ranking.waits;
-		if (own.shortest.ns != 0 && (all.shortest.ns == 0 || own.shortest.ns < all.shortest.ns))
+		if (own.shortest.ns != 0 &&
+		    (all.shortest.ns == 0 || own.shortest.ns < all.shortest.ns))
 			all.shortest = own.shortest;
 		all.longest = own.longest.ns > all.longest.ns ? own.longest : all.longest;
 	}

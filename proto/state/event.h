@@ -104,8 +104,8 @@ struct event {
 		uint64_t write_seq; /* PERSISTED */
 		struct {
 			enum request_kind kind;
-			uint8_t role;      /* index in setup.roles; ignored for pause and resume */
-			uint8_t target;    /* index of a member; NO_MEMBER for move: choose */
+			uint8_t role;   /* index in setup.roles; ignored for pause and resume */
+			uint8_t target; /* index of a member; NO_MEMBER for move: choose */
 			enum move_purpose purpose;
 			uint64_t resource; /* restart, reload, maintenance: as request.target */
 			const char *note; /* of a maintenance; borrowed for the step; may be NULL */

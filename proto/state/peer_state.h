@@ -28,7 +28,7 @@ struct peer_role_report {
 	struct instant vote_free_at; /* estimate: when the peer's vote can be had by this member */
 	struct instant failed_at;    /* its count of failures was seen to grow; INSTANT_PAST: no */
 	struct instant penalty_fell_at; /* its penalty was last seen to fall, or first heard */
-	bool is_put_off;             /* see rejoin.c */
+	bool is_put_off;                /* see rejoin.c */
 };
 
 enum link { PEER_SILENT, PEER_ONE_WAY, PEER_UP };

@@ -126,7 +126,7 @@ struct request {
 	uint64_t id; /* unique for its sender, even across restarts; 0: none */
 	enum request_kind kind;
 	enum move_purpose purpose; /* MOVE_PLACES for every other kind */
-	uint64_t role; /* 0 for pause and resume */
+	uint64_t role;             /* 0 for pause and resume */
 	/* Member id; 0 for move: the best other node. For restart and reload the name_id of a
 	 * resource; 0: the whole role. For a maintenance see maintenance_target. */
 	uint64_t target;

@@ -141,7 +141,9 @@ static void put_request(struct writer *writer, const struct request *request)
 	const bool has_note = request->note[0] != '\0';
 
 	writer_put(writer, request->id, 8);
-	writer_put(writer, request->kind | request->purpose << PURPOSE_SHIFT | (has_note ? BIT_NOTE : 0u), 1);
+	writer_put(writer,
+	           request->kind | request->purpose << PURPOSE_SHIFT | (has_note ? BIT_NOTE : 0u),
+	           1);
 	writer_put(writer, request->role, 8);
 	writer_put(writer, request->target, 8);
 	writer_put(writer, request->follows, 8);

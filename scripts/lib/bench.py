@@ -38,6 +38,7 @@ from restart import measure_restart
 from replicated import measure_replicated_moves
 from takeovers import measure_gated_takeover, measure_takeover
 from waiting import measure_clients
+from weighted import measure_weighted_probe
 from wine import measure_windows, measure_windows_move
 from witness import measure_witness
 
@@ -222,6 +223,7 @@ ROWS = {
     "replicated-move": measure_replicated_moves,
     "windows-move": measure_windows_move,
     "calm": measure_calm,
+    "weighted-probe": measure_weighted_probe,
     "clients": measure_clients,
     "database": measure_database,
 }

@@ -210,6 +210,46 @@ def test_a_rehearsal_returns_the_role_that_it_displaces(make):
     assert owners(cluster) == {"db": A, "test": B}
 
 
+def test_a_rehearsal_leaves_a_pending_failback_and_the_choice_of_an_operator(make):
+    cluster = boot(make, role("db", A, B, failback="5s"))
+    cluster.must(A, "drain", A)
+    cluster.must(A, "resume", A)
+
+    cluster.must(A, "rehearse", "db")
+
+    assert cluster.owner("db", B) == B
+    assert not cluster.status(B).role("db")["placed"]
+    cluster.wait_up("db", A)
+    cluster.must(A, "move", "db", B, "--wait")
+    cluster.must(A, "rehearse", "db")
+    assert cluster.status(B).role("db")["placed"]
+
+
+def test_a_roll_stops_a_role_that_gives_way_to_a_higher_priority(make, tmp_path):
+    """The roles of the example in failoverd-placement(7)."""
+    cluster = make(
+        timing="lan",
+        roles=[
+            role("db", A, B, priority=1),
+            role("test", B, A, never_with="db"),
+            role("web", A, B, leader="db"),
+        ],
+    )
+    cluster.start_all()
+    cluster.wait_up("web", A)
+    cluster.wait_up("test", B)
+    cluster.settle()
+    roll = Roll(cluster, tmp_path)
+    roll.options = ["--without", "w1"]
+
+    code, text = roll.finish()
+
+    assert code == 0 and roll.seen() == [B, A], text
+    assert text.count("test: stops: never on the same node as db") == 2, text
+    assert owners(cluster) == {"db": B, "web": B, "test": A}
+    assert paused(cluster) == []
+
+
 def test_a_rehearsal_waits_until_the_old_owner_is_a_standby_again(make, tmp_path):
     """That takes four seconds, and the role stays on the other node for two."""
     db = role("db", A, B, start="/bin/true")

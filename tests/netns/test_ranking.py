@@ -320,3 +320,21 @@ def test_the_gateway_of_the_manual(make):
     gateway.ip("link set eth0 down")
     wait_penalties(cluster, 10, 10)
     assert stays(cluster, "beta") and cluster.status("w1").json["degraded"]
+
+
+def test_a_quick_probe_does_not_wait_for_a_slow_one(make, tmp_path):
+    """The wait of the slow probe is far longer than this test waits for anything."""
+    place = tmp_path / "etc"
+    place.mkdir()
+    resources = {
+        "quick": probe(place, "quick", probe_weight=10),
+        "slow": probe(place, "slow", probe_weight=10, probe_interval="10m"),
+    }
+    nodes = ("alpha", "beta")
+    files = {"quick": nodes, "slow": nodes}
+    cluster = prepare(make, place, files, Role("web", VIP, resources=resources)).boot()
+    wait_penalties(cluster, 0, 0)
+
+    set_file(cluster, "quick", False, "alpha")
+
+    cluster.wait_up("web", "beta", seen_by="w1")

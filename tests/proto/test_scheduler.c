@@ -63,6 +63,44 @@ static bool move(struct input *in, uint8_t r, uint16_t targets)
 	return scheduler_move(&in->s, r, targets);
 }
 
+START_TEST(only_a_follower_with_a_higher_priority_displaces_a_role_to_join_its_leader)
+{
+	for (uint16_t priority = 0; priority < 3; priority++) {
+		struct input *in = input_of(3);
+		in->setup.roles[R0].priority = 5;
+		in->setup.roles[R1].priority = priority;
+		in->setup.roles[R2].priority = 1;
+		in->setup.roles[R1].with = role_bit(R0);
+		in->s.candidates[R1].ready = member_bit(B);
+		separate(in, R0, R2);
+		up(in, R0, A);
+		up(in, R2, B);
+		run(in);
+		scheduler_reunite_all(&in->s);
+		ck_assert_uint_eq(in->s.nodes[R0], priority > 1 ? B : A);
+		ck_assert_uint_eq(in->s.nodes[R1], priority > 1 ? B : NO_MEMBER);
+		ck_assert_uint_eq(in->s.nodes[R2], priority > 1 ? A : B);
+	}
+}
+END_TEST
+
+START_TEST(a_role_gives_way_only_to_a_higher_priority)
+{
+	for (uint16_t priority = 0; priority < 2; priority++) {
+		struct input *in = input_of(3);
+		in->setup.roles[R0].priority = priority;
+		in->setup.roles[R2].with = role_bit(R1);
+		in->s.candidates[R1].ready = member_bit(A);
+		separate(in, R0, R1);
+		up(in, R0, A);
+		run(in);
+		ck_assert(!scheduler_gives_way(&in->s, R0));
+		ck_assert(scheduler_gives_way(&in->s, R1) == (priority > 0));
+		ck_assert(scheduler_gives_way(&in->s, R2) == (priority > 0));
+	}
+}
+END_TEST
+
 START_TEST(later_families_count_what_earlier_ones_took)
 {
 	struct input *in = input_of(3);
@@ -268,6 +306,8 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    only_a_follower_with_a_higher_priority_displaces_a_role_to_join_its_leader,
+	    a_role_gives_way_only_to_a_higher_priority,
 	    later_families_count_what_earlier_ones_took,
 	    a_move_needs_room_for_the_followers_of_followers,
 	    a_follower_that_is_down_does_not_prevent_a_move,

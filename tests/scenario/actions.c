@@ -19,6 +19,7 @@ const struct action actions[] = {
      "no_quorum=hold                of all roles\n"
      "r2.never_with=r1              this key of the configuration, for r2; likewise avoid, with,\n"
      "                              after, after_timeout, load, priority, failback_between\n"
+     "r2.influence=no               likewise; of use with `with`\n"
      "n1.capacity=2                 likewise, for n1\n"
      "r1.release_mode=gate          likewise; of use with `gate`\n"
      "delay=200us                   of all links, in one direction\n"

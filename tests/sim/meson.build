@@ -86,6 +86,10 @@ test('read_only',
   executable('test_read_only', 'test_read_only.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 300)
 
+test('replicated_leader',
+  executable('test_influence', 'test_influence.c', dependencies: [simulation, check]),
+  suite: 'sim', timeout: 300)
+
 test('gates', executable('test_gates', 'test_gates.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 600)
 

@@ -481,7 +481,7 @@ void host_tell_penalty(struct world *world, uint8_t h, uint8_t role)
 		host_step(world, h,
 		          &(struct event){.kind = EVENT_PENALTY,
 		                          .as.penalty = {role, host->penalties[role], "",
- host->penalty_waits[role]}});
+		                                         host->penalty_waits[role]}});
 }
 
 void host_cleaned(struct world *world, uint8_t h)

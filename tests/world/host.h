@@ -82,7 +82,7 @@ struct host {
 	bool unfit[WORLD_ROLES_MAX];
 	uint16_t penalties[WORLD_ROLES_MAX];
 	struct penalty_waits penalty_waits[WORLD_ROLES_MAX]; /* 0: that of the role */
-	char version[VERSION_BYTES];        /* of failoverd; "": not said */
+	char version[VERSION_BYTES];                         /* of failoverd; "": not said */
 	bool yields[WORLD_ROLES_MAX];       /* because of its version, as of its last deadline */
 	struct agent_run runs[MEMBERS_MAX]; /* of fence agents, by whom they are against */
 	struct halt halt;

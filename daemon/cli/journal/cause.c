@@ -500,11 +500,19 @@ static bool ends_obstacle(const struct journal_entry *unowned, const struct jour
 		const char *obstacle; /* NULL: any */
 		const char *event;    /* in the journal of the same member */
 	} endings[] = {
-	    {NULL, "unowned"}, {NULL, "seeking"}, {NULL, "acquired"}, {NULL, "owner-seen"},
+	    {NULL, "unowned"},
+	    {NULL, "seeking"},
+	    {NULL, "acquired"},
+	    {NULL, "owner-seen"},
 	    {NULL, "daemon-started"},
-	    {"no-quorum", "quorum-back"}, {"maintenance", "maintenance-over"},
-	    {"abstaining", "may-vote"}, {"fencing", "fenced"}, {"fence-failed", "fenced"},
-	    {"unfit", "fit"}, {"unfit", "resumed"}, {"unfit", "cleared"},
+	    {"no-quorum", "quorum-back"},
+	    {"maintenance", "maintenance-over"},
+	    {"abstaining", "may-vote"},
+	    {"fencing", "fenced"},
+	    {"fence-failed", "fenced"},
+	    {"unfit", "fit"},
+	    {"unfit", "resumed"},
+	    {"unfit", "cleared"},
 	};
 	if (later->role[0] != '\0' && strcmp(later->role, unowned->role) != 0)
 		return false;
@@ -512,7 +520,8 @@ static bool ends_obstacle(const struct journal_entry *unowned, const struct jour
 		return entry_is(later, "acquired");
 	for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++)
 		if (entry_is(later, endings[i].event) &&
-		    (endings[i].obstacle == NULL || strcmp(endings[i].obstacle, unowned->reason) == 0))
+		    (endings[i].obstacle == NULL ||
+		     strcmp(endings[i].obstacle, unowned->reason) == 0))
 			return true;
 	return false;
 }

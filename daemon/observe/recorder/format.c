@@ -207,7 +207,8 @@ static void pack_reason(struct codec *codec, struct entry_history *history, cons
 static void pack_request(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	enum { KINDS = 32 }; /* the purpose of a move shares the byte */
-	uint8_t both = (uint8_t)(entry->event.as.request.kind + KINDS * entry->event.as.request.purpose);
+	uint8_t both =
+	    (uint8_t)(entry->event.as.request.kind + KINDS * entry->event.as.request.purpose);
 
 	pack_index(codec, &both, KINDS * MOVE_PURPOSES);
 	const uint8_t kind = both % KINDS;

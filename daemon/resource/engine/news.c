@@ -141,7 +141,8 @@ static void report_penalty(const struct runner *runner, uint8_t r)
 			waits.longest = wait;
 	}
 	plain_make(why); /* The text may have been cut within a character. */
-	runner->hooks.penalty(runner->hooks.context, r, sum, sum == PENALTY_UNKNOWN ? "" : why, waits);
+	runner->hooks.penalty(runner->hooks.context, r, sum, sum == PENALTY_UNKNOWN ? "" : why,
+	                      waits);
 }
 
 /* Each bit is read only when its turn has come, because a callback may cancel later ones. */
