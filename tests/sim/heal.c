@@ -405,6 +405,11 @@ static bool may_return(const struct world *world, uint8_t role)
 		if (world->plan.roles[r].penalty_wait.ns > 0 &&
 		    ((world->plan.roles[r].with | role_bit(r)) & leader) != 0)
 			return true;
+	/* So does a follower with influence that can run only elsewhere. */
+	for (uint8_t r = 0; r < world->plan.role_count; r++)
+		if ((world->plan.roles[r].with & leader) != 0 &&
+		    !world->plan.roles[r].lacks_influence)
+			return true;
 	return false;
 }
 
@@ -441,6 +446,7 @@ static bool failback_is_ahead(const struct world *world, int64_t within)
 		for (uint8_t r = 0; r < host->setup.role_count; r++)
 			if (host->member->roles[r].phase == PHASE_UP &&
 			    (host->member->roles[r].better_since.ns != INSTANT_NEVER.ns ||
+			     host->member->roles[r].influence.since.ns != INSTANT_NEVER.ns ||
 			     host->member->roles[r].ranking.better != 0))
 				return true;
 	}
