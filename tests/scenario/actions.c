@@ -18,7 +18,8 @@ const struct action actions[] = {
      "boot_wait=15s                 of the cluster\n"
      "no_quorum=hold                of all roles\n"
      "r2.never_with=r1              this key of the configuration, for r2; likewise avoid, with,\n"
-     "                              after, after_timeout, load, priority, failback_between\n"
+     "                              after, after_timeout, load, priority, failback,\n"
+     "                              failback_between\n"
      "r2.influence=no               likewise; of use with `with`\n"
      "n1.capacity=2                 likewise, for n1\n"
      "r1.release_mode=gate          likewise; of use with `gate`\n"
@@ -38,6 +39,7 @@ const struct action actions[] = {
      "pair                          with nodes=2: they fence each other and continue alone\n"
      "older                         all report roles in full: many roles take several pages\n"
      "late                          of ten pages one comes twice, and one up to 5 s late\n"
+     "no-copies                     no member is replaced by its image, which is faster\n"
      "bare                          no guard, and no memory survives the daemon\n"
      "restarts                      the guard starts the daemon again as soon as it died\n"
      "gate, lifetime, watchdog      what else of these a host has",

@@ -134,6 +134,8 @@ static bool take_flag(struct draft *draft, const char *word)
 		draft->plan.status_max = (int64_t)STATUS_MS * MS;
 	else if (strcmp(word, "on-proof") == 0)
 		draft->on_proof = true;
+	else if (strcmp(word, "no-copies") == 0)
+		draft->plan.copy_steps = 0;
 	else if (strcmp(word, "bare") == 0)
 		draft->plan.guard = draft->plan.keeps = false;
 	else

@@ -81,6 +81,10 @@ static bool take(struct plan *plan, uint8_t r, const char *word)
 	const char *value = word_value(word, "after_timeout");
 	if (value != NULL)
 		return word_duration(value, &plan->roles[r].after_timeout.ns);
+	if ((value = word_value(word, "failback")) != NULL) {
+		plan->roles[r].fails_back = true;
+		return word_duration(value, &plan->roles[r].failback.ns);
+	}
 	if ((value = word_value(word, "failback_between")) != NULL)
 		return take_window(value, &plan->roles[r]);
 	if ((value = word_value(word, "priority")) != NULL)

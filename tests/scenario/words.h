@@ -9,7 +9,7 @@
 
 #include "proto/base/setup.h"
 
-enum { WORDS_MAX = 32, WORDS_BYTES = 512 };
+enum { WORDS_MAX = 64, WORDS_BYTES = 1000 };
 
 struct words {
 	unsigned count;
