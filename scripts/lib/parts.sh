@@ -13,7 +13,7 @@ computing_ci=(sanitizers-pure windows-pure systemd-image scenario sim lint unit-
 waiting_ci=(netns systemd windows chaos drivers powershell)
 alone_ci=(sanitizers sanitizers-program)
 
-computing_release=(mutants packages "${computing_ci[@]}" fuzz contracts search)
+computing_release=(mutants packages "${computing_ci[@]}" fuzz contracts search oracle)
 # netns keeps the processors busy, so the parts that run beside it are those that need them least.
 waiting_release=(netns keepalived routed systemd domain witness mixed services windows program
 	versions injection drivers chaos unit powershell)
@@ -54,7 +54,7 @@ packages_of() {
 	[ "$set" != ci ] || local -a packages_test=("${packages_test_ci[@]}")
 	case $1 in
 	unit-pure | golden | scenario | sim | fuzz | sanitizers-pure | gate_silence | tidy) ;;
-	search | powershell | contracts | lint) ;;
+	search | powershell | contracts | lint | oracle) ;;
 	generated_mutants) list=(clang python3-clang) ;;
 	model) list=(spin) ;;
 	windows*)
@@ -92,6 +92,8 @@ install_for() {
 	[[ " ${more[*]:-} " != *" ipmitool "* ]] || need_fence_agent
 	[[ ! " $* " =~ program\  || $set = ci ]] || need_if_offered chromium
 	[[ " $* " != *" contracts "* ]] || need_if_offered frama-c-base why3 cvc4
+	# The package depends on the daemons of Pacemaker and Corosync, which Debian would start.
+	[[ " $* " != *" oracle "* ]] || need_unpacked pacemaker pacemaker-cli-utils
 	[[ " $* " != *" lint "* ]] || need_conda linters "${conda_linters[@]}"
 	[[ " $* " != *" stores "* ]] || need_conda object-stores "${conda_object_stores[@]}"
 	[[ " $* " != *" drivers "* || $set = ci ]] || need_conda valkey "${conda_valkey[@]}"
@@ -146,6 +148,7 @@ part_contracts() {
 	command_part python3 tests/contracts/check.py ${which[@]+"${which[@]}"}
 }
 
+part_oracle() { command_part python3 tests/oracle/oracle.py; }
 part_mutants() { command_part python3 tests/mutants/mutants.py; }
 part_generated_mutants() { command_part /usr/bin/python3 tests/mutants/generated.py; }
 

@@ -119,6 +119,27 @@ need_if_offered() {
 	! apt-cache show "$1" >/dev/null 2>&1 || need_packages "$@"
 }
 
+# need_unpacked NAME PACKAGE: the package and what it lacks here are unpacked into build/NAME. Unlike
+# an installation, that starts no service and puts no program where other tests would find it.
+need_unpacked() {
+	local prefix=$root/build/$1 file
+	local -a missing
+	[ ! -e "$prefix/complete" ] && command -v apt-get >/dev/null && ! is_installed "$2" || return 0
+	say "Missing package, to be unpacked with its dependencies in $prefix: $2"
+	may_install || die "packages are missing; run again with --yes to install them"
+	as_root apt-get -o Acquire::Retries=3 update -qq || die "apt-get could not update its lists"
+	mapfile -t missing < <(apt-get install --simulate --no-install-recommends "$2" |
+		awk '$1 == "Inst" { print $2 }')
+	rm -rf "$prefix" && mkdir -p "$prefix"
+	(cd "$prefix" && apt-get -o Acquire::Retries=3 download -qq "$2" "${missing[@]}") ||
+		die "apt-get could not download: $2"
+	for file in "$prefix"/*.deb; do
+		dpkg-deb --extract "$file" "$prefix" || die "dpkg-deb could not unpack $file"
+		rm "$file"
+	done
+	touch "$prefix/complete"
+}
+
 # need_conda NAME PACKAGE...: what Debian does not have comes from conda-forge, into build/NAME.
 need_conda() {
 	local prefix=$root/build/$1 wanted=${*:2}

@@ -1,0 +1,260 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The deliberate differences from Pacemaker, which failoverd-comparison(7) lists by these names.
+
+No rule excuses a result by its looks. A rule changes the CIB so that Pacemaker follows one sentence
+of our manuals, and Pacemaker must then put every role exactly where failoverd has put it.
+"""
+
+import copy
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, replace
+
+from cases import Case, Placement, Role
+from pacemaker import AVOIDANCE, INFINITY, PROBE, Cib, Scheduler, failures_of, translate
+
+
+@dataclass
+class Step:
+    """The last event of a case, as Pacemaker is told of it, and what failoverd made of it."""
+
+    case: Case
+    cib: Cib
+    ours: Placement
+    #: The roles and nodes whose failures no operator has cleared, whether or not the node rebooted.
+    uncleared: set[tuple[str, str]]
+
+    def family(self, name: str) -> list[str]:
+        return [r.name for r in self.case.roles if self.case.root(r.name) == self.case.root(name)]
+
+    def usable(self, name: str) -> set[str]:
+        """Returns the nodes on which the role could start if there were no other roles."""
+        nodes = set(self.case.role(name).nodes) - self.cib.lost
+        return {node for node in nodes if (name, node) not in self.cib.broken}
+
+    def was_up(self, name: str, node: str | None) -> bool:
+        """Whether the role ran on the node before the event, and the event has not ended that."""
+        event = self.case.events[-1]
+        failed = event.role if event.kind in ("fail", "break") and event.node == node else None
+        leader = self.case.role(name).leader
+        is_led = not leader or self.was_up(leader, node)
+        return node is not None and self.cib.running.get(name) == node and name != failed and is_led
+
+    def stays(self, name: str) -> bool:
+        return self.was_up(name, self.ours.get(name))
+
+    def order(self) -> list[str]:
+        """Returns the roles in the order of SEVERAL ROLES in failoverd-placement(7)."""
+        found: list[str] = []
+        visited: set[str] = set()
+
+        def append(role: Role) -> None:
+            found.append(role.name)
+            for follower in (r for r in self.case.roles if r.leader == role.name):
+                append(follower)
+
+        def visit(name: str) -> None:
+            if name not in visited:
+                visited.update(self.family(name))
+                for member in self.family(name):
+                    for first in sorted(self.case.role(member).after):
+                        visit(first)
+                append(self.case.role(self.case.root(name)))
+
+        for role in self.case.roles:
+            visit(role.name)
+        return sorted(found, key=lambda name: -self.case.role(name).priority)
+
+    def precedence(self) -> list[str]:
+        """Sorts by priority. Among equals, what is up comes first and what has just failed last."""
+
+        def rank(name: str) -> tuple[int, bool, bool]:
+            has_failed = (name, self.cib.running.get(name)) in self.cib.failed
+            return -self.case.role(name).priority, not self.stays(name), has_failed
+
+        return sorted(self.order(), key=rank)
+
+    def has_node_before(self, other: str, name: str) -> bool:
+        """Whether `other` has its node when the family of `name` chooses one."""
+        order, root = self.order(), self.case.root
+        is_earlier = order.index(root(other)) < order.index(root(name))
+        return other in self.ours and (is_earlier or self.stays(other))
+
+    def fit(self, node: str, names: Iterable[str]) -> bool:
+        roles = [self.case.role(name) for name in set(names)]
+        excluded = {other for role in roles for other in role.never_with}
+        load, capacity = sum(role.load for role in roles), self.case.nodes[node]
+        return not any(role.name in excluded for role in roles) and not 0 < capacity < load
+
+    def arriving(self, name: str) -> list[str]:
+        """Returns the members of the role's family that run after the event."""
+        return [member for member in self.family(name) if member in self.ours]
+
+    def leaders(self) -> list[str]:
+        """Returns the running roles that choose their own nodes."""
+        return [name for name in self.ours if not self.case.role(name).leader]
+
+
+def step_of(case: Case, history: list[Placement]) -> Step:
+    """history[i] is what ran in failoverd before event i, and so after event i - 1."""
+    kept = [step for step, event in enumerate(case.events) if event.kind != "lose"]
+    without_losses = replace(case, events=tuple(case.events[step] for step in kept))
+    uncleared = set(failures_of(without_losses, [history[step] for step in kept]))
+    return Step(case, translate(case, history), history[len(case.events)], uncleared)
+
+
+def pairs(cib: Cib, score: int) -> list[tuple[str, str]]:
+    return [pair for pair, value in cib.colocations.items() if value == score]
+
+
+def tie(step: Step, cib: Cib) -> None:
+    """One point for our node decides between equal scores, and between no others."""
+    for name in step.leaders():
+        if not step.case.role(name).has_preference or len(step.family(name)) > 1:
+            cib.groups[name].scores[step.ours[name]] += 1
+
+
+def whole_role(_: Step, cib: Cib) -> None:
+    """The failure of a later member of a group counts as one of its first member."""
+    cib.failed = dict.fromkeys(cib.failed, 0)
+    cib.broken = dict.fromkeys(cib.broken, 0)
+
+
+def make_last_choice(cib: Cib, name: str, node: str) -> None:
+    for other in cib.groups[name].scores.keys() - {node}:
+        cib.groups[name].scores[other] += 2 * PROBE
+
+
+def retry(step: Step, cib: Cib) -> None:
+    """A node where a role has failed, and can start again, becomes its last choice."""
+    for name, node in step.cib.failed.keys() - step.cib.broken.keys():
+        del cib.failed[name, node]
+        if not step.was_up(name, node):
+            make_last_choice(cib, name, node)
+
+
+def remembered_failure(step: Step, cib: Cib) -> None:
+    """The same holds for a node that has rebooted since, where Pacemaker has no fail count."""
+    for name, node in step.uncleared - step.cib.failed.keys() - step.cib.broken.keys():
+        if not step.was_up(name, node):
+            make_last_choice(cib, name, node)
+
+
+def leader_chooses(step: Step, cib: Cib) -> None:
+    """A follower keeps its bans and probes, and loses its preferences and its stickiness."""
+    for role in (role for role in step.case.roles if role.leader):
+        group = cib.groups[role.name]
+        group.scores = {node: score // PROBE * PROBE for node, score in group.scores.items()}
+        group.stickiness = 0
+
+
+def precedence(step: Step, cib: Cib) -> None:
+    """Of two roles that cannot share a node, the one with precedence chooses first."""
+    order = step.precedence()
+    for pair in pairs(cib, -INFINITY):
+        del cib.colocations[pair]
+        first, second = sorted(pair, key=order.index)
+        cib.groups[second].scores.pop(step.ours.get(first, ""), None)
+    for place, name in enumerate(order):
+        for node in (node for node, capacity in cib.capacities.items() if capacity):
+            earlier = [other for other in order[:place] if step.ours.get(other) == node]
+            needed = {name, step.case.root(name)}
+            if sum(cib.groups[n].load for n in needed.union(earlier)) > cib.capacities[node]:
+                cib.groups[name].scores.pop(node, None)
+    cib.capacities = dict.fromkeys(cib.capacities, 0)
+
+
+def stops_nothing(step: Step, cib: Cib) -> None:
+    """A family passes over a node where it would stop a role, if it runs without stopping one."""
+
+    def displaces(name: str, node: str) -> bool:
+        there = [other for other in step.ours if step.ours[other] == node]
+        if not step.stays(name):
+            there = [other for other in there if step.has_node_before(other, name)]
+        return not step.fit(node, there + step.arriving(name))
+
+    for name in step.leaders():
+        for node in [node for node in cib.groups[name].scores if displaces(name, node)]:
+            del cib.groups[name].scores[node]
+
+
+def last_node(step: Step, cib: Cib) -> None:
+    """A family passes over the only node of another role that needs one."""
+    for name in step.leaders():
+        for other in (n for n in cib.groups if n not in step.family(name) and not step.stays(n)):
+            if len(step.usable(other)) != 1:
+                continue
+            (node,) = step.usable(other)
+            there = [n for n in step.ours if step.ours[n] == node]
+            is_taken = not step.fit(node, [other, *there, *step.arriving(name)])
+            if is_taken and node != step.ours[name] and not step.was_up(name, node):
+                cib.groups[name].scores.pop(node, None)
+
+
+def avoidance(step: Step, cib: Cib) -> None:
+    """A finite anti-colocation lowers the node of the role that was there first, for the other."""
+    order = step.order()
+    avoided: set[tuple[str, ...]] = set()
+    for pair in pairs(cib, -AVOIDANCE):
+        del cib.colocations[pair]
+        for name, other in (pair, pair[::-1]):
+            root = step.case.root(name)
+            if other in step.family(name):
+                continue
+            if step.stays(name):
+                if other in step.ours and order.index(other) < order.index(name):
+                    avoided.add((root, step.ours[other]))
+            elif step.has_node_before(other, name):
+                avoided.add((root, step.ours[other]))
+            elif len(step.usable(other)) == 1:
+                avoided.add((root, *step.usable(other)))
+    for name, node in avoided:
+        if node in cib.groups[name].scores:
+            cib.groups[name].scores[node] -= AVOIDANCE
+
+
+def whole_family(step: Step, cib: Cib) -> None:
+    """A leader passes over the nodes from which one of its running followers is banned."""
+    for name in step.leaders():
+        scores = cib.groups[name].scores
+        for follower in step.arriving(name):
+            for node in scores.keys() - (
+                cib.groups[follower].scores.keys() & step.usable(follower)
+            ):
+                if node not in cib.lost and (follower, node) not in cib.failed and follower != name:
+                    del scores[node]
+
+
+RULES: dict[str, Callable[[Step, Cib], None]] = {
+    "whole role": whole_role,
+    "retry": retry,
+    "remembered failure": remembered_failure,
+    "leader chooses": leader_chooses,
+    "avoidance": avoidance,
+    "tie": tie,
+    "precedence": precedence,
+    "stops nothing": stops_nothing,
+    "last node": last_node,
+    "whole family": whole_family,
+}
+
+
+def answer(scheduler: Scheduler, step: Step, rules: Iterable[str]) -> Placement:
+    """Returns what Pacemaker runs after these rules have changed its CIB."""
+    cib = copy.deepcopy(step.cib)
+    for name in rules:
+        RULES[name](step, cib)
+    return scheduler.place(cib)
+
+
+def explain(scheduler: Scheduler, step: Step) -> list[str] | None:
+    """Returns the rules that are needed to make Pacemaker agree, or None if all do not suffice."""
+    if answer(scheduler, step, []) == step.ours:
+        return []
+    rules = list(RULES)
+    if answer(scheduler, step, rules) != step.ours:
+        return None
+    for name in reversed(RULES):
+        fewer = [other for other in rules if other != name]
+        if answer(scheduler, step, fewer) == step.ours:
+            rules = fewer
+    return rules
