@@ -101,6 +101,8 @@ struct agent_options {
 struct config_member {
 	uint8_t address_count;
 	struct address addresses[PATHS_MAX];
+	uint8_t listen_count; /* 0, or address_count; see config_local_address */
+	struct address listen[PATHS_MAX];
 	uint16_t port;
 	uint8_t key_count;
 	struct public_key keys[SEAL_KEYS_MAX];
@@ -372,6 +374,14 @@ static inline bool config_is_critical(const struct config *config, uint8_t role,
 {
 	const struct config_role *of = &config->roles[role];
 	return config->resources[of->resources[place]].critical && (of->optional >> place & 1) == 0;
+}
+
+/* The address that the member's own host has on this path. A NAT may map the address by which the
+ * others know the member to it. */
+static inline const struct address *config_local_address(const struct config_member *member,
+                                                         uint8_t path)
+{
+	return path < member->listen_count ? &member->listen[path] : &member->addresses[path];
 }
 
 /* `to` must be all zero. Unused parts are not touched, so they take up no memory. */

@@ -539,6 +539,8 @@ static const struct kind {
     [VALUE_DIGEST_KEY] = {"32 hexadecimal digits", .parse = parse_digest_key},
     [VALUE_ADDRESSES] = {"list of 1 to 4 addresses", take_member_address, format_member_addresses,
                          .is_list = true},
+    [VALUE_LISTEN] = {"list of 1 to 4 addresses", take_member_listen, format_member_listen,
+                      .is_list = true},
     [VALUE_KEYS] = {"list of 1 or 2 public keys", take_member_key, format_member_keys,
                     .is_list = true},
     [VALUE_VOTES] = {"0 or 1", take_votes, format_votes, .is_list = false},

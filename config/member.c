@@ -11,33 +11,58 @@
 #include "config/text.h"
 #include "config/value.h"
 
+static enum code add_address(struct address list[PATHS_MAX], uint8_t *count, const char *text,
+                             struct error *error)
+{
+	struct address address;
+	enum code code = value_address(text, &address, error);
+	if (code != CODE_OK)
+		return code;
+	for (uint8_t i = 0; i < *count; i++)
+		if (memcmp(&list[i], &address, sizeof address) == 0)
+			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+	if (*count == PATHS_MAX)
+		return value_too_many(PATHS_MAX, "addresses", error);
+	list[(*count)++] = address;
+	return CODE_OK;
+}
+
+static bool format_addresses(const struct address *list, uint8_t count, struct text *out)
+{
+	const size_t start = out->length;
+	for (uint8_t i = 0; i < count; i++)
+		text_add_item(out, start, address_string(&list[i]).text);
+	return count > 0;
+}
+
 enum code take_member_address(const struct field *field, void *at, const char *text,
                               struct error *error)
 {
 	struct config_member *member = at;
-	struct address address;
 	(void)field;
-	enum code code = value_address(text, &address, error);
-	if (code != CODE_OK)
-		return code;
-	for (uint8_t i = 0; i < member->address_count; i++)
-		if (memcmp(&member->addresses[i], &address, sizeof address) == 0)
-			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
-	if (member->address_count == PATHS_MAX)
-		return value_too_many(PATHS_MAX, "addresses", error);
-	member->addresses[member->address_count++] = address;
-	return CODE_OK;
+	return add_address(member->addresses, &member->address_count, text, error);
 }
 
 bool format_member_addresses(const void *at, const struct config *config, struct text *out)
 {
 	const struct config_member *member = at;
-	const size_t start = out->length;
 	(void)config;
-	for (uint8_t i = 0; i < member->address_count; i++) {
-		text_add_item(out, start, address_string(&member->addresses[i]).text);
-	}
-	return member->address_count > 0;
+	return format_addresses(member->addresses, member->address_count, out);
+}
+
+enum code take_member_listen(const struct field *field, void *at, const char *text,
+                             struct error *error)
+{
+	struct config_member *member = at;
+	(void)field;
+	return add_address(member->listen, &member->listen_count, text, error);
+}
+
+bool format_member_listen(const void *at, const struct config *config, struct text *out)
+{
+	const struct config_member *member = at;
+	(void)config;
+	return format_addresses(member->listen, member->listen_count, out);
 }
 
 enum code take_member_key(const struct field *field, void *at, const char *text,
@@ -180,6 +205,16 @@ static bool families_differ(const struct subject *on, struct evidence *evidence)
 	return false;
 }
 
+static bool listen_does_not_match(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_member *member = member_of(on->draft, on->a);
+	bool differs = member->listen_count != member->address_count;
+	(void)evidence;
+	for (uint8_t i = 0; i < member->listen_count; i++)
+		differs |= member->listen[i].family != member->addresses[i].family;
+	return member->listen_count > 0 && differs;
+}
+
 /* On the wire, members and roles are identified only by their ids. */
 static bool member_ids_are_shared(const struct subject *on, struct evidence *evidence)
 {
@@ -229,6 +264,10 @@ const struct rule member_rules[] = {
      .sentence =
          "path {x} between {a} and {b} would lead from {y} to {z}; expected two IPv4 or two IPv6 "
          "addresses"},
+    {RULE_ERROR, listen_does_not_match, .a = IN_MEMBER,
+     .keys = {{SECTION_NODE, "address"}, {SECTION_NODE, "listen"}},
+     .sentence = "`listen` of {a} does not match its `address`; expected one address of the same "
+                 "family for each, in the same order"},
     {RULE_ERROR, keys_are_shared, .a = IN_MEMBER, .b = IN_MEMBER, .keys = {{SECTION_NODE, "key"}},
      .sentence = "{a} and {b} share a key; expected a separate key pair for each member"},
     {RULE_ERROR, key_is_secret, .a = IN_MEMBER, .keys = {{SECTION_NODE, "key"}},

@@ -10,10 +10,13 @@
 /* For field.c. Each take function adds one item to a struct config_member. */
 enum code take_member_address(const struct field *field, void *at, const char *text,
                               struct error *error);
+enum code take_member_listen(const struct field *field, void *at, const char *text,
+                             struct error *error);
 enum code take_member_key(const struct field *field, void *at, const char *text,
                           struct error *error);
 
 bool format_member_addresses(const void *at, const struct config *config, struct text *out);
+bool format_member_listen(const void *at, const struct config *config, struct text *out);
 bool format_member_keys(const void *at, const struct config *config, struct text *out);
 
 /* Adds a processor or a range to a uint64_t. */

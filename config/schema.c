@@ -117,6 +117,9 @@ static const struct row rows[] = {
 
     {"address", IN_MEMBER, VALUE_ADDRESSES, true, offsetof(struct config, members[0]), MEMBER,
      .help = "where the others reach it, one address for each path"},
+    {"listen", IN_MEMBER, VALUE_LISTEN, false, offsetof(struct config, members[0]), MEMBER,
+     .otherwise = "its address",
+     .help = "the addresses of its host, if a NAT maps `address` to them"},
     {"port", IN_MEMBER, VALUE_NUMBER, false, offsetof(struct config, members[0].port), MEMBER,
      .otherwise = "that of [cluster]", .low = "1", .high = "65535", .help = "its UDP port"},
     {"key", IN_MEMBER, VALUE_KEYS, true, offsetof(struct config, members[0]), MEMBER,

@@ -229,9 +229,13 @@ static bool address_is_of_member(const struct subject *on, struct evidence *evid
 {
 	const struct config_member *member = &on->draft->config->members[on->a->index];
 	for (uint8_t i = 0; i < member->address_count; i++) {
-		if (!address_list_has(resource_of(on, on->b), &member->addresses[i]))
+		const struct address *own = &member->addresses[i];
+		if (!address_list_has(resource_of(on, on->b), own) &&
+		    on->draft->config->setup.members[on->a->index].is_node)
+			own = config_local_address(member, i);
+		if (!address_list_has(resource_of(on, on->b), own))
 			continue;
-		evidence_address(evidence, 'x', &member->addresses[i]);
+		evidence_address(evidence, 'x', own);
 		return true;
 	}
 	return false;
@@ -365,7 +369,7 @@ static uint8_t paths_of(const struct config *config, const struct config_resourc
 	uint8_t paths = 0;
 	for (uint8_t i = 0; i < self->address_count; i++)
 		if (type_is_address(resource) &&
-		    address_is_in_network(resource, &self->addresses[i]))
+		    address_is_in_network(resource, config_local_address(self, i)))
 			paths |= (uint8_t)(1u << i);
 	return paths;
 }

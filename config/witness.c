@@ -28,6 +28,7 @@ static const struct witness_key {
 	const char *with; /* a key that it requires, or NULL */
 } witness_keys[] = {
     {"address", HOST, 0, NULL},
+    {"listen", HOST, 0, NULL},
     {"port", HOST, 0, NULL},
     {"key", HOST, 0, NULL},
     {"cpus", HOST, 0, NULL},

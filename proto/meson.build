@@ -108,6 +108,7 @@ proto_sources = files(
   'wire/query.c',
   'wire/replay_window.c',
   'wire/report_sections.c',
+  'wire/roaming.c',
   'wire/role_sections.c',
   'wire/sent.c',
   'wire/statement.c',

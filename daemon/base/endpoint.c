@@ -24,6 +24,49 @@ void endpoint_fill(struct sockaddr_storage *out, const struct address *address, 
 	}
 }
 
+struct udp_endpoint endpoint_at(const struct address *address, uint16_t port)
+{
+	struct udp_endpoint endpoint = {.family = address->family, .port = port};
+
+	memcpy(endpoint.bytes, address->bytes, sizeof endpoint.bytes);
+	return endpoint;
+}
+
+struct udp_endpoint endpoint_of_socket(const struct sockaddr *from)
+{
+	struct udp_endpoint endpoint = {0};
+
+	if (from->sa_family == AF_INET) {
+		const struct sockaddr_in *v4 = (const struct sockaddr_in *)from;
+
+		endpoint.family = ADDRESS_IPV4;
+		endpoint.port = ntohs(v4->sin_port);
+		memcpy(endpoint.bytes, &v4->sin_addr, sizeof v4->sin_addr);
+	} else if (from->sa_family == AF_INET6) {
+		const struct sockaddr_in6 *v6 = (const struct sockaddr_in6 *)from;
+
+		endpoint.family = ADDRESS_IPV6;
+		endpoint.port = ntohs(v6->sin6_port);
+		memcpy(endpoint.bytes, &v6->sin6_addr, sizeof v6->sin6_addr);
+	}
+	return endpoint;
+}
+
+struct address endpoint_address(const struct udp_endpoint *endpoint)
+{
+	struct address address = {.family = endpoint->family};
+
+	memcpy(address.bytes, endpoint->bytes, sizeof address.bytes);
+	return address;
+}
+
+void endpoint_to_socket(struct sockaddr_storage *out, const struct udp_endpoint *endpoint)
+{
+	const struct address address = endpoint_address(endpoint);
+
+	endpoint_fill(out, &address, endpoint->port);
+}
+
 bool endpoint_is_at(const struct sockaddr *from, const struct address *address)
 {
 	if (from->sa_family == AF_INET)

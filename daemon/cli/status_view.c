@@ -652,9 +652,11 @@ static void print_path(const cJSON *path, const struct paint *paint)
 		               json_double(path, "send_errors"),
 		               json_string(path, "send_error", "?"));
 	(void)snprintf(
-	    text, sizeof text, "path %s -> %s  seen %s  rtt %s  lost in %.0f %% out %.0f %%%s",
-	    json_string(path, "here", "?"), json_string(path, "there", "?"), seen, rtt,
-	    json_double(path, "loss_in_percent"), json_double(path, "loss_out_percent"), errors);
+	    text, sizeof text, "path %s -> %s%s%s  seen %s  rtt %s  lost in %.0f %% out %.0f %%%s",
+	    json_string(path, "here", "?"), json_string(path, "there", "?"),
+	    cJSON_IsString(json_get(path, "endpoint")) ? " at " : "",
+	    json_string(path, "endpoint", ""), seen, rtt, json_double(path, "loss_in_percent"),
+	    json_double(path, "loss_out_percent"), errors);
 	paint_sentence(paint, heard ? PAINT_PLAIN : PAINT_BAD, ' ', text);
 }
 

@@ -5,7 +5,8 @@
  * Each path has a general queue and one for each peer address. So a flood from one address, even a
  * spoofed one, fills one queue and displaces no heartbeat of the other members. In each turn, libuv
  * runs timers first and then reads at most about 32 datagrams from each queue, so a flood delays
- * heartbeats and leases of this member by a few milliseconds at most.
+ * heartbeats and leases of this member by a few milliseconds at most. The queue of a peer across
+ * NAT follows the address at which the peer has settled (proto/wire/roaming.h).
  */
 #include "daemon/io/net.h"
 
@@ -27,12 +28,12 @@ struct net_path {
 	struct net *net;               /* the owner */
 	const struct net_hooks *hooks; /* borrowed */
 	uint8_t index;
-	struct udp_socket *socket; /* owned */
+	struct udp_socket *socket;           /* owned */
+	struct address sources[MEMBERS_MAX]; /* of its queues */
 };
 
 struct net_peer {
 	uint8_t path_count;
-	struct sockaddr_storage addresses[PATHS_MAX];
 	uint64_t errors[PATHS_MAX];
 	int last_error[PATHS_MAX]; /* of libuv; 0: none */
 };
@@ -62,15 +63,35 @@ static uint8_t member_at(const struct config *config, const struct sockaddr *fro
 	return NO_MEMBER;
 }
 
+static int send_to(struct net *net, uint8_t path, const struct udp_endpoint *to,
+                   const uint8_t *datagram, size_t length)
+{
+	struct sockaddr_storage there;
+
+	endpoint_to_socket(&there, to);
+	return udp_socket_send(net->paths[path].socket, (const struct sockaddr *)&there, datagram,
+	                       length);
+}
+
+static void send_reply(struct net *net, struct admission_reply *reply)
+{
+	if (reply->length > 0)
+		(void)send_to(net, reply->path, &reply->to, reply->datagram, reply->length);
+	reply->length = 0;
+}
+
 static void on_datagram(void *context, const struct sockaddr *from, const uint8_t *bytes,
                         size_t length)
 {
 	const struct net_path *path = context;
 	const struct arrival arrival = {.source = member_at(path->net->config, from),
 	                                .path = path->index,
-	                                .at = platform_now()};
+	                                .at = platform_now(),
+	                                .from = endpoint_of_socket(from)};
 
 	path->hooks->received(path->hooks->context, arrival, bytes, length);
+	if (path->net->hooks.admission != NULL)
+		send_reply(path->net, &path->net->hooks.admission->reply);
 }
 
 void net_read_now(struct net *net, const struct net_hooks *hooks)
@@ -83,40 +104,48 @@ void net_read_now(struct net *net, const struct net_hooks *hooks)
 	}
 }
 
-/* The addresses of the others on this path, each once. */
-static size_t sources_of(const struct config *config, uint8_t path,
-                         struct address sources[MEMBERS_MAX])
+/* The addresses of the others on this path. Members behind one address share the first queue that
+ * has this address. */
+static size_t sources_of(const struct net *net, uint8_t path, struct address sources[MEMBERS_MAX])
 {
+	const struct config *config = net->config;
+	const struct admission *admission = net->hooks.admission;
 	const struct config_member *self = &config->members[config->setup.self];
 	size_t count = 0;
 
 	for (uint8_t i = 0; i < config->setup.member_count; i++) {
 		const struct config_member *member = &config->members[i];
-		size_t known = 0;
 
 		if (member == self || path >= member->address_count ||
 		    member->addresses[path].family != self->addresses[path].family)
 			continue;
-		while (known < count && memcmp(&sources[known], &member->addresses[path],
-		                               sizeof sources[known]) != 0)
-			known++;
-		if (known == count)
-			sources[count++] = member->addresses[path];
+		sources[count++] = admission == NULL
+		                       ? member->addresses[path]
+		                       : endpoint_address(&admission->peers[i].paths[path].current);
 	}
 	return count;
+}
+
+static void follow_sources(struct net_path *path)
+{
+	struct address sources[MEMBERS_MAX];
+	const size_t count = sources_of(path->net, path->index, sources);
+
+	if (memcmp(sources, path->sources, count * sizeof *sources) == 0)
+		return;
+	memcpy(path->sources, sources, count * sizeof *sources);
+	udp_socket_sort(path->socket, sources, count);
 }
 
 static enum code add_path(struct net *net, uv_loop_t *loop, struct error *error)
 {
 	const struct config_member *self = &net->config->members[net->config->setup.self];
 	struct net_path *path = &net->paths[net->path_count];
-	struct address sources[MEMBERS_MAX];
-	const size_t count = sources_of(net->config, net->path_count, sources);
 	const struct udp_settings settings = {
 	    .loop = loop,
 	    .guard = net->hooks.guard,
 	    .log = net->hooks.log,
-	    .address = self->addresses[net->path_count],
+	    .address = *config_local_address(self, net->path_count),
 	    .port = self->port,
 	    .dscp = net->config->dscp,
 	    .batch = uv_buf_init(net->batch, sizeof net->batch),
@@ -130,7 +159,9 @@ static enum code add_path(struct net *net, uv_loop_t *loop, struct error *error)
 	if (code != CODE_OK)
 		return code;
 	net->path_count++;
-	return udp_socket_separate(path->socket, sources, count, error);
+	const size_t count = sources_of(net, path->index, path->sources);
+
+	return udp_socket_separate(path->socket, path->sources, count, error);
 }
 
 static enum code open_sockets(struct net *net, uv_loop_t *loop, struct error *error)
@@ -155,9 +186,6 @@ static void fill_peers(struct net *net)
 			continue;
 		peer->path_count = member->address_count < net->path_count ? member->address_count
 		                                                           : net->path_count;
-		for (uint8_t path = 0; path < peer->path_count; path++)
-			endpoint_fill(&peer->addresses[path], &member->addresses[path],
-			              member->port);
 	}
 }
 
@@ -203,13 +231,28 @@ enum code net_open(struct net **net, uv_loop_t *loop, const struct config *confi
 	return code;
 }
 
-static void send_on_all_paths(struct net *net, struct net_peer *peer, uint8_t *datagram,
+/* Returns 0 if the datagram has left for any endpoint of the member, or else an error of libuv. */
+static int send_on_path(struct net *net, uint8_t member, uint8_t path, const uint8_t *datagram,
+                        size_t length)
+{
+	struct udp_endpoint to[ROAMING_DESTINATIONS_MAX];
+	const size_t count = roaming_destinations(&net->hooks.admission->peers[member].paths[path],
+	                                          platform_now(), to);
+	int result = send_to(net, path, &to[0], datagram, length);
+
+	for (size_t i = 1; i < count; i++)
+		if (send_to(net, path, &to[i], datagram, length) == 0)
+			result = 0;
+	return result;
+}
+
+static void send_on_all_paths(struct net *net, uint8_t member, const uint8_t *datagram,
                               size_t length)
 {
+	struct net_peer *peer = &net->peers[member];
+
 	for (uint8_t path = 0; path < peer->path_count; path++) {
-		const int sent = udp_socket_send(net->paths[path].socket,
-		                                 (const struct sockaddr *)&peer->addresses[path],
-		                                 datagram, length);
+		const int sent = send_on_path(net, member, path, datagram, length);
 
 		if (sent < 0) {
 			peer->errors[path]++;
@@ -223,15 +266,17 @@ void net_send(struct net *net, const struct statement *statement, const struct a
 	const struct instant now = platform_now();
 	uint8_t datagram[DATAGRAM_BYTES];
 
-	for (uint8_t path = 0; path < net->path_count; path++)
+	for (uint8_t path = 0; path < net->path_count; path++) {
 		udp_socket_check(net->paths[path].socket, now);
+		follow_sources(&net->paths[path]);
+	}
 	for (uint8_t i = 0; i < net->config->setup.member_count; i++) {
 		const struct admission_peer *peer = &admission->peers[i];
 		size_t length;
 
 		for (uint8_t n = 0;
 		     (length = admission_seal(peer, statement, n, now, datagram)) > 0; n++)
-			send_on_all_paths(net, &net->peers[i], datagram, length);
+			send_on_all_paths(net, i, datagram, length);
 	}
 }
 
@@ -241,9 +286,12 @@ void net_send_one(struct net *net, uint8_t member, uint8_t path, const uint8_t *
 	const struct net_peer *peer = &net->peers[member];
 
 	if (path < peer->path_count)
-		(void)udp_socket_send(net->paths[path].socket,
-		                      (const struct sockaddr *)&peer->addresses[path], datagram,
-		                      length);
+		(void)send_on_path(net, member, path, datagram, length);
+}
+
+struct udp_endpoint net_endpoint(const struct net *net, uint8_t member, uint8_t path)
+{
+	return roaming_endpoint(&net->hooks.admission->peers[member].paths[path], platform_now());
 }
 
 const char *net_why_down(const struct net *net, uint8_t path)

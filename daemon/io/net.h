@@ -21,6 +21,9 @@ struct net_hooks {
 	/* `bytes` is borrowed for the call. */
 	void (*received)(void *context, struct arrival arrival, const uint8_t *bytes,
 	                 size_t length);
+	/* Knows where the peers are, and has the replies to what `received` gave it. Borrowed; if
+	 * it is NULL, datagrams are only received. net_read_now ignores this field. */
+	struct admission *admission;
 	struct guard_channel *guard; /* keeps the ports bound; borrowed, may be NULL */
 	struct log *log; /* Changes of a path's state are logged here. Borrowed; may be NULL. */
 };
@@ -46,6 +49,9 @@ void net_read_now(struct net *net, const struct net_hooks *hooks);
 
 /* Why this member cannot use its own end of the path; NULL: it can. Valid until the next send. */
 const char *net_why_down(const struct net *net, uint8_t path);
+
+/* Where the member is on this path. Across NAT, that is not its configured address and port. */
+struct udp_endpoint net_endpoint(const struct net *net, uint8_t member, uint8_t path);
 
 struct net_errors {
 	uint64_t count;

@@ -193,8 +193,14 @@ enum code udp_socket_separate(struct udp_socket *socket, const struct address *s
 		if (begin_reading(udp, error) != CODE_OK)
 			return CODE_SYSTEM;
 	}
-	(void)platform_udp_sort(socket->queues[0], sources, count, NULL);
+	udp_socket_sort(socket, sources, count);
 	return CODE_OK;
+}
+
+void udp_socket_sort(struct udp_socket *socket, const struct address *sources, size_t count)
+{
+	if (socket->queue_count == count + 1)
+		(void)platform_udp_sort(socket->queues[0], sources, count, NULL);
 }
 
 /* If the address has gone and come again between two examinations, only the sends show that. */

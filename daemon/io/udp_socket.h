@@ -45,6 +45,8 @@ enum code udp_socket_open(struct udp_socket **socket, const struct udp_settings 
  * system can do that. Call it at most once. CODE_SYSTEM: the socket must be closed. */
 enum code udp_socket_separate(struct udp_socket *socket, const struct address *sources,
                               size_t count, struct error *error);
+/* Assigns the queues of udp_socket_separate to as many other sources. */
+void udp_socket_sort(struct udp_socket *socket, const struct address *sources, size_t count);
 
 /* Finds out whether the address has gone or come, and binds or resumes reading as needed. Call it
  * with each heartbeat. While datagrams arrive, it makes no system call. */

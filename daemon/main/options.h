@@ -26,7 +26,7 @@ enum exit_code {
 	EXIT_DEGRADED = 6,    /* status: every role is up, and something needs attention */
 };
 
-enum { OPTIONS_MAX = 14, OPERANDS_MAX = 2 * MEMBERS_MAX };
+enum { OPTIONS_MAX = 16, OPERANDS_MAX = 2 * MEMBERS_MAX };
 
 /* An option is identified by its address. */
 struct cli_option {

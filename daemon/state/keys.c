@@ -12,6 +12,7 @@
 #include <uv.h>
 
 #include "config/print.h"
+#include "daemon/base/endpoint.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 
@@ -244,6 +245,27 @@ enum code known_keys_forget(const char *state_dir, const struct config *undone,
 
 /* --- admission */
 
+/* Nodes share a network, unless one of them says with `listen` that its address is translated. */
+static bool may_be_across_nat(const struct config *config, uint8_t member)
+{
+	return !config->setup.members[member].is_node || config->members[member].listen_count > 0;
+}
+
+static void begin_paths(struct admission_peer *peer, const struct config *config, uint8_t index)
+{
+	const struct config_member *member = &config->members[index];
+
+	peer->roams =
+	    may_be_across_nat(config, index) || may_be_across_nat(config, config->setup.self);
+	peer->heartbeat = config->setup.timing.heartbeat;
+	for (uint8_t path = 0; path < PATHS_MAX; path++) {
+		const struct udp_endpoint configured =
+		    endpoint_at(&member->addresses[path], member->port);
+
+		roaming_begin(&peer->paths[path], &configured, peer->heartbeat);
+	}
+}
+
 void member_keys_load(struct admission *admission, const struct config *config,
                       const struct secret_key *secret)
 {
@@ -253,6 +275,7 @@ void member_keys_load(struct admission *admission, const struct config *config,
 	admission->cluster = setup->name_hash;
 	admission->pseudonym = envelope_pseudonym(&own, config->cluster);
 	admission->member_count = setup->member_count;
+	randombytes_buf(&admission->challenge_secret, sizeof admission->challenge_secret);
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		const struct session_names names = {
 		    config->cluster, setup->members[setup->self].name, setup->members[i].name};
@@ -261,6 +284,7 @@ void member_keys_load(struct admission *admission, const struct config *config,
 			continue;
 		admission->peers[i].id = setup->members[i].id;
 		admission->peers[i].pages_full_at = INSTANT_PAST;
+		begin_paths(&admission->peers[i], config, i);
 		session_begin(&admission->peers[i].session, names, secret, config->members[i].keys,
 		              config->members[i].key_count);
 	}

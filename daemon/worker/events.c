@@ -207,7 +207,7 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 		if (refusal == REFUSAL_NONE)
 			hear_page(daemon, &message);
 		else if (refusal == REFUSAL_TWIN)
-			hear_twin(daemon, arrival);
+			hear_twin(daemon, message.arrival);
 		else if (refusal == REFUSAL_MALFORMED)
 			refused_log_malformed(&daemon->refused_log, error.text);
 	}
@@ -218,6 +218,7 @@ enum code events_open_net(struct daemon *daemon, struct error *error)
 {
 	const struct net_hooks hooks = {.context = daemon,
 	                                .received = received,
+	                                .admission = &daemon->admission,
 	                                .guard = daemon->guard_link.settings.channel,
 	                                .log = daemon->log};
 

@@ -8,9 +8,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/base/endpoint.h"
 #include "daemon/fence/fencer.h"
 #include "daemon/observe/match/matcher.h"
 #include "daemon/observe/notify/notifier.h"
+#include "daemon/platform/platform.h"
 #include "daemon/resource/engine/reannounce.h"
 #include "daemon/state/host_role.h"
 #include "daemon/worker/refused_log.h"
@@ -69,6 +71,35 @@ static void carry_faults(const struct observed_parts *parts, enum handover_direc
 	}
 }
 
+static const struct keyvalue_field endpoint_fields[] = {
+    {"family", KEYVALUE_BYTES, offsetof(struct udp_endpoint, family), 1},
+    {"address", KEYVALUE_BYTES, offsetof(struct udp_endpoint, bytes), ADDRESS_BYTES},
+    {"port", KEYVALUE_BYTES, offsetof(struct udp_endpoint, port), 2},
+};
+static const struct keyvalue_format endpoint_format = {"endpoint 1", endpoint_fields, 3, 3};
+
+/* A peer across NAT need not prove its endpoint again. The key names the configured endpoint, so
+ * an edit of that takes effect at once. */
+static void carry_endpoints(const struct observed_parts *parts, uint8_t member,
+                            enum handover_direction direction)
+{
+	const struct setup_member *setup = &parts->setup->members[member];
+	struct admission_peer *peer = &parts->admission->peers[member];
+	char key[NAME_BYTES];
+
+	for (uint8_t path = 0; peer->roams && path < setup->path_count; path++) {
+		struct roaming *roaming = &peer->paths[path];
+		const struct address address = endpoint_address(&roaming->configured);
+		struct udp_endpoint endpoint = roaming_endpoint(roaming, platform_now());
+
+		(void)snprintf(key, sizeof key, "%" PRIx64 "-%u",
+		               setup->id ^ name_id(address_string(&address).text), path);
+		handover_carry(parts->handover, direction, key, &endpoint_format, &endpoint);
+		if (direction == HANDOVER_LOAD)
+			roaming_resume(roaming, &endpoint);
+	}
+}
+
 void observations_carry(const struct observed_parts *parts, enum handover_direction direction)
 {
 	const struct setup *setup = parts->setup;
@@ -77,6 +108,8 @@ void observations_carry(const struct observed_parts *parts, enum handover_direct
 	for (uint8_t i = 0; i < setup->member_count; i++)
 		handover_carry(parts->handover, direction, setup->members[i].name, &fencing,
 		               &parts->fencer->runs[i]);
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		carry_endpoints(parts, i, direction);
 	matcher_carry(parts->matcher, parts->handover, direction);
 	notifier_carry(parts->notifier, parts->handover, direction);
 	carry_faults(parts, direction);

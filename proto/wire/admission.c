@@ -24,6 +24,8 @@ enum {
 	HEARD_HEARTBEATS = 5,
 	/* A peer that is silent for so long may have restarted, and be unable to say so. */
 	CONFIRMED_HEARTBEATS = 2,
+	/* So many datagrams may arrive from a new source before it has proved itself. */
+	UNPROVEN_EXPECTED = 32,
 };
 
 void admission_count(struct admission *admission, uint8_t member, enum refusal refusal)
@@ -118,6 +120,89 @@ static enum refusal open_heartbeat(struct admission_peer *peer, struct message *
 	return REFUSAL_NONE;
 }
 
+/* --- the source */
+
+static struct roaming_arrival roaming_arrival_of(const struct arrival *arrival)
+{
+	return (struct roaming_arrival){arrival->from, arrival->path, arrival->at};
+}
+
+static void reply_with(struct admission *admission, const struct message *message,
+                       const uint8_t bytes[ROAMING_MESSAGE_BYTES])
+{
+	const struct session *session = &admission->peers[message->arrival.source].session;
+	struct admission_reply *reply = &admission->reply;
+
+	reply->path = message->arrival.path;
+	reply->to = message->arrival.from;
+	reply->length = envelope_seal(&session->to[message->key], bytes, ROAMING_MESSAGE_BYTES,
+	                              reply->datagram);
+}
+
+static bool is_heartbeat(const struct message *message)
+{
+	return message->bytes[0] == MESSAGE_PAGE || message->bytes[0] == MESSAGE_RENEWAL;
+}
+
+/* Reads the stamp of the first page, which is zero if it cannot be known, as in a renewal of
+ * statements that this member does not keep. Overwrites message->body. */
+static struct stamp peek_stamp(const struct admission *admission, struct message *message)
+{
+	const uint8_t sender = message->arrival.source;
+	const struct confirmation *known = &admission->peers[sender].confirmation;
+	struct statement_reader reader;
+	struct stamp stamp;
+
+	if (statement_open(&reader, message->bytes, message->length) &&
+	    (reader.signature != NULL || (is_of(known, &reader) && known->missing == 0)) &&
+	    statement_read(&reader, &admission->held[reader.next][sender], &message->body) &&
+	    wire_peek(message->body.bytes, message->body.length, &stamp))
+		return stamp;
+	return (struct stamp){0};
+}
+
+/* Returns whether the source is proven, and challenges it if it is new. A heartbeat is longer than
+ * a challenge, so a forged source gains nothing by it. */
+static bool hear_source(struct admission *admission, struct message *message)
+{
+	const struct roaming_arrival arrival = roaming_arrival_of(&message->arrival);
+	struct roaming *roaming = &admission->peers[message->arrival.source].paths[arrival.path];
+	const struct symmetric_key *secret = &admission->challenge_secret;
+	uint8_t challenge[ROAMING_MESSAGE_BYTES];
+
+	if (is_heartbeat(message) &&
+	    roaming_challenge(roaming, secret, &arrival, peek_stamp(admission, message), challenge))
+		reply_with(admission, message, challenge);
+	(void)roaming_take_response(roaming, secret, &arrival, message->bytes, message->length);
+	return roaming_hear(roaming, &arrival);
+}
+
+/* `source` is the member that has the source address. The first datagrams after a change of a
+ * mapping are no fault, and are not counted. */
+static enum refusal check_source(struct admission *admission, struct message *message,
+                                 uint8_t source)
+{
+	const uint8_t sender = message->arrival.source;
+	struct admission_peer *peer = &admission->peers[sender];
+	const bool is_proven = peer->roams && hear_source(admission, message);
+	uint8_t response[ROAMING_MESSAGE_BYTES];
+
+	if (source != sender && !is_proven) {
+		if (!peer->roams || peer->unproven == UNPROVEN_EXPECTED)
+			return refuse(admission, sender, REFUSAL_SOURCE);
+		peer->unproven++;
+		return REFUSAL_SOURCE;
+	}
+	struct roaming *roaming = &peer->paths[message->arrival.path];
+
+	if (source != sender && !udp_endpoint_equal(&message->arrival.from, &roaming->current))
+		peer->unproven = 0;
+	if (roaming_respond(roaming, message->bytes, message->length, message->arrival.at,
+	                    response))
+		reply_with(admission, message, response);
+	return REFUSAL_NONE;
+}
+
 enum refusal admission_open(struct admission *admission, const uint8_t *datagram, size_t length,
                             struct arrival arrival, struct message *message)
 {
@@ -135,18 +220,40 @@ enum refusal admission_open(struct admission *admission, const uint8_t *datagram
 		return mismatch(admission, arrival, REFUSAL_UNKNOWN_MEMBER);
 	if (!decrypt(&admission->peers[sender].session, datagram, length, message))
 		return mismatch(admission, arrival, REFUSAL_BAD_TAG);
-	if (arrival.source != sender)
-		return refuse(admission, sender, REFUSAL_SOURCE);
+	message->arrival = arrival;
+	message->arrival.source = sender;
+	if (check_source(admission, message, arrival.source) != REFUSAL_NONE)
+		return REFUSAL_SOURCE;
 	if (admission->mismatches[sender].reason != REFUSAL_CLUSTER_ID) /* only a page shows that */
 		admission->mismatches[sender].reason = REFUSAL_NONE;
-	message->arrival = arrival;
 	message->id = head.id | 1; /* no empty place among the recent ones has it */
 	message->twin = (struct stamp){0};
 	message->reader.next = message->reader.end = 0;
-	if (message->bytes[0] != MESSAGE_PAGE && message->bytes[0] != MESSAGE_RENEWAL)
+	if (!is_heartbeat(message))
 		return REFUSAL_NONE;
 	const enum refusal reason = open_heartbeat(&admission->peers[sender], message);
 	return reason == REFUSAL_NONE ? reason : refuse(admission, sender, reason);
+}
+
+static void keep_endpoints(struct admission_peer *peer, const struct admission_peer *before,
+                           struct instant now)
+{
+	for (uint8_t path = 0; peer->roams && path < PATHS_MAX; path++) {
+		const struct udp_endpoint endpoint = roaming_endpoint(&before->paths[path], now);
+
+		if (udp_endpoint_equal(&peer->paths[path].configured,
+		                       &before->paths[path].configured))
+			roaming_resume(&peer->paths[path], &endpoint);
+	}
+}
+
+void admission_keep_endpoints(struct admission *admission, const struct admission *before,
+                              struct instant now)
+{
+	for (uint8_t i = 0; i < admission->member_count; i++)
+		for (uint8_t k = 0; k < before->member_count; k++)
+			if (admission->peers[i].id == before->peers[k].id)
+				keep_endpoints(&admission->peers[i], &before->peers[k], now);
 }
 
 size_t admission_seal(const struct admission_peer *peer, const struct statement *statement,
@@ -215,6 +322,7 @@ static void follow(struct admission_peer *peer, const struct message *message,
 	const struct instant now = message->arrival.at;
 	struct confirmation *known = &peer->confirmation;
 
+	peer->heartbeat = heartbeat;
 	peer->session.key = message->key;
 	peer->session.heard_until =
 	    instant_later(instant_plus(now, span_ms(HEARD_MS)),
@@ -254,9 +362,12 @@ enum refusal admission_next_page(struct admission *admission, struct message *me
                                  struct heartbeat *page, struct error *error)
 {
 	const uint8_t sender = message->arrival.source;
+	const struct roaming_arrival arrival = roaming_arrival_of(&message->arrival);
+	struct admission_peer *peer = &admission->peers[sender];
 
 	assert(admission_has_page(message));
 	if (message->twin.incarnation != 0) {
+		roaming_hear_page(&peer->paths[arrival.path], &arrival, peer->heartbeat);
 		page->stamp = message->twin;
 		message->twin.seq++;
 		message->reader.next++;
@@ -273,7 +384,8 @@ enum refusal admission_next_page(struct admission *admission, struct message *me
 	}
 	admission->mismatches[sender].reason = REFUSAL_NONE;
 	if (stamp_newer(page->stamp, heard[sender].newest))
-		follow(&admission->peers[sender], message, page->timing.heartbeat);
+		follow(peer, message, page->timing.heartbeat);
+	roaming_hear_page(&peer->paths[arrival.path], &arrival, peer->heartbeat);
 	remember(admission, message, page->stamp);
 	clone_note_admitted(clone, message->arrival.path, page->timing.heartbeat);
 	return REFUSAL_NONE;
@@ -309,7 +421,9 @@ const char *refusal_advice(enum refusal refusal)
 	    [REFUSAL_UNKNOWN_MEMBER] = "the sender is not in this configuration",
 	    [REFUSAL_BAD_TAG] =
 		"the sender's key is not in this configuration: compare the keys in both files",
-	    [REFUSAL_SOURCE] = "the source address is not one of the member's: compare `address`",
+	    [REFUSAL_SOURCE] =
+		"the source address is not one of the member's: compare `address`; "
+		"across NAT, the answers may be blocked, or two hosts may use the same key",
 	    [REFUSAL_REPLAY] = "a network delays or duplicates them; if it continues, two hosts "
 			       "may use the same key, or traffic is being replayed",
 	    [REFUSAL_TOO_MANY] = "flood from the sender",

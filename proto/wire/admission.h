@@ -15,6 +15,7 @@
 #include "proto/wire/envelope.h"
 #include "proto/wire/heartbeat.h"
 #include "proto/wire/replay_window.h"
+#include "proto/wire/roaming.h"
 #include "proto/wire/statement.h"
 
 enum refusal {
@@ -25,7 +26,7 @@ enum refusal {
 	REFUSAL_WRONG_CLUSTER, /* for another cluster, or another key than this member has */
 	REFUSAL_UNKNOWN_MEMBER,
 	REFUSAL_BAD_TAG,  /* not sealed with a key that the member has here */
-	REFUSAL_SOURCE,   /* a member, but not from one of its addresses */
+	REFUSAL_SOURCE,   /* a member, but from neither its address nor a proven source */
 	REFUSAL_REPLAY,   /* not newer than what was heard */
 	REFUSAL_TOO_MANY, /* over the member's limit of pages or queries */
 	REFUSAL_BAD_SIGNATURE,
@@ -49,6 +50,18 @@ struct admission_peer {
 	struct instant pages_full_at; /* see rate_limit.h */
 	uint64_t refused[REFUSALS];   /* by sender or, until that is proven, by source address */
 	struct admission_recent recent;
+	struct span heartbeat; /* as its newest page declares */
+	bool roams;            /* a NAT may lie in between, so other sources may prove themselves */
+	uint8_t unproven; /* datagrams from such sources since one was last admitted; clamped */
+	struct roaming paths[PATHS_MAX];
+};
+
+/* A sealed challenge or response (roaming.h), which goes back to the source of a datagram. */
+struct admission_reply {
+	size_t length; /* 0: there is none */
+	uint8_t path;
+	struct udp_endpoint to;
+	uint8_t datagram[DATAGRAM_BYTES];
 };
 
 /* The last envelope from the address of a member, if it did not open. Anyone can cause one. */
@@ -63,6 +76,8 @@ struct admission {
 	uint64_t
 	    cluster_id; /* the caller sets this to member_cluster_id before it asks for pages */
 	uint8_t member_count;
+	struct symmetric_key challenge_secret; /* random */
+	struct admission_reply reply; /* to the last datagram; the caller sends and clears it */
 	uint64_t refused_strangers[REFUSALS];
 	struct admission_mismatch mismatches[MEMBERS_MAX];
 	struct clone_evidence clones[MEMBERS_MAX]; /* only reported, like the mismatches */
@@ -75,6 +90,7 @@ struct arrival {
 	uint8_t source; /* member that has the source address; NO_MEMBER: none */
 	uint8_t path;   /* the receiving socket's index */
 	struct instant at;
+	struct udp_endpoint from;
 };
 
 /* An authentic message of the member arrival.source. */
@@ -90,7 +106,8 @@ struct message {
 	struct page_body body; /* of the page that was admitted last */
 };
 
-/* Opens the envelope. Only REFUSAL_NONE sets *message. */
+/* Opens the envelope. Only REFUSAL_NONE sets *message, whose arrival.source is then the sender. Any
+ * result may leave a datagram in admission->reply. */
 enum refusal admission_open(struct admission *admission, const uint8_t *datagram, size_t length,
                             struct arrival arrival, struct message *message);
 
@@ -107,6 +124,10 @@ enum refusal admission_next_page(struct admission *admission, struct message *me
  * there are no more. */
 size_t admission_seal(const struct admission_peer *peer, const struct statement *statement,
                       uint8_t index, struct instant now, uint8_t datagram[DATAGRAM_BYTES]);
+
+/* After an edit of the configuration, continues at the endpoints that `before` has learned. */
+void admission_keep_endpoints(struct admission *admission, const struct admission *before,
+                              struct instant now);
 
 /* Counts a refusal made elsewhere, for a member or, with NO_MEMBER, for strangers. */
 void admission_count(struct admission *admission, uint8_t member, enum refusal refusal);

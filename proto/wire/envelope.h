@@ -25,7 +25,8 @@ enum {
 	MESSAGE_BYTES = DATAGRAM_BYTES - ENVELOPE_HEAD_BYTES - AUTH_TAG_BYTES,
 };
 
-/* The first byte of a message; see statement.h, query.h, mtu.h and replica/secret.h. */
+/* The first byte of a message; see statement.h, query.h, mtu.h, roaming.h and
+ * replica/secret.h. */
 enum message_kind {
 	MESSAGE_PAGE = 1,
 	MESSAGE_RENEWAL,
@@ -35,6 +36,8 @@ enum message_kind {
 	MESSAGE_SECRET_REPLY,
 	MESSAGE_MTU_PROBE = 8,
 	MESSAGE_MTU_ECHO,
+	MESSAGE_CHALLENGE,
+	MESSAGE_RESPONSE,
 };
 
 struct pseudonyms {

@@ -198,7 +198,23 @@ bool join_unseal(struct join_session *session, uint8_t *message, size_t length, 
 	return true;
 }
 
-void join_guest_write(const struct join_guest *guest, uint8_t bytes[JOIN_GUEST_BYTES])
+static void write_addresses(const struct join_address *list, size_t count, uint8_t *at)
+{
+	for (size_t i = 0; i < count; i++, at += JOIN_ADDRESS_BYTES) {
+		at[0] = list[i].family;
+		memcpy(at + 1, list[i].bytes, sizeof list[i].bytes);
+	}
+}
+
+static void read_addresses(const uint8_t *at, size_t count, struct join_address *list)
+{
+	for (size_t i = 0; i < count; i++, at += JOIN_ADDRESS_BYTES) {
+		list[i].family = at[0];
+		memcpy(list[i].bytes, at + 1, sizeof list[i].bytes);
+	}
+}
+
+size_t join_guest_write(const struct join_guest *guest, uint8_t *bytes)
 {
 	uint8_t *at = bytes;
 	memset(bytes, 0, JOIN_GUEST_BYTES);
@@ -206,27 +222,28 @@ void join_guest_write(const struct join_guest *guest, uint8_t bytes[JOIN_GUEST_B
 	at += NAME_BYTES;
 	*at++ = guest->is_witness;
 	*at++ = guest->address_count;
-	for (size_t i = 0; i < guest->address_count; i++, at += JOIN_ADDRESS_BYTES) {
-		at[0] = guest->addresses[i].family;
-		memcpy(at + 1, guest->addresses[i].bytes, sizeof guest->addresses[i].bytes);
-	}
+	write_addresses(guest->addresses, guest->address_count, at);
 	memcpy(bytes + JOIN_GUEST_BYTES - SEAL_PUBLIC_BYTES, guest->key.bytes, SEAL_PUBLIC_BYTES);
+	write_addresses(guest->listen, guest->listen_count, bytes + JOIN_GUEST_BYTES);
+	return JOIN_GUEST_BYTES + (size_t)guest->listen_count * JOIN_ADDRESS_BYTES;
 }
 
 bool join_guest_read(const uint8_t *bytes, size_t length, struct join_guest *guest)
 {
 	const uint8_t *at = bytes + NAME_BYTES;
-	if (length != JOIN_GUEST_BYTES || bytes[NAME_BYTES - 1] != 0 || at[0] > 1 || at[1] == 0 ||
+	if (length < JOIN_GUEST_BYTES || bytes[NAME_BYTES - 1] != 0 || at[0] > 1 || at[1] == 0 ||
 	    at[1] > PATHS_MAX)
+		return false;
+	const bool listens = length > JOIN_GUEST_BYTES;
+	if (listens && length != JOIN_GUEST_BYTES + (size_t)at[1] * JOIN_ADDRESS_BYTES)
 		return false;
 	memset(guest, 0, sizeof *guest);
 	memcpy(guest->name, bytes, sizeof guest->name);
 	guest->is_witness = *at++ == 1;
 	guest->address_count = *at++;
-	for (size_t i = 0; i < guest->address_count; i++, at += JOIN_ADDRESS_BYTES) {
-		guest->addresses[i].family = at[0];
-		memcpy(guest->addresses[i].bytes, at + 1, sizeof guest->addresses[i].bytes);
-	}
+	read_addresses(at, guest->address_count, guest->addresses);
 	memcpy(guest->key.bytes, bytes + JOIN_GUEST_BYTES - SEAL_PUBLIC_BYTES, SEAL_PUBLIC_BYTES);
+	guest->listen_count = listens ? guest->address_count : 0;
+	read_addresses(bytes + JOIN_GUEST_BYTES, guest->listen_count, guest->listen);
 	return true;
 }

@@ -42,6 +42,8 @@ enum {
 	JOIN_SEALED_BYTES = JOIN_HEAD_BYTES + AUTH_TAG_BYTES,
 	JOIN_ADDRESS_BYTES = 17, /* 1 family, 16 as in struct address */
 	JOIN_GUEST_BYTES = NAME_BYTES + 2 + PATHS_MAX * JOIN_ADDRESS_BYTES + SEAL_PUBLIC_BYTES,
+	JOIN_GUEST_BYTES_MAX =
+	    JOIN_GUEST_BYTES + PATHS_MAX * JOIN_ADDRESS_BYTES, /* with `listen` */
 };
 
 struct join_token {
@@ -114,8 +116,12 @@ struct join_guest {
 	uint8_t address_count;
 	struct join_address addresses[PATHS_MAX];
 	struct public_key key;
+	uint8_t listen_count; /* 0, or address_count */
+	struct join_address listen[PATHS_MAX];
 };
 
-void join_guest_write(const struct join_guest *guest, uint8_t bytes[JOIN_GUEST_BYTES]);
+/* Returns the length, which is JOIN_GUEST_BYTES unless the guest has `listen` addresses. `bytes`
+ * needs room for JOIN_GUEST_BYTES_MAX then. */
+size_t join_guest_write(const struct join_guest *guest, uint8_t *bytes);
 /* False if the layout is wrong. config/ validates the name, addresses and key. */
 bool join_guest_read(const uint8_t *bytes, size_t length, struct join_guest *guest);

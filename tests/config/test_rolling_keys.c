@@ -90,6 +90,7 @@ static const struct edit {
     {SECTION_CLUSTER, "clock_warn", "[cluster]", "[cluster]\nclock_warn = 9s", SAME},
     {SECTION_CLUSTER, "clock_refuse", "[cluster]", "[cluster]\nclock_refuse = 9s", SAME},
     {SECTION_NODE, "address", "10.0.0.1", "10.0.0.7", SAME},
+    {SECTION_NODE, "listen", "[node alpha]", "[node alpha]\nlisten = 172.31.0.5", SAME},
     {SECTION_NODE, "port", "[node alpha]", "[node alpha]\nport = 7361", SAME},
     {SECTION_NODE, "key", "W63ugvYOMQEzJgFXS76qPgBQRE6WoXALhZnA9xcaJj0=",
      "xBGBfeYO5cj9+BJtgouPtjaAd3KWmhwBQgvySTTzYuo=", SAME},

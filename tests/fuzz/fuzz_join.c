@@ -32,13 +32,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	/* In memory that ends where it ends, so that the sanitizer sees the first byte too many. */
 	uint8_t *copy = malloc(size + 1);
 	struct join_guest guest, again;
-	uint8_t bytes[JOIN_GUEST_BYTES];
+	uint8_t bytes[JOIN_GUEST_BYTES_MAX];
 	assert(copy != NULL);
 	memcpy(copy, data, size);
 	stranger(copy, size);
 	if (join_guest_read(data, size, &guest)) {
-		join_guest_write(&guest, bytes);
-		assert(join_guest_read(bytes, sizeof bytes, &again));
+		const size_t length = join_guest_write(&guest, bytes);
+		assert(length == size && join_guest_read(bytes, length, &again));
+		assert(memcmp(guest.listen, again.listen, sizeof guest.listen) == 0);
 		assert(strcmp(guest.name, again.name) == 0);
 		assert(memcmp(guest.addresses, again.addresses, sizeof guest.addresses) == 0);
 	}

@@ -64,7 +64,7 @@ static void deliver(uint8_t from, const struct flight *flight, uint8_t path)
 	struct message message;
 	const enum refusal opened =
 	    admission_open(&to->admission, flight->datagram.bytes, flight->datagram.length,
-	                   (struct arrival){from, path, now}, &message);
+	                   (struct arrival){.source = from, .path = path, .at = now}, &message);
 
 	assert(opened == REFUSAL_NONE || opened == REFUSAL_REPLAY);
 	while (opened == REFUSAL_NONE && admission_has_page(&message)) {

@@ -176,6 +176,7 @@ class Cluster(Faults, base.Cluster):
         self.unlisted = set()  # members that the next file does not have
         self.voteless = set()  # and those to which it gives no vote
         self.capacities = {}  # of nodes, in the next file
+        self.listen = {}  # the `listen` of members, in the next file
         self.keys = {name: [self.make_key(name)] for name in self.members}
         self.write_configuration()
         lab.clusters.append(self)
@@ -199,6 +200,7 @@ class Cluster(Faults, base.Cluster):
                 member.name,
                 {
                     "address": ", ".join(port.ipv4 for port in ports),
+                    "listen": self.listen.get(member.name),
                     "key": ", ".join((keys or self.keys)[member.name]),
                     **(
                         {"capacity": self.capacities[member.name]}

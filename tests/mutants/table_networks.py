@@ -47,8 +47,8 @@ NETWORKS = [
     Mutant(
         "one-queue-for-all",
         "daemon/io/net.c",
-        "if (known == count)",
-        "if (known > count)",
+        "return udp_socket_separate(path->socket, path->sources, count, error);",
+        "return udp_socket_separate(path->socket, path->sources, 0 * count, error);",
         "what comes from one address pushes out no datagram of the others",
         killers=("daemon/net",),
     ),

@@ -164,4 +164,28 @@ WIRE = [
         "a vote that is renewed costs no signature",
         ("proto/statement",),
     ),
+    Mutant(
+        "response-from-anywhere",
+        "proto/wire/roaming.c",
+        "\tif (reader_take(&reader, 8) != cookie_of(secret, arrival, time))\n\t\treturn false;\n",
+        "\t(void)secret;\n",
+        "a response counts only from the endpoint that was challenged",
+        ("proto/roaming",),
+    ),
+    Mutant(
+        "replayed-original-ignored",
+        "proto/wire/roaming.c",
+        "\troaming->settled_at = INSTANT_NEVER; /* the current endpoint still exists */\n",
+        "",
+        "an attacker whose copies come first never replaces a working endpoint",
+        ("proto/roaming",),
+    ),
+    Mutant(
+        "candidate-beside-original",
+        "proto/wire/roaming.c",
+        "instant_reached(now, roaming->current_busy_until);",
+        "true;",
+        "a clone at another address is not admitted while the original runs",
+        ("proto/roaming",),
+    ),
 ]

@@ -91,6 +91,7 @@ proto_tests = [
   'restart',
   'retire',
   'retract',
+  'roaming',
   'role_sections',
   'role_table',
   'scheduler',

@@ -90,8 +90,9 @@ static enum refusal arrive(struct end *to, struct datagram datagram, uint8_t sou
 	memset(&got.message, 0xa5, sizeof got.message);
 	got.message.reader.next = 1;
 	got.pages = 0;
-	enum refusal refusal = admission_open(&to->admission, datagram.bytes, datagram.length,
-	                                      (struct arrival){source, path, now}, &got.message);
+	enum refusal refusal = admission_open(
+	    &to->admission, datagram.bytes, datagram.length,
+	    (struct arrival){.source = source, .path = path, .at = now}, &got.message);
 	if (refusal != REFUSAL_NONE)
 		return refusal;
 	for (; admission_has_page(&got.message); got.pages++) {

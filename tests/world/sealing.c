@@ -229,8 +229,8 @@ void sealing_receive(struct world *world, uint8_t h, const struct happening *ite
 {
 	struct host *host = &world->hosts[h];
 	const struct page *sent = world->net.pages[item->page];
-	const struct arrival arrival = {sent->from, item->path,
-	                                clock_show(&host->clock, world->now)};
+	const struct arrival arrival = {
+	    .source = sent->from, .path = item->path, .at = clock_show(&host->clock, world->now)};
 	struct endpoint *end = endpoint_of(world, h);
 	struct message message;
 	if (is_refused(

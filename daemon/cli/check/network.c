@@ -33,8 +33,8 @@ struct paths {
 static void find_interfaces(struct paths *paths)
 {
 	for (uint8_t i = 0; i < paths->self->address_count; i++)
-		if (network_find(paths->network, &paths->self->addresses[i], &paths->place[i],
-		                 NULL) == CODE_OK)
+		if (network_find(paths->network, config_local_address(paths->self, i),
+		                 &paths->place[i], NULL) == CODE_OK)
 			paths->index[i] = network_index(paths->network, paths->place[i].interface);
 }
 
@@ -52,7 +52,7 @@ static void check_sharing(struct paths *paths, uint8_t path)
 
 static bool leaves_elsewhere(struct paths *paths, uint8_t path, const struct address *to)
 {
-	const struct address *from = &paths->self->addresses[path];
+	const struct address *from = config_local_address(paths->self, path);
 	struct network_link link;
 	unsigned index = 0;
 
@@ -422,12 +422,16 @@ static void report_missing(struct check *check, const struct config_member *self
 	if (check->is_periodic)
 		return;
 	for (uint8_t i = 0; i < self->address_count; i++)
-		has_another |= platform_check_address(&self->addresses[i], NULL) == CODE_OK;
+		has_another |=
+		    platform_check_address(config_local_address(self, i), NULL) == CODE_OK;
 	if (has_another)
 		check_warning(check, "address", "%s: the daemon uses its other networks meanwhile",
 		              why);
 	else
-		check_missing(check, "address", "%s", why);
+		check_missing(check, "address", "%s%s", why,
+		              self->listen_count > 0 ? ""
+		                                     : "; if a NAT maps it to this host, name the "
+		                                       "host's own address in `listen`");
 }
 
 void check_port(struct check *check)
@@ -436,10 +440,14 @@ void check_port(struct check *check)
 	struct error error;
 
 	for (uint8_t i = 0; i < self->address_count; i++) {
-		enum code code = platform_check_port(&self->addresses[i], self->port, &error);
+		const struct address *local = config_local_address(self, i);
+		enum code code = platform_check_port(local, self->port, &error);
 
 		if (code == CODE_OK || (code == CODE_EXISTS && check->guard != 0))
-			check_ok(check, "address", "%s", address_string(&self->addresses[i]).text);
+			check_ok(check, "address", "%s%s%s",
+			         address_string(&self->addresses[i]).text,
+			         self->listen_count > 0 ? ", listening on " : "",
+			         self->listen_count > 0 ? address_string(local).text : "");
 		else if (code == CODE_NOT_FOUND)
 			report_missing(check, self, error.text);
 		else

@@ -15,6 +15,7 @@
 
 enum {
 	LONGEST = JOIN_SEALED_BYTES + CONFIG_FILE_BYTES,
+	BACKLOG = 16,
 	HANDSHAKE_MS = 10000,
 	WAIT_MS = (JOIN_MINUTES + 1) * 60 * 1000, /* for the other guests */
 };
@@ -25,6 +26,8 @@ struct guest {
 	struct guest_settings settings;
 	struct link *link; /* owned */
 	uv_timer_t timer;
+	uv_tcp_t listener; /* in use only with is_reverse */
+	unsigned open;     /* handles */
 	enum stage stage;
 	uint8_t hello[JOIN_HELLO_BYTES];
 	struct join_pair pair;
@@ -46,32 +49,56 @@ static void fail(struct guest *guest, enum code code, const char *why)
 	finish(guest, &error);
 }
 
-static void ask(struct guest *guest)
+static struct join_address join_address_of(const struct address *address)
 {
-	uint8_t message[JOIN_KEY_BYTES + JOIN_SEALED_BYTES + JOIN_GUEST_BYTES];
+	struct join_address made = {.family = address->family};
+	memcpy(made.bytes, address->bytes, sizeof made.bytes);
+	return made;
+}
+
+static void take_addresses_of_link(struct guest *guest)
+{
 	struct join_guest *self = &guest->settings.self;
 	struct address own;
-	if (self->address_count == 0 && link_own_address(guest->link, &own)) {
-		self->address_count = 1;
-		self->addresses[0].family = own.family;
-		memcpy(self->addresses[0].bytes, own.bytes, sizeof own.bytes);
-	}
+	if (!link_own_address(guest->link, &own))
+		return;
+	const struct address *known = guest->settings.is_reverse ? &guest->settings.address : &own;
+	self->addresses[self->address_count++] = join_address_of(known);
+	if (memcmp(known, &own, sizeof own) != 0)
+		self->listen[self->listen_count++] = join_address_of(&own);
+}
+
+static void ask(struct guest *guest)
+{
+	uint8_t message[JOIN_KEY_BYTES + JOIN_SEALED_BYTES + JOIN_GUEST_BYTES_MAX];
+	const struct join_guest *self = &guest->settings.self;
+	if (self->address_count == 0)
+		take_addresses_of_link(guest);
 	memcpy(message, guest->pair.public, JOIN_KEY_BYTES);
-	join_guest_write(self, message + JOIN_KEY_BYTES + JOIN_HEAD_BYTES);
+	const size_t said = join_guest_write(self, message + JOIN_KEY_BYTES + JOIN_HEAD_BYTES);
 	const size_t length =
-	    join_seal(&guest->session, JOIN_REQUEST, message + JOIN_KEY_BYTES, JOIN_GUEST_BYTES);
+	    join_seal(&guest->session, JOIN_REQUEST, message + JOIN_KEY_BYTES, said);
 	link_send(guest->link, message, JOIN_KEY_BYTES + length);
 	guest->stage = GUEST_ASKS;
+}
+
+/* Anybody can connect to a guest that listens, and must not end its wait. */
+static void drop_stranger(struct guest *guest)
+{
+	link_close(guest->link);
+	guest->link = NULL;
 }
 
 static void take_reply(struct guest *guest, const uint8_t *message, size_t length)
 {
 	const struct join_token *token = &guest->settings.token;
-	if (length != JOIN_HELLO_BYTES || !join_reply_matches(token, guest->hello, message) ||
-	    !join_session_of_guest(token, &guest->pair, message, &guest->session))
-		fail(guest, CODE_DENIED, "the host there does not have this token");
-	else
+	if (length == JOIN_HELLO_BYTES && join_reply_matches(token, guest->hello, message) &&
+	    join_session_of_guest(token, &guest->pair, message, &guest->session))
 		ask(guest);
+	else if (guest->settings.is_reverse)
+		drop_stranger(guest);
+	else
+		fail(guest, CODE_DENIED, "the host there does not have this token");
 }
 
 static void store(struct guest *guest, const char *text, size_t length, bool is_private)
@@ -151,6 +178,10 @@ static void ended(void *context, const char *why)
 {
 	struct guest *guest = context;
 	char text[ERROR_TEXT_BYTES];
+	if (guest->settings.is_reverse && guest->stage == GUEST_GREETS) {
+		drop_stranger(guest);
+		return;
+	}
 	if (guest->stage == GUEST_WAITS)
 		(void)snprintf(text, sizeof text, "the invitation has ended: %s", why);
 	else if (link_is_connected(guest->link))
@@ -169,14 +200,56 @@ static void ended(void *context, const char *why)
 static void expired(uv_timer_t *timer)
 {
 	struct guest *guest = timer->data;
-	ended(guest, "no answer");
+	if (guest->settings.is_reverse && guest->stage == GUEST_GREETS)
+		fail(guest, CODE_TIMEOUT, "no host with this token has connected to this address");
+	else
+		ended(guest, "no answer");
+}
+
+static enum code connect_to_inviter(struct guest *guest, struct error *error)
+{
+	const struct guest_settings *settings = &guest->settings;
+	const struct link_hooks hooks = {.context = guest, .received = received, .ended = ended};
+	const enum code code =
+	    link_connect(&guest->link, settings->loop, &settings->address, settings->port,
+	                 settings->take_step != NULL ? LINK_STEP_BYTES : LONGEST, &hooks, error);
+	if (code == CODE_OK)
+		link_send(guest->link, guest->hello, sizeof guest->hello);
+	return code;
+}
+
+/* The newest connection replaces one that has not proved the token. The hello reveals neither the
+ * token nor the key of this guest, so each connection may get the same one. */
+static void visited(uv_stream_t *listener, int status)
+{
+	struct guest *guest = listener->data;
+	const struct link_hooks hooks = {.context = guest, .received = received, .ended = ended};
+	if (status != 0 || guest->stage != GUEST_GREETS)
+		return;
+	drop_stranger(guest);
+	if (link_accept(&guest->link, listener, LONGEST, &hooks, NULL) == CODE_OK)
+		link_send(guest->link, guest->hello, sizeof guest->hello);
+}
+
+/* Listens on every address, because only the NAT knows to which one it maps the public address. */
+static enum code listen_for_inviter(struct guest *guest, struct error *error)
+{
+	const struct address any = {.family = guest->settings.address.family};
+	struct sockaddr_storage here;
+	link_address(&any, guest->settings.port, &here);
+	int failed = uv_tcp_bind(&guest->listener, (const struct sockaddr *)&here, 0);
+	if (failed == 0)
+		failed = uv_listen((uv_stream_t *)&guest->listener, BACKLOG, visited);
+	if (failed == 0)
+		return CODE_OK;
+	return error_set(error, CODE_SYSTEM, "cannot listen on TCP port %u: %s",
+	                 guest->settings.port, uv_strerror(failed));
 }
 
 enum code guest_open(struct guest **guest, const struct guest_settings *settings,
                      struct error *error)
 {
 	struct guest *made = calloc(1, sizeof *made);
-	const struct link_hooks hooks = {.context = made, .received = received, .ended = ended};
 	uint8_t random[JOIN_KEY_BYTES];
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "no memory");
@@ -186,16 +259,17 @@ enum code guest_open(struct guest **guest, const struct guest_settings *settings
 	sodium_memzero(random, sizeof random);
 	join_hello_write(&settings->token, &made->pair, made->hello);
 	(void)uv_timer_init(settings->loop, &made->timer);
-	made->timer.data = made;
-	(void)uv_timer_start(&made->timer, expired, HANDSHAKE_MS, 0);
-	const enum code code =
-	    link_connect(&made->link, settings->loop, &settings->address, settings->port,
-	                 settings->take_step != NULL ? LINK_STEP_BYTES : LONGEST, &hooks, error);
+	(void)uv_tcp_init(settings->loop, &made->listener);
+	made->timer.data = made->listener.data = made;
+	made->open = 2;
+	(void)uv_timer_start(&made->timer, expired, settings->is_reverse ? WAIT_MS : HANDSHAKE_MS,
+	                     0);
+	const enum code code = settings->is_reverse ? listen_for_inviter(made, error)
+	                                            : connect_to_inviter(made, error);
 	if (code != CODE_OK) {
 		guest_close(made);
 		return code;
 	}
-	link_send(made->link, made->hello, sizeof made->hello);
 	*guest = made;
 	return CODE_OK;
 }
@@ -203,6 +277,8 @@ enum code guest_open(struct guest **guest, const struct guest_settings *settings
 static void closed(uv_handle_t *handle)
 {
 	struct guest *guest = handle->data; /* which has the handle, too */
+	if (--guest->open > 0)
+		return;
 	sodium_memzero(guest, sizeof *guest);
 	free(guest);
 }
@@ -213,5 +289,6 @@ void guest_close(struct guest *guest)
 		return;
 	guest->stage = GUEST_IS_OVER;
 	link_close(guest->link);
+	uv_close((uv_handle_t *)&guest->listener, closed);
 	uv_close((uv_handle_t *)&guest->timer, closed);
 }

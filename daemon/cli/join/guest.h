@@ -26,10 +26,12 @@ struct guest_hooks {
 
 struct guest_settings {
 	uv_loop_t *loop;
-	struct address address; /* of the inviter */
+	struct address address; /* of the inviter; with `is_reverse`, of this host */
+	bool is_reverse;        /* the inviter is behind NAT, and opens the connection */
 	uint16_t port;
 	struct join_token token;
-	/* Without addresses, the one from which the connection leaves is taken. */
+	/* Without addresses, the one from which the connection leaves is taken. With `is_reverse`
+	 * it is `address`, and the one at which the connection arrives is taken for `listen`. */
 	struct join_guest self;
 	struct guest_hooks hooks;
 	/* If this is set, the guest takes steps, and `store` is never called. It may block. It

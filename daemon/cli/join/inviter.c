@@ -16,9 +16,10 @@
 enum {
 	BACKLOG = 64,
 	LOOK_EVERY_MS = 100,
+	CONNECT_EVERY_MS = 500,
 	HANDSHAKE_MS = 10000, /* from the connection to the request */
 	STORE_MS = 20000,     /* at least, until the last guest has written the file */
-	LONGEST = JOIN_KEY_BYTES + JOIN_SEALED_BYTES + JOIN_GUEST_BYTES,
+	LONGEST = JOIN_KEY_BYTES + JOIN_SEALED_BYTES + JOIN_GUEST_BYTES_MAX,
 };
 
 enum stage { VISITOR_FREE, VISITOR_NEW, VISITOR_REPLIED, VISITOR_ACCEPTED, VISITOR_STORED };
@@ -27,6 +28,7 @@ struct visitor {
 	struct inviter *inviter;
 	struct link *link; /* owned; NULL: none any more */
 	enum stage stage;
+	bool is_outgoing; /* this host has opened the connection */
 	struct instant since;
 	uint8_t token;
 	uint8_t hello[JOIN_HELLO_BYTES];
@@ -42,6 +44,7 @@ struct inviter {
 	uv_timer_t timer;
 	unsigned open; /* handles */
 	struct instant until;
+	struct instant connect_at;
 	bool is_complete, is_over;
 	struct visitor visitors[INVITER_VISITORS_MAX];
 };
@@ -309,6 +312,27 @@ static void visited(uv_stream_t *listener, int status)
 		visitor->stage = VISITOR_NEW;
 }
 
+/* Only the direction of the connection differs: the guest still has to prove its token first. */
+static void connect_to_guest(struct inviter *inviter, struct instant now)
+{
+	const struct inviter_settings *settings = &inviter->settings;
+	if (settings->connect_to.family == 0 || inviter->is_complete ||
+	    instant_before(now, inviter->connect_at))
+		return;
+	for (size_t i = 0; i < INVITER_VISITORS_MAX; i++)
+		if (inviter->visitors[i].stage != VISITOR_FREE && inviter->visitors[i].is_outgoing)
+			return;
+	struct visitor *visitor = find_place(inviter);
+	const struct link_hooks hooks = {.context = visitor, .received = received, .ended = left};
+	if (visitor == NULL)
+		return;
+	inviter->connect_at = instant_plus(now, span_ms(CONNECT_EVERY_MS));
+	*visitor = (struct visitor){.inviter = inviter, .is_outgoing = true, .since = now};
+	if (link_connect(&visitor->link, settings->loop, &settings->connect_to, settings->port,
+	                 LONGEST, &hooks, NULL) == CODE_OK)
+		visitor->stage = VISITOR_NEW;
+}
+
 static void expire(struct inviter *inviter)
 {
 	const struct inviter_hooks *hooks = &inviter->settings.hooks;
@@ -332,6 +356,8 @@ static void look(uv_timer_t *timer)
 	}
 	if (!inviter->is_over && !instant_before(now, inviter->until))
 		expire(inviter);
+	if (!inviter->is_over)
+		connect_to_guest(inviter, now);
 }
 
 static enum code listen_there(struct inviter *inviter, struct error *error)
@@ -357,6 +383,7 @@ enum code inviter_open(struct inviter **inviter, const struct inviter_settings *
 		return error_set(error, CODE_SYSTEM, "no memory for guests");
 	made->settings = *settings;
 	made->until = instant_plus(platform_now(), settings->limit);
+	made->connect_at = INSTANT_PAST;
 	made->open = 2;
 	randombytes_buf(made->tokens, sizeof made->tokens);
 	(void)uv_tcp_init(settings->loop, &made->listener);

@@ -56,6 +56,9 @@ struct inviter_settings {
 	uv_loop_t *loop;
 	struct address address;
 	uint16_t port; /* 0: any; see inviter_port */
+	/* A guest that cannot reach this host waits there, at the same port. Family 0: none
+	 * does. */
+	struct address connect_to;
 	struct span limit;
 	uint8_t count;   /* of tokens and guests, at most MEMBERS_MAX - 1 */
 	bool is_private; /* the guests are to keep the file from other users */

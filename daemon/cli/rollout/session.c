@@ -39,8 +39,8 @@ struct peer {
 struct push_session {
 	uv_loop_t loop;
 	uv_timer_t timer;
-	struct inviter *inviter; /* owned */
-	struct address address;
+	struct inviter *inviter;               /* owned */
+	struct address address, local_address; /* see config_local_address */
 	struct peer peers[MEMBERS_MAX];
 	uint8_t count;
 	bool is_over, is_complete; /* of the wait for the members */
@@ -218,17 +218,17 @@ static uint8_t count_heard_at(const struct push_session *session, const cJSON *s
 	return count;
 }
 
-/* One network may be down, so this takes the address at which most of them are heard. */
-static struct address best_address(const struct push_session *session, const cJSON *status,
-                                   const struct config_member *self)
+/* One network may be down, so this takes the path on which most of them are heard. */
+static uint8_t best_path(const struct push_session *session, const cJSON *status,
+                         const struct config_member *self)
 {
-	const struct address *best = &self->addresses[0];
+	uint8_t best = 0;
 
 	for (uint8_t i = 1; i < self->address_count; i++)
 		if (count_heard_at(session, status, &self->addresses[i]) >
-		    count_heard_at(session, status, best))
-			best = &self->addresses[i];
-	return *best;
+		    count_heard_at(session, status, &self->addresses[best]))
+			best = i;
+	return best;
 }
 
 static void list_peers(struct push_session *session, const struct config *config, uint8_t self,
@@ -305,7 +305,7 @@ static bool listen_and_wait(struct push_session *session, const struct options *
 	struct error error;
 	const struct inviter_settings settings = {
 	    .loop = &session->loop,
-	    .address = session->address,
+	    .address = session->local_address,
 	    .port = port,
 	    .limit = options->has_timeout ? options->timeout : span_ms(PERSON_MS),
 	    .count = session->count,
@@ -344,7 +344,10 @@ bool push_session_open(struct push_session **session, const struct options *opti
 	(void)uv_timer_init(&made->loop, &made->timer);
 	made->timer.data = made;
 	list_peers(made, config, self, options->without);
-	made->address = best_address(made, status, &config->members[self]);
+	const uint8_t path = best_path(made, status, &config->members[self]);
+
+	made->address = config->members[self].addresses[path];
+	made->local_address = *config_local_address(&config->members[self], path);
 	return made->count == 0 ||
 	       listen_and_wait(made, options, config->members[self].port, is_by_hand);
 }

@@ -12,6 +12,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
+#include "daemon/cli/base/prompt.h"
 #include "daemon/cli/base/transport.h"
 #include "daemon/io/wait.h"
 #include "daemon/main/host.h"
@@ -29,6 +30,9 @@ const struct cli_option name_option = {
     .name = "--name", .value = "NAME", .help = "name of this host in the cluster (its host name)"};
 const struct cli_option address_option = {
     .name = "--address", .value = "ADDRESS,...", .help = "where the other members reach this host"};
+const struct cli_option listen_option = {.name = "--listen",
+                                         .value = "ADDRESS,...",
+                                         .help = "own addresses to which a NAT maps --address"};
 
 enum {
 	POLL_MS = 250,
@@ -251,6 +255,26 @@ enum code first_start_is_possible(const struct options *options, struct error *e
 		                 "--start: the service reads %s and %s; omit --config and --key",
 		                 places->config, places->key);
 	return config_file_is_missing(options->config, error);
+}
+
+enum code first_start_listen(const struct options *options, struct join_guest *self,
+                             struct error *error)
+{
+	const char *text = option_text(options, &listen_option);
+	struct join_guest local;
+
+	if (text == NULL)
+		return CODE_OK;
+	const enum code code = answer_addresses(text, &local, error);
+
+	if (code != CODE_OK)
+		return code;
+	if (local.address_count != self->address_count)
+		return error_set(error, CODE_INVALID,
+		                 "--listen needs --address, with the same number of addresses");
+	self->listen_count = local.address_count;
+	memcpy(self->listen, local.addresses, local.address_count * sizeof *self->listen);
+	return CODE_OK;
 }
 
 bool first_start_is_witness_only(const struct options *options)

@@ -5,15 +5,23 @@
 #pragma once
 
 #include "daemon/main/options.h"
+#include "proto/wire/join.h"
 
-extern const struct cli_option name_option, address_option, start_option, no_wait_option;
+extern const struct cli_option name_option, address_option, listen_option, start_option,
+    no_wait_option;
 
 #define FIRST_START_OPTIONS                                                                        \
-	&name_option, &address_option, &start_option, &no_wait_option, &option_timeout, FILE_OPTIONS
+	&name_option, &address_option, &listen_option, &start_option, &no_wait_option,             \
+	    &option_timeout, FILE_OPTIONS
 
 /* Before anything is written. CODE_EXISTS: this host has a configuration. CODE_INVALID: --start
  * with files that the service would not read. */
 enum code first_start_is_possible(const struct options *options, struct error *error);
+
+/* Adds the addresses of --listen to `self`, which has its other addresses already. CODE_INVALID:
+ * they do not match those. */
+enum code first_start_listen(const struct options *options, struct join_guest *self,
+                             struct error *error);
 
 /* Whether the configuration is for a service that can only be a witness. */
 bool first_start_is_witness_only(const struct options *options);

@@ -103,6 +103,8 @@ static enum code prepare(const struct options *options, struct answers_of_init *
 	if (code == CODE_OK)
 		code = answer_addresses(answers->addresses, &file->self, error);
 	if (code == CODE_OK)
+		code = first_start_listen(options, &file->self, error);
+	if (code == CODE_OK)
 		code = ensure_own_key(options->key, &file->self.key, error);
 	if (code != CODE_OK)
 		return code;
@@ -116,31 +118,24 @@ static enum code prepare(const struct options *options, struct answers_of_init *
 	return CODE_OK;
 }
 
-static struct address address_for_guests(const struct join_guest *self)
-{
-	struct address own[PATHS_MAX] = {0};
-	for (size_t i = 0; i < self->address_count; i++) {
-		own[i].family = self->addresses[i].family;
-		memcpy(own[i].bytes, self->addresses[i].bytes, ADDRESS_BYTES);
-	}
-	return invitation_address(own, self->address_count);
-}
-
 static enum exit_code run_init(const struct options *options)
 {
 	struct answers_of_init answers = {0};
 	struct first_file file = {0};
 	struct error error;
+	struct address connect_to = {0};
 	uint32_t members = 1;
-	if (prepare(options, &answers, &file, &error) != CODE_OK) {
+	if (invitation_connect_to(options, &connect_to, &error) != CODE_OK ||
+	    prepare(options, &answers, &file, &error) != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: init: %s\n", error.text);
 		return error.code == CODE_INVALID ? EXIT_USAGE : EXIT_REFUSED;
 	}
 	(void)value_number(answers.members, 1, MEMBERS_MAX, &members, NULL);
-	const struct invitation invitation = {
+	const struct config_member self = compose_addresses(&file.self);
+	struct invitation invitation = {
 	    .command = "init",
 	    .config = options->config,
-	    .address = address_for_guests(&file.self),
+	    .connect_to = connect_to,
 	    .port = FIRST_PORT,
 	    .count = (uint8_t)(members - 1),
 	    .starts = option_is_set(options, &start_option),
@@ -150,6 +145,7 @@ static enum exit_code run_init(const struct options *options)
 	    .is_private = true, /* for the digest_key */
 	    .write = config_file_create_private,
 	};
+	invitation_place(&invitation, &self);
 	const enum exit_code result = invitation_run(&invitation);
 	return result == EXIT_DONE ? first_start(options, "init", "Now, on each host") : result;
 }
@@ -157,7 +153,7 @@ static enum exit_code run_init(const struct options *options)
 const struct subcommand command_init = {
     .name = "init",
     .options = {&option_cluster_name, &members_option, &preset_option, &virtual_address_option,
-                &interface_option, &role_option, FIRST_START_OPTIONS},
+                &interface_option, &role_option, &connect_option, FIRST_START_OPTIONS},
     .run = run_init,
     .summary = "create a cluster on this host, and let the others join",
     .details = "Asks for what the options leave open, generates the key of this host if there is "

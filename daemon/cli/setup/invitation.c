@@ -22,21 +22,45 @@
 /* --- composing; values from other hosts are printed from their parsed form, so none can inject a
  * line */
 
+static bool are_known(const struct join_address *list, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		if (list[i].family != ADDRESS_IPV4 && list[i].family != ADDRESS_IPV6)
+			return false;
+	return true;
+}
+
 enum code compose_check(const struct join_guest *guest, struct error *error)
 {
 	char name[NAME_BYTES];
-	for (size_t i = 0; i < guest->address_count; i++)
-		if (guest->addresses[i].family != ADDRESS_IPV4 &&
-		    guest->addresses[i].family != ADDRESS_IPV6)
-			return error_set(error, CODE_INVALID, "an address of an unknown kind");
+	if (!are_known(guest->addresses, guest->address_count) ||
+	    !are_known(guest->listen, guest->listen_count))
+		return error_set(error, CODE_INVALID, "an address of an unknown kind");
 	return value_identifier(guest->name, name, error);
 }
 
-static void add_addresses(struct buffer *out, const struct join_guest *member)
+static struct address address_of(const struct join_address *address)
 {
-	for (size_t i = 0; i < member->address_count; i++) {
-		struct address read = {.family = member->addresses[i].family};
-		memcpy(read.bytes, member->addresses[i].bytes, sizeof read.bytes);
+	struct address read = {.family = address->family};
+	memcpy(read.bytes, address->bytes, sizeof read.bytes);
+	return read;
+}
+
+struct config_member compose_addresses(const struct join_guest *guest)
+{
+	struct config_member member = {.address_count = guest->address_count,
+	                               .listen_count = guest->listen_count};
+	for (size_t i = 0; i < PATHS_MAX; i++) {
+		member.addresses[i] = address_of(&guest->addresses[i]);
+		member.listen[i] = address_of(&guest->listen[i]);
+	}
+	return member;
+}
+
+static void add_addresses(struct buffer *out, const struct join_address *list, size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		const struct address read = address_of(&list[i]);
 		buffer_add(out, "%s%s", i > 0 ? ", " : "", address_string(&read).text);
 	}
 }
@@ -47,7 +71,10 @@ void compose_member(struct buffer *out, const struct join_guest *member, bool ha
 	key_format(&member->key, key);
 	buffer_add(out, "\n[%s %s]\naddress = ", member->is_witness ? "witness" : "node",
 	           member->name);
-	add_addresses(out, member);
+	add_addresses(out, member->addresses, member->address_count);
+	if (member->listen_count > 0)
+		buffer_add(out, "\nlisten  = ");
+	add_addresses(out, member->listen, member->listen_count);
 	buffer_add(out, "\nkey     = %s\n%s", key, has_vote ? "" : "votes   = 0\n");
 }
 
@@ -120,7 +147,10 @@ static void joined(void *context, const struct join_guest *guest, const struct a
 	const struct waiting *waiting = context;
 	const bool has_vote = guest->is_witness || waiting->invitation->nodes_vote;
 	struct buffer addresses = {0};
-	add_addresses(&addresses, guest);
+	add_addresses(&addresses, guest->addresses, guest->address_count);
+	if (guest->listen_count > 0)
+		buffer_add(&addresses, ", listening on ");
+	add_addresses(&addresses, guest->listen, guest->listen_count);
 	(void)printf("%s has joined from %s: %s at %s, %s a vote\n    It must show the words %s\n",
 	             guest->name, address_string(from).text, guest->is_witness ? "witness" : "node",
 	             addresses.text != NULL ? addresses.text : "?", has_vote ? "with" : "without",
@@ -194,11 +224,18 @@ static void print_commands(const struct invitation *invitation, const struct inv
 	    "(add --witness where it only votes, unless it has the witness package):\n\n",
 	    JOIN_MINUTES);
 	for (uint8_t i = 0; i < invitation->count; i++) {
+		const bool is_reverse =
+		    invitation->connect_to.family != 0 && i + 1 == invitation->count;
+		const struct address *address =
+		    is_reverse ? &invitation->connect_to : &invitation->address;
+
 		join_token_format(inviter_token(inviter, i), token);
-		(void)printf("    failoverd join %s %s%s\n",
-		             address_string(&invitation->address).text, token,
-		             invitation->starts ? " --start" : "");
+		(void)printf("    failoverd join %s %s%s%s\n", address_string(address).text, token,
+		             is_reverse ? " --reverse" : "", invitation->starts ? " --start" : "");
 	}
+	if (invitation->connect_to.family != 0)
+		(void)printf("\nThe command with --reverse is for the host at %s.\n",
+		             address_string(&invitation->connect_to).text);
 	(void)printf(
 	    "\nWaiting for them on TCP port %u. Nothing is written until all have joined.\n",
 	    invitation->port);
@@ -211,7 +248,8 @@ static enum exit_code wait_for_guests(struct waiting *waiting)
 	struct error error;
 	const struct inviter_settings settings = {
 	    .loop = &waiting->loop,
-	    .address = invitation->address,
+	    .address = invitation->local_address,
+	    .connect_to = invitation->connect_to,
 	    .port = invitation->port,
 	    .limit = span_ms(JOIN_MINUTES * 60 * 1000),
 	    .count = invitation->count,
@@ -235,12 +273,28 @@ static enum exit_code wait_for_guests(struct waiting *waiting)
 	return waiting->end == INVITER_DONE ? EXIT_DONE : EXIT_REFUSED;
 }
 
-struct address invitation_address(const struct address *own, size_t count)
+void invitation_place(struct invitation *invitation, const struct config_member *self)
 {
-	for (size_t i = 0; i < count; i++)
-		if (platform_check_address(&own[i], NULL) == CODE_OK)
-			return own[i];
-	return own[0];
+	uint8_t path = 0;
+	while (path < self->address_count &&
+	       platform_check_address(config_local_address(self, path), NULL) != CODE_OK)
+		path++;
+	if (path == self->address_count)
+		path = 0;
+	invitation->address = self->addresses[path];
+	invitation->local_address = *config_local_address(self, path);
+}
+
+const struct cli_option connect_option = {.name = "--connect",
+                                          .value = "ADDRESS",
+                                          .help =
+                                              "of a host that cannot reach this one across NAT"};
+
+enum code invitation_connect_to(const struct options *options, struct address *address,
+                                struct error *error)
+{
+	const char *text = option_text(options, &connect_option);
+	return text == NULL ? CODE_OK : value_address(text, address, error);
 }
 
 enum exit_code invitation_run(const struct invitation *invitation)

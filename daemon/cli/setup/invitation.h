@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-#include "config/address.h"
+#include "config/config.h"
 #include "daemon/base/buffer.h"
 #include "daemon/cli/join/inviter.h"
 #include "daemon/main/options.h"
@@ -32,13 +32,20 @@ void compose_first(struct buffer *out, const struct first_file *file,
 /* One member. Without `has_vote` it can join a cluster that runs. */
 void compose_member(struct buffer *out, const struct join_guest *member, bool has_vote);
 
+extern const struct cli_option connect_option;
+
+/* Reads --connect into `address`, which stays unchanged without it. CODE_INVALID: no address. */
+enum code invitation_connect_to(const struct options *options, struct address *address,
+                                struct error *error);
+
 /* The default of [cluster] port: a host that joins knows no other. */
 enum { FIRST_PORT = 7360 };
 
 struct invitation {
-	const char *command; /* for messages */
-	const char *config;  /* the file */
-	struct address address;
+	const char *command;                   /* for messages */
+	const char *config;                    /* the file */
+	struct address address, local_address; /* see invitation_place */
+	struct address connect_to; /* of the last guest, from --connect; family 0: none */
 	uint16_t port;
 	uint8_t count;   /* of guests; 0: the file is written at once */
 	bool starts;     /* the guests are to start their daemons */
@@ -52,9 +59,12 @@ struct invitation {
 	                   struct error *error);
 };
 
-/* Chooses where to wait for guests: the first of these addresses that this host has at the moment,
- * or else the first of all. */
-struct address invitation_address(const struct address *own, size_t count);
+/* Chooses where to wait for guests: on the first path whose address this host has at the moment, or
+ * else on the first of all. Sets the address that guests connect to, and the one that is bound. */
+void invitation_place(struct invitation *invitation, const struct config_member *self);
+
+/* The addresses of a joining host, in the form of the configuration. */
+struct config_member compose_addresses(const struct join_guest *guest);
 
 /* EXIT_DONE: the file is here and on every guest. */
 enum exit_code invitation_run(const struct invitation *invitation);

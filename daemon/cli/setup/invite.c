@@ -73,7 +73,8 @@ static enum exit_code finish(const struct options *options, const struct join_gu
 	return EXIT_DONE;
 }
 
-static enum exit_code invite(const struct options *options, struct host *host)
+static enum exit_code invite(const struct options *options, struct host *host,
+                             const struct address *connect_to)
 {
 	static const char command[] = "invite";
 	const struct config *config = &host->config;
@@ -81,10 +82,10 @@ static enum exit_code invite(const struct options *options, struct host *host)
 	struct work *work = calloc(1, sizeof *work);
 	struct error error;
 	enum exit_code result = EXIT_REFUSED;
-	const struct invitation invitation = {
+	struct invitation invitation = {
 	    .command = command,
 	    .config = options->config,
-	    .address = invitation_address(self->addresses, self->address_count),
+	    .connect_to = *connect_to,
 	    .port = FIRST_PORT,
 	    .count = 1,
 	    .starts = options->operand_count > 0,
@@ -101,6 +102,7 @@ static enum exit_code invite(const struct options *options, struct host *host)
 	else {
 		work->options = options;
 		work->setup = &config->setup;
+		invitation_place(&invitation, self);
 		result = invitation_run(&invitation);
 	}
 	if (result == EXIT_DONE)
@@ -112,11 +114,15 @@ static enum exit_code invite(const struct options *options, struct host *host)
 static enum exit_code run_invite(const struct options *options)
 {
 	struct host *host = NULL;
+	struct address connect_to = {0};
+	struct error error;
+	if (invitation_connect_to(options, &connect_to, &error) != CODE_OK)
+		return command_misused(options, error.text);
 	enum exit_code result = host_open(&host, options);
 	if (result == EXIT_DONE && options->operand_count > 0)
 		result = config_prepare(options, "invite", &host->config);
 	if (result == EXIT_DONE)
-		result = invite(options, host);
+		result = invite(options, host, &connect_to);
 	host_close(host);
 	return result;
 }
@@ -125,7 +131,7 @@ const struct subcommand command_invite = {
     .name = "invite",
     .operands = "[-- COMMAND WORD...]",
     .most = OPERANDS_MAX,
-    .options = {&option_without, HOST_OPTIONS, &option_timeout},
+    .options = {&connect_option, &option_without, HOST_OPTIONS, &option_timeout},
     .run = run_invite,
     .summary = "let another host join this cluster",
     .details = "Prints a command for that host and waits for it. A node gets no vote; a witness "

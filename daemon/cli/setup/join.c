@@ -15,6 +15,9 @@
 static const struct cli_option witness_option = {.name = "--witness",
                                                  .help = "this host only votes"};
 
+static const struct cli_option reverse_option = {
+    .name = "--reverse", .help = "wait for the other host, which connects to ADDRESS"};
+
 struct joining {
 	const struct options *options;
 	struct public_key key;
@@ -84,6 +87,8 @@ static enum code prepare(const struct options *options, struct guest_settings *s
 		code =
 		    answer_addresses(option_text(options, &address_option), &settings->self, error);
 	if (code == CODE_OK)
+		code = first_start_listen(options, &settings->self, error);
+	if (code == CODE_OK)
 		code = ensure_own_key(options->key, &settings->self.key, error);
 	return code;
 }
@@ -94,6 +99,7 @@ static enum exit_code run_join(const struct options *options)
 	uv_loop_t loop;
 	struct guest_settings settings = {
 	    .loop = &loop,
+	    .is_reverse = option_is_set(options, &reverse_option),
 	    .port = FIRST_PORT,
 	    .self.is_witness =
 		option_is_set(options, &witness_option) || first_start_is_witness_only(options),
@@ -109,6 +115,12 @@ static enum exit_code run_join(const struct options *options)
 			(void)puts("This host is installed as a witness, and joins as one");
 		(void)platform_outlive_readers(true);
 		code = guest_open(&joining.guest, &settings, &error);
+		if (code == CODE_OK && settings.is_reverse)
+			(void)printf(
+			    "Waiting on TCP port %u. If the other host does not connect within "
+			    "seconds, compare the token, and open that port.\n",
+			    settings.port);
+		(void)fflush(stdout);
 		(void)uv_run(&loop, UV_RUN_DEFAULT);
 		(void)uv_loop_close(&loop);
 	}
@@ -124,7 +136,7 @@ const struct subcommand command_join = {
     .operands = "ADDRESS TOKEN",
     .least = 2,
     .most = 2,
-    .options = {&witness_option, FIRST_START_OPTIONS},
+    .options = {&witness_option, &reverse_option, FIRST_START_OPTIONS},
     .run = run_join,
     .summary = "make this host a member of a cluster",
     .details = "`failoverd init` or `failoverd invite` on another host prints this command. "

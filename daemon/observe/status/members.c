@@ -5,7 +5,9 @@
  */
 
 #include "config/schema.h"
+#include "config/text.h"
 #include "config/witness.h"
+#include "daemon/base/endpoint.h"
 #include "daemon/base/json.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
@@ -244,6 +246,25 @@ static void add_strays(cJSON *to, const struct status_health *health,
 
 /* --- members and networks */
 
+/* The endpoint is named only if it differs from the configured one. */
+static void add_translation(cJSON *json, const struct status_sources *from, uint8_t member,
+                            uint8_t path)
+{
+	const struct config_member *self = &from->config->members[from->config->setup.self];
+	const struct config_member *other = &from->config->members[member];
+	const struct udp_endpoint configured = endpoint_at(&other->addresses[path], other->port);
+	const struct udp_endpoint endpoint = net_endpoint(from->net, member, path);
+	const struct address address = endpoint_address(&endpoint);
+	char text[ADDRESS_TEXT_BYTES + sizeof "[]:65535"] = "";
+
+	if (endpoint.family != 0 && !udp_endpoint_equal(&endpoint, &configured))
+		text_append(text, sizeof text, address.family == ADDRESS_IPV6 ? "[%s]:%u" : "%s:%u",
+		            address_string(&address).text, endpoint.port);
+	json_text(json, "listen", address_string(config_local_address(self, path)).text,
+	          self->listen_count > 0);
+	json_text(json, "endpoint", text, true);
+}
+
 static void add_path(cJSON *list, const struct status_sources *from, uint8_t member, uint8_t path,
                      const struct path_view *view)
 {
@@ -257,6 +278,7 @@ static void add_path(cJSON *list, const struct status_sources *from, uint8_t mem
 	address_format(&config->members[member].addresses[path], there);
 	(void)cJSON_AddStringToObject(json, "here", here);
 	(void)cJSON_AddStringToObject(json, "there", there);
+	add_translation(json, from, member, path);
 	json_text(json, "why_down", why_down != NULL ? why_down : "", true);
 	json_bool(json, "heard", view->heard);
 	json_ms_if(json, "age_ms", view->age, view->heard);

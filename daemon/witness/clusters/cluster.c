@@ -37,7 +37,6 @@ enum {
 
 struct peer_place {
 	uint8_t path_count;
-	uint16_t port;
 	struct address addresses[PATHS_MAX];
 	struct mtu_path mtu[PATHS_MAX];
 };
@@ -79,6 +78,17 @@ static void wake_at(struct cluster *cluster, struct instant due)
 
 /* --- effects */
 
+static void send_on_path(struct cluster *cluster, uint8_t member, uint8_t path,
+                         const uint8_t *datagram, size_t length)
+{
+	const struct roaming *roaming = &cluster->incarnation->admission.peers[member].paths[path];
+	struct udp_endpoint to[ROAMING_DESTINATIONS_MAX];
+	const size_t count = roaming_destinations(roaming, platform_now(), to);
+
+	for (size_t i = 0; i < count; i++)
+		port_send(cluster->ports[path], &to[i], datagram, length);
+}
+
 static void send_to(struct cluster *cluster, uint8_t member, struct instant now)
 {
 	const struct incarnation *incarnation = cluster->incarnation;
@@ -92,8 +102,7 @@ static void send_to(struct cluster *cluster, uint8_t member, struct instant now)
 		if (length == 0)
 			return;
 		for (uint8_t path = 0; path < peer->path_count; path++)
-			port_send(cluster->ports[path], &peer->addresses[path], peer->port,
-			          datagram, length);
+			send_on_path(cluster, member, path, datagram, length);
 	}
 }
 
@@ -258,8 +267,9 @@ static void answer_mtu_probe(struct cluster *cluster, const struct message *mess
 	if (path < peer->path_count &&
 	    mtu_receive(&peer->mtu[path], message,
 	                member_heard(&incarnation->member)[sender].newest.incarnation, echo))
-		port_send(cluster->ports[path], &peer->addresses[path], peer->port, datagram,
-		          envelope_seal(&session->to[message->key], echo, sizeof echo, datagram));
+		send_on_path(
+		    cluster, sender, path, datagram,
+		    envelope_seal(&session->to[message->key], echo, sizeof echo, datagram));
 }
 
 /* Queries are not answered here. */
@@ -269,12 +279,20 @@ void cluster_receive(struct cluster *cluster, const struct port *port, const str
 	struct incarnation *incarnation = cluster->incarnation;
 	const struct arrival arrival = {.source = member_at(incarnation, from),
 	                                .path = path_of(cluster, port),
-	                                .at = platform_now()};
+	                                .at = platform_now(),
+	                                .from = endpoint_of_socket(from)};
+	struct admission_reply *reply = &incarnation->admission.reply;
 	struct message message;
 
-	if (!cluster->has_begun || cluster->is_broken || arrival.path == cluster->path_count ||
-	    admission_open(&incarnation->admission, bytes, length, arrival, &message) !=
-	        REFUSAL_NONE)
+	if (!cluster->has_begun || cluster->is_broken || arrival.path == cluster->path_count)
+		return;
+	const enum refusal refusal =
+	    admission_open(&incarnation->admission, bytes, length, arrival, &message);
+
+	if (reply->length > 0)
+		port_send(cluster->ports[reply->path], &reply->to, reply->datagram, reply->length);
+	reply->length = 0;
+	if (refusal != REFUSAL_NONE)
 		return;
 	answer_mtu_probe(cluster, &message);
 	while (!cluster->is_broken && admission_has_page(&message))
@@ -393,7 +411,6 @@ static struct incarnation *make_incarnation(const struct cluster_site *site,
 
 		if (i == config->setup.self)
 			continue;
-		peer->port = member->port;
 		peer->path_count = member->address_count < self->address_count
 		                       ? member->address_count
 		                       : self->address_count;
@@ -486,8 +503,8 @@ static enum code take_ports(const struct cluster_site *site, const struct config
 	const struct config_member *self = &config->members[config->setup.self];
 
 	for (uint8_t i = 0; i < self->address_count; i++) {
-		const enum code code = ports_take(site->ports, &self->addresses[i], self->port,
-		                                  config->dscp, &ports[i], error);
+		const enum code code = ports_take(site->ports, config_local_address(self, i),
+		                                  self->port, config->dscp, &ports[i], error);
 
 		if (code != CODE_OK)
 			return code;
@@ -659,6 +676,8 @@ enum code cluster_change(struct cluster *cluster, const struct config *config, s
 		end_incarnation(incarnation);
 		return code;
 	}
+	admission_keep_endpoints(&incarnation->admission, &cluster->incarnation->admission,
+	                         platform_now());
 	leave_ports(cluster->ports);
 	use_ports(cluster, config, ports);
 	cluster->earlier_writes += cluster->incarnation->member.write_seq;

@@ -118,13 +118,13 @@ void ports_leave(struct port *port)
 	udp_socket_close(port->socket, free, port);
 }
 
-void port_send(struct port *port, const struct address *to, uint16_t number, const uint8_t *bytes,
+void port_send(struct port *port, const struct udp_endpoint *to, const uint8_t *bytes,
                size_t length)
 {
 	struct sockaddr_storage there;
 
 	udp_socket_check(port->socket, platform_now());
-	endpoint_fill(&there, to, number);
+	endpoint_to_socket(&there, to);
 	(void)udp_socket_send(port->socket, (const struct sockaddr *)&there, bytes, length);
 }
 

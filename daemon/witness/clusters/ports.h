@@ -11,6 +11,7 @@
 
 #include "config/address.h"
 #include "proto/base/error.h"
+#include "proto/wire/roaming.h"
 
 struct log;
 struct port;
@@ -36,7 +37,7 @@ enum code ports_take(struct ports *ports, const struct address *address, uint16_
 void ports_leave(struct port *port);
 
 /* Never blocks. What does not go out is lost, as on a network. */
-void port_send(struct port *port, const struct address *to, uint16_t number, const uint8_t *bytes,
+void port_send(struct port *port, const struct udp_endpoint *to, const uint8_t *bytes,
                size_t length);
 
 /* Why the port cannot be used; NULL: it can. The text is valid until the next send. */

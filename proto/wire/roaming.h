@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Where a peer is on one path, if a NAT may lie between the two members. The peer is answered at
+ * the source of its fresh datagrams, as in WireGuard. A source must first prove that it leads to
+ * the peer by returning a challenge, as in QUIC (RFC 9000, 8.2). A challenge and its response are
+ *
+ *   1 kind   8 the challenger's clock   8 keyed hash of that time, the path and the endpoint
+ *
+ * Why a replayed or redirected datagram cannot cut a working path:
+ *
+ * 1. A datagram from an unknown source causes nothing but a challenge, for which no state is kept.
+ *    Only the peer can seal the response. It counts once, for a few seconds, and only from the
+ *    endpoint that was challenged. So no recording proves anything, whatever its incarnation.
+ * 2. An attacker who relays the challenge becomes the candidate, but never replaces the current
+ *    endpoint at once. The current endpoint gets every heartbeat and is always admitted.
+ * 3. The candidate becomes current only after it has delivered new pages for ROAMING_SETTLE_MS
+ *    without a break, while no authentic datagram has come from the current endpoint. An original
+ *    that arrives after the attacker's copy is refused as a replay, but still prevents that.
+ *
+ * While the current endpoint delivers new pages, the candidate is neither admitted nor sent to. So
+ * a copy of the peer's machine at another address cannot silence the original. No lease rests on
+ * this file: a vote counts only by the fresh echo on a signed page, wherever that page came from.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "proto/base/clock.h"
+#include "proto/wire/auth.h"
+#include "proto/wire/heartbeat.h"
+
+enum {
+	ROAMING_MESSAGE_BYTES = 17,
+	ROAMING_DESTINATIONS_MAX = 3,
+	ROAMING_SETTLE_MS = 2000,
+	ROAMING_RESPONSE_MS = 5000, /* how long a challenge is valid */
+	/* Challenges and responses on one path. Datagrams to a host that does not exist wait in the
+	 * socket's buffer, so without a limit a flood of recordings would displace heartbeats. */
+	ROAMING_MESSAGES_PER_S = 20,
+	ROAMING_MESSAGES_AT_ONCE = 8,
+};
+
+/* An IP address and a UDP port. */
+struct udp_endpoint {
+	uint8_t family;    /* as in struct address; 0: there is no endpoint */
+	uint8_t bytes[16]; /* as in struct address */
+	uint16_t port;
+};
+
+struct roaming {
+	struct udp_endpoint configured, current, candidate;
+	struct span heartbeat; /* of the peer */
+	/* An endpoint is busy for a heartbeat and a half after it has delivered a new page. */
+	struct instant current_busy_until, candidate_busy_until;
+	struct instant candidate_until; /* when the candidate has to prove itself again */
+	struct instant settled_at;      /* when the candidate may become current */
+	struct instant proved_at;       /* the time in the last response that counted */
+	/* What is older than these may be a recording, and has a rate limit of its own. */
+	struct stamp newest_page;
+	uint64_t newest_challenge;
+	struct instant new_full_at, old_full_at; /* see rate_limit.h */
+};
+
+/* One authentic datagram of the peer. */
+struct roaming_arrival {
+	struct udp_endpoint from;
+	uint8_t path;
+	struct instant at;
+};
+
+bool udp_endpoint_equal(const struct udp_endpoint *one, const struct udp_endpoint *other);
+
+/* Begins at the configured endpoint. `heartbeat` applies until the peer has declared its own. */
+void roaming_begin(struct roaming *roaming, const struct udp_endpoint *configured,
+                   struct span heartbeat);
+/* Continues at an endpoint that roaming_endpoint returned before a reload. */
+void roaming_resume(struct roaming *roaming, const struct udp_endpoint *endpoint);
+
+/* Call it for every authentic datagram, also for a replayed one. Returns whether its source is the
+ * current endpoint, or a candidate that is in use. */
+bool roaming_hear(struct roaming *roaming, const struct roaming_arrival *arrival);
+/* Call it for each page that was admitted, or that arrived on this path for the first time. */
+void roaming_hear_page(struct roaming *roaming, const struct roaming_arrival *arrival,
+                       struct span heartbeat);
+
+/* Takes any authentic page with this stamp. Returns true, and has then written a challenge, if the
+ * source has to prove itself. `secret` is random, and is known only to this process. */
+bool roaming_challenge(struct roaming *roaming, const struct symmetric_key *secret,
+                       const struct roaming_arrival *arrival, struct stamp stamp,
+                       uint8_t challenge[ROAMING_MESSAGE_BYTES]);
+/* Takes any admitted message. Returns true, and has then written the response, for a challenge. */
+bool roaming_respond(struct roaming *roaming, const uint8_t *message, size_t length,
+                     struct instant now, uint8_t response[ROAMING_MESSAGE_BYTES]);
+/* Takes any authentic message. Returns true if it is a response that has made its source the
+ * candidate. */
+bool roaming_take_response(struct roaming *roaming, const struct symmetric_key *secret,
+                           const struct roaming_arrival *arrival, const uint8_t *message,
+                           size_t length);
+
+/* Writes the endpoints that get a datagram for the peer, each once, and returns their number. */
+size_t roaming_destinations(const struct roaming *roaming, struct instant now,
+                            struct udp_endpoint destinations[ROAMING_DESTINATIONS_MAX]);
+/* The endpoint at which the peer is most likely to be. */
+struct udp_endpoint roaming_endpoint(const struct roaming *roaming, struct instant now);

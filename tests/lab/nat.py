@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A cluster whose nodes are masqueraded behind one address, and whose witness w1 is far away.
+
+nodes 10.77.0.x -- router 198.51.100.1 -- 40 ms there and back -- w1 203.0.113.5 (172.31.0.5)
+"""
+
+import os
+import signal
+import sys
+
+from . import paths
+from .cluster import Cluster
+
+SITE, PUBLIC, PRIVATE = "198.51.100.1", "203.0.113.5", "172.31.0.5"
+ROUND_TRIP = 0.04
+
+MASQUERADE = """table ip nat {
+    chain out { type nat hook postrouting priority 100; oifname "wan0" masquerade random; }
+}
+table ip filter {
+    chain through { type filter hook forward priority 0; iifname "wan0" ct state new drop; }
+}
+"""
+MAPPING = f"""table ip nat {{
+    chain in {{ type nat hook prerouting priority -100; ip daddr {PUBLIC} dnat to {PRIVATE}; }}
+    chain out {{ type nat hook postrouting priority 100; oifname "wan1" snat to {PUBLIC}; }}
+}}
+"""
+
+
+class NatCluster(Cluster):
+    """With `is_mapped`, the witness does not have its public address, as on a cloud machine."""
+
+    @staticmethod
+    def why_impossible():
+        return None if os.access("/dev/net/tun", os.W_OK) else "this host has no TUN device"
+
+    def __init__(self, lab, is_mapped=True, **wishes):
+        super().__init__(lab, **wishes)
+        self.router = lab.host("router")
+        gateway = self.switch.connect(self.router, 1)[0].ipv4
+        self.router.set_kernel(net__ipv4__ip_forward=1)
+        script = paths.ROOT / "tests" / "lab" / "tools" / "long_line.py"
+        self.line = self.router.start("line", [sys.executable, script, ROUND_TRIP / 2])
+        self.line.wait_line("ready")
+        witness = self.members["w1"].host
+        self.router.ip(f"link set wan1 netns {witness.pid}", "link set wan0 up")
+        self._connect(SITE)
+        self.router.plumb(["nft", "-f", "-"], MASQUERADE)
+        for name in self.nodes:
+            self.members[name].host.ip(f"route add default via {gateway}")
+        self.switch.unplug("w1")
+        witness.ip(
+            "addr flush dev eth0",
+            "link set wan1 up",
+            f"addr add {PRIVATE if is_mapped else PUBLIC}/32 dev wan1",
+            "route add default dev wan1",
+        )
+        self.switch.ports["w1"][0].ipv4 = PUBLIC
+        if is_mapped:
+            witness.plumb(["nft", "-f", "-"], MAPPING)
+            self.listen["w1"] = PRIVATE
+        self.write_configuration()
+
+    def _connect(self, address):
+        self.router.ip(f"addr add {address}/32 dev wan0", "route replace default dev wan0")
+
+    def reconnect(self, address=SITE):
+        """The router forgets its mappings, as it does when they expire, and gets this address."""
+        self.router.ip("addr flush dev wan0")
+        self._connect(address)
+
+    def switch_attacker(self):
+        """Switches the attacker of long_line.py on or off."""
+        self.line.kill(signal.SIGUSR1)

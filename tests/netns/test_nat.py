@@ -1,0 +1,214 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A witness host across NAT: the nodes are masqueraded, and its own address may be mapped."""
+
+import re
+import signal
+
+import pytest
+
+from lab import Role, boottime
+from lab.nat import PRIVATE, PUBLIC, ROUND_TRIP, SITE, NatCluster
+from lab.remote import Remote
+
+VIP = "10.77.0.100/24"
+OTHER_SITE = "198.51.100.2"
+PATIENCE = 90
+
+
+def across_nat(make, **wishes):
+    return make(NatCluster, timing="lan", roles=[Role("web", VIP)], **wishes)
+
+
+def path_to(cluster, name, other):
+    """None while the member does not answer."""
+    status = cluster.status(name)
+    return status and status.member(other)["paths"][0]
+
+
+def endpoint_of(cluster, node):
+    return (path_to(cluster, "w1", node) or {}).get("endpoint")
+
+
+def rest_on_the_witness(cluster):
+    """From now on, the lease of alpha ends unless the witness renews it."""
+    cluster.end_daemon("beta", signal.SIGTERM)
+
+
+def reload_witness(cluster):
+    daemon = cluster.members["w1"].daemon
+    _, worker = daemon.wait_both()
+    cluster.must("w1", "reload")
+    daemon.wait_both(other_than=[worker])
+    cluster.wait_for(lambda: cluster.status("w1"), "w1 answers")
+
+
+@pytest.mark.parametrize("is_mapped", [False, True], ids=["masqueraded", "mapped"])
+def test_a_takeover_with_the_witness_across_nat_stays_within_the_bound(make, is_mapped):
+    cluster = across_nat(make, is_mapped=is_mapped).boot()
+    bound = float(re.search(r"replaced within ([\d.]+) s", cluster.checked("beta"))[1])
+    endpoints = {endpoint_of(cluster, node) for node in cluster.nodes}
+    assert len(endpoints) == 2 and {each.split(":")[0] for each in endpoints} == {SITE}
+    assert path_to(cluster, "beta", "w1")["rtt_us"] >= 0.9 * ROUND_TRIP * 1e6
+    assert path_to(cluster, "w1", "beta")["listen"] == (PRIVATE if is_mapped else None)
+    assert f"-> 10.77.0.12 at {SITE}:" in cluster.must("w1", "status", "beta")
+    assert "is not an address of this host" not in cluster.checked("w1")
+    assert not cluster.status("w1").refused("source")
+
+    since = cluster.power_off("alpha")
+    cluster.probe("web").wait_owner("beta")
+
+    took = cluster.watch.intervals("10.77.0.100")[-1][1] - since
+    print(f"the takeover took {took:.3f} s, and the bound is {bound:.3f} s")
+    assert cluster.watch.standing("10.77.0.100") == ["beta"] and took <= bound
+
+
+def test_check_names_listen_for_an_address_that_the_host_lacks(make):
+    cluster = across_nat(make)
+    assert f"{PUBLIC}, listening on {PRIVATE}" in cluster.checked("w1")
+    cluster.listen.clear()
+    cluster.write_configuration()
+    assert re.search(rf"{PUBLIC} is not an address.*`listen`", cluster.checked("w1"), re.S)
+
+
+@pytest.mark.keys(witness="listen")
+def test_no_lease_ends_when_mappings_change_or_the_witness_reloads(make, calm):
+    cluster = across_nat(make).boot()
+    rest_on_the_witness(cluster)
+    for address in (OTHER_SITE, OTHER_SITE, SITE):
+        before = endpoint_of(cluster, "alpha")
+        with calm(cluster, seconds=cluster.promise):
+            cluster.reconnect(address)
+        assert before != endpoint_of(cluster, "alpha")
+        assert endpoint_of(cluster, "alpha").startswith(f"{address}:")
+
+    of_beta = endpoint_of(cluster, "beta")
+    with calm(cluster, seconds=cluster.promise):
+        reload_witness(cluster)
+    assert of_beta and endpoint_of(cluster, "beta") == of_beta, "it cannot have learned that again"
+
+    cluster.end_daemon("w1", signal.SIGTERM)
+    cluster.start("beta", "w1")
+    cluster.settle()
+
+
+def test_an_attacker_who_delivers_copies_first_cuts_no_path(make, calm):
+    cluster = across_nat(make).boot()
+    rest_on_the_witness(cluster)
+    reload_witness(cluster)  # the endpoint is then the current one, however young it is
+    endpoint = endpoint_of(cluster, "alpha")
+    with calm(cluster, seconds=cluster.promise):
+        since = boottime()
+        cluster.switch_attacker()
+        cluster.line.wait_line("relayed", after=since)
+        cluster.pass_time(2 * cluster.promise)
+        cluster.switch_attacker()
+    assert endpoint_of(cluster, "alpha") == endpoint
+
+
+def test_a_witness_of_many_clusters_votes_across_nat(make, calm):
+    cluster = across_nat(make)
+    witness = cluster.members["w1"]
+    file = witness.directory / "clusters" / "lab.ini"
+    file.parent.mkdir()
+    file.write_text(cluster.configuration)
+    options = witness.options("key", "state-dir", "run-dir")
+    program = witness.host.start(
+        "witness", [witness.binary, "run", "--clusters", file.parent, *options]
+    )
+    witness.is_honest = False  # it records nothing
+    cluster.start("alpha", "beta")
+    owner = cluster.wait_up("web")
+    cluster.probe("web").wait_owner(owner)
+    (other,) = set(cluster.nodes) - {owner}
+    cluster.wait_for(lambda: cluster.status(other).is_ready("web", other), f"{other} is ready")
+
+    cluster.power_off(owner)
+    cluster.probe("web").wait_owner(other)
+    cluster.wait_up("web", other)
+    with calm(cluster, seconds=cluster.promise):
+        cluster.reconnect(OTHER_SITE)
+    with calm(cluster, seconds=cluster.promise):
+        since = boottime()
+        file.write_text(cluster.configuration.replace("[cluster]", "[cluster]\nclock_warn = 9s"))
+        program.wait_line("as lab.ini says", after=since)
+
+
+# init, invite and join
+
+
+def forget_files(cluster, *names):
+    for name in names:
+        (cluster.members[name].directory / "failoverd.ini").unlink()
+
+
+def begin(cluster, name, *words):
+    member = cluster.members[name]
+    command = [member.binary, *words, "--name", name, *member.options("config", "key")]
+    program = member.host.start(words[0], command)
+    program.is_expected_to_end = True
+    return program
+
+
+def commands_of(program):
+    """The words of each `failoverd join` that the program has printed."""
+    program.wait_line("Waiting for them", PATIENCE)
+    return [
+        each.split()
+        for each in re.findall(r"failoverd (join \S+ \S+(?: --reverse)?)", program.text())
+    ]
+
+
+def assert_done(*programs):
+    for program in programs:
+        assert program.wait_end(PATIENCE) == 0, program.text()
+
+
+def test_init_behind_nat_connects_to_a_witness_whose_address_is_mapped(make):
+    cluster = make(NatCluster)
+    forget_files(cluster, *cluster.members)
+    words = f"--cluster-name lab --members 3 --address 10.77.0.11 --connect {PUBLIC}".split()
+    init = begin(cluster, "alpha", "init", *words)
+    of_node, of_witness = commands_of(init)
+    witness = begin(cluster, "w1", *of_witness, "--witness")
+
+    assert_done(begin(cluster, "beta", *of_node), witness, init)
+    text = (cluster.members["beta"].directory / "failoverd.ini").read_text()
+    assert f"[witness w1]\naddress = {PUBLIC}\nlisten  = {PRIVATE}\n" in text
+    cluster.start_all()
+    cluster.settle()
+
+
+def test_a_stranger_does_not_end_the_wait_of_an_invited_witness(make):
+    cluster = make(NatCluster)
+    cluster.unlisted.add("w1")
+    cluster.write_configuration()
+    forget_files(cluster, "w1")
+    cluster.start("alpha", "beta")
+    cluster.settle()
+    with Remote(cluster) as remote:
+        invite = remote.start("alpha", "--connect", PUBLIC, verb="invite")
+        invite.is_expected_to_end = True
+        (words,) = commands_of(invite)
+        invite.kill(signal.SIGSTOP)
+        witness = begin(cluster, "w1", *words, "--witness")
+        witness.wait_line("Waiting on TCP port")
+        knock = rf"exec 3<>/dev/tcp/{PUBLIC}/7360; printf '\0\0\0\1x' >&3; cat <&3 >/dev/null"
+        assert cluster.router.run(["bash", "-c", knock])[0] == 0
+        invite.kill(signal.SIGCONT)
+        assert_done(witness)
+        cluster.start("w1")
+        assert_done(invite)
+    cluster.wait_voters("alpha", "beta", "w1")
+
+
+@pytest.mark.keys(node="listen")
+def test_a_masqueraded_node_joins_a_host_whose_address_is_mapped(make):
+    cluster = make(NatCluster)
+    forget_files(cluster, *cluster.members)
+    words = f"--cluster-name lab --members 2 --address {PUBLIC} --listen {PRIVATE}".split()
+    init = begin(cluster, "w1", "init", *words)
+    (words,) = commands_of(init)
+
+    assert_done(begin(cluster, "alpha", *words), init)
+    cluster.start("alpha", "w1")
+    cluster.settle()
