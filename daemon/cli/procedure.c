@@ -231,28 +231,6 @@ bool procedure_are_all_up(const cJSON *status, const char *except, bool says_why
 	return true;
 }
 
-bool procedure_explains_problems(const struct options *options, const cJSON *status,
-                                 const char *node)
-{
-	const struct control_request request = {.action = "plan-drain", .members = node};
-	const int problems = cJSON_GetArraySize(json_get(status, "problems"));
-	cJSON *plan = NULL;
-	const cJSON *role;
-	struct error error;
-	int explained = 0;
-
-	if (client_query(options->run_dir, span_ms(REPORT_MS), &request, &plan, &error) != CODE_OK)
-		return false;
-	/* The status has one problem for each role that is down. */
-	cJSON_ArrayForEach(role, json_get(plan, "roles"))
-	{
-		if (json_is(role, "gives_way") && json_string(role, "owner", NULL) == NULL)
-			explained++;
-	}
-	cJSON_Delete(plan);
-	return explained > 0 && explained == problems;
-}
-
 /* --- waiting */
 
 /* The role may wait for another one. A stop that has failed has no time limit, and does not count.

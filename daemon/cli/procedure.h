@@ -64,11 +64,6 @@ void procedure_explain(const struct procedure *procedure);
 /* Whether every member of `status` other than `except` is up. If not, and `says_why` is set, prints
  * the state of the first that is not, as the reason why a roll cannot go on. */
 bool procedure_are_all_up(const cJSON *status, const char *except, bool says_why);
-/* Whether every problem of `status` is a role that is down because it gives way to a higher
- * priority while `node` is drained. Prints nothing, and asks the daemon once. */
-bool procedure_explains_problems(const struct options *options, const cJSON *status,
-                                 const char *node);
-
 /* Whether failover is suspended. False, too, if the daemon does not answer. */
 bool procedure_is_disarmed(const struct options *options);
 /* After a role has failed on the target of a move. In a disarmed cluster no other node would take

@@ -478,7 +478,7 @@ static bool wait_until_well(const struct options *options, const char *member, b
 		                               &status, &error) == CODE_OK &&
 		                  (is_well(status, "", false) ||
 		                   (is_paused && procedure_are_all_up(status, "", false) &&
-		                    procedure_explains_problems(options, status, member)));
+		                    json_is(status, "only_giving_way")));
 
 		cJSON_Delete(status);
 		settled_at = well ? instant_earlier(settled_at, wait_deadline(span_ms(SETTLED_MS)))

@@ -174,7 +174,7 @@ static void add_role(cJSON *list, const struct status_sources *from,
 	json_member(json, "owner", setup, role->owner);
 	json_member(json, "next", setup, role->is_uncertain ? NO_MEMBER : role->next);
 	(void)cJSON_AddBoolToObject(json, "uncertain", role->is_uncertain || unready != NO_MEMBER);
-	if (role->next == NO_MEMBER && scheduler_gives_way(&forecast->schedule, r))
+	if (forecast_gives_way(forecast, r))
 		(void)cJSON_AddBoolToObject(json, "gives_way", true);
 	json_ms(json, "wait_ms", role->wait);
 	status_copies_forecast(json, from, forecast, r, reason);

@@ -326,6 +326,19 @@ static uint16_t electable(const struct forecast *f, uint8_t r, uint16_t nodes, u
 	return nodes;
 }
 
+/* Moves each family whose follower can run only on another node, as its owner will. */
+static void reunite(struct forecast *f, uint16_t down)
+{
+	struct schedule *s = &f->schedule;
+	for (uint8_t i = 0; i < s->setup->role_count && !disarm_is_on(f->member, f->now); i++) {
+		const uint8_t r = s->order[i];
+		struct forecast_role ignored;
+		if (scheduler_misses_follower(s, r))
+			(void)scheduler_reunite(
+			    s, r, electable(f, r, s->candidates[r].ready, down, &ignored));
+	}
+}
+
 /* A member with a broken link reaches fewer voters than another node may. */
 static uint8_t count_best_majority(const struct forecast *f, uint16_t down)
 {
@@ -411,8 +424,7 @@ void forecast_failure(struct forecast *f, uint16_t down)
 	take_over(s);
 	if (add_last_resorts(f, down, reasons))
 		scheduler_run(s);
-	if (!f->is_disarmed)
-		scheduler_reunite_all(s);
+	reunite(f, down);
 	for (uint8_t r = 0; r < s->setup->role_count; r++)
 		if (s->nodes[r] == NO_MEMBER)
 			f->roles[r] = reasons[r];
@@ -443,8 +455,7 @@ static bool move(struct forecast *f, uint8_t r, uint8_t target)
 	settle(s);
 	if (moves) {
 		follow_primary(f, r);
-		if (!disarm_is_on(f->member, f->now))
-			scheduler_reunite_all(s);
+		reunite(f, 0);
 	} else {
 		if (barred_by_copy(f, r, named & (uint16_t)~member_bit(s->nodes[r])) != 0)
 			s->constraints[r] =
@@ -470,8 +481,15 @@ static bool stop_outranked(struct forecast *f, uint8_t r)
 	struct schedule *s = &f->schedule;
 	if (!scheduler_gives_way(s, r))
 		return false;
-	scheduler_evict(s, r);
-	scheduler_run(s);
+	/* If a node would take the role without one of its followers, the priority is not to
+	 * blame. */
+	struct schedule after = *s;
+	scheduler_evict(&after, r);
+	scheduler_run(&after);
+	if (after.nodes[r] != NO_MEMBER)
+		return false;
+	*s = after;
+	f->vacated |= scheduler_family(s->setup, r);
 	return true;
 }
 
@@ -503,6 +521,12 @@ bool forecast_drain(struct forecast *f, uint8_t node, uint8_t target)
 	for (uint8_t r = 0; r < s->setup->role_count; r++)
 		s->candidates[r].ready |= set_has(was_ready, r) ? member_bit(node) : 0;
 	return is_empty;
+}
+
+bool forecast_gives_way(const struct forecast *f, uint8_t r)
+{
+	return f->roles[r].next == NO_MEMBER &&
+	       (set_has(f->vacated, r) || scheduler_gives_way(&f->schedule, r));
 }
 
 /* --- every single failure */
@@ -579,6 +603,9 @@ void forecast_exposure(const struct member *m, struct instant now,
 	after = present;
 	forecast_failure(&after, 0);
 	add_failure(&after, NO_MEMBER, exposures);
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		exposures[r].gives_way =
+		    after.roles[r].owner == NO_MEMBER && forecast_gives_way(&after, r);
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		after = present;
 		forecast_failure(&after, member_bit(p));

@@ -37,6 +37,7 @@ struct forecast {
 	bool is_disarmed;       /* the last step was a failure, and failover is suspended */
 	uint16_t down;          /* the members that failed in the last step */
 	uint64_t touched;       /* roles whose place some step has put in question */
+	uint64_t vacated; /* roles that a drain stops, since they give way on all other nodes */
 	struct forecast_role roles[ROLES_MAX]; /* by index in setup.roles */
 	struct schedule schedule;
 };
@@ -51,6 +52,9 @@ bool forecast_move(struct forecast *forecast, uint8_t role, uint8_t target);
  * step it is resumed. False: some role has to stay. */
 bool forecast_drain(struct forecast *forecast, uint8_t node, uint8_t target);
 
+/* Whether the role has no node after the last step, because one with a higher priority has it. */
+bool forecast_gives_way(const struct forecast *forecast, uint8_t role);
+
 /* What the failure of any one member would do to a role. */
 struct exposure {
 	uint8_t next; /* if its owner failed, or once it is started; NO_MEMBER: none */
@@ -59,6 +63,7 @@ struct exposure {
 	uint16_t fatal;
 	uint8_t example;             /* one of them, its owner if that is one */
 	struct forecast_role result; /* of the failure of `example` */
+	bool gives_way; /* The role is down only because one with a higher priority has its node. */
 };
 
 /* By index in setup.roles. */

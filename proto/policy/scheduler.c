@@ -581,14 +581,28 @@ static uint8_t try_node(const struct schedule *s, uint8_t r, uint64_t down, uint
 	return ROLES_MAX;
 }
 
-uint8_t scheduler_reunite(struct schedule *s, uint8_t r, uint16_t targets)
+/* The followers with influence that are to run, and have no node. */
+static uint64_t missing_followers(const struct schedule *s, uint8_t r)
 {
 	uint64_t down = scheduler_influencers(s->setup, r) & s->wanted;
-	uint8_t best = NO_MEMBER, follower = ROLES_MAX;
-	uint32_t least = UINT32_MAX, cost = 0;
 	for (uint64_t left = down; left != 0; left &= left - 1)
 		if (s->nodes[first(left)] != NO_MEMBER)
 			down &= ~role_bit(first(left));
+	return down;
+}
+
+bool scheduler_misses_follower(const struct schedule *s, uint8_t r)
+{
+	return set_has(s->scope, r) && s->setup->roles[r].with == 0 && s->nodes[r] != NO_MEMBER &&
+	       !set_has(s->stickiness.pinned, r) && !set_has(s->paused, s->nodes[r]) &&
+	       missing_followers(s, r) != 0;
+}
+
+uint8_t scheduler_reunite(struct schedule *s, uint8_t r, uint16_t targets)
+{
+	const uint64_t down = missing_followers(s, r);
+	uint8_t best = NO_MEMBER, follower = ROLES_MAX;
+	uint32_t least = UINT32_MAX, cost = 0;
 	if (s->nodes[r] == NO_MEMBER)
 		return ROLES_MAX;
 	for (uint8_t node = 0; down != 0 && node < s->setup->member_count; node++) {
@@ -608,10 +622,7 @@ uint8_t scheduler_reunite(struct schedule *s, uint8_t r, uint16_t targets)
 
 void scheduler_reunite_all(struct schedule *s)
 {
-	for (uint8_t i = 0; i < s->setup->role_count; i++) {
-		const uint8_t r = s->order[i];
-		if (set_has(s->scope, r) && s->setup->roles[r].with == 0 &&
-		    !set_has(s->stickiness.pinned, r) && !set_has(s->paused, s->nodes[r]))
-			(void)scheduler_reunite(s, r, UINT16_MAX);
-	}
+	for (uint8_t i = 0; i < s->setup->role_count; i++)
+		if (scheduler_misses_follower(s, s->order[i]))
+			(void)scheduler_reunite(s, s->order[i], UINT16_MAX);
 }

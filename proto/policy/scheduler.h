@@ -118,5 +118,8 @@ bool scheduler_move(struct schedule *schedule, uint8_t role, uint16_t targets);
  * comes along. Returns that follower; ROLES_MAX: the family stays, and `schedule` is unchanged.
  */
 uint8_t scheduler_reunite(struct schedule *schedule, uint8_t role, uint16_t targets);
-/* The same for every family that is neither in maintenance nor on a paused node. */
+/* Whether `role` leads a family that runs without a follower with influence, and is free to move:
+ * it is neither in maintenance nor on a paused node. */
+bool scheduler_misses_follower(const struct schedule *schedule, uint8_t role);
+/* Calls scheduler_reunite for each such family, with all nodes as its targets. */
 void scheduler_reunite_all(struct schedule *schedule);

@@ -297,14 +297,30 @@ static void move(struct trial *t, uint8_t r, uint8_t target)
 	(void)settle(t, longest_wait(t->world));
 }
 
+static void vacate(struct trial *t, uint8_t node, uint8_t r)
+{
+	world_vacate(t->world, node, r);
+	(void)settle(t, longest_wait(t->world));
+}
+
+/* Follows its plan, as the command does. */
 static void drain(struct trial *t, uint8_t node, uint8_t target)
 {
 	const uint8_t *order = t->world->hosts[node].member->order;
+	static struct forecast plan;
+	forecast_begin(t->world->hosts[node].member, clock_of(t->world, node), &plan);
+	(void)forecast_drain(&plan, node, target);
 	(void)world_request(t->world, node, REQUEST_PAUSE, 0, node);
 	advance(t, TIMING.lease.ns);
-	for (uint8_t i = 0; i < t->world->plan.role_count; i++)
-		if (up_on(t->world, order[i]) == node && t->world->plan.roles[order[i]].with == 0)
-			move(t, order[i], target);
+	for (uint8_t i = 0; i < t->world->plan.role_count; i++) {
+		const uint8_t r = order[i];
+		if (up_on(t->world, r) != node || t->world->plan.roles[r].with != 0)
+			continue;
+		if (forecast_gives_way(&plan, r))
+			vacate(t, node, r);
+		else
+			move(t, r, target);
+	}
 }
 
 static void happen(struct trial *t, const struct future *future)
@@ -443,13 +459,29 @@ static bool has_open_command(const struct world *world)
 	return is_open;
 }
 
+/* These waits end by themselves, but only after many leases: that of a node that has booted for the
+ * first results of its probes, and the back-off of a family that has to move again. */
+static bool has_long_wait(const struct world *world)
+{
+	for (uint8_t h = 0; h < world->plan.member_count; h++)
+		for (uint8_t r = 0; has_daemon(world, h) && r < world->plan.role_count; r++) {
+			const struct role *role = &world->hosts[h].member->roles[r];
+			if ((role->obstacle == OBSTACLE_BOOT &&
+			     role->ranking.awaited_since.ns != INSTANT_NEVER.ns) ||
+			    (role->phase == PHASE_UP &&
+			     role->influence.since.ns != INSTANT_NEVER.ns))
+				return true;
+		}
+	return false;
+}
+
 /* Without any event, as a back-off ends for example. No forecast is about that. */
 static bool changes_by_itself(struct trial *t)
 {
 	const uint64_t before = digest(t->world);
 	t->world->story.sink = NULL;
 	(void)settle(t, longest_wait(t->world));
-	return digest(t->world) != before;
+	return digest(t->world) != before || has_long_wait(t->world);
 }
 
 /* In a copy of the world. `future` NULL: returns whether the world is steady. */

@@ -63,6 +63,7 @@ struct happening {
 			uint8_t target; /* index of a host, NO_MEMBER: none */
 			uint64_t handle;
 			struct span limit;
+			enum move_purpose purpose;
 		} request;
 	} as;
 };

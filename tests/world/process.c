@@ -130,6 +130,7 @@ static void request(struct world *world, uint8_t h, const struct happening *item
 	host_step(world, h,
 	          &(struct event){.kind = EVENT_REQUEST,
 	                          .as.request = {.kind = item->as.request.kind,
+	                                         .purpose = item->as.request.purpose,
 	                                         .role = item->role,
 	                                         .target = item->as.request.target,
 	                                         .handle = item->as.request.handle,

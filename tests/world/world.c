@@ -344,19 +344,32 @@ bool world_run(struct world *world, int64_t until)
 	return !world->check.violated;
 }
 
-uint64_t world_request(struct world *world, uint8_t h, enum request_kind kind, uint8_t role,
-                       uint8_t target)
+static uint64_t type_request(struct world *world, uint8_t h, enum request_kind kind, uint8_t role,
+                             uint8_t target, enum move_purpose purpose)
 {
 	uint64_t handle = ++world->check.next_handle;
 	struct span limit = span_times(world->hosts[h].setup.timing.lease, REQUEST_LEASES);
-	world_plan(
-	    world, 0,
-	    &(struct happening){
-		.kind = HAPPEN_REQUEST,
-		.host = h,
-		.role = role,
-		.as.request = {.kind = kind, .target = target, .handle = handle, .limit = limit}});
+	world_plan(world, 0,
+	           &(struct happening){.kind = HAPPEN_REQUEST,
+	                               .host = h,
+	                               .role = role,
+	                               .as.request = {.kind = kind,
+	                                              .target = target,
+	                                              .handle = handle,
+	                                              .limit = limit,
+	                                              .purpose = purpose}});
 	return handle;
+}
+
+uint64_t world_request(struct world *world, uint8_t h, enum request_kind kind, uint8_t role,
+                       uint8_t target)
+{
+	return type_request(world, h, kind, role, target, MOVE_PLACES);
+}
+
+void world_vacate(struct world *world, uint8_t h, uint8_t role)
+{
+	(void)type_request(world, h, REQUEST_MOVE, role, NO_MEMBER, MOVE_VACATES);
 }
 
 uint8_t world_owner(const struct world *world, uint8_t role)

@@ -77,6 +77,8 @@ void world_plan(struct world *world, int64_t after, const struct happening *item
 /* Types a command on `host`; returns its handle. */
 uint64_t world_request(struct world *world, uint8_t host, enum request_kind kind, uint8_t role,
                        uint8_t target);
+/* Types the move with which a drain stops a role that has no other node. */
+void world_vacate(struct world *world, uint8_t host, uint8_t role);
 
 /* The one host where the role counts as up; NO_MEMBER: none. */
 uint8_t world_owner(const struct world *world, uint8_t role);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The summary of the status document: merges six lists of findings into "problems", "risks" and
+ * The summary of the status document: merges seven lists of findings into "problems", "risks" and
  * "warnings", causes first, and derives "healthy" and "degraded" from them.
  */
 #include "daemon/observe/status/sections.h"
@@ -11,11 +11,13 @@ struct status_health health_open(cJSON *document)
 {
 	struct status_health health = {.causes = cJSON_CreateArray(),
 	                               .consequences = cJSON_CreateArray(),
+	                               .giving_way = cJSON_CreateArray(),
 	                               .outages = cJSON_CreateArray()};
 
 	(void)cJSON_AddFalseToObject(document, "healthy");
 	(void)cJSON_AddFalseToObject(document, "degraded");
 	(void)cJSON_AddFalseToObject(document, "single_point_of_failure");
+	(void)cJSON_AddFalseToObject(document, "only_giving_way");
 	health.problems = cJSON_AddArrayToObject(document, "problems");
 	health.risks = cJSON_AddArrayToObject(document, "risks");
 	health.warnings = cJSON_AddArrayToObject(document, "warnings");
@@ -48,6 +50,11 @@ static void set(cJSON *document, const char *name, bool value)
 void health_close(const struct status_health *health, cJSON *document)
 {
 	const bool has_outages = has_any(health->outages);
+
+	set(document, "only_giving_way",
+	    has_any(health->giving_way) && !has_any(health->consequences) &&
+	        !has_any(health->problems));
+	merge(health->consequences, health->giving_way);
 	cJSON *effects = has_any(health->consequences) ? health->problems
 	                 : has_outages                 ? health->risks
 	                                               : health->warnings;

@@ -616,7 +616,9 @@ static void judge_role(const struct status_health *health, const struct status_s
 		              name, setup->members[view->owner].name,
 		              setup->members[view->shown_by].name);
 	if (!view->is_phase_unknown && (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP))
-		explain_role(health->consequences, from, name, view, quorum);
+		explain_role(outlook->exposures[view->setup_role].gives_way ? health->giving_way
+		                                                            : health->consequences,
+		             from, name, view, quorum);
 	else
 		warn_of_exposure(health->outages, setup, outlook, view);
 }

@@ -21,6 +21,7 @@ struct status_health {
 	 * above its consequences, or else above the outages, or else as a warning. */
 	cJSON *causes;
 	cJSON *consequences; /* not healthy: there is no quorum, or a role lacks an owner */
+	cJSON *giving_way;   /* not healthy: a role gives way to one with a higher priority */
 	cJSON *problems;     /* not healthy, for a reason that the sentence names */
 	cJSON *outages;      /* degraded: one more failure would be an outage */
 	cJSON *risks;        /* degraded for another reason */
