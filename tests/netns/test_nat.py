@@ -45,6 +45,7 @@ def reload_witness(cluster):
 @pytest.mark.parametrize("is_mapped", [False, True], ids=["masqueraded", "mapped"])
 def test_a_takeover_with_the_witness_across_nat_stays_within_the_bound(make, is_mapped):
     cluster = across_nat(make, is_mapped=is_mapped).boot()
+    cluster.wait_for(lambda: cluster.status("w1").role("web")["next"], "web has a standby")
     bound = float(re.search(r"replaced within ([\d.]+) s", cluster.checked("beta"))[1])
     endpoints = {endpoint_of(cluster, node) for node in cluster.nodes}
     assert len(endpoints) == 2 and {each.split(":")[0] for each in endpoints} == {SITE}
@@ -201,7 +202,6 @@ def test_a_stranger_does_not_end_the_wait_of_an_invited_witness(make):
     cluster.wait_voters("alpha", "beta", "w1")
 
 
-@pytest.mark.keys(node="listen")
 def test_a_masqueraded_node_joins_a_host_whose_address_is_mapped(make):
     cluster = make(NatCluster)
     forget_files(cluster, *cluster.members)
