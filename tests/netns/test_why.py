@@ -548,3 +548,14 @@ def test_a_failed_stop_is_named_as_the_cause(make, tmp_path):
     stuck.unlink()
     cluster.wait_up("web", "beta")
     tell(cluster, "w1", "web", words)
+
+
+def test_a_drain_that_was_over_is_not_named_as_the_cause(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    cluster.must("beta", "drain", "alpha", "--keep-roles")
+    cluster.must("beta", "resume", "alpha")
+    move(cluster, "web", "beta")
+    cluster.power_off("alpha")  # Only its journal has the move.
+
+    tell(cluster, "beta", "web", "web went from alpha to beta")
+    assert "drained" not in why(cluster, "beta", "web")
