@@ -244,6 +244,7 @@ def parse():
         + "; death (of a unit; boots a container, as root); "
         "clients (that wait on a TCP connection, beside keepalived; as root); "
         "lost-route (until it is back, beside keepalived); "
+        "weighted-probe (until it has moved the address, beside keepalived); "
         "database (PostgreSQL, beside Patroni; boots containers, as root); "
         "replicated-move (PostgreSQL and Redis, beside another build; as root); "
         "windows (under wine); windows-move (likewise, beside another "
