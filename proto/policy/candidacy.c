@@ -412,35 +412,16 @@ static struct span turn(struct step *step, uint8_t r, bool to_run)
 	return to_run ? delay : span_plus(delay, m->timing.heartbeat);
 }
 
-/* For how long after its start this member lets `p` go first. */
-static struct span patience_with(const struct step *step, uint8_t r, uint8_t p)
-{
-	const struct member *m = step->m;
-	struct standing standing = rank_standing(m, r, p, step->now);
-	struct span abstention = span_times(timing_promise(m->timing), 2);
-	if (!rank_is_listed_before(m, r, p, m->setup->self))
-		return (struct span){0};
-	if (!standing.reachable || !standing.known)
-		return m->setup->boot_wait; /* it may still be booting */
-	if (standing.failures > 0 || !unfit_is_transient(standing.unfit))
-		return (struct span){0};
-	return abstention.ns > m->setup->boot_wait.ns ? abstention : m->setup->boot_wait;
-}
-
 /* At a cold start all members may vote again at about the same moment; the role should not go to
- * the node that was a millisecond early. This applies only if no owner was seen since this member
- * started, and not for long: no takeover waits for a node that has just come back. An operator who
- * starts the role ends the wait. */
+ * the node that was a millisecond early. */
 static bool better_is_still_starting(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
-	struct span wait = {0};
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		struct span patience = p == m->setup->self ? wait : patience_with(step, r, p);
-		wait = patience.ns > wait.ns ? patience : wait;
-	}
-	return m->roles[r].noted_owner_epoch == 0 && !request_wants_owner(m, r, step->now) &&
-	       !step_reached(step, instant_plus(m->started_at, wait));
+	const uint16_t starting = rank_starting_nodes(step, r);
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (set_has(starting, p) && rank_is_listed_before(m, r, p, m->setup->self))
+			return true;
+	return rank_awaits_node(step, r);
 }
 
 /* The scheduler may keep this node for a role that needs longer to get here. If that role does not

@@ -243,6 +243,61 @@ void rank_observe(const struct member *m, uint64_t scope, struct instant now, st
 	}
 }
 
+/* --- nodes that are still starting */
+
+static bool is_cold_start(const struct member *m, uint8_t r, struct instant now)
+{
+	return m->roles[r].noted_owner_epoch == 0 && !request_wants_owner(m, r, now);
+}
+
+/* For how long after its own start this member expects `node` to become ready for the role. */
+static struct span patience_with(const struct member *m, uint8_t r, uint8_t node,
+                                 struct instant now)
+{
+	const struct standing standing = rank_standing(m, r, node, now);
+	const struct span abstention = span_times(timing_promise(m->timing), 2);
+	if (!standing.reachable || !standing.known)
+		return m->setup->boot_wait; /* it may still be booting */
+	if (standing.failures > 0 || !unfit_is_transient(standing.unfit))
+		return (struct span){0};
+	return abstention.ns > m->setup->boot_wait.ns ? abstention : m->setup->boot_wait;
+}
+
+uint16_t rank_starting_nodes(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	const struct setup_role *role = &m->setup->roles[r];
+	uint16_t nodes = 0;
+	if (!is_cold_start(m, r, step->now))
+		return 0;
+	for (uint8_t i = 0; i < role->node_count; i++) {
+		const uint8_t node = role->nodes[i];
+		const struct span patience = patience_with(m, r, node, step->now);
+		if (node != m->setup->self &&
+		    !step_reached(step, instant_plus(m->started_at, patience)))
+			nodes |= member_bit(node);
+	}
+	return nodes;
+}
+
+/* The starting nodes that count as ready, so that no other role leaves its own best node to `r`
+ * meanwhile. A silent node may never come, so only one counts that is listed before all `ready`
+ * ones. A follower goes with its leader, whatever it lists first. */
+static uint16_t expected_nodes(struct step *step, uint8_t r, uint16_t ready)
+{
+	const struct setup_role *role = &step->m->setup->roles[r];
+	const uint16_t starting = rank_starting_nodes(step, r);
+	uint16_t expected = 0;
+	bool is_preferred = true;
+	for (uint8_t i = 0; starting != 0 && i < role->node_count; i++) {
+		const uint8_t node = role->nodes[i];
+		is_preferred &= role->with != 0 || !set_has(ready, node);
+		if (is_preferred || peer_is_fresh(step->m, node, step->now))
+			expected |= starting & member_bit(node);
+	}
+	return expected;
+}
+
 /* --- its results */
 
 /* As if `r` had no node. */
@@ -304,6 +359,40 @@ static bool must_wait(const struct member *m, const struct schedule *s, uint8_t 
 	       (node != NO_MEMBER && m->peers[node].roles[r].report.unfit == UNFIT_CONSTRAINT);
 }
 
+/* Runs the scheduler as if the nodes that are still starting had come. Returns the roles that have
+ * to wait for the outcome: those that go to such a node, and those that would have to leave this
+ * one to another role if it did not come. */
+static uint64_t schedule_with_starting_nodes(struct step *step, struct schedule *s)
+{
+	const struct member *m = step->m;
+	uint16_t expected[ROLES_MAX] = {0};
+	uint64_t awaiting = 0;
+	bool expects_any = false;
+	for (uint8_t r = 0; r < m->setup->role_count; r++) {
+		if (set_has(s->scope, r) && s->nodes[r] == NO_MEMBER)
+			expected[r] = expected_nodes(step, r, s->candidates[r].ready);
+		expects_any |= expected[r] != 0;
+	}
+	if (!expects_any) {
+		scheduler_run(s);
+		return 0;
+	}
+	struct schedule without = *s;
+	scheduler_run(&without);
+	for (uint8_t r = 0; r < m->setup->role_count; r++) {
+		if (!set_has(s->scope, r) || s->nodes[r] != NO_MEMBER)
+			continue;
+		s->candidates[r].fit |= expected[r];
+		s->candidates[r].ready |= expected[r];
+		if (must_wait(m, &without, r))
+			awaiting |= role_bit(r);
+	}
+	scheduler_run(s);
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		awaiting |= set_has(expected[r], s->nodes[r]) ? role_bit(r) : 0;
+	return awaiting;
+}
+
 /* One run of the scheduler serves all roles that need a node in this step. */
 static void rank_all(struct step *step, uint8_t r)
 {
@@ -319,7 +408,7 @@ static void rank_all(struct step *step, uint8_t r)
 		    m->setup->roles[o].with == 0)
 			unplaced |= role_bit(o);
 	unplaced |= role_bit(r);
-	scheduler_run(&s);
+	step->awaiting |= schedule_with_starting_nodes(step, &s) & unplaced & ~step->ranked;
 	for (uint8_t o = 0; o < m->setup->role_count; o++) {
 		if ((unplaced & ~step->ranked & role_bit(o)) == 0)
 			continue;
@@ -345,6 +434,14 @@ bool rank_must_wait(struct step *step, uint8_t r)
 		return false;
 	rank_all(step, r);
 	return (step->waiting & role_bit(r)) != 0;
+}
+
+bool rank_awaits_node(struct step *step, uint8_t r)
+{
+	if (!is_cold_start(step->m, r, step->now))
+		return false;
+	rank_all(step, r);
+	return set_has(step->awaiting, r);
 }
 
 bool rank_is_home(const struct member *m, uint8_t r, struct instant now)

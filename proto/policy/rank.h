@@ -36,6 +36,13 @@ void rank_observe(const struct member *m, uint64_t scope, struct instant now,
 uint8_t rank_own(struct step *step, uint8_t role);
 /* Whether this node should leave the role alone until other roles have reached their nodes. */
 bool rank_must_wait(struct step *step, uint8_t role);
+/* The other nodes that are not ready for a role of the setup, but may only be slower to start than
+ * this one. There are none once the role had an owner or an operator starts it, and none for long:
+ * no takeover waits for a node that has just come back. */
+uint16_t rank_starting_nodes(struct step *step, uint8_t role);
+/* Whether the role goes to one of those nodes, or may have this one only if such a node comes and
+ * takes another role. */
+bool rank_awaits_node(struct step *step, uint8_t role);
 /* Of two reachable nodes: whether `a` should rather take the role than `b`. */
 bool rank_is_better(const struct member *m, uint8_t role, uint8_t a, uint8_t b, struct instant now);
 /* The same of a set that is not empty. */

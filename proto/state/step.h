@@ -23,8 +23,9 @@ struct step {
 	bool knows_claimed;
 	uint64_t claimed; /* a bit for each role that a peer claims: see sharing.c */
 	/* See rank.c. */
-	uint64_t ranked;  /* the roles for which the next two are known */
-	uint64_t waiting; /* as rank_must_wait */
+	uint64_t ranked;   /* the roles for which the next three are known */
+	uint64_t waiting;  /* as rank_must_wait */
+	uint64_t awaiting; /* as rank_awaits_node */
 	uint8_t ranks[ROLES_MAX];
 };
 

@@ -132,6 +132,7 @@ foreach name : [
   'penalty-restart',
   'placement-after-never-with',
   'placement-broken-priority',
+  'placement-cold-start',
   'placement-disarmed',
   'placement-failback',
   'placement-family',
