@@ -135,6 +135,38 @@ static bool has_follower_failed(const struct member *m, uint8_t r, uint8_t node,
 	return false;
 }
 
+/* The other roles that the role avoids, or one of its followers that is here. */
+static uint64_t avoided_roles(const struct member *m, uint8_t r)
+{
+	const uint64_t family =
+	    set_has(m->leaders, r) ? scheduler_family(m->setup, r) : role_bit(r);
+	uint64_t roles = 0;
+	for (uint64_t left = family; left != 0; left &= left - 1) {
+		const uint8_t member = (uint8_t)__builtin_ctzll(left);
+		if (placement_is_claimed(m, member, m->setup->self))
+			roles |= m->setup->roles[member].avoid;
+	}
+	return roles & ~family;
+}
+
+static uint8_t head_of_family(const struct setup *setup, uint8_t r)
+{
+	while (scheduler_leader(setup, r) != ROLES_MAX)
+		r = scheduler_leader(setup, r);
+	return r;
+}
+
+/* Those of `roles` whose family chooses its node before `r` does. */
+static uint64_t placed_earlier(const struct member *m, uint64_t roles, uint8_t r)
+{
+	for (uint64_t left = roles; left != 0; left &= left - 1) {
+		const uint8_t other = (uint8_t)__builtin_ctzll(left);
+		if (!set_has(placement_earlier(m, r), head_of_family(m->setup, other)))
+			roles &= ~role_bit(other);
+	}
+	return roles;
+}
+
 /*
  * The nodes that the role prefers to this one: those that it lists earlier, and those without a
  * role that it avoids. Of two roles that avoid each other only the later one moves away. So every
@@ -144,7 +176,7 @@ static bool has_follower_failed(const struct member *m, uint8_t r, uint8_t node,
 static uint16_t preferred_nodes(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct setup_role *role = &m->setup->roles[r];
-	const uint64_t avoided = role->avoid == 0 ? 0 : role->avoid & placement_earlier(m, r);
+	const uint64_t avoided = placed_earlier(m, avoided_roles(m, r), r);
 	const bool is_crowded = has_any(m, avoided, m->setup->self);
 	const uint16_t own = penalty_of(m, r, m->setup->self);
 	bool is_earlier = true;
@@ -173,6 +205,42 @@ static uint8_t harmless_target(const struct member *m, uint8_t r, uint16_t nodes
 	return scheduler_move(&s, r, nodes) ? s.nodes[r] : NO_MEMBER;
 }
 
+/* Whether each of `roles` that is on `node` would fail back to a better node once `r` is there. */
+static bool would_make_way(const struct member *m, uint64_t roles, uint8_t r, uint8_t node,
+                           struct instant now)
+{
+	struct schedule s;
+	rank_observe(m, scheduler_scope(m->setup, r), now, &s);
+	s.forbidden = COST_DISPLACES;
+	if (!scheduler_move(&s, r, member_bit(node)))
+		return false;
+	s.forbidden |= COST_AVOIDED | COST_FAILED | COST_QUARANTINE;
+	for (; roles != 0; roles &= roles - 1) {
+		const uint8_t other = (uint8_t)__builtin_ctzll(roles);
+		const uint8_t head = head_of_family(m->setup, other);
+		if (s.nodes[other] == node &&
+		    !(m->setup->roles[head].fails_back && scheduler_move(&s, head, UINT16_MAX) &&
+		      s.costs[head][s.nodes[head]] < s.costs[head][node]))
+			return false;
+	}
+	return true;
+}
+
+/* `avoid` counts more than the order of `nodes`. So a role that is by itself returns to an avoided
+ * role only if that one then leaves, as when the two change places. */
+static uint16_t uncrowded_nodes(const struct member *m, uint8_t r, uint16_t nodes,
+                                struct instant now)
+{
+	const uint64_t avoided = avoided_roles(m, r);
+	if (has_any(m, avoided, m->setup->self))
+		return nodes;
+	for (uint8_t node = 0; node < m->setup->member_count; node++)
+		if (set_has(nodes, node) && has_any(m, avoided, node) &&
+		    !would_make_way(m, avoided, r, node, now))
+			nodes &= (uint16_t)~member_bit(node);
+	return nodes;
+}
+
 uint8_t failback_target(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
@@ -190,6 +258,7 @@ uint8_t failback_target(struct step *step, uint8_t r)
 	    !step_reached(step, instant_plus(role->better_since, failback_wait(m, r))) ||
 	    !is_time_for_it(setup, m->minute))
 		return NO_MEMBER;
+	nodes = uncrowded_nodes(m, r, nodes, step->now);
 	const uint8_t target = harmless_target(m, r, nodes, step->now);
 	if (target ==
 	    NO_MEMBER) /* the wait begins again, so the scheduler does not run each step */

@@ -25,6 +25,7 @@ foreach name : [
   'both-killed',
   'bystander-cut',
   'avoid',
+  'avoid-failback',
   'best-starts-last',
   'boot-wait',
   'boot-wait-follower',
