@@ -384,12 +384,24 @@ static void assign(struct run *run, uint8_t node, uint64_t roles)
 	run->placed = (run->placed & ~roles) | kept;
 }
 
+/* The ready nodes that have the capacity for `r` if it is alone there. */
+static uint16_t possible_nodes(const struct schedule *s, uint8_t r)
+{
+	uint16_t nodes = s->candidates[r].ready;
+	for (uint16_t left = nodes; left != 0; left &= (uint16_t)(left - 1)) {
+		const unsigned capacity = s->setup->members[first(left)].capacity;
+		if (capacity != 0 && capacity < setup_role_load(&s->setup->roles[r]))
+			nodes &= (uint16_t)~member_bit(first(left));
+	}
+	return nodes;
+}
+
 static void begin(struct run *run, struct schedule *s)
 {
 	*run = (struct run){.s = s};
 	for (uint64_t left = s->scope; left != 0; left &= left - 1) {
 		const uint8_t r = first(left);
-		const uint16_t ready = s->candidates[r].ready;
+		const uint16_t ready = possible_nodes(s, r);
 		s->constraints[r] = UNCONSTRAINED;
 		if (s->nodes[r] != NO_MEMBER)
 			run->on[s->nodes[r]] |= role_bit(r);
