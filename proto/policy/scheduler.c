@@ -483,15 +483,35 @@ void scheduler_run(struct schedule *s)
 	place_all(&run);
 }
 
-struct constraint scheduler_waits_for(const struct schedule *s, uint8_t r)
+/* The roles of `coming` count as if they had a node. */
+static struct constraint waits_for(const struct schedule *s, uint8_t r, uint64_t coming)
 {
 	for (; r != ROLES_MAX; r = scheduler_leader(s->setup, r)) {
 		const struct setup_role *role = &s->setup->roles[r];
-		for (uint64_t left = role->after; left != 0; left &= left - 1)
+		for (uint64_t left = role->after & ~coming; left != 0; left &= left - 1)
 			if (s->nodes[first(left)] == NO_MEMBER && role->after_timeout.ns > 0)
 				return (struct constraint){CONSTRAINT_AFTER, first(left)};
 	}
 	return UNCONSTRAINED;
+}
+
+struct constraint scheduler_waits_for(const struct schedule *s, uint8_t r)
+{
+	return waits_for(s, r, 0);
+}
+
+/* The followers of `r` that are down, and that can start on each of `targets`. */
+static uint64_t starts_on_arrival(const struct schedule *s, uint8_t r, uint16_t targets)
+{
+	uint64_t roles = 0;
+	for (uint64_t left = scheduler_family(s->setup, r) & s->wanted; left != 0;
+	     left &= left - 1) {
+		const struct candidates *candidates = &s->candidates[first(left)];
+		if (s->nodes[first(left)] == NO_MEMBER &&
+		    (targets & (candidates->broken | ~candidates->ready)) == 0)
+			roles |= role_bit(first(left));
+	}
+	return roles;
 }
 
 bool scheduler_gives_way(const struct schedule *s, uint8_t r)
@@ -513,11 +533,13 @@ bool scheduler_move(struct schedule *s, uint8_t r, uint16_t targets)
 	struct run run;
 	memcpy(nodes, s->nodes, sizeof nodes);
 	targets &= (uint16_t) ~(member_bit(s->nodes[r]) | s->candidates[r].mismatch);
+	const uint64_t coming = starts_on_arrival(s, r, targets);
 	for (uint64_t left = scheduler_family(s->setup, r); left != 0; left &= left - 1) {
 		if (s->nodes[first(left)] == NO_MEMBER)
 			continue;
 		moving |= role_bit(first(left));
-		s->constraints[r] = scheduler_waits_for(s, first(left));
+		moving |= s->setup->roles[first(left)].after & coming;
+		s->constraints[r] = waits_for(s, first(left), coming);
 		if (s->constraints[r].kind != CONSTRAINT_NONE)
 			return false;
 	}

@@ -78,6 +78,7 @@ foreach name : [
   'incarnation-taken',
   'hold',
   'influence',
+  'influence-after',
   'influence-held',
   'isolation',
   'join-everywhere',
