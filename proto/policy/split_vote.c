@@ -124,6 +124,27 @@ static bool is_passed_over_by(const struct step *step, uint8_t r, uint8_t p)
 	       !m->peers[p].relearning && report->holder == 0 && report->top >= role->claim.epoch;
 }
 
+/* A voter that has rebooted may skip its reserved epochs only when it hears the request. */
+static bool has_skipped_epoch(const struct step *step, uint8_t r, uint8_t p)
+{
+	const struct member *m = step->m;
+	const struct role_report *report = &m->peers[p].roles[r].report;
+	return p != m->setup->self && !m->setup->members[p].is_passive &&
+	       peer_counts(m, p, step->now) && report->holder == 0 &&
+	       report->top > m->roles[r].claim.epoch && report->top <= m->roles[r].voter.seen;
+}
+
+/* A far higher epoch may have to wait for disks (rejoin.c), so it is the last resort. */
+static bool lacks_majority_at_epoch(const struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	unsigned left = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		left += peer_counts(m, p, step->now) && !has_skipped_epoch(step, r, p) &&
+		        !m->peers[p].abstaining && !m->peers[p].relearning;
+	return left < quorum_of(m->voters.count);
+}
+
 static bool has_spent_epoch(const struct step *step, uint8_t r, uint8_t p)
 {
 	const struct claim *claim = &step->m->roles[r].claim;
@@ -134,7 +155,8 @@ static bool has_spent_epoch(const struct step *step, uint8_t r, uint8_t p)
 		return true;
 	return (report->is_candidate && report->claim == CLAIM_NONE &&
 	        report->claim_epoch >= claim->epoch) ||
-	       is_passed_over_by(step, r, p);
+	       is_passed_over_by(step, r, p) ||
+	       (has_skipped_epoch(step, r, p) && lacks_majority_at_epoch(step, r));
 }
 
 /* Each counts once in an attempt, or a liar could keep this member from waiting for its votes. */

@@ -144,6 +144,7 @@ foreach name : [
   'quarantine',
   'quarantine-cleared',
   'quarantine-excused',
+  'quorum-returns',
   'replayed',
   'replayed-after-disk-loss',
   'resource-fails',
