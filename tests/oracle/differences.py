@@ -8,6 +8,7 @@ of our manuals, and Pacemaker must then put every role exactly where failoverd h
 import copy
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
+from itertools import takewhile
 
 from cases import Case, Placement, Role
 from pacemaker import AVOIDANCE, INFINITY, PROBE, Cib, Scheduler, failures_of, translate
@@ -29,7 +30,7 @@ class Step:
     def usable(self, name: str) -> set[str]:
         """Returns the nodes on which the role could start if there were no other roles."""
         nodes = set(self.case.role(name).nodes) - self.cib.lost
-        return {node for node in nodes if (name, node) not in self.cib.broken}
+        return {n for n in nodes if (name, n) not in self.cib.broken and self.fit(n, [name])}
 
     def was_up(self, name: str, node: str | None) -> bool:
         """Whether the role ran on the node before the event, and the event has not ended that."""
@@ -64,12 +65,25 @@ class Step:
             visit(role.name)
         return sorted(found, key=lambda name: -self.case.role(name).priority)
 
+    def was_stopped_in_vain(self, name: str) -> bool:
+        """Whether the role had to make room for a higher priority, whose start then failed."""
+        node = self.cib.running.get(name)
+        there = [other for other in self.cib.running if self.cib.running[other] == node]
+        return any(
+            where == node
+            and self.case.role(other).priority > self.case.role(name).priority
+            and not self.stays(other)
+            and not self.fit(where, [other, *there])
+            for other, where in self.cib.broken
+        )
+
     def precedence(self) -> list[str]:
-        """Sorts by priority. Among equals, what is up comes first and what has just failed last."""
+        """Sorts by priority. Among equals, what is up comes first and what was just stopped last."""
 
         def rank(name: str) -> tuple[int, bool, bool]:
             has_failed = (name, self.cib.running.get(name)) in self.cib.failed
-            return -self.case.role(name).priority, not self.stays(name), has_failed
+            was_stopped = has_failed or self.was_stopped_in_vain(name)
+            return -self.case.role(name).priority, not self.stays(name), was_stopped
 
         return sorted(self.order(), key=rank)
 
@@ -78,6 +92,16 @@ class Step:
         order, root = self.order(), self.case.root
         is_earlier = order.index(root(other)) < order.index(root(name))
         return other in self.ours and (is_earlier or self.stays(other))
+
+    def makes_way(self, other: str, name: str) -> bool:
+        """Whether it is up to `other` to leave when the two roles, which avoid each other, meet."""
+        order, root = self.order(), self.case.root
+        if order.index(root(other)) < order.index(root(name)):
+            return False
+        return self.ours[other] == self.ours[name] or (
+            self.case.role(root(other)).fails_back
+            and all(self.ours[name] in self.usable(member) for member in self.arriving(other))
+        )
 
     def fit(self, node: str, names: Iterable[str]) -> bool:
         roles = [self.case.role(name) for name in set(names)]
@@ -119,9 +143,13 @@ def whole_role(_: Step, cib: Cib) -> None:
     cib.broken = dict.fromkeys(cib.broken, 0)
 
 
-def make_last_choice(cib: Cib, name: str, node: str) -> None:
+def make_last_choice(step: Step, cib: Cib, name: str, node: str) -> None:
+    """A lower penalty still brings a role back to a node on which it has failed only once."""
+    kinds = [e.kind for e in reversed(step.case.events) if (e.role, e.node) == (name, node)]
+    failures = [kind for kind in takewhile("clear".__ne__, kinds) if kind != "probe"]
+    is_mild = failures == ["fail"]
     for other in cib.groups[name].scores.keys() - {node}:
-        cib.groups[name].scores[other] += 2 * PROBE
+        cib.groups[name].scores[other] += PROBE // 2 if is_mild else 2 * PROBE
 
 
 def retry(step: Step, cib: Cib) -> None:
@@ -129,14 +157,14 @@ def retry(step: Step, cib: Cib) -> None:
     for name, node in step.cib.failed.keys() - step.cib.broken.keys():
         del cib.failed[name, node]
         if not step.was_up(name, node):
-            make_last_choice(cib, name, node)
+            make_last_choice(step, cib, name, node)
 
 
 def remembered_failure(step: Step, cib: Cib) -> None:
     """The same holds for a node that has rebooted since, where Pacemaker has no fail count."""
     for name, node in step.uncleared - step.cib.failed.keys() - step.cib.broken.keys():
         if not step.was_up(name, node):
-            make_last_choice(cib, name, node)
+            make_last_choice(step, cib, name, node)
 
 
 def leader_chooses(step: Step, cib: Cib) -> None:
@@ -170,6 +198,10 @@ def stops_nothing(step: Step, cib: Cib) -> None:
         there = [other for other in step.ours if step.ours[other] == node]
         if not step.stays(name):
             there = [other for other in there if step.has_node_before(other, name)]
+            # A failback comes later than a start, so the room that it makes is not yet free.
+            before = [other for other in step.ours if step.was_up(other, node)]
+            if node != step.ours[name] and not step.fit(node, before + step.arriving(name)):
+                return True
         return not step.fit(node, there + step.arriving(name))
 
     for name in step.leaders():
@@ -192,7 +224,6 @@ def last_node(step: Step, cib: Cib) -> None:
 
 def avoidance(step: Step, cib: Cib) -> None:
     """A finite anti-colocation lowers the node of the role that was there first, for the other."""
-    order = step.order()
     avoided: set[tuple[str, ...]] = set()
     for pair in pairs(cib, -AVOIDANCE):
         del cib.colocations[pair]
@@ -201,7 +232,7 @@ def avoidance(step: Step, cib: Cib) -> None:
             if other in step.family(name):
                 continue
             if step.stays(name):
-                if other in step.ours and order.index(other) < order.index(name):
+                if other in step.ours and not step.makes_way(other, name):
                     avoided.add((root, step.ours[other]))
             elif step.has_node_before(other, name):
                 avoided.add((root, step.ours[other]))
@@ -220,21 +251,41 @@ def whole_family(step: Step, cib: Cib) -> None:
             for node in scores.keys() - (
                 cib.groups[follower].scores.keys() & step.usable(follower)
             ):
-                if node not in cib.lost and (follower, node) not in cib.failed and follower != name:
+                if node not in cib.lost and follower != name:
                     del scores[node]
+
+
+def order_holds(step: Step, cib: Cib) -> None:
+    """A family stays where it is while a role that it starts after is down."""
+    for name in filter(step.stays, step.leaders()):
+        firsts = {first for member in step.arriving(name) for first in step.case.role(member).after}
+        if firsts - step.ours.keys():
+            cib.groups[name].stickiness = 6 * PROBE
+
+
+def boot_wait(step: Step, cib: Cib) -> None:
+    """A node that has just booted and waits for a lost one is passed over by those that ran on."""
+    event = step.case.events[-1]
+    for name in step.leaders() if event.kind == "return" else []:
+        nodes = step.case.role(name).nodes
+        is_waiting = cib.lost.intersection(takewhile(event.node.__ne__, nodes))
+        if is_waiting and name not in cib.running and step.ours[name] != event.node:
+            cib.groups[name].scores.pop(event.node, None)
 
 
 RULES: dict[str, Callable[[Step, Cib], None]] = {
     "whole role": whole_role,
+    "leader chooses": leader_chooses,
     "retry": retry,
     "remembered failure": remembered_failure,
-    "leader chooses": leader_chooses,
     "avoidance": avoidance,
     "tie": tie,
     "precedence": precedence,
     "stops nothing": stops_nothing,
     "last node": last_node,
     "whole family": whole_family,
+    "order": order_holds,
+    "boot wait": boot_wait,
 }
 
 

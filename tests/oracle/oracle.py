@@ -19,7 +19,6 @@ import cases  # noqa: E402  (next to this file)
 import differences  # noqa: E402
 import simulator  # noqa: E402
 from pacemaker import Scheduler  # noqa: E402
-from unmended import UNMENDED  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
@@ -67,9 +66,7 @@ def compare(judge: Judge, seed: int, counts: collections.Counter[str], shrinks: 
         counts["fewer roles in failoverd"] += len(step.ours) < len(theirs)
         counts["more roles in failoverd"] += len(step.ours) > len(theirs)
         counts.update(f"rule: {rule}" for rule in rules or [])
-        if rules is None and (seed, number) in UNMENDED:
-            counts[f"not mended: {UNMENDED[seed, number]}"] += 1
-        elif rules is None:
+        if rules is None:
             counts["unexplained"] += 1
             print(f"event {number} differs; to repeat: {sys.argv[0]} --seed {seed} --cases 1")
             print(judge.describe(judge.shrink(step.case) if shrinks else step.case), flush=True)
@@ -98,8 +95,7 @@ def main() -> int:
             counts["unexplained"] += 1
             print(f"seed {seed}: {violation}")
     print("\n".join(f"{count:6} {name}" for name, count in sorted(counts.items())))
-    open_faults = sum(count for name, count in counts.items() if name.startswith("not mended"))
-    print(f"{counts['unexplained']} new differences, and {open_faults} known ones to be mended")
+    print(f"{counts['unexplained']} differences that no rule explains")
     return 1 if counts["unexplained"] else 0
 
 
