@@ -93,7 +93,7 @@ install_for() {
 	[[ ! " $* " =~ program\  || $set = ci ]] || need_if_offered chromium
 	[[ " $* " != *" contracts "* ]] || need_if_offered frama-c-base why3 cvc4
 	# The package depends on the daemons of Pacemaker and Corosync, which Debian would start.
-	[[ " $* " != *" oracle "* ]] || need_unpacked pacemaker pacemaker-cli-utils
+	[[ ! " $* " =~ \ (oracle|mutants)\  ]] || need_unpacked pacemaker pacemaker-cli-utils
 	[[ " $* " != *" lint "* ]] || need_conda linters "${conda_linters[@]}"
 	[[ " $* " != *" stores "* ]] || need_conda object-stores "${conda_object_stores[@]}"
 	[[ " $* " != *" drivers "* || $set = ci ]] || need_conda valkey "${conda_valkey[@]}"

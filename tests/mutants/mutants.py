@@ -95,6 +95,8 @@ class Build:
         kind, _, name = killer.partition("/")
         if killer.partition(":")[0] == "sim":
             return ["tests/sim/sim"]
+        if killer == "oracle":  # With this argument it does not count as a pure test.
+            return ["tests/scenario/scenario", "--rewrite"]
         if ".py" in killer:
             return ["daemon/failoverd"]
         if kind in STORIES:
@@ -204,6 +206,14 @@ class Bench:
         broken = re.search(r"a promise is broken: (.*)", ran.stdout)
         return f"scenario {name}: {broken[1] if broken else 'tells something else'}"
 
+    def compare(self, changed: pathlib.Path | None, place: pathlib.Path) -> str:
+        """The first cases of the comparison with Pacemaker."""
+        options = ["--build", str(self.build.directory), "--cases", "100", "--no-shrink"]
+        options += ["--scenario", self.program("oracle", changed, place)]
+        ran = run([sys.executable, str(self.build.root / "tests/oracle/oracle.py"), *options])
+        last = (ran.stdout + ran.stderr).strip().rpartition("\n")[2]
+        return "" if ran.returncode == 0 else f"oracle: {last}"
+
     def check(self, killer: str, changed: pathlib.Path | None, place: pathlib.Path) -> str:
         """A program made with Check: tests/LAYER/test_NAME.c."""
         program, (layer, _, name) = self.program(killer, changed, place), killer.partition("/")
@@ -254,6 +264,8 @@ class Bench:
         """What it noticed, the takeovers and the seeds that it took; `seeds`: so many."""
         if killer.partition(":")[0] == "sim":
             return self.simulate(killer.partition(":")[2], changed, place, seeds)
+        if killer == "oracle":
+            return self.compare(changed, place), 0, 0
         if ".py" in killer:
             return self.pytest(killer, changed, place), 0, 0
         if killer.startswith(STORIES):

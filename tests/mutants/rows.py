@@ -42,8 +42,8 @@ def mutated(root: pathlib.Path, mutant: Mutant) -> str:
 
 
 def find_test(root: pathlib.Path, killer: str) -> pathlib.Path | None:
-    """The file of the test, None for the simulator; see Mutant.killers. Raises Stale."""
-    if killer.partition(":")[0] == "sim":
+    """The file of the test, None for the random ones; see Mutant.killers. Raises Stale."""
+    if killer.partition(":")[0] in ("sim", "oracle"):
         return None
     where, _, function = killer.partition("::")
     kind, _, name = where.partition("/")

@@ -5,6 +5,22 @@ from mutant import Mutant
 
 POLICY = [
     Mutant(
+        "family-ignores-follower",
+        "proto/policy/failback.c",
+        "misses |= claim == CLAIM_NONE;",
+        "",
+        "a family moves for a follower that can run only elsewhere",
+        killers=("oracle",),
+    ),
+    Mutant(
+        "avoidance-costs-nothing",
+        "proto/policy/scheduler.c",
+        "(s->setup->roles[r].avoid & others) != 0 ? COST_AVOIDED : 0",
+        "0",
+        "a role passes over the node of a role that it avoids",
+        killers=("oracle",),
+    ),
+    Mutant(
         "maintenance-forgets-followers",
         "proto/policy/maintenance.c",
         "follows(m->setup, o, r))",
