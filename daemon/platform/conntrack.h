@@ -18,10 +18,9 @@ bool conntrack_has_entries(void);
 struct conntrack_filter {
 	const struct address *destinations;
 	size_t count;
-	bool spares_answered; /* a flow that has seen a reply does not count */
 };
 
-/* Deletes the entries of these flows, and counts them. Blocks: some milliseconds, and a few
- * microseconds for each entry of the table. */
+/* Deletes the entries of those of these flows that have had no reply or whose server has gone, and
+ * counts them. Blocks: some milliseconds, and a few microseconds for each entry of the table. */
 enum code conntrack_delete(const struct conntrack_filter *filter, size_t *deleted,
                            struct error *error);

@@ -8,9 +8,12 @@
 
 #include "daemon/base/timer.h"
 #include "daemon/platform/conntrack.h"
+#include "daemon/platform/platform.h"
 
 static const int64_t PAUSES_MS[] = {250, 750, 1000, 3000, 5000, 20000};
 enum { PAUSES = sizeof PAUSES_MS / sizeof *PAUSES_MS };
+/* However many events come, the thread rests this many times as long as its last pass took. */
+enum { REST_FACTOR = 4 };
 
 struct pass {
 	uv_work_t work;
@@ -18,6 +21,7 @@ struct pass {
 	struct address addresses[CONFIG_RESOURCES_MAX];
 	struct conntrack_filter filter;
 	size_t deleted;
+	struct span took;
 	struct error error;
 };
 
@@ -25,26 +29,31 @@ struct stale_flows {
 	const struct resource_site *site;
 	struct timer *timer; /* owned */
 	struct pass *pass;   /* under way, and frees itself; NULL: none is */
-	uint64_t started;    /* roles that still need the pass for all entries */
-	uint64_t recent;     /* roles that need the later passes */
-	unsigned pause;      /* the next one in PAUSES_MS */
-	bool has_failed;     /* the last pass did, and that was logged */
+	uint64_t roles;      /* those that need the passes */
+	bool has_news;       /* an event has come since the last pass began */
+	struct instant rests_until;
+	unsigned pause;  /* the next one in PAUSES_MS */
+	bool has_failed; /* the last pass did, and that was logged */
 };
 
 static void schedule(struct stale_flows *flows)
 {
-	if (flows->started != 0)
-		timer_set(flows->timer, span_ms(0));
-	else if (flows->pause < PAUSES)
-		timer_set(flows->timer, span_ms(PAUSES_MS[flows->pause++]));
-	else
-		flows->recent = 0;
+	const struct instant now = platform_now();
+	if (!flows->has_news && flows->pause == PAUSES) {
+		flows->roles = 0;
+		return;
+	}
+	const struct instant due =
+	    instant_plus(now, span_ms(flows->has_news ? 0 : PAUSES_MS[flows->pause++]));
+	timer_set(flows->timer, instant_since(instant_later(due, flows->rests_until), now));
 }
 
 static void run(uv_work_t *work)
 {
 	struct pass *pass = work->data;
+	const struct instant began = platform_now();
 	(void)conntrack_delete(&pass->filter, &pass->deleted, &pass->error);
+	pass->took = instant_since(platform_now(), began);
 }
 
 static void ended(uv_work_t *work, int status)
@@ -61,6 +70,8 @@ static void ended(uv_work_t *work, int status)
 			log_write(flows->site->log, LEVEL_DEBUG,
 			          "deleted the conntrack entries of %zu UDP flows", pass->deleted);
 		flows->has_failed = pass->error.code != CODE_OK;
+		flows->rests_until =
+		    instant_plus(platform_now(), span_times(pass->took, REST_FACTOR));
 		flows->pass = NULL;
 		schedule(flows);
 	}
@@ -83,14 +94,12 @@ static void list_addresses(const struct config *config, uint64_t roles, struct p
 static void begin_pass(void *context)
 {
 	struct stale_flows *flows = context;
-	const uint64_t started = flows->started;
 	struct pass *pass = conntrack_has_entries() ? calloc(1, sizeof *pass) : NULL;
-	flows->started = 0;
+	flows->has_news = false;
 	if (pass != NULL) {
 		pass->work.data = pass;
 		pass->flows = flows;
-		pass->filter.spares_answered = started == 0;
-		list_addresses(flows->site->config, started != 0 ? started : flows->recent, pass);
+		list_addresses(flows->site->config, flows->roles, pass);
 	}
 	if (pass != NULL && pass->filter.count > 0 &&
 	    uv_queue_work(flows->site->loop, &pass->work, run, ended) == 0) {
@@ -111,6 +120,7 @@ struct stale_flows *stale_flows_open(const struct resource_site *site)
 		return NULL;
 	}
 	flows->site = site;
+	flows->rests_until = INSTANT_PAST;
 	timer_unref(flows->timer);
 	return flows;
 }
@@ -123,8 +133,10 @@ void stale_flows_delete(struct stale_flows *flows, uint64_t roles)
 		for (uint8_t r = 0; r < setup->role_count; r++)
 			roles |= (roles >> r & 1) != 0 ? setup->roles[r].with : 0;
 	}
-	flows->started |= roles;
-	flows->recent |= roles;
+	if (roles == 0)
+		return;
+	flows->roles |= roles;
+	flows->has_news = true;
 	flows->pause = 0;
 	if (flows->pass == NULL)
 		schedule(flows);

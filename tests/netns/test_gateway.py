@@ -205,3 +205,95 @@ def test_a_steady_udp_sender_reaches_a_published_port_after_a_move_and_a_restart
     sender.wait_line("answered by beta 1")
     cluster.must("beta", "restart", "container")
     sender.wait_line("answered by beta 2")
+
+
+#: Answers each datagram with its name.
+SERVER = """
+import socket, sys
+end = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
+end.bind(("::", 53))
+while True:
+    end.sendto(sys.argv[1].encode(), end.recvfrom(100)[1])
+"""
+#: The role's address, and how the addresses of the network behind the owner begin.
+FAMILIES = [(f"{VIP}/24", "172.17.0."), ("fd77::64/64", "fd17::")]
+
+
+def boot_with_bridge(make, vip):
+    idle = {"type": "process", "command": "/bin/sleep 1d"}
+    cluster = make(timing="lan", roles=[Role("web", vip, resources={"idle": idle})])
+    host = cluster.members["alpha"].host
+    host.plumb(["nft", "-f", "-"], ENGINE)
+    host.set_kernel(net__ipv4__ip_forward=1, net__ipv6__conf__all__forwarding=1)
+    host.ip("link add inside up type bridge")
+    return cluster.boot()
+
+
+def publish(cluster, target):
+    """Leaves port 5300 without a target if there is none."""
+    commands = ["flush chain inet engine published"]
+    if target:
+        to = f"ip6 to [{target}]" if ":" in target else f"ip to {target}"
+        commands.append(f"add rule inet engine published udp dport 5300 dnat {to}:53")
+    cluster.members["alpha"].host.plumb(["nft", "; ".join(commands)])
+
+
+def add_server(cluster, name, network, number, is_bridged=True):
+    """Starts a server behind alpha, and publishes its port."""
+    host, guest = cluster.members["alpha"].host, cluster.lab.host(name)
+    length = "64 nodad" if ":" in network else "24"
+    host.ip(f"link add {name} type veth peer name eth0 netns {guest.pid}")
+    guest.ip(
+        "link set eth0 up",
+        f"addr add {network}{number}/{length} dev eth0",
+        f"route add default via {network}1",
+    )
+    host.ip(
+        f"link set {name} up {'master inside' if is_bridged else ''}",
+        f"addr replace {network}1/{length} dev {'inside' if is_bridged else name}",
+    )
+    guest.start("server", [sys.executable, "-IS", "-c", SERVER, name])
+    publish(cluster, f"{network}{number}")
+    return guest
+
+
+def start_sender(cluster, vip):
+    return cluster.client.start("sender", [sys.executable, "-IS", "-c", SENDER, vip.split("/")[0]])
+
+
+@pytest.mark.parametrize("is_bridged", [True, False])
+@pytest.mark.parametrize("vip, network", FAMILIES)
+def test_a_forwarded_udp_flow_outlasts_the_restart_of_a_resource(make, vip, network, is_bridged):
+    """No rule could bring the flow back, as with an entry that conntrackd has copied."""
+    cluster = boot_with_bridge(make, vip)
+    host = cluster.members["alpha"].host
+    add_server(cluster, "first", network, 2, is_bridged)
+    start_sender(cluster, vip).wait_line("answered by first")
+    publish(cluster, None)
+    family = "AF_INET6" if ":" in vip else "AF_INET"
+    once = f"from socket import *; socket({family}, SOCK_DGRAM).sendto(b'', ('{vip[:-3]}', 5399))"
+
+    def flows():
+        return host.plumb(["cat", "/proc/net/nf_conntrack"])
+
+    for _ in range(2):  # The second pass shows that the first has ended.
+        cluster.client.plumb([sys.executable, "-IS", "-c", once])
+        cluster.must("alpha", "restart", "idle")
+        cluster.wait_for(lambda: "dport=5399" not in flows(), "the end of an unanswered flow")
+    assert "sport=53 " in flows()
+
+
+@pytest.mark.parametrize("vip, network", FAMILIES)
+def test_a_steady_udp_sender_reaches_a_container_that_another_program_replaces(make, vip, network):
+    cluster = boot_with_bridge(make, vip)
+    host = cluster.members["alpha"].host
+    add_server(cluster, "bystander", network, 9)  # It keeps the carrier of the bridge.
+    add_server(cluster, "first", network, 2)
+    sender = start_sender(cluster, vip)
+    sender.wait_line("answered by first")
+    since = boottime()
+    cluster.must("alpha", "reload", "--force")  # The next worker has seen no resource start.
+    cluster.wait_log("alpha", "continues", after=since)
+    host.ip("link del first")
+    add_server(cluster, "second", network, 3)
+    sender.wait_line("answered by second")

@@ -12,6 +12,7 @@
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <string.h>
 
+#include "daemon/platform/linux/flow_targets.h"
 #include "daemon/platform/linux/netlink.h"
 #include "daemon/platform/linux/sockets.h"
 
@@ -20,6 +21,7 @@ enum { REQUEST_BYTES = 1024 };
 struct sweep {
 	const struct conntrack_filter *filter;
 	struct network lister, deleter; /* only their sockets for requests are open */
+	struct flow_targets *targets;   /* owned */
 	size_t deleted;
 	int reason; /* of the last deletion that failed, or 0 */
 };
@@ -69,10 +71,7 @@ static bool matches(const struct conntrack_filter *filter, const struct nlmsghdr
 {
 	static const uint8_t udp = IPPROTO_UDP;
 	const struct nlattr *tuple = find_outer(message, CTA_TUPLE_ORIG);
-	const struct nlattr *status = find_outer(message, CTA_STATUS);
-	if (!holds(find_inner(find_inner(tuple, CTA_TUPLE_PROTO), CTA_PROTO_NUM), &udp, 1) ||
-	    status == NULL || mnl_attr_validate(status, MNL_TYPE_U32) < 0 ||
-	    (filter->spares_answered && (ntohl(mnl_attr_get_u32(status)) & IPS_SEEN_REPLY) != 0))
+	if (!holds(find_inner(find_inner(tuple, CTA_TUPLE_PROTO), CTA_PROTO_NUM), &udp, 1))
 		return false;
 	const struct nlattr *addresses = find_inner(tuple, CTA_TUPLE_IP);
 	for (size_t i = 0; i < filter->count; i++) {
@@ -83,6 +82,27 @@ static bool matches(const struct conntrack_filter *filter, const struct nlmsghdr
 			return true;
 	}
 	return false;
+}
+
+/* Replies come from the server, so the source of their tuple is the translated destination. */
+static bool is_stale(struct sweep *sweep, const struct nlmsghdr *message)
+{
+	const struct nfgenmsg *body = mnl_nlmsg_get_payload(message);
+	struct address server = {.family = body->nfgen_family};
+	const struct nlattr *status = find_outer(message, CTA_STATUS);
+	const struct nlattr *reply = find_outer(message, CTA_TUPLE_REPLY);
+	const struct nlattr *port =
+	    find_inner(find_inner(reply, CTA_TUPLE_PROTO), CTA_PROTO_SRC_PORT);
+	const struct nlattr *source =
+	    find_inner(find_inner(reply, CTA_TUPLE_IP),
+	               server.family == AF_INET ? CTA_IP_V4_SRC : CTA_IP_V6_SRC);
+	if (status == NULL || mnl_attr_validate(status, MNL_TYPE_U32) < 0 || port == NULL ||
+	    mnl_attr_validate(port, MNL_TYPE_U16) < 0 || source == NULL ||
+	    mnl_attr_get_payload_len(source) != address_bytes(server.family))
+		return false;
+	memcpy(server.bytes, mnl_attr_get_payload(source), address_bytes(server.family));
+	return (ntohl(mnl_attr_get_u32(status)) & IPS_SEEN_REPLY) == 0 ||
+	       flow_target_is_gone(sweep->targets, &server, ntohs(mnl_attr_get_u16(port)));
 }
 
 static struct nlmsghdr *begin(void *buffer, uint16_t type, uint16_t flags, uint8_t family)
@@ -102,7 +122,7 @@ static int delete_if_matching(const struct nlmsghdr *message, void *context)
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	struct sweep *sweep = context;
 	const struct nfgenmsg *body = mnl_nlmsg_get_payload(message);
-	if (!matches(sweep->filter, message))
+	if (!matches(sweep->filter, message) || !is_stale(sweep, message))
 		return MNL_CB_OK;
 	struct nlmsghdr *request =
 	    begin(buffer, IPCTNL_MSG_CT_DELETE, NLM_F_ACK, body->nfgen_family);
@@ -131,15 +151,17 @@ enum code conntrack_delete(const struct conntrack_filter *filter, size_t *delete
                            struct error *error)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-	struct sweep sweep = {.filter = filter};
+	struct sweep sweep = {.filter = filter, .targets = flow_targets_open()};
 	struct nlmsghdr *request = begin(buffer, IPCTNL_MSG_CT_GET, NLM_F_DUMP, AF_UNSPEC);
-	const int reason = open_socket(&sweep.lister) && open_socket(&sweep.deleter)
-	                       ? netlink_ask(&sweep.lister, request, delete_if_matching, &sweep)
-	                       : errno;
+	const int reason =
+	    sweep.targets != NULL && open_socket(&sweep.lister) && open_socket(&sweep.deleter)
+		? netlink_ask(&sweep.lister, request, delete_if_matching, &sweep)
+		: errno;
 	if (sweep.lister.requests != NULL)
 		mnl_socket_close(sweep.lister.requests);
 	if (sweep.deleter.requests != NULL)
 		mnl_socket_close(sweep.deleter.requests);
+	flow_targets_close(sweep.targets);
 	*deleted = sweep.deleted;
 	if (reason == 0 && sweep.reason == 0)
 		return CODE_OK;

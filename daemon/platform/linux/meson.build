@@ -19,6 +19,7 @@ platform_sources = files(
   'fallback.c',
   'files.c',
   'firmware.c',
+  'flow_targets.c',
   'fsuid.c',
   'guard_channel.c',
   'guard_host.c',

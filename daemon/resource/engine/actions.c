@@ -340,9 +340,9 @@ static void on_report(struct resource *resource, enum kind_report report)
 	                                         [REPORT_DOWN] = INPUT_DOWN};
 	enum input_kind kind = inputs[report];
 	const struct runner *runner = resource->owner;
-	if (report == REPORT_UP)
+	if (report == REPORT_UP || report == REPORT_DOWN)
 		stale_flows_delete(runner->flows,
-		                   instance_of(resource)->roles & runner->table.listed);
+		                   instance_of(resource)->roles & runner_roles_served(runner));
 	if (report == REPORT_DOWN)
 		resource->proven_at = INSTANT_NEVER;
 	if (resource->stop_mode == STOP_STRAY) {

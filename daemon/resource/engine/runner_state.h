@@ -96,6 +96,11 @@ static inline bool role_is_releasing(const struct runner *runner, uint8_t role)
 	return role_at(runner, role)->phase >= LOCAL_STOPPING;
 }
 
+/* --- runner.c */
+
+/* The roles of the file that are starting or up on this node, one bit for each. */
+uint64_t runner_roles_served(const struct runner *runner);
+
 /* --- actions.c */
 
 extern const struct resource_listener runner_listener;
