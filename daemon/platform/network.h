@@ -58,9 +58,10 @@ bool network_expires(void);
  * rather than early. The host does not choose it as a source while the interface has another
  * suitable address, whichever was added first, and removing it removes no other. The network of its
  * prefix is reachable from it even if the host has no other address there. Repeat the call after
- * the interface was down or its own addresses changed, to update the route and the order. CODE_OK
- * even if it was present. CODE_NOT_FOUND: no such interface. CODE_DENIED. CODE_TIMEOUT: no answer;
- * it may have been added. Waits at most a second for the system's network lock.
+ * the interface was down or its own addresses changed, to update the route and the order. If the
+ * address provides that route, the listener hears NEWS_ROUTE from now on. CODE_OK even if it was
+ * present. CODE_NOT_FOUND: no such interface. CODE_DENIED. CODE_TIMEOUT: no answer; it may have
+ * been added. Waits at most a second for the system's network lock.
  */
 enum code network_add(struct network *network, const struct network_address *address,
                       uint32_t seconds, struct error *error);
@@ -89,9 +90,10 @@ enum code network_present(struct network *network, const struct network_address 
 enum code network_is_in_place(struct network *network, const struct network_address *address,
                               bool *stands, struct error *error);
 
-/* Whether it precedes an address of the host's own, or keeps a prefix that it now shares with one,
- * and network_add would put that right. */
-bool network_is_ahead(struct network *network, const struct network_address *address);
+/* Whether network_add has to be repeated for an address that is taken over from an earlier process.
+ * That is so if it precedes an address of the host's own, keeps a prefix that it now shares with
+ * one, or provides the route to its network, which has to be watched. */
+bool network_needs_care(struct network *network, const struct network_address *address);
 
 /* Where an address was found on this host. */
 struct network_place {
@@ -169,8 +171,8 @@ enum network_news {
 	NEWS_ADDRESS_GONE, /* address, is_own, index */
 	NEWS_ADDRESS_HERE, /* address, is_own, index */
 	NEWS_LINK,         /* link; index is set even if it is now absent */
-	NEWS_ROUTE,        /* a route to `address` was deleted or replaced; all zero: a rule */
-	NEWS_MISSED,       /* some news were lost: look again at everything */
+	NEWS_ROUTE,  /* a route to `address` was deleted, replaced or overtaken; all zero: a rule */
+	NEWS_MISSED, /* some news were lost: look again at everything */
 };
 
 enum { NETWORK_BY_BYTES = 48 };
@@ -185,6 +187,13 @@ struct network_change {
 	char by[NETWORK_BY_BYTES];
 	struct network_link link;
 	bool is_failover; /* announce again: a bond changed its port, or similar */
+	/* Of a route. Another program has put it before those with the same destination, table and
+	 * metric if it overtakes. */
+	struct {
+		bool overtakes;
+		uint8_t prefix;
+		uint32_t table, metric;
+	} route;
 };
 
 enum { NETWORK_INTERFACES_MAX = 256 };

@@ -297,3 +297,29 @@ def test_a_steady_udp_sender_reaches_a_container_that_another_program_replaces(m
     host.ip("link del first")
     add_server(cluster, "second", network, 3)
     sender.wait_line("answered by second")
+
+
+@pytest.mark.parametrize("length", [24, 32])
+def test_the_route_to_the_network_of_an_address_is_repaired(make, length):
+    """The address has the length 32 once the host has had an address in its network."""
+    role = Role("gate", f"{GATEWAY}/24, {GATEWAY6}/64")
+    cluster = boot_gateway(make, role)
+    host = cluster.members["alpha"].host
+    if length == 32:
+        host.ip("addr add 192.168.5.2/24 dev eth0")
+        wait_address(cluster, "alpha", "eth0", f"{GATEWAY}/32")
+        host.ip("addr del 192.168.5.2/24 dev eth0")
+
+    def wait_routes():
+        for family, network in ("-4", "192.168.5.0/24"), ("-6", "fd05::/64"):
+            words = ["ip", family, "route", "show", network]
+            cluster.wait_for(lambda words=words: host.plumb(words), f"a route to {network}")
+
+    for _ in range(2):
+        wait_routes()
+        host.ip("route del 192.168.5.0/24", "route del fd05::/64")
+        wait_routes()
+        since = boottime()
+        cluster.must("alpha", "reload", "--force")
+        cluster.wait_log("alpha", f"{GATEWAY6} on interface eth0 continues", after=since)
+    assert len(host.plumb(["ip", "route", "show", "192.168.5.0/24"]).splitlines()) == 1

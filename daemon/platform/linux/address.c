@@ -69,6 +69,7 @@ struct company {
 	bool is_shared;   /* the network of another address of the host overlaps with its own */
 	bool is_single;   /* it is present as a /32, or deprecated */
 	bool is_prefixed; /* it is present in the form of an address that is alone */
+	bool is_primary;  /* and then the kernel has made the route to its network for it */
 };
 
 /* Whether the entry is a role's address in the form that it has while it is alone. */
@@ -91,6 +92,7 @@ static int look_for_company(const struct nlmsghdr *message, void *context)
 		    found.is_own && netlink_share_prefix(&found.local, &role->address, bits);
 	} else if (found.index == company->index) {
 		company->is_prefixed |= is_prefixed(&found);
+		company->is_primary |= is_prefixed(&found) && (found.flags & IFA_F_SECONDARY) == 0;
 		company->is_single |= !is_prefixed(&found) && !found.is_own;
 	}
 	return MNL_CB_OK;
@@ -133,15 +135,28 @@ static int look_around(struct network *network, const struct network_address *ad
 	                            own);
 }
 
-bool network_is_ahead(struct network *network, const struct network_address *address)
+static bool has_network(const struct network_address *address)
+{
+	return address->prefix < 8 * address_bytes(address->address.family);
+}
+
+bool network_needs_care(struct network *network, const struct network_address *address)
 {
 	struct own own;
 	struct company company;
-	if (!is_alone(network, address, netlink_place(network, address), &company) &&
-	    company.is_prefixed)
-		return true;
-	return address->address.family == AF_INET && look_around(network, address, &own) == 0 &&
-	       own.is_ahead;
+	(void)is_alone(network, address, netlink_place(network, address), &company);
+	return company.is_prefixed ||
+	       (address->address.family == AF_INET && look_around(network, address, &own) == 0 &&
+	        (own.is_ahead || (!own.has && has_network(address))));
+}
+
+/* Only a host that needs it hears about routes, because a router may change thousands a second. */
+static void watch_route(struct network *network, const struct network_address *address)
+{
+	if (has_network(address))
+		(void)netlink_subscribe(network, address->address.family == AF_INET
+		                                     ? RTNLGRP_IPV4_ROUTE
+		                                     : RTNLGRP_IPV6_ROUTE);
 }
 
 /* Unless promote_secondaries is set, Linux removes all IPv4 addresses of a network from an
@@ -347,6 +362,8 @@ static enum code fit_in(struct network *network, const struct network_address *a
 {
 	struct own own;
 	int reason = look_around(network, address, &own);
+	if (reason == 0 && !own.has)
+		watch_route(network, address);
 	/* A new address has no route yet that would have to go. */
 	if (reason == 0 && !(is_new && own.has))
 		reason = netlink_set_route(network, address, index, !own.has);
@@ -436,12 +453,16 @@ enum code network_add(struct network *network, const struct network_address *add
 	struct nlmsghdr *message =
 	    begin_address(buffer, RTM_NEWADDR, NLM_F_ACK | NLM_F_CREATE, &form, index, false);
 	bool is_new = false;
+	if (keeps_prefix)
+		watch_route(network, address);
 	if (form.address.family == AF_INET6)
 		mnl_attr_put_u32(message, IFA_FLAGS, flags_of_new(network, &form, index, seconds));
 	put_lifetimes(message, seconds, keeps_prefix);
 	int reason = put_address(network, message, &is_new);
 	if (reason == 0 && is_four && !keeps_prefix && company.is_prefixed)
 		reason = drop_prefix(network, address, index);
+	if (reason == 0 && is_four && keeps_prefix && company.is_primary)
+		reason = netlink_restore_prefix_route(network, address, index);
 	if (reason == ENODEV)
 		return interface_missing(address, error);
 	if (reason != 0)

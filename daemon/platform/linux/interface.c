@@ -447,8 +447,8 @@ enum code network_route(struct network *network, const struct address *from,
 }
 
 /* A route that names the address as its source is removed by the kernel together with it. */
-int netlink_set_route(struct network *network, const struct network_address *address,
-                      unsigned index, bool is_wanted)
+static int set_route(struct network *network, const struct network_address *address, unsigned index,
+                     bool is_wanted, bool is_of_prefix)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	uint8_t around[4];
@@ -467,16 +467,28 @@ int netlink_set_route(struct network *network, const struct network_address *add
 	body->rtm_family = AF_INET;
 	body->rtm_dst_len = address->prefix;
 	body->rtm_table = RT_TABLE_MAIN;
-	body->rtm_protocol = RTPROT_STATIC;
+	body->rtm_protocol = is_of_prefix ? RTPROT_KERNEL : RTPROT_STATIC;
 	body->rtm_scope = RT_SCOPE_LINK;
 	body->rtm_type = RTN_UNICAST;
 	mnl_attr_put(message, RTA_DST, sizeof around, around);
 	mnl_attr_put(message, RTA_PREFSRC, sizeof around, address->address.bytes);
 	mnl_attr_put_u32(message, RTA_OIF, index);
-	mnl_attr_put_u32(message, RTA_PRIORITY, BEHIND_ALL_OTHERS);
+	mnl_attr_put_u32(message, RTA_PRIORITY, is_of_prefix ? ROLE_METRIC : BEHIND_ALL_OTHERS);
 	int reason = netlink_ask(network, message, NULL, NULL);
 	/* Without a link there are no routes; it is added with the link. */
 	return reason == (is_wanted ? EEXIST : ESRCH) || reason == ENETDOWN ? 0 : reason;
+}
+
+int netlink_set_route(struct network *network, const struct network_address *address,
+                      unsigned index, bool is_wanted)
+{
+	return set_route(network, address, index, is_wanted, false);
+}
+
+int netlink_restore_prefix_route(struct network *network, const struct network_address *address,
+                                 unsigned index)
+{
+	return set_route(network, address, index, true, true);
 }
 
 /* Writes the request and returns its length. The kernel deletes the first route that matches, so a

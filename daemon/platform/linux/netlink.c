@@ -5,13 +5,16 @@
  */
 #include "daemon/platform/linux/netlink.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
+#include <linux/filter.h>
 #include <linux/if_addr.h>
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <poll.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -49,6 +52,29 @@ static struct mnl_socket *open_requests(void)
 	return socket;
 }
 
+/* A routing daemon may add and withdraw a million routes. The kernel drops those notifications, so
+ * that they neither occupy the loop nor crowd out the others. Filters load in network order. */
+static void ignore_routing_daemons(int fd)
+{
+	enum { PROTOCOL_BGP = 186 /* Older headers lack RTPROT_BGP. */ };
+	struct sock_filter steps[] = {
+	    BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type)),
+	    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_NEWROUTE), 0, 2),
+	    BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_flags)),
+	    BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, htons(NLM_F_EXCL), 5, 6),
+	    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_DELROUTE), 0, 5),
+	    BPF_STMT(BPF_LD | BPF_B | BPF_ABS,
+	             sizeof(struct nlmsghdr) + offsetof(struct rtmsg, rtm_protocol)),
+	    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_BIRD, 2, 0),
+	    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_ZEBRA, 1, 0),
+	    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PROTOCOL_BGP, 0, 1),
+	    BPF_STMT(BPF_RET | BPF_K, 0),
+	    BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
+	};
+	const struct sock_fprog program = {sizeof steps / sizeof *steps, steps};
+	(void)setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program);
+}
+
 static struct mnl_socket *open_news(void)
 {
 	struct mnl_socket *socket = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC | SOCK_NONBLOCK);
@@ -57,6 +83,7 @@ static struct mnl_socket *open_news(void)
 	int size = NEWS_BUFFER_BYTES, fd = mnl_socket_get_fd(socket);
 	if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof size) != 0)
 		setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &size, sizeof size);
+	ignore_routing_daemons(fd);
 	unsigned groups = RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR;
 	if (mnl_socket_bind(socket, groups, MNL_SOCKET_AUTOPID) != 0) {
 		mnl_socket_close(socket);
@@ -352,28 +379,47 @@ static bool read_link(const struct nlmsghdr *message, struct network_change *cha
 	return true;
 }
 
-static int take_destination(const struct nlattr *attribute, void *context)
+static int take_route_attribute(const struct nlattr *attribute, void *context)
 {
-	struct address *address = context;
+	struct network_change *change = context;
 	const size_t length = mnl_attr_get_payload_len(attribute);
-	if (mnl_attr_get_type(attribute) == RTA_DST && length <= sizeof address->bytes)
-		memcpy(address->bytes, mnl_attr_get_payload(attribute), length);
+	if (mnl_attr_get_type(attribute) == RTA_DST && length <= sizeof change->address.bytes)
+		memcpy(change->address.bytes, mnl_attr_get_payload(attribute), length);
+	else if (mnl_attr_get_type(attribute) == RTA_TABLE)
+		change->route.table = number_in(attribute, 0);
+	else if (mnl_attr_get_type(attribute) == RTA_PRIORITY)
+		change->route.metric = number_in(attribute, 0);
 	return MNL_CB_OK;
 }
 
-/* A route that another one replaces has no notification of its own. */
+/* A route that another one replaces has no notification of its own. That of a new IPv4 route has
+ * NLM_F_EXCL if the route has no equals, and NLM_F_APPEND if it is behind them. */
 static bool read_route(const struct nlmsghdr *message, struct network_change *change)
 {
 	const struct rtmsg *body = mnl_nlmsg_get_payload(message);
-	if (message->nlmsg_type == RTM_DELROUTE ||
-	    (message->nlmsg_type == RTM_NEWROUTE && (message->nlmsg_flags & NLM_F_REPLACE) != 0)) {
+	const bool is_new = message->nlmsg_type == RTM_NEWROUTE;
+	const unsigned how =
+	    message->nlmsg_flags & (NLM_F_CREATE | NLM_F_REPLACE | NLM_F_EXCL | NLM_F_APPEND);
+	change->route.overtakes = is_new && how == NLM_F_CREATE && body->rtm_family == AF_INET &&
+	                          body->rtm_protocol != ROLE_PROTOCOL;
+	if (message->nlmsg_type == RTM_DELROUTE || change->route.overtakes ||
+	    (is_new && (how & NLM_F_REPLACE) != 0)) {
 		change->address.family = body->rtm_family;
-		mnl_attr_parse(message, sizeof *body, take_destination, &change->address);
+		change->route.prefix = body->rtm_dst_len;
+		mnl_attr_parse(message, sizeof *body, take_route_attribute, change);
 	} else if (message->nlmsg_type != RTM_DELRULE) {
 		return false;
 	}
 	change->news = NEWS_ROUTE;
 	return true;
+}
+
+int netlink_subscribe(struct network *network, int group)
+{
+	return network->news == NULL || mnl_socket_setsockopt(network->news, NETLINK_ADD_MEMBERSHIP,
+	                                                      &group, sizeof group) == 0
+	           ? 0
+	           : errno;
 }
 
 static int hand_over(const struct nlmsghdr *message, void *context)

@@ -46,6 +46,9 @@ struct network {
  * whether it acted. */
 int netlink_ask(struct network *network, struct nlmsghdr *request, mnl_cb_t each, void *context);
 
+/* Has the listener, if there can be one, hear this RTNLGRP_ group as well. 0, or an errno. */
+int netlink_subscribe(struct network *network, int group);
+
 /* Asks for the addresses of a family on the interface, or on all (0). Old kernels answer for all
  * interfaces, so `each` has to look. Returns as netlink_ask; an interface that is gone has none. */
 int netlink_each_address(struct network *network, uint8_t family, unsigned index, mnl_cb_t each,
@@ -138,3 +141,7 @@ bool netlink_share_prefix(const struct address *a, const struct address *b, unsi
  * or not any more. The route goes with the address, too. 0, or an errno. */
 int netlink_set_route(struct network *network, const struct network_address *address,
                       unsigned index, bool is_wanted);
+/* Adds the route that the kernel makes for an IPv4 address with its prefix, in case another program
+ * has deleted it. 0, or an errno. */
+int netlink_restore_prefix_route(struct network *network, const struct network_address *address,
+                                 unsigned index);

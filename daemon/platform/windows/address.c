@@ -275,7 +275,7 @@ enum code network_find(struct network *network, const struct address *address,
 }
 
 /* SkipAsSource does not depend on an order. */
-bool network_is_ahead(struct network *network, const struct network_address *address)
+bool network_needs_care(struct network *network, const struct network_address *address)
 {
 	(void)network, (void)address;
 	return false;

@@ -269,7 +269,7 @@ static enum code vip_adopt(struct resource *resource, enum found *found, struct 
 	vip->has_connections = true;
 	vip->state = VIP_PRESENT;
 	/* The name may refer to another interface by now, or the host's own address be new. */
-	if (!vip->is_present || network_is_ahead(site->network, &vip->address))
+	if (!vip->is_present || network_needs_care(site->network, &vip->address))
 		timer_set(vip->retry, span_ms(VIP_RETRY_MS));
 	log_write(site->log, LEVEL_INFO, "resource %s: %s on interface %s continues",
 	          resource->config->name, vip->text, vip->address.interface);
@@ -660,6 +660,10 @@ static void vip_network(struct resource *resource, const struct network_change *
 		on_address_event(vip, change);
 		break;
 	case NEWS_ROUTE:
+		if (is_on_link(vip) && change->route.prefix == vip->address.prefix &&
+		    address_is_in_network(resource->config, &change->address) &&
+		    !is_same(&change->address, &vip->address.address))
+			timer_set(vip->retry, span_ms(VIP_RETRY_MS));
 		break;
 	case NEWS_MISSED:
 		link_changed(vip, vip_query_link(vip));

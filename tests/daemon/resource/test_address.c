@@ -345,6 +345,26 @@ START_TEST(an_address_of_a_role_is_none_of_the_hosts_own)
 }
 END_TEST
 
+static void count_routes(void *context, const struct network_change *change)
+{
+	*(unsigned *)context += change->news == NEWS_ROUTE;
+}
+
+START_TEST(the_routes_that_a_routing_daemon_withdraws_are_no_news)
+{
+	struct network *network = open_lab();
+	struct network_address address = address_on_left("10.9.0.100/24");
+	unsigned count = 0;
+	address_must_add(network, &address);
+	net_fixture_ip("route add 10.8.0.0/16 dev left0 proto bird");
+	net_fixture_ip("route del 10.8.0.0/16");
+	net_fixture_ip("route del 10.9.0.0/24");
+	network_news_read(network, count_routes, &count);
+	ck_assert_uint_eq(count, 1);
+	network_close(network);
+}
+END_TEST
+
 START_TEST(an_address_stays_local_while_it_steps_behind_the_hosts_own)
 {
 	struct network *network = open_lab();
@@ -352,13 +372,13 @@ START_TEST(an_address_stays_local_while_it_steps_behind_the_hosts_own)
 	address_must_add(network, &address);
 	net_fixture_ip("route add 10.8.0.0/16 dev left0 src 10.9.0.100");
 	net_fixture_ip("address add 10.9.0.1/32 dev left0");
-	ck_assert(network_is_ahead(network, &address));
+	ck_assert(network_needs_care(network, &address));
 	steps_watched = 0;
 	is_watching_steps = true;
 	address_must_add(network, &address);
 	is_watching_steps = false;
 	ck_assert_uint_gt(steps_watched, 0);
-	ck_assert(!network_is_ahead(network, &address));
+	ck_assert(!network_needs_care(network, &address));
 	ck_assert(
 	    net_fixture_ip_says("-brief -4 address show left0", " 10.9.0.1/32 10.9.0.100/32 \n"));
 	ck_assert(net_fixture_ip_says("route show", "10.8.0.0/16"));
@@ -368,9 +388,9 @@ START_TEST(an_address_stays_local_while_it_steps_behind_the_hosts_own)
 	net_fixture_ip("address add 10.7.0.1/24 dev left0");
 	net_fixture_ip("address add 10.7.0.2/24 dev left0");
 	address_must_add(network, &address);
-	ck_assert(!network_is_ahead(network, &address));
+	ck_assert(!network_needs_care(network, &address));
 	net_fixture_ip("address del 10.7.0.1/24 dev left0");
-	ck_assert(network_is_ahead(network, &address));
+	ck_assert(network_needs_care(network, &address));
 	network_close(network);
 }
 END_TEST
@@ -402,6 +422,7 @@ int main(void)
 	    an_interface_has_the_same_index_under_its_alternative_name,
 	    a_part_of_a_bridge_is_known_as_such,
 	    an_address_of_a_role_is_none_of_the_hosts_own,
+	    the_routes_that_a_routing_daemon_withdraws_are_no_news,
 	    an_address_stays_local_while_it_steps_behind_the_hosts_own,
 	    what_a_worker_leaves_in_the_middle_of_that_is_found_and_removed,
 	    a_network_on_the_loopback_interface_is_known_as_taken,
