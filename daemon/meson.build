@@ -165,6 +165,7 @@ command_sources = files(
   'cli/check/check.c',
   'cli/check/cloud.c',
   'cli/check/cluster.c',
+  'cli/check/dnsmasq.c',
   'cli/check/fencing.c',
   'cli/check/host.c',
   'cli/check/html.c',

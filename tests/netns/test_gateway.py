@@ -323,3 +323,21 @@ def test_the_route_to_the_network_of_an_address_is_repaired(make, length):
         cluster.must("alpha", "reload", "--force")
         cluster.wait_log("alpha", f"{GATEWAY6} on interface eth0 continues", after=since)
     assert len(host.plumb(["ip", "route", "show", "192.168.5.0/24"]).splitlines()) == 1
+
+
+def test_check_warns_of_a_prefix_that_dnsmasq_constructs(make, tmp_path):
+    cluster = make(timing="lan", roles=[Role("gate", f"{GATEWAY6}/64")])
+    host = cluster.members["alpha"].host
+    (tmp_path / "etc/dnsmasq.d").mkdir(parents=True)
+    overlay = f"mount -t overlay -o lowerdir={tmp_path}/etc:/etc overlay /etc"
+    for name, line in {
+        "exact": "port=0\ndhcp-range=::,constructor:eth0,ra-only",
+        "wild": "dhcp-range=::,constructor:eth*",
+        "other": "dhcp-range=::,constructor:eth\n# dhcp-range=::,constructor:eth0",
+    }.items():
+        (tmp_path / "etc/dnsmasq.d" / name).write_text(line)
+    assert host.run(overlay.split())[0] == 0
+    text = cluster.checked("alpha")
+    assert "dnsmasq.d/exact" in text and "dnsmasq.d/wild" in text and "dnsmasq.d/other" not in text
+    host.ip("addr add fd05::2/64 dev eth0 nodad")
+    assert "dnsmasq" not in cluster.checked("alpha")

@@ -33,6 +33,14 @@ void check_paths(struct check *check);
 void check_vip(struct check *check, const struct config_resource *resource);
 void check_role_route(struct check *check, const struct config_resource *resource);
 
+/* --- dnsmasq.c */
+
+struct network;
+
+/* `resource` is an address, with the name of its interface filled in. */
+void check_dnsmasq(struct check *check, struct network *network,
+                   const struct config_resource *resource);
+
 /* --- cloud.c */
 
 void check_cloud(struct check *check);

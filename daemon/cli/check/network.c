@@ -364,6 +364,7 @@ void check_vip(struct check *check, const struct config_resource *configured)
 	check_subinterface(check, network, resource);
 	check_arp(check, network, resource);
 	check_interference(check, network, resource);
+	check_dnsmasq(check, network, resource);
 	check_leftover(check, network, configured);
 	network_close(network);
 }
