@@ -81,8 +81,15 @@ static bool read_name(const char *word, const char *const names[3], uint32_t fir
 static bool read_table(const char *word, void *at)
 {
 	static const char *const names[] = {"default", "main", "local"};
-	return read_name(word, names, TABLE_DEFAULT, at) ||
-	       (read_number(word, at) && *(uint32_t *)at != 0);
+	struct route_table *table = at;
+	if (isdigit((unsigned char)*word))
+		return read_number(word, &table->number) && table->number != 0;
+	if (read_name(word, names, TABLE_DEFAULT, &table->number))
+		return true;
+	for (const char *letter = word; *letter != '\0'; letter++)
+		if (!isalnum((unsigned char)*letter) && strchr("-_.", *letter) == NULL)
+			return false;
+	return snprintf(table->name, sizeof table->name, "%s", word) < (int)sizeof table->name;
 }
 
 static bool read_scope(const char *word, void *at)
@@ -105,7 +112,7 @@ static bool read_mark(const char *word, void *at)
 enum { OF_ROUTE = 1, OF_RULE = 2, OF_BOTH = 3 };
 
 static const char A_NETWORK[] = "a network", AN_ADDRESS[] = "an address", A_NUMBER[] = "a number",
-		  A_DEVICE[] = "an interface name", A_TABLE[] = "the number of a table, or main";
+		  A_DEVICE[] = "an interface name", A_TABLE[] = "the number or name of a table";
 
 static const struct keyword {
 	const char *word;
@@ -238,9 +245,34 @@ enum code route_read(const char *text, struct route_entry *entry, struct error *
 		return code;
 	if (find_gap(&reader, entry) != NULL)
 		return error_set(error, CODE_INVALID, "expected %s", find_gap(&reader, entry));
-	if (entry->table == 0)
-		entry->table = entry->action == ROUTE_LOCAL ? TABLE_LOCAL : TABLE_MAIN;
-	return find_family(entry, error);
+	if (entry->table.number == 0 && entry->table.name[0] == '\0')
+		entry->table.number = entry->action == ROUTE_LOCAL ? TABLE_LOCAL : TABLE_MAIN;
+	code = find_family(entry, error);
+	/* Linux would merge an IPv6 route of its default metric with that of the host, and send
+	 * half of the flows each way. */
+	if (!entry->is_rule && entry->family == ADDRESS_IPV6 && entry->priority == 0)
+		entry->priority = 1;
+	return code;
+}
+
+bool route_number_table(char text[ROUTE_TEXT_BYTES], uint32_t number)
+{
+	struct route_entry entry;
+	struct reader reader = {.rest = text};
+	char numbered[2 * ROUTE_TEXT_BYTES] = "";
+	(void)next_word(&reader);
+	entry = (struct route_entry){.is_rule = strcmp(reader.word, "rule") == 0};
+	const int kind_length = (int)strlen(reader.word) + 1;
+	while (entry.table.name[0] == '\0')
+		if (!next_word(&reader) || read_keyword(&reader, &entry, NULL) != CODE_OK)
+			return true;
+	text_append(numbered, sizeof numbered, "%.*s%u%s",
+	            (int)((size_t)(reader.rest - text) - strlen(reader.word)), text,
+	            (unsigned)number, reader.rest);
+	if (strlen(numbered + kind_length) >= CONFIG_ROUTE_BYTES)
+		return false;
+	memcpy(text, numbered, ROUTE_TEXT_BYTES);
+	return true;
 }
 
 bool route_text(const struct config_resource *resource, char text[ROUTE_TEXT_BYTES])

@@ -20,6 +20,8 @@ enum route_action {
 
 enum route_scope { ROUTE_SCOPE_AUTO, ROUTE_SCOPE_GLOBAL, ROUTE_SCOPE_LINK, ROUTE_SCOPE_HOST };
 
+enum { ROUTE_TABLE_BYTES = 32 };
+
 /* A route or a rule. An address that the text does not give has the family 0, and a name is "". */
 struct route_entry {
 	bool is_rule;
@@ -27,7 +29,10 @@ struct route_entry {
 	uint32_t action; /* a route_action */
 	struct config_network to;
 	char device[CONFIG_INTERFACE_BYTES]; /* the outgoing interface */
-	uint32_t table;
+	struct route_table {
+		uint32_t number; /* 0: each host looks the name up */
+		char name[ROUTE_TABLE_BYTES];
+	} table;
 	uint32_t priority; /* of a route: its metric */
 	/* Routes only. */
 	struct config_network gateway, source;
@@ -48,6 +53,8 @@ enum { ROUTE_TEXT_BYTES = CONFIG_ROUTE_BYTES + sizeof "route" };
 enum code route_read(const char *text, struct route_entry *entry, struct error *error);
 /* Writes the text for route_read. False: the resource has nothing to add on this node. */
 bool route_text(const struct config_resource *resource, char text[ROUTE_TEXT_BYTES]);
+/* Replaces the name of the table in such a text by its number. False: the text gets too long. */
+bool route_number_table(char text[ROUTE_TEXT_BYTES], uint32_t number);
 
 /* For field.c: the values of the keys `route` and `rule`, into CONFIG_ROUTE_BYTES. */
 enum code route_parse(const char *text, char *out, struct error *error);

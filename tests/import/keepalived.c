@@ -167,8 +167,10 @@ START_TEST(what_is_not_used_is_reported_with_its_line)
 	} cases[] = {
 	    {"virtual_ipaddress {\n10.0.0.2 label a dev b brd +\n}", "",
 	     "f:5: 10.0.0.2 [label a] dev b [brd +]\n"},
+	    {"virtual_routes {\n10.1.0.0/16 via 10.0.0.9 advmss 900\n}", "",
+	     "words:\n;     f:5: 10.1.0.0/16 via 10.0.0.9 advmss 900\n"},
 	    {"virtual_routes {\n10.1.0.0/16 via 10.0.0.9 table isp\n}", "",
-	     "words:\n;     f:5: 10.1.0.0/16 via 10.0.0.9 table isp\n"},
+	     "= 10.1.0.0/16 via 10.0.0.9 table isp\n"},
 	    {"virtual_rules {\nfrom 10.1.0.1 table 7\nto 10.1.0.2 table 8\n}", "",
 	     "= to 10.1.0.2 table 8 priority 16383\n"},
 	    {"priority 1\npriority 2", "", "counts:\n;     f:4: priority 1\n"},

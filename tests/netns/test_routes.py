@@ -112,9 +112,9 @@ def test_a_new_worker_keeps_repairs_and_replaces_routes(make):
     assert present(cluster, "alpha") == ALL - {"hole"}
 
 
-def boot_with_uplink(make, **keys):
+def boot_with_uplink(make, before=None, **keys):
     route = {"type": "route", "route": "default via 10.91.0.254 dev wan0", "user": None, **keys}
-    role = Role("gate", "10.77.0.100/24", resources={"uplink": route})
+    role = Role("gate", "10.77.0.100/24", resources={**(before or {}), "uplink": route})
     cluster = make(timing="lan", roles=[role])
     for name in cluster.nodes:
         cluster.members[name].host.ip(
@@ -148,3 +148,100 @@ def test_a_critical_route_that_cannot_be_repaired_moves_the_role(make):
     cluster.wait_up("gate", "beta")
     assert cluster.said_anywhere("cannot add the route")
     assert "default via 10.91.0.254" in shown(cluster.members["beta"].host)
+
+
+@pytest.mark.parametrize("route", ["default via 10.91.0.254 dev wan0", "default via 10.91.0.254"])
+def test_status_reports_an_optional_route_without_a_carrier(make, route):
+    cluster = boot_with_uplink(make, critical="no", route=route)
+    host = cluster.members["alpha"].host
+    host.ip("link set wan1 down")
+    cluster.wait_for(lambda: cluster.command("alpha", "status")[0] != 0, "a warning")
+    assert "interface wan0 has no carrier" in cluster.command("alpha", "status")[1]
+    host.ip("link set wan1 up")
+    cluster.wait_for(lambda: cluster.command("alpha", "status")[0] == 0, "a healthy status")
+    host.ip("link set wan1 down")
+    cluster.must("alpha", "move", "gate", "beta", "--wait")
+    assert "proto 251" not in shown(host)
+
+
+def test_a_critical_route_without_a_carrier_moves_the_role(make):
+    cluster = boot_with_uplink(make, route="default via 10.91.0.254", restart="none")
+    cluster.members["alpha"].host.ip("link set wan1 down")
+    cluster.wait_up("gate", "beta")
+
+
+def test_a_node_without_the_interface_of_a_route_is_no_standby(make):
+    cluster = boot_with_uplink(make)
+    alpha, beta = (cluster.members[name].host for name in cluster.nodes)
+    beta.ip("link set wan1 down")
+    cluster.wait_for(lambda: not cluster.status("alpha").is_ready("gate", "beta"), "no standby")
+    assert "interface wan0 is down or has no carrier" in cluster.command("beta", "status")[1]
+    beta.ip("link set wan1 up")
+    cluster.wait_for(lambda: cluster.status("alpha").is_ready("gate", "beta"), "a standby")
+    alpha.ip("link del wan0")
+    cluster.wait_up("gate", "beta")
+    assert cluster.status("alpha").restarts("uplink") == 0
+
+
+def test_the_interface_of_a_route_may_come_with_the_role(make):
+    tunnel = {
+        "type": "script",
+        "start": "/bin/sh -c 'ip link add tun0 up type veth peer name tun1; ip link set tun1 up'",
+        "stop": "/bin/sh -c 'ip link del tun0; true'",
+    }
+    cluster = boot_with_uplink(make, {"tunnel": tunnel}, route="10.92.0.0/16 dev tun0")
+    cluster.must("alpha", "move", "gate", "beta", "--wait")
+    assert "10.92.0.0/16 dev tun0" in shown(cluster.members["beta"].host)
+
+
+def wait_first(cluster, family, network, words):
+    """Until the first route to the network begins with these words."""
+
+    def routes():
+        return cluster.members["alpha"].host.plumb(["ip", family, "route", "show", network])
+
+    cluster.wait_for(lambda: routes().startswith(f"{network} {words}"), routes)
+
+
+@pytest.mark.parametrize(
+    "family, ours, theirs", [("-4", "10.77.0.254", "10.77.0.200"), ("-6", "fd77::fe", "fd77::c8")]
+)
+def test_a_route_stays_ahead_of_those_of_the_host(make, family, ours, theirs):
+    cluster = boot_with_uplink(make, route=f"default via {ours}")
+    host = cluster.members["alpha"].host
+    host.ip(f"route prepend default via {theirs}")  # as route(8) does
+    wait_first(cluster, family, "default", f"via {ours} dev eth0 proto 251")
+    cluster.must("alpha", "move", "gate", "beta", "--wait")
+    wait_first(cluster, family, "default", f"via {theirs}")
+
+
+def test_an_ipv6_route_gets_its_source_back(make):
+    cluster = boot(make)
+    cluster.members["alpha"].host.ip("addr del fd90::1/64 dev lan0")
+    wait_first(cluster, "-6", "fd99::/64", "via fd90::fe dev lan0 proto 251 src fd90::1")
+
+
+def test_each_node_looks_up_the_name_of_a_table(make, tmp_path):
+    resources = {
+        "way": {"type": "route", "route": "default table isp via 10.77.0.254", "user": None},
+        "policy": {"type": "route", "rule": "from 10.77.0.100 lookup isp pref 9", "user": None},
+    }
+    cluster = make(timing="lan", roles=[Role("gate", "10.77.0.100/24", resources=resources)])
+    for name in cluster.nodes:
+        (tmp_path / name / "rt_tables.d").mkdir(parents=True)
+        mount = ["mount", "--bind", str(tmp_path / name), "/etc/iproute2"]
+        assert cluster.members[name].host.run(mount)[0] == 0
+    (tmp_path / "alpha/rt_tables").write_text("#7 isp\n8 isp2\n700\tisp # the first\n")
+    cluster.start_all()
+    cluster.wait_up("gate", "alpha")
+    alpha, beta = (cluster.members[name].host for name in cluster.nodes)
+    assert "table 700 proto 251" in shown(alpha) and "lookup 700 proto 251" in shown(alpha)
+    assert "table isp is not in /etc/iproute2/rt_tables" in cluster.checked("beta")
+    cluster.wait_log("beta", "table isp is not in")
+    assert not cluster.status("alpha").is_ready("gate", "beta")
+    (tmp_path / "beta/rt_tables.d/isp.conf").write_text("0x2bd isp\n")
+    cluster.must("beta", "reload", "--force")
+    cluster.wait_for(lambda: cluster.status("alpha").is_ready("gate", "beta"), "a standby")
+    (tmp_path / "alpha/rt_tables").unlink()
+    cluster.must("alpha", "move", "gate", "beta", "--wait")
+    assert "proto 251" not in shown(alpha) and "lookup 701 proto 251" in shown(beta)

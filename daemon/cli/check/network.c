@@ -375,7 +375,8 @@ void check_role_route(struct check *check, const struct config_resource *resourc
 	char text[ROUTE_TEXT_BYTES];
 	struct error error;
 
-	if (route_text(resource, text) && routes_are_supported(&error) != CODE_OK)
+	if (route_text(resource, text) &&
+	    (routes_are_supported(&error) != CODE_OK || routes_resolve(text, &error) != CODE_OK))
 		check_missing(check, resource->name, "%s", error.text);
 	else
 		check_ok(check, resource->name, "%s", text);

@@ -7,13 +7,16 @@
 #include "daemon/platform/routes.h"
 
 #include <errno.h>
+#include <glob.h>
 #include <linux/fib_rules.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "daemon/platform/linux/netlink.h"
 #include "daemon/platform/linux/sockets.h"
 
-enum { REQUEST_BYTES = 512 };
+enum { REQUEST_BYTES = 512, LINE_BYTES = 512 };
 
 static const struct {
 	uint8_t of_route, of_rule;
@@ -34,14 +37,76 @@ enum code routes_are_supported(struct error *error)
 
 enum code routes_follow(struct network *network, struct error *error)
 {
-	int groups[] = {RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_IPV4_RULE,
-	                RTNLGRP_IPV6_RULE};
+	static const int groups[] = {RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_IPV4_RULE,
+	                             RTNLGRP_IPV6_RULE};
 	for (size_t i = 0; i < sizeof groups / sizeof *groups; i++)
-		if (mnl_socket_setsockopt(network->news, NETLINK_ADD_MEMBERSHIP, &groups[i],
-		                          sizeof groups[i]) != 0)
+		if (netlink_subscribe(network, groups[i]) != 0)
 			return error_set(error, CODE_SYSTEM, "cannot watch the routes: %s",
 			                 strerror(errno));
 	return CODE_OK;
+}
+
+/* Each line of the file has a number and a name. Returns 0 if none has this name. */
+static uint32_t find_table_in(const char *path, const char *name)
+{
+	char line[LINE_BYTES], *rest;
+	uint32_t found = 0;
+	FILE *file = fopen(path, "re");
+	if (file == NULL)
+		return 0;
+	while (found == 0 && fgets(line, sizeof line, file) != NULL) {
+		const unsigned long long number =
+		    strtoull(line, &rest, strstr(line, "0x") == line ? 16 : 10);
+		rest += strspn(rest, " \t");
+		rest[strcspn(rest, " \t\r\n#")] = '\0';
+		if (number <= UINT32_MAX && strcmp(rest, name) == 0)
+			found = (uint32_t)number;
+	}
+	fclose(file);
+	return found;
+}
+
+static uint32_t find_table(const char *name)
+{
+	static const char *const patterns[] = {
+	    "/etc/iproute2/rt_tables", "/etc/iproute2/rt_tables.d/*.conf",
+	    "/usr/share/iproute2/rt_tables", "/usr/share/iproute2/rt_tables.d/*.conf"};
+	uint32_t number = 0;
+	for (size_t i = 0; number == 0 && i < sizeof patterns / sizeof *patterns; i++) {
+		glob_t files = {0};
+		if (glob(patterns[i], 0, NULL, &files) == 0)
+			for (size_t k = 0; number == 0 && k < files.gl_pathc; k++)
+				number = find_table_in(files.gl_pathv[k], name);
+		globfree(&files);
+	}
+	return number;
+}
+
+enum code routes_resolve(char text[ROUTE_TEXT_BYTES], struct error *error)
+{
+	struct route_entry entry;
+	if (route_read(text, &entry, NULL) != CODE_OK || entry.table.number != 0)
+		return CODE_OK;
+	const uint32_t number = find_table(entry.table.name);
+	if (number == 0)
+		return error_set(error, CODE_NOT_FOUND,
+		                 "table %s is not in /etc/iproute2/rt_tables; add it and reload",
+		                 entry.table.name);
+	return route_number_table(text, number)
+	           ? CODE_OK
+	           : error_set(error, CODE_TOO_LARGE,
+	                       "too long with the number of its table; shorten it");
+}
+
+unsigned routes_interface(struct network *network, const struct route_entry *entry)
+{
+	unsigned index = 0;
+	if (entry->is_rule || entry->action != ROUTE_UNICAST)
+		return 0;
+	if (entry->device[0] != '\0')
+		return network_index(network, entry->device);
+	(void)netlink_link_to(network, &entry->gateway.address, 0, &index);
+	return index;
 }
 
 static void put_address(struct nlmsghdr *message, uint16_t type, const struct address *address)
@@ -74,7 +139,7 @@ static void put_route(struct nlmsghdr *message, const struct route_entry *entry,
 	body->rtm_scope = scope_of(entry);
 	body->rtm_type = actions[entry->action].of_route;
 	body->rtm_flags = entry->is_on_link ? RTNH_F_ONLINK : 0;
-	mnl_attr_put_u32(message, RTA_TABLE, entry->table);
+	mnl_attr_put_u32(message, RTA_TABLE, entry->table.number);
 	mnl_attr_put_u32(message, RTA_PRIORITY, entry->priority);
 	put_address(message, RTA_DST, &entry->to.address);
 	put_address(message, RTA_GATEWAY, &entry->gateway.address);
@@ -101,7 +166,7 @@ static void put_rule(struct nlmsghdr *message, const struct route_entry *entry)
 	put_address(message, FRA_DST, &entry->to.address);
 	put_address(message, FRA_SRC, &entry->from.address);
 	if (entry->action == ROUTE_UNICAST)
-		mnl_attr_put_u32(message, FRA_TABLE, entry->table);
+		mnl_attr_put_u32(message, FRA_TABLE, entry->table.number);
 	if (entry->incoming[0] != '\0')
 		mnl_attr_put_strz(message, FRA_IIFNAME, entry->incoming);
 	if (entry->device[0] != '\0')
@@ -117,6 +182,9 @@ static int change(struct network *network, const struct route_entry *entry, bool
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	/* The kernel would take the table 0 for the main one, or for any. */
+	if (entry->table.number == 0)
+		return ENOENT;
 	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
 	if (adds)
 		message->nlmsg_flags |= entry->is_rule ? NLM_F_CREATE | NLM_F_EXCL : NLM_F_CREATE;
@@ -144,6 +212,7 @@ static const char *explain(int reason)
 	    {EHOSTUNREACH, "its gateway is in no network of this host"},
 	    {ENETDOWN, "its interface is down"},
 	    {ENODEV, "its interface does not exist"},
+	    {ENOENT, "this host does not know its table"},
 	    {EINVAL, "the kernel refuses it; is its source an address of this host?"},
 	    {EPERM, "the daemon needs CAP_NET_ADMIN"},
 	};

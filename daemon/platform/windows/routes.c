@@ -17,6 +17,18 @@ enum code routes_follow(struct network *network, struct error *error)
 	return routes_are_supported(error);
 }
 
+enum code routes_resolve(char text[ROUTE_TEXT_BYTES], struct error *error)
+{
+	(void)text, (void)error;
+	return CODE_OK;
+}
+
+unsigned routes_interface(struct network *network, const struct route_entry *entry)
+{
+	(void)network, (void)entry;
+	return 0;
+}
+
 enum code routes_add(struct network *network, const struct route_entry *entry, bool *is_new,
                      struct error *error)
 {

@@ -4,9 +4,10 @@
  *
  * Linux deletes IPv4 routes without a notification when their interface goes down or loses an
  * address. So the entry is added again after every event that may have taken it away, which changes
- * nothing if it is present. An entry that cannot be added shows as failed, and the attempts go on.
- * Only a critical resource reports that failure to the reconciler, after GRACE_MS: an optional one
- * would use up its restarts during a long outage, and then not return with its network.
+ * nothing if it is present. An entry that cannot be added, or whose interface has no carrier, shows
+ * as failed, and the attempts go on. Only a critical resource reports that failure to the
+ * reconciler, after GRACE_MS: an optional one would use up its restarts during a long outage, and
+ * then not return with its network.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -42,7 +43,11 @@ struct route {
 	struct resource *resource;
 	char text[ROUTE_TEXT_BYTES];
 	struct route_entry entry;
-	bool is_none; /* this node has nothing to add */
+	bool is_none;    /* this node has nothing to add */
+	bool may_exist;  /* it has been added, and not removed since */
+	bool is_spoilt;  /* it may exist but not work, so it is removed before it is added again */
+	bool needs_link; /* the node is unfit without its interface */
+	unsigned index;  /* of the interface by which it was last seen to leave; 0: none */
 	enum route_state state;
 	struct timer *timer;          /* owned */
 	struct instant missing_since; /* INSTANT_NEVER: the last attempt has succeeded */
@@ -64,7 +69,7 @@ static bool matches(const struct resource_site *site, const struct config_resour
                     const struct leftover *leftover)
 {
 	char text[ROUTE_TEXT_BYTES];
-	(void)site, (void)route_text(config, text);
+	(void)site, (void)route_text(config, text), (void)routes_resolve(text, NULL);
 	return strcmp(text, leftover->child.group) == 0;
 }
 
@@ -108,8 +113,9 @@ static enum code route_sweep(const struct cleaning *cleaning, const struct confi
 	struct leftover record;
 	char text[ROUTE_TEXT_BYTES];
 	(void)error;
-	if (route_text(config, text) && run_record_find(cleaning->site.run_dir, WHAT, config->name,
-	                                                &record, NULL) == CODE_NOT_FOUND)
+	if (route_text(config, text) && routes_resolve(text, NULL) == CODE_OK &&
+	    run_record_find(cleaning->site.run_dir, WHAT, config->name, &record, NULL) ==
+	        CODE_NOT_FOUND)
 		(void)remove_and_report(cleaning, config->name, text, NULL);
 	return CODE_OK;
 }
@@ -119,6 +125,61 @@ static const struct resource_part parts[] = {
      .define = define, .end = end},
     {.what = NULL},
 };
+
+/* --- the interface */
+
+static bool may_create_interface(const struct config_resource *config)
+{
+	if (type_is_address(config))
+		return config->vlan != 0 || config->mac_is_virtual;
+	return config->type != RESOURCE_ROUTE && !type_at(config->type)->is_inert;
+}
+
+/* Whether a standby has to have the interface already: the route is critical, and nothing that
+ * starts before it could bring the interface up. */
+static bool needs_link(const struct resource *resource)
+{
+	const struct config *config = resource->site->config;
+	bool is_needed = false;
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		const struct setup_role *role = &config->setup.roles[r];
+		bool may_come = (role->with | role->after) != 0 || hook_limit(config, r).ns > 0;
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
+			const struct config_resource *listed =
+			    &config->resources[config->roles[r].resources[i]];
+			if (listed == resource->config && may_come)
+				return false;
+			is_needed |= listed == resource->config && config_is_critical(config, r, i);
+			may_come |= may_create_interface(listed);
+		}
+	}
+	return is_needed;
+}
+
+static void report_fitness(struct route *route)
+{
+	struct network_link link;
+	char why[DETAIL_BYTES];
+	const enum link_state state =
+	    network_link(route->resource->site->network, route->entry.device, &link);
+	snprintf(why, sizeof why, "interface %s %s", route->entry.device,
+	         state == LINK_ABSENT ? "does not exist" : "is down or has no carrier");
+	resource_set_fit(route->resource, state == LINK_UP, why);
+}
+
+/* The kernel keeps a route without a carrier, but may no longer tell which way it leads. */
+static enum code check_carrier(struct route *route, struct error *error)
+{
+	struct network *network = route->resource->site->network;
+	struct network_link link;
+	const unsigned index = routes_interface(network, &route->entry);
+	if (index != 0)
+		route->index = index;
+	if (route->index == 0 || !network_link_of(network, route->index, &link) ||
+	    link.state != LINK_DOWN)
+		return CODE_OK;
+	return error_set(error, CODE_SYSTEM, "interface %s has no carrier", link.interface);
+}
 
 /* --- adding, keeping, removing */
 
@@ -164,12 +225,10 @@ static void note_missing(struct route *route, const struct error *error)
 	}
 }
 
-/* The guard may have removed the entry, which the ledger then lists as released. */
 static void note_repair(struct route *route)
 {
 	const struct resource *resource = route->resource;
 	const struct instant now = platform_now();
-	(void)write_record(route, NULL);
 	route->repair_at = instant_plus(now, span_ms(PAUSE_MS));
 	if (!is_missing(route) && instant_before(now, route->log_at))
 		return;
@@ -204,7 +263,7 @@ static void leave(struct route *route, enum kind_report report)
 	if (!route->is_none &&
 	    routes_remove(resource->site->network, &route->entry, &was_present, &error) !=
 	        CODE_OK &&
-	    route->state != ROUTE_ABSENT && !is_missing(route)) {
+	    route->may_exist) {
 		route->state = ROUTE_REMOVING;
 		snprintf(resource->detail, sizeof resource->detail, "%.*s", DETAIL_BYTES - 1,
 		         error.text);
@@ -212,8 +271,24 @@ static void leave(struct route *route, enum kind_report report)
 		return;
 	}
 	route->state = ROUTE_ABSENT;
+	route->may_exist = false;
 	tracking_remove(resource, WHAT);
 	resource_report(resource, report);
+}
+
+static enum code put(struct route *route, bool *is_new, struct error *error)
+{
+	struct network *network = route->resource->site->network;
+	bool was_present;
+	if (route->is_spoilt)
+		(void)routes_remove(network, &route->entry, &was_present, NULL);
+	route->is_spoilt = false;
+	const enum code code = routes_add(network, &route->entry, is_new, error);
+	route->may_exist |= code == CODE_OK;
+	/* The guard may have removed the entry, which the ledger then lists as released. */
+	if (*is_new && route->state != ROUTE_ADDING)
+		(void)write_record(route, NULL);
+	return code == CODE_OK ? check_carrier(route, error) : code;
 }
 
 /* Checks the lease again afterwards, because the process may have been paused in between. */
@@ -225,7 +300,7 @@ static void add(struct route *route)
 	enum code code = CODE_OK;
 	bool is_new = false;
 	if (!route->is_none && resource_may_act(resource))
-		code = routes_add(network, &route->entry, &is_new, &error);
+		code = put(route, &is_new, &error);
 	if (resource_may_act(resource)) {
 		if (code == CODE_OK)
 			note_present(route, is_new);
@@ -294,9 +369,26 @@ static enum code route_adopt(struct resource *resource, enum found *found, struc
 	if (code != CODE_OK)
 		return code == CODE_NOT_FOUND ? CODE_OK : code;
 	route->state = ROUTE_KEPT;
+	route->may_exist = true;
 	timer_set(route->timer, span_ms(0));
 	*found = FOUND_UP;
 	return CODE_OK;
+}
+
+/* Another route has gone before it, or it has lost its source. Linux keeps an IPv6 route then, and
+ * does not give it the source back with the address. */
+static bool spoils(const struct network_change *change, const struct route_entry *entry)
+{
+	if (change->news == NEWS_ADDRESS_GONE)
+		return entry->source.address.family == ADDRESS_IPV6 &&
+		       memcmp(&change->address, &entry->source.address, sizeof change->address) ==
+		           0;
+	return change->news == NEWS_ROUTE && change->route.overtakes && !entry->is_rule &&
+	       change->address.family == entry->family &&
+	       memcmp(change->address.bytes, entry->to.address.bytes, ADDRESS_BYTES) == 0 &&
+	       change->route.prefix == entry->to.prefix &&
+	       change->route.table == entry->table.number &&
+	       change->route.metric == entry->priority;
 }
 
 /* Other events come in bursts, so the timer handles them together. */
@@ -304,8 +396,11 @@ static void route_network(struct resource *resource, const struct network_change
 {
 	struct route *route = resource->kind;
 	const uint8_t *destination = route->entry.to.address.bytes;
+	if (route->needs_link && (change->news == NEWS_LINK || change->news == NEWS_MISSED))
+		report_fitness(route);
 	if (route->state == ROUTE_ABSENT || route->is_none)
 		return;
+	route->is_spoilt |= spoils(change, &route->entry);
 	if (change->news == NEWS_ROUTE) {
 		if (route->entry.is_rule
 		        ? change->address.family == 0
@@ -337,11 +432,17 @@ static enum code route_open(struct resource *resource, struct error *error)
 	route->resource = resource;
 	route->missing_since = INSTANT_NEVER;
 	route->repair_at = route->log_at = INSTANT_PAST;
-	route->is_none = !route_text(resource->config, route->text) ||
-	                 route_read(route->text, &route->entry, NULL) != CODE_OK;
-	resource_set_fit(resource,
-	                 route->is_none || routes_follow(resource->site->network, &why) == CODE_OK,
-	                 why.text);
+	route->is_none = !route_text(resource->config, route->text);
+	const bool is_possible =
+	    route->is_none || (routes_resolve(route->text, &why) == CODE_OK &&
+	                       routes_follow(resource->site->network, &why) == CODE_OK);
+	route->is_none |= route_read(route->text, &route->entry, NULL) != CODE_OK;
+	route->needs_link = is_possible && !route->is_none && !route->entry.is_rule &&
+	                    route->entry.device[0] != '\0' && needs_link(resource);
+	if (route->needs_link)
+		report_fitness(route);
+	else
+		resource_set_fit(resource, is_possible, why.text);
 	return CODE_OK;
 }
 
