@@ -246,6 +246,27 @@ START_TEST(what_a_shell_reads_differently_is_reported)
 }
 END_TEST
 
+START_TEST(the_interface_of_a_route_is_tracked)
+{
+	static const struct {
+		const char *route, *more;
+		bool is_tracked;
+	} cases[] = {
+	    {"default dev wan0", "", true},
+	    {"default dev wan0 no_track", "", false},
+	    {"default dev wan0", "use_vmac wan0", false},
+	    {"default dev vrrp.51", "use_vmac", false},
+	};
+	char inside[256];
+	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+		(void)snprintf(inside, sizeof inside,
+		               "virtual_ipaddress {\n10.0.0.2/24\n}\nvirtual_routes {\n%s\n}\n%s",
+		               cases[i].route, cases[i].more);
+		ck_assert_int_eq(says("/a", inside, "", "\ntrack "), cases[i].is_tracked);
+	}
+}
+END_TEST
+
 START_TEST(a_script_that_runs_more_often_is_reported)
 {
 	ck_assert(says("/a", "", "vrrp_instance B {\ninterface e\ntrack_script { s }\n}",
@@ -337,6 +358,7 @@ int main(int argc, char **argv)
 	    what_is_not_used_is_reported_with_its_line,
 	    a_search_of_command_lines_does_not_find_the_probe,
 	    what_a_shell_reads_differently_is_reported,
+	    the_interface_of_a_route_is_tracked,
 	    a_script_that_runs_more_often_is_reported,
 	    a_group_that_only_notify_scripts_get_is_reported,
 	    missing_files_do_not_differ_from_each_other,

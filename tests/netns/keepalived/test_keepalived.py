@@ -228,6 +228,7 @@ FAULTS = {
     "interface": Side.set_link,
     "interface-weight": Side.set_link,
     "gateway": Side.set_link,
+    "route-interface": Side.set_link,
     "killall": Side.set_process,
     "pgrep": Side.set_process,
     "reverse": Side.set_reversed,

@@ -303,6 +303,34 @@ static void find_primary(const struct finding *at)
 		add_check(at, &action, line, NULL);
 }
 
+/* keepalived creates and names the interfaces of use_vmac, so they do not exist here. */
+static bool is_virtual(const struct block *root, const char *name)
+{
+	for (const struct block *at = root->inner; at != NULL; at = at->next)
+		if (block_has(block_last(at, "use_vmac"), 1, name) ||
+		    block_has(block_last(at, "use_ipvlan"), 1, name))
+			return true;
+	return strncmp(name, "vrrp.", 5) == 0 || strncmp(name, "vrrp6.", 6) == 0;
+}
+
+/* keepalived tracks the interface of a route, unless the route has no_track. */
+static void find_route_interface(const struct finding *at, struct block *line)
+{
+	const char *name = "";
+	struct action action;
+	for (unsigned i = 0; i < line->word_count; i++) {
+		if (block_has(line, i, "no_track") || block_has(line, i, "nexthop"))
+			return;
+		if (block_has(line, i, "dev"))
+			name = block_word(line, i + 1);
+	}
+	if (*name == '\0' || strcmp(name, "lo") == 0 || is_virtual(at->block->outer, name))
+		return;
+	begin_action(&action, name, 0);
+	if (ask_interface(name, NULL, &action) && !track(at, name))
+		add_check(at, &action, line, NULL);
+}
+
 static void find_in(const struct finding *at)
 {
 	for (const struct kind *kind = kinds; kind < kinds + sizeof kinds / sizeof *kinds; kind++)
@@ -315,8 +343,12 @@ static void find_in(const struct finding *at)
 			if (first == line)
 				find_check(at, kind, line);
 		}
-	if (at->turn > 0)
-		find_primary(at);
+	if (at->turn == 0)
+		return;
+	find_primary(at);
+	for (struct block *line = NULL;
+	     (line = block_item(at->block, "virtual_routes", line)) != NULL;)
+		find_route_interface(at, line);
 }
 
 void role_find_checks(struct keepalived *import, struct keepalived_role *role)
