@@ -98,6 +98,11 @@ static bool read_scope(const char *word, void *at)
 	return read_name(word, names, ROUTE_SCOPE_GLOBAL, at);
 }
 
+static bool read_weight(const char *word, void *at)
+{
+	return read_number(word, at) && *(uint32_t *)at >= 1 && *(uint32_t *)at <= 256;
+}
+
 static bool read_mark(const char *word, void *at)
 {
 	struct route_mark *mark = at;
@@ -109,7 +114,7 @@ static bool read_mark(const char *word, void *at)
 
 /* --- keywords */
 
-enum { OF_ROUTE = 1, OF_RULE = 2, OF_BOTH = 3 };
+enum { OF_ROUTE = 1, OF_RULE = 2, OF_BOTH = 3, OF_HOP = 4 };
 
 static const char A_NETWORK[] = "a network", AN_ADDRESS[] = "an address", A_NUMBER[] = "a number",
 		  A_DEVICE[] = "an interface name", A_TABLE[] = "the number or name of a table";
@@ -132,6 +137,10 @@ static const struct keyword {
     {"dev", OF_ROUTE, offsetof(struct route_entry, device), read_device, A_DEVICE, 0},
     {"mtu", OF_ROUTE, offsetof(struct route_entry, mtu), read_number, A_NUMBER, 0},
     {"scope", OF_ROUTE, offsetof(struct route_entry, scope), read_scope, "global, link or host", 0},
+    {"via", OF_HOP, offsetof(struct route_hop, gateway), read_address, AN_ADDRESS, 0},
+    {"dev", OF_HOP, offsetof(struct route_hop, device), read_device, A_DEVICE, 0},
+    {"weight", OF_HOP, offsetof(struct route_hop, weight), read_weight, "1 to 256", 0},
+    {"onlink", OF_HOP, offsetof(struct route_hop, is_on_link), .constant = true},
     {"pref", OF_RULE, offsetof(struct route_entry, priority), read_number, A_NUMBER, 0},
     {"lookup", OF_RULE, offsetof(struct route_entry, table), read_table, A_TABLE, 0},
     {"from", OF_RULE, offsetof(struct route_entry, from), read_network, A_NETWORK, 0},
@@ -165,19 +174,31 @@ static bool next_word(struct reader *reader)
 	return length > 0;
 }
 
-static const struct keyword *find_keyword(const char *word, bool is_rule)
+/* As in ip-route(8), all words after the first `nexthop` describe next hops. */
+static const struct keyword *find_keyword(const char *word, const struct route_entry *entry)
 {
+	const unsigned of = entry->hop_count > 0 ? OF_HOP : entry->is_rule ? OF_RULE : OF_ROUTE;
 	for (size_t i = 0; i < sizeof keywords / sizeof *keywords; i++)
-		if ((keywords[i].of & (is_rule ? OF_RULE : OF_ROUTE)) != 0 &&
-		    strcmp(keywords[i].word, word) == 0)
+		if ((keywords[i].of & of) != 0 && strcmp(keywords[i].word, word) == 0)
 			return &keywords[i];
 	return NULL;
+}
+
+static enum code begin_hop(struct route_entry *entry, struct error *error)
+{
+	if (entry->hop_count == ROUTE_HOPS_MAX)
+		return error_set(error, CODE_INVALID, "a route can have at most %d next hops",
+		                 ROUTE_HOPS_MAX);
+	entry->hops[entry->hop_count++].weight = 1;
+	return CODE_OK;
 }
 
 /* The destination of a route needs no keyword. */
 static enum code read_keyword(struct reader *reader, struct route_entry *entry, struct error *error)
 {
-	const struct keyword *keyword = find_keyword(reader->word, entry->is_rule);
+	if (!entry->is_rule && strcmp(reader->word, "nexthop") == 0)
+		return begin_hop(entry, error);
+	const struct keyword *keyword = find_keyword(reader->word, entry);
 	const size_t to = offsetof(struct route_entry, to);
 	if (keyword == NULL && !entry->is_rule && !reader->is_set[to] &&
 	    read_network(reader->word, &entry->to)) {
@@ -188,11 +209,16 @@ static enum code read_keyword(struct reader *reader, struct route_entry *entry, 
 		return error_set(error, CODE_INVALID,
 		                 "'%s' is not understood; see failoverd-resource-route(5)",
 		                 excerpt_of(reader->word).text);
-	if (reader->is_set[keyword->offset])
+	const size_t offset =
+	    keyword->offset +
+	    (entry->hop_count == 0
+	         ? 0
+	         : (size_t)((char *)&entry->hops[entry->hop_count - 1] - (char *)entry));
+	if (reader->is_set[offset])
 		return error_set(error, CODE_INVALID, "'%s' repeats an earlier setting",
 		                 keyword->word);
-	reader->is_set[keyword->offset] = true;
-	void *at = (char *)entry + keyword->offset;
+	reader->is_set[offset] = true;
+	void *at = (char *)entry + offset;
 	if (keyword->read == NULL)
 		*(uint32_t *)at = keyword->constant;
 	else if (!next_word(reader) || !keyword->read(reader->word, at))
@@ -214,7 +240,25 @@ static enum code find_family(struct route_entry *entry, struct error *error)
 	}
 	if (entry->family == 0)
 		entry->family = ADDRESS_IPV4;
+	/* Linux keeps each IPv6 next hop as a route, and refuses to add them if only one exists. */
+	for (unsigned i = 0; i < entry->hop_count; i++)
+		if (entry->family == ADDRESS_IPV6 ||
+		    entry->hops[i].gateway.address.family == ADDRESS_IPV6)
+			return error_set(error, CODE_INVALID,
+			                 "'nexthop' needs IPv4; give each IPv6 gateway a resource, "
+			                 "with the same metric");
 	return CODE_OK;
+}
+
+static const char *find_gap_of_hops(const struct route_entry *entry)
+{
+	if (entry->action != ROUTE_UNICAST || entry->gateway.address.family != 0 ||
+	    entry->device[0] != '\0' || entry->is_on_link)
+		return "no 'via', 'dev', 'onlink' or type before 'nexthop'";
+	for (unsigned i = 0; i < entry->hop_count; i++)
+		if (entry->hops[i].gateway.address.family == 0 && entry->hops[i].device[0] == '\0')
+			return "'via' or 'dev' after each 'nexthop'";
+	return NULL;
 }
 
 /* Returns what the entry lacks, or NULL. */
@@ -228,6 +272,8 @@ static const char *find_gap(const struct reader *reader, const struct route_entr
 		return NULL;
 	if (!reader->is_set[offsetof(struct route_entry, to)])
 		return "a destination, such as default or 10.1.0.0/16";
+	if (entry->hop_count > 0)
+		return find_gap_of_hops(entry);
 	if (is_forwarded != has_next_hop)
 		return is_forwarded ? "'via' or 'dev'" : "neither 'via' nor 'dev' for such a route";
 	return NULL;

@@ -20,7 +20,7 @@ enum route_action {
 
 enum route_scope { ROUTE_SCOPE_AUTO, ROUTE_SCOPE_GLOBAL, ROUTE_SCOPE_LINK, ROUTE_SCOPE_HOST };
 
-enum { ROUTE_TABLE_BYTES = 32 };
+enum { ROUTE_TABLE_BYTES = 32, ROUTE_HOPS_MAX = 4 };
 
 /* A route or a rule. An address that the text does not give has the family 0, and a name is "". */
 struct route_entry {
@@ -38,6 +38,13 @@ struct route_entry {
 	struct config_network gateway, source;
 	uint32_t scope; /* a route_scope */
 	uint32_t is_on_link, mtu;
+	/* IPv4 routes that have `nexthop` in place of `via` and `dev`. */
+	unsigned hop_count;
+	struct route_hop {
+		struct config_network gateway;
+		char device[CONFIG_INTERFACE_BYTES];
+		uint32_t weight, is_on_link;
+	} hops[ROUTE_HOPS_MAX];
 	/* Rules only. */
 	struct config_network from;
 	char incoming[CONFIG_INTERFACE_BYTES];

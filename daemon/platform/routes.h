@@ -19,7 +19,8 @@ enum code routes_follow(struct network *network, struct error *error);
  * host has no such table, and the text is unchanged. */
 enum code routes_resolve(char text[ROUTE_TEXT_BYTES], struct error *error);
 
-/* The interface by which packets of the route leave; 0: there is none, or it is not known. */
+/* The interface by which packets of the route leave; 0: there is none, or it is not known. Of
+ * several, it is one without a carrier if there is such. */
 unsigned routes_interface(struct network *network, const struct route_entry *entry);
 
 /* Adds the entry unless it is present; *is_new says which. A route goes before those of the host

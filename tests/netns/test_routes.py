@@ -245,3 +245,27 @@ def test_each_node_looks_up_the_name_of_a_table(make, tmp_path):
     (tmp_path / "alpha/rt_tables").unlink()
     cluster.must("alpha", "move", "gate", "beta", "--wait")
     assert "proto 251" not in shown(alpha) and "lookup 701 proto 251" in shown(beta)
+
+
+def test_a_route_with_several_next_hops_is_watched(make):
+    route = "default table 7 nexthop via 10.91.0.254 dev wan0 weight 3 nexthop via 10.77.0.254"
+    cluster = boot_with_uplink(make, critical="no", route=route)
+    host = cluster.members["alpha"].host
+
+    def is_whole():
+        text = shown(host)
+        hops = "via 10.91.0.254 dev wan0 weight 3 \n", "via 10.77.0.254 dev eth0 weight 1 \n"
+        return all(hop in text for hop in hops) and cluster.command("alpha", "status")[0] == 0
+
+    assert is_whole()
+    host.ip("route flush table 7")
+    cluster.wait_for(is_whole, lambda: shown(host))
+    for damage, repair in ("wan1 down", "wan1 up"), ("wan0 down", "wan0 up"):
+        host.ip(f"link set {damage}")
+        cluster.wait_for(lambda: cluster.command("alpha", "status")[0] != 0, "a warning")
+        assert "via 10.77.0.254" in shown(host), "the other next hop stays"
+        host.ip(f"link set {repair}")
+        cluster.wait_for(is_whole, lambda: shown(host))
+    host.ip("link set wan0 down", "link set wan0 name old0")
+    cluster.must("alpha", "move", "gate", "beta", "--wait")
+    assert "proto 251" not in shown(host)

@@ -98,14 +98,30 @@ enum code routes_resolve(char text[ROUTE_TEXT_BYTES], struct error *error)
 	                       "too long with the number of its table; shorten it");
 }
 
+static unsigned find_interface(struct network *network, const char *device,
+                               const struct address *gateway)
+{
+	unsigned index = 0;
+	if (device[0] != '\0')
+		return network_index(network, device);
+	(void)netlink_link_to(network, gateway, 0, &index);
+	return index;
+}
+
 unsigned routes_interface(struct network *network, const struct route_entry *entry)
 {
+	struct network_link link;
 	unsigned index = 0;
 	if (entry->is_rule || entry->action != ROUTE_UNICAST)
 		return 0;
-	if (entry->device[0] != '\0')
-		return network_index(network, entry->device);
-	(void)netlink_link_to(network, &entry->gateway.address, 0, &index);
+	if (entry->hop_count == 0)
+		return find_interface(network, entry->device, &entry->gateway.address);
+	for (unsigned i = 0; i < entry->hop_count; i++) {
+		index =
+		    find_interface(network, entry->hops[i].device, &entry->hops[i].gateway.address);
+		if (index != 0 && network_link_of(network, index, &link) && link.state == LINK_DOWN)
+			break;
+	}
 	return index;
 }
 
@@ -125,7 +141,8 @@ static uint8_t scope_of(const struct route_entry *entry)
 		return scopes[entry->scope];
 	if (entry->action == ROUTE_LOCAL)
 		return RT_SCOPE_HOST;
-	return entry->action == ROUTE_UNICAST && entry->gateway.address.family == 0
+	return entry->action == ROUTE_UNICAST && entry->gateway.address.family == 0 &&
+	               entry->hop_count == 0
 	           ? RT_SCOPE_LINK
 	           : RT_SCOPE_UNIVERSE;
 }
@@ -151,6 +168,29 @@ static void put_route(struct nlmsghdr *message, const struct route_entry *entry,
 	struct nlattr *metrics = mnl_attr_nest_start(message, RTA_METRICS);
 	mnl_attr_put_u32(message, RTAX_MTU, entry->mtu);
 	mnl_attr_nest_end(message, metrics);
+}
+
+/* False: the interface of a next hop does not exist, and the request names none for it. */
+static bool put_hops(struct network *network, struct nlmsghdr *message,
+                     const struct route_entry *entry)
+{
+	bool is_complete = true;
+	struct nlattr *all = mnl_attr_nest_start(message, RTA_MULTIPATH);
+	for (const struct route_hop *hop = entry->hops; hop < entry->hops + entry->hop_count;
+	     hop++) {
+		struct rtnexthop *head = mnl_nlmsg_put_extra_header(message, sizeof *head);
+		head->rtnh_flags = hop->is_on_link ? RTNH_F_ONLINK : 0;
+		head->rtnh_hops = (uint8_t)(hop->weight - 1);
+		if (hop->device[0] != '\0') {
+			head->rtnh_ifindex = (int)network_index(network, hop->device);
+			is_complete &= head->rtnh_ifindex != 0;
+		}
+		put_address(message, RTA_GATEWAY, &hop->gateway.address);
+		head->rtnh_len =
+		    (uint16_t)((char *)mnl_nlmsg_get_payload_tail(message) - (char *)head);
+	}
+	mnl_attr_nest_end(message, all);
+	return is_complete;
 }
 
 static void put_rule(struct nlmsghdr *message, const struct route_entry *entry)
@@ -199,6 +239,8 @@ static int change(struct network *network, const struct route_entry *entry, bool
 		return ENODEV;
 	message->nlmsg_type = adds ? RTM_NEWROUTE : RTM_DELROUTE;
 	put_route(message, entry, index);
+	if (entry->hop_count > 0 && !put_hops(network, message, entry) && adds)
+		return ENODEV;
 	return netlink_ask(network, message, NULL, NULL);
 }
 
