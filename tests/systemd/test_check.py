@@ -393,7 +393,7 @@ def test_an_ordinary_user_is_told_to_ask_as_root(web):
         "setpriv", "--reuid=sam", "--regid=sam", "--init-groups", PROGRAM, "check"
     )
     assert code == 5
-    assert "/etc/failoverd/node.key: user sam cannot read it: run this as root or admin" in err
+    assert "/etc/failoverd/node.key: user sam cannot read it: run this as root\n" in err
 
 
 def test_check_tries_a_file_that_only_root_can_read(web):

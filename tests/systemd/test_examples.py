@@ -3,7 +3,6 @@
 cookbook, set up as they stand there, on hosts that fail. Into each unit comes a beacon: no two
 copies ever run at once, of any service."""
 
-import re
 import shutil
 import signal
 import subprocess
@@ -21,6 +20,8 @@ UNITS = {"web": "nginx", "files": "nfs-ganesha"}
 ROLES = (*UNITS, "cache", "uploads")
 #: Those that stand in the manual for services of the reader.
 MADE_UP = ("broker", "ssis-scaleout-master")
+#: The unit that another cluster moves.
+FOLLOWED = "mssql-server"
 #: In the control group of the unit, and outside of its sandbox.
 BEACON_BESIDE = "[Service]\nExecStartPost=+/bin/sh -c '" + BEACON + " &'\n"
 ZONE = """$TTL 300
@@ -65,6 +66,7 @@ def add_beacons(cluster):
             write_unit(
                 cluster, name, f"{unit}.service", f"[Service]\nExecStart={BEACON.format(unit)}\n"
             )
+        write_unit(cluster, name, f"{FOLLOWED}.service", "[Service]\nExecStart=sleep infinity\n")
 
 
 @pytest.fixture(scope="module")
@@ -275,12 +277,11 @@ def test_a_shared_service_keeps_running_when_its_other_role_is_taken_over(exampl
         connect_disk(examples, "alpha", examples.disk)
 
 
-def test_a_service_follows_the_address_of_another_cluster(examples):
-    address = re.search(r"address = (\S+)", FOLLOW.block("[role ssis]")).group(1)
+def test_a_service_follows_the_service_of_another_cluster(examples):
     unit = "ssis-scaleout-master"
     for name, other in (("beta", "alpha"), ("alpha", "beta")):
-        examples.containers[other].run("ip", "addr", "del", address, "dev", "eth0")
-        examples.shell(name, f"ip addr add {address} dev eth0")
+        examples.shell(other, f"systemctl stop {FOLLOWED}")
+        examples.shell(name, f"systemctl start {FOLLOWED}")
         examples.wait_for(lambda n=name: examples.is_beating(n, unit), f"it runs on {name}")
     assert not examples.meetings(unit)
 

@@ -32,7 +32,7 @@ class Page(http.server.BaseHTTPRequestHandler):
         self.send_response(200)
         self.end_headers()
         self.wfile.write(b"all is well")
-for port in (8080, 8404):
+for port in (1433, 8080, 8404):
     server = http.server.HTTPServer(("127.0.0.1", port), Page)
     threading.Thread(target=server.serve_forever).start()
 """
@@ -43,6 +43,7 @@ useradd ledger
 mkdir -p /srv/data /srv/failoverd-witness
 cp -a /dev/disk/by-label/files /dev/disk/by-label/data
 echo "tmpfs /srv/share tmpfs noauto" >>/etc/fstab
+printf '[Service]\\nExecStart=sleep infinity\\n' >/etc/systemd/system/mssql-server.service
 """
 KEY = 'key "failover" { algorithm hmac-sha256; secret "ZmFpbG92ZXIgdGVzdCBrZXk="; };\n'
 
@@ -168,8 +169,8 @@ def hosts(equipped, disk):  # noqa: F811
             connect_disk(cluster, name, disk)
             cluster.members[name].host.start("pages", [sys.executable, "-c", PAGES])
             cluster.containers[name].must("tee", "/etc/failoverd/dns.key", text=KEY)
-        cluster.members["alpha"].host.ip("addr add 10.0.0.51/24 dev eth0")  # to be followed
         cluster.everywhere(HOST + "systemctl disable --now nginx haproxy")
+        cluster.shell("alpha", "systemctl start mssql-server")  # to be followed
         yield cluster
 
 
