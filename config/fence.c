@@ -41,9 +41,19 @@ const char *fence_agent_name(const struct config_fence *fence)
 	return slash == NULL ? fence->agent : slash + 1;
 }
 
-bool fence_is_sbd(const struct config_fence *fence)
+const char *fence_setting(const struct config_fence *fence, const char *name)
 {
-	return strcmp(fence_agent_name(fence), "fence_sbd") == 0;
+	char dashed[OPTION_NAME_BYTES];
+
+	(void)snprintf(dashed, sizeof dashed, "%s", name);
+	for (char *at = dashed; (at = strchr(at, '_')) != NULL;)
+		*at = '-';
+	return option_find(&fence->options, name, option_find(&fence->options, dashed, NULL));
+}
+
+const char *fence_plug(const struct config_fence *fence)
+{
+	return option_find(&fence->options, "plug", option_find(&fence->options, "port", ""));
 }
 
 /* Such an agent reports a machine as off that has just migrated to another host. */
@@ -73,7 +83,8 @@ static bool reads_chassis_power(const char *name)
 static bool may_be_asked(const struct config_fence *fence)
 {
 	/* Without `verify` the agent may not know the status action, and fence instead. */
-	if (!fence->verify || calls_missing_off(fence) || fence_is_sbd(fence))
+	if (!fence->verify || calls_missing_off(fence) ||
+	    strcmp(fence_agent_name(fence), "fence_sbd") == 0)
 		return false;
 	return fence->early_status == EARLY_YES ||
 	       (fence->early_status == EARLY_AUTO && reads_chassis_power(fence_agent_name(fence)));

@@ -13,9 +13,10 @@
 const struct config_fence *fences_for_status(const struct config *config, uint8_t member);
 /* The name of the agent's program without its directory; borrowed from the section. */
 const char *fence_agent_name(const struct config_fence *fence);
-/* Whether the agent is fence_sbd. It leaves a message on a disk, which the node may take msgwait to
- * obey. Its status shows only that message, and says nothing about the node. */
-bool fence_is_sbd(const struct config_fence *fence);
+/* The value of an option, whose name the agents also accept with dashes; borrowed. NULL: none. */
+const char *fence_setting(const struct config_fence *fence, const char *name);
+/* The name or number by which the agent knows the node; borrowed. "": the section has none. */
+const char *fence_plug(const struct config_fence *fence);
 /* The name by which a fence agent knows an option. A name that is also a key of [fence NODE], such
  * as `timeout`, is written and stored as param.NAME. The result is borrowed from `stored`. */
 const char *option_agent_name(const char *stored);

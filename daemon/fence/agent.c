@@ -7,7 +7,6 @@
 #include "daemon/fence/agent.h"
 
 #include <assert.h>
-#include <inttypes.h>
 #include <sodium.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -38,11 +37,10 @@
 enum {
 	ACTION_BYTES = 32,
 	LINES_BYTES = CHILD_INPUT_BYTES - ACTION_BYTES,
-	QUOTES_BYTES = 2,   /* around a secret */
-	IMPLIED_BYTES = 32, /* the line of add_implied */
+	QUOTES_BYTES = 2, /* around a secret */
 };
 
-static_assert(CONFIG_OPTIONS_BYTES + CONFIG_COMMAND_BYTES + IMPLIED_BYTES +
+static_assert(CONFIG_OPTIONS_BYTES + CONFIG_COMMAND_BYTES + DIALECT_LINES_BYTES +
                       MASK_SECRETS_MAX * (MASK_SECRET_BYTES + QUOTES_BYTES) <=
                   LINES_BYTES,
               "options and secrets always fit");
@@ -107,22 +105,6 @@ static enum code add_option(struct agent_stdin *input, const char *name, const c
 	return CODE_OK;
 }
 
-/* What two agents must be told, after the options of the section, because the last line counts.
- * fence_sbd waits for msgwait in every case only with this method: see action_of. fence_kdump does
- * not use the fence-agents library, and gives up after a minute unless it is told otherwise. */
-static void add_implied(struct agent_stdin *input, const struct config_fence *fence)
-{
-	char seconds[24];
-	if (fence_is_sbd(fence))
-		add_line(input, "method", "cycle", false);
-	if (strcmp(fence_agent_name(fence), "fence_kdump") == 0 &&
-	    option_find(&fence->options, "param.timeout", NULL) == NULL) {
-		(void)snprintf(seconds, sizeof seconds, "%" PRId64,
-		               (fence->timeout.ns + 999999999) / 1000000000);
-		add_line(input, "timeout", seconds, false);
-	}
-}
-
 enum code agent_stdin_open(struct agent_stdin **input, const struct config_fence *fence,
                            struct error *error)
 {
@@ -147,7 +129,6 @@ enum code agent_stdin_open(struct agent_stdin **input, const struct config_fence
 		agent_stdin_close(made);
 		return code;
 	}
-	add_implied(made, fence);
 	*input = made;
 	return CODE_OK;
 }
@@ -157,15 +138,19 @@ void agent_stdin_close(struct agent_stdin *input)
 	sodium_free(input);
 }
 
-/* The lines for an action: "off", "status". Valid until the next call or agent_stdin_close. */
-static const char *agent_stdin_text(struct agent_stdin *input, const char *action, size_t *length)
+/* The lines for an action: "off", "status". Those that the method implies come last, because the
+ * last line for an option counts. Valid until the next call or agent_stdin_close. */
+static const char *agent_stdin_text(struct agent_stdin *input, const struct config_fence *fence,
+                                    enum fence_method method, const char *action, size_t *length)
 {
-	char line[ACTION_BYTES + 1];
-	int line_length = snprintf(line, sizeof line, "action=%s\n", action);
+	char line[ACTION_BYTES + 1], *const implied = input->text + ACTION_BYTES + input->length;
+	int line_length =
+	    snprintf(line, sizeof line, "action=%s\n", dialect_action(method, action));
 	assert(line_length > 0 && line_length <= ACTION_BYTES);
 	char *begin = input->text + ACTION_BYTES - line_length;
 	memcpy(begin, line, (size_t)line_length);
-	*length = (size_t)line_length + input->length;
+	dialect_lines(fence, method, implied);
+	*length = (size_t)line_length + input->length + strlen(implied);
 	return begin;
 }
 
@@ -231,61 +216,7 @@ enum code fence_commands_find(const struct config_fence *fence, enum fence_purpo
 	           : code;
 }
 
-/* --- metadata; not parsed as XML, because warnings of the interpreter may be mixed in */
-
-static const char BLANKS[] = " \t\r\n";
-
-/* `tag` ends at `end`. */
-static bool has_attribute(const char *tag, const char *end, const char *name, const char *value)
-{
-	const size_t length = strlen(value);
-
-	for (const char *at = tag; at < end; at++) {
-		if (strchr(BLANKS, *at) == NULL || strncmp(at + 1, name, strlen(name)) != 0)
-			continue;
-		const char *rest = at + 1 + strlen(name);
-		rest += strspn(rest, BLANKS);
-		if (*rest != '=')
-			continue;
-		rest += 1 + strspn(rest + 1, BLANKS);
-		return (*rest == '"' || *rest == '\'') && strncmp(rest + 1, value, length) == 0 &&
-		       rest[1 + length] == *rest;
-	}
-	return false;
-}
-
-enum fence_method metadata_method(const char *text)
-{
-	/* `required` is the name that older agents use. */
-	static const char *const names[] = {"automatic", "required"};
-	const char *tag = text;
-
-	while ((tag = strstr(tag, "<action")) != NULL) {
-		const char *end = tag + strcspn(tag, ">");
-
-		for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-			if (has_attribute(tag, end, "name", "on") &&
-			    (has_attribute(tag, end, names[i], "1") ||
-			     has_attribute(tag, end, names[i], "true")))
-				return FENCE_FABRIC;
-		tag = end;
-	}
-	return FENCE_POWER;
-}
-
-/* The agents for disks must not pass for power switches when they are missing or broken.
- * A site's own script that does not know `status` may power the node off whatever it is asked. */
-enum fence_method metadata_assumed(const struct config_fence *fence)
-{
-	const char *name = fence_agent_name(fence);
-	const bool is_packaged = strncmp(name, "fence_", strlen("fence_")) == 0;
-
-	if (strcmp(name, "fence_scsi") == 0 || strcmp(name, "fence_mpath") == 0)
-		return FENCE_FABRIC;
-	return strcmp(fence->agent, "command") == 0 || (!fence->verify && !is_packaged)
-	           ? FENCE_POWER
-	           : FENCE_UNKNOWN;
-}
+/* --- the run */
 
 enum { LAST_LINE_BYTES = 120, ORPHAN_MS = 20 };
 
@@ -302,31 +233,6 @@ static const char *const stage_words[] = {
     [STAGE_ON] = "on",
     [STAGE_STATUS] = "status",
 };
-
-/* The `off` of fence_sbd succeeds at once if a message is in the slot, although an earlier attempt
- * or another node may have written it a moment ago. Its `reboot`, which Pacemaker uses, always
- * writes the message and waits for msgwait. */
-static const char *action_of(const struct config_fence *fence, enum stage stage)
-{
-	return stage == STAGE_OFF && fence_is_sbd(fence) ? "reboot" : stage_words[stage];
-}
-
-/* A node that sbd has reset clears its slot when it boots, so the status cannot confirm a reset. */
-static bool is_verified(const struct config_fence *fence)
-{
-	return fence->verify && !fence_is_sbd(fence);
-}
-
-/* The option disable_timeout would do the same, but an agent without the library may refuse it. */
-const char *agent_timeout_variable(const struct config_fence *fence)
-{
-	static const char *const own[] = {"power_timeout", "shell_timeout", "login_timeout",
-	                                  "power-timeout", "shell-timeout", "login-timeout"};
-	for (size_t i = 0; i < sizeof own / sizeof *own; i++)
-		if (option_find(&fence->options, own[i], NULL) != NULL)
-			return NULL;
-	return strcmp(fence->agent, "command") == 0 ? NULL : "PCMK_service=pacemaker-fenced";
-}
 
 struct agent {
 	uv_loop_t *loop;
@@ -468,7 +374,7 @@ static void fill_environment(struct environment *environment, const struct agent
 	}
 	if (agent->stage == STAGE_ON)
 		environment->words[count++] = ON_MARK;
-	environment->words[count] = agent_timeout_variable(&agent->fence);
+	environment->words[count] = dialect_timeout_variable(&agent->fence);
 }
 
 static void on_ended(void *context, const struct program_end *end);
@@ -494,8 +400,8 @@ static enum code run(struct agent *agent, enum stage stage, struct error *error)
 	};
 	if (stage != STAGE_METADATA) {
 		agent_stdin_hide_secrets(agent->input, &agent->mask);
-		options.input = agent_stdin_text(agent->input, action_of(&agent->fence, stage),
-		                                 &options.input_length);
+		options.input = agent_stdin_text(agent->input, &agent->fence, agent->order.method,
+		                                 stage_words[stage], &options.input_length);
 	}
 	const enum code code =
 	    program_start(&agent->program, agent->loop, &options, PROGRAM_NO_LIMIT, &events, error);
@@ -535,11 +441,13 @@ bool agent_would_run(const struct config_fence *fence, const struct child_option
 		return true;
 	if (agent_stdin_open(&input, fence, &error) != CODE_OK)
 		return false;
-	for (int stage = STAGE_OFF; !is_so && stage <= STAGE_STATUS; stage++) {
-		const char *text =
-		    agent_stdin_text(input, action_of(fence, (enum stage)stage), &length);
-		is_so = has_input(options, text, length);
-	}
+	/* Only the worker has the metadata. No method implies more than a wait or a reset. */
+	for (int method = FENCE_POWER; method < FENCE_METHODS; method++)
+		for (int stage = STAGE_OFF; !is_so && stage <= STAGE_STATUS; stage++) {
+			const char *text = agent_stdin_text(input, fence, (enum fence_method)method,
+			                                    stage_words[stage], &length);
+			is_so = has_input(options, text, length);
+		}
 	agent_stdin_close(input);
 	return is_so;
 }
@@ -579,11 +487,7 @@ static void add_last_line(const struct agent *agent, char text[AGENT_TEXT_BYTES]
 
 static void finish_off(struct agent *agent)
 {
-	char text[AGENT_TEXT_BYTES];
-	snprintf(text, sizeof text, "%s%s",
-	         agent->order.method == FENCE_FABRIC ? "cut off from the storage" : "powered off",
-	         agent->fence.verify ? " and verified" : ", not verified");
-	finish(agent, true, fence_is_sbd(&agent->fence) ? "reset, and msgwait has passed" : text);
+	finish(agent, true, dialect_success(agent->order.method, agent->fence.verify));
 }
 
 /* A node that is only cut off keeps running, and the votes for all its roles become free. So each
@@ -611,7 +515,7 @@ static void judge_switch(struct agent *agent, int status)
 		         status);
 		add_last_line(agent, text);
 		finish(agent, false, text);
-	} else if (is_verified(&agent->fence)) {
+	} else if (agent->fence.verify && dialect_has_proof(agent->order.method)) {
 		if (run(agent, STAGE_STATUS, &error) != CODE_OK)
 			finish(agent, false, error.text);
 	} else if (agent->stage == STAGE_OFF) {
@@ -627,6 +531,10 @@ static void judge_status(struct agent *agent, int status)
 	char text[AGENT_TEXT_BYTES];
 	const char *word = agent->commands.word;
 	const bool only_asks = agent->order.purpose != FENCE_TO_SWITCH;
+	if (status == agent->commands.says_off && !dialect_has_proof(agent->order.method)) {
+		finish(agent, false, "status: off, which proves nothing with this agent");
+		return;
+	}
 	if (status == agent->commands.says_off &&
 	    (word == NULL || strcmp(agent->last_line, word) == 0)) {
 		if (agent->order.purpose == FENCE_TO_UNFENCE)
@@ -662,6 +570,8 @@ static void begin(struct agent *agent)
 	struct error error;
 	if (order->method != FENCE_UNKNOWN && order->purpose == FENCE_TO_IDENTIFY)
 		finish(agent, false, "");
+	else if (order->method == FENCE_CONDITION)
+		finish(agent, false, "is not used: it only tests a condition, and fences nothing");
 	else if (order->method == FENCE_FABRIC && order->needs_power)
 		finish(agent, false,
 		       "is not used: it needs unfencing and does not power the node off");

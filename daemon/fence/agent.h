@@ -19,6 +19,7 @@
 #include <uv.h>
 
 #include "config/config.h"
+#include "daemon/fence/dialect.h"
 #include "daemon/fence/redaction.h"
 #include "daemon/platform/child.h"
 #include "proto/base/error.h"
@@ -50,23 +51,6 @@ enum fence_purpose {
  * block on the disk; callable from any thread. */
 enum code fence_commands_find(const struct config_fence *fence, enum fence_purpose purpose,
                               struct fence_commands *commands, struct error *error);
-
-/* What an agent does to a node, according to its metadata. */
-
-enum fence_method {
-	FENCE_UNKNOWN,
-	FENCE_POWER,
-	/* Cuts the node off from its storage; the node keeps running and needs unfencing. */
-	FENCE_FABRIC,
-};
-
-/* Parses the output of `action=metadata`, which may be any text: fabric if the action `on` is
- * automatic. */
-enum fence_method metadata_method(const char *text);
-
-/* FENCE_POWER for what must not be asked for metadata, FENCE_FABRIC for fence_scsi and
- * fence_mpath, else FENCE_UNKNOWN. */
-enum fence_method metadata_assumed(const struct config_fence *fence);
 
 enum { AGENT_TEXT_BYTES = ERROR_TEXT_BYTES };
 
@@ -108,11 +92,6 @@ void agent_close(struct agent *agent);
 /* Kills an `on` that a killed worker left running: it could undo a later fencing. Blocks for at
  * most 20 ms. */
 void agent_end_orphan(const char *run_dir);
-
-/* The word of the environment that turns off the time-outs of the fence-agents library, as under
- * Pacemaker, so that only `timeout` limits the agent. NULL: the section sets such a time-out,
- * or has commands in place of an agent. */
-const char *agent_timeout_variable(const struct config_fence *fence);
 
 /* Whether an agent of `fence` has the command and the input of `options` at one of its stages.
  * Blocks on the disk. */

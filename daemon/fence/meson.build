@@ -2,6 +2,7 @@
 # Switching off other nodes.
 fence_sources = files(
   'agent.c',
+  'dialect.c',
   'fencer.c',
   'redaction.c',
 )

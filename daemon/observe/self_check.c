@@ -183,6 +183,20 @@ static const char *find_lack_of_hook(const struct self_check *check, uint8_t rol
 	return NULL;
 }
 
+/* The finding that this node would not obey a fencing that the role relies on, or NULL. */
+static const char *find_lack_of_sbd(const struct self_check *check, uint8_t role)
+{
+	const struct setup *setup = &check->settings.config->setup;
+
+	if (!setup->roles[role].fences && !setup->is_pair)
+		return NULL;
+	for (unsigned i = 0; i < check->reported.count; i++)
+		if (check->reported.items[i].is_lack &&
+		    strstr(check->reported.items[i].text, SELF_CHECK_NO_SBD) != NULL)
+			return check->reported.items[i].text;
+	return NULL;
+}
+
 /* An earlier resource of the role may bring what a later one lacks, for example by mounting a file
  * system. Such a lack counts only if the resource is known to be complete without the role. */
 static void judge_role(struct self_check *check, uint8_t r, bool was_active)
@@ -191,6 +205,8 @@ static void judge_role(struct self_check *check, uint8_t r, bool was_active)
 	const char *why = find_lack_of_hook(check, r);
 	bool may_be_provided = false;
 
+	if (why == NULL)
+		why = find_lack_of_sbd(check, r);
 	for (uint8_t place = 0; place < config->roles[r].resource_count; place++) {
 		const uint8_t i = config->roles[r].resources[place];
 

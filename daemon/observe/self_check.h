@@ -22,6 +22,8 @@
  * row: "verdict", a "finding" of less than SELF_CHECK_TEXT_BYTES and, if a resource cannot start,
  * "prevents" with its digest_program. After an upgrade, `check` is newer than the daemon. */
 #define SELF_CHECK_READS_ONLY "FAILOVERD_CHECK_READS_ONLY"
+/* In the finding that this node would not obey fence_sbd. */
+#define SELF_CHECK_NO_SBD "no sbd on this node reads its slot"
 
 enum {
 	/* Further findings are dropped. */

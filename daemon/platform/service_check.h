@@ -67,6 +67,10 @@ void services_named(const struct command *command, void (*found)(void *context, 
 /* A process that runs exactly this command, or the interpreter of its script; 0: none. */
 int64_t services_process(const struct command *command);
 
+/* Whether a process has set a title with this beginning and this end. Also true if the processes
+ * of other users are hidden. */
+bool services_may_have_title(const char *beginning, const char *end);
+
 /* For [match NAME]: settings that only Windows has; other systems return CODE_UNSUPPORTED. These
  * block without a limit. */
 

@@ -264,7 +264,7 @@ static bool is_agent(const struct privsep *privsep, const struct config_fence *f
 	if (!agent_would_run(fence, asked) ||
 	    (fence->user[0] != '\0' && platform_user(fence->user, &user, NULL) != CODE_OK))
 		return false;
-	const char *const environment[] = {agent_timeout_variable(fence), NULL};
+	const char *const environment[] = {dialect_timeout_variable(fence), NULL};
 	options.environment = environment;
 	options.input = asked->input;
 	options.input_length = asked->input_length;

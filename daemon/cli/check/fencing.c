@@ -15,14 +15,17 @@
 #include "config/fence.h"
 #include "config/option.h"
 #include "config/print.h"
+#include "config/text.h"
 #include "config/watchdog.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/enforce/gatekeeper.h"
 #include "daemon/fence/agent.h"
+#include "daemon/observe/self_check.h"
 #include "daemon/platform/fallback.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/service_check.h"
 #include "daemon/platform/watchdog.h"
 
 /* --- self-fencing: each probe describes its layer in `text`, or says why it is unavailable */
@@ -189,8 +192,6 @@ static bool fencing_fails(const struct check *check, uint8_t member)
 	return fails;
 }
 
-static bool outlasts_msgwait(const struct config_fence *fence, struct error *why);
-
 /* Checks each agent for a node whose roles this one may take over. An agent that fails is only a
  * warning: MISSING would stop the reload that repairs it. That row is not named "fence NAME",
  * because the status repeats those rows and already reports the failure. */
@@ -209,8 +210,7 @@ void check_fences(struct check *check)
 		if (!switches && !is_asked)
 			continue;
 		if (find_agent(fence, switches ? FENCE_TO_SWITCH : FENCE_TO_ASK, is_asked, &text) !=
-		        CODE_OK ||
-		    !outlasts_msgwait(fence, &text))
+		    CODE_OK)
 			check_missing(check, name.text, "%s", text.text);
 		else if (fencing_fails(check, fence->member))
 			check_warning(
@@ -221,7 +221,7 @@ void check_fences(struct check *check)
 	}
 }
 
-enum { LINE_BYTES = 120 };
+enum { LINE_BYTES = 120, OUTPUT_BYTES = 4096 };
 
 /* --- unfencing */
 
@@ -237,7 +237,7 @@ struct reply {
 	struct agent *agent; /* while it runs */
 	struct agent_result result;
 	bool is_reserved;
-	long msgwait_s; /* from the header of an sbd device; 0: none was printed */
+	char output[OUTPUT_BYTES]; /* its beginning */
 	char last_line[LINE_BYTES];
 };
 
@@ -247,8 +247,7 @@ static void on_line(void *context, const char *line, uint64_t left_out)
 	struct reply *answer = context;
 
 	(void)left_out;
-	if (strstr(line, "(msgwait)") != NULL && strchr(line, ':') != NULL)
-		answer->msgwait_s = strtol(strchr(line, ':') + 1, NULL, 10);
+	text_append(answer->output, sizeof answer->output, "%s\n", line);
 	answer->is_reserved |= strstr(line, "registrants") != NULL;
 	if (line[strspn(line, " ")] != '\0')
 		(void)snprintf(answer->last_line, sizeof answer->last_line, "%s",
@@ -294,32 +293,6 @@ static void read_device(const struct config_fence *fence, const struct reader *r
 		run_agent(&as, (struct agent_order){.purpose = FENCE_TO_ASK}, answer);
 	else
 		*answer = (struct reply){.result.text = "the command that reads it is too long"};
-}
-
-/* An sbd that is killed before msgwait has passed never confirms a fencing. A device that cannot be
- * read is left to the daemon's test of the agent, because `check` may lack the right to read it. */
-static bool outlasts_msgwait(const struct config_fence *fence, struct error *why)
-{
-	enum { MARGIN_S = 5 }; /* for the agent to start, and to read and write the slot */
-	static const struct reader sbd = {"fence_sbd", "sbd_path", "/usr/sbin/sbd", "dump -d"};
-	const char *at = fence_is_sbd(fence) ? option_find(&fence->options, "devices", "") : "";
-	const long own_s = strtol(option_find(&fence->options, "power_timeout", "0"), NULL, 10);
-	struct reply answer;
-
-	for (; *(at += strspn(at, ", ")) != '\0'; at += strcspn(at, ", ")) {
-		read_device(fence, &sbd, at, (int)strcspn(at, ", "), &answer);
-		if (answer.msgwait_s > 0 &&
-		    (fence->timeout.ns / 1000000000 - MARGIN_S < answer.msgwait_s ||
-		     (own_s > 0 && own_s <= answer.msgwait_s))) {
-			(void)error_set(
-			    why, CODE_INVALID,
-			    "sbd waits for %ld s (msgwait), so its agent would always time "
-			    "out: make timeout at least %d s longer, and set no power_timeout",
-			    answer.msgwait_s, MARGIN_S);
-			return false;
-		}
-	}
-	return true;
 }
 
 static bool is_reserved(const struct config_fence *fence, const struct reader *reader,
@@ -421,6 +394,167 @@ static void check_fabric(struct check *check, const struct config_fence *fence)
 	}
 }
 
+/* --- sbd */
+
+static long seconds_of(const struct config_fence *fence, const char *option)
+{
+	const char *value = fence_setting(fence, option);
+	const long seconds = value != NULL ? strtol(value, NULL, 10) : 0;
+
+	return seconds < 0 ? 0 : seconds < INT16_MAX ? seconds : INT16_MAX;
+}
+
+/* The time for which the agent only waits. */
+static long pauses_of(const struct config_fence *fence)
+{
+	return seconds_of(fence, "delay") + seconds_of(fence, "power_wait");
+}
+
+/* The value in a line "NAME : VALUE" of `sbd dump`, up to the end of the output; "": none. */
+static const char *header_field(const struct reply *header, const char *name)
+{
+	const char *at = strstr(header->output, name);
+
+	at = at != NULL ? strchr(at, ':') : NULL;
+	return at != NULL ? at + 1 + strspn(at + 1, " ") : "";
+}
+
+/* A node that cannot read the disk is reset only by its watchdog, which msgwait has to outlast. An
+ * agent that is killed before msgwait has passed never confirms a fencing. */
+static enum code check_sbd_times(const struct config_fence *fence, const struct reply *header,
+                                 struct error *why)
+{
+	enum { MARGIN_S = 5 }; /* for the agent to start, and to read and write the slot */
+	const long msgwait_s = strtol(header_field(header, "(msgwait)"), NULL, 10);
+	const long watchdog_s = strtol(header_field(header, "(watchdog)"), NULL, 10);
+
+	if (msgwait_s / 2 < watchdog_s)
+		return error_set(
+		    why, CODE_INVALID,
+		    "msgwait is %ld s and the watchdog of sbd has %ld s, so a node may "
+		    "count as off while it runs: create the disk with a msgwait of "
+		    "twice that",
+		    msgwait_s, watchdog_s);
+	if (fence->timeout.ns / 1000000000 - MARGIN_S - pauses_of(fence) < msgwait_s ||
+	    (fence_setting(fence, "power_timeout") != NULL &&
+	     seconds_of(fence, "power_timeout") <= msgwait_s))
+		return error_set(
+		    why, CODE_INVALID,
+		    "sbd waits for %ld s (msgwait), so its agent would always time out: "
+		    "make timeout at least %ld s longer, and set no power_timeout",
+		    msgwait_s, MARGIN_S + pauses_of(fence));
+	return CODE_OK;
+}
+
+/* The number of that name in the lines "NUMBER NAME MESSAGE" of `sbd list`; -1: it has none. */
+static long slot_of(const struct reply *list, const char *name)
+{
+	for (const char *line = list->output; *line != '\0'; line += *line != '\0') {
+		char *rest;
+		const long slot = strtol(line, &rest, 10);
+		const char *found = rest + strspn(rest, " \t");
+
+		if (rest != line && strcspn(found, " \t\n") == strlen(name) &&
+		    strncmp(found, name, strlen(name)) == 0)
+			return slot;
+		line += strcspn(line, "\n");
+	}
+	return -1;
+}
+
+/* The process that reads a slot shows its number and the disk's UUID in its title. A test message
+ * would prove more, but it could overwrite the message with which another node fences this one. */
+static bool is_slot_read(const struct reply *header, long slot)
+{
+	const char *uuid = header_field(header, "UUID");
+	char ending[LINE_BYTES];
+
+	(void)snprintf(ending, sizeof ending, " - slot: %ld%s%.*s", slot,
+	               uuid[0] != '\0' ? " - uuid: " : "", (int)strcspn(uuid, "\n"), uuid);
+	return services_may_have_title("sbd: watcher: ", ending);
+}
+
+/* A disk that cannot be read is left to the daemon's test of the agent, because `check` may lack
+ * the right to read it. */
+static enum code check_sbd_disk(const struct config_fence *fence, bool is_own, const char *device,
+                                int length, struct error *why)
+{
+	static const struct reader dump = {"fence_sbd", "sbd_path", "/usr/sbin/sbd", "dump -d"};
+	static const struct reader list = {"fence_sbd", "sbd_path", "/usr/sbin/sbd", "list -d"};
+	struct reply header, slots;
+
+	read_device(fence, &dump, device, length, &header);
+	if (header_field(&header, "(msgwait)")[0] == '\0')
+		return CODE_OK;
+	if (!is_own)
+		return check_sbd_times(fence, &header, why);
+	read_device(fence, &list, device, length, &slots);
+	if (is_slot_read(&header, slot_of(&slots, fence_plug(fence))))
+		return CODE_OK;
+	return error_set(why, CODE_NOT_FOUND,
+	                 SELF_CHECK_NO_SBD
+	                 ", so the node would count as off while it runs: start it "
+	                 "for %s on %.*s; see SBD in failoverd-fence(5)",
+	                 fence_plug(fence), length, device);
+}
+
+static void check_sbd(struct check *check, const char *row, const struct config_fence *fence)
+{
+	const bool is_own = fence->member == check->config->setup.self;
+	const char *at = option_find(&fence->options, "devices", "");
+	struct error why;
+
+	for (; *(at += strspn(at, ", ")) != '\0'; at += strcspn(at, ", "))
+		if (check_sbd_disk(fence, is_own, at, (int)strcspn(at, ", "), &why) != CODE_OK) {
+			check_missing(check, row, "%s", why.text);
+			return;
+		}
+}
+
+/* --- what an agent cannot do, and options that mean something else here than under Pacemaker */
+
+static void check_options(struct check *check, const char *row, const struct config_fence *fence)
+{
+	const char *name = NULL, *value;
+
+	if (pauses_of(fence) >= fence->timeout.ns / 1000000000)
+		check_missing(
+		    check, row,
+		    "delay and power_wait take %ld s, so the agent would always time out: "
+		    "make timeout longer",
+		    pauses_of(fence));
+	else if (check->config->setup.is_pair && seconds_of(fence, "delay") > 0)
+		check_warning(check, row,
+		              "two nodes alone take turns, and a delay can make both cut the power "
+		              "at once: remove it, and list the node that is to win first");
+	while (option_next(&fence->options, &name, &value))
+		if (strncmp(name, "pcmk_", strlen("pcmk_")) == 0)
+			check_warning(
+			    check, row,
+			    "%s has no effect, because only Pacemaker knows it: remove it", name);
+}
+
+static void check_method(struct check *check, const char *row, const struct config_fence *fence,
+                         enum fence_method method)
+{
+	const struct setup *setup = &check->config->setup;
+	const bool is_used = setup->is_pair || has_fenced_role(setup, fence->member);
+
+	if (method == FENCE_CONDITION)
+		check_missing(check, row,
+		              "%s only tests a condition, and would count as fencing: remove this "
+		              "section",
+		              fence_agent_name(fence));
+	else if (method == FENCE_KDUMP && fence->verify)
+		check_warning(check, row, "fence_kdump has no status to test: set verify = no");
+	else if (method == FENCE_SBD && fences_for_status(check->config, fence->member) == fence)
+		check_missing(check, row, "the status of sbd proves nothing: remove early_status");
+	else if (method == FENCE_SBD && is_used)
+		check_sbd(check, row, fence);
+	if (is_used && fence->member != setup->self)
+		check_options(check, row, fence);
+}
+
 /* On Windows no console can run a program as another user, though the service may. */
 static bool is_left_to_service(const struct check *check, const struct config_fence *fence)
 {
@@ -450,6 +584,7 @@ void check_unfencing(struct check *check)
 		run_agent(fence, order, &answer);
 		methods[i] = answer.result.method;
 		(void)snprintf(row, sizeof row, "fence %s", fence->name);
+		check_method(check, row, fence, methods[i]);
 		if (methods[i] == FENCE_FABRIC)
 			check_fabric(check, fence);
 		else if (methods[i] == FENCE_UNKNOWN && is_left_to_service(check, fence))

@@ -299,15 +299,23 @@ void services_named(const struct command *command, void (*found)(void *context, 
 
 /* Processes. */
 
-static bool runs_now(const char *pid, const struct command *command)
+/* Returns the length of the words, each with its NUL; -1: they cannot be read. */
+static ssize_t read_words(const char *pid, char *text, size_t size)
 {
-	char path[PATH_BYTES], text[2 * CONFIG_COMMAND_BYTES];
+	char path[PATH_BYTES];
 	(void)snprintf(path, sizeof path, "/proc/%.20s/cmdline", pid);
 	const int fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
-		return false;
-	const ssize_t length = read(fd, text, sizeof text);
+		return -1;
+	const ssize_t length = read(fd, text, size);
 	(void)close(fd);
+	return length;
+}
+
+static bool runs_now(const char *pid, const struct command *command)
+{
+	char text[2 * CONFIG_COMMAND_BYTES];
+	const ssize_t length = read_words(pid, text, sizeof text);
 	const char *last = command_word(command, command->word_count - 1U);
 	const size_t expected = (size_t)(last - command->words) + strlen(last) + 1;
 	/* Before the words of a script the system puts those of its interpreter. */
@@ -332,6 +340,27 @@ int64_t services_process(const struct command *command)
 			found = strtoll(entry->d_name, NULL, 10);
 	(void)closedir(stream);
 	return found;
+}
+
+static bool has_title(const char *pid, const char *beginning, const char *end)
+{
+	char text[CONFIG_COMMAND_BYTES] = "";
+	return read_words(pid, text, sizeof text - 1) > 0 &&
+	       strncmp(text, beginning, strlen(beginning)) == 0 && strlen(text) >= strlen(end) &&
+	       strcmp(text + strlen(text) - strlen(end), end) == 0;
+}
+
+bool services_may_have_title(const char *beginning, const char *end)
+{
+	DIR *stream = has_title("1", "", "") ? opendir("/proc") : NULL;
+	bool is_found = false;
+	if (stream == NULL)
+		return true;
+	for (const struct dirent *entry; !is_found && (entry = readdir(stream)) != NULL;)
+		is_found = isdigit((unsigned char)entry->d_name[0]) &&
+		           has_title(entry->d_name, beginning, end);
+	(void)closedir(stream);
+	return is_found;
 }
 
 /* Remedies. */

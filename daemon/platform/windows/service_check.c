@@ -329,6 +329,13 @@ int64_t services_process(const struct command *command)
 	return 0;
 }
 
+bool services_may_have_title(const char *beginning, const char *end)
+{
+	(void)beginning;
+	(void)end;
+	return true;
+}
+
 /* Remedies. None has the name of the service: cmd.exe and PowerShell need different quotes. */
 
 void services_remedy(enum service_fault fault, const char *name, char out[SERVICE_REMEDY_BYTES])

@@ -80,10 +80,14 @@ static const struct {
     {"<action name=\"online\" automatic=\"1\"/>", FENCE_POWER},
     {"<parameter name=\"on\" required=\"1\">", FENCE_POWER},
     {"<action name=\"on\" automatic=", FENCE_POWER},
+    {"<parameter name=\"devices\"/><parameter name=\"sbd_path\" unique=\"0\">", FENCE_SBD},
+    {"<resource-agent name=\"fence_kdump\" shortdesc=\"\">", FENCE_KDUMP},
+    {"<parameter name=\"ping_targets\">", FENCE_CONDITION},
+    {"<longdesc>Like fence_kdump, with name=\"sbd_path\"</longdesc>", FENCE_POWER},
     {"", FENCE_POWER},
 };
 
-START_TEST(only_an_automatic_on_asks_for_unfencing)
+START_TEST(the_metadata_tells_what_an_agent_does)
 {
 	ck_assert_int_eq(metadata_method(metadata[_i].text), metadata[_i].method);
 }
@@ -96,7 +100,7 @@ int main(void)
 	    .name = "fence by commands",
 	    .seconds = 60,
 	    .loops = {{a_node_is_off_only_if_both_commands_succeed, sizeof rows / sizeof *rows},
-	              {only_an_automatic_on_asks_for_unfencing, sizeof metadata / sizeof *metadata},
+	              {the_metadata_tells_what_an_agent_does, sizeof metadata / sizeof *metadata},
 	              {a_question_needs_no_command_that_switches,
 	               sizeof answers / sizeof *answers}},
 	};

@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Wherever a mistake could make a running node count as off, an agent is recognized by its metadata
+ * as well as by its name, because a link or a script may hide the name. The metadata is not parsed
+ * as XML, because warnings of the interpreter may be mixed in.
+ */
+#include "daemon/fence/dialect.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "config/fence.h"
+#include "config/option.h"
+#include "config/text.h"
+
+/* --- the method */
+
+static const char BLANKS[] = " \t\r\n";
+
+/* `tag` ends at `end`. */
+static bool has_attribute(const char *tag, const char *end, const char *name, const char *value)
+{
+	const size_t length = strlen(value);
+
+	for (const char *at = tag; at < end; at++) {
+		if (strchr(BLANKS, *at) == NULL || strncmp(at + 1, name, strlen(name)) != 0)
+			continue;
+		const char *rest = at + 1 + strlen(name);
+		rest += strspn(rest, BLANKS);
+		if (*rest != '=')
+			continue;
+		rest += 1 + strspn(rest + 1, BLANKS);
+		return (*rest == '"' || *rest == '\'') && strncmp(rest + 1, value, length) == 0 &&
+		       rest[1 + length] == *rest;
+	}
+	return false;
+}
+
+/* The library takes the name in the metadata from the file name, so its agents are known by an
+ * option that no other has. `required` is what older agents write for `automatic`. */
+static const struct sign {
+	enum fence_method method;
+	const char *element, *name, *flag;
+} signs[] = {
+    {FENCE_FABRIC, "<action", "on", "automatic"},
+    {FENCE_FABRIC, "<action", "on", "required"},
+    {FENCE_SBD, "<parameter", "sbd_path", NULL},
+    {FENCE_KDUMP, "<resource-agent", "fence_kdump", NULL},
+    {FENCE_CONDITION, "<parameter", "ping_targets", NULL},
+};
+
+static bool has_sign(const char *text, const struct sign *sign)
+{
+	for (const char *tag = text, *end; (tag = strstr(tag, sign->element)) != NULL; tag = end) {
+		end = tag + strcspn(tag, ">");
+		if (has_attribute(tag, end, "name", sign->name) &&
+		    (sign->flag == NULL || has_attribute(tag, end, sign->flag, "1") ||
+		     has_attribute(tag, end, sign->flag, "true")))
+			return true;
+	}
+	return false;
+}
+
+enum fence_method metadata_method(const char *text)
+{
+	for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+		if (has_sign(text, &signs[i]))
+			return signs[i].method;
+	return FENCE_POWER;
+}
+
+/* These agents must not pass for power switches when they are missing or broken. A site's own
+ * script that does not know `status` may power the node off whatever it is asked, but one that is
+ * given disks is no such script. */
+enum fence_method metadata_assumed(const struct config_fence *fence)
+{
+	static const struct {
+		const char *name;
+		enum fence_method method;
+	} known[] = {
+	    {"fence_scsi", FENCE_FABRIC},
+	    {"fence_mpath", FENCE_FABRIC},
+	    {"fence_sbd", FENCE_SBD},
+	    {"fence_kdump", FENCE_KDUMP},
+	    {"fence_heuristics_ping", FENCE_CONDITION},
+	};
+	const char *name = fence_agent_name(fence);
+	const bool has_metadata = fence->verify || strncmp(name, "fence_", strlen("fence_")) == 0 ||
+	                          option_find(&fence->options, "devices", NULL) != NULL;
+
+	for (size_t i = 0; i < sizeof known / sizeof *known; i++)
+		if (strcmp(name, known[i].name) == 0)
+			return known[i].method;
+	return has_metadata && strcmp(fence->agent, "command") != 0 ? FENCE_UNKNOWN : FENCE_POWER;
+}
+
+/* The `off` of fence_sbd succeeds at once if a message is in the slot, although an earlier attempt
+ * or another node may have written it a moment ago. Its `reboot`, which Pacemaker uses, always
+ * writes the message and waits for msgwait, provided that the option `method` is cycle. */
+const char *dialect_action(enum fence_method method, const char *action)
+{
+	return method == FENCE_SBD && strcmp(action, "off") == 0 ? "reboot" : action;
+}
+
+/* The status of fence_sbd shows only the message, which a node clears when it boots. fence_kdump
+ * has no status. */
+bool dialect_has_proof(enum fence_method method)
+{
+	return method != FENCE_SBD && method != FENCE_KDUMP;
+}
+
+const char *dialect_success(enum fence_method method, bool verify)
+{
+	if (method == FENCE_SBD)
+		return "reset, and msgwait has passed";
+	if (method == FENCE_KDUMP)
+		return "crashed, and its crash kernel runs";
+	if (method == FENCE_FABRIC)
+		return verify ? "cut off from the storage and verified"
+		              : "cut off from the storage, not verified";
+	return verify ? "powered off and verified" : "powered off, not verified";
+}
+
+/* --- time-outs */
+
+static const char *const LIMITS[] = {"power_timeout", "shell_timeout", "login_timeout"};
+
+/* The library turns a time-out off by setting it to 0, which some agents take literally. Others
+ * use a time-out as a pause, so it must not be made longer. */
+static const struct quirk {
+	const char *agent;
+	bool misreads_zero;
+	const char *pause;
+} quirks[] = {
+    {"fence_alom", false, "power_timeout"},
+    {"fence_compute", true, ""},
+    {"fence_ldom", true, "shell_timeout"},
+    {"fence_raritan_px3", true, "power_timeout"},
+};
+
+static struct quirk quirk_of(const struct config_fence *fence)
+{
+	for (size_t i = 0; i < sizeof quirks / sizeof *quirks; i++)
+		if (strcmp(fence_agent_name(fence), quirks[i].agent) == 0)
+			return quirks[i];
+	return (struct quirk){.pause = ""};
+}
+
+/* The library can only turn off all three, which would override the one that the section sets. */
+static bool needs_numbers(const struct config_fence *fence)
+{
+	bool needs =
+	    quirk_of(fence).misreads_zero || fence_setting(fence, "disable_timeout") != NULL;
+
+	for (size_t i = 0; i < sizeof LIMITS / sizeof *LIMITS; i++)
+		needs |= fence_setting(fence, LIMITS[i]) != NULL;
+	return needs && strcmp(fence->agent, "command") != 0;
+}
+
+void dialect_lines(const struct config_fence *fence, enum fence_method method,
+                   char out[DIALECT_LINES_BYTES])
+{
+	const int64_t seconds = (fence->timeout.ns + 999999999) / 1000000000;
+
+	out[0] = '\0';
+	if (method == FENCE_KDUMP) { /* which does not use the library */
+		if (fence_setting(fence, "param.timeout") == NULL)
+			text_append(out, DIALECT_LINES_BYTES, "timeout=%" PRId64 "\n", seconds);
+		return;
+	}
+	if (method == FENCE_SBD)
+		text_append(out, DIALECT_LINES_BYTES, "method=cycle\n");
+	for (size_t i = 0; needs_numbers(fence) && i < sizeof LIMITS / sizeof *LIMITS; i++)
+		if (fence_setting(fence, LIMITS[i]) == NULL &&
+		    strcmp(quirk_of(fence).pause, LIMITS[i]) != 0)
+			text_append(out, DIALECT_LINES_BYTES, "%s=%" PRId64 "\n", LIMITS[i],
+			            seconds);
+}
+
+/* The option disable_timeout would do the same, but an agent without the library may refuse it. */
+const char *dialect_timeout_variable(const struct config_fence *fence)
+{
+	return needs_numbers(fence) || strcmp(fence->agent, "command") == 0
+	           ? NULL
+	           : "PCMK_service=pacemaker-fenced";
+}
