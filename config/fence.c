@@ -56,6 +56,29 @@ const char *fence_plug(const struct config_fence *fence)
 	return option_find(&fence->options, "plug", option_find(&fence->options, "port", ""));
 }
 
+static const char *address_of(const struct config_fence *fence)
+{
+	return option_find(&fence->options, "ip", option_find(&fence->options, "ipaddr", ""));
+}
+
+bool fence_is_outlet(const struct config_fence *fence)
+{
+	static const char *const families[] = {
+	    "fence_apc",     "fence_cdu",     "fence_cyberpower", "fence_eaton",
+	    "fence_emerson", "fence_eps",     "fence_ipdu",       "fence_lindypdu",
+	    "fence_netio",   "fence_raritan", "fence_tripplite",  "fence_wti"};
+	for (size_t i = 0; i < sizeof families / sizeof *families; i++)
+		if (strncmp(fence_agent_name(fence), families[i], strlen(families[i])) == 0)
+			return true;
+	return false;
+}
+
+bool fence_is_same_outlet(const struct config_fence *a, const struct config_fence *b)
+{
+	return strcmp(address_of(a), address_of(b)) == 0 &&
+	       strcmp(fence_plug(a), fence_plug(b)) == 0;
+}
+
 /* Such an agent reports a machine as off that has just migrated to another host. */
 static bool calls_missing_off(const struct config_fence *fence)
 {
@@ -90,12 +113,24 @@ static bool may_be_asked(const struct config_fence *fence)
 	       (fence->early_status == EARLY_AUTO && reads_chassis_power(fence_agent_name(fence)));
 }
 
+static bool is_one_of_several_outlets(const struct config *config, const struct config_fence *fence)
+{
+	for (uint8_t i = 0; fence_is_outlet(fence) && i < config->fence_count; i++) {
+		const struct config_fence *other = &config->fences[i];
+		if (other->member == fence->member && fence_is_outlet(other) &&
+		    !fence_is_same_outlet(fence, other))
+			return true;
+	}
+	return false;
+}
+
 const struct config_fence *fences_for_status(const struct config *config, uint8_t member)
 {
 	const struct config_fence *first = NULL;
 	for (uint8_t i = 0; i < config->fence_count; i++) {
 		const struct config_fence *fence = &config->fences[i];
 		if (fence->member == member && may_be_asked(fence) &&
+		    !is_one_of_several_outlets(config, fence) &&
 		    (first == NULL || fence->turn < first->turn))
 			first = fence;
 	}

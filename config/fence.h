@@ -17,6 +17,11 @@ const char *fence_agent_name(const struct config_fence *fence);
 const char *fence_setting(const struct config_fence *fence, const char *name);
 /* The name or number by which the agent knows the node; borrowed. "": the section has none. */
 const char *fence_plug(const struct config_fence *fence);
+/* Whether the agent switches an outlet of a power distribution unit, of which a machine with
+ * redundant power supplies uses several. */
+bool fence_is_outlet(const struct config_fence *fence);
+/* Whether two such agents name the same outlet of the same unit. */
+bool fence_is_same_outlet(const struct config_fence *a, const struct config_fence *b);
 /* The name by which a fence agent knows an option. A name that is also a key of [fence NODE], such
  * as `timeout`, is written and stored as param.NAME. The result is borrowed from `stored`. */
 const char *option_agent_name(const char *stored);

@@ -27,6 +27,8 @@ struct run {
 	struct config_fence agents[CONFIG_NODE_FENCES_MAX];
 	bool needs_power;    /* of all agents; that of the first may need it in any case */
 	bool has_untested;   /* a test leaves out an agent without a status */
+	bool has_failure;    /* an earlier agent has failed */
+	unsigned succeeded;  /* a bit for each turn */
 	struct agent *agent; /* owned */
 	char text[FENCE_TEXT_BYTES];
 };
@@ -135,18 +137,45 @@ static bool start_agent(struct run *run)
 	return run->agent != NULL;
 }
 
+/* Whether an agent that has succeeded switches the same outlet as that of `turn`. */
+static bool is_outlet_done(const struct run *run, unsigned turn)
+{
+	for (unsigned i = 0; i < run->count; i++)
+		if ((run->succeeded >> i & 1) != 0 &&
+		    fence_is_same_outlet(&run->agents[i], &run->agents[turn]))
+			return true;
+	return false;
+}
+
+/* Notes that the present agent has succeeded, and returns whether that is enough. A machine with
+ * redundant power supplies keeps running until the last of its outlets is off. */
+static bool note_success(struct run *run)
+{
+	if (!fence_is_outlet(&run->agents[run->turn]))
+		return true;
+	run->succeeded |= 1U << run->turn;
+	for (unsigned i = 0; i < run->count; i++)
+		if (fence_is_outlet(&run->agents[i]) && !is_outlet_done(run, i))
+			return false;
+	return true;
+}
+
 static void on_ended(void *context, const struct agent_result *result)
 {
 	struct run *run = context;
 	struct fence *fence = run->fence;
 	char node[NAME_BYTES], text[FENCE_TEXT_BYTES];
 	add_text(run, result->text);
-	const bool is_off = result->is_off, is_on = result->is_on;
+	const bool asks = run->order.purpose == FENCE_TO_ASK, is_first = !run->has_failure;
+	const bool succeeds = asks ? result->is_on : result->is_off;
+	const bool is_enough = succeeds && note_success(run);
+	const bool is_off = result->is_off && (asks || is_enough);
+	const bool is_on = result->is_on && (!asks || is_enough);
+	run->has_failure |= !succeeds;
 	const enum fence_method method = result->method;
 	fence_remember(fence, &run->agents[run->turn], method);
 	agent_close(run->agent);
 	run->agent = NULL;
-	const bool asks = run->order.purpose == FENCE_TO_ASK, is_first = run->turn == 0;
 	run->order.needs_power = run->needs_power;
 	if (!is_off && !(asks && is_on) && ++run->turn < run->count && start_agent(run))
 		return;
@@ -213,7 +242,8 @@ static enum code begin(struct fence *fence, const struct config *config, uint8_t
 		                 "configuration",
 		                 MEMBERS_MAX);
 	struct run *run = &fence->runs[place];
-	run->has_untested = false;
+	run->has_untested = run->has_failure = false;
+	run->succeeded = 0;
 	run->count = purpose == FENCE_TO_ASK ? choose(config, index, is_test, run)
 	                                     : collect(config, index, run->agents);
 	if (run->count == 0)

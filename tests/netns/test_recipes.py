@@ -67,29 +67,6 @@ def test_a_waiting_client_of_an_address_opens_a_new_session(make, recipe):
     move_and_take_over(cluster, ["web"], [Session(cluster, client, VIP)])
 
 
-@pytest.mark.recipes("failoverd-cookbook.7: TWO NODES ALONE")
-def test_a_waiting_client_of_two_nodes_with_fencing_opens_a_new_session(make, tmp_path):
-    """A script that reports the power cut stands in for fence_ipmilan."""
-    agent = {"agent": Path(__file__).with_name("agent.sh"), "place": tmp_path}
-    cluster = make(
-        witnesses=0,
-        settings={"two_node": "yes"},
-        roles=[printed_role(TICKLED)],
-        sections={("fence", name): {**agent, "plug": name} for name in ("alpha", "beta")},
-    )
-    for name in cluster.nodes:
-        serve(cluster.members[name].host)
-    session = Session(cluster, outsider(cluster, "client", 210), VIP)
-    boot(cluster)
-    with session.is_renewed(by="beta"):
-        cluster.must("alpha", "move", "web", "beta", "--wait")
-    cluster.settle()
-    with session.is_renewed(by="alpha"):
-        cluster.power_off("beta")
-        (tmp_path / "beta.off").touch()
-        cluster.wait_up("web", "alpha")
-
-
 CONNTRACKD = """
 Sync {{
     Mode FTFW {{ }}

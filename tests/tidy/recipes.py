@@ -15,18 +15,22 @@ import pathlib
 import re
 import sys
 
-#: In these manuals, a section is a recipe if it has a configuration with one of these sections.
+#: In these manuals, a section is a recipe if it has a configuration with one of these sections,
+#: and is not the entry of a key, for which keys.py demands a test.
 #: The guides for Windows and the pages about replication have campaigns of their own.
 PAGES = {
     "failoverd-examples.7": "role|resource|fence",
     "failoverd-cookbook.7": "role|resource|fence",
+    "failoverd-fence.5": "fence",
     "failoverd-network.7": "role|resource|fence",
     "failoverd-resources.7": "role",
     "failoverd-resource-*.5": "role",
 }
-#: The sections in which failoverd has no part in what a client holds, each with the reason.
+#: The sections that need no such test, or cannot have one, each with the reason.
 EXEMPT = {
-    "failoverd-resource-follow.5: DESCRIPTION": "another cluster moves the address of the clients"
+    "failoverd-resource-follow.5: DESCRIPTION": "another cluster moves the address of the clients",
+    "failoverd-fence.5: AGENTS FOR DISKS": "it has no client; test_scsi.py has a writer instead",
+    "failoverd-fence.5: HYPER-V": "no test has Hyper-V, and the section says so",
 }
 EXCUSES = {"pytest.mark.skip", "pytest.mark.xfail"}
 
@@ -36,7 +40,7 @@ def recipes(root):
         for path in root.glob(f"man/{pattern}.md"):
             _, *parts = re.split(r"^##+ (.*)\n", path.read_text(encoding="utf-8"), flags=re.M)
             for heading, text in zip(parts[::2], parts[1::2]):
-                if re.search(rf"^ *\[({kinds}) [\w -]+\]$", text, re.M):
+                if heading[0] != "`" and re.search(rf"^ *\[({kinds}) [\w -]+\]$", text, re.M):
                     yield f"{path.stem}: {heading}"
     for path in root.glob("examples/linux/*"):
         yield path.relative_to(root).as_posix()
