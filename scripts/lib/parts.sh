@@ -95,6 +95,7 @@ install_for() {
 	# The package depends on the daemons of Pacemaker and Corosync, which Debian would start.
 	[[ ! " $* " =~ \ (oracle|mutants)\  ]] || need_unpacked pacemaker pacemaker-cli-utils
 	[[ " $* " != *" lint "* ]] || need_conda linters "${conda_linters[@]}"
+	[[ ! " $* " =~ \ (systemd|services)\  || $set = ci ]] || need_conda podman "${conda_quadlet[@]}"
 	[[ " $* " != *" stores "* ]] || need_conda object-stores "${conda_object_stores[@]}"
 	[[ " $* " != *" drivers "* || $set = ci ]] || need_conda valkey "${conda_valkey[@]}"
 	if [[ $set != ci && " $* " =~ \ (drivers|services)\  ||

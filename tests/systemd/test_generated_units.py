@@ -1,13 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
 """Units that start at boot although they are not enabled. The test follows the advice of `check`
-for each. Debian 12 has no quadlets, so a generator of the test writes what podman's would."""
+for each. Debian 12 has no quadlets, so their generator is that of conda-forge's podman."""
+
+import base64
 
 import pytest
 
+from lab import paths
 from test_check import AS_SERVICE, FILE, rows
 
 RELOAD = " and run systemctl daemon-reload"
-QUADLET = "/etc/containers/systemd/other.container"
+QUADLETS = "/etc/containers/systemd"
+QUADLET = f"{QUADLETS}/other.container"
+PROGRAM = paths.conda("podman").parent / "libexec/podman/quadlet"
+CONTAINER = "[Container]\\nImage=localhost/other\\n"
+INSTALLED = f"remove the [Install] section from {QUADLET} and its drop-ins{RELOAD}"
 UNIT = "/etc/systemd/system/other.service"
 SERVICE = "[Service]\\nExecStart=/bin/sleep infinity\\n"
 GENERATOR = "/etc/systemd/system-generators/quadlet"
@@ -15,18 +22,28 @@ TARGET = "/etc/systemd/system/multi-user.target.d"
 #: How each comes about, the advice, and how an administrator follows it.
 KINDS = {
     "quadlet": (
-        f"""mkdir -p /etc/containers/systemd
-        printf '[Container]\\nImage=other\\n[Install]\\nWantedBy=multi-user.target\\n' >{QUADLET}
-        cat >{GENERATOR} <<'END'
-#!/bin/sh
-printf '[Unit]\\nSourcePath={QUADLET}\\n{SERVICE}' >$1/other.service
-grep -q WantedBy {QUADLET} || exit 0
-mkdir -p $1/multi-user.target.wants
-ln -s ../other.service $1/multi-user.target.wants/
-END
-        chmod +x {GENERATOR}""",
-        f"remove the [Install] section from {QUADLET}{RELOAD}",
+        f"printf '{CONTAINER}[Install]\\nWantedBy=default.target\\n' >{QUADLET}",
+        INSTALLED,
         f"sed -i '/Install/,$d' {QUADLET}; systemctl daemon-reload",
+    ),
+    "quadlet-with-drop-in": (
+        f"""printf '{CONTAINER}' >{QUADLET}; mkdir {QUADLET}.d
+        printf '[Install]\\nRequiredBy=multi-user.target\\n' >{QUADLET}.d/boot.conf""",
+        INSTALLED,
+        f"rm {QUADLET}.d/boot.conf; systemctl daemon-reload",
+    ),
+    "quadlet-in-pod": (
+        f"""printf '{CONTAINER}Pod=all.pod\\n' >{QUADLET}
+        printf '[Pod]\\n[Install]\\nWantedBy=multi-user.target\\n' >{QUADLETS}/all.pod""",
+        f"let the role run all-pod.service instead, or set StartWithPod=false in {QUADLET}{RELOAD}",
+        f"echo StartWithPod=false >>{QUADLET}; systemctl daemon-reload",
+    ),
+    "quadlet-wanted": (
+        f"""printf '{CONTAINER}' >{QUADLET}; mkdir -p {TARGET}
+        printf '[Unit]\\nWants=other.service\\n' >{TARGET}/other.conf""",
+        "remove it from Wants= and Requires= of multi-user.target, or its link from that unit's "
+        f".wants or .requires directory,{RELOAD}",
+        f"rm {TARGET}/other.conf; systemctl daemon-reload",
     ),
     "wanted": (
         f"""printf '{SERVICE}' >{UNIT}; mkdir -p {TARGET}
@@ -59,10 +76,21 @@ def shell(web):
 
     yield run
     run(
-        f"""rm -rf {QUADLET} {UNIT} {GENERATOR} {TARGET}/other.conf {FILE} /etc/init.d/other \\
-            /etc/rc?.d/???other /run/systemd/system/*.wants/other.service
+        f"""rm -rf {QUADLETS} {UNIT} {GENERATOR} {TARGET}/other.conf {FILE} /etc/init.d/other \\
+            /opt/quadlet /etc/rc?.d/???other /run/systemd/system/*.wants/other.service
         systemctl daemon-reload"""
     )
+
+
+def install_quadlet(web):
+    """No container is started, so any program can stand for podman."""
+    if not PROGRAM.exists():
+        pytest.skip("no quadlet: scripts/test gets it with micromamba")
+    script = f"""base64 -d >/opt/quadlet; mkdir -p {QUADLETS}
+        printf '#!/bin/sh\\nPODMAN=/bin/echo exec /opt/quadlet "$@"\\n' >{GENERATOR}
+        chmod +x /opt/quadlet {GENERATOR}"""
+    text = base64.b64encode(PROGRAM.read_bytes()).decode()
+    web.containers["beta"].must("sh", "-ec", script, text=text)
 
 
 def advice(web):
@@ -81,6 +109,8 @@ def plan(web):
 @pytest.mark.parametrize("kind", KINDS)
 def test_a_unit_that_systemctl_cannot_disable_is_not_called_disabled(web, shell, kind):
     make, expected, follow = KINDS[kind]
+    if kind.startswith("quadlet"):
+        install_quadlet(web)
     shell(f"{make}\nsystemctl daemon-reload")
     assert advice(web) == expected
     code, out, _ = web.command("beta", "service", "fix", "--config", FILE)

@@ -5,6 +5,7 @@
  */
 #include "daemon/platform/service_undo.h"
 
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -74,6 +75,37 @@ static bool is_active(const struct unit_state *state)
 
 #define RELOAD " and run systemctl daemon-reload"
 
+/* Whether a generator has made the link by which another unit pulls this one in. The directory of
+ * the link need not be named after that unit, since default.target is an alias. */
+static bool has_generated_link(const char *unit)
+{
+	char pattern[SERVICE_NAME_BYTES + 32];
+	glob_t found = {0};
+
+	(void)snprintf(pattern, sizeof pattern, "/run/systemd/generator*/*/%s", unit);
+	const bool has = glob(pattern, GLOB_NOESCAPE | GLOB_NOSORT, NULL, &found) == 0;
+	globfree(&found);
+	return has;
+}
+
+static bool is_pod(const char *unit)
+{
+	char source[VALUE_BYTES] = "";
+
+	(void)read_property(unit, "SourcePath", source, sizeof source, NULL);
+	return strrchr(source, '.') != NULL && strcmp(strrchr(source, '.'), ".pod") == 0;
+}
+
+static void remedy_for_pod(const char *unit, const char *pod, char out[SERVICE_REMEDY_BYTES])
+{
+	char source[140] = "";
+
+	(void)read_property(unit, "SourcePath", source, sizeof source, NULL);
+	(void)snprintf(out, SERVICE_REMEDY_BYTES,
+	               "let the role run %.80s instead, or set StartWithPod=false in %s" RELOAD,
+	               pod, source);
+}
+
 static void remedy_for_generated(const char *unit, char out[SERVICE_REMEDY_BYTES])
 {
 	char source[200] = "";
@@ -81,7 +113,8 @@ static void remedy_for_generated(const char *unit, char out[SERVICE_REMEDY_BYTES
 	(void)read_property(unit, "SourcePath", source, sizeof source, NULL);
 	if (strstr(source, "/containers/systemd/") != NULL) /* a quadlet of podman */
 		(void)snprintf(out, SERVICE_REMEDY_BYTES,
-		               "remove the [Install] section from %s" RELOAD, source);
+		               "remove the [Install] section from %s and its drop-ins" RELOAD,
+		               source);
 	else if (strcmp(source, "/etc/fstab") == 0)
 		(void)snprintf(out, SERVICE_REMEDY_BYTES,
 		               "add noauto to its options in /etc/fstab" RELOAD);
@@ -97,14 +130,17 @@ void unit_start_remedy(const char *unit, const char *wanted_by, char out[SERVICE
 	char version[16], cluster[64];
 
 	(void)read_state(unit, &state, NULL);
+	const bool is_generated = strcmp(state.file, "generated") == 0;
 	/* Debian generates the links of PostgreSQL's clusters from files of their own. */
 	if (sscanf(unit, "postgresql@%15[0-9]-%63[^.].service", version, cluster) == 2 &&
 	    strcmp(wanted_by, "postgresql.service") == 0)
 		(void)snprintf(out, SERVICE_REMEDY_BYTES,
 		               "write manual into /etc/postgresql/%s/%s/start.conf" RELOAD, version,
 		               cluster);
-	else if (strcmp(state.file, "generated") == 0)
+	else if (is_generated && (wanted_by[0] == '\0' || has_generated_link(unit)))
 		remedy_for_generated(unit, out);
+	else if (is_generated && is_pod(wanted_by))
+		remedy_for_pod(unit, wanted_by, out);
 	else if (is_enabled(&state) || state.file[0] == '\0')
 		(void)snprintf(out, SERVICE_REMEDY_BYTES, "systemctl disable %s%s",
 		               strcmp(state.file, "enabled-runtime") == 0 ? "--runtime " : "",
@@ -124,8 +160,10 @@ void unit_start_remedy(const char *unit, const char *wanted_by, char out[SERVICE
 static enum code check_not_wanted(const char *unit, struct error *error)
 {
 	char wanted_by[SERVICE_NAME_BYTES], remedy[SERVICE_REMEDY_BYTES];
-	const enum code code = read_property(unit, "WantedBy", wanted_by, sizeof wanted_by, error);
+	enum code code = read_property(unit, "WantedBy", wanted_by, sizeof wanted_by, error);
 
+	if (code == CODE_OK && wanted_by[0] == '\0' && has_generated_link(unit))
+		code = read_property(unit, "RequiredBy", wanted_by, sizeof wanted_by, error);
 	if (code != CODE_OK || wanted_by[0] == '\0')
 		return code;
 	wanted_by[strcspn(wanted_by, " ")] = '\0';
