@@ -137,6 +137,7 @@ struct service_traits {
 	bool is_automatic;   /* it runs without another service that starts it */
 	bool is_mount;       /* starting it mounts a file system */
 	bool ends_by_itself; /* it runs once, or only while another service needs it */
+	bool runs_nothing;   /* it only groups others, or is masked or absent */
 };
 
 /* The direct dependencies of `name`, which may be any service or other unit of the host. Those on

@@ -79,3 +79,33 @@ def test_a_lock_is_kept_in_a_move_and_in_a_takeover(files):
     since = files.power_off("beta")
     files.wait_up("files", "alpha", seen_by="alpha", timeout=PATIENCE)
     assert_kept(files, holder, "reclaimed", since)
+
+
+def test_a_lock_is_kept_when_changes_follow_each_other_within_the_grace_period(files):
+    """No server sees the end of its grace period, at which it would renew its records."""
+
+    def reclaimed(since):
+        holder.wait_event("reclaimed", PATIENCE, after=since)
+
+    holder = files.members["w1"].host.start(
+        "holder", [sys.executable, paths.ROOT / "tests/lab/nfs_lock.py", ADDRESS, "files", "ledger"]
+    )
+    assert_kept(files, holder, "held", 0)
+    files.everywhere("systemctl reload failoverd")
+    files.settle(timeout=PATIENCE)
+    since = boottime()
+    files.must("alpha", "restart", "ganesha", timeout=PATIENCE)
+    reclaimed(since)
+    files.must("alpha", "move", "files", "beta", "--wait", timeout=PATIENCE)
+    since = boottime()
+    files.must("alpha", "move", "files", "alpha", "--wait", timeout=PATIENCE)
+    reclaimed(since)
+    since = boottime()
+    files.shell("alpha", "systemctl stop failoverd")
+    files.wait_up("files", "beta", seen_by="beta", timeout=PATIENCE)
+    assert_kept(files, holder, "reclaimed", since)
+
+
+def test_check_objects_only_to_the_missing_fencing(files):
+    rows = files.command("beta", "check")[1].splitlines()
+    assert not [row for row in rows if "ganesha" in row and not row.startswith("ok ")]

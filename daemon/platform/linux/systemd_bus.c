@@ -99,7 +99,7 @@ struct reading {
 	const struct sd_bus_api *api;
 	sd_bus_message *message;
 	const struct service_link_sink *sink;
-	bool has_starter, is_boot, is_active, is_oneshot, is_loaded, is_mount;
+	bool has_starter, is_boot, is_active, is_oneshot, is_loaded, is_mount, is_target;
 	int remains, stops_unneeded;
 };
 
@@ -141,6 +141,8 @@ static int read_value(struct reading *reading, const char *name)
 	const int result = api->message_read(reading->message, "v", "s", &text);
 	/* None of the four can have a value of another. */
 	reading->is_boot |= is_part_of_boot(text);
+	reading->is_target |=
+	    strrchr(text, '.') != NULL && strcmp(strrchr(text, '.'), ".target") == 0;
 	reading->is_loaded |= strcmp(text, "loaded") == 0;
 	reading->is_oneshot |= strcmp(text, "oneshot") == 0;
 	reading->is_active |= strcmp(text, "active") == 0;
@@ -167,6 +169,7 @@ int unit_links_read(const struct sd_bus_api *api, sd_bus_message *message,
 	    .is_automatic = reading.is_boot || (reading.is_active && !reading.has_starter),
 	    .is_mount = reading.is_mount && reading.is_loaded,
 	    .ends_by_itself = reading.stops_unneeded || (reading.is_oneshot && !reading.remains),
+	    .runs_nothing = reading.is_target || !reading.is_loaded,
 	};
 	return result;
 }

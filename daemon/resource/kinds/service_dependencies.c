@@ -350,6 +350,8 @@ void dependencies_each(struct dependencies *all,
 		const struct dependency dependency =
 		    describe(all, all->units[place].pulled_by, kind_of(all, place));
 		bool seen[DEPENDENCIES_UNITS_MAX] = {false}, by_role;
+		if (dependency.kind == DEPENDENCY_LEFT && all->units[place].traits.runs_nothing)
+			continue;
 		if (dependency.kind == DEPENDENCY_TRIGGER ||
 		    !is_of_host(all, place, seen, &by_role))
 			found(context, &dependency);
