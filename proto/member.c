@@ -309,8 +309,10 @@ static void hear_of_host(struct step *step, const struct event *event)
 
 static void hear_page(struct step *step, const struct event *event)
 {
-	const struct peer *peer = &step->m->peers[event->as.heartbeat.sender];
+	struct peer *peer = &step->m->peers[event->as.heartbeat.sender];
 	const struct instant was_fresh_until = peer->fresh_until;
+	if (stamp_newer(event->as.heartbeat.page->stamp, peer->heard))
+		peer->is_translated = event->as.heartbeat.is_translated;
 	peers_receive(step, event->as.heartbeat.sender, event->as.heartbeat.path,
 	              event->as.heartbeat.page);
 	step->is_renewal &= stamp_equal(peer->heard, event->as.heartbeat.page->stamp) &&

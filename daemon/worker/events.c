@@ -160,6 +160,7 @@ static void hear_page(struct daemon *daemon, const struct message *message)
 	event.as.heartbeat.page = &daemon->page;
 	event.as.heartbeat.sender = sender;
 	event.as.heartbeat.path = message->arrival.path;
+	event.as.heartbeat.is_translated = message->is_translated;
 	event.as.heartbeat.is_renewal = message->bytes[0] == MESSAGE_RENEWAL;
 	if (daemon->page.stamp.incarnation >
 	    member_heard(&daemon->member)[sender].newest.incarnation)

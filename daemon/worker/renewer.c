@@ -126,6 +126,7 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 	event.as.heartbeat.page = &renewer->page;
 	event.as.heartbeat.sender = message.arrival.source;
 	event.as.heartbeat.path = message.arrival.path;
+	event.as.heartbeat.is_translated = message.is_translated;
 	while (admission_has_page(&message) && may_continue(renewer)) {
 		if (admission_next_page(settings->admission, &message,
 		                        member_heard(settings->member), &renewer->page,

@@ -126,7 +126,9 @@ static uint16_t awaited_by(const struct member *m, const struct membership_view 
 	if (view->hindrance == HINDRANCE_JOINING)
 		return founding_awaited(m, now);
 	if (view->hindrance == HINDRANCE_INCOMPLETE)
-		return view->who != NO_MEMBER ? member_bit(view->who) : membership_absent(m, now);
+		return view->who != NO_MEMBER
+		           ? member_bit(view->who)
+		           : membership_absent(m, now) | membership_doubted(m, now);
 	if (!view->succession->is_unsettled || m->membership.is_informed)
 		return 0;
 	uint16_t awaited = handover_awaited(m, now);

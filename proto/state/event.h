@@ -70,6 +70,7 @@ struct event {
 			uint8_t path;
 			/* Its statement is the one heard before. This only saves work. */
 			bool is_renewal;
+			bool is_translated; /* It came from none of the sender's addresses. */
 		} heartbeat;
 		struct {
 			struct stamp stamp;

@@ -110,6 +110,7 @@ struct peer {
 	uint64_t cluster_id, voters, config;
 	uint64_t roles_id; /* as it last said */
 	bool paused, relearning, abstaining, leaving, stray;
+	bool is_translated; /* Its newest page came across NAT, so only its key identifies it. */
 	uint32_t state_id;
 	bool disarmed;         /* it reports that failover is suspended */
 	uint64_t unsure_epoch; /* as page->unsure_epoch */

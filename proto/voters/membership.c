@@ -142,11 +142,22 @@ bool membership_is_complete(const struct member *m, struct instant now)
 	       voters_among(m, UINT16_MAX, &m->voters) == m->voters.count;
 }
 
+uint16_t membership_doubted(const struct member *m, struct instant now)
+{
+	uint16_t doubted = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (m->peers[p].is_translated && peer_has_lost_vote(m, p) &&
+		    peer_is_fresh(m, p, now))
+			doubted |= member_bit(p);
+	return doubted;
+}
+
 /*
  * Two nodes have no majority of acceptors once one disk is lost, with or without a passive witness.
  * But a lost state never answers again, so all voters that are left meet every later quorum, and
  * every earlier one unless a majority of the disks is gone. Even then no other generation is in use
- * while every member is in this one.
+ * while every member is in this one. Across NAT nothing shows that a state is lost: backups that
+ * were restored in a test network say the same, while the originals still are a majority.
  */
 bool membership_is_quorum(const struct member *m, uint16_t members, struct instant now)
 {
@@ -157,7 +168,7 @@ bool membership_is_quorum(const struct member *m, uint16_t members, struct insta
 		if (voters_include(m, p) && !set_has(members, p) && !peer_has_lost_vote(m, p) &&
 		    !m->setup->members[p].is_passive)
 			return false;
-	return count > 0 && membership_is_complete(m, now);
+	return count > 0 && membership_is_complete(m, now) && membership_doubted(m, now) == 0;
 }
 
 /* --- hearing and saying */

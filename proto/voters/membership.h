@@ -42,6 +42,9 @@ bool membership_has_quorum(const struct member *m, struct instant now);
 uint16_t membership_absent(const struct member *m, struct instant now);
 /* No member is absent, so none is left that could act in another generation. */
 bool membership_is_complete(const struct member *m, struct instant now);
+/* The voters that report a lost state from across NAT. They may be clones, so only a majority
+ * replaces them. */
+uint16_t membership_doubted(const struct member *m, struct instant now);
 /* Whether these members, which have their state, can choose the next generation. */
 bool membership_is_quorum(const struct member *m, uint16_t members, struct instant now);
 /* Sets m->quorum_seen, and logs when it changes. */

@@ -222,6 +222,7 @@ enum refusal admission_open(struct admission *admission, const uint8_t *datagram
 		return mismatch(admission, arrival, REFUSAL_BAD_TAG);
 	message->arrival = arrival;
 	message->arrival.source = sender;
+	message->is_translated = arrival.source != sender;
 	if (check_source(admission, message, arrival.source) != REFUSAL_NONE)
 		return REFUSAL_SOURCE;
 	if (admission->mismatches[sender].reason != REFUSAL_CLUSTER_ID) /* only a page shows that */

@@ -97,6 +97,7 @@ struct arrival {
 struct message {
 	struct arrival arrival;
 	uint8_t key; /* which of that member's */
+	bool is_translated; /* The source is none of that member's addresses. */
 	uint64_t id;
 	size_t length;
 	uint8_t bytes[MESSAGE_BYTES]; /* the first is an enum message_kind, or of a later version */

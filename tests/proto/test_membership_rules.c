@@ -146,6 +146,21 @@ START_TEST(a_voter_that_has_gone_ahead_is_absent_but_reached_while_it_is_fresh)
 }
 END_TEST
 
+START_TEST(a_minority_replaces_no_voter_that_reports_its_loss_from_across_nat)
+{
+	struct solo *s = in_generation(first, "ABC", "BCDE");
+	const uint16_t self = member_bit(s->setup.self);
+	s->m.peers[B].relearning = s->m.peers[C].relearning = true;
+	s->m.peers[B].state_id = s->m.peers[C].state_id = 7;
+	ck_assert(membership_is_quorum(&s->m, self, s->now));
+	s->m.peers[B].is_translated = true;
+	ck_assert(!membership_is_quorum(&s->m, self, s->now));
+	s->m.peers[C].relearning = false;
+	ck_assert(membership_is_quorum(&s->m, self | member_bit(C), s->now));
+	free(s);
+}
+END_TEST
+
 START_TEST(the_members_are_complete_only_if_every_voter_is_accounted_for)
 {
 	enum { NONE, MAY_BE_NEW, VOTER_NOT_IN_FILE, FLAWS };
@@ -376,6 +391,7 @@ int main(void)
 	    a_member_is_not_present_itself_while_it_relearns_or_is_closed,
 	    a_peer_that_abstains_is_present_only_when_its_section_has_arrived,
 	    a_voter_that_has_gone_ahead_is_absent_but_reached_while_it_is_fresh,
+	    a_minority_replaces_no_voter_that_reports_its_loss_from_across_nat,
 	    the_members_are_complete_only_if_every_voter_is_accounted_for,
 	    there_is_no_quorum_when_every_voter_has_lost_its_state,
 	    of_two_later_generations_with_one_number_the_larger_wins_whoever_tells,

@@ -114,9 +114,14 @@ static void pack_difference(struct codec *codec, int64_t *value, int64_t *before
 static void pack_heartbeat(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	struct entry_body *before;
+	/* One number holds both, so that recordings from before NAT stay readable. */
+	uint8_t way = (uint8_t)(entry->event.as.heartbeat.path +
+	                        (entry->event.as.heartbeat.is_translated ? PATHS_MAX : 0));
 
 	pack_index(codec, &entry->event.as.heartbeat.sender, MEMBERS_MAX);
-	pack_index(codec, &entry->event.as.heartbeat.path, PATHS_MAX);
+	pack_index(codec, &way, 2 * PATHS_MAX);
+	entry->event.as.heartbeat.path = way % PATHS_MAX;
+	entry->event.as.heartbeat.is_translated = way >= PATHS_MAX;
 	varint_u64(codec, &entry->body_length);
 	if (codec->has_failed || entry->body_length > WIRE_BODY_BYTES) {
 		codec->has_failed = true;

@@ -11,6 +11,7 @@
 #include "daemon/base/json.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
+#include "proto/voters/membership.h"
 #include "proto/witness/passive.h"
 
 enum { CONFLICT_WARNS_MS = 10 * 60 * 1000 };
@@ -156,6 +157,16 @@ static void add_peer(const struct status_health *health, const struct status_sou
 			              path + 1u, name, DATAGRAM_BYTES);
 }
 
+/* The nodes cannot know that they are across NAT, so they learn from this why they wait. */
+static void add_doubted(cJSON *problems, const struct member *member, struct instant now)
+{
+	if (membership_doubted(member, now) != 0 && !membership_has_quorum(member, now))
+		json_sentence(problems,
+		              "voters across NAT say that they have lost their state, and no "
+		              "majority confirms it: if they are clones, stop them; otherwise see "
+		              "`failoverd help force-quorum`");
+}
+
 static void add_store(cJSON *problems, const struct member *member, struct instant now)
 {
 	const struct setup *setup = member->setup;
@@ -212,6 +223,7 @@ static void add_own(const struct status_health *health, const struct status_sour
 		              config->setup.members[config->setup.self].name);
 	add_findings(health, &from->self_check->reported);
 	add_store(health->problems, from->member, now);
+	add_doubted(health->problems, from->member, now);
 	for (uint8_t i = 0; i < config->setup.member_count; i++)
 		add_peer(health, from, i, now);
 	for (uint8_t r = 0; r < config->setup.role_count; r++)

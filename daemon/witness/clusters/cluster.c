@@ -246,6 +246,7 @@ static void hear_page(struct cluster *cluster, struct message *message)
 		event.as.heartbeat.page = page;
 		event.as.heartbeat.sender = message->arrival.source;
 		event.as.heartbeat.path = message->arrival.path;
+		event.as.heartbeat.is_translated = message->is_translated;
 		step_silently(cluster, event);
 	} else if (refusal == REFUSAL_TWIN) {
 		event.kind = EVENT_TWIN;
