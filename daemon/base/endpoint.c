@@ -6,6 +6,8 @@
 
 #include <string.h>
 
+#include "config/text.h"
+
 void endpoint_fill(struct sockaddr_storage *out, const struct address *address, uint16_t port)
 {
 	memset(out, 0, sizeof *out);
@@ -75,4 +77,14 @@ bool endpoint_is_at(const struct sockaddr *from, const struct address *address)
 		           0;
 	return from->sa_family == AF_INET6 && address->family == ADDRESS_IPV6 &&
 	       memcmp(address->bytes, &((const struct sockaddr_in6 *)from)->sin6_addr, 16) == 0;
+}
+
+struct endpoint_string endpoint_string(const struct udp_endpoint *endpoint)
+{
+	const struct address address = endpoint_address(endpoint);
+	struct endpoint_string out = {""};
+
+	text_append(out.text, sizeof out.text, address.family == ADDRESS_IPV6 ? "[%s]:%u" : "%s:%u",
+	            address_string(&address).text, endpoint->port);
+	return out;
 }

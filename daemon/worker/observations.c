@@ -72,14 +72,19 @@ static void carry_faults(const struct observed_parts *parts, enum handover_direc
 }
 
 static const struct keyvalue_field endpoint_fields[] = {
-    {"family", KEYVALUE_BYTES, offsetof(struct udp_endpoint, family), 1},
-    {"address", KEYVALUE_BYTES, offsetof(struct udp_endpoint, bytes), ADDRESS_BYTES},
-    {"port", KEYVALUE_BYTES, offsetof(struct udp_endpoint, port), 2},
+    {"family", KEYVALUE_BYTES, offsetof(struct roaming_memory, endpoint.family), 1},
+    {"address", KEYVALUE_BYTES, offsetof(struct roaming_memory, endpoint.bytes), ADDRESS_BYTES},
+    {"port", KEYVALUE_BYTES, offsetof(struct roaming_memory, endpoint.port), 2},
+    {"rival", KEYVALUE_BYTES, offsetof(struct roaming_memory, rival.process), 4},
+    {"rival_family", KEYVALUE_BYTES, offsetof(struct roaming_memory, rival.from.family), 1},
+    {"rival_address", KEYVALUE_BYTES, offsetof(struct roaming_memory, rival.from.bytes), ADDRESS_BYTES},
+    {"rival_port", KEYVALUE_BYTES, offsetof(struct roaming_memory, rival.from.port), 2},
+    {"rival_until", KEYVALUE_BYTES, offsetof(struct roaming_memory, rival.heard_until), 8},
 };
-static const struct keyvalue_format endpoint_format = {"endpoint 1", endpoint_fields, 3, 3};
+static const struct keyvalue_format endpoint_format = {"endpoint 1", endpoint_fields, 8, 3};
 
-/* A peer across NAT need not prove its endpoint again. The key names the configured endpoint, so
- * an edit of that takes effect at once. */
+/* A peer across NAT need not prove its endpoint again, and its rival stays refused. The key names
+ * the configured endpoint, so an edit of that takes effect at once. */
 static void carry_endpoints(const struct observed_parts *parts, uint8_t member,
                             enum handover_direction direction)
 {
@@ -90,13 +95,13 @@ static void carry_endpoints(const struct observed_parts *parts, uint8_t member,
 	for (uint8_t path = 0; peer->roams && path < setup->path_count; path++) {
 		struct roaming *roaming = &peer->paths[path];
 		const struct address address = endpoint_address(&roaming->configured);
-		struct udp_endpoint endpoint = roaming_endpoint(roaming, platform_now());
+		struct roaming_memory memory = roaming_remember(roaming, platform_now());
 
 		(void)snprintf(key, sizeof key, "%" PRIx64 "-%u",
 		               setup->id ^ name_id(address_string(&address).text), path);
-		handover_carry(parts->handover, direction, key, &endpoint_format, &endpoint);
+		handover_carry(parts->handover, direction, key, &endpoint_format, &memory);
 		if (direction == HANDOVER_LOAD)
-			roaming_resume(roaming, &endpoint);
+			roaming_resume(roaming, &memory);
 	}
 }
 

@@ -127,6 +127,17 @@ static struct roaming_arrival roaming_arrival_of(const struct arrival *arrival)
 	return (struct roaming_arrival){arrival->from, arrival->path, arrival->at};
 }
 
+const struct udp_endpoint *admission_rival(const struct admission *admission, uint8_t member,
+                                           struct instant now)
+{
+	const struct admission_peer *peer = &admission->peers[member];
+
+	for (uint8_t path = 0; peer->roams && path < PATHS_MAX; path++)
+		if (roaming_is_contested(&peer->paths[path], now))
+			return &peer->paths[path].rival.from;
+	return NULL;
+}
+
 static void reply_with(struct admission *admission, const struct message *message,
                        const uint8_t bytes[ROAMING_MESSAGE_BYTES])
 {
@@ -174,7 +185,8 @@ static bool hear_source(struct admission *admission, struct message *message)
 	    roaming_challenge(roaming, secret, &arrival, peek_stamp(admission, message), challenge))
 		reply_with(admission, message, challenge);
 	(void)roaming_take_response(roaming, secret, &arrival, message->bytes, message->length);
-	return roaming_hear(roaming, &arrival);
+	return roaming_hear(roaming, &arrival) &&
+	       admission_rival(admission, message->arrival.source, arrival.at) == NULL;
 }
 
 /* `source` is the member that has the source address. The first datagrams after a change of a
@@ -197,7 +209,7 @@ static enum refusal check_source(struct admission *admission, struct message *me
 
 	if (source != sender && !udp_endpoint_equal(&message->arrival.from, &roaming->current))
 		peer->unproven = 0;
-	if (roaming_respond(roaming, message->bytes, message->length, message->arrival.at,
+	if (roaming_respond(roaming, &admission->challenge_secret, message->bytes, message->length, message->arrival.at,
 	                    response))
 		reply_with(admission, message, response);
 	return REFUSAL_NONE;
@@ -240,11 +252,11 @@ static void keep_endpoints(struct admission_peer *peer, const struct admission_p
                            struct instant now)
 {
 	for (uint8_t path = 0; peer->roams && path < PATHS_MAX; path++) {
-		const struct udp_endpoint endpoint = roaming_endpoint(&before->paths[path], now);
+		const struct roaming_memory memory = roaming_remember(&before->paths[path], now);
 
 		if (udp_endpoint_equal(&peer->paths[path].configured,
 		                       &before->paths[path].configured))
-			roaming_resume(&peer->paths[path], &endpoint);
+			roaming_resume(&peer->paths[path], &memory);
 	}
 }
 

@@ -130,6 +130,11 @@ size_t admission_seal(const struct admission_peer *peer, const struct statement 
 void admission_keep_endpoints(struct admission *admission, const struct admission *before,
                               struct instant now);
 
+/* Where a second machine answers as this member (roaming.h); NULL: nowhere. Meanwhile the member is
+ * admitted only from its configured addresses. */
+const struct udp_endpoint *admission_rival(const struct admission *admission, uint8_t member,
+                                           struct instant now);
+
 /* Counts a refusal made elsewhere, for a member or, with NO_MEMBER, for strangers. */
 void admission_count(struct admission *admission, uint8_t member, enum refusal refusal);
 

@@ -11,8 +11,15 @@
 #include "proto/base/rate_limit.h"
 #include "proto/wire/envelope.h"
 
-/* A candidate that delivers no new page for so many heartbeats is forgotten. */
-enum { CANDIDATE_HEARTBEATS = 10 };
+enum {
+	/* A candidate that delivers no new page for so many heartbeats is forgotten. */
+	CANDIDATE_HEARTBEATS = 10,
+	/* A rival that answers no challenge for so many heartbeats has been stopped. */
+	RIVAL_HEARTBEATS = 10,
+	/* Known sources are challenged at half the rate at which the peer responds. */
+	ASK_MS = 2 * 1000 / ROAMING_MESSAGES_PER_S,
+	PROCESS_BYTES = 4,
+};
 
 bool udp_endpoint_equal(const struct udp_endpoint *one, const struct udp_endpoint *other)
 {
@@ -32,15 +39,28 @@ void roaming_begin(struct roaming *roaming, const struct udp_endpoint *configure
 	    .candidate_until = INSTANT_PAST,
 	    .settled_at = INSTANT_NEVER,
 	    .proved_at = INSTANT_PAST,
+	    .answers = {.last_since = INSTANT_PAST, .may_ask_at = INSTANT_PAST},
+	    .rival = {.heard_until = INSTANT_PAST},
 	    .new_full_at = INSTANT_PAST,
 	    .old_full_at = INSTANT_PAST,
 	};
 }
 
-void roaming_resume(struct roaming *roaming, const struct udp_endpoint *endpoint)
+struct roaming_memory roaming_remember(const struct roaming *roaming, struct instant now)
 {
-	if (endpoint->family == roaming->configured.family && endpoint->port != 0)
-		roaming->current = *endpoint;
+	return (struct roaming_memory){roaming_endpoint(roaming, now), roaming->rival};
+}
+
+void roaming_resume(struct roaming *roaming, const struct roaming_memory *memory)
+{
+	if (memory->endpoint.family == roaming->configured.family && memory->endpoint.port != 0)
+		roaming->current = memory->endpoint;
+	roaming->rival = memory->rival;
+}
+
+bool roaming_is_contested(const struct roaming *roaming, struct instant now)
+{
+	return instant_before(now, roaming->rival.heard_until);
 }
 
 /* --- the choice of the endpoint */
@@ -141,6 +161,18 @@ static uint64_t cookie_of(const struct symmetric_key *secret, const struct roami
 	return auth_short_hash(secret->bytes, "failoverd endpoint", bytes, sizeof bytes);
 }
 
+/* A known source is challenged again if the last response has come from elsewhere. */
+static bool may_ask_again(struct roaming *roaming, const struct roaming_arrival *arrival)
+{
+	struct roaming_answers *answers = &roaming->answers;
+
+	if (answers->last == 0 || udp_endpoint_equal(&arrival->from, &answers->last_from) ||
+	    instant_before(arrival->at, answers->may_ask_at))
+		return false;
+	answers->may_ask_at = instant_plus(arrival->at, span_ms(ASK_MS));
+	return true;
+}
+
 bool roaming_challenge(struct roaming *roaming, const struct symmetric_key *secret,
                        const struct roaming_arrival *arrival, struct stamp stamp,
                        uint8_t challenge[ROAMING_MESSAGE_BYTES])
@@ -151,17 +183,27 @@ bool roaming_challenge(struct roaming *roaming, const struct symmetric_key *secr
 
 	if (is_new)
 		roaming->newest_page = stamp;
-	if (udp_endpoint_equal(&arrival->from, &roaming->current) ||
-	    is_candidate(roaming, arrival) || !may_send(roaming, is_new, arrival->at))
+	const bool is_known =
+	    udp_endpoint_equal(&arrival->from, &roaming->current) || is_candidate(roaming, arrival);
+
+	if (is_known ? !may_ask_again(roaming, arrival) : !may_send(roaming, is_new, arrival->at))
 		return false;
 	writer_put(&writer, MESSAGE_CHALLENGE, 1);
 	writer_put(&writer, time, 8);
 	writer_put(&writer, cookie_of(secret, arrival, time), 8);
+	writer_put(&writer, 0, PROCESS_BYTES);
 	return true;
 }
 
-bool roaming_respond(struct roaming *roaming, const uint8_t *message, size_t length,
-                     struct instant now, uint8_t response[ROAMING_MESSAGE_BYTES])
+static uint32_t process_of(const struct symmetric_key *secret)
+{
+	const uint8_t nothing = 0;
+
+	return (uint32_t)auth_short_hash(secret->bytes, "failoverd process", &nothing, 1) | 1;
+}
+
+bool roaming_respond(struct roaming *roaming, const struct symmetric_key *secret,
+                     const uint8_t *message, size_t length, struct instant now, uint8_t response[ROAMING_MESSAGE_BYTES])
 {
 	struct reader reader = {message, length, false};
 
@@ -174,8 +216,53 @@ bool roaming_respond(struct roaming *roaming, const uint8_t *message, size_t len
 		roaming->newest_challenge = time;
 	if (!may_send(roaming, is_new, now))
 		return false;
-	memcpy(response, message, ROAMING_MESSAGE_BYTES);
-	response[0] = MESSAGE_RESPONSE;
+	struct writer writer = {response, ROAMING_MESSAGE_BYTES, 0};
+
+	writer_put(&writer, MESSAGE_RESPONSE, 1);
+	writer_append(&writer, message + 1, ROAMING_MESSAGE_BYTES - 1 - PROCESS_BYTES);
+	writer_put(&writer, process_of(secret), PROCESS_BYTES);
+	return true;
+}
+
+/* --- clones */
+
+/* Returns whether this process has answered before and after another one. An answer counts only if
+ * its challenge was sent after the other process had answered, so a delay proves nothing. */
+static bool has_come_back(struct roaming_answers *answers, const struct roaming_arrival *arrival,
+                          uint32_t process, struct instant sent)
+{
+	if (process == answers->last)
+		answers->last_from = arrival->from;
+	if (process == answers->last || !instant_before(answers->last_since, sent))
+		return false;
+	const bool has_answered = process == answers->before_last;
+
+	answers->before_last = answers->last;
+	answers->last = process;
+	answers->last_since = arrival->at;
+	answers->last_from = arrival->from;
+	return has_answered;
+}
+
+/* Takes a valid response to a challenge from the time `sent`. */
+static bool is_of_rival(struct roaming *roaming, const struct roaming_arrival *arrival,
+                        uint32_t process, struct instant sent)
+{
+	struct roaming_rival *rival = &roaming->rival;
+	const bool is_other_current =
+	    udp_endpoint_equal(&roaming->answers.last_from, &roaming->current);
+	const bool is_in_use = udp_endpoint_equal(&arrival->from, &roaming->current) ||
+	                       (is_candidate(roaming, arrival) && !is_other_current);
+
+	if (process != rival->process &&
+	    (!has_come_back(&roaming->answers, arrival, process, sent) || is_in_use))
+		return false;
+	rival->process = process;
+	rival->from = arrival->from;
+	rival->heard_until = instant_later(
+	    rival->heard_until, instant_plus(sent, span_times(roaming->heartbeat, RIVAL_HEARTBEATS)));
+	if (udp_endpoint_equal(&arrival->from, &roaming->candidate))
+		roaming->candidate_until = roaming->candidate_busy_until = INSTANT_PAST;
 	return true;
 }
 
@@ -192,9 +279,11 @@ bool roaming_take_response(struct roaming *roaming, const struct symmetric_key *
 	if (reader_take(&reader, 8) != cookie_of(secret, arrival, time))
 		return false;
 	const struct instant sent = {(int64_t)time};
+	const uint32_t process = (uint32_t)reader_take(&reader, PROCESS_BYTES) | 1;
 
-	if (!instant_before(roaming->proved_at, sent) ||
-	    instant_reached(arrival->at, instant_plus(sent, span_ms(ROAMING_RESPONSE_MS))))
+	if (instant_reached(arrival->at, instant_plus(sent, span_ms(ROAMING_RESPONSE_MS))) ||
+	    is_of_rival(roaming, arrival, process, sent) ||
+	    !instant_before(roaming->proved_at, sent))
 		return false;
 	/* A candidate that delivers pages may be the only way to the peer, and keeps its place. */
 	if (udp_endpoint_equal(&arrival->from, &roaming->current) ||

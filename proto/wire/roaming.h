@@ -5,6 +5,7 @@
  * the peer by returning a challenge, as in QUIC (RFC 9000, 8.2). A challenge and its response are
  *
  *   1 kind   8 the challenger's clock   8 keyed hash of that time, the path and the endpoint
+ *   4 a random number that names the responding process; 0 in a challenge
  *
  * Why a replayed or redirected datagram cannot cut a working path:
  *
@@ -17,9 +18,13 @@
  *    without a break, while no authentic datagram has come from the current endpoint. An original
  *    that arrives after the attacker's copy is refused as a replay, but still prevents that.
  *
- * While the current endpoint delivers new pages, the candidate is neither admitted nor sent to. So
- * a copy of the peer's machine at another address cannot silence the original. No lease rests on
- * this file: a vote counts only by the fresh echo on a signed page, wherever that page came from.
+ * While the current endpoint delivers new pages, the candidate is neither admitted nor sent to.
+ * That alone does not keep out a clone of the peer: it would wait for a pause of the original, and
+ * the two could then have a majority each. So while two sources send, they are challenged in turn.
+ * A process that answers before and after another one proves that two machines have the key; a
+ * relay, a recording or a restart cannot show that. The process that is not at the endpoint in use
+ * becomes the rival. It is refused for as long as it lives, even if the other falls silent. And as
+ * the rival may be the original, no source is admitted while the rival answers.
  */
 #pragma once
 
@@ -32,7 +37,7 @@
 #include "proto/wire/heartbeat.h"
 
 enum {
-	ROAMING_MESSAGE_BYTES = 17,
+	ROAMING_MESSAGE_BYTES = 21,
 	ROAMING_DESTINATIONS_MAX = 3,
 	ROAMING_SETTLE_MS = 2000,
 	ROAMING_RESPONSE_MS = 5000, /* how long a challenge is valid */
@@ -49,6 +54,26 @@ struct udp_endpoint {
 	uint16_t port;
 };
 
+/* The processes that have answered challenges. 0 names none. */
+struct roaming_answers {
+	uint32_t last, before_last;
+	struct instant last_since;     /* when `last` began to answer */
+	struct udp_endpoint last_from; /* where it has answered most recently */
+	struct instant may_ask_at;     /* when a known source may be challenged again */
+};
+
+struct roaming_rival {
+	uint32_t process; /* 0: there is none */
+	struct udp_endpoint from;
+	struct instant heard_until;
+};
+
+/* What outlasts a reload. */
+struct roaming_memory {
+	struct udp_endpoint endpoint;
+	struct roaming_rival rival;
+};
+
 struct roaming {
 	struct udp_endpoint configured, current, candidate;
 	struct span heartbeat; /* of the peer */
@@ -57,6 +82,8 @@ struct roaming {
 	struct instant candidate_until; /* when the candidate has to prove itself again */
 	struct instant settled_at;      /* when the candidate may become current */
 	struct instant proved_at;       /* the time in the last response that counted */
+	struct roaming_answers answers;
+	struct roaming_rival rival;
 	/* What is older than these may be a recording, and has a rate limit of its own. */
 	struct stamp newest_page;
 	uint64_t newest_challenge;
@@ -75,8 +102,11 @@ bool udp_endpoint_equal(const struct udp_endpoint *one, const struct udp_endpoin
 /* Begins at the configured endpoint. `heartbeat` applies until the peer has declared its own. */
 void roaming_begin(struct roaming *roaming, const struct udp_endpoint *configured,
                    struct span heartbeat);
-/* Continues at an endpoint that roaming_endpoint returned before a reload. */
-void roaming_resume(struct roaming *roaming, const struct udp_endpoint *endpoint);
+struct roaming_memory roaming_remember(const struct roaming *roaming, struct instant now);
+/* Continues with what roaming_remember returned before a reload. */
+void roaming_resume(struct roaming *roaming, const struct roaming_memory *memory);
+/* Whether two machines have answered as the peer, and the rival still does. */
+bool roaming_is_contested(const struct roaming *roaming, struct instant now);
 
 /* Call it for every authentic datagram, also for a replayed one. Returns whether its source is the
  * current endpoint, or a candidate that is in use. */
@@ -91,8 +121,8 @@ bool roaming_challenge(struct roaming *roaming, const struct symmetric_key *secr
                        const struct roaming_arrival *arrival, struct stamp stamp,
                        uint8_t challenge[ROAMING_MESSAGE_BYTES]);
 /* Takes any admitted message. Returns true, and has then written the response, for a challenge. */
-bool roaming_respond(struct roaming *roaming, const uint8_t *message, size_t length,
-                     struct instant now, uint8_t response[ROAMING_MESSAGE_BYTES]);
+bool roaming_respond(struct roaming *roaming, const struct symmetric_key *secret,
+                     const uint8_t *message, size_t length, struct instant now, uint8_t response[ROAMING_MESSAGE_BYTES]);
 /* Takes any authentic message. Returns true if it is a response that has made its source the
  * candidate. */
 bool roaming_take_response(struct roaming *roaming, const struct symmetric_key *secret,

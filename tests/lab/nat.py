@@ -5,21 +5,27 @@ nodes 10.77.0.x -- router 198.51.100.1 -- 40 ms there and back -- w1 203.0.113.5
 """
 
 import os
+import shutil
 import signal
 import sys
 
 from . import paths
 from .cluster import Cluster
+from .daemon import Daemon
 
 SITE, PUBLIC, PRIVATE = "198.51.100.1", "203.0.113.5", "172.31.0.5"
 ROUND_TRIP = 0.04
 
 MASQUERADE = """table ip nat {
-    chain out { type nat hook postrouting priority 100; oifname "wan0" masquerade random; }
+    chain out { type nat hook postrouting priority 100; oifname "wan0" masquerade %s; }
 }
 table ip filter {
     chain through { type filter hook forward priority 0; iifname "wan0" ct state new drop; }
 }
+"""
+TEST_NETWORK = f"""table ip nat {{
+    chain out {{ type nat hook postrouting priority 100; ip daddr {PUBLIC} snat to 10.99.0.2; }}
+}}
 """
 MAPPING = f"""table ip nat {{
     chain in {{ type nat hook prerouting priority -100; ip daddr {PUBLIC} dnat to {PRIVATE}; }}
@@ -29,24 +35,25 @@ MAPPING = f"""table ip nat {{
 
 
 class NatCluster(Cluster):
-    """With `is_mapped`, the witness does not have its public address, as on a cloud machine."""
+    """With `is_mapped`, the witness does not have its public address, as on a cloud machine. With
+    `keeps_ports`, the router gives the first node that sends its own port."""
 
     @staticmethod
     def why_impossible():
         return None if os.access("/dev/net/tun", os.W_OK) else "this host has no TUN device"
 
-    def __init__(self, lab, is_mapped=True, **wishes):
+    def __init__(self, lab, is_mapped=True, round_trip=ROUND_TRIP, keeps_ports=False, **wishes):
         super().__init__(lab, **wishes)
         self.router = lab.host("router")
         gateway = self.switch.connect(self.router, 1)[0].ipv4
         self.router.set_kernel(net__ipv4__ip_forward=1)
         script = paths.ROOT / "tests" / "lab" / "tools" / "long_line.py"
-        self.line = self.router.start("line", [sys.executable, script, ROUND_TRIP / 2])
+        self.line = self.router.start("line", [sys.executable, script, round_trip / 2])
         self.line.wait_line("ready")
         witness = self.members["w1"].host
         self.router.ip(f"link set wan1 netns {witness.pid}", "link set wan0 up")
         self._connect(SITE)
-        self.router.plumb(["nft", "-f", "-"], MASQUERADE)
+        self.router.plumb(["nft", "-f", "-"], MASQUERADE % ("" if keeps_ports else "random"))
         for name in self.nodes:
             self.members[name].host.ip(f"route add default via {gateway}")
         self.switch.unplug("w1")
@@ -73,3 +80,37 @@ class NatCluster(Cluster):
     def switch_attacker(self):
         """Switches the attacker of long_line.py on or off."""
         self.line.kill(signal.SIGUSR1)
+
+    def block(self, *names):
+        """From now on, the router forwards nothing from exactly these nodes."""
+        rules = "".join(f"ip saddr {self.switch.ports[name][0].ipv4} drop; " for name in names)
+        chain = f"chain through {{ type filter hook forward priority -1; {rules}}}"
+        text = f"table ip block\ndelete table ip block\ntable ip block {{\n{chain}\n}}\n"
+        self.router.plumb(["nft", "-f", "-"], text)
+
+    def start_clones(self, *names):
+        """Restores backups of these nodes in a test network that reaches only the witness. Returns
+        their daemons."""
+        host = self.lab.host("clones")
+        self.router.ip(
+            f"link add test0 type veth peer name eth0 netns {host.pid}",
+            "link set test0 up",
+            "addr add 10.99.0.1/24 dev test0",
+        )
+        addresses = [*(self.switch.ports[name][0].ipv4 for name in names), "10.99.0.2"]
+        host.ip(
+            "link set lo up",
+            "link set eth0 up",
+            *(f"addr add {address}/24 dev eth0" for address in addresses),
+            "route add default via 10.99.0.1",
+        )
+        host.plumb(["nft", "-f", "-"], TEST_NETWORK)
+        return [self._start_clone(host, self.members[name]) for name in names]
+
+    def _start_clone(self, host, member):
+        directory = self.lab.directory / f"{member.name}-clone"
+        state, run = directory / "state", directory / "run"
+        shutil.copytree(member.directory / "state", state)
+        run.mkdir()
+        options = [*member.options("config", "key"), "--state-dir", state, "--run-dir", run]
+        return Daemon(host, directory.name, run, [member.binary, "run", *options])

@@ -188,4 +188,20 @@ WIRE = [
         "a clone at another address is not admitted while the original runs",
         ("proto/roaming",),
     ),
+    Mutant(
+        "rival-becomes-candidate",
+        "proto/wire/roaming.c",
+        "is_of_rival(roaming, arrival, process, sent) ||",
+        "(is_of_rival(roaming, arrival, process, sent) && false) ||",
+        "a clone that was heard beside the original stays refused when that pauses",
+        ("proto/roaming",),
+    ),
+    Mutant(
+        "loss-believed-across-nat",
+        "proto/voters/membership.c",
+        " && membership_doubted(m, now) == 0;",
+        ";",
+        "restored backups in a test network do not make the witness replace the originals",
+        ("proto/membership_rules",),
+    ),
 ]

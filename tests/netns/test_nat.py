@@ -106,6 +106,63 @@ def test_an_attacker_who_delivers_copies_first_cuts_no_path(make, calm):
     assert endpoint_of(cluster, "alpha") == endpoint
 
 
+def problems_of(cluster, name):
+    status = cluster.status(name)
+    return " ".join(status.json["problems"]) if status else ""
+
+
+def assert_untouched(cluster, clones):
+    assert not any(clone.said("acquired") for clone in clones)
+    assert not cluster.said_anywhere("has no vote for now")
+    assert cluster.probe("web").changes() == ["alpha"] and cluster.status("alpha").epoch("web") == 1
+
+
+def test_a_clone_is_reported_and_does_not_replace_an_original_that_is_cut_off(make):
+    cluster = across_nat(make).boot()
+    (clone,) = cluster.start_clones("alpha")
+    cluster.wait_for(
+        lambda: all("two machines send as alpha" in problems_of(cluster, n) for n in cluster.members),
+        "every member names the clone",
+    )
+    cluster.block("alpha")
+    reload_witness(cluster)
+    assert cluster.holds_for(2 * cluster.promise, lambda: not clone.said("w1 is reachable"))
+
+    cluster.block()
+    clone.end(signal.SIGTERM)
+    cluster.settle()
+    assert_untouched(cluster, [clone])
+
+
+def test_restored_backups_of_both_nodes_do_not_take_over_the_witness(make):
+    """The witness hears only the clones, so it cannot know that the originals still run."""
+    cluster = across_nat(make).boot()
+    cluster.block("alpha", "beta")
+    clones = cluster.start_clones("alpha", "beta")
+    cluster.wait_for(lambda: "if they are clones" in problems_of(cluster, "w1"), "w1 has doubts")
+    cluster.pass_time(3 * cluster.promise)
+    assert_untouched(cluster, clones)
+
+    for clone in clones:
+        clone.end(signal.SIGTERM)
+    cluster.block()
+    cluster.settle()
+    assert_untouched(cluster, clones)
+
+
+def test_a_force_replaces_nodes_across_nat_that_have_both_lost_their_state(make):
+    cluster = across_nat(make).boot()
+    for name in cluster.nodes:
+        cluster.end_daemon(name, signal.SIGTERM)
+        for file in (cluster.members[name].directory / "state").glob("s*"):
+            file.unlink()
+    cluster.start(*cluster.nodes)
+    cluster.wait_for(lambda: "force-quorum" in problems_of(cluster, "alpha"), "alpha says why")
+    cluster.must("w1", "force-quorum", "--voters", "w1", "--reason", "new disks")
+    cluster.wait_voters(*cluster.members, timeout=PATIENCE)
+    cluster.wait_up("web")
+
+
 def test_a_witness_of_many_clusters_votes_across_nat(make, calm):
     cluster = across_nat(make)
     witness = cluster.members["w1"]

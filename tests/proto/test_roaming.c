@@ -13,17 +13,19 @@ static const struct udp_endpoint configured = {2, {10, 0, 0, 1}, 7360};
 static const struct udp_endpoint mapped = {2, {198, 51, 100, 1}, 4000};
 static const struct udp_endpoint remapped = {2, {198, 51, 100, 1}, 4001};
 static const struct udp_endpoint attacker = {2, {192, 0, 2, 66}, 4000};
-static const struct symmetric_key secret = {{1}};
+static const struct symmetric_key secret = {{1}}, original = {{2}}, copy = {{3}}, reloaded = {{4}};
 
 static struct roaming here, there;
 static struct instant now;
 static struct stamp stamp;
 static bool is_page_admitted;
+static const struct symmetric_key *process; /* the secret of the process that answers */
 
 static void setup(void)
 {
 	now = (struct instant){INT64_C(1000000000000)};
 	stamp = (struct stamp){1, 1};
+	process = &original;
 	roaming_begin(&here, &configured, span_ms(HEARTBEAT_MS));
 	roaming_begin(&there, &configured, span_ms(HEARTBEAT_MS));
 }
@@ -46,7 +48,7 @@ static bool challenge(struct udp_endpoint source, uint8_t response[ROAMING_MESSA
 	uint8_t message[ROAMING_MESSAGE_BYTES];
 
 	return roaming_challenge(&here, &secret, &arrival, stamp, message) &&
-	       roaming_respond(&there, message, sizeof message, now, response);
+	       roaming_respond(&there, process, message, sizeof message, now, response);
 }
 
 static bool respond(struct udp_endpoint source, const uint8_t response[ROAMING_MESSAGE_BYTES])
@@ -61,7 +63,7 @@ static bool respond(struct udp_endpoint source, const uint8_t response[ROAMING_M
 static bool deliver(struct udp_endpoint source)
 {
 	const struct roaming_arrival arrival = from(source);
-	const bool is_admitted = roaming_hear(&here, &arrival);
+	const bool is_admitted = roaming_hear(&here, &arrival) && !roaming_is_contested(&here, now);
 	uint8_t response[ROAMING_MESSAGE_BYTES];
 
 	if (is_admitted && !is_page_admitted)
@@ -122,7 +124,7 @@ START_TEST(a_response_counts_once_for_its_endpoint_and_not_late)
 
 	ck_assert(challenge(mapped, response));
 	ck_assert(!respond(attacker, response) && !respond(remapped, response));
-	for (size_t i = 0; i < sizeof response; i++) {
+	for (size_t i = 0; i < sizeof response - sizeof here.rival.process; i++) {
 		response[i] ^= 1;
 		ck_assert(!respond(mapped, response));
 		response[i] ^= 1;
@@ -176,13 +178,79 @@ START_TEST(a_candidate_that_delivers_keeps_its_place)
 }
 END_TEST
 
-/* Fault 61: a copy of a member at another address. */
-START_TEST(a_clone_elsewhere_is_neither_admitted_nor_sent_to_while_the_original_runs)
+START_TEST(a_second_source_is_neither_admitted_nor_sent_to_while_the_first_delivers)
 {
 	settle_at(mapped);
 	for (int i = 0; i < 3 * SETTLING; i++) {
 		next_heartbeat();
 		ck_assert(!deliver(remapped) && !sends_to(remapped) && deliver(mapped));
+	}
+}
+END_TEST
+
+/* The machine at `source` sends a page of its own, a little after the previous one. */
+static bool deliver_as(const struct symmetric_key *sender, struct udp_endpoint source)
+{
+	now = instant_plus(now, span_ms(1));
+	process = sender;
+	is_page_admitted = false;
+	return deliver(source);
+}
+
+static void run_both(const struct symmetric_key *at_mapped, const struct symmetric_key *at_remapped)
+{
+	for (int i = 0; i < 4; i++) {
+		next_heartbeat();
+		(void)deliver_as(at_mapped, mapped);
+		(void)deliver_as(at_remapped, remapped);
+	}
+	ck_assert(roaming_is_contested(&here, now));
+	ck_assert(udp_endpoint_equal(&here.rival.from, &remapped));
+	ck_assert(!deliver_as(at_mapped, mapped));
+}
+
+/* Fault 61: a copy of a member at another address. */
+START_TEST(a_clone_stays_refused_when_the_original_pauses_or_this_member_reloads)
+{
+	settle_at(mapped);
+	run_both(&original, &copy);
+	const struct roaming_memory memory = roaming_remember(&here, now);
+	roaming_begin(&here, &configured, span_ms(HEARTBEAT_MS));
+	roaming_resume(&here, &memory);
+	for (int i = 0; i < 3 * SETTLING; i++) {
+		next_heartbeat();
+		ck_assert(!deliver_as(&copy, remapped) && !sends_to(remapped));
+	}
+	for (int i = 0; i < SETTLING; i++)
+		next_heartbeat();
+	ck_assert(deliver_as(&original, mapped));
+}
+END_TEST
+
+/* Here the clone is heard first, as it may be after a reboot of the witness. */
+START_TEST(an_original_that_became_the_rival_is_admitted_after_its_reload)
+{
+	run_both(&copy, &original);
+	process = &reloaded;
+	for (int i = 0; i < SETTLING; i++)
+		next_heartbeat();
+	settle_at(remapped);
+}
+END_TEST
+
+START_TEST(a_late_response_of_the_previous_process_proves_no_clone)
+{
+	uint8_t late[ROAMING_MESSAGE_BYTES];
+
+	settle_at(mapped);
+	next_heartbeat();
+	ck_assert(challenge(attacker, late));
+	process = &reloaded;
+	for (int i = 0; i < SETTLING; i++) {
+		next_heartbeat();
+		(void)deliver(remapped);
+		(void)respond(attacker, late);
+		ck_assert(deliver(mapped));
 	}
 }
 END_TEST
@@ -211,7 +279,10 @@ int main(void)
 	    a_response_counts_once_for_its_endpoint_and_not_late,
 	    a_pause_of_the_peer_does_not_count_for_the_candidate,
 	    a_candidate_that_delivers_keeps_its_place,
-	    a_clone_elsewhere_is_neither_admitted_nor_sent_to_while_the_original_runs,
+	    a_second_source_is_neither_admitted_nor_sent_to_while_the_first_delivers,
+	    a_clone_stays_refused_when_the_original_pauses_or_this_member_reloads,
+	    an_original_that_became_the_rival_is_admitted_after_its_reload,
+	    a_late_response_of_the_previous_process_proves_no_clone,
 	    a_flood_of_recordings_is_limited_and_holds_up_no_new_page,
 	};
 	const struct suite suite = {

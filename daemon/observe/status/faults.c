@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "config/overlap.h"
+#include "daemon/base/endpoint.h"
 #include "daemon/base/json.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
@@ -143,8 +144,14 @@ static void add_peer(const struct status_health *health, const struct status_sou
                      uint8_t peer, struct instant now)
 {
 	const char *name = from->config->setup.members[peer].name;
+	const struct udp_endpoint *rival = admission_rival(from->admission, peer, now);
 
-	if (clone_is_suspected(&from->admission->clones[peer], now))
+	if (rival != NULL)
+		json_sentence(health->problems,
+		              "two machines send as %s: stop the clone; if the one at %s is the "
+		              "original, then run `failoverd reload` on it",
+		              name, endpoint_string(rival).text);
+	else if (clone_is_suspected(&from->admission->clones[peer], now))
 		json_sentence(
 		    health->problems,
 		    "two machines send as %s: stop the clone, or find what replays its datagrams",

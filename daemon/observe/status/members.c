@@ -254,15 +254,11 @@ static void add_translation(cJSON *json, const struct status_sources *from, uint
 	const struct config_member *other = &from->config->members[member];
 	const struct udp_endpoint configured = endpoint_at(&other->addresses[path], other->port);
 	const struct udp_endpoint endpoint = net_endpoint(from->net, member, path);
-	const struct address address = endpoint_address(&endpoint);
-	char text[ADDRESS_TEXT_BYTES + sizeof "[]:65535"] = "";
 
-	if (endpoint.family != 0 && !udp_endpoint_equal(&endpoint, &configured))
-		text_append(text, sizeof text, address.family == ADDRESS_IPV6 ? "[%s]:%u" : "%s:%u",
-		            address_string(&address).text, endpoint.port);
 	json_text(json, "listen", address_string(config_local_address(self, path)).text,
 	          self->listen_count > 0);
-	json_text(json, "endpoint", text, true);
+	json_text(json, "endpoint", endpoint_string(&endpoint).text,
+ endpoint.family != 0 && !udp_endpoint_equal(&endpoint, &configured));
 }
 
 static void add_path(cJSON *list, const struct status_sources *from, uint8_t member, uint8_t path,
