@@ -212,6 +212,28 @@ bool pace_holds_lease(const struct member *m, struct instant now)
 	return near >= needed || reachable < needed;
 }
 
+/* The voter that completes a majority decides, after the nearest one has failed. */
+struct span pace_distance(const struct member *m, struct instant now)
+{
+	const uint8_t needed =
+	    (uint8_t)(quorum_of(m->voters.count) - voters_contain(&m->voters, m->self_id));
+	struct span deciding = {0};
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct span rtt = quickest(&m->peers[p]);
+		uint8_t nearer = 0;
+		if (p == m->setup->self || !peer_counts(m, p, now))
+			continue;
+		for (uint8_t q = 0; q < m->setup->member_count; q++)
+			if (q != m->setup->self && peer_counts(m, q, now) &&
+			    quickest(&m->peers[q]).ns < rtt.ns)
+				nearer++;
+		if (nearer <= needed && rtt.ns > deciding.ns)
+			deciding = rtt;
+	}
+	const struct span both = span_times(deciding, 2);
+	return both.ns > m->timing.heartbeat.ns ? both : (struct span){0};
+}
+
 void pace_update(struct step *step)
 {
 	struct member *m = step->m;

@@ -16,6 +16,9 @@ struct span pace_in_step(const struct member *m, struct instant now);
 bool pace_holds_lease(const struct member *m, struct instant now);
 /* The same of the vote of one peer. */
 bool pace_is_near(const struct member *m, uint8_t peer);
+/* What distant voters add to the bound on a takeover by this member: two round trips, if these do
+ * not fit into the heartbeat that the bound allows for them. */
+struct span pace_distance(const struct member *m, struct instant now);
 void pace_update(struct step *step);
 /* The lease of this member's claim is over. */
 void pace_lease_lost(struct step *step, uint8_t role);

@@ -63,6 +63,18 @@ def test_a_takeover_with_the_witness_across_nat_stays_within_the_bound(make, is_
     assert cluster.watch.standing("10.77.0.100") == ["beta"] and took <= bound
 
 
+def test_the_bound_includes_round_trips_that_are_longer_than_a_heartbeat(make):
+    cluster = across_nat(make, round_trip=0.4).boot()
+    cluster.wait_for(lambda: "distant voter" in cluster.checked("beta"), "beta has measured them")
+    bound = float(re.search(r"replaced within ([\d.]+) s", cluster.checked("beta"))[1])
+    of_all = float(re.search(r"web +([\d.]+) s", cluster.must("beta", "check", "--all"))[1])
+    assert min(bound, of_all) >= cluster.promise + 0.8
+
+    since = cluster.power_off("alpha")
+    cluster.probe("web").wait_owner("beta")
+    assert cluster.watch.intervals("10.77.0.100")[-1][1] - since <= bound
+
+
 def test_check_names_listen_for_an_address_that_the_host_lacks(make):
     cluster = across_nat(make)
     assert f"{PUBLIC}, listening on {PRIVATE}" in cluster.checked("w1")

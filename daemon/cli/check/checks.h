@@ -62,7 +62,9 @@ bool check_is_file_in_use(const struct check *check);
 /* --- timing.c */
 
 void check_short_lease(struct check *check);
-void check_print_bound(const struct setup *setup);
+/* What the round trips that the daemon measures add to a takeover; 0 if no daemon runs. */
+struct span check_distance(const struct check *check);
+void check_print_bound(const struct setup *setup, struct span distance);
 
 /* --- fencing.c */
 

@@ -329,7 +329,8 @@ const cJSON *check_own_document(const cJSON *found)
 double check_takeover_ms(const cJSON *found, const cJSON *role)
 {
 	const cJSON *member;
-	double longest = 0;
+	double longest = json_double(role, "takeover_ms"), longest_gated = 0;
+	bool is_gated = true;
 
 	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
@@ -337,12 +338,13 @@ double check_takeover_ms(const cJSON *found, const cJSON *role)
 		                                 json_string(role, "name", "?"));
 		const cJSON *gated = json_get(theirs, "gated_takeover_ms");
 
-		if (!cJSON_IsNumber(gated))
-			return json_double(role, "takeover_ms");
-		if (cJSON_GetNumberValue(gated) > longest)
-			longest = cJSON_GetNumberValue(gated);
+		is_gated = is_gated && cJSON_IsNumber(gated);
+		if (is_gated && cJSON_GetNumberValue(gated) > longest_gated)
+			longest_gated = cJSON_GetNumberValue(gated);
+		if (json_double(theirs, "takeover_ms") > longest)
+			longest = json_double(theirs, "takeover_ms");
 	}
-	return longest;
+	return is_gated ? longest_gated : longest;
 }
 
 bool check_config_differs(const cJSON *found, const cJSON *member)

@@ -347,13 +347,22 @@ static void print_pair_time(const struct setup *setup)
 	    (double)setup_pair_takeover(setup).ns / 1e9, (double)setup->fence_delay.ns / 1e9);
 }
 
+struct span check_distance(const struct check *check)
+{
+	cJSON *status = check->is_periodic ? NULL : check_ask_status(check);
+	const double ms = json_double(json_get(status, "timing"), "distance_ms");
+
+	cJSON_Delete(status);
+	return (struct span){(int64_t)(ms * 1e6)};
+}
+
 /* lease + release, stretched by the allowed clock drift, plus the election. */
-void check_print_bound(const struct setup *setup)
+void check_print_bound(const struct setup *setup, struct span distance)
 {
 	const struct timing *timing = &setup->timing;
 	const struct span promise = timing_promise(*timing);
 	const struct span gated = setup_gated_promise(setup);
-	const struct span round_trips = timing->heartbeat;
+	const struct span round_trips = span_plus(timing->heartbeat, distance);
 
 	if (setup->is_pair) {
 		print_pair_time(setup);
@@ -365,7 +374,10 @@ void check_print_bound(const struct setup *setup)
 	             "and two round trips (one heartbeat)\n",
 	             (double)span_plus(promise, round_trips).ns / 1e9, (double)promise.ns / 1e9,
 	             (double)timing->lease.ns / 1e9, (double)timing->release.ns / 1e9,
-	             (double)round_trips.ns / 1e9);
+	             (double)timing->heartbeat.ns / 1e9);
+	if (distance.ns > 0)
+		(void)printf("  + %.3f s for two round trips to a distant voter, as measured\n",
+		             (double)distance.ns / 1e9);
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if (setup->roles[r].is_gated)
 			(void)printf("  %s: within %.3f s where its owner has a packet gate "

@@ -16,6 +16,7 @@
 #include "daemon/observe/status/status.h"
 #include "daemon/platform/fallback.h"
 #include "daemon/state/roll_lock.h"
+#include "proto/policy/pace.h"
 
 static void add_digest(cJSON *json, const char *name, uint64_t digest)
 {
@@ -114,8 +115,10 @@ static void add_roles(cJSON *json, const struct status_sources *from)
 	const struct config *config = from->config;
 	const struct setup *setup = &config->setup;
 	/* As in `check`: with the order of candidates and two round trips. */
-	const struct span usual = span_plus(timing_promise(setup->timing), setup->timing.heartbeat);
-	const struct span gated = span_plus(setup_gated_promise(setup), setup->timing.heartbeat);
+	const struct span election =
+	    span_plus(setup->timing.heartbeat, pace_distance(from->member, from->member->now));
+	const struct span usual = span_plus(timing_promise(setup->timing), election);
+	const struct span gated = span_plus(setup_gated_promise(setup), election);
 	cJSON *list = cJSON_AddArrayToObject(json, "roles");
 
 	for (uint8_t r = 0; r < setup->role_count; r++) {

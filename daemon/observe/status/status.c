@@ -11,6 +11,7 @@
 #include "daemon/base/json.h"
 #include "daemon/base/version.h"
 #include "daemon/observe/status/sections.h"
+#include "proto/policy/pace.h"
 
 /* The histogram is sparse: pairs of an upper limit in milliseconds and a count. */
 static void add_classes(cJSON *to, const struct margin *margin)
@@ -30,8 +31,10 @@ static void add_classes(cJSON *to, const struct margin *margin)
 	}
 }
 
-static void add_timing(cJSON *json, const struct timing *timing, const struct margin *margin)
+static void add_timing(cJSON *json, const struct status_sources *from, struct instant now)
 {
+	const struct timing *timing = &from->config->setup.timing;
+	const struct margin *margin = &from->member->margin;
 	cJSON *to = cJSON_AddObjectToObject(json, "timing");
 	cJSON *renewals;
 
@@ -39,6 +42,7 @@ static void add_timing(cJSON *json, const struct timing *timing, const struct ma
 	json_ms(to, "lease_ms", timing->lease);
 	json_ms(to, "release_ms", timing->release);
 	json_ms(to, "promise_ms", timing_promise(*timing));
+	json_ms(to, "distance_ms", pace_distance(from->member, now));
 	renewals = cJSON_AddObjectToObject(to, "renewals");
 	json_number(renewals, "count", margin->count);
 	add_classes(renewals, margin);
@@ -106,7 +110,7 @@ static void add_self(cJSON *json, const struct status_health *health,
 	json_ms(json, "abstains_ms", view.abstains_for);
 	json_bool(json, "paused", view.paused);
 	json_bool(json, "file_voters_differ", view.file_voters_differ);
-	add_timing(json, &from->config->setup.timing, view.margin);
+	add_timing(json, from, now);
 	add_disarmed(json, health, &from->config->setup, &view);
 	judge_quorum(health, &from->config->setup, &view);
 	if (view.relearning && member_cluster_id(from->member) != CLUSTER_ID_NONE)
