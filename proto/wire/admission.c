@@ -245,6 +245,10 @@ enum refusal admission_open(struct admission *admission, const uint8_t *datagram
 	if (!is_heartbeat(message))
 		return REFUSAL_NONE;
 	const enum refusal reason = open_heartbeat(&admission->peers[sender], message);
+	/* Between two NATs, a peer may send each datagram to two endpoints of this member. */
+	if (reason == REFUSAL_REPLAY &&
+	    roaming_has_candidate(&admission->peers[sender].paths[arrival.path], arrival.at))
+		return reason;
 	return reason == REFUSAL_NONE ? reason : refuse(admission, sender, reason);
 }
 
@@ -370,6 +374,16 @@ static void remember(struct admission *admission, const struct message *message,
 	peer->confirmation.missing &= ~(UINT64_C(1) << index);
 }
 
+/* Otherwise the sender would get the datagrams for an absent member, and report another cluster. */
+static void take_endpoint(struct admission *admission, const struct arrival *arrival)
+{
+	const struct roaming *taken = &admission->peers[arrival->source].paths[arrival->path];
+
+	for (uint8_t i = 0; i < admission->member_count; i++)
+		if (admission->peers[i].roams)
+			roaming_yield(&admission->peers[i].paths[arrival->path], taken, arrival->at);
+}
+
 enum refusal admission_next_page(struct admission *admission, struct message *message,
                                  const struct replay_window heard[MEMBERS_MAX],
                                  struct heartbeat *page, struct error *error)
@@ -399,6 +413,8 @@ enum refusal admission_next_page(struct admission *admission, struct message *me
 	if (stamp_newer(page->stamp, heard[sender].newest))
 		follow(peer, message, page->timing.heartbeat);
 	roaming_hear_page(&peer->paths[arrival.path], &arrival, peer->heartbeat);
+	if (message->is_translated)
+		take_endpoint(admission, &message->arrival);
 	remember(admission, message, page->stamp);
 	clone_note_admitted(clone, message->arrival.path, page->timing.heartbeat);
 	return REFUSAL_NONE;

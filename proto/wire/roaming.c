@@ -65,15 +65,20 @@ bool roaming_is_contested(const struct roaming *roaming, struct instant now)
 
 /* --- the choice of the endpoint */
 
+bool roaming_has_candidate(const struct roaming *roaming, struct instant now)
+{
+	return instant_before(now, roaming->candidate_until);
+}
+
 static bool is_candidate(const struct roaming *roaming, const struct roaming_arrival *arrival)
 {
-	return instant_before(arrival->at, roaming->candidate_until) &&
+	return roaming_has_candidate(roaming, arrival->at) &&
 	       udp_endpoint_equal(&arrival->from, &roaming->candidate);
 }
 
 static bool uses_candidate(const struct roaming *roaming, struct instant now)
 {
-	return instant_before(now, roaming->candidate_until) &&
+	return roaming_has_candidate(roaming, now) &&
 	       instant_reached(now, roaming->current_busy_until);
 }
 
@@ -115,6 +120,14 @@ void roaming_hear_page(struct roaming *roaming, const struct roaming_arrival *ar
 	roaming->current = roaming->candidate;
 	roaming->current_busy_until = busy_until;
 	roaming->candidate_until = roaming->candidate_busy_until = INSTANT_PAST;
+}
+
+void roaming_yield(struct roaming *roaming, const struct roaming *other, struct instant now)
+{
+	if (udp_endpoint_equal(&roaming->current, &other->current) &&
+	    instant_before(now, other->current_busy_until) &&
+	    instant_reached(now, roaming->current_busy_until))
+		roaming->current = roaming->configured;
 }
 
 /* The configured endpoint is the last resort: both members may have lost their mappings. */

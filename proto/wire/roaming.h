@@ -129,6 +129,11 @@ bool roaming_take_response(struct roaming *roaming, const struct symmetric_key *
                            const struct roaming_arrival *arrival, const uint8_t *message,
                            size_t length);
 
+/* Forgets a learned endpoint that is silent, if a NAT has given it to the peer of `other`. */
+void roaming_yield(struct roaming *roaming, const struct roaming *other, struct instant now);
+/* Whether the peer is heard at two endpoints, so that its datagrams may well arrive twice. */
+bool roaming_has_candidate(const struct roaming *roaming, struct instant now);
+
 /* Writes the endpoints that get a datagram for the peer, each once, and returns their number. */
 size_t roaming_destinations(const struct roaming *roaming, struct instant now,
                             struct udp_endpoint destinations[ROAMING_DESTINATIONS_MAX]);

@@ -13,6 +13,13 @@ from lab.remote import Remote
 VIP = "10.77.0.100/24"
 OTHER_SITE = "198.51.100.2"
 PATIENCE = 90
+FORWARDING = """table ip nat {{
+    chain in {{ type nat hook prerouting priority -100; ip daddr {public} dnat to {private}; }}
+    chain out {{
+        type nat hook postrouting priority 100; ip saddr {private} snat to {public} random;
+    }}
+}}
+"""
 
 
 def across_nat(make, **wishes):
@@ -102,6 +109,37 @@ def test_no_lease_ends_when_mappings_change_or_the_witness_reloads(make, calm):
     cluster.end_daemon("w1", signal.SIGTERM)
     cluster.start("beta", "w1")
     cluster.settle()
+
+
+def test_a_node_that_inherits_a_mapping_gets_no_datagrams_for_the_other(make):
+    cluster = across_nat(make, keeps_ports=True).boot()
+    inherited = f"{SITE}:7360"
+    cluster.wait_for(lambda: endpoint_of(cluster, "alpha") == inherited, "alpha has its own port")
+    cluster.pass_time(cluster.promise)
+    cluster.power_off("alpha")
+    cluster.reconnect()
+    cluster.wait_for(lambda: endpoint_of(cluster, "beta") == inherited, "beta has that port")
+    cluster.wait_for(lambda: not endpoint_of(cluster, "alpha"), "w1 has forgotten where alpha was")
+    cluster.probe("web").wait_owner("beta")
+    refused = cluster.status("beta").refused("wrong-cluster")
+    cluster.pass_time(cluster.lease)
+    assert cluster.status("beta").refused("wrong-cluster") == refused
+
+
+def test_members_behind_a_nat_each_report_no_replays(make):
+    """Each has a forwarded port, and a router that gives what it sends a random one."""
+    cluster = make(timing="lan", roles=[Role("web", VIP)])
+    for name, member in cluster.members.items():
+        public, private = cluster.switch.ports[name][0].ipv4, f"192.168.{member.index}.1"
+        member.host.ip(f"addr add {private}/32 dev lo")
+        member.host.plumb(["nft", "-f", "-"], FORWARDING.format(public=public, private=private))
+        cluster.listen[name] = private
+    cluster.write_configuration()
+    cluster.boot()
+    cluster.pass_time(3 * cluster.promise)
+    assert all(cluster.status(name).refused("replay") < 20 for name in cluster.members)
+    cluster.power_off("alpha")
+    cluster.probe("web").wait_owner("beta")
 
 
 def test_an_attacker_who_delivers_copies_first_cuts_no_path(make, calm):
