@@ -49,6 +49,20 @@ def reload_witness(cluster):
     cluster.wait_for(lambda: cluster.status("w1"), "w1 answers")
 
 
+@pytest.mark.ci
+def test_the_witness_across_nat_decides_a_takeover_after_the_mappings_have_changed(make):
+    cluster = across_nat(make).boot()
+    cluster.reconnect(OTHER_SITE)
+    cluster.wait_for(
+        lambda: all(OTHER_SITE in (endpoint_of(cluster, node) or "") for node in cluster.nodes),
+        "w1 follows both nodes",
+    )
+    cluster.settle()
+    owner = cluster.wait_up("web")
+    cluster.power_off(owner)
+    cluster.probe("web").wait_owner(cluster.wait_up("web", after=owner))
+
+
 @pytest.mark.parametrize("is_mapped", [False, True], ids=["masqueraded", "mapped"])
 def test_a_takeover_with_the_witness_across_nat_stays_within_the_bound(make, is_mapped):
     cluster = across_nat(make, is_mapped=is_mapped).boot()
