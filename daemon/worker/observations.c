@@ -77,7 +77,8 @@ static const struct keyvalue_field endpoint_fields[] = {
     {"port", KEYVALUE_BYTES, offsetof(struct roaming_memory, endpoint.port), 2},
     {"rival", KEYVALUE_BYTES, offsetof(struct roaming_memory, rival.process), 4},
     {"rival_family", KEYVALUE_BYTES, offsetof(struct roaming_memory, rival.from.family), 1},
-    {"rival_address", KEYVALUE_BYTES, offsetof(struct roaming_memory, rival.from.bytes), ADDRESS_BYTES},
+    {"rival_address", KEYVALUE_BYTES, offsetof(struct roaming_memory, rival.from.bytes),
+     ADDRESS_BYTES},
     {"rival_port", KEYVALUE_BYTES, offsetof(struct roaming_memory, rival.from.port), 2},
     {"rival_until", KEYVALUE_BYTES, offsetof(struct roaming_memory, rival.heard_until), 8},
 };

@@ -209,8 +209,8 @@ static enum refusal check_source(struct admission *admission, struct message *me
 
 	if (source != sender && !udp_endpoint_equal(&message->arrival.from, &roaming->current))
 		peer->unproven = 0;
-	if (roaming_respond(roaming, &admission->challenge_secret, message->bytes, message->length, message->arrival.at,
-	                    response))
+	if (roaming_respond(roaming, &admission->challenge_secret, message->bytes, message->length,
+	                    message->arrival.at, response))
 		reply_with(admission, message, response);
 	return REFUSAL_NONE;
 }
@@ -381,7 +381,8 @@ static void take_endpoint(struct admission *admission, const struct arrival *arr
 
 	for (uint8_t i = 0; i < admission->member_count; i++)
 		if (admission->peers[i].roams)
-			roaming_yield(&admission->peers[i].paths[arrival->path], taken, arrival->at);
+			roaming_yield(&admission->peers[i].paths[arrival->path], taken,
+			              arrival->at);
 }
 
 enum refusal admission_next_page(struct admission *admission, struct message *message,

@@ -96,7 +96,7 @@ struct arrival {
 /* An authentic message of the member arrival.source. */
 struct message {
 	struct arrival arrival;
-	uint8_t key; /* which of that member's */
+	uint8_t key;        /* which of that member's */
 	bool is_translated; /* The source is none of that member's addresses. */
 	uint64_t id;
 	size_t length;

@@ -216,7 +216,8 @@ static uint32_t process_of(const struct symmetric_key *secret)
 }
 
 bool roaming_respond(struct roaming *roaming, const struct symmetric_key *secret,
-                     const uint8_t *message, size_t length, struct instant now, uint8_t response[ROAMING_MESSAGE_BYTES])
+                     const uint8_t *message, size_t length, struct instant now,
+                     uint8_t response[ROAMING_MESSAGE_BYTES])
 {
 	struct reader reader = {message, length, false};
 
@@ -272,8 +273,9 @@ static bool is_of_rival(struct roaming *roaming, const struct roaming_arrival *a
 		return false;
 	rival->process = process;
 	rival->from = arrival->from;
-	rival->heard_until = instant_later(
-	    rival->heard_until, instant_plus(sent, span_times(roaming->heartbeat, RIVAL_HEARTBEATS)));
+	rival->heard_until =
+	    instant_later(rival->heard_until,
+	                  instant_plus(sent, span_times(roaming->heartbeat, RIVAL_HEARTBEATS)));
 	if (udp_endpoint_equal(&arrival->from, &roaming->candidate))
 		roaming->candidate_until = roaming->candidate_busy_until = INSTANT_PAST;
 	return true;

@@ -122,7 +122,8 @@ bool roaming_challenge(struct roaming *roaming, const struct symmetric_key *secr
                        uint8_t challenge[ROAMING_MESSAGE_BYTES]);
 /* Takes any admitted message. Returns true, and has then written the response, for a challenge. */
 bool roaming_respond(struct roaming *roaming, const struct symmetric_key *secret,
-                     const uint8_t *message, size_t length, struct instant now, uint8_t response[ROAMING_MESSAGE_BYTES]);
+                     const uint8_t *message, size_t length, struct instant now,
+                     uint8_t response[ROAMING_MESSAGE_BYTES]);
 /* Takes any authentic message. Returns true if it is a response that has made its source the
  * candidate. */
 bool roaming_take_response(struct roaming *roaming, const struct symmetric_key *secret,

@@ -185,7 +185,9 @@ def test_a_clone_is_reported_and_does_not_replace_an_original_that_is_cut_off(ma
     cluster = across_nat(make).boot()
     (clone,) = cluster.start_clones("alpha")
     cluster.wait_for(
-        lambda: all("two machines send as alpha" in problems_of(cluster, n) for n in cluster.members),
+        lambda: all(
+            "two machines send as alpha" in problems_of(cluster, n) for n in cluster.members
+        ),
         "every member names the clone",
     )
     cluster.block("alpha")

@@ -84,8 +84,9 @@ cJSON *check_host(struct check *check, const struct config *config, unsigned war
 	}
 	const struct span distance = check_distance(check);
 	const struct span election = span_plus(setup->timing.heartbeat, distance);
-	const struct span takeover = setup->is_pair ? setup_pair_takeover(setup)
-	                                            : span_plus(timing_promise(setup->timing), election);
+	const struct span takeover = setup->is_pair
+	                                 ? setup_pair_takeover(setup)
+	                                 : span_plus(timing_promise(setup->timing), election);
 
 	(void)cJSON_AddNumberToObject(result, "missing", check->missing);
 	(void)cJSON_AddNumberToObject(result, "warnings", check->warnings);

@@ -258,7 +258,7 @@ static void add_translation(cJSON *json, const struct status_sources *from, uint
 	json_text(json, "listen", address_string(config_local_address(self, path)).text,
 	          self->listen_count > 0);
 	json_text(json, "endpoint", endpoint_string(&endpoint).text,
- endpoint.family != 0 && !udp_endpoint_equal(&endpoint, &configured));
+	          endpoint.family != 0 && !udp_endpoint_equal(&endpoint, &configured));
 }
 
 static void add_path(cJSON *list, const struct status_sources *from, uint8_t member, uint8_t path,
