@@ -240,22 +240,23 @@ bool roaming_respond(struct roaming *roaming, const struct symmetric_key *secret
 
 /* --- clones */
 
-/* Returns whether this process has answered before and after another one. An answer counts only if
- * its challenge was sent after the other process had answered, so a delay proves nothing. */
-static bool has_come_back(struct roaming_answers *answers, const struct roaming_arrival *arrival,
-                          uint32_t process, struct instant sent)
+/* Returns whether this process and another one have each answered twice, in turn. An answer counts
+ * only if its challenge was sent after the other process had answered, so a delay proves nothing. */
+static bool answers_in_turn(struct roaming_answers *answers, const struct roaming_arrival *arrival,
+                            uint32_t process, struct instant sent)
 {
 	if (process == answers->last)
 		answers->last_from = arrival->from;
 	if (process == answers->last || !instant_before(answers->last_since, sent))
 		return false;
-	const bool has_answered = process == answers->before_last;
+	const bool has_other_returned = answers->has_last_returned;
 
+	answers->has_last_returned = process == answers->before_last;
 	answers->before_last = answers->last;
 	answers->last = process;
 	answers->last_since = arrival->at;
 	answers->last_from = arrival->from;
-	return has_answered;
+	return has_other_returned && answers->has_last_returned;
 }
 
 /* Takes a valid response to a challenge from the time `sent`. */
@@ -269,7 +270,7 @@ static bool is_of_rival(struct roaming *roaming, const struct roaming_arrival *a
 	                       (is_candidate(roaming, arrival) && !is_other_current);
 
 	if (process != rival->process &&
-	    (!has_come_back(&roaming->answers, arrival, process, sent) || is_in_use))
+	    (!answers_in_turn(&roaming->answers, arrival, process, sent) || is_in_use))
 		return false;
 	rival->process = process;
 	rival->from = arrival->from;

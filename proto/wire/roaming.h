@@ -21,10 +21,11 @@
  * While the current endpoint delivers new pages, the candidate is neither admitted nor sent to.
  * That alone does not keep out a clone of the peer: it would wait for a pause of the original, and
  * the two could then have a majority each. So while two sources send, they are challenged in turn.
- * A process that answers before and after another one proves that two machines have the key; a
- * relay, a recording or a restart cannot show that. The process that is not at the endpoint in use
- * becomes the rival. It is refused for as long as it lives, even if the other falls silent. And as
- * the rival may be the original, no source is admitted while the rival answers.
+ * Two processes that each answer twice, in turn, prove that two machines run with the key; a relay,
+ * a recording or a restart cannot show that. Nor can a clone that came and went while the original
+ * was cut off, so that original is admitted again. Of the two, the process that is not at the
+ * endpoint in use becomes the rival. It is refused for as long as it lives, even if the other falls
+ * silent. And as the rival may be the original, no source is admitted while the rival answers.
  */
 #pragma once
 
@@ -57,6 +58,7 @@ struct udp_endpoint {
 /* The processes that have answered challenges. 0 names none. */
 struct roaming_answers {
 	uint32_t last, before_last;
+	bool has_last_returned;        /* `last` has also answered before `before_last` */
 	struct instant last_since;     /* when `last` began to answer */
 	struct udp_endpoint last_from; /* where it has answered most recently */
 	struct instant may_ask_at;     /* when a known source may be challenged again */

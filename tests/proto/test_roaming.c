@@ -238,6 +238,23 @@ START_TEST(an_original_that_became_the_rival_is_admitted_after_its_reload)
 }
 END_TEST
 
+START_TEST(an_original_is_admitted_again_if_a_clone_has_come_and_gone_while_it_was_cut_off)
+{
+	const struct symmetric_key *const senders[] = {&original, &copy, &original};
+
+	for (size_t turn = 0; turn < 3; turn++) {
+		process = senders[turn];
+		for (int i = 0; i < SETTLING; i++)
+			next_heartbeat();
+		settle_at(process == &copy ? remapped : mapped);
+	}
+	for (int i = 0; i < 3 * SETTLING; i++) {
+		next_heartbeat();
+		ck_assert(!deliver_as(&copy, remapped));
+	}
+}
+END_TEST
+
 START_TEST(a_late_response_of_the_previous_process_proves_no_clone)
 {
 	uint8_t late[ROAMING_MESSAGE_BYTES];
@@ -282,6 +299,7 @@ int main(void)
 	    a_second_source_is_neither_admitted_nor_sent_to_while_the_first_delivers,
 	    a_clone_stays_refused_when_the_original_pauses_or_this_member_reloads,
 	    an_original_that_became_the_rival_is_admitted_after_its_reload,
+	    an_original_is_admitted_again_if_a_clone_has_come_and_gone_while_it_was_cut_off,
 	    a_late_response_of_the_previous_process_proves_no_clone,
 	    a_flood_of_recordings_is_limited_and_holds_up_no_new_page,
 	};
