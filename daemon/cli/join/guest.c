@@ -192,8 +192,11 @@ static void ended(void *context, const char *why)
 		(void)snprintf(
 		    text, sizeof text,
 		    "%s; is the command that printed the token still waiting there, and does the "
-		    "firewall let TCP port %u through?",
-		    why, guest->settings.port);
+		    "firewall let TCP port %u through? If that host is behind NAT, give its "
+		    "command %s",
+		    why, guest->settings.port,
+		    guest->settings.take_step != NULL ? "a remote login: -- ssh root@%m"
+						      : "the option --connect");
 	fail(guest, CODE_DENIED, text);
 }
 
