@@ -175,10 +175,20 @@ def problems_of(cluster, name):
     return " ".join(status.json["problems"]) if status else ""
 
 
-def assert_untouched(cluster, clones):
+def assert_not_replaced(cluster, clones):
     assert not any(clone.said("acquired") for clone in clones)
     assert not cluster.said_anywhere("has no vote for now")
-    assert cluster.probe("web").changes() == ["alpha"] and cluster.status("alpha").epoch("web") == 1
+
+
+def force_as_advised(cluster):
+    cluster.wait_for(lambda: "force-quorum" in problems_of(cluster, "alpha"), "alpha says why")
+    force = ["force-quorum", "--voters", ",".join(cluster.members), "--reason", "lost states"]
+    cluster.wait_for(
+        lambda: cluster.command("alpha", *force, "--dry-run")[0] == 0, "alpha reaches all members"
+    )
+    cluster.must("alpha", *force)
+    cluster.wait_voters(*cluster.members, timeout=PATIENCE)
+    cluster.probe("web").wait_owner(cluster.wait_up("web"))
 
 
 def test_a_clone_is_reported_and_does_not_replace_an_original_that_is_cut_off(make):
@@ -197,23 +207,42 @@ def test_a_clone_is_reported_and_does_not_replace_an_original_that_is_cut_off(ma
     cluster.block()
     clone.end(signal.SIGTERM)
     cluster.settle()
-    assert_untouched(cluster, [clone])
+    assert_not_replaced(cluster, [clone])
+    assert cluster.probe("web").changes() == ["alpha"] and cluster.status("alpha").epoch("web") == 1
+
+
+def test_a_node_that_restarts_behind_new_mappings_is_not_taken_for_a_clone(make):
+    """The attacker relays the challenges, so each process answers from two sources."""
+    cluster = across_nat(make).boot()
+    cluster.switch_attacker()
+    for address in (OTHER_SITE, SITE):
+        cluster.end_daemon("beta", signal.SIGTERM)
+        cluster.reconnect(address)
+        cluster.start("beta")
+        cluster.settle()
+        cluster.must("beta", "reload")
+        assert cluster.holds_for(
+            cluster.promise, lambda: "two machines" not in problems_of(cluster, "w1")
+        )
+    cluster.switch_attacker()
+    cluster.power_off("alpha")
+    cluster.probe("web").wait_owner("beta")
 
 
 def test_restored_backups_of_both_nodes_do_not_take_over_the_witness(make):
-    """The witness hears only the clones, so it cannot know that the originals still run."""
+    """The witness hears only the clones, so it cannot know that the originals still run. These
+    learn of later incarnations from it, and distrust their own states."""
     cluster = across_nat(make).boot()
     cluster.block("alpha", "beta")
     clones = cluster.start_clones("alpha", "beta")
     cluster.wait_for(lambda: "if they are clones" in problems_of(cluster, "w1"), "w1 has doubts")
     cluster.pass_time(3 * cluster.promise)
-    assert_untouched(cluster, clones)
+    assert_not_replaced(cluster, clones)
 
     for clone in clones:
         clone.end(signal.SIGTERM)
     cluster.block()
-    cluster.settle()
-    assert_untouched(cluster, clones)
+    force_as_advised(cluster)
 
 
 def test_a_force_replaces_nodes_across_nat_that_have_both_lost_their_state(make):
@@ -223,10 +252,7 @@ def test_a_force_replaces_nodes_across_nat_that_have_both_lost_their_state(make)
         for file in (cluster.members[name].directory / "state").glob("s*"):
             file.unlink()
     cluster.start(*cluster.nodes)
-    cluster.wait_for(lambda: "force-quorum" in problems_of(cluster, "alpha"), "alpha says why")
-    cluster.must("w1", "force-quorum", "--voters", "w1", "--reason", "new disks")
-    cluster.wait_voters(*cluster.members, timeout=PATIENCE)
-    cluster.wait_up("web")
+    force_as_advised(cluster)
 
 
 def test_a_witness_of_many_clusters_votes_across_nat(make, calm):
@@ -335,3 +361,17 @@ def test_a_masqueraded_node_joins_a_host_whose_address_is_mapped(make):
     assert_done(begin(cluster, "alpha", *words), init)
     cluster.start("alpha", "w1")
     cluster.settle()
+
+
+def test_config_accept_says_what_to_do_if_it_cannot_reach_a_masqueraded_node(make):
+    cluster = across_nat(make).boot()
+    alpha, witness = cluster.members["alpha"], cluster.members["w1"]
+    options = alpha.options("config", "key", "state-dir", "run-dir")
+    push = alpha.host.start("push", [alpha.binary, "config", "push", "--without", "beta", *options])
+    push.is_expected_to_end = True
+    push.wait_line("Waiting for the other members")
+    words = re.search(r"failoverd (config accept .*)", push.text())[1].split()
+
+    options = witness.options("config", "key", "state-dir", "run-dir")
+    code, text = witness.host.run([witness.binary, *words, *options])
+    assert code != 0 and "behind NAT" in text and "-- ssh root@%m" in text, text
