@@ -69,8 +69,8 @@ GENERATIONS = [
     Mutant(
         "seeker-stays-passed-over",
         "proto/policy/split_vote.c",
-        "is_passed_over_by(step, r, p);",
-        "(is_passed_over_by(step, r, p) && false);",
+        "is_passed_over_by(step, r, p) ||",
+        "(is_passed_over_by(step, r, p) && false) ||",
         "a voter that settles does not delay a takeover",
         killers=HANDOVER,
     ),
