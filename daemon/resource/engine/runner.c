@@ -436,16 +436,6 @@ static void on_alarm(void *runner)
 	runner_step(runner, (struct reconcile_input){.kind = INPUT_TIME});
 }
 
-uint64_t runner_roles_served(const struct runner *runner)
-{
-	uint64_t roles = 0;
-	for (uint8_t r = 0; r < runner->site.config->setup.role_count; r++)
-		if (role_at(runner, r)->phase == LOCAL_STARTING ||
-		    role_at(runner, r)->phase == LOCAL_UP)
-			roles |= UINT64_C(1) << r;
-	return roles & runner->table.listed;
-}
-
 static void on_network(void *context, const struct network_change *change)
 {
 	struct runner *runner = context;

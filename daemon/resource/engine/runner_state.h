@@ -96,10 +96,16 @@ static inline bool role_is_releasing(const struct runner *runner, uint8_t role)
 	return role_at(runner, role)->phase >= LOCAL_STOPPING;
 }
 
-/* --- runner.c */
-
 /* The roles of the file that are starting or up on this node, one bit for each. */
-uint64_t runner_roles_served(const struct runner *runner);
+static inline uint64_t runner_roles_served(const struct runner *runner)
+{
+	uint64_t roles = 0;
+	for (uint8_t r = 0; r < runner->site.config->setup.role_count; r++)
+		if (role_at(runner, r)->phase == LOCAL_STARTING ||
+		    role_at(runner, r)->phase == LOCAL_UP)
+			roles |= UINT64_C(1) << r;
+	return roles & runner->table.listed;
+}
 
 /* --- actions.c */
 
