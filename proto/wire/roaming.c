@@ -241,7 +241,7 @@ bool roaming_respond(struct roaming *roaming, const struct symmetric_key *secret
 /* --- clones */
 
 /* Returns whether this process and another one have each answered twice, in turn. An answer counts
- * only if its challenge was sent after the other process had answered, so a delay proves nothing. */
+ * only if its challenge was sent after the other process had answered, so delays prove nothing. */
 static bool answers_in_turn(struct roaming_answers *answers, const struct roaming_arrival *arrival,
                             uint32_t process, struct instant sent)
 {

@@ -192,6 +192,7 @@ def force_as_advised(cluster):
 
 
 def test_a_clone_is_reported_and_does_not_replace_an_original_that_is_cut_off(make):
+    """Fault 61: the witness hears both, and then only the clone."""
     cluster = across_nat(make).boot()
     (clone,) = cluster.start_clones("alpha")
     cluster.wait_for(
@@ -212,7 +213,7 @@ def test_a_clone_is_reported_and_does_not_replace_an_original_that_is_cut_off(ma
 
 
 def test_a_node_that_restarts_behind_new_mappings_is_not_taken_for_a_clone(make):
-    """The attacker relays the challenges, so each process answers from two sources."""
+    """Fault 61: an attacker relays the challenges, so each process answers from two sources."""
     cluster = across_nat(make).boot()
     cluster.switch_attacker()
     for address in (OTHER_SITE, SITE):
@@ -230,8 +231,8 @@ def test_a_node_that_restarts_behind_new_mappings_is_not_taken_for_a_clone(make)
 
 
 def test_restored_backups_of_both_nodes_do_not_take_over_the_witness(make):
-    """The witness hears only the clones, so it cannot know that the originals still run. These
-    learn of later incarnations from it, and distrust their own states."""
+    """Fault 61: the witness hears only the clones, and cannot know that the originals still run.
+    These learn of later incarnations from it, and distrust their own states."""
     cluster = across_nat(make).boot()
     cluster.block("alpha", "beta")
     clones = cluster.start_clones("alpha", "beta")
