@@ -55,6 +55,7 @@ OWN_MACHINES = (
     "test_directory.py",
     "test_file_locks.py",
     "test_sessions.py",
+    "test_sbd.py",
 )
 VIP = "10.77.0.100/24"
 APP = {"app": {"type": "process", "command": "/bin/sleep infinity", "user": "sam"}}
