@@ -44,6 +44,7 @@ def make_pooled_cluster(make):
     return cluster.seed()
 
 
+@pytest.mark.recipes("failoverd-postgresql.7: PGBOUNCER")
 def test_the_pool_serves_again_after_a_takeover_that_found_all_its_connections_busy(cluster):
     psql = ["psql", "-h", POOLER, "-U", "postgres", "-c", "SELECT pg_sleep(1000)"]
     for _ in range(POOL_SIZE):
@@ -57,6 +58,7 @@ def test_the_pool_serves_again_after_a_takeover_that_found_all_its_connections_b
     assert cluster.ledger.sql(POOLER, "SELECT 1") == ["1"]
 
 
+@pytest.mark.recipes("failoverd-postgresql.7: PGBOUNCER")
 def test_no_transaction_fails_in_twenty_moves_behind_pgbouncer(cluster):
     pgbench = ["env", "PGDATABASE=postgres", "pgbench", "-h", POOLER, "-U", "postgres"]
     code, text = cluster.client.run([*pgbench, "-iq"])

@@ -3,7 +3,9 @@
 
 import pytest
 
-from lab import Role, paths
+from lab import Role, claims, paths
+from lab.clients import Session
+from lab.manual import Manual
 from lab.postgresql import PATIENCE, ROLE, PostgresCluster
 
 READER, ADDRESS = "db-read", "10.77.0.101"
@@ -49,6 +51,22 @@ def test_the_address_changes_sides_and_leaves_a_replica_that_does_not_replay(clu
 
     cluster.inside("alpha", ["sh", "-c", f"kill -CONT {pid}"])
     assert is_served_by_a_replica(cluster, "alpha")
+
+
+@pytest.mark.recipes("failoverd-replication.7: A read-only address")
+def test_a_waiting_reader_opens_a_new_session(make):
+    text = Manual("failoverd-replication.7").block("[role db-read]").replace("10.0.0.", "10.77.0.")
+    *_, (_, name, pairs) = claims.sections(text)
+    reader = Role(READER, resources={name: dict(pairs)}, with_replica=ROLE)
+    cluster = make(PostgresCluster, more_roles=[reader]).boot().seed()
+    assert is_served_by_a_replica(cluster, "beta")
+    session = Session(cluster, cluster.client, ADDRESS, 5432, "postgres")
+    with session.is_renewed():
+        cluster.must("w1", "move", ROLE, "beta", "--wait", timeout=PATIENCE)
+        assert is_served_by_a_replica(cluster, "alpha")
+    with session.is_renewed():
+        cluster.power_off("alpha")
+        assert not is_served_by_a_replica(cluster, "beta")
 
 
 def test_each_node_can_be_drained_in_turn(cluster):

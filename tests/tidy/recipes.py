@@ -17,12 +17,14 @@ import sys
 
 #: In these manuals, a section is a recipe if it has a configuration with one of these sections,
 #: and is not the entry of a key, for which keys.py demands a test.
-#: The guides for Windows and the pages about replication have campaigns of their own.
+#: The guides for Windows are left out, because no test has their products.
 PAGES = {
     "failoverd-examples.7": "role|resource|fence",
     "failoverd-cookbook.7": "role|resource|fence",
     "failoverd-fence.5": "fence",
     "failoverd-network.7": "role|resource|fence",
+    "failoverd-postgresql.7": "role",
+    "failoverd-replication.7": "role",
     "failoverd-resources.7": "role",
     "failoverd-resource-*.5": "role",
 }

@@ -90,6 +90,7 @@ def run(cluster, role, faults, campaign=Campaign):
     campaign(cluster, cluster.ledger, role, ADDRESS, rejoin=40).run(*wishes(faults), KINDS)
 
 
+@pytest.mark.recipes("failoverd-replication.7: DRBD")
 def test_drbd_loses_no_acknowledged_write(lab, image):
     text = (
         MANUAL.block("driver     = drbd")
