@@ -176,7 +176,7 @@ def test_check_refuses_what_does_not_fit_the_disk_of_sbd(sbd, wishes, words):
 
 
 def test_a_node_whose_slot_no_sbd_reads_is_reported_and_stands_back(sbd):
-    """The message for such a node is never obeyed, and the agent succeeds all the same."""
+    """Fault 64: such a node never obeys its message, and the agent succeeds all the same."""
     cluster = sbd(10, "1m", watched=["alpha"])
     lack = "fence beta: no sbd on this node reads its slot"
     assert f"MISSING  {lack}" in cluster.checked("beta")
@@ -248,7 +248,7 @@ def test_kdump_is_believed_although_it_has_no_status(make, tmp_path):
 
 
 def test_a_heuristic_in_front_of_the_real_agent_is_no_fencing(make, tmp_path):
-    """Under Pacemaker, both would be on one level."""
+    """Fault 64: the heuristic succeeds. Under Pacemaker, both would be on one level."""
     heuristic = {"agent": "fence_heuristics_ping", "ping_targets": "127.0.0.1", "verify": "no"}
     sections = {}
     for name in NODES:
