@@ -13,6 +13,7 @@
 #include "proto/base/generation.h"
 #include "proto/base/limits.h"
 #include "proto/base/setup.h"
+#include "proto/explain/template.h"
 #include "proto/state/copy_state.h"
 #include "proto/state/effect.h"
 
@@ -623,30 +624,15 @@ static const struct sentence {
 static void expand(const char *text, const struct words *w, char *out, size_t size)
 {
 	char epoch[24], count[12], total[12];
-	const struct {
-		const char *name, *value;
-	} parts[] = {{"{role}", w->role},   {"{peer}", w->peer},
-	             {"{other}", w->other}, {"{span}", w->span},
-	             {"{epoch}", epoch},    {"{count}", count},
-	             {"{total}", total},    {"{constraint}", w->constraint}};
-	size_t used = 0;
+	const struct template_part parts[] = {
+	    {"{role}", w->role},   {"{peer}", w->peer},
+	    {"{other}", w->other}, {"{span}", w->span},
+	    {"{epoch}", epoch},    {"{count}", count},
+	    {"{total}", total},    {"{constraint}", w->constraint}};
 	snprintf(epoch, sizeof epoch, "%" PRIu64, w->decision->epoch);
 	snprintf(count, sizeof count, "%" PRIu32, w->decision->count);
 	snprintf(total, sizeof total, "%" PRIu32, w->decision->total);
-	while (*text != '\0' && used < size) {
-		const int plain = (int)strcspn(text, "{");
-		const char *next = text + plain, *value = "";
-		for (size_t i = 0; *next == '{'; i++) {
-			assert(i < sizeof parts / sizeof parts[0]);
-			if (strncmp(next, parts[i].name, strlen(parts[i].name)) != 0)
-				continue;
-			value = parts[i].value;
-			next += strlen(parts[i].name);
-			break;
-		}
-		used += (size_t)snprintf(out + used, size - used, "%.*s%s", plain, text, value);
-		text = next;
-	}
+	template_expand(text, parts, sizeof parts / sizeof parts[0], out, size);
 }
 
 enum log_level decision_level(const struct decision *decision)
