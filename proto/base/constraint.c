@@ -23,6 +23,7 @@ void constraint_text(const struct setup *setup, struct constraint constraint,
 	    [CONSTRAINT_REPLICA] = {"only on a node with a current copy of ", ""},
 	    [CONSTRAINT_PRIMARY] = {"a current replica of ", " is preferred to the primary"},
 	    [CONSTRAINT_INFLUENCE] = {"", ", which follows it, can run only on another node"},
+	    [CONSTRAINT_STUCK] = {"the stop of ", ", which follows it, has not succeeded"},
 	};
 	out[0] = '\0';
 	if (constraint.kind != CONSTRAINT_NONE)

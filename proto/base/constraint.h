@@ -20,8 +20,9 @@ enum constraint_kind {
 	CONSTRAINT_REPLICA,    /* the node has no current copy of the role's data */
 	CONSTRAINT_PRIMARY,    /* the node has the role's primary, and another a current replica */
 	CONSTRAINT_INFLUENCE,  /* the role follows this one, and can run only on another node */
+	CONSTRAINT_STUCK,      /* the role follows this one, and its stop has not succeeded */
 };
-enum { CONSTRAINT_KINDS = CONSTRAINT_INFLUENCE + 1 };
+enum { CONSTRAINT_KINDS = CONSTRAINT_STUCK + 1 };
 
 struct constraint {
 	enum constraint_kind kind;

@@ -15,7 +15,6 @@
 #include "proto/policy/failback.h"
 
 #include "proto/policy/fitness.h"
-#include "proto/policy/flapping.h"
 #include "proto/policy/maintenance.h"
 #include "proto/policy/penalty.h"
 #include "proto/policy/placement.h"
@@ -149,19 +148,12 @@ static uint64_t avoided_roles(const struct member *m, uint8_t r)
 	return roles & ~family;
 }
 
-static uint8_t head_of_family(const struct setup *setup, uint8_t r)
-{
-	while (scheduler_leader(setup, r) != ROLES_MAX)
-		r = scheduler_leader(setup, r);
-	return r;
-}
-
 /* Those of `roles` whose family chooses its node before `r` does. */
 static uint64_t placed_earlier(const struct member *m, uint64_t roles, uint8_t r)
 {
 	for (uint64_t left = roles; left != 0; left &= left - 1) {
 		const uint8_t other = (uint8_t)__builtin_ctzll(left);
-		if (!set_has(placement_earlier(m, r), head_of_family(m->setup, other)))
+		if (!set_has(placement_earlier(m, r), scheduler_head(m->setup, other)))
 			roles &= ~role_bit(other);
 	}
 	return roles;
@@ -195,13 +187,25 @@ static uint16_t preferred_nodes(const struct member *m, uint8_t r, struct instan
 	return nodes == 0 ? 0 : nodes & rank_targets(m, r, now);
 }
 
-/* No other role is stopped for a failback. */
+/* A leader stops only after its followers, and the others would be down while it waits for one. */
+static bool has_stopping_follower(const struct member *m, uint8_t r)
+{
+	for (uint64_t left = scheduler_family(m->setup, r); left != 0; left &= left - 1)
+		if (m->roles[__builtin_ctzll(left)].claim.state == CLAIM_RELEASING)
+			return true;
+	return false;
+}
+
+/* No other role is stopped for a failback, and no follower loses its retries. */
 static uint8_t harmless_target(const struct member *m, uint8_t r, uint16_t nodes,
                                struct instant now)
 {
 	struct schedule s;
+	if (has_stopping_follower(m, r))
+		return NO_MEMBER;
 	rank_observe(m, scheduler_scope(m->setup, r), now, &s);
 	s.forbidden = COST_DISPLACES;
+	nodes &= (uint16_t)~scheduler_stranding_nodes(&s, r);
 	return scheduler_move(&s, r, nodes) ? s.nodes[r] : NO_MEMBER;
 }
 
@@ -217,7 +221,7 @@ static bool would_make_way(const struct member *m, uint64_t roles, uint8_t r, ui
 	s.forbidden |= COST_AVOIDED | COST_FAILED | COST_QUARANTINE;
 	for (; roles != 0; roles &= roles - 1) {
 		const uint8_t other = (uint8_t)__builtin_ctzll(roles);
-		const uint8_t head = head_of_family(m->setup, other);
+		const uint8_t head = scheduler_head(m->setup, other);
 		if (s.nodes[other] == node &&
 		    !(m->setup->roles[head].fails_back && scheduler_move(&s, head, UINT16_MAX) &&
 		      s.costs[head][s.nodes[head]] < s.costs[head][node]))
@@ -314,8 +318,7 @@ uint8_t failback_better_node(struct step *step, uint8_t r)
 	return target;
 }
 
-/* Whether a follower is down here, and none is on its way up or down. A follower whose stop has
- * failed keeps its claim, and so keeps the family here. */
+/* Whether a follower is down here, and none is on its way up or down. */
 static bool misses_follower(const struct member *m, uint8_t r)
 {
 	bool misses = false;
@@ -325,10 +328,10 @@ static bool misses_follower(const struct member *m, uint8_t r)
 			return false;
 		misses |= claim == CLAIM_NONE;
 	}
-	return misses;
+	return misses && !has_stopping_follower(m, r);
 }
 
-/* A follower that is being stopped, or that failover_limit holds back, would gain nothing. */
+/* A follower that is being stopped would gain nothing. */
 static uint8_t reuniting_target(const struct member *m, uint8_t r, struct instant now,
                                 uint8_t *follower)
 {
@@ -339,8 +342,7 @@ static uint8_t reuniting_target(const struct member *m, uint8_t r, struct instan
 	rank_observe(m, scheduler_scope(m->setup, r), now, &s);
 	for (uint64_t left = influential_followers(m, r); left != 0; left &= left - 1) {
 		const uint8_t o = (uint8_t)__builtin_ctzll(left);
-		if (s.nodes[o] == NO_MEMBER && (request_is_pending(m, o, REQUEST_STOP, now) ||
-		                                flapping_wait(m, o, now).ns > 0))
+		if (s.nodes[o] == NO_MEMBER && request_is_pending(m, o, REQUEST_STOP, now))
 			s.wanted &= ~role_bit(o);
 	}
 	scheduler_run(&s);
@@ -350,11 +352,16 @@ static uint8_t reuniting_target(const struct member *m, uint8_t r, struct instan
 	return *follower == ROLES_MAX ? NO_MEMBER : s.nodes[r];
 }
 
+struct instant failback_family_stays_until(const struct member *m, uint8_t r)
+{
+	const struct role *role = &m->roles[r];
+	return instant_plus(role->claim.since, wait_of((struct span){0}, role->influence.returns));
+}
+
 uint8_t failback_follower_node(struct step *step, uint8_t r, uint8_t *follower)
 {
 	const struct member *m = step->m;
-	struct role *role = &step->m->roles[r];
-	struct influence *influence = &role->influence;
+	struct influence *influence = &step->m->roles[r].influence;
 	uint8_t target = NO_MEMBER;
 	if (m->setup->roles[r].with == 0 && misses_follower(m, r) &&
 	    may_hand_over(step, r, RELEASE_CONSTRAINT))
@@ -366,7 +373,7 @@ uint8_t failback_follower_node(struct step *step, uint8_t r, uint8_t *follower)
 	influence->since = instant_earlier(influence->since, step->now);
 	const struct instant due = instant_later(
 	    instant_plus(influence->since, span_times(m->timing.heartbeat, SETTLING_HEARTBEATS)),
-	    instant_plus(role->claim.since, wait_of((struct span){0}, influence->returns)));
+	    failback_family_stays_until(m, r));
 	if (!step_reached(step, due))
 		return NO_MEMBER;
 	influence->left_at = step->now;

@@ -16,5 +16,7 @@ uint8_t failback_target(struct step *step, uint8_t role);
 uint8_t failback_better_node(struct step *step, uint8_t role);
 /* Likewise a node that can run a follower which cannot run here; *follower is then set to it. */
 uint8_t failback_follower_node(struct step *step, uint8_t role, uint8_t *follower);
+/* Before this time the owner does not hand the role over for the sake of a follower. */
+struct instant failback_family_stays_until(const struct member *m, uint8_t role);
 /* This member became the owner. */
 void failback_taken(struct step *step, uint8_t role);

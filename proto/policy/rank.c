@@ -132,6 +132,9 @@ static void locate(const struct member *m, uint8_t r, struct instant now, struct
 		const enum claim_state claim = fresh_claim(m, r, p, now);
 		if (claim == CLAIM_NONE)
 			continue;
+		if (p == m->setup->self ? m->roles[r].claim.may_run
+		                        : m->peers[p].roles[r].report.may_run)
+			s->stickiness.stuck |= role_bit(r);
 		if (claim == CLAIM_RELEASING ||
 		    (p == m->setup->self ? m->leaving : m->peers[p].leaving))
 			leaving |= member_bit(p);
@@ -221,7 +224,7 @@ void rank_observe(const struct member *m, uint64_t scope, struct instant now, st
 	s->setup = setup;
 	s->order = m->order;
 	s->scope = scope;
-	s->wanted = s->forbidden = s->quarantined = s->paused = 0;
+	s->wanted = s->limited = s->forbidden = s->quarantined = s->paused = 0;
 	s->stickiness = (struct stickiness){0};
 	memset(s->nodes, NO_MEMBER, sizeof s->nodes);
 	for (uint8_t p = 0; p < setup->member_count; p++) {
@@ -240,6 +243,7 @@ void rank_observe(const struct member *m, uint64_t scope, struct instant now, st
 			continue;
 		s->candidates[r] = candidates_of(m, r, opaque, now);
 		s->wanted |= is_wanted(m, r, now) ? role_bit(r) : 0;
+		s->limited |= flapping_wait(m, r, now).ns > 0 ? role_bit(r) : 0;
 	}
 }
 
@@ -460,8 +464,7 @@ bool rank_is_home(const struct member *m, uint8_t r, struct instant now)
 uint8_t rank_next(const struct member *m, uint8_t r, uint8_t owner, struct instant now)
 {
 	struct schedule s;
-	while (scheduler_leader(m->setup, r) != ROLES_MAX)
-		r = scheduler_leader(m->setup, r);
+	r = scheduler_head(m->setup, r);
 	schedule_again(m, r, member_bit(owner), now, &s);
 	return s.nodes[r];
 }

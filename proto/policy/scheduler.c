@@ -34,6 +34,13 @@ uint8_t scheduler_leader(const struct setup *setup, uint8_t r)
 	return setup->roles[r].with == 0 ? ROLES_MAX : first(setup->roles[r].with);
 }
 
+uint8_t scheduler_head(const struct setup *setup, uint8_t r)
+{
+	while (scheduler_leader(setup, r) != ROLES_MAX)
+		r = scheduler_leader(setup, r);
+	return r;
+}
+
 /* `r` and the roles that follow it; with `needs_influence`, only through roles that have that. */
 static uint64_t gather_followers(const struct setup *setup, uint8_t r, bool needs_influence)
 {
@@ -101,8 +108,7 @@ static void visit_family(struct ordering *o, uint8_t r)
 {
 	if (set_has(o->visited, r))
 		return;
-	while (scheduler_leader(o->setup, r) != ROLES_MAX)
-		r = scheduler_leader(o->setup, r);
+	r = scheduler_head(o->setup, r);
 	const uint64_t family = scheduler_family(o->setup, r);
 	o->visited |= family;
 	for (uint64_t left = family; left != 0; left &= left - 1) {
@@ -361,6 +367,7 @@ static void unstick(struct stickiness *stickiness, uint64_t roles)
 	stickiness->pinned &= ~roles;
 	stickiness->up &= ~roles;
 	stickiness->claimed &= ~roles;
+	stickiness->stuck &= ~roles;
 }
 
 void scheduler_evict(struct schedule *s, uint8_t r)
@@ -525,16 +532,22 @@ bool scheduler_gives_way(const struct schedule *s, uint8_t r)
 	return false;
 }
 
-bool scheduler_move(struct schedule *s, uint8_t r, uint16_t targets)
+/* As scheduler_move, but only those of `needed` that run now have to arrive. */
+static bool move_family(struct schedule *s, uint8_t r, uint16_t targets, uint64_t needed)
 {
 	const struct stickiness stickiness = s->stickiness;
+	const uint64_t stuck = stickiness.stuck & scheduler_family(s->setup, r) & ~role_bit(r);
 	uint8_t nodes[ROLES_MAX];
 	uint64_t moving = 0;
 	struct run run;
 	memcpy(nodes, s->nodes, sizeof nodes);
 	targets &= (uint16_t) ~(member_bit(s->nodes[r]) | s->candidates[r].mismatch);
 	const uint64_t coming = starts_on_arrival(s, r, targets);
-	for (uint64_t left = scheduler_family(s->setup, r); left != 0; left &= left - 1) {
+	if (stuck != 0) {
+		s->constraints[r] = (struct constraint){CONSTRAINT_STUCK, first(stuck)};
+		return false;
+	}
+	for (uint64_t left = needed; left != 0; left &= left - 1) {
 		if (s->nodes[first(left)] == NO_MEMBER)
 			continue;
 		moving |= role_bit(first(left));
@@ -568,89 +581,181 @@ static unsigned failures_on(const struct candidates *candidates, uint8_t node)
  * follower that fails everywhere moves its family at most twice to each node, and then never. */
 static bool has_better_chance(const struct candidates *candidates, uint8_t from, uint8_t to)
 {
-	return !set_has(candidates->broken | candidates->mismatch, to) &&
+	return !set_has(candidates->broken, to) &&
 	       (!set_has(candidates->retrying, from) ||
 	        failures_on(candidates, to) < failures_on(candidates, from));
 }
 
-/* Whether the change from `before` to `after` stops only roles that matter less than `follower`,
- * and takes no role to a node on which it is broken. */
-static bool is_worth_it(const struct schedule *before, const struct schedule *after,
-                        uint64_t family, uint8_t follower)
+static uint16_t willing_nodes(const struct candidates *candidates)
+{
+	return candidates->ready | candidates->retrying;
+}
+
+/* Whether the role is to run, and is down although the role that it is with has a node. A role
+ * whose own leader is down does not count: it has failed nowhere, so any node would look better. */
+static bool is_missing(const struct schedule *s, uint8_t r)
+{
+	const uint8_t leader = scheduler_leader(s->setup, r);
+	return set_has(s->wanted, r) && s->nodes[r] == NO_MEMBER && leader != ROLES_MAX &&
+	       s->nodes[leader] != NO_MEMBER;
+}
+
+static uint64_t missing_followers(const struct schedule *s, uint8_t r)
+{
+	uint64_t down = 0;
+	for (uint64_t left = scheduler_influencers(s->setup, r); left != 0; left &= left - 1)
+		if (first(left) != r && is_missing(s, first(left)))
+			down |= role_bit(first(left));
+	return down;
+}
+
+/* The missing followers that the node of `r` will try again. */
+static uint64_t retried_followers(const struct schedule *s, uint8_t r)
+{
+	uint64_t roles = set_has(s->paused, s->nodes[r]) ? 0 : missing_followers(s, r);
+	for (uint64_t left = roles; left != 0; left &= left - 1)
+		if (!set_has(s->candidates[first(left)].retrying, s->nodes[r]))
+			roles &= ~role_bit(first(left));
+	return roles;
+}
+
+uint16_t scheduler_stranding_nodes(const struct schedule *s, uint8_t r)
+{
+	uint16_t nodes = 0;
+	for (uint64_t left = retried_followers(s, r); left != 0; left &= left - 1)
+		nodes |= (uint16_t)~willing_nodes(&s->candidates[first(left)]);
+	return nodes;
+}
+
+bool scheduler_move(struct schedule *s, uint8_t r, uint16_t targets)
+{
+	struct constraint blame = UNCONSTRAINED;
+	for (uint64_t left = retried_followers(s, r); left != 0; left &= left - 1) {
+		const struct candidates *candidates = &s->candidates[first(left)];
+		for (uint8_t node = 0; node < s->setup->member_count; node++) {
+			if (!set_has(targets & s->candidates[r].ready, node) ||
+			    set_has(candidates->ready, node) ||
+			    !has_better_chance(candidates, node, s->nodes[r]))
+				continue;
+			targets &= (uint16_t)~member_bit(node);
+			blame = (struct constraint){CONSTRAINT_FOLLOWER, first(left)};
+		}
+	}
+	const bool moves = move_family(s, r, targets, scheduler_family(s->setup, r));
+	if (!moves && s->constraints[r].kind == CONSTRAINT_NONE)
+		s->constraints[r] = blame;
+	return moves;
+}
+
+/* What the nodes say against a move of the family of `r` to `node` for `follower`. A node whose
+ * probes have no result, as after a reload, only seems to be ready. */
+static enum stay_reason judge_node(const struct schedule *s, uint8_t r, uint8_t follower,
+                                   uint8_t node)
+{
+	const struct candidates *leader = &s->candidates[r], *own = &s->candidates[follower];
+	if (node == s->nodes[r] || !set_has(willing_nodes(own), node))
+		return STAY_NO_NODE;
+	if (!set_has(leader->ready, node) || set_has(leader->mismatch, node))
+		return STAY_LEADER;
+	if (!has_better_chance(own, s->nodes[r], node))
+		return STAY_FAILED;
+	if (!set_has(own->ready, node) || set_has(own->mismatch, node) ||
+	    own->penalties[node] == PENALTY_UNKNOWN || leader->penalties[node] == PENALTY_UNKNOWN)
+		return STAY_UNPROVEN;
+	return set_has(s->quarantined, node) ? STAY_QUARANTINE : STAY_PENDING;
+}
+
+/* The change from `before` to `after` may stop only roles that matter less than `follower`, and
+ * take no role with influence to a node on which it is broken. */
+static struct stay judge_harm(const struct schedule *before, const struct schedule *after,
+                              uint8_t head, uint8_t follower)
 {
 	const struct setup_role *roles = before->setup->roles;
+	const uint64_t family = scheduler_family(before->setup, head);
+	const uint64_t needed = scheduler_influencers(before->setup, head);
+	const uint8_t node = after->nodes[head];
 	for (uint64_t left = before->scope; left != 0; left &= left - 1) {
 		const uint8_t r = first(left);
 		if (before->nodes[r] == NO_MEMBER || before->nodes[r] == after->nodes[r])
 			continue;
-		if (set_has(family, r) ? set_has(before->candidates[r].broken, after->nodes[r])
-		                       : roles[r].priority >= roles[follower].priority)
-			return false;
+		if (set_has(needed, r) && set_has(before->candidates[r].broken, node))
+			return (struct stay){STAY_BROKEN, node, {CONSTRAINT_NONE, r}};
+		if (!set_has(family, r) && roles[r].priority >= roles[follower].priority)
+			return (struct stay){STAY_PRIORITY, node, {CONSTRAINT_NONE, r}};
 	}
-	return true;
+	return (struct stay){STAY_PENDING, node, UNCONSTRAINED};
 }
 
-/* The first follower of `down` that gains by a move of the family of `r` to `node`, or ROLES_MAX.
- * Sets *cost to what speaks against that node. */
-static uint8_t try_node(const struct schedule *s, uint8_t r, uint64_t down, uint8_t node,
-                        uint32_t *cost)
+/* What keeps the family of `r` from a node against which nothing speaks. */
+static enum stay_reason judge_hold(const struct schedule *s, uint8_t r, uint8_t follower)
 {
-	uint64_t hopeful = 0;
-	for (; down != 0; down &= down - 1) {
-		const struct candidates *candidates = &s->candidates[first(down)];
-		if (set_has(candidates->ready, node) &&
-		    has_better_chance(candidates, s->nodes[r], node))
-			hopeful |= role_bit(first(down));
-	}
-	if (hopeful == 0)
-		return ROLES_MAX;
-	struct schedule after = *s;
-	if (!scheduler_move(&after, r, member_bit(node)))
-		return ROLES_MAX;
-	*cost = after.costs[r][node];
-	for (; hopeful != 0; hopeful &= hopeful - 1)
-		if (after.nodes[first(hopeful)] == node &&
-		    is_worth_it(s, &after, scheduler_family(s->setup, r), first(hopeful)))
-			return first(hopeful);
-	return ROLES_MAX;
+	if (!set_has(scheduler_influencers(s->setup, r), follower))
+		return STAY_INFLUENCE;
+	if (set_has(s->stickiness.pinned, r))
+		return STAY_MAINTENANCE;
+	if (set_has(s->paused, s->nodes[r]))
+		return STAY_PAUSED;
+	return set_has(s->limited, follower) ? STAY_LIMIT : STAY_PENDING;
 }
 
-/* The followers with influence that are to run, and have no node. */
-static uint64_t missing_followers(const struct schedule *s, uint8_t r)
+/* What keeps the family of `r` from `node`, where `follower` might run. With STAY_PENDING, *after
+ * is the result of the move. */
+static struct stay try_node(const struct schedule *s, uint8_t r, uint8_t follower, uint8_t node,
+                            struct schedule *after)
 {
-	uint64_t down = scheduler_influencers(s->setup, r) & s->wanted;
-	for (uint64_t left = down; left != 0; left &= left - 1)
-		if (s->nodes[first(left)] != NO_MEMBER)
-			down &= ~role_bit(first(left));
-	return down;
+	struct stay why = {judge_node(s, r, follower, node), node, UNCONSTRAINED};
+	if (why.reason != STAY_PENDING)
+		return why;
+	*after = *s;
+	if (!move_family(after, r, member_bit(node), scheduler_influencers(s->setup, r)))
+		return (struct stay){STAY_CONSTRAINT, node, after->constraints[r]};
+	if (after->nodes[follower] != node)
+		return (struct stay){STAY_CONSTRAINT, node, {CONSTRAINT_FOLLOWER, follower}};
+	why = judge_harm(s, after, r, follower);
+	if (why.reason == STAY_PENDING)
+		why.reason = judge_hold(s, r, follower);
+	return why;
+}
+
+struct stay scheduler_stay(const struct schedule *s, uint8_t follower)
+{
+	const uint8_t r = scheduler_head(s->setup, follower);
+	const struct setup_role *head = &s->setup->roles[r];
+	struct stay least = {STAY_NO_NODE, NO_MEMBER, UNCONSTRAINED};
+	struct schedule after;
+	if (!is_missing(s, follower))
+		return (struct stay){STAY_NONE, NO_MEMBER, UNCONSTRAINED};
+	for (uint8_t i = 0; i < head->node_count; i++) {
+		const struct stay why = try_node(s, r, follower, head->nodes[i], &after);
+		if (why.reason > least.reason)
+			least = why;
+	}
+	return least;
 }
 
 bool scheduler_misses_follower(const struct schedule *s, uint8_t r)
 {
-	return set_has(s->scope, r) && s->setup->roles[r].with == 0 && s->nodes[r] != NO_MEMBER &&
-	       !set_has(s->stickiness.pinned, r) && !set_has(s->paused, s->nodes[r]) &&
-	       missing_followers(s, r) != 0;
+	return set_has(s->scope, r) && s->setup->roles[r].with == 0 && missing_followers(s, r) != 0;
 }
 
 uint8_t scheduler_reunite(struct schedule *s, uint8_t r, uint16_t targets)
 {
-	const uint64_t down = missing_followers(s, r);
 	uint8_t best = NO_MEMBER, follower = ROLES_MAX;
-	uint32_t least = UINT32_MAX, cost = 0;
-	if (s->nodes[r] == NO_MEMBER)
-		return ROLES_MAX;
-	for (uint8_t node = 0; down != 0 && node < s->setup->member_count; node++) {
-		if (!set_has(targets, node) || set_has(s->quarantined, node))
-			continue;
-		const uint8_t gainer = try_node(s, r, down, node, &cost);
-		if (gainer == ROLES_MAX || cost >= least)
-			continue;
-		least = cost;
-		best = node;
-		follower = gainer;
+	uint32_t least = UINT32_MAX;
+	struct schedule after;
+	for (uint64_t down = missing_followers(s, r); down != 0; down &= down - 1) {
+		for (uint8_t node = 0; node < s->setup->member_count; node++) {
+			if (!set_has(targets, node) ||
+			    try_node(s, r, first(down), node, &after).reason != STAY_PENDING ||
+			    after.costs[r][node] >= least)
+				continue;
+			least = after.costs[r][node];
+			best = node;
+			follower = first(down);
+		}
 	}
 	if (best != NO_MEMBER)
-		(void)scheduler_move(s, r, member_bit(best));
+		(void)move_family(s, r, member_bit(best), scheduler_influencers(s->setup, r));
 	return follower;
 }
 

@@ -14,6 +14,7 @@
 
 #include "proto/base/constraint.h"
 #include "proto/base/setup.h"
+#include "proto/base/stay.h"
 
 /* How firmly roles hold their nodes. Of two roles that cannot share a node the pinned one stays,
  * then the one with the higher priority, the one that is up, the one that is claimed, and the
@@ -22,6 +23,7 @@ struct stickiness {
 	uint64_t pinned; /* in maintenance */
 	uint64_t up;
 	uint64_t claimed; /* but not one that waits for another role before it starts */
+	uint64_t stuck;   /* its stop has not succeeded, so its leader cannot stop either */
 };
 
 /* What the nodes say of one role. */
@@ -57,6 +59,7 @@ struct schedule {
 	const uint8_t *order;      /* borrowed; of scheduler_order */
 	uint64_t scope;            /* the roles to look at; see scheduler_scope */
 	uint64_t wanted;           /* those that are to run */
+	uint64_t limited;          /* those that failover_limit keeps from another node */
 	struct stickiness stickiness;
 	uint16_t quarantined;
 	uint16_t paused;    /* their roles are likely to need another node soon */
@@ -73,6 +76,8 @@ struct schedule {
 
 /* The role that `role` is with; ROLES_MAX: none. */
 uint8_t scheduler_leader(const struct setup *setup, uint8_t role);
+/* The leader of the whole family of `role`, which may be `role` itself. */
+uint8_t scheduler_head(const struct setup *setup, uint8_t role);
 /* `role` and all roles that follow it, directly or not. */
 uint64_t scheduler_family(const struct setup *setup, uint8_t role);
 /* `role` and those of its family that may make it move: they, and every role between them and
@@ -107,19 +112,25 @@ bool scheduler_gives_way(const struct schedule *schedule, uint8_t role);
 
 /*
  * A planned move of `role` with all its followers to the best of `targets`, and then scheduler_run
- * for the roles that this displaces. False: no target can start those that run now; then `nodes`
- * is as before, and constraints[role] names the role that is in the way, if one is.
+ * for the roles that this displaces. False: no target can start those that run now, or a follower
+ * that is down would bring the family back; then `nodes` is as before, and constraints[role] names
+ * the role that is in the way, if one is.
  */
 bool scheduler_move(struct schedule *schedule, uint8_t role, uint16_t targets);
+/* The nodes on which a follower of `role` could not even try, although it has influence and is
+ * retried where `role` is. */
+uint16_t scheduler_stranding_nodes(const struct schedule *schedule, uint8_t role);
 
 /*
  * After scheduler_run: moves the family of `role`, which follows no other, to the best of `targets`
- * on which a follower with influence can run that is down now. Every role of the family that runs
- * comes along. Returns that follower; ROLES_MAX: the family stays, and `schedule` is unchanged.
+ * on which a follower with influence can run that is down now. Every other one that runs comes
+ * along. Returns that follower; ROLES_MAX: the family stays, and `schedule` is unchanged.
  */
 uint8_t scheduler_reunite(struct schedule *schedule, uint8_t role, uint16_t targets);
-/* Whether `role` leads a family that runs without a follower with influence, and is free to move:
- * it is neither in maintenance nor on a paused node. */
+/* After scheduler_run: why scheduler_reunite does not move the family for `follower`. Of several
+ * nodes it names the one that lacks least. */
+struct stay scheduler_stay(const struct schedule *schedule, uint8_t follower);
+/* Whether `role` leads a family that runs without a follower with influence. */
 bool scheduler_misses_follower(const struct schedule *schedule, uint8_t role);
 /* Calls scheduler_reunite for each such family, with all nodes as its targets. */
 void scheduler_reunite_all(struct schedule *schedule);

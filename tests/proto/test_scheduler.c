@@ -84,6 +84,22 @@ START_TEST(only_a_follower_with_a_higher_priority_displaces_a_role_to_join_its_l
 }
 END_TEST
 
+START_TEST(no_family_moves_while_the_stop_of_a_follower_has_not_succeeded)
+{
+	struct input *in = input_of(3);
+	in->setup.roles[R1].with = in->setup.roles[R2].with = role_bit(R0);
+	in->s.candidates[R1].ready = member_bit(B);
+	in->s.wanted &= ~role_bit(R2);
+	in->s.stickiness.stuck = role_bit(R2);
+	up(in, R0, A);
+	run(in);
+	ck_assert_uint_eq(scheduler_reunite(&in->s, R0, ALL), ROLES_MAX);
+	ck_assert(!move(in, R0, ALL));
+	ck_assert_int_eq(in->s.constraints[R0].kind, CONSTRAINT_STUCK);
+	ck_assert_uint_eq(in->s.constraints[R0].role, R2);
+}
+END_TEST
+
 START_TEST(a_role_gives_way_only_to_a_higher_priority)
 {
 	for (uint16_t priority = 0; priority < 2; priority++) {
@@ -307,6 +323,7 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    only_a_follower_with_a_higher_priority_displaces_a_role_to_join_its_leader,
+	    no_family_moves_while_the_stop_of_a_follower_has_not_succeeded,
 	    a_role_gives_way_only_to_a_higher_priority,
 	    later_families_count_what_earlier_ones_took,
 	    a_move_needs_room_for_the_followers_of_followers,
