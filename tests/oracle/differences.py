@@ -255,12 +255,29 @@ def whole_family(step: Step, cib: Cib) -> None:
                     del scores[node]
 
 
+def keep_only(cib: Cib, name: str, nodes: Iterable[str]) -> None:
+    scores = cib.groups[name].scores
+    for node in scores.keys() - set(nodes):
+        del scores[node]
+
+
+def retried_follower(step: Step, cib: Cib) -> None:
+    """A leader passes over the nodes that a follower does not list, while that one is retried."""
+    for name in filter(step.stays, step.leaders()):
+        for follower in map(step.case.role, set(step.family(name)) - step.ours.keys()):
+            if follower.leader in step.ours and (follower.name, step.ours[name]) in step.cib.broken:
+                keep_only(cib, name, follower.nodes)
+
+
 def order_holds(step: Step, cib: Cib) -> None:
     """A family stays where it is while a role that it starts after is down."""
     for name in filter(step.stays, step.leaders()):
         firsts = {first for member in step.arriving(name) for first in step.case.role(member).after}
         if firsts - step.ours.keys():
             cib.groups[name].stickiness = 6 * PROBE
+        # Only a role of the family itself can be started by a move for a follower.
+        if firsts - step.ours.keys() - set(step.family(name)):
+            keep_only(cib, name, [step.ours[name]])
 
 
 def boot_wait(step: Step, cib: Cib) -> None:
@@ -284,6 +301,7 @@ RULES: dict[str, Callable[[Step, Cib], None]] = {
     "stops nothing": stops_nothing,
     "last node": last_node,
     "whole family": whole_family,
+    "retried follower": retried_follower,
     "order": order_holds,
     "boot wait": boot_wait,
 }
