@@ -15,6 +15,7 @@ proto_sources = files(
   'explain/decision.c',
   'explain/reload_order.c',
   'explain/silent_paths.c',
+  'explain/stay_view.c',
   'explain/template.c',
   'explain/version_skew.c',
   'explain/view.c',

@@ -28,8 +28,10 @@ struct inquiry {
 	bool is_behind;         /* and before the time in question */
 	char self[NAME_BYTES];  /* a copy, as entries move when they grow */
 	char owner[NAME_BYTES]; /* likewise */
-	struct entries entries; /* owned */
-	struct why why;         /* borrows from them */
+	char
+	    stay[WHY_SENTENCE_BYTES]; /* why the leader does not move for the role; "": no matter */
+	struct entries entries;       /* owned */
+	struct why why;               /* borrows from them */
 };
 
 /* NULL: no daemon answers, or it is not the one whose journal was read. */
@@ -79,19 +81,38 @@ static enum code read_journals(struct inquiry *inquiry, struct error *error)
 	return code;
 }
 
+/* The role in question, in the answer of `member` to a request for its status. */
+static const cJSON *role_in(const struct inquiry *inquiry, const cJSON *found, const char *member)
+{
+	const cJSON *status = json_get(json_named(json_get(found, "members"), member), "document");
+
+	return json_named(json_get(status, "roles"), inquiry->query.role);
+}
+
+/* Only the node of the family knows of its back-off, so its answer is preferred. */
+static void ask_why_family_stays(struct inquiry *inquiry, const cJSON *stay)
+{
+	const char *node = json_string(stay, "on", inquiry->self);
+	cJSON *found = strcmp(node, inquiry->self) == 0 ? NULL : ask(inquiry, "status", node);
+	const cJSON *there = json_get(role_in(inquiry, found, node), "family_stays");
+
+	(void)snprintf(inquiry->stay, sizeof inquiry->stay, "%s",
+	               json_string(there, "detail", json_string(stay, "detail", "")));
+	cJSON_Delete(found);
+}
+
 /* The daemon may know of an owner whose journal is missing or behind. */
 static void ask_for_owner(struct inquiry *inquiry)
 {
 	cJSON *found = ask(inquiry, "status", inquiry->self);
-	const cJSON *status =
-	    json_get(json_named(json_get(found, "members"), inquiry->self), "document");
-	const cJSON *role = json_named(json_get(status, "roles"), inquiry->query.role);
+	const cJSON *role = role_in(inquiry, found, inquiry->self);
 	const char *phase = json_string(role, "phase", "");
 
 	(void)snprintf(inquiry->owner, sizeof inquiry->owner, "%s", json_string(role, "owner", ""));
 	inquiry->query.is_unheard = strcmp(phase, "unknown") == 0;
 	if (inquiry->query.is_unheard || strcmp(phase, "up") == 0)
 		inquiry->query.owner = inquiry->owner;
+	ask_why_family_stays(inquiry, json_get(role, "family_stays"));
 	cJSON_Delete(found);
 }
 
@@ -126,9 +147,9 @@ static void print_steps(const struct steps *steps, int64_t began_ms, const char 
 	}
 }
 
-static void print_why(const struct why *why, const char *role)
+static void print_why(const struct why *why, const char *role, const char *stay)
 {
-	const char *const ends[] = {why->outage, why->attempts, why->more};
+	const char *const ends[] = {why->outage, why->attempts, stay, why->more};
 	char time[MOMENT_BYTES], zone[ZONE_BYTES];
 	const char *gap = "\n";
 
@@ -163,7 +184,7 @@ static enum exit_code explain(struct inquiry *inquiry)
 		return command_fail(inquiry->options, "the journals have no record of role %s%s",
 		                    role,
 		                    inquiry->query.at_ms == INT64_MAX ? "" : " up to that time");
-	print_why(&inquiry->why, role);
+	print_why(&inquiry->why, role, inquiry->query.at_ms == INT64_MAX ? inquiry->stay : "");
 	return EXIT_DONE;
 }
 

@@ -28,6 +28,13 @@ def break_server(cluster, directory):
     assert cluster.command("w1", "restart", "server")[0] == 1
 
 
+def wait_for_text(cluster, text, *command):
+    def screen():
+        return cluster.command("w1", *command)[1]
+
+    cluster.wait_for(lambda: text in screen(), screen)
+
+
 def test_a_broken_server_takes_its_address_to_the_idle_node(make, tmp_path):
     cluster = make(timing="lan", roles=family(tmp_path)).boot()
     cluster.wait_up("server", A)
@@ -37,9 +44,23 @@ def test_a_broken_server_takes_its_address_to_the_idle_node(make, tmp_path):
     cluster.wait_up("server", B)
     cluster.probe("ip").wait_owner(B, 10)
     cause = "ip went from alpha to beta: server, which follows it, can run only on another node"
-    cluster.wait_for(
-        lambda: cause in cluster.must("w1", "why", "ip"), lambda: cluster.must("w1", "why", "ip")
-    )
+    wait_for_text(cluster, cause, "why", "ip")
+
+
+def test_why_on_another_member_knows_the_back_off_of_a_family_that_came_back(make, tmp_path):
+    cluster = make(timing="lan", roles=family(tmp_path)).boot()
+    cluster.wait_up("server", A)
+
+    for old, new in ((A, B), (B, A)):
+        (tmp_path / old).touch()
+        assert cluster.command("w1", "restart", "server")[0] == 1
+        cluster.wait_up("server", new)
+        (tmp_path / old).unlink()
+        cluster.must("w1", "clear", "server", old)
+    break_server(cluster, tmp_path)
+
+    reason = "ip stays on alpha without server: it came back lately, and moves to beta in "
+    wait_for_text(cluster, reason, "why", "server")
 
 
 @pytest.mark.keys(role="influence")
@@ -49,6 +70,9 @@ def test_a_follower_without_influence_is_retried_where_its_leader_is(make, tmp_p
     epoch = cluster.status("w1").epoch("ip")
 
     break_server(cluster, tmp_path)
+    reason = "ip stays on alpha without server: beta could run both, but `influence = no` is set"
+    for screen in (["status"], ["why", "server"]):
+        wait_for_text(cluster, reason, *screen)
     (tmp_path / A).unlink()
 
     cluster.wait_up("server", A)

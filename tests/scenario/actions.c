@@ -125,6 +125,8 @@ const struct action actions[] = {
     {"settle", "", "until quiet and nothing is under way, all untold; then who owns what", true,
      action_settle},
     {"show", "[MEMBER...]", "what they know", true, action_show},
+    {"stay", "MEMBER ROLE", "why, as MEMBER sees it, the family does not move for this follower",
+     true, action_stay},
 };
 
 const unsigned action_count = sizeof actions / sizeof actions[0];

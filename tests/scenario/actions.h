@@ -69,3 +69,4 @@ bool action_skip(struct stage *stage, const struct words *words);
 bool action_until(struct stage *stage, const struct words *words);
 bool action_settle(struct stage *stage, const struct words *words);
 bool action_show(struct stage *stage, const struct words *words);
+bool action_stay(struct stage *stage, const struct words *words);

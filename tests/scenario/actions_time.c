@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Actions that let time pass, and the one that looks.
+ * Actions that let time pass, and those that look.
  */
 #include <inttypes.h>
 #include <string.h>
 
+#include "proto/explain/stay_view.h"
 #include "tests/scenario/actions.h"
 #include "tests/world/show.h"
 
@@ -185,5 +186,23 @@ bool action_show(struct stage *stage, const struct words *words)
 	}
 	for (uint8_t h = 0; words->count == 1 && h < stage->world->plan.member_count; h++)
 		show_host(stage->world, h, show_line, stage);
+	return true;
+}
+
+bool action_stay(struct stage *stage, const struct words *words)
+{
+	uint8_t h, r;
+	struct stay_view view;
+	char text[STAY_TEXT_BYTES];
+	if (words->count != 3 || !stage_host(stage, words->word[1], &h) ||
+	    !stage_role(stage, words->word[2], &r) || !host_is_up(&stage->world->hosts[h]))
+		return false;
+	const struct member *m = stage->world->hosts[h].member;
+	if (!member_view_stay(m, r, m->now, &view)) {
+		stage_say(stage, "nothing to say");
+		return true;
+	}
+	stay_text(m->setup, &view, text);
+	stage_say(stage, "%s: %s", stay_word(view.stay.reason), text);
 	return true;
 }

@@ -82,6 +82,7 @@ foreach name : [
   'influence-companions',
   'influence-held',
   'influence-needless',
+  'influence-stays',
   'isolation',
   'join-everywhere',
   'late-pages',

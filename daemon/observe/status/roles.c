@@ -12,6 +12,7 @@
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
 #include "daemon/platform/fallback.h"
+#include "proto/explain/stay_view.h"
 #include "proto/explain/view.h"
 #include "proto/explain/voters_view.h"
 #include "proto/policy/placement.h"
@@ -623,6 +624,30 @@ static void judge_role(const struct status_health *health, const struct status_s
 		warn_of_exposure(health->outages, setup, outlook, view);
 }
 
+/* Why the family of a follower that is down does not move to another node. */
+static void add_stay(cJSON *to, cJSON *warnings, const struct status_sources *from,
+                     const struct role_view *view, bool quorum, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	struct stay_view stay;
+	char text[STAY_TEXT_BYTES];
+
+	if (!quorum || !is_configured(from, view) || view->owner != NO_MEMBER ||
+	    !member_view_stay(from->member, view->setup_role, now, &stay)) {
+		if (!from->is_overview)
+			json_null(to, "family_stays");
+		return;
+	}
+	stay_text(setup, &stay, text);
+	json_sentence(warnings, "%s", text);
+	cJSON *json = cJSON_AddObjectToObject(to, "family_stays");
+	json_member(json, "on", setup, stay.owner);
+	json_member(json, "target", setup, stay.stay.node);
+	json_text(json, "reason", stay_word(stay.stay.reason), true);
+	json_text(json, "detail", text, true);
+	json_ms_if(json, "left_ms", stay.left, stay.stay.reason == STAY_BACK_OFF);
+}
+
 static void add_details(cJSON *json, const struct status_sources *from,
                         const struct role_view *view, struct instant now)
 {
@@ -674,6 +699,7 @@ static void add_role(cJSON *list, const struct status_health *health,
 	status_maintenance(json, health, from, view, now);
 	if (!from->is_overview)
 		add_details(json, from, view, now);
+	add_stay(json, health->warnings, from, view, outlook->self.quorum, now);
 	add_nodes(json, from, view, now);
 	status_copies(json, from, view->setup_role, now);
 	warn_of_second(health->problems, from, name, view);
