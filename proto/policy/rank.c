@@ -164,9 +164,10 @@ static uint8_t lost_owner(const struct member *m, uint8_t r, struct instant now)
 static bool is_electable(const struct member *m, uint8_t r, uint8_t node, uint8_t lost,
                          struct instant now)
 {
+	if (lost == NO_MEMBER) /* as is the case once it has been fenced */
+		return !readiness_lacks_stored_votes(m, r, node);
 	const enum readiness readiness =
-	    lost == NO_MEMBER ? READY
-			      : readiness_to_acquire(m, r, node, lost, member_bit(lost), now);
+	    readiness_to_acquire(m, r, node, lost, member_bit(lost), now);
 	return readiness == READY ||
 	       (readiness == READINESS_LIMIT && flapping_wait(m, r, now).ns == 0);
 }

@@ -191,6 +191,11 @@ static enum readiness judge_election(const struct member *m, uint8_t r, uint8_t 
 	           : READINESS_VOTER_DISK;
 }
 
+bool readiness_lacks_stored_votes(const struct member *m, uint8_t r, uint8_t node)
+{
+	return m->setup->roles[r].fences && judge_election(m, r, node, 0) == READINESS_VOTER_DISK;
+}
+
 uint16_t readiness_blocking_disks(const struct member *m, uint8_t owner, uint16_t down)
 {
 	const uint16_t failing = failing_disks(m) & (uint16_t)~down;
@@ -239,11 +244,25 @@ static uint8_t count_renewers(const struct member *m, uint8_t r, uint8_t owner, 
 	return count;
 }
 
+/* The voters whose vote for the owner of a fenced role does not count, as they cannot store it. */
+static uint16_t unstored_voters(const struct member *m, uint8_t r, uint8_t owner)
+{
+	uint16_t voters = m->setup->roles[r].fences ? failing_disks(m) : 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const bool counts = p == m->setup->self ? m->roles[r].vote_write_seq == 0
+		                                        : m->peers[p].roles[r].report.holder != 0;
+		if (p == owner || counts)
+			voters &= (uint16_t)~member_bit(p);
+	}
+	return voters;
+}
+
 enum readiness readiness_to_keep(const struct member *m, uint8_t r, uint8_t owner, uint16_t down,
                                  struct instant now)
 {
 	if (is_unheard(m, owner, down, now))
 		return READINESS_UNHEARD;
+	down |= unstored_voters(m, r, owner);
 	const uint8_t votes = readiness_votes(m, owner, down);
 	if (votes >= quorum_of(m->voters.count) || m->peers[owner].readiness.may_go_alone ||
 	    m->setup->roles[r].holds)

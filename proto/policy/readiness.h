@@ -21,6 +21,8 @@ enum readiness readiness_to_acquire(const struct member *m, uint8_t role, uint8_
 /* Whether `owner` would keep its lease. */
 enum readiness readiness_to_keep(const struct member *m, uint8_t role, uint8_t owner, uint16_t down,
                                  struct instant now);
+/* Whether a fenced role cannot go to `node` because another voter cannot store its vote. */
+bool readiness_lacks_stored_votes(const struct member *m, uint8_t role, uint8_t node);
 /* The members whose failing disks would keep `owner` from committing a new in-sync set then. */
 uint16_t readiness_blocking_disks(const struct member *m, uint8_t owner, uint16_t down);
 /* How many votes `node` could get then, its own included. */

@@ -156,4 +156,12 @@ POLICY = [
         "no family moves to a node whose probes have no result",
         killers=("scenario/influence-needless",),
     ),
+    Mutant(
+        "unelectable-node-ranks-first",
+        "proto/policy/rank.c",
+        "return !readiness_lacks_stored_votes(m, r, node);",
+        "return true;",
+        "a node that cannot get stored votes leaves a fenced role to one that can",
+        killers=("scenario/fence-vote-not-stored",),
+    ),
 ]

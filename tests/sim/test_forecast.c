@@ -25,6 +25,9 @@ enum { MS = 1000000, FUTURES = 4000, MOMENTS = 6, STEADY_TRIES = 600, RANKED_WOR
 
 static const struct timing TIMING = {{25 * MS}, {150 * MS}, {50 * MS}};
 
+/* In these worlds a fenced role needs the vote of a member whose disk is full. */
+static const uint64_t RARE_SEEDS[] = {195, 229};
+
 /* Shared with the copies. */
 struct totals {
 	unsigned futures, comparisons; /* a comparison: one member's forecast of one future */
@@ -562,6 +565,10 @@ START_TEST(forecasts_come_true)
 	    mmap(NULL, sizeof *totals, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	ck_assert_ptr_ne(totals, MAP_FAILED);
 	struct trial t = {.world = world_open(), .totals = totals, .is_told = only != 0};
+	for (size_t i = 0; !t.is_told && i < sizeof RARE_SEEDS / sizeof RARE_SEEDS[0]; i++) {
+		t.seed = RARE_SEEDS[i];
+		try_world(&t);
+	}
 	t.seed = t.is_told ? only : from_environment("FORECAST_FIRST", 1);
 	t.world->story.sink = t.is_told ? print_line : NULL;
 	t.world->story.threshold = LEVEL_INFO;
