@@ -78,7 +78,7 @@ class Step:
         )
 
     def precedence(self) -> list[str]:
-        """Sorts by priority. Among equals, what is up comes first and what was just stopped last."""
+        """Sorts by priority. Among equals, running roles come first and just stopped ones last."""
 
         def rank(name: str) -> tuple[int, bool, bool]:
             has_failed = (name, self.cib.running.get(name)) in self.cib.failed
