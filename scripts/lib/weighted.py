@@ -17,7 +17,7 @@ from lab import Cluster, Lab, Role, boottime
 RUNS = 10
 INTERVALS_S = {"quick": 1, "slow": 30}
 WEIGHT = 10
-#: Each machine has a /run of its own.
+#: Each node gets a /run of its own, so the file makes the probe fail on that node only.
 COMMAND = "/usr/bin/test ! -e /run/{}-fails"
 
 SCRIPT = """vrrp_script {name} {{
@@ -83,6 +83,8 @@ class ProbingFailoverd(Failoverd):
         self.lab = lab
         self.cluster = Cluster(lab, timing="lan", roles=[Role("web", VIP, resources=resources)])
         self.switch = self.cluster.switch
+        for name in self.cluster.nodes:
+            must(self.host(name), "mount -t tmpfs none /run")
         self.cluster.start_all()
         self.cluster.wait_up("web")
 
