@@ -36,11 +36,21 @@ const struct cli_option web_hosts = {.name = "--hosts",
                                      .help = "further host names to answer under",
                                      .check = check_hosts};
 
+const struct cli_option web_console = {.name = "--console",
+                                       .help = "let one browser give commands, with your rights"};
+const struct cli_option web_open = {.name = "--open", .help = "open the console in the browser"};
+const struct cli_option web_idle = {.name = "--idle",
+                                    .value = "TIME",
+                                    .help = "end the console when it is not used for this time",
+                                    .fallback = "15m",
+                                    .check = option_check_limit};
+
 const struct subcommand command_web = {
     .name = "web",
-    .options = {&web_listen, &web_hosts, &option_run_dir},
+    .options = {&web_listen, &web_hosts, &web_console, &web_open, &web_idle, HOST_OPTIONS},
     .program = PROGRAM_WEB,
     .summary = "serve a dashboard, metrics and health checks over HTTP",
     .details = "Runs until it is stopped. Its clients can read the status but change nothing. See "
-	       "failoverd-web(8).",
+	       "failoverd-web(8).\nWith --console it serves only the page, on a free port of "
+	       "loopback, and prints an address that works once. See failoverd-console(7).",
 };

@@ -7,4 +7,4 @@
 #include "daemon/main/options.h"
 
 extern const struct subcommand command_web;
-extern const struct cli_option web_listen, web_hosts;
+extern const struct cli_option web_listen, web_hosts, web_console, web_open, web_idle;

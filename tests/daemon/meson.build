@@ -129,6 +129,8 @@ daemon_tests = {
   'tools': {
     'acknowledged': ['pure', 'portable'],
     'audit': ['pure', 'portable'],
+    'console_session': ['pure', 'own', 'web'],
+    'console_words': ['pure', 'own', 'web'],
     'web_verdicts': ['pure', 'own', 'web'],
   },
   'cli': {

@@ -22,6 +22,7 @@ if get_option('fuzzers')
       '../proto/pages.c', '../proto/random.c',
       '../proto/sealed.c', 'admitted.c',
       '../../daemon/tools/tar.c',
+      '../../daemon/tools/web/words.c',
       '../../daemon/io/file.c',
       '../../daemon/fence/redaction.c',
       '../../daemon/enforce/ledger.c',
@@ -72,8 +73,8 @@ if get_option('fuzzers')
   wrapped = {
     'config': ['-Wl,--wrap=crypto_core_ed25519_is_valid_point,--wrap=crypto_sign_seed_keypair'],
   }
-  foreach name : ['admission',  'config', 'connections', 'control', 'dns', 'door', 'driver',
-      'handover', 'import', 'join',
+  foreach name : ['admission',  'config', 'connections', 'console', 'control', 'dns', 'door',
+      'driver', 'handover', 'import', 'join',
       'journal', 'keepalived', 'member', 'memory', 'metadata', 'news', 'output', 'question',
       'recording', 'records', 'renewal', 'says', 'state', 'store', 'tar', 'wire', 'witness']
     executable('fuzz_' + name, 'fuzz_' + name + '.c', include_directories: root, link_with: fuzzed,

@@ -236,6 +236,16 @@ enum code client_open(struct client **client, const char *run_dir, struct span l
 	return code;
 }
 
+enum code client_check_commands(const char *run_dir, struct error *error)
+{
+	struct client *client = NULL;
+	bool is_denied = false;
+	const enum code code = open_socket(&client, run_dir, "control.sock", &is_denied, error);
+
+	client_close(client);
+	return code;
+}
+
 void client_extend(struct client *client, struct span limit)
 {
 	client->expired = false;

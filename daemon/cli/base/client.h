@@ -21,6 +21,9 @@ struct client;
 enum code client_open(struct client **client, const char *run_dir, struct span limit,
                       struct error *error);
 
+/* Whether the daemon admits this user to the socket for commands. Fails as client_open does. */
+enum code client_check_commands(const char *run_dir, struct error *error);
+
 /* Restarts the time limit. */
 void client_extend(struct client *client, struct span limit);
 

@@ -8,7 +8,11 @@
 #include <io.h>
 #include <windows.h>
 
+#include "daemon/platform/sockets.h"
 #include "daemon/platform/windows/system.h"
+#include "daemon/platform/windows/users.h"
+
+const bool CONSOLE_IS_WINDOWS = true;
 
 FILE *console_reserve_output(void)
 {
@@ -34,4 +38,47 @@ bool console_remote_shell(char path[FILE_PATH_BYTES])
 	(void)text_format(program, TEXT_PATH_UNITS, L"%ls\\winrs.exe", directory);
 	return GetFileAttributesW(program) != INVALID_FILE_ATTRIBUTES &&
 	       text_from_wide(program, path, FILE_PATH_BYTES);
+}
+
+void console_user(char *user, size_t size)
+{
+	if (account_of_process(GetCurrentProcessId(), user, size))
+		platform_user_name(user, size);
+	else
+		user[0] = '\0';
+}
+
+/* Explorer passes the address to the shell of the desktop, which is not elevated. Only the same
+ * user and administrators can read a command line on Windows, so no file is needed. Without the
+ * quotes, Explorer would split the address at "=". */
+enum code console_open_browser(uv_loop_t *loop, const char *url, char redirect[FILE_PATH_BYTES],
+                               struct error *error)
+{
+	wchar_t directory[MAX_PATH], program[TEXT_PATH_UNITS], line[TEXT_PATH_UNITS];
+	const UINT length = GetSystemWindowsDirectoryW(directory, MAX_PATH);
+	STARTUPINFOW start = {.cb = sizeof start};
+	PROCESS_INFORMATION made;
+
+	(void)loop;
+	redirect[0] = '\0';
+	if (length == 0 || length >= MAX_PATH)
+		return error_set(error, CODE_SYSTEM, "cannot find the directory of Windows");
+	(void)text_format(program, TEXT_PATH_UNITS, L"%ls\\explorer.exe", directory);
+	(void)text_format(line, TEXT_PATH_UNITS, L"explorer.exe \"%hs\"", url);
+	if (!CreateProcessW(program, line, NULL, NULL, FALSE, 0, NULL, NULL, &start, &made))
+		return system_failure(error, GetLastError(), "explorer.exe");
+	CloseHandle(made.hThread);
+	CloseHandle(made.hProcess);
+	return CODE_OK;
+}
+
+void console_keep_window(void)
+{
+	DWORD first;
+
+	if (uv_guess_handle(0) != UV_TTY || GetConsoleProcessList(&first, 1) != 1)
+		return;
+	(void)fputs("Press Enter to close this window.\n", stderr);
+	(void)fflush(stderr);
+	(void)getchar();
 }

@@ -21,9 +21,11 @@
 #include "daemon/io/wait.h"
 #include "daemon/main/commands.h"
 #include "daemon/main/options.h"
+#include "daemon/platform/console.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/sockets.h"
+#include "daemon/tools/web/console.h"
 #include "daemon/tools/web/site.h"
 
 enum {
@@ -48,7 +50,8 @@ struct visitor {
 };
 
 struct server {
-	struct site *site; /* borrowed */
+	struct site *site;       /* borrowed */
+	struct console *console; /* borrowed; NULL: this is the dashboard */
 	struct MHD_Daemon *http;
 	uv_mutex_t lock; /* of the visitors */
 	unsigned count;  /* of those that are here */
@@ -174,8 +177,14 @@ static void set_since(struct server *server, struct MHD_Connection *connection,
 static void was_answered(void *context, struct MHD_Connection *connection, void **request,
                          enum MHD_RequestTerminationCode code)
 {
-	(void)request, (void)code;
-	set_since(context, connection, platform_now());
+	struct server *server = context;
+
+	(void)code;
+	if (server->console != NULL) {
+		free(*request);
+		*request = NULL;
+	}
+	set_since(server, connection, platform_now());
 }
 
 static enum MHD_Result take_request(void *context, struct MHD_Connection *connection,
@@ -183,17 +192,21 @@ static enum MHD_Result take_request(void *context, struct MHD_Connection *connec
                                     const char *upload, size_t *upload_length, void **request)
 {
 	struct server *server = context;
+	struct console_call call = {connection,    method,  path, upload,
+	                            upload_length, request, false};
 
-	(void)version, (void)upload, (void)upload_length;
+	(void)version;
 	/* The first call carries only the headers. Answering it would close the connection, which
 	 * is right only if a body may follow. */
-	if (*request == NULL && strcmp(method, "GET") == 0) {
+	if (server->console == NULL && *request == NULL && strcmp(method, "GET") == 0) {
 		*request = server;
 		return MHD_YES;
 	}
-	const enum MHD_Result result = site_answer(server->site, connection, method, path);
+	const enum MHD_Result result = server->console != NULL
+	                                   ? console_answer(server->console, &call)
+	                                   : site_answer(server->site, connection, method, path);
 	/* An event stream never ends; a client that stops reading becomes idle. */
-	if (site_is_streaming(server->site, connection))
+	if (call.is_streamed || site_is_streaming(server->site, connection))
 		set_since(server, connection, INSTANT_NEVER);
 	return result;
 }
@@ -215,8 +228,8 @@ static void server_tick(struct server *server)
 	uv_mutex_unlock(&server->lock);
 }
 
-/* "127.0.0.1:7361" or "[::1]:7361". */
-static bool read_address(const char *listen, struct sockaddr_storage *address)
+/* "127.0.0.1:7361" or "[::1]:7361". Port 0, if `least` allows it, is any free one. */
+static bool read_address(const char *listen, uint32_t least, struct sockaddr_storage *address)
 {
 	const char *colon = strrchr(listen, ':');
 	const bool is_long = listen[0] == '[' && colon != NULL && colon[-1] == ']';
@@ -226,7 +239,7 @@ static bool read_address(const char *listen, struct sockaddr_storage *address)
 
 	memset(address, 0, sizeof *address);
 	if (colon == NULL || length == 0 || length >= sizeof host ||
-	    value_number(colon + 1, 1, UINT16_MAX, &port, NULL) != CODE_OK)
+	    value_number(colon + 1, least, UINT16_MAX, &port, NULL) != CODE_OK)
 		return false;
 	memcpy(host, listen + (is_long ? 1 : 0), length);
 	host[length] = '\0';
@@ -235,15 +248,15 @@ static bool read_address(const char *listen, struct sockaddr_storage *address)
 }
 
 /* Serves `listen`, "ADDRESS:PORT" or "[ADDRESS]:PORT", from its own threads until the process ends.
- * `site` is borrowed. CODE_EXISTS: the port is in use. */
+ * `site` and `console` are borrowed. CODE_EXISTS: the port is in use. */
 static enum code server_open(struct server **server, const char *listen, struct site *site,
-                             struct error *error)
+                             struct console *console, struct error *error)
 {
 	unsigned flags = MHD_USE_AUTO | MHD_USE_INTERNAL_POLLING_THREAD | MHD_ALLOW_SUSPEND_RESUME;
 	struct server *made = calloc(1, sizeof *made);
 	struct sockaddr_storage address;
 
-	if (!read_address(listen, &address))
+	if (!read_address(listen, console != NULL ? 0 : 1, &address))
 		return error_set(error, CODE_INVALID,
 		                 "--listen %s: expected ADDRESS:PORT, such as 127.0.0.1:7361 or "
 		                 "[::1]:7361",
@@ -251,6 +264,7 @@ static enum code server_open(struct server **server, const char *listen, struct 
 	if (made == NULL || uv_mutex_init(&made->lock) != 0)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->site = site;
+	made->console = console;
 	if (address.ss_family == AF_INET6)
 		flags |= MHD_USE_IPv6;
 	errno = 0;
@@ -311,7 +325,7 @@ static bool lacks_address(const char *listen, struct error *why)
 	struct address address;
 	char text[ADDRESS_TEXT_BYTES];
 
-	return read_address(listen, &at) &&
+	return read_address(listen, 1, &at) &&
 	       uv_ip_name((const struct sockaddr *)&at, text, sizeof text) == 0 &&
 	       address_read(text, &address) && platform_check_address(&address, why) != CODE_OK;
 }
@@ -329,12 +343,49 @@ static enum code begin_serving(struct web *web, const char *listen, struct error
 	}
 	while (waits && lacks_address(listen, NULL))
 		(void)wait_again(INSTANT_NEVER, WATCH_RETRY_MS);
-	if (server_open(&web->server, listen, web->site, error) != CODE_OK)
+	if (server_open(&web->server, listen, web->site, NULL, error) != CODE_OK)
 		return error->code;
 	(void)fprintf(stderr, "failoverd-web: listening at http://%s/\n", listen);
 	if (!waits)
 		platform_run_as_service();
 	return CODE_OK;
+}
+
+static enum code begin_console(struct web *web, const struct options *options, struct error *error)
+{
+	const char *listen =
+	    option_is_set(options, &web_listen) ? option_text(options, &web_listen) : "127.0.0.1:0";
+	char authority[2 * ADDRESS_BYTES_MAX];
+	struct console *console = NULL;
+	struct address address;
+
+	if (!address_read_authority(listen, &address) || !address_is_loopback(&address))
+		return error_set(error, CODE_INVALID,
+		                 "--listen %s: the console listens only on loopback, such as "
+		                 "127.0.0.1:7362; from another host, use an SSH tunnel",
+		                 listen);
+	if (console_open(&console, web->site, options, error) != CODE_OK ||
+	    server_open(&web->server, listen, web->site, console, error) != CODE_OK)
+		return error->code;
+	(void)snprintf(authority, sizeof authority, "%.*s:%u", (int)(strrchr(listen, ':') - listen),
+	               listen,
+	               MHD_get_daemon_info(web->server->http, MHD_DAEMON_INFO_BIND_PORT)->port);
+	return console_begin(console, authority, error);
+}
+
+static enum code begin(struct web *web, const struct options *options, struct error *error)
+{
+	const bool is_console = option_is_set(options, &web_console);
+
+	if (is_console && option_is_set(options, &web_hosts))
+		return error_set(error, CODE_INVALID,
+		                 "--hosts is not for the console, which answers only on loopback");
+	if (!is_console && (option_is_set(options, &web_open) || option_is_set(options, &web_idle)))
+		return error_set(error, CODE_INVALID, "--open and --idle need --console");
+	if (site_open(&web->site, option_text(options, &web_hosts), error) != CODE_OK)
+		return error->code;
+	return is_console ? begin_console(web, options, error)
+	                  : begin_serving(web, option_text(options, &web_listen), error);
 }
 
 int main(int argc, char **argv)
@@ -354,9 +405,13 @@ int main(int argc, char **argv)
 		options_print(&command_web);
 		return EXIT_DONE;
 	}
-	if (site_open(&web.site, option_text(&options, &web_hosts), &error) != CODE_OK ||
-	    begin_serving(&web, option_text(&options, &web_listen), &error) != CODE_OK)
-		return complain(&error);
+	if (begin(&web, &options, &error) != CODE_OK) {
+		const int code = complain(&error);
+
+		if (option_is_set(&options, &web_open))
+			console_keep_window();
+		return code;
+	}
 	for (;;) {
 		(void)watch_status(options.run_dir, take_status, &web, &error);
 		if (instant_since(platform_now(), web.heard).ns > span_ms(RETURN_MS).ns)

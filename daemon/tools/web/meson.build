@@ -11,6 +11,9 @@ if has_web
   web = declare_dependency(dependencies: [daemon, microhttpd, dependency('threads')],
     link_with: static_library('web', 'hosts.c', 'metrics.c', 'site.c', dashboard,
       dependencies: [daemon, microhttpd]))
+  local_console = static_library('console', 'console.c', 'jobs.c', 'session.c', 'words.c',
+    dependencies: web)
+  web = declare_dependency(link_with: local_console, dependencies: web)
   web_exe = executable('failoverd-web', 'main.c', program_resources.get('failoverd-web', []),
     dependencies: web, install: true, install_dir: get_option('sbindir'))
 endif
