@@ -3,6 +3,7 @@
 manuals = files(
   'failoverd-comparison.7.md',
   'failoverd-compatibility.7.md',
+  'failoverd-console.7.md',
   'failoverd-cookbook.7.md',
   'failoverd-driver.7.md',
   'failoverd-examples.7.md',

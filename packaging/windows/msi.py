@@ -33,9 +33,21 @@ QUERIES = [
     "PRIMARY KEY `Environment`)",
     "INSERT INTO `Environment` (`Environment`, `Name`, `Value`, `Component_`) "
     "VALUES ('path', '=-*PATH', '[~];[INSTALLDIR]', 'location')",
+    # The table has no way to ask for elevation, and the program must not: it is a service, too.
+    "INSERT INTO `Shortcut` (`Shortcut`, `Directory_`, `Name`, `Component_`, `Target`, "
+    "`Arguments`, `Description`, `WkDir`) VALUES ('console', 'ProgramMenuFolder', "
+    "'FAILOV~1|failoverd console', 'location', "
+    r"'[System64Folder]WindowsPowerShell\v1.0\powershell.exe', "
+    r"""'-NoProfile -Command Start-Process .\failoverd-web.exe \"--console --open\" """
+    "-Verb RunAs', 'Shows and moves the roles of the cluster in the browser', 'INSTALLDIR')",
     *(
         f"INSERT INTO `InstallExecuteSequence` (`Action`, `Sequence`) VALUES {row}"
-        for row in (("RemoveEnvironmentStrings", 3300), ("WriteEnvironmentStrings", 5200))
+        for row in (
+            ("RemoveShortcuts", 3200),
+            ("RemoveEnvironmentStrings", 3300),
+            ("CreateShortcuts", 4500),
+            ("WriteEnvironmentStrings", 5200),
+        )
     ),
     # Others do not reach the privileged part from a console that is not elevated.
     "UPDATE `Property` SET `Value` = 'PREVIOUS;NEWER;INSTALLDIR;DASHBOARD;PURGE;"
@@ -139,7 +151,7 @@ def add(parent, tag, **attributes):
 
 def add_files(product, paths, version):
     """Returns the queries that complete them."""
-    _, top, programs = product.getElementsByTagName("Directory")
+    _, top, programs, _ = product.getElementsByTagName("Directory")
     (feature,) = product.getElementsByTagName("Feature")
     directories = {Path(): top, PROGRAMS: programs}
     for path in paths:

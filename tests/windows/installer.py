@@ -27,6 +27,9 @@ PROGRAMS = DRIVE / "Program Files" / "failoverd"
 PROGRAM = PROGRAMS / "failoverd.exe"
 PLACE = DRIVE / "ProgramData" / "failoverd"
 MODULE = DRIVE / "Program Files/WindowsPowerShell/Modules/Failoverd"
+#: Wine ignores ALLUSERS here, and takes the menu of its user.
+START_MENU = DRIVE / "users/tester/AppData/Roaming/Microsoft/Windows/Start Menu/Programs"
+SHORTCUT = START_MENU / "failoverd console.lnk"
 WORK = DRIVE / "packages"
 SERVICES = r"HKLM\SYSTEM\CurrentControlSet\Services"
 PRODUCTS = r"HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Uninstall"
@@ -159,6 +162,7 @@ def what_only_windows_heeds():
     properties = table("Property")
     assert properties["MSIRESTARTMANAGERCONTROL"] == ["Disable"]
     assert properties["REBOOT"] == ["ReallySuppress"]
+    assert properties["ALLUSERS"] == ["1"]
     (version,) = properties["ProductVersion"]
     assert {row[3] for row in table("File").values() if row[1].endswith(".exe")} == {f"{version}.1"}
     assert not any("$" in row[0] for row in table("InstallExecuteSequence").values())
@@ -213,6 +217,10 @@ def server_2016_is_accepted_and_missing_parents_are_created():
 
 def files_are_there(version):
     assert (PROGRAMS / "completion.ps1").exists()
+    assert (
+        r"failoverd-web.exe \"--console --open\" -Verb RunAs".encode("utf-16-le")
+        in SHORTCUT.read_bytes()
+    )
     scripts = ROOT / "scripts/windows"
     for script in (path.relative_to(scripts) for path in scripts.rglob("*.ps*")):
         place = MODULE.parent if script.parts[0] == MODULE.name else PROGRAMS
@@ -309,6 +317,7 @@ def upgrades(dashboard):
 
 def nothing_is_installed():
     assert not PROGRAMS.exists(), list(PROGRAMS.iterdir())
+    assert not SHORTCUT.exists()
     assert not MODULE.exists() and not services() and products() == 0
 
 

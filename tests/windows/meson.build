@@ -70,6 +70,10 @@ test('accounts', python, args: [files('accounts.py'), failoverd_exe, actor],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('console', python, args: [files('console.py'), failoverd_exe, actor],
   suite: 'unit', is_parallel: false, timeout: 240)
+if has_web
+  test('local_console', python, args: [files('local_console.py'), failoverd_exe, web_exe, actor],
+    suite: ['unit', 'release'], is_parallel: false, timeout: 240)
+endif
 test('logon_right', python, args: [files('logon_right.py'), failoverd_exe, actor],
   suite: ['unit', 'release'], is_parallel: false, timeout: 240)
 test('shutdown', python, args: [files('shutdown.py'), failoverd_exe],
