@@ -24,7 +24,7 @@
 
 enum { TICK_MS = 200, USER_BYTES = 256, URL_BYTES = 256, TOO_LARGE = 413 };
 
-struct console {
+struct local_console {
 	uv_mutex_t lock; /* of what follows, up to the blank line */
 	struct console_session session;
 	bool is_ending;
@@ -82,12 +82,12 @@ static const char *header(const struct console_call *call, const char *name)
 
 /* --- requests; these functions run under the lock */
 
-static enum MHD_Result answer_site(struct console *console, struct console_call *call)
+static enum MHD_Result answer_site(struct local_console *console, struct console_call *call)
 {
 	return site_answer(console->site, call->connection, call->method, call->path);
 }
 
-static enum MHD_Result answer_session(struct console *console, struct console_call *call)
+static enum MHD_Result answer_session(struct local_console *console, struct console_call *call)
 {
 	if (!session_open(&console->session, header(call, "Authorization"), platform_now()))
 		return send_text(call, MHD_HTTP_FORBIDDEN,
@@ -104,13 +104,13 @@ static enum MHD_Result answer_session(struct console *console, struct console_ca
 	return send_response(call, MHD_HTTP_OK, "application/json", response);
 }
 
-static enum MHD_Result answer_alive(struct console *console, struct console_call *call)
+static enum MHD_Result answer_alive(struct local_console *console, struct console_call *call)
 {
 	console->session.used = platform_now();
 	return send_text(call, MHD_HTTP_NO_CONTENT, "");
 }
 
-static enum MHD_Result answer_run(struct console *console, struct console_call *call)
+static enum MHD_Result answer_run(struct local_console *console, struct console_call *call)
 {
 	const struct body *body = *call->request;
 	struct words words;
@@ -140,7 +140,7 @@ enum need { NEEDS_LOOPBACK, NEEDS_ORIGIN, NEEDS_SESSION };
 static const struct route {
 	const char *method, *path;
 	enum need need;
-	enum MHD_Result (*answer)(struct console *console, struct console_call *call);
+	enum MHD_Result (*answer)(struct local_console *console, struct console_call *call);
 } routes[] = {
     {"GET", "/", NEEDS_LOOPBACK, answer_site},
     {"POST", "/session", NEEDS_ORIGIN, answer_session},
@@ -159,7 +159,7 @@ static const struct route *find_route(const struct console_call *call)
 	return NULL;
 }
 
-static enum MHD_Result answer(struct console *console, struct console_call *call)
+static enum MHD_Result answer(struct local_console *console, struct console_call *call)
 {
 	const struct route *route = find_route(call);
 	const enum need need = route != NULL ? route->need : NEEDS_SESSION;
@@ -182,7 +182,7 @@ static enum MHD_Result answer(struct console *console, struct console_call *call
 }
 
 /* The first call carries the headers, the last one nothing, and those between them the body. */
-enum MHD_Result console_answer(struct console *console, struct console_call *call)
+enum MHD_Result local_console_answer(struct local_console *console, struct console_call *call)
 {
 	struct body *body = *call->request;
 	const size_t length = *call->upload_length;
@@ -211,7 +211,7 @@ enum MHD_Result console_answer(struct console *console, struct console_call *cal
 
 /* --- the beginning and the end */
 
-static void remove_redirect(struct console *console)
+static void remove_redirect(struct local_console *console)
 {
 	if (console->redirect[0] != '\0')
 		(void)platform_file_remove(console->redirect);
@@ -219,7 +219,7 @@ static void remove_redirect(struct console *console)
 }
 
 /* Under the lock, so no command can begin. Other threads still use what `exit` would clean up. */
-static void end(struct console *console)
+static void end(struct local_console *console)
 {
 	const struct console_session *session = &console->session;
 
@@ -236,7 +236,7 @@ static void end(struct console *console)
 
 static void on_tick(uv_timer_t *tick)
 {
-	struct console *console = tick->data;
+	struct local_console *console = tick->data;
 
 	uv_mutex_lock(&console->lock);
 	if (console->session.is_open)
@@ -251,7 +251,7 @@ static void on_tick(uv_timer_t *tick)
 /* A command whose output nobody reads would be ended by its next line, so the console stays. */
 static void on_asked(void *context, enum host_request request)
 {
-	struct console *console = context;
+	struct local_console *console = context;
 
 	(void)request;
 	uv_mutex_lock(&console->lock);
@@ -268,15 +268,15 @@ static void make_secret(char secret[SESSION_SECRET_BYTES])
 	(void)sodium_bin2hex(secret, SESSION_SECRET_BYTES, bytes, sizeof bytes);
 }
 
-enum code console_open(struct console **console, struct site *site, const struct options *options,
-                       struct error *error)
+enum code local_console_open(struct local_console **console, struct site *site,
+                             const struct options *options, struct error *error)
 {
 	/* A terminal that has gone sends the request to reload. */
 	const unsigned endings = HOST_STOP | HOST_INTERRUPT | HOST_RELOAD;
 
 	if (client_check_commands(options->run_dir, error) != CODE_OK)
 		return error_wrap(error, "the console needs to give commands");
-	struct console *made = *console = calloc(1, sizeof *made);
+	struct local_console *made = *console = calloc(1, sizeof *made);
 
 	if (made == NULL || sodium_init() < 0 || uv_mutex_init(&made->lock) != 0 ||
 	    uv_loop_init(&made->loop) != 0)
@@ -297,12 +297,13 @@ enum code console_open(struct console **console, struct site *site, const struct
 
 static void run_loop(void *context)
 {
-	struct console *console = context;
+	struct local_console *console = context;
 
 	(void)uv_run(&console->loop, UV_RUN_DEFAULT);
 }
 
-enum code console_begin(struct console *console, const char *authority, struct error *error)
+enum code local_console_begin(struct local_console *console, const char *authority,
+                              struct error *error)
 {
 	char url[URL_BYTES];
 

@@ -10,15 +10,16 @@
 #include "daemon/main/options.h"
 #include "daemon/tools/web/site.h"
 
-struct console;
+struct local_console;
 
 /* It lives as long as the process, and borrows `site` and `options`. Blocks to ask the daemon.
  * CODE_DENIED: this user may give no commands. */
-enum code console_open(struct console **console, struct site *site, const struct options *options,
-                       struct error *error);
+enum code local_console_open(struct local_console **console, struct site *site,
+                             const struct options *options, struct error *error);
 /* Prints the address for the server at `authority`, "ADDRESS:PORT", and opens it if the options say
  * so. From now on a thread runs the commands, and ends the process when its time has come. */
-enum code console_begin(struct console *console, const char *authority, struct error *error);
+enum code local_console_begin(struct local_console *console, const char *authority,
+                              struct error *error);
 
 /* One call of the web server for a request. */
 struct console_call {
@@ -30,4 +31,4 @@ struct console_call {
 };
 
 /* From any thread. */
-enum MHD_Result console_answer(struct console *console, struct console_call *call);
+enum MHD_Result local_console_answer(struct local_console *console, struct console_call *call);

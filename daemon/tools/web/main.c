@@ -50,8 +50,8 @@ struct visitor {
 };
 
 struct server {
-	struct site *site;       /* borrowed */
-	struct console *console; /* borrowed; NULL: this is the dashboard */
+	struct site *site;             /* borrowed */
+	struct local_console *console; /* borrowed; NULL: this is the dashboard */
 	struct MHD_Daemon *http;
 	uv_mutex_t lock; /* of the visitors */
 	unsigned count;  /* of those that are here */
@@ -203,7 +203,7 @@ static enum MHD_Result take_request(void *context, struct MHD_Connection *connec
 		return MHD_YES;
 	}
 	const enum MHD_Result result = server->console != NULL
-	                                   ? console_answer(server->console, &call)
+	                                   ? local_console_answer(server->console, &call)
 	                                   : site_answer(server->site, connection, method, path);
 	/* An event stream never ends; a client that stops reading becomes idle. */
 	if (call.is_streamed || site_is_streaming(server->site, connection))
@@ -250,7 +250,7 @@ static bool read_address(const char *listen, uint32_t least, struct sockaddr_sto
 /* Serves `listen`, "ADDRESS:PORT" or "[ADDRESS]:PORT", from its own threads until the process ends.
  * `site` and `console` are borrowed. CODE_EXISTS: the port is in use. */
 static enum code server_open(struct server **server, const char *listen, struct site *site,
-                             struct console *console, struct error *error)
+                             struct local_console *console, struct error *error)
 {
 	unsigned flags = MHD_USE_AUTO | MHD_USE_INTERNAL_POLLING_THREAD | MHD_ALLOW_SUSPEND_RESUME;
 	struct server *made = calloc(1, sizeof *made);
@@ -356,7 +356,7 @@ static enum code begin_console(struct web *web, const struct options *options, s
 	const char *listen =
 	    option_is_set(options, &web_listen) ? option_text(options, &web_listen) : "127.0.0.1:0";
 	char authority[2 * ADDRESS_BYTES_MAX];
-	struct console *console = NULL;
+	struct local_console *console = NULL;
 	struct address address;
 
 	if (!address_read_authority(listen, &address) || !address_is_loopback(&address))
@@ -364,13 +364,13 @@ static enum code begin_console(struct web *web, const struct options *options, s
 		                 "--listen %s: the console listens only on loopback, such as "
 		                 "127.0.0.1:7362; from another host, use an SSH tunnel",
 		                 listen);
-	if (console_open(&console, web->site, options, error) != CODE_OK ||
+	if (local_console_open(&console, web->site, options, error) != CODE_OK ||
 	    server_open(&web->server, listen, web->site, console, error) != CODE_OK)
 		return error->code;
 	(void)snprintf(authority, sizeof authority, "%.*s:%u", (int)(strrchr(listen, ':') - listen),
 	               listen,
 	               MHD_get_daemon_info(web->server->http, MHD_DAEMON_INFO_BIND_PORT)->port);
-	return console_begin(console, authority, error);
+	return local_console_begin(console, authority, error);
 }
 
 static enum code begin(struct web *web, const struct options *options, struct error *error)
