@@ -24,6 +24,8 @@ running_sources = files(
   'control/command_log.c',
   'control/control.c',
   'control/dispatch.c',
+  'control/dry_run.c',
+  'control/dry_run_resources.c',
   'control/handlers.c',
   'control/verdict_text.c',
   'control/watch.c',
@@ -238,6 +240,7 @@ command_sources = files(
   'cli/status.c',
   'cli/status_screen.c',
   'cli/status_view.c',
+  'cli/submit.c',
   'cli/web.c',
   'cli/why.c',
 )

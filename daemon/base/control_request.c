@@ -40,6 +40,7 @@ static const struct field {
     {"keep_roles", FIELD_FLAG, offsetof(struct control_request, keeps_roles), 0, FLAG},
     {"returns", FIELD_FLAG, offsetof(struct control_request, returns), 0, FLAG},
     {"vacates", FIELD_FLAG, offsetof(struct control_request, vacates), 0, FLAG},
+    {"dry_run", FIELD_FLAG, offsetof(struct control_request, is_dry_run), 0, FLAG},
     {"cluster", FIELD_TEXT, offsetof(struct control_request, cluster), NAME_BYTES, NAME},
 };
 enum { FIELDS = sizeof fields / sizeof fields[0] };

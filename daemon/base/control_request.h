@@ -32,9 +32,11 @@ struct control_request {
 	const char *cluster;   /* on a witness of many clusters */
 	bool keeps_roles;      /* drain --keep-roles; only for the journal */
 	bool returns, vacates; /* the purpose of a move; see enum move_purpose */
-	bool reloads;          /* restart --reload */
-	bool ends;             /* maintenance --end */
-	bool others_are_off;   /* force-quorum --others-are-off */
+	/* In the dry run of a resume, `returns` stands for --failback. */
+	bool reloads;        /* restart --reload */
+	bool ends;           /* maintenance --end */
+	bool others_are_off; /* force-quorum --others-are-off */
+	bool is_dry_run;     /* see daemon/control/dry_run.h */
 	char storage[REQUEST_STORAGE_BYTES];
 };
 

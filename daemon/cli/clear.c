@@ -7,9 +7,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/copies.h"
+#include "daemon/cli/submit.h"
 
 static bool has_given_up(const cJSON *role, const char *node)
 {
@@ -43,11 +45,25 @@ static const cJSON *find_role(const cJSON *status, const char *name)
 	return found;
 }
 
+/* A dry run has to assume that the nodes in the list `earlier` were cleared. NULL: none were. */
+static enum exit_code clear_on(const struct options *options, const char *role, const char *node,
+                               const char *earlier)
+{
+	const struct control_request request = {.action = "clear",
+	                                        .role = role,
+	                                        .node = node,
+	                                        .members = options->dry_run ? earlier : NULL,
+	                                        .limit = options->timeout};
+
+	return submit_request(options, &request);
+}
+
 static enum exit_code clear_everywhere(const struct options *options, const cJSON *status)
 {
 	const cJSON *role = find_role(status, options->operands[0]), *node;
 	const char *name = json_string(role, "name", options->operands[0]);
 	enum exit_code result = EXIT_DONE;
+	char earlier[REQUEST_MEMBERS_BYTES] = "";
 	int count = 0;
 
 	if (role == NULL)
@@ -64,8 +80,8 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 		    cJSON_GetArraySize(json_get(member, "strays")) == 0 &&
 		    !json_is(copy_on(role, node_name), "kept_aside"))
 			continue;
-		count++;
-		code = client_command(options, "clear", name, node_name);
+		code = clear_on(options, name, node_name, count++ > 0 ? earlier : NULL);
+		text_append_item(earlier, sizeof earlier, ",", node_name);
 		if (code != EXIT_DONE)
 			result = code;
 	}
@@ -80,7 +96,7 @@ static enum exit_code run_clear(const struct options *options)
 	enum exit_code result;
 
 	if (options->operand_count > 1)
-		return client_command(options, "clear", options->operands[0], options->operands[1]);
+		return clear_on(options, options->operands[0], options->operands[1], NULL);
 	result = client_status(options, &status);
 	if (result == EXIT_DONE)
 		result = clear_everywhere(options, status);
@@ -93,7 +109,7 @@ const struct subcommand command_clear = {
     .operands = "ROLE [NODE]",
     .least = 1,
     .most = 2,
-    .options = {CLIENT_OPTIONS},
+    .options = {&option_dry_run, CLIENT_OPTIONS},
     .run = run_clear,
     .summary = "clear the failures of a role, so that it is retried at once",
     .details =

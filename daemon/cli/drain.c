@@ -14,6 +14,7 @@
 #include "daemon/cli/copies.h"
 #include "daemon/cli/move.h"
 #include "daemon/cli/procedure.h"
+#include "daemon/cli/submit.h"
 
 static const struct cli_option keep_roles_option = {.name = "--keep-roles",
                                                     .help = "only pause the node"};
@@ -292,11 +293,15 @@ static enum exit_code fail_back(const struct options *options, const char *node)
 static enum exit_code run_resume(const struct options *options)
 {
 	const char *node = options->operands[0];
-	const enum exit_code result = client_command(options, "resume", NULL, node);
+	const bool fails_back = option_is_set(options, &failback_option);
+	const struct control_request request = {.action = "resume",
+	                                        .node = node,
+	                                        .limit = options->timeout,
+	                                        .returns = fails_back && options->dry_run};
+	const enum exit_code result = submit_request(options, &request);
 
-	return result == EXIT_DONE && option_is_set(options, &failback_option)
-	           ? fail_back(options, node)
-	           : result;
+	return result == EXIT_DONE && fails_back && !options->dry_run ? fail_back(options, node)
+	                                                              : result;
 }
 
 const struct subcommand command_drain = {
@@ -318,7 +323,7 @@ const struct subcommand command_resume = {
     .operands = "NODE",
     .least = 1,
     .most = 1,
-    .options = {&failback_option, CLIENT_OPTIONS},
+    .options = {&failback_option, &option_dry_run, CLIENT_OPTIONS},
     .run = run_resume,
     .summary = "allow a drained node to acquire roles again",
     .details = "Without --failback, only roles that have failback configured move back.",

@@ -7,10 +7,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/print.h"
 #include "config/text.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/base/moment.h"
 #include "daemon/cli/base/turns.h"
+#include "daemon/cli/submit.h"
 #include "daemon/io/wait.h"
 #include "proto/wire/heartbeat.h"
 
@@ -80,9 +84,10 @@ static enum exit_code wait_for_others(const struct options *options, bool disarm
 static enum exit_code ask(const struct options *options, const struct control_request *request,
                           bool disarmed)
 {
-	const enum exit_code result = client_request(options, request);
+	const enum exit_code result = submit_request(options, request);
 
-	return result == EXIT_DONE ? wait_for_others(options, disarmed) : result;
+	return result == EXIT_DONE && !options->dry_run ? wait_for_others(options, disarmed)
+	                                                : result;
 }
 
 static enum exit_code maintain_cluster(const struct options *options)
@@ -104,7 +109,18 @@ static enum exit_code maintain_role(const struct options *options)
 	                                        .ends = option_is_set(options, &end_option),
 	                                        .reason = option_text(options, &option_reason)};
 
-	return client_request(options, &request);
+	return submit_request(options, &request);
+}
+
+static void print_end(struct span length)
+{
+	const int64_t end = wall_clock_ms() + length.ns / span_ms(1).ns;
+	char moment[MOMENT_BYTES], zone[ZONE_BYTES];
+
+	moment_format(end, moment);
+	moment_zone(end, zone);
+	(void)printf("The maintenance would end by itself after %s, at %.*s %s.\n",
+	             span_string(length).text, (int)strcspn(moment, "."), moment, zone);
 }
 
 static enum exit_code run_maintenance(const struct options *options)
@@ -123,14 +139,20 @@ static enum exit_code run_maintenance(const struct options *options)
 		                    "the reason has %zu bytes, and at most %zu are allowed; "
 		                    "non-ASCII characters take two or more",
 		                    strlen(reason), most);
-	return is_cluster ? maintain_cluster(options) : maintain_role(options);
+	const enum exit_code result =
+	    is_cluster ? maintain_cluster(options) : maintain_role(options);
+
+	if (result == EXIT_DONE && options->dry_run && !option_is_set(options, &end_option))
+		print_end(option_span(options, &for_option));
+	return result;
 }
 
 const struct subcommand command_maintenance = {
     .name = "maintenance",
     .operands = "[ROLE|RESOURCE]",
     .most = 1,
-    .options = {&cluster_option, &for_option, &option_reason, &end_option, CLIENT_OPTIONS},
+    .options = {&cluster_option, &for_option, &option_reason, &end_option, &option_dry_run,
+                CLIENT_OPTIONS},
     .run = run_maintenance,
     .summary = "suspend failover of a role, a resource or the whole cluster",
     .details = "Run it on any member. Failures of a role or a resource are ignored until "

@@ -4,6 +4,7 @@
  */
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/restart_copies.h"
+#include "daemon/cli/submit.h"
 
 static const struct cli_option reload_option = {.name = "--reload",
                                                 .help = "only have the resource reread its files"};
@@ -38,7 +39,8 @@ static enum exit_code restart(const struct options *options, const cJSON *role)
 		return command_fail(options, "%s is no role or resource with replicated data",
 		                    request.role);
 	if (role == NULL)
-		return client_request(options, &request);
+		return request.reloads ? client_request(options, &request)
+		                       : submit_and_watch(options, &request, GOAL_NONE);
 	if (request.reloads)
 		return reload_copies(options, role, node);
 	return node != NULL ? restart_copy(options, role, node) : restart_all_copies(options, role);
@@ -54,6 +56,9 @@ static enum exit_code run_restart(const struct options *options)
 	own.has_timeout = option_is_set(options, &timeout_option);
 	if (option_is_set(options, &all_copies_option) && option_is_set(options, &copy_option))
 		return command_misused(options, "give either --copy or --all-copies");
+	if (options->dry_run && (names_copies(options) || option_is_set(options, &reload_option)))
+		return command_misused(options,
+		                       "--dry-run takes none of --reload, --copy and --all-copies");
 	if (names_copies(options) || option_is_set(options, &reload_option))
 		result = client_status(&own, &status);
 	if (result == EXIT_DONE)
@@ -68,7 +73,8 @@ const struct subcommand command_restart = {
     .operands = "ROLE|RESOURCE",
     .least = 1,
     .most = 1,
-    .options = {&reload_option, &all_copies_option, &copy_option, &option_run_dir, &timeout_option},
+    .options = {&reload_option, &all_copies_option, &copy_option, &option_dry_run, &option_run_dir,
+                &timeout_option},
     .run = run_restart,
     .summary = "restart a role or a resource on the node where it runs",
     .details = "Dependent resources stop before it and start after it. Succeeds when all are up "

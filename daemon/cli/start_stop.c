@@ -7,10 +7,21 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/procedure.h"
+#include "daemon/cli/submit.h"
+
+static enum exit_code set_wanted(const struct options *options, enum submit_goal goal)
+{
+	const struct control_request request = {.action = goal == GOAL_UP ? "start" : "stop",
+	                                        .role = options->operands[0],
+	                                        .limit = options->timeout};
+
+	return option_is_set(options, &option_wait) ? submit_and_watch(options, &request, goal)
+	                                            : submit_request(options, &request);
+}
 
 static enum exit_code run_start(const struct options *options)
 {
-	return client_command(options, "start", options->operands[0], NULL);
+	return set_wanted(options, GOAL_UP);
 }
 
 enum { STATUS_MS = 1000 };
@@ -37,8 +48,9 @@ static void print_followers(const struct options *options, const char *leader)
 
 static enum exit_code run_stop(const struct options *options)
 {
-	print_followers(options, options->operands[0]);
-	return client_command(options, "stop", options->operands[0], NULL);
+	if (!options->dry_run)
+		print_followers(options, options->operands[0]);
+	return set_wanted(options, GOAL_DOWN);
 }
 
 const struct subcommand command_start = {
@@ -46,10 +58,11 @@ const struct subcommand command_start = {
     .operands = "ROLE",
     .least = 1,
     .most = 1,
-    .options = {CLIENT_OPTIONS},
+    .options = {&option_wait, &option_dry_run, CLIENT_OPTIONS},
     .run = run_start,
     .summary = "start a role that was stopped",
-    .details = "Succeeds when a majority of the voters has stored the decision.",
+    .details = "Succeeds when a majority of the voters has stored the decision; with --wait, "
+	       "when the role is up.",
 };
 
 const struct subcommand command_stop = {
@@ -57,9 +70,10 @@ const struct subcommand command_stop = {
     .operands = "ROLE",
     .least = 1,
     .most = 1,
-    .options = {CLIENT_OPTIONS},
+    .options = {&option_wait, &option_dry_run, CLIENT_OPTIONS},
     .run = run_stop,
     .summary = "stop a role on every node until it is started",
     .details =
-	"Succeeds when a majority of the voters has stored the decision, which survives restarts.",
+	"Succeeds when a majority of the voters has stored the decision, which survives restarts; "
+	"with --wait, when the role is down.",
 };

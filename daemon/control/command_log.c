@@ -145,7 +145,7 @@ static void take_line(void *context, struct control_client *client, const char *
 	/* The answer to this line could be taken for that of a command that is under way. */
 	write_command(commands, find_place(commands, client));
 	if (request_parse(line, length, &request, NULL) == CODE_OK &&
-	    dispatcher_is_command(request.action))
+	    dispatcher_is_command(request.action) && !request.is_dry_run)
 		note_command(commands, client, &request);
 	commands->next.line(commands->next.context, client, line, length);
 }

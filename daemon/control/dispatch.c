@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "daemon/base/control_request.h"
+#include "daemon/control/dry_run.h"
 #include "daemon/control/handlers.h"
 #include "daemon/control/watch.h"
 #include "daemon/observe/status/sections.h"
@@ -251,6 +252,19 @@ static void submit(struct dispatcher *dispatcher, struct control_client *client,
 	dispatcher->settings.hooks.step(dispatcher->settings.hooks.context, &event);
 }
 
+static void submit_or_try(struct dispatcher *dispatcher, const struct call *call,
+                          const struct answer_about *about)
+{
+	struct answer answer;
+
+	if (!call->request->is_dry_run)
+		submit(dispatcher, call->client, about);
+	else if (about->kind == REQUEST_MAINTAIN)
+		dry_run_maintenance(call);
+	else if (!dry_run_command(call, about, &answer))
+		reply_answer(dispatcher, call->client, about, &answer);
+}
+
 /* A role that the file does not have, but that another member has reported. */
 static bool find_removed(const struct dispatcher *dispatcher, const char *name,
                          struct answer_about *about)
@@ -313,7 +327,7 @@ static void submit_command(struct dispatcher *dispatcher, const struct call *cal
 
 		about.resource = restart_given_up(&sources, about.role, about.target);
 	}
-	submit(dispatcher, call->client, &about);
+	submit_or_try(dispatcher, call, &about);
 }
 
 static void submit_restart(struct dispatcher *dispatcher, const struct call *call)
@@ -323,7 +337,7 @@ static void submit_restart(struct dispatcher *dispatcher, const struct call *cal
 	struct error error;
 
 	if (restart_resolve(&sources, call->request, &about, &error) == CODE_OK)
-		submit(dispatcher, call->client, &about);
+		submit_or_try(dispatcher, call, &about);
 	else
 		control_refuse(call->client, error.text);
 }
@@ -341,7 +355,12 @@ static void submit_maintenance(struct dispatcher *dispatcher, const struct call 
 	(void)snprintf(about.note, sizeof about.note, "%s", call->request->reason);
 	about.role = handle_maintenance(call, &about.resource);
 	if (about.role != ROLES_MAX)
-		submit(dispatcher, call->client, &about);
+		submit_or_try(dispatcher, call, &about);
+}
+
+static void disarm_or_try(const struct call *call)
+{
+	(call->request->is_dry_run ? dry_run_disarm : handle_disarm)(call);
 }
 
 void dispatcher_answer(struct dispatcher *dispatcher, uint64_t handle, const struct answer *answer)
@@ -385,6 +404,8 @@ static void note_refused_reload(struct dispatcher *dispatcher, const struct call
 /* --- the table */
 
 enum { NEEDS_ADMIN = 1, NEEDS_ROLE = 2, NEEDS_NODE = 4 };
+/* Any other request with "dry_run" is refused, as it would be carried out and not journaled. */
+enum { HAS_DRY_RUN = 8 };
 enum { NEEDS_COPY = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE };
 
 /* Each has one of `handle` and `keep`, or else is a command of the given kind. */
@@ -412,19 +433,23 @@ static const struct route {
     {.name = "force-quorum", .needs = NEEDS_ADMIN, .handle = handle_force_quorum},
     {.name = "reload-binary", .needs = NEEDS_ADMIN, .handle = handle_reload},
     {.name = "reload-refused", .needs = NEEDS_ADMIN, .keep = note_refused_reload},
-    {.name = "maintenance", .needs = NEEDS_ADMIN | NEEDS_ROLE, .keep = submit_maintenance},
+    {.name = "maintenance",
+     .needs = NEEDS_ADMIN | NEEDS_ROLE | HAS_DRY_RUN,
+     .keep = submit_maintenance},
     {.name = "rehearsed", .needs = NEEDS_ADMIN | NEEDS_ROLE, .handle = handle_rehearsed},
-    {.name = "disarm", .needs = NEEDS_ADMIN, .handle = handle_disarm},
-    {.name = "arm", .needs = NEEDS_ADMIN, .handle = handle_disarm},
+    {.name = "disarm", .needs = NEEDS_ADMIN | HAS_DRY_RUN, .handle = disarm_or_try},
+    {.name = "arm", .needs = NEEDS_ADMIN | HAS_DRY_RUN, .handle = disarm_or_try},
     {.name = "move", .needs = NEEDS_ADMIN | NEEDS_ROLE, .kind = REQUEST_MOVE},
     {.name = "seed", .needs = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE, .kind = REQUEST_SEED},
     {.name = "reseed", .needs = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE, .kind = REQUEST_RESEED},
-    {.name = "stop", .needs = NEEDS_ADMIN | NEEDS_ROLE, .kind = REQUEST_STOP},
-    {.name = "start", .needs = NEEDS_ADMIN | NEEDS_ROLE, .kind = REQUEST_START},
+    {.name = "stop", .needs = NEEDS_ADMIN | NEEDS_ROLE | HAS_DRY_RUN, .kind = REQUEST_STOP},
+    {.name = "start", .needs = NEEDS_ADMIN | NEEDS_ROLE | HAS_DRY_RUN, .kind = REQUEST_START},
     {.name = "pause", .needs = NEEDS_ADMIN | NEEDS_NODE, .kind = REQUEST_PAUSE},
-    {.name = "resume", .needs = NEEDS_ADMIN | NEEDS_NODE, .kind = REQUEST_RESUME},
-    {.name = "clear", .needs = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE, .kind = REQUEST_CLEAR},
-    {.name = "restart", .needs = NEEDS_ADMIN | NEEDS_ROLE, .keep = submit_restart},
+    {.name = "resume", .needs = NEEDS_ADMIN | NEEDS_NODE | HAS_DRY_RUN, .kind = REQUEST_RESUME},
+    {.name = "clear",
+     .needs = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE | HAS_DRY_RUN,
+     .kind = REQUEST_CLEAR},
+    {.name = "restart", .needs = NEEDS_ADMIN | NEEDS_ROLE | HAS_DRY_RUN, .keep = submit_restart},
     {.name = "reload-copy", .needs = NEEDS_COPY, .kind = REQUEST_RELOAD_COPY},
     {.name = "restart-copy", .needs = NEEDS_COPY, .kind = REQUEST_RESTART_COPY},
     {.name = "rebuild", .needs = NEEDS_COPY, .kind = REQUEST_REBUILD_COPY},
@@ -463,6 +488,8 @@ static void take_line(void *context, struct control_client *client, const char *
 		call_refuse(&call, "permission denied: %s%s%s", platform_elevation_advice(),
 		            config->group[0] != '\0' ? ", or as a member of the group " : "",
 		            config->group);
+	else if (request.is_dry_run && ((route->needs & HAS_DRY_RUN) == 0 || request.reloads))
+		call_refuse(&call, "this form of %s has no dry run", route->name);
 	else if ((route->needs & NEEDS_ROLE) != 0 && request.role[0] == '\0')
 		call_refuse(&call, "%s needs a \"role\"", route->name);
 	else if ((route->needs & NEEDS_NODE) != 0 && request.node[0] == '\0')

@@ -102,8 +102,7 @@ static uint8_t find_member(const struct setup *setup, const char *name, size_t l
 	return NO_MEMBER;
 }
 
-/* A bit for each of request->members; 0: the client was refused. */
-static uint16_t call_members(const struct call *call)
+uint16_t call_members(const struct call *call)
 {
 	const char *list = call->request->members;
 	uint16_t found = 0;
@@ -593,14 +592,7 @@ void handle_rehearsed(const struct call *call)
 
 /* --- maintenance; only the owner knows the resources, and spares a shared one in all its roles */
 
-struct scopes {
-	bool is_role;
-	slot_set slots;
-};
-
-/* What the name means for this role. A role hides a resource of the same name; a list of addresses
- * has a place for each. */
-static struct scopes scopes_of(const struct config *config, uint8_t role, const char *name)
+struct scopes scopes_of(const struct config *config, uint8_t role, const char *name)
 {
 	struct scopes scopes = {0};
 
@@ -654,7 +646,7 @@ static void maintain_here(const struct call *call, uint8_t r, struct scopes scop
 		const bool was_on = is_in_maintenance(call, r, scope);
 
 		found->was_on |= was_on;
-		if (was_on || !request->ends)
+		if ((was_on || !request->ends) && !request->is_dry_run)
 			call->daemon->hooks.maintain(call->daemon->hooks.context, r, scope,
 			                             &maintenance);
 	}
@@ -742,6 +734,8 @@ uint8_t handle_maintenance(const struct call *call, const char **resource)
 	const bool is_role = setup_role_of(call->setup, name_id(name)) < call->setup->role_count;
 
 	*resource = is_role ? NULL : resource_named(call->daemon->config, (uint32_t)name_id(name));
+	if (found.is_here && call->request->is_dry_run && (found.was_on || !call->request->ends))
+		return found.role;
 	if (found.is_here)
 		reply_maintenance(call, &found);
 	else if (!found.is_known)

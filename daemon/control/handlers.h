@@ -51,9 +51,20 @@ struct call {
 /* These refuse the client if a name is unknown, and then return ROLES_MAX or NO_MEMBER. */
 uint8_t call_role(const struct call *call); /* an index in setup.roles */
 uint8_t call_node(const struct call *call); /* an index in setup.members */
+/* A bit for each of request->members; 0: the client was refused. */
+uint16_t call_members(const struct call *call);
 void call_refuse(const struct call *call, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
 struct status_sources call_sources(const struct call *call);
+
+struct scopes {
+	bool is_role;
+	slot_set slots;
+};
+
+/* What the name means for this role. A role hides a resource of the same name; a list of addresses
+ * has a place for each. */
+struct scopes scopes_of(const struct config *config, uint8_t role, const char *name);
 
 void handle_version(const struct call *call);
 void handle_status(const struct call *call);
@@ -64,7 +75,7 @@ void handle_reload(const struct call *call);
 void handle_rehearsed(const struct call *call);
 /* Returns ROLES_MAX if it has replied. Otherwise the caller has to pass the request on to the owner
  * of the returned role. *resource is then a name in the configuration, or NULL for the whole
- * role. */
+ * role. A dry run that would change something is left to the caller, too. */
 uint8_t handle_maintenance(const struct call *call, const char **resource);
 /* Carries out the REQUEST_MAINTAIN of another member, as if it had been typed here. */
 void maintenance_for_peer(const struct dispatcher_settings *daemon, const struct request *request);

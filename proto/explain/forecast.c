@@ -206,10 +206,60 @@ void forecast_begin(const struct member *m, struct instant now, struct forecast 
 	f->needed = two_node_may_continue(m) ? 1 : quorum_of(m->voters.count);
 	f->is_disarmed = false;
 	f->down = 0;
-	f->touched = 0;
+	f->touched = f->exempt = 0;
 	rank_observe(m, count == 0 ? 0 : UINT64_MAX >> (64 - count), now, &f->schedule);
 	for (uint8_t r = 0; r < count; r++)
 		complete(f, r);
+}
+
+void forecast_assume_start(struct forecast *f, uint8_t r)
+{
+	f->schedule.wanted |= role_bit(r);
+	f->schedule.limited &= ~role_bit(r);
+	f->exempt |= scheduler_family(f->schedule.setup, r);
+}
+
+void forecast_assume_stop(struct forecast *f, uint8_t r)
+{
+	f->schedule.wanted &= ~role_bit(r);
+	scheduler_evict(&f->schedule, r);
+}
+
+/* A node reports only the first reason why it is unfit, so any other is unknown here. */
+static void assume_mended(struct forecast *f, uint8_t r, uint8_t node, enum unfit reason)
+{
+	const struct setup_role *role = &f->schedule.setup->roles[r];
+	struct candidates *candidates = &f->schedule.candidates[r];
+	if (!set_has(listed_nodes(role), node))
+		return;
+	const struct standing standing = rank_standing(f->member, r, node, f->now);
+	if (!standing.reachable || standing.unfit != reason ||
+	    (role->copies > 0 && !set_has(copy_set_members(f->member, r), node)) ||
+	    placement_forbids(f->member, r, node).kind == CONSTRAINT_REPLICA)
+		return;
+	candidates->fit |= member_bit(node);
+	candidates->ready |= member_bit(node);
+	candidates->retrying &= (uint16_t)~member_bit(node);
+}
+
+void forecast_assume_resume(struct forecast *f, uint8_t node)
+{
+	f->schedule.paused &= (uint16_t)~member_bit(node);
+	for (uint8_t r = 0; r < f->schedule.setup->role_count; r++)
+		assume_mended(f, r, node, UNFIT_PAUSED);
+}
+
+void forecast_assume_clear(struct forecast *f, uint8_t r, uint8_t node)
+{
+	f->schedule.quarantined &= (uint16_t)~member_bit(node);
+	f->schedule.candidates[r].failed &= (uint16_t)~member_bit(node);
+	f->schedule.candidates[r].broken &= (uint16_t)~member_bit(node);
+	assume_mended(f, r, node, UNFIT_FAILED);
+}
+
+void forecast_assume_armed(struct forecast *f)
+{
+	f->exempt = UINT64_MAX;
 }
 
 static void open_step(struct forecast *f)
@@ -410,7 +460,7 @@ void forecast_failure(struct forecast *f, uint16_t down)
 		uint16_t *ready = &s->candidates[r].ready;
 		reasons[r] = f->roles[r];
 		lose_primary(f, r, down);
-		*ready = f->is_disarmed
+		*ready = f->is_disarmed && !set_has(f->exempt, r)
 		             ? 0
 		             : electable(f, r, *ready & (uint16_t)~lost, down, &reasons[r]);
 		if (keeps == READY)

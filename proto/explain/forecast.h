@@ -38,11 +38,18 @@ struct forecast {
 	uint16_t down;          /* the members that failed in the last step */
 	uint64_t touched;       /* roles whose place some step has put in question */
 	uint64_t vacated; /* roles that a drain stops, since they give way on all other nodes */
+	uint64_t exempt;  /* roles that get a node even while failover is suspended */
 	struct forecast_role roles[ROLES_MAX]; /* by index in setup.roles */
 	struct schedule schedule;
 };
 
 void forecast_begin(const struct member *m, struct instant now, struct forecast *forecast);
+/* Each changes the input as the command would, and moves no role yet: that is left to a step. */
+void forecast_assume_start(struct forecast *forecast, uint8_t role);
+void forecast_assume_stop(struct forecast *forecast, uint8_t role);
+void forecast_assume_resume(struct forecast *forecast, uint8_t node);
+void forecast_assume_clear(struct forecast *forecast, uint8_t role, uint8_t node);
+void forecast_assume_armed(struct forecast *forecast); /* `maintenance --cluster --end` */
 /* The members of `down`, a bit for each index in setup.members, fail at once. 0: nothing fails, and
  * the roles without an owner get one. No step may follow. */
 void forecast_failure(struct forecast *forecast, uint16_t down);

@@ -171,6 +171,37 @@ static void await_dependents(struct instances *table, uint8_t leader)
 		}
 }
 
+/* By the rule in rules.c, an instance stops once none of its roles can do without a restart. */
+static bool is_held_down(const struct instances *table, uint16_t index,
+                         const struct instance_set *restarting)
+{
+	const uint64_t users = instance_users(table, &table->all[index]);
+	for (uint8_t r = 0; r < table->role_count; r++)
+		for (uint8_t l = 0; roles_have(users, r) && l < table->roles[r].listing_count;
+		     l++) {
+			const struct listing *listing = &table->roles[r].listings[l];
+			if (listing->instance == index &&
+			    !instance_sets_meet(&listing->restarts_with, restarting))
+				return false;
+		}
+	return users != 0;
+}
+
+struct instance_set reconcile_foresee_restart(const struct instances *table, uint8_t r,
+                                              const struct instance_set *named)
+{
+	const struct reconcile_input input = {.role = r, .instances = named};
+	struct instance_set restarting = {0};
+	for (uint8_t l = 0; l < table->roles[r].listing_count; l++)
+		if (is_to_restart(table, &input, &table->roles[r].listings[l]))
+			instance_set_add(&restarting, table->roles[r].listings[l].instance);
+	struct instance_set all = restarting;
+	for (uint16_t i = 0; i < table->count; i++)
+		if (is_started(&table->all[i]) && is_held_down(table, i, &restarting))
+			instance_set_add(&all, i);
+	return all;
+}
+
 static void take_restart(struct reconciler *step, const struct reconcile_input *input)
 {
 	struct local_role *role = &step->table->roles[input->role];

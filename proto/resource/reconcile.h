@@ -154,3 +154,8 @@ static inline size_t reconcile_actions_max(const struct instances *table)
  * removed all earlier actions, unless the input has `more_follows`. `now` never decreases. */
 void reconcile_step(struct instances *table, const struct reconcile_input *input,
                     struct instant now, struct reconcile_actions *actions);
+
+/* The instances that INPUT_RESTART would stop and start, with their dependents. `named` is as in
+ * that input. */
+struct instance_set reconcile_foresee_restart(const struct instances *table, uint8_t role,
+                                              const struct instance_set *named);

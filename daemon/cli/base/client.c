@@ -338,6 +338,12 @@ static void explain_refusal(cJSON *answer)
 			"`failoverd reload` replaces it"));
 }
 
+bool client_is_waiting(struct client *client)
+{
+	(void)uv_run(&client->loop, UV_RUN_NOWAIT);
+	return client->have == 0 && client->failed == 0 && !client->expired;
+}
+
 enum code client_receive(struct client *client, cJSON **answer, struct error *error)
 {
 	cJSON *found = NULL;

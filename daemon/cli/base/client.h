@@ -33,6 +33,9 @@ enum code client_send(struct client *client, const struct control_request *reque
 /* The next answer, which the caller frees. CODE_TIMEOUT, CODE_NOT_FOUND (the daemon has gone). */
 enum code client_receive(struct client *client, cJSON **answer, struct error *error);
 
+/* Whether client_receive would block now. */
+bool client_is_waiting(struct client *client);
+
 /* Parses JSON that is embedded in a reply, and makes its strings safe for a terminal. The caller
  * frees it. NULL: not JSON. */
 cJSON *client_parse(const char *text);

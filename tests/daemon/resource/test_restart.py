@@ -53,7 +53,8 @@ def test_a_restart_from_any_member_is_in_place_and_in_order(cluster):
     begin(cluster, "data, db, app", "".join(script(cluster, n) for n in ("data", "db", "app")))
     epoch = role(cluster.alpha)["epoch"]
     result = cluster.w1.ask("restart", "db")
-    assert (result.returncode, result.stdout) == (DONE, "db was restarted on alpha, and is up\n")
+    assert result.returncode == DONE, result
+    assert result.stdout.splitlines()[-1] == "db was restarted on alpha, and is up"
     assert acts(cluster) == ["stop app", "stop db", "start db", "start app"]
     for member in (cluster.beta, cluster.alpha):
         assert member.ask("restart", "web").returncode == DONE
@@ -123,10 +124,8 @@ def test_a_restart_that_fails_says_why_and_maintenance_keeps_the_role(cluster):
         )
         (cluster.path / "app.start.fails").unlink()
         result = cluster.w1.ask("restart", "app")
-        assert (result.returncode, result.stdout) == (
-            DONE,
-            "app was restarted on alpha, and is up\n",
-        ), result
+        assert result.returncode == DONE, result
+        assert result.stdout.splitlines()[-1] == "app was restarted on alpha, and is up"
         assert cluster.alpha.ask("maintenance", scope, "--end").returncode == DONE
         until(
             lambda: not any("maintenance" in line for line in cluster.w1.status()["risks"]),
