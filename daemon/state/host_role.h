@@ -9,6 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "proto/base/clock.h"
+
 struct role_view;
 
 enum { HOST_ROLE_WHY_BYTES = 160 };
@@ -45,6 +47,12 @@ struct host_role {
 	char failure[HOST_ROLE_WHY_BYTES];     /* of the last failure here, "" for none */
 	uint16_t penalty;                      /* or PENALTY_UNKNOWN */
 	char penalty_why[HOST_ROLE_WHY_BYTES]; /* the ranking probes that fail here */
+	/* The last start here after the loss of an owner, which is an index in setup.members. */
+	struct {
+		bool has_happened;
+		uint8_t from;
+		struct instant at;
+	} takeover;
 };
 
 /* Stores a copy of the reason of one source; NULL: it has none. Returns whether the member has to

@@ -42,6 +42,11 @@ static void apply_start(struct daemon *daemon, const struct effect *effect)
 
 	role->active = true;
 	role->epoch = effect->as.resources.epoch;
+	if (strcmp(effect->as.resources.cause, "takeover") == 0) {
+		role->takeover.has_happened = true;
+		role->takeover.from = effect->as.resources.previous;
+		role->takeover.at = platform_now();
+	}
 	daemon->writers.has_started = true;
 	explain(daemon, effect);
 	unfencer_require(daemon->unfencer, effect->as.resources.role);

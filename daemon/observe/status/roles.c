@@ -562,6 +562,20 @@ static void add_kernel(cJSON *to, const struct status_sources *from, uint8_t rol
 		             from->self_fencing->fallback);
 }
 
+static void add_takeover(cJSON *to, const struct status_sources *from, uint8_t role,
+                         struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+
+	if (role >= setup->role_count || !from->roles[role].takeover.has_happened) {
+		json_null(to, "taken_over_from");
+		json_null(to, "taken_over_ms");
+		return;
+	}
+	json_member(to, "taken_over_from", setup, from->roles[role].takeover.from);
+	json_ms(to, "taken_over_ms", instant_since(now, from->roles[role].takeover.at));
+}
+
 static void add_rehearsed(cJSON *to, const struct status_sources *from, uint8_t role)
 {
 	const struct rehearsal_record *record = &from->rehearsals->roles[role];
@@ -667,6 +681,7 @@ static void add_details(cJSON *json, const struct status_sources *from,
 	json_member(vote, "holder", setup, view->holder);
 	json_ms(vote, "promised_ms", view->promised);
 	json_ms_if(json, "retry_in_ms", view->retry_in, view->retrying);
+	add_takeover(json, from, view->setup_role, now);
 	add_kernel(json, from, view->setup_role);
 	add_rehearsed(json, from, view->setup_role);
 	status_owned(json, from, view->setup_role, view->owner, now);

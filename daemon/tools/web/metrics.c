@@ -27,6 +27,7 @@ enum scope {
 	OF_REFUSALS,
 	OF_ROLES,
 	OF_PHASES,
+	OF_TAKEOVERS,
 	OF_NODES,
 	OF_OWNED,
 	OF_COPIES,
@@ -47,6 +48,7 @@ static const struct {
     [OF_REFUSALS] = {"members", "member", "name", "refused", "reason", NULL},
     [OF_ROLES] = {"roles", "role", "name", NULL, NULL, NULL},
     [OF_PHASES] = {"roles", "role", "name", NULL, "phase", NULL},
+    [OF_TAKEOVERS] = {"roles", "role", "name", NULL, "member", "taken_over_from"},
     [OF_NODES] = {"roles", "role", "name", "nodes", "member", "member"},
     [OF_OWNED] = {"roles", "role", "name", "resources", "resource", "name"},
     [OF_COPIES] = {"roles", "role", "name", "replication.copies", "member", "member"},
@@ -117,6 +119,55 @@ static bool is_disarmed(const struct sample *sample)
 	return cJSON_IsObject(json_get(sample->object, "maintenance"));
 }
 
+static bool is_planned(const struct sample *sample)
+{
+	return cJSON_IsString(json_get(sample->object, "planned"));
+}
+
+static bool lacks_leader(const struct sample *sample)
+{
+	const char *name =
+	    json_string(sample->object, "with", json_string(sample->object, "with_replica", NULL));
+
+	return name != NULL &&
+	       !json_equals(json_named(json_get(sample->above, "roles"), name), "phase", "up");
+}
+
+static bool is_among(const cJSON *list, const cJSON *sentence)
+{
+	const cJSON *item;
+
+	cJSON_ArrayForEach(item, list)
+	{
+		if (cJSON_Compare(item, sentence, true))
+			return true;
+	}
+	return false;
+}
+
+static bool has_unplanned(const cJSON *status, const char *list)
+{
+	const cJSON *sentence;
+
+	cJSON_ArrayForEach(sentence, json_get(status, list))
+	{
+		if (!is_among(json_get(status, "planned"), sentence))
+			return true;
+	}
+	return false;
+}
+
+static bool has_unplanned_findings(const struct sample *sample)
+{
+	return has_unplanned(sample->object, "problems") || has_unplanned(sample->object, "risks");
+}
+
+/* The detail is all that the other members learn from a driver; see failoverd-driver(7). */
+static bool fails_to_archive(const struct sample *sample)
+{
+	return strstr(json_string(sample->object, "detail", ""), "WAL archiving ") != NULL;
+}
+
 /* A name that ends in _total is a counter, every other one a gauge. */
 static const struct metric metrics[] = {
     {OF_THIS, "failoverd_healthy", "Quorum, and every wanted role is up.", .member = "healthy"},
@@ -124,6 +175,10 @@ static const struct metric metrics[] = {
      .member = "degraded"},
     {OF_THIS, "failoverd_single_point_of_failure", "One more failure would be an outage.",
      .member = "single_point_of_failure"},
+    {OF_THIS, "failoverd_unplanned_findings", "There is a problem or risk beyond planned work.",
+     .value = has_unplanned_findings},
+    {OF_THIS, "failoverd_only_giving_way", "Roles are down, but only for higher priorities.",
+     .member = "only_giving_way"},
     {OF_THIS, "failoverd_quorum", "This member reaches a majority of the voters.",
      .member = "quorum.seen"},
     {OF_THIS, "failoverd_voters", "Voters of the cluster.", .member = "quorum.voters_total"},
@@ -218,6 +273,13 @@ static const struct metric metrics[] = {
      .value = is_in_phase},
     {OF_ROLES, "failoverd_role_maintenance", "The role or one of its resources is in maintenance.",
      .value = is_in_maintenance},
+    {OF_ROLES, "failoverd_role_planned", "A planned move, restart, start or stop is under way.",
+     .value = is_planned},
+    {OF_ROLES, "failoverd_role_leader_down", "The role that this one follows is not up.",
+     .value = lacks_leader},
+    {OF_TAKEOVERS, "failoverd_role_takeover_age_seconds",
+     "Time since this node took the role over from the lost member.", .member = "taken_over_ms",
+     .unit = MS},
     {OF_OWNED, "failoverd_role_resource_up", "The resource is up on the owner of its role.",
      .member = "state", .word = "up"},
     {OF_ROLES, "failoverd_role_owner_unknown",
@@ -249,6 +311,8 @@ static const struct metric metrics[] = {
      .member = "lag_ms", .unit = MS},
     {OF_COPIES, "failoverd_copy_lag_bytes", "How much the copy has yet to confirm.",
      .member = "lag_bytes"},
+    {OF_COPIES, "failoverd_copy_archiving_fails", "The copy fails to archive its WAL, or is stuck.",
+     .value = fails_to_archive},
 
     {OF_RESOURCES, "failoverd_resource_up", "The resource is up on this host.", .member = "state",
      .word = "up"},
@@ -351,10 +415,12 @@ static void add_inner(struct buffer *buffer, const struct metric *metric, struct
 	}
 }
 
-static void add_object(struct buffer *buffer, const struct metric *metric, const cJSON *object)
+static void add_object(struct buffer *buffer, const struct metric *metric, const cJSON *status,
+                       const cJSON *object)
 {
 	struct sample sample = {
 	    .object = object,
+	    .above = status,
 	    .labels = {scopes[metric->scope].label, scopes[metric->scope].inner_label}};
 
 	if (sample.labels[0] != NULL)
@@ -387,16 +453,16 @@ static void add_metric(struct buffer *buffer, const struct metric *metric, const
 
 	add_head(buffer, metric->name, metric->help);
 	if (list == NULL)
-		add_object(buffer, metric, status);
+		add_object(buffer, metric, status, status);
 	cJSON_ArrayForEach(object, objects)
 	{
 		/* A role that only other members have is named by a number here, and soon
 		 * disappears. */
 		if (!cJSON_IsFalse(json_get(object, "configured")))
-			add_object(buffer, metric, object);
+			add_object(buffer, metric, status, object);
 	}
 	if (metric->scope == OF_REFUSALS)
-		add_object(buffer, metric, json_get(status, "strangers"));
+		add_object(buffer, metric, status, json_get(status, "strangers"));
 }
 
 /* The document lists only the classes in use, but queries need the same buckets in every scrape.

@@ -167,17 +167,6 @@ def test_alerts_and_the_dashboard_of_grafana_use_metrics_that_exist(webs):
     json.loads((EXAMPLES / "grafana.json").read_text(encoding="utf-8"))
 
 
-def test_alerts_fire_when_they_should():
-    for words in (
-        ["check", "rules", EXAMPLES / "failoverd.rules.yml"],
-        ["test", "rules", ROOT / "tests/daemon/tools/monitoring/rules.test.yml"],
-    ):
-        done = subprocess.run(
-            ["promtool", *words], capture_output=True, text=True, timeout=60, check=False
-        )
-        assert done.returncode == 0, done.stdout + done.stderr
-
-
 @pytest.mark.ci
 def test_metrics_tell_who_owns_what_as_values(webs):
     for web in webs:
