@@ -13,6 +13,7 @@ proto_sources = files(
   'explain/copies_view.c',
   'explain/forecast.c',
   'explain/decision.c',
+  'explain/planned.c',
   'explain/reload_order.c',
   'explain/silent_paths.c',
   'explain/stay_view.c',

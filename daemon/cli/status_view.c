@@ -11,6 +11,7 @@
 #include "config/text.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/copies.h"
+#include "daemon/cli/role_table.h"
 
 /*
  * The overview. A row answers the urgent questions: who owns the role, is it up, and who could take
@@ -23,8 +24,6 @@ enum {
 	STATE_WIDTH = 11,
 	SEEN_WIDTH = 8,
 	PATHS_WIDTH = 5,
-	OWNER_WIDTH = 16,
-	EPOCH_WIDTH = 7,
 	REST_BYTES = 256,
 	/* With more members than this, only those that are not up get a line. */
 	MEMBERS_SHOWN = 6,
@@ -226,115 +225,13 @@ static void print_members(const cJSON *status, const struct paint *paint)
 		paint_text(paint, "%d %s up\n", hidden, hidden == 1 ? "member is" : "members are");
 }
 
-/* "up", "starting", "stopped" (on purpose), "down", "unknown". */
-static const char *role_state(const cJSON *role)
-{
-	if (json_is(role, "owner_unknown"))
-		return "unknown";
-	if (cJSON_IsString(json_get(role, "owner")))
-		return json_string(role, "phase", "?");
-	return json_equals(role, "wanted", "stopped") ? "stopped" : "down";
-}
-
-static enum paint_colour state_colour(const cJSON *role, const char *state)
-{
-	if (strcmp(state, "up") == 0)
-		return PAINT_GOOD;
-	return strcmp(state, "down") == 0 || json_is(role, "owner_unknown") ? PAINT_BAD
-	                                                                    : PAINT_WARN;
-}
-
-/* "beta, gamma", "none: beta paused, gamma unreachable", or "unknown": without a quorum no node
- * here can take over, and the owner may be elsewhere. */
-static void list_standbys(const cJSON *role, char out[REST_BYTES])
-{
-	const char *owner = json_string(role, "owner", ""), *next = json_string(role, "next", "");
-	char reasons[REST_BYTES] = "";
-	const cJSON *node;
-
-	out[0] = '\0';
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		const char *no_takeover = json_string(node, "no_takeover", NULL);
-		const bool is_ready =
-		    cJSON_IsString(node) || (json_is(node, "ready") && no_takeover == NULL);
-		const char *name =
-		    cJSON_IsString(node) ? node->valuestring : json_string(node, "member", "?");
-
-		if (strcmp(name, owner) == 0)
-			continue;
-		/* The next one need not be ready for a planned move. */
-		if (is_ready || strcmp(name, next) == 0)
-			text_append_item(out, REST_BYTES, ", ", name);
-		else
-			text_append(
-			    reasons, sizeof reasons, "%s%s %s", reasons[0] != '\0' ? ", " : "",
-			    name,
-			    json_string(node, "reason", no_takeover != NULL ? no_takeover : "?"));
-	}
-	if (json_is(role, "owner_unknown"))
-		(void)snprintf(out, REST_BYTES, "unknown");
-	else if (out[0] == '\0')
-		(void)snprintf(out, REST_BYTES, "none%s%.200s", reasons[0] != '\0' ? ": " : "",
-		               reasons);
-}
-
-/* Epochs are long after a forced quorum. */
-static int epoch_width_of(const cJSON *status)
-{
-	size_t width = EPOCH_WIDTH;
-	const cJSON *role;
-
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		const size_t length = strlen(json_string(role, "epoch_text", ""));
-
-		if (length > width && length < VIEW_CELL_BYTES)
-			width = length;
-	}
-	return (int)width;
-}
-
-static void print_roles(const cJSON *status, const struct paint *paint)
-{
-	const int epoch_width = epoch_width_of(status);
-	const int used = MEMBER_WIDTH + OWNER_WIDTH + STATE_WIDTH + epoch_width + 4;
-	const cJSON *role;
-
-	if (cJSON_GetArraySize(json_get(status, "roles")) == 0)
-		return;
-	paint_text(paint, "\n");
-	paint_cell(paint, PAINT_HEAD, "ROLE", MEMBER_WIDTH);
-	paint_cell(paint, PAINT_HEAD, "OWNER", OWNER_WIDTH);
-	paint_cell(paint, PAINT_HEAD, "STATE", STATE_WIDTH);
-	paint_cell(paint, PAINT_HEAD, "EPOCH", epoch_width);
-	paint_rest(paint, PAINT_HEAD, "STANDBY", 0);
-	cJSON_ArrayForEach(role, json_get(status, "roles"))
-	{
-		const char *state = role_state(role);
-		char standbys[REST_BYTES], epoch[VIEW_CELL_BYTES];
-
-		list_standbys(role, standbys);
-		(void)snprintf(epoch, sizeof epoch, "%.0f", json_double(role, "epoch"));
-		paint_name(paint, json_string(role, "name", "?"), MEMBER_WIDTH);
-		paint_cell(
-		    paint, PAINT_PLAIN,
-		    json_string(role, "owner", json_is(role, "owner_unknown") ? "unknown" : "-"),
-		    OWNER_WIDTH);
-		paint_cell(paint, state_colour(role, state), state, STATE_WIDTH);
-		paint_cell(paint, PAINT_PLAIN, json_string(role, "epoch_text", epoch), epoch_width);
-		paint_rest(paint, strncmp(standbys, "none", 4) == 0 ? PAINT_WARN : PAINT_PLAIN,
-		           standbys, used);
-	}
-}
-
 void view_overview(const cJSON *status, const struct paint *paint)
 {
 	print_title(status, paint);
 	print_sentences(status, paint);
 	print_members(status, paint);
 	copies_print_overview(status, paint);
-	print_roles(status, paint);
+	role_table_print(status, paint);
 }
 
 enum {
@@ -576,6 +473,16 @@ static void print_rehearsed(const cJSON *rehearsed, const struct paint *paint)
 	paint_text(paint, ", longest outage %.0f ms\n", json_double(rehearsed, "longest_ms"));
 }
 
+static void print_addresses(const cJSON *role, const struct paint *paint)
+{
+	const cJSON *item;
+
+	cJSON_ArrayForEach(item, json_get(role, "addresses"))
+	    paint_text(paint, "address %s\n", cJSON_IsString(item) ? item->valuestring : "?");
+	cJSON_ArrayForEach(item, json_get(role, "names"))
+	    paint_text(paint, "name %s\n", cJSON_IsString(item) ? item->valuestring : "?");
+}
+
 static void print_role(const cJSON *status, const cJSON *role, const struct paint *paint)
 {
 	const cJSON *vote = json_get(role, "vote");
@@ -587,6 +494,7 @@ static void print_role(const cJSON *status, const cJSON *role, const struct pain
 	paint_text(paint, "%s; epoch %s\n", stopped ? "; stopped by an operator" : "",
 	           json_string(role, "epoch_text", "unknown"));
 	view_sentences_about(status, role, paint);
+	print_addresses(role, paint);
 	if (strcmp(json_string(role, "claim", "none"), "none") != 0) {
 		view_ms(json_get(role, "lease_left_ms"), span);
 		paint_text(paint, "claim of this node: %s, lease %s left\n",

@@ -122,66 +122,14 @@ void followers_forget(struct followers *followers, const struct control_client *
 		follower->client = NULL;
 }
 
-/* One step of FNV-1a, on a whole number. */
-static void mix(uint64_t *digest, uint64_t value)
-{
-	*digest = (*digest ^ value) * UINT64_C(1099511628211);
-}
+/* --- watchers */
 
-static void mix_role(uint64_t *digest, const struct role_view *role)
-{
-	mix(digest, role->id);
-	mix(digest, role->epoch);
-	mix(digest, (uint64_t)role->wanted << 32 | (uint64_t)role->claim << 24 |
-	                (uint64_t)role->owner_phase << 16 | (uint64_t)role->owner << 8);
-	for (uint8_t i = 0; i < role->candidate_count; i++) {
-		const struct candidate_view *node = &role->candidates[i];
-
-		mix(digest, (uint64_t)node->unfit << 32 | (uint64_t)node->claim << 24 |
-		                (uint64_t)node->phase << 16 | (uint64_t)node->failures << 8 |
-		                (uint64_t)node->reachable << 1 | node->may_run);
-	}
-}
-
-static void mix_peer(uint64_t *digest, const struct peer_view *peer)
-{
-	const bool flags[] = {peer->heard,          peer->fresh,       peer->paused,
-	                      peer->relearning,     peer->abstaining,  peer->leaving,
-	                      peer->stray,          peer->disarmed,    peer->voters_differ,
-	                      peer->config_differs, peer->disbelieved, peer->crowds};
-
-	mix(digest, peer->incarnation);
-	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
-		mix(digest, flags[i]);
-	for (uint8_t i = 0; i < peer->path_count; i++)
-		mix(digest, peer->paths[i].heard);
-}
-
-/* A digest of everything that changes with the cluster. The rest, such as this host's warnings, can
- * wait for the next repetition. */
 static uint64_t look(const struct watchers *watchers, struct instant now)
 {
-	const struct member *member = watchers->settings.member;
-	const struct setup *setup = watchers->settings.setup;
-	const struct runner *runner = watchers->settings.sources(watchers->settings.context).runner;
-	uint64_t digest = UINT64_C(14695981039346656037);
+	const struct status_sources sources =
+	    watchers->settings.sources(watchers->settings.context);
 
-	mix(&digest, member->voters_id);
-	for (uint8_t i = 0; i < member_role_count(member); i++) {
-		struct role_view role;
-
-		member_view_role(member, i, now, &role);
-		mix_role(&digest, &role);
-		if (role.owner == setup->self && role.setup_role < setup->role_count)
-			mix(&digest, runner_missing(runner, role.setup_role) != NULL);
-	}
-	for (uint8_t i = 0; i < setup->member_count; i++) {
-		struct peer_view peer;
-
-		member_view_peer(member, i, now, &peer);
-		mix_peer(&digest, &peer);
-	}
-	return digest;
+	return status_digest(&sources, now);
 }
 
 /* At most half a lease: else an owner would look as if it had not renewed it. */

@@ -81,6 +81,8 @@ static void decide(struct daemon *daemon, struct event *event, struct effects *e
 
 static void apply(struct daemon *daemon)
 {
+	journal_set_planned(daemon->journal, &daemon->config.setup,
+	                    planned_update(&daemon->planned, &daemon->member));
 	standby_update(daemon->standby);
 	effects_apply(daemon);
 }

@@ -94,6 +94,7 @@
 #include "daemon/worker/shutdown.h"
 #include "daemon/worker/worker.h"
 #include "proto/base/error.h"
+#include "proto/explain/planned.h"
 #include "proto/member.h"
 #include "proto/state/effect.h"
 #include "proto/state/event.h"
@@ -148,6 +149,7 @@ struct daemon {
 	struct realtime realtime;
 	struct strays strays;
 	struct resource_news resource_news;
+	struct planned planned;
 	struct net *net;                 /* owned */
 	uint64_t reserved_write;         /* the result of member_use_reserve */
 	struct store *store;             /* owned */

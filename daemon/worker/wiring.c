@@ -64,6 +64,7 @@ static struct status_sources status_sources(void *context)
 	    .strays = &daemon->strays,
 	    .address_use = daemon->address_use,
 	    .resource_news = &daemon->resource_news,
+	    .planned = &daemon->planned,
 	    .matcher = daemon->matcher,
 	    .hosts = &daemon->hosts,
 	    .fencer = &daemon->fencer,
@@ -332,6 +333,7 @@ static enum code open_news(struct daemon *daemon, struct error *error)
 	};
 
 	resource_news_open(&daemon->resource_news, &daemon->config);
+	planned_init(&daemon->planned);
 	daemon->mtu_prober = (struct mtu_prober){
 	    .member = &daemon->member, .admission = &daemon->admission, .net = daemon->net};
 	hosts_open(&daemon->hosts, &hosts);

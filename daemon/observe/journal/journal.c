@@ -29,16 +29,24 @@ struct list {
 	struct journal_entry entries[JOURNAL_WAITING_MAX];
 };
 
+/* The name of the user of an entry. */
+struct named {
+	int64_t sequence;
+	char user[JOURNAL_USER_BYTES];
+};
+
 struct journal {
 	struct journal_settings settings;
 	struct journal_entry before;
 	int64_t sequence;
-	int64_t boot;                                    /* of this host */
-	struct journal_entry recent[JOURNAL_RECENT_MAX]; /* by sequence */
-	struct list *waiting;                            /* owned, as is `writing` */
-	unsigned kept;   /* so many of the waiting entries have failed to be written */
-	int64_t lost;    /* since the last entry that reports a loss */
-	bool is_failing; /* the last write failed; that is logged */
+	int64_t boot; /* of this host */
+	struct recent recent;
+	const struct setup *setup; /* borrowed */
+	uint64_t planned;          /* see journal_set_planned */
+	struct list *waiting;      /* owned, as is `writing` */
+	unsigned kept;             /* so many of the waiting entries have failed to be written */
+	int64_t lost;              /* since the last entry that reports a loss */
+	bool is_failing;           /* the last write failed; that is logged */
 	bool is_deferred;
 	bool is_ended;  /* the last entry was added */
 	bool is_closed; /* freed when the thread is done */
@@ -51,6 +59,8 @@ struct journal {
 	char path[FILE_PATH_BYTES];
 	bool is_torn; /* the file does not end with a newline */
 	struct error error;
+	unsigned named_count; /* of this write; `named` keeps the last ones */
+	struct named named[RECENT_MAX];
 };
 
 /* --- in the thread */
@@ -81,11 +91,20 @@ static int write_line(int file, const char *line, size_t length)
 }
 
 /* journal_encode with the name of the user; may block to look that up. */
-static size_t encode_named(struct journal_entry entry, char line[JOURNAL_LINE_BYTES])
+static size_t encode_named(struct journal_entry *entry, char line[JOURNAL_LINE_BYTES])
 {
-	if (entry.user[0] != '\0')
-		platform_user_name(entry.user, sizeof entry.user);
-	return journal_encode(&entry, line);
+	if (entry->user[0] != '\0')
+		platform_user_name(entry->user, sizeof entry->user);
+	return journal_encode(entry, line);
+}
+
+static void keep_name(struct journal *journal, const struct journal_entry *entry)
+{
+	if (entry->user[0] == '\0')
+		return;
+	struct named *named = &journal->named[journal->named_count++ % RECENT_MAX];
+	named->sequence = entry->sequence;
+	journal_set(named->user, sizeof named->user, entry->user);
 }
 
 static int write_entries(struct journal *journal, int file)
@@ -93,7 +112,9 @@ static int write_entries(struct journal *journal, int file)
 	char line[JOURNAL_LINE_BYTES];
 	int failed = journal->is_torn ? write_line(file, "\n", 1) : 0;
 	while (failed == 0 && journal->done < journal->writing->count) {
-		const size_t length = encode_named(journal->writing->entries[journal->done], line);
+		struct journal_entry entry = journal->writing->entries[journal->done];
+		const size_t length = encode_named(&entry, line);
+		keep_name(journal, &entry);
 		failed = length == 0 ? UV_ENOMEM : write_line(file, line, length);
 		journal->done += failed == 0;
 	}
@@ -152,6 +173,14 @@ static void on_closed(uv_handle_t *handle)
 	free_journal(handle->data);
 }
 
+static bool is_in_planned_work(const struct journal *journal, const char *role)
+{
+	for (uint8_t r = 0; journal->planned != 0 && r < journal->setup->role_count; r++)
+		if (strcmp(journal->setup->roles[r].name, role) == 0)
+			return (journal->planned >> r & 1) != 0;
+	return false;
+}
+
 static void add(struct journal *journal, const struct journal_entry *entry)
 {
 	struct journal_entry *added = &journal->waiting->entries[journal->waiting->count++];
@@ -160,7 +189,7 @@ static void add(struct journal *journal, const struct journal_entry *entry)
 	dates_stamp(added, journal->boot);
 	added->incarnation = journal->settings.incarnation;
 	journal_set(added->member, sizeof added->member, journal->settings.member);
-	journal->recent[added->sequence % JOURNAL_RECENT_MAX] = *added;
+	recent_add(&journal->recent, added, is_in_planned_work(journal, added->role));
 }
 
 static void add_loss_entry(struct journal *journal)
@@ -207,6 +236,10 @@ static void on_written(uv_work_t *work, int status)
 	const bool has_failed = journal->error.code != CODE_OK;
 	(void)status; /* it is never cancelled */
 	journal->is_writing = false;
+	for (unsigned i = 0; i < journal->named_count && i < RECENT_MAX; i++)
+		recent_name_user(&journal->recent, journal->named[i].sequence,
+		                 journal->named[i].user);
+	journal->named_count = 0;
 	if (has_failed) {
 		keep_unwritten(journal);
 		(void)uv_timer_start(&journal->retry, retry, RETRY_MS, 0);
@@ -276,13 +309,17 @@ const struct journal_entry *journal_previous(const struct journal *journal)
 	return journal->before.sequence > 0 ? &journal->before : NULL;
 }
 
-const struct journal_entry *journal_recent(const struct journal *journal, unsigned back)
+const struct recent *journal_recent(const struct journal *journal)
 {
-	if (journal == NULL || back >= JOURNAL_RECENT_MAX || back >= journal->sequence)
-		return NULL;
-	const struct journal_entry *entry =
-	    &journal->recent[(journal->sequence - back) % JOURNAL_RECENT_MAX];
-	return entry->sequence > 0 ? entry : NULL;
+	return &journal->recent;
+}
+
+void journal_set_planned(struct journal *journal, const struct setup *setup, uint64_t roles)
+{
+	if (journal == NULL)
+		return;
+	journal->setup = setup;
+	journal->planned = roles;
 }
 
 /* A copy of the entries that may not be in the file yet, oldest first, which the caller frees. */
@@ -373,8 +410,8 @@ static void add_unwritten(cJSON *lines, const struct journal_tail *tail, int64_t
 	size_t used = 0;
 
 	for (size_t i = 0; i < tail->unwritten_count; i++) {
-		const struct journal_entry *entry = &tail->unwritten[i];
-		const size_t length = entry->sequence > last ? encode_named(*entry, line) : 0;
+		struct journal_entry entry = tail->unwritten[i];
+		const size_t length = entry.sequence > last ? encode_named(&entry, line) : 0;
 
 		if (length == 0)
 			continue;

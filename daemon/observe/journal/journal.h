@@ -11,7 +11,9 @@
 
 #include "daemon/io/log.h"
 #include "daemon/observe/journal/entry.h"
+#include "daemon/observe/journal/recent.h"
 #include "proto/base/error.h"
+#include "proto/base/setup.h"
 
 enum {
 	/* Of each of the two files. A takeover takes about 3 KiB: months of a quiet cluster, and a
@@ -19,8 +21,6 @@ enum {
 	JOURNAL_FILE_BYTES = 4 * 1024 * 1024,
 	/* Twice what a step yields in which every role has something to report. */
 	JOURNAL_WAITING_MAX = 256,
-	/* Kept in memory for the status. */
-	JOURNAL_RECENT_MAX = 32,
 };
 
 struct journal;
@@ -38,9 +38,11 @@ enum code journal_open(struct journal **journal, const struct journal_settings *
                        struct error *error);
 /* The last entry of an earlier daemon; NULL: there is none. */
 const struct journal_entry *journal_previous(const struct journal *journal);
-/* The entry `back` before the latest one of this daemon; NULL: there is none, or it is no longer in
- * memory. Accepts NULL. */
-const struct journal_entry *journal_recent(const struct journal *journal, unsigned back);
+/* The latest changes that this daemon has recorded. */
+const struct recent *journal_recent(const struct journal *journal);
+/* Names the roles, one bit each, on which planned work is under way. `setup` is borrowed. Accepts
+ * NULL. */
+void journal_set_planned(struct journal *journal, const struct setup *setup, uint64_t roles);
 /* Whether the last write has failed. It is retried every second. */
 bool journal_is_failing(const struct journal *journal);
 void journal_set_incarnation(struct journal *journal, uint32_t incarnation);

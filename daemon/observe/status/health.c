@@ -21,6 +21,7 @@ struct status_health health_open(cJSON *document)
 	health.problems = cJSON_AddArrayToObject(document, "problems");
 	health.risks = cJSON_AddArrayToObject(document, "risks");
 	health.warnings = cJSON_AddArrayToObject(document, "warnings");
+	health.planned = cJSON_AddArrayToObject(document, "planned");
 	return health;
 }
 
@@ -72,6 +73,12 @@ void health_close(const struct status_health *health, cJSON *document)
 cJSON *health_faults(const struct status_health *health)
 {
 	return has_any(health->consequences) ? health->causes : health->risks;
+}
+
+void health_plan(const struct status_health *health, const cJSON *list, int first)
+{
+	for (const cJSON *item = cJSON_GetArrayItem(list, first); item != NULL; item = item->next)
+		(void)cJSON_AddItemToArray(health->planned, cJSON_CreateString(item->valuestring));
 }
 
 struct health_span health_seconds(struct span span)

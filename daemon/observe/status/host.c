@@ -103,20 +103,20 @@ static void add_matches(cJSON *json, const struct status_health *health,
 /* --- the journal */
 
 /* The latest first, from memory. */
-static void add_journal(cJSON *json, const struct journal *journal)
+static void add_journal(cJSON *json, const struct recent *recent)
 {
 	cJSON *list = cJSON_AddArrayToObject(json, "journal");
 	struct dates dates = {0};
 	unsigned count = 0;
 
-	while (journal_recent(journal, count) != NULL)
+	while (recent_get(recent, count) != NULL)
 		count++;
 	/* The clock of this host may have been set since. */
 	for (unsigned back = count; back > 0; back--)
-		dates_add(&dates, journal_recent(journal, back - 1));
+		dates_add(&dates, &recent_get(recent, back - 1)->entry);
 	dates_add_now(&dates);
 	for (unsigned back = 0; back < count; back++) {
-		const struct journal_entry *entry = journal_recent(journal, back);
+		const struct journal_entry *entry = &recent_get(recent, back)->entry;
 		cJSON *line = json_append(list);
 
 		json_number(line, "sequence", (uint64_t)entry->sequence);
@@ -124,6 +124,9 @@ static void add_journal(cJSON *json, const struct journal *journal)
 		json_text(line, "level", journal_level_word(entry->level), true);
 		json_text(line, "role", entry->role, true);
 		json_text(line, "text", entry->text, true);
+		json_text(line, "event", entry->event, true);
+		json_text(line, "user", entry->user, true);
+		json_bool(line, "planned", recent_get(recent, back)->is_planned);
 	}
 }
 
@@ -223,5 +226,5 @@ void status_host(cJSON *json, const struct status_health *health, const struct s
 		json_sentence(health->problems, "%s", from->strays->settings.unadopted);
 	add_watchdog(json, from, now);
 	add_escalation(json, warnings, from);
-	add_journal(json, from->journal);
+	add_journal(json, journal_recent(from->journal));
 }

@@ -320,7 +320,6 @@ static void warn_of_member(const struct status_health *health, const char *name,
 	     " sends implausible reports and its key may be compromised: see the log"},
 	    {view->crowds, health->warnings,
 	     " claims too many roles that no other member has: reload the others"},
-	    {view->paused, health->causes, " is paused"},
 	};
 
 	if (is_refused && mismatch == REFUSAL_CLUSTER_ID)
@@ -336,6 +335,10 @@ static void warn_of_member(const struct status_health *health, const char *name,
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
 		if (rows[i].holds)
 			json_sentence(rows[i].list, "%s%s", name, rows[i].text);
+	if (view->paused) {
+		json_sentence(health->causes, "%s is paused", name);
+		health_plan(health, health->causes, cJSON_GetArraySize(health->causes) - 1);
+	}
 }
 
 static void add_quarantine(cJSON *to, cJSON *causes, const char *name, struct span left)

@@ -195,6 +195,37 @@ const char *status_phase(const struct status_sources *from, const struct role_vi
 	return word;
 }
 
+/* A resource that restarts after a failure has that as its detail. */
+static bool has_failure(const struct resource_report *report)
+{
+	return report->state == RESOURCE_FAILED || report->state == RESOURCE_STOPPED ||
+	       (report->state != RESOURCE_UP && report->detail[0] != '\0');
+}
+
+enum planned_work status_planned(const struct status_sources *from, const struct role_view *view,
+                                 struct instant now)
+{
+	const enum planned_work work =
+	    planned_view(from->planned, from->member, view->setup_role, now);
+	struct member_view self;
+
+	if (work == PLANNED_NONE)
+		return work;
+	const struct config_role *role = &from->config->roles[view->setup_role];
+
+	for (uint8_t i = 0; view->owner != NO_MEMBER && i < role->resource_count; i++) {
+		struct resource_heard seen;
+
+		if (config_is_critical(from->config, view->setup_role, i) &&
+		    status_resource_report(from, role->resources[i], view->owner, now, &seen) &&
+		    (work == PLANNED_RESTART ? has_failure(&seen.report)
+		                             : seen.report.state == RESOURCE_FAILED))
+			return PLANNED_NONE;
+	}
+	member_view(from->member, now, &self);
+	return self.quorum ? work : PLANNED_NONE;
+}
+
 static void warn_of_owner(cJSON *problems, const struct status_sources *from, uint8_t role,
                           uint8_t owner, struct instant now)
 {
@@ -296,6 +327,9 @@ void status_missing(const struct status_health *health, const struct status_sour
 			continue;
 		warn_of_critical(health->problems, config->setup.roles[role].name, owner,
 		                 config->resources[index].name, state, detail);
+		if (status_planned(from, view, now) != PLANNED_NONE)
+			health_plan(health, health->problems,
+			            cJSON_GetArraySize(health->problems) - 1);
 		is_reported = true;
 	}
 }
@@ -324,6 +358,24 @@ void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, ui
 		json_number_if(json, "maintenance_ms", seen.report.maintenance_s * UINT64_C(1000),
 		               known && seen.report.maintenance_s != 0);
 		json_ms_if(json, "ago_ms", instant_since(now, seen.at), known);
+	}
+}
+
+void status_addresses(cJSON *to, const struct config *config, uint8_t role)
+{
+	cJSON *addresses = cJSON_AddArrayToObject(to, "addresses");
+	cJSON *names = cJSON_AddArrayToObject(to, "names");
+
+	for (uint8_t i = 0;
+	     role < config->setup.role_count && i < config->roles[role].resource_count; i++) {
+		const struct config_resource *resource =
+		    &config->resources[config->roles[role].resources[i]];
+
+		if (resource->type == RESOURCE_VIP)
+			json_sentence(addresses, "%s/%u", address_string(&resource->address).text,
+			              resource->prefix);
+		else if (resource->type == RESOURCE_DNS && !json_lists(names, resource->record))
+			json_sentence(names, "%s", resource->record);
 	}
 }
 
@@ -474,6 +526,7 @@ void status_maintenance(cJSON *to, const struct status_health *health,
                         struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
+	const int first = cJSON_GetArraySize(health->risks);
 
 	json_ms_if(to, "maintenance_ms", view->maintenance_left, view->maintenance_left.ns > 0);
 	if (view->setup_role >= setup->role_count)
@@ -483,6 +536,7 @@ void status_maintenance(cJSON *to, const struct status_health *health,
 		     reason_of_role(from, view, now));
 	if (view->in_maintenance)
 		warn_of_resources(health->risks, from, view, now);
+	health_plan(health, health->risks, first);
 	if (view->defers_failure)
 		report_failures(health->problems, from, view, now);
 }

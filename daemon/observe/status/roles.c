@@ -606,13 +606,49 @@ static bool is_shown(const struct status_sources *from, const struct role_view *
 	       view->claim != CLAIM_NONE;
 }
 
+/* Whether the role lacks a standby only because all its other nodes are drained. */
+static bool are_standbys_drained(const struct role_view *view, const struct exposure *exposure)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		const struct candidate_view *node = &view->candidates[i];
+
+		if (node->member != view->owner &&
+		    (!node->reachable || node->unfit != UNFIT_PAUSED || node->failures > 0))
+			return false;
+	}
+	return view->candidate_count > 1 && exposure->fatal == 1U << view->owner &&
+	       !exposure->result.is_uncertain;
+}
+
+/* Explains in `list` why the role is not as it is wanted. */
+static void report_role(const struct status_health *health, cJSON *list,
+                        const struct status_sources *from, const struct role_view *view,
+                        bool quorum)
+{
+	const char *name = from->config->setup.roles[view->setup_role].name;
+	const int first = cJSON_GetArraySize(list),
+		  first_advice = cJSON_GetArraySize(health->warnings);
+	const bool is_unowned = quorum && view->owner == NO_MEMBER;
+
+	if (is_unowned && view->wanted == WANTED_STARTED)
+		advise(health->warnings, from, name, view);
+	explain_role(list, from, name, view, quorum);
+	if (status_planned(from, view, from->member->now) == PLANNED_NONE &&
+	    (!is_unowned || stopped_leader(from, view) == NULL))
+		return;
+	health_plan(health, list, first);
+	health_plan(health, health->warnings, first_advice);
+}
+
 /* What is wrong with a role of the configuration, or soon could be. */
 static void judge_role(const struct status_health *health, const struct status_sources *from,
                        const char *name, const struct role_view *view,
                        const struct outlook *outlook)
 {
 	const struct setup *setup = &from->config->setup;
+	const struct exposure *exposure = &outlook->exposures[view->setup_role];
 	const bool quorum = outlook->self.quorum;
+	const int first = cJSON_GetArraySize(health->outages);
 
 	if (view->is_held)
 		json_sentence(health->problems,
@@ -620,22 +656,23 @@ static void judge_role(const struct status_health *health, const struct status_s
 	if (view->wanted != WANTED_STARTED) {
 		/* A stop that has not finished is a problem, too. */
 		if (stopping_on(from, view) != NO_MEMBER)
-			explain_role(health->problems, from, name, view, quorum);
+			report_role(health, health->problems, from, view, quorum);
 		return;
 	}
-	if (quorum && view->owner == NO_MEMBER && view->setup_role < setup->role_count)
-		advise(health->warnings, from, name, view);
 	if (view->is_phase_unknown)
 		json_sentence(health->warnings,
 		              "%s is on %s, as %s shows; only its owner knows whether it is up",
 		              name, setup->members[view->owner].name,
 		              setup->members[view->shown_by].name);
-	if (!view->is_phase_unknown && (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP))
-		explain_role(outlook->exposures[view->setup_role].gives_way ? health->giving_way
-		                                                            : health->consequences,
-		             from, name, view, quorum);
-	else
-		warn_of_exposure(health->outages, setup, outlook, view);
+	if (!view->is_phase_unknown &&
+	    (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)) {
+		report_role(health, exposure->gives_way ? health->giving_way : health->consequences,
+		            from, view, quorum);
+		return;
+	}
+	warn_of_exposure(health->outages, setup, outlook, view);
+	if (are_standbys_drained(view, exposure))
+		health_plan(health, health->outages, first);
 }
 
 /* Why the family of a follower that is down does not move to another node. */
@@ -707,6 +744,8 @@ static void add_role(cJSON *list, const struct status_health *health,
 	json_member(json, "owner", &from->config->setup, view->owner);
 	json_bool(json, "owner_unknown", view->owner == NO_MEMBER && !outlook->self.quorum);
 	json_text(json, "phase", status_phase(from, view, now), view->owner != NO_MEMBER);
+	json_text(json, "planned", planned_word(status_planned(from, view, now)), true);
+	status_addresses(json, from->config, view->setup_role);
 	json_member(json, "next", setup,
 	            configured ? outlook->exposures[view->setup_role].next : NO_MEMBER);
 	json_number(json, "epoch", view->epoch);

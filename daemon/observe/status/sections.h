@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 #include "config/print.h"
+#include "proto/explain/planned.h"
 #include "proto/member.h"
 
 struct status_sources;
@@ -26,6 +27,7 @@ struct status_health {
 	cJSON *outages;      /* degraded: one more failure would be an outage */
 	cJSON *risks;        /* degraded for another reason */
 	cJSON *warnings;     /* everything else that an operator should know */
+	cJSON *planned;      /* copies of those sentences that only planned work causes */
 };
 
 /* Adds the keys of the summary to `document`. The lists are valid until health_close, which must
@@ -36,6 +38,9 @@ void health_close(const struct status_health *health, cJSON *document);
 /* The list for a fault that degrades the cluster and may also be why a role is down. Call it only
  * after the consequences have been added. */
 cJSON *health_faults(const struct status_health *health);
+
+/* Marks the sentences of one of the lists as planned, from the one at index `first` on. */
+void health_plan(const struct status_health *health, const cJSON *list, int first);
 
 struct health_span {
 	char text[SPAN_TEXT_BYTES];
@@ -84,6 +89,11 @@ void status_missing_instances(cJSON *risks, const struct status_sources *from,
 /* The phase of a role on its owner: "up" only while its critical resources run. */
 const char *status_phase(const struct status_sources *from, const struct role_view *view,
                          struct instant now);
+/* The planned work that alone keeps the role from being up, or from being down. */
+enum planned_work status_planned(const struct status_sources *from, const struct role_view *view,
+                                 struct instant now);
+/* Adds "addresses" and "names" to the object of a role. */
+void status_addresses(cJSON *to, const struct config *config, uint8_t role);
 /* For a configured role that has come up: adds a problem if a critical resource is not up now, and
  * a risk for each optional one that has failed. */
 void status_missing(const struct status_health *health, const struct status_sources *from,

@@ -90,6 +90,7 @@ static void add_disarmed(cJSON *to, const struct status_health *health, const st
 	              "maintenance --cluster --end`: no failover%s%s",
 	              health_seconds(view->disarmed_for).text,
 	              view->disarmed_reason[0] != '\0' ? ": " : "", view->disarmed_reason);
+	health_plan(health, health->outages, cJSON_GetArraySize(health->outages) - 1);
 }
 
 static void add_self(cJSON *json, const struct status_health *health,

@@ -36,6 +36,7 @@
 #include "proto/base/clock.h"
 #include "proto/explain/copies_view.h"
 #include "proto/explain/forecast.h"
+#include "proto/explain/planned.h"
 #include "proto/member.h"
 #include "proto/wire/admission.h"
 
@@ -54,6 +55,7 @@ struct status_sources {
 	const struct strays *strays;
 	const struct address_use *address_use; /* may be NULL */
 	const struct resource_news *resource_news;
+	const struct planned *planned;
 	const struct matcher *matcher; /* may be NULL where nothing is compared */
 	const struct hosts *hosts;
 	const struct fencer *fencer;
@@ -90,6 +92,10 @@ struct fault_report status_fault_report(const struct status_sources *from, struc
  * report to each other are left out, or two members would keep repeating each other's report. */
 void status_first_finding(const struct status_sources *from, struct instant now,
                           char out[FAULT_TEXT_BYTES]);
+
+/* Changes when the document does, apart from times, counters and the findings about this host. It
+ * is far cheaper than the document. */
+uint64_t status_digest(const struct status_sources *from, struct instant now);
 
 /* The "document" of a request that sets status_sources.is_overview. */
 #define STATUS_OVERVIEW "overview"

@@ -352,3 +352,21 @@ def test_a_member_that_waits_for_its_vote_is_not_called_unreachable_or_different
             ),
             f"{member.name} says what they wait for",
         )
+
+
+def test_addresses_and_names_are_shown(cluster):
+    """Only the witness runs, which needs no right to add an address."""
+    cluster.config.write_text(
+        cluster.configuration.replace("resources = app", "resources = ip, name, app")
+        + "[resource ip]\ntype = vip\naddress = 10.0.0.100/24, 10.0.0.101/24\n"
+        + "[resource name]\ntype = dns\nrecord = db.example.com\nserver = 127.0.0.1\n"
+    )
+    w1 = cluster.w1.start().ready()
+    role = w1.status()["roles"][0]
+    assert role["addresses"] == ["10.0.0.100/24", "10.0.0.101/24"]
+    assert role["names"] == ["db.example.com"]
+    assert w1.ask("status").stdout.splitlines()[-2:] == [
+        "ROLE OWNER   STATE       EPOCH   STANDBY ADDRESS",
+        "web  unknown unknown     0       unknown 10.0.0.100/24, 10.0.0.101/24, db.example.com",
+    ]
+    assert "address 10.0.0.101/24\nname db.example.com\n" in w1.ask("status", "web").stdout

@@ -3,12 +3,14 @@
 
 import contextlib
 import json
+import os
 import select
+import signal
 import socket
 
 import pytest
 
-from lab.loopback import LEASE_MS, until
+from lab.loopback import LEASE_MS, USER, until
 
 WATCH = b'{"verb":"watch"}\n'
 #: Half of the lease of the cluster.
@@ -66,3 +68,27 @@ def test_watchers_leave_room_for_commands(cluster):
     assert alpha.status()["self"] == "alpha"
     several[0].close()
     until(lambda: "self" in next(watching(alpha)), "there is room again")
+
+
+def test_a_change_of_a_resource_does_not_wait_for_the_repetition(cluster):
+    """On the witness nothing but the report of that resource changes. The times are the daemon's
+    own, and without a change it repeats the document once a second."""
+    cluster.config.write_text(
+        cluster.configuration.replace("resources = app", "resources = app, extra")
+        + "[resource extra]\ntype = process\ncommand = /bin/sleep 1000\ncritical = no\n"
+        + f"restart = none\n{USER}"
+    )
+    cluster.start().owned("alpha")
+
+    def extra(document):
+        return document["roles"][0]["resources"][1]
+
+    documents = watching(cluster.w1)
+    before = next(documents)
+    for document in documents:  # until one is a repetition
+        is_repeated, before = document["clock_ms"] - before["clock_ms"] > 900, document
+        if is_repeated and extra(document)["state"] == "up":
+            break
+    os.kill(cluster.alpha.status()["resources"][1]["pid"], signal.SIGKILL)
+    changed = next(d for d in documents if extra(d)["state"] != "up")
+    assert changed["clock_ms"] - before["clock_ms"] < 900

@@ -1,0 +1,317 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Follows each role from holder to holder. Heartbeats do not say why a role is released, so a
+ * release is judged once, when it is first seen. The work then counts as planned until the role is
+ * up, something fails, or nothing happens for as long as a promise lasts.
+ */
+#include "proto/explain/planned.h"
+
+#include "proto/policy/fitness.h"
+#include "proto/policy/placement.h"
+#include "proto/policy/request.h"
+#include "proto/policy/scheduler.h"
+#include "proto/state/peers.h"
+
+/* What a node, which may be this member, says of a role. */
+struct said {
+	bool is_fresh;
+	bool is_troubled; /* its lease has expired, or its stop has failed */
+	bool is_placed;
+	enum claim_state claim;
+	enum role_phase phase;
+	enum unfit unfit;
+	uint8_t failures;
+	uint16_t penalty;
+	uint64_t epoch, successor;
+	struct instant at;
+};
+
+static struct said said_here(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	const struct claim *claim = &role->claim;
+	const bool is_releasing = claim->state == CLAIM_RELEASING;
+	return (struct said){.is_fresh = true,
+	                     .is_troubled = claim->may_run || (is_releasing && claim->forced),
+	                     .is_placed = claim->policy.placed,
+	                     .claim = claim->state,
+	                     .phase = role->phase,
+	                     .unfit =
+	                         claim->state == CLAIM_HOLDING ? UNFIT_NOT : fitness_of(m, r, now),
+	                     .failures = role->failures,
+	                     .penalty = role->penalty,
+	                     .epoch = claim->epoch,
+	                     .successor = claim->state == CLAIM_NONE ? claim->successor : 0,
+	                     .at = now};
+}
+
+static struct said said_by(const struct member *m, uint8_t r, uint8_t node, struct instant now)
+{
+	const struct peer_role_report *heard = &m->peers[node].roles[r];
+	const struct role_report *report = &heard->report;
+	if (node == m->setup->self)
+		return said_here(m, r, now);
+	return (struct said){.is_fresh = heard->known && report->is_candidate &&
+	                                 instant_before(now, heard->fresh_until),
+	                     .is_troubled = report->may_run || report->expired,
+	                     .is_placed = report->placed,
+	                     .claim = report->claim,
+	                     .phase = report->phase,
+	                     .unfit = report->unfit,
+	                     .failures = report->failures,
+	                     .penalty = report->penalty,
+	                     .epoch = report->claim_epoch,
+	                     .successor = report->successor,
+	                     .at = heard->at};
+}
+
+static bool has_penalty(const struct said *said)
+{
+	return said->penalty != 0 && said->penalty != PENALTY_UNKNOWN;
+}
+
+static bool is_stopped(const struct member *m, uint8_t r)
+{
+	while (r != ROLES_MAX && m->roles[r].record.wanted != WANTED_STOPPED)
+		r = scheduler_leader(m->setup, r);
+	return r != ROLES_MAX;
+}
+
+static uint16_t count_failures(const struct member *m, uint8_t r)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	unsigned count = 0;
+	for (uint8_t i = 0; i < role->node_count; i++)
+		count += said_by(m, r, role->nodes[i], m->now).failures;
+	return (uint16_t)count;
+}
+
+static void extend(struct planned_role *role, const struct member *m)
+{
+	role->deadline = instant_plus(m->now, timing_promise(m->timing));
+}
+
+static void begin(struct planned_role *role, const struct member *m, uint8_t r,
+                  enum planned_work work)
+{
+	role->work = work;
+	role->failures = count_failures(m, r);
+	role->successor = 0;
+	extend(role, m);
+}
+
+/* --- a release */
+
+/* A follower that is down or has a penalty can make its leader move. */
+static bool are_followers_well(const struct planned *planned, const struct member *m, uint8_t r)
+{
+	for (uint8_t f = 0; f < m->setup->role_count; f++) {
+		const struct planned_role *follower = &planned->roles[f];
+		if (f == r || scheduler_head(m->setup, f) != r || follower->is_stopped)
+			continue;
+		const struct said said = said_by(m, f, planned->roles[r].node, m->now);
+		if (has_penalty(&said) || (!follower->is_up && follower->work == PLANNED_NONE))
+			return false;
+	}
+	return true;
+}
+
+/* `said`: the first report in which the node no longer holds the role. A node that was silent
+ * before it may have lost its lease. */
+static bool is_moved(const struct planned *planned, const struct member *m, uint8_t r,
+                     const struct said *said)
+{
+	const struct planned_role *role = &planned->roles[r];
+	if (!said->is_fresh || said->is_troubled || said->failures > role->failures_there ||
+	    instant_since(said->at, role->held_at).ns >= m->timing.lease.ns ||
+	    (said->claim != CLAIM_RELEASING && said->successor == 0) ||
+	    (!role->is_up && role->work == PLANNED_NONE))
+		return false;
+	if (said->unfit == UNFIT_CONSTRAINT) /* see has_leader_failed */
+		return scheduler_leader(m->setup, r) != ROLES_MAX;
+	if (said->unfit == UNFIT_PAUSED)
+		return true;
+	/* A primary that is being demoted cannot be promoted. */
+	if (said->unfit != UNFIT_NOT && said->unfit != UNFIT_STALE)
+		return false;
+	if (role->is_asked || said->is_placed)
+		return true;
+	return m->setup->roles[r].fails_back && said->unfit == UNFIT_NOT && !has_penalty(said) &&
+	       are_followers_well(planned, m, r);
+}
+
+/* --- the holder */
+
+static void note_holding(struct planned_role *role, const struct said *said)
+{
+	role->is_held = true;
+	role->is_up = said->phase == PHASE_UP;
+	role->epoch = said->epoch;
+	role->failures_there = said->failures;
+	role->held_at = said->at;
+	if (role->is_up)
+		role->work = PLANNED_NONE;
+}
+
+/* False: the node no longer holds the role. */
+static bool follow_holder(struct planned *planned, const struct member *m, uint8_t r)
+{
+	struct planned_role *role = &planned->roles[r];
+	const struct said said = said_by(m, r, role->node, m->now);
+	if (said.is_fresh && said.claim == CLAIM_HOLDING && said.epoch == role->epoch) {
+		note_holding(role, &said);
+		return true;
+	}
+	if (said.epoch == role->epoch && is_moved(planned, m, r, &said))
+		begin(role, m, r, PLANNED_MOVE);
+	else
+		role->work = PLANNED_NONE;
+	role->is_held = role->is_up = role->is_asked = false;
+	return false;
+}
+
+static void find_holder(struct planned_role *role, const struct member *m, uint8_t r)
+{
+	const struct setup_role *setup = &m->setup->roles[r];
+	for (uint8_t i = 0; i < setup->node_count; i++) {
+		const uint8_t node = setup->nodes[i];
+		const struct said said = said_by(m, r, node, m->now);
+		if (!said.is_fresh || said.claim != CLAIM_HOLDING)
+			continue;
+		if (role->successor != 0 && role->successor != m->setup->members[node].id)
+			role->work = PLANNED_NONE;
+		role->node = node;
+		role->successor = 0;
+		note_holding(role, &said);
+		extend(role, m);
+		return;
+	}
+}
+
+/* --- work that is under way */
+
+static bool has_leader_failed(const struct planned *planned, const struct member *m, uint8_t r)
+{
+	const uint8_t leader = scheduler_leader(m->setup, r);
+	return leader != ROLES_MAX && !planned->roles[leader].is_up &&
+	       planned->roles[leader].work == PLANNED_NONE;
+}
+
+/* Whether a role that has to be up first is still on its planned way. */
+static bool waits_for_other(const struct planned *planned, const struct member *m, uint8_t r)
+{
+	const uint8_t leader = scheduler_leader(m->setup, r);
+	const struct constraint after = placement_starts_after(m, r);
+	return (leader != ROLES_MAX && planned->roles[leader].work != PLANNED_NONE) ||
+	       (after.kind != CONSTRAINT_NONE && planned->roles[after.role].work != PLANNED_NONE);
+}
+
+/* Whether the hand-over has failed: the old owner has named no successor, or that one is gone. */
+static bool lacks_successor(struct planned_role *role, const struct member *m,
+                            const struct said *said)
+{
+	if (role->is_held || role->work != PLANNED_MOVE || said->claim == CLAIM_RELEASING)
+		return false;
+	if (role->successor == 0)
+		role->successor = said->successor;
+	const uint8_t next = member_index(m, role->successor);
+	return next == NO_MEMBER || (next != m->setup->self && !peer_is_fresh(m, next, m->now));
+}
+
+/* The time-outs of the resources limit a stop and a start. */
+static void follow_work(struct planned *planned, const struct member *m, uint8_t r)
+{
+	struct planned_role *role = &planned->roles[r];
+	const struct said said =
+	    role->node == NO_MEMBER ? (struct said){0} : said_by(m, r, role->node, m->now);
+	const bool is_releasing = said.claim == CLAIM_RELEASING;
+	if ((said.is_fresh && (is_releasing || (role->is_held && said.phase == PHASE_STARTING))) ||
+	    waits_for_other(planned, m, r))
+		extend(role, m);
+	if (said.is_troubled || (is_releasing && !said.is_fresh) ||
+	    count_failures(m, r) > role->failures || has_leader_failed(planned, m, r) ||
+	    lacks_successor(role, m, &said) || instant_reached(m->now, role->deadline))
+		role->work = PLANNED_NONE;
+}
+
+static void follow_role(struct planned *planned, const struct member *m, uint8_t r,
+                        bool has_requests)
+{
+	struct planned_role *role = &planned->roles[r];
+	const bool was_stopped = role->is_stopped;
+	role->is_stopped = is_stopped(m, r);
+	if (!role->is_held || !follow_holder(planned, m, r))
+		find_holder(role, m, r);
+	role->is_asked =
+	    has_requests && role->is_held && request_is_pending(m, r, REQUEST_MOVE, m->now);
+	if (role->is_stopped)
+		role->work = PLANNED_NONE;
+	else if (was_stopped && !role->is_up)
+		begin(role, m, r, PLANNED_START);
+}
+
+/* A follower restarts with its leader. */
+static bool is_restarting(const struct member *m, uint8_t r, struct instant now)
+{
+	while (r != ROLES_MAX && !request_is_pending(m, r, REQUEST_RESTART, now))
+		r = scheduler_leader(m->setup, r);
+	return r != ROLES_MAX;
+}
+
+static bool has_any_request(const struct member *m)
+{
+	bool has = m->request_count > 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		has |= m->peers[p].request_count > 0;
+	return has;
+}
+
+void planned_init(struct planned *planned)
+{
+	for (uint8_t r = 0; r < ROLES_MAX; r++)
+		planned->roles[r] = (struct planned_role){.node = NO_MEMBER};
+}
+
+uint64_t planned_update(struct planned *planned, const struct member *m)
+{
+	const bool has_requests = has_any_request(m);
+	uint64_t affected = 0;
+	for (uint8_t r = 0; r < m->setup->role_count; r++) {
+		const struct planned_role *role = &planned->roles[r];
+		const bool was_planned = role->work != PLANNED_NONE;
+		follow_role(planned, m, r, has_requests);
+		if ((was_planned && role->is_up) || role->is_stopped ||
+		    (has_requests && role->is_up && is_restarting(m, r, m->now)))
+			affected |= UINT64_C(1) << r;
+	}
+	for (uint8_t r = 0; r < m->setup->role_count; r++) {
+		if (planned->roles[r].work != PLANNED_NONE)
+			follow_work(planned, m, r);
+		affected |= (uint64_t)(planned->roles[r].work != PLANNED_NONE) << r;
+	}
+	return affected;
+}
+
+enum planned_work planned_view(const struct planned *planned, const struct member *m, uint8_t r,
+                               struct instant now)
+{
+	const struct planned_role *role = &planned->roles[r];
+	if (r >= m->setup->role_count)
+		return PLANNED_NONE;
+	if (!role->is_stopped)
+		return role->is_up && is_restarting(m, r, now) ? PLANNED_RESTART : role->work;
+	if (role->node == NO_MEMBER)
+		return PLANNED_NONE;
+	const struct said said = said_by(m, r, role->node, now);
+	return said.is_fresh && !said.is_troubled && said.claim == CLAIM_RELEASING ? PLANNED_STOP
+	                                                                           : PLANNED_NONE;
+}
+
+const char *planned_word(enum planned_work work)
+{
+	static const char *const words[] = {
+	    [PLANNED_NONE] = "",       [PLANNED_MOVE] = "move", [PLANNED_RESTART] = "restart",
+	    [PLANNED_START] = "start", [PLANNED_STOP] = "stop",
+	};
+	return words[work];
+}
