@@ -21,7 +21,7 @@
 #include "proto/base/limits.h"
 
 static const struct cli_option all_option = {.name = "--all",
-                                             .help = "all members, not only this one"};
+                                             .help = "all members or roles, not only one"};
 static const struct cli_option html_option = {.name = "--html",
                                               .help = "print a page for a browser"};
 static const struct cli_option timing_option = {

@@ -172,7 +172,7 @@ static enum code look_at_target(struct copy_request *request, struct error *erro
 	const cJSON *copy =
 	    copy_on(json_named(json_get(status, "roles"), request->request.role), node);
 
-	if (copy != NULL)
+	if (copy != NULL && !request->options->json)
 		print_progress("waiting for ", copy, &request->shown);
 	if (json_is(json_get(status, "quorum"), "seen") &&
 	    !json_equals(copy, "reason", "unreachable") &&
@@ -232,6 +232,8 @@ enum exit_code copies_fetch(const struct options *options, const char *action, c
 	if (code == CODE_OK)
 		code = copy_request_receive(&request, client, answer, &error);
 	client_close(client);
+	if (code != CODE_OK)
+		command_note_failure(options, error.text);
 	return code == CODE_OK ? EXIT_DONE : client_failed(options->command->name, &error);
 }
 

@@ -13,6 +13,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
+#include "daemon/cli/base/outcome.h"
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/copies.h"
 #include "daemon/cli/procedure.h"
@@ -40,7 +41,8 @@ struct move {
 	struct copy_request request;
 	uint64_t began; /* uv_hrtime, as are the next three */
 	uint64_t stopping_at, up_at, ends;
-	bool waits; /* the target cannot take it yet */
+	bool waits;    /* the target cannot take it yet */
+	bool is_there; /* it was on the target already */
 	bool accepted, stopping, released, taken;
 	char target[NAME_BYTES];
 	char giver[NAME_BYTES]; /* the last owner before acceptance; "": none */
@@ -54,6 +56,18 @@ enum verdict_of_move { MOVE_GOES_ON, MOVE_DONE, MOVE_FAILED, MOVE_LATER };
 enum { ASK_AGAIN_MS = 200 };
 /* For a role that takes longer than the default of --timeout. */
 enum { LOOK_AGAIN_MS = 5000 };
+
+static enum exit_code fail(const struct options *options, const struct error *error)
+{
+	command_note_failure(options, error->text);
+	return client_failed("move", error);
+}
+
+static enum exit_code print_refusal(const struct options *options, const cJSON *answer)
+{
+	command_note_failure(options, json_string(answer, "error", ""));
+	return client_print("move", answer);
+}
 
 static void read_where(const cJSON *answer, struct where *where)
 {
@@ -110,19 +124,17 @@ static enum verdict_of_move compare(struct move *move)
 	}
 	if (move->now.owner[0] == '\0' && move->taken &&
 	    (move->is_step || procedure_is_disarmed(move->options))) {
-		(void)fprintf(stderr,
-		              "failoverd: move: %s did not start on %s: see the log there\n",
-		              move->role, move->target);
+		command_complain(move->options, "move", "%s did not start on %s: see the log there",
+		                 move->role, move->target);
 		return MOVE_FAILED;
 	}
 	if (move->now.owner[0] == '\0')
 		return MOVE_GOES_ON;
 	/* An earlier owner may still seem to be one: only a new epoch is a failure. */
 	if (is_newer && !on_target) {
-		(void)fprintf(
-		    stderr,
-		    "failoverd: move: %s did not start on %s; %s owns it now: see the log of %s\n",
-		    move->role, move->target, move->now.owner, move->target);
+		command_complain(move->options, "move",
+		                 "%s did not start on %s; %s owns it now: see the log of %s",
+		                 move->role, move->target, move->now.owner, move->target);
 		return MOVE_FAILED;
 	}
 	if (elsewhere && on_target && !move->taken) {
@@ -137,6 +149,11 @@ static enum verdict_of_move compare(struct move *move)
 	return MOVE_GOES_ON;
 }
 
+static bool is_there_already(const cJSON *answer)
+{
+	return json_equals(answer, "verdict", verdict_word(VERDICT_ALREADY));
+}
+
 static enum verdict_of_move hear(struct move *move, const cJSON *answer)
 {
 	const bool refused = cJSON_IsFalse(json_get(answer, "ok"));
@@ -148,12 +165,13 @@ static enum verdict_of_move hear(struct move *move, const cJSON *answer)
 		return MOVE_LATER;
 	}
 	if (refused) {
-		(void)client_print("move", answer);
+		(void)print_refusal(move->options, answer);
 		procedure_explain(&move->procedure);
 		return MOVE_FAILED;
 	}
 	if (cJSON_HasObjectItem(answer, "verdict")) {
 		move->accepted = true;
+		move->is_there = is_there_already(answer);
 		read_where(answer, &move->from);
 		move->now = move->from;
 		note_giver(move);
@@ -170,9 +188,9 @@ static enum verdict_of_move hear(struct move *move, const cJSON *answer)
 
 static void print_expired(const struct move *move)
 {
-	(void)fprintf(stderr, "failoverd: move: timed out: %s is %s%s%s\n", move->role,
-	              move->now.owner[0] == '\0' ? "without an owner" : move->now.phase,
-	              move->now.owner[0] == '\0' ? "" : " on ", move->now.owner);
+	command_complain(move->options, "move", "timed out: %s is %s%s%s", move->role,
+	                 move->now.owner[0] == '\0' ? "without an owner" : move->now.phase,
+	                 move->now.owner[0] == '\0' ? "" : " on ", move->now.owner);
 }
 
 /* Whether the role is being stopped or started, which the time-outs of its resources limit. A stop
@@ -190,9 +208,9 @@ static bool is_under_way(const struct move *move)
 	{
 		if (!json_is(node, "may_still_run"))
 			continue;
-		(void)fprintf(stderr,
-		              "failoverd: move: %s may still run on %s: see `failoverd status`\n",
-		              move->role, json_string(node, "member", "?"));
+		command_complain(move->options, "move",
+		                 "%s may still run on %s: see `failoverd status`", move->role,
+		                 json_string(node, "member", "?"));
 		is = false;
 	}
 	cJSON_Delete(status);
@@ -228,7 +246,7 @@ static bool has_lost_target(const struct move *move)
 
 	cJSON_Delete(status);
 	if (has)
-		(void)fprintf(stderr, "failoverd: move: %s is unreachable\n", move->target);
+		command_complain(move->options, "move", "%s is unreachable", move->target);
 	return has;
 }
 
@@ -285,7 +303,7 @@ static enum exit_code watch_move(struct client *client, struct move *move)
 			return EXIT_REFUSED;
 		}
 		if (code != CODE_OK)
-			return client_failed("move", &error);
+			return fail(move->options, &error);
 		verdict = hear(move, answer);
 		cJSON_Delete(answer);
 		if (verdict == MOVE_LATER) {
@@ -301,7 +319,7 @@ static enum exit_code watch_move(struct client *client, struct move *move)
 		if (move->waits || !has_copies(&move->procedure))
 			move->request.request.limit = move->options->timeout;
 		if (client_send(client, &move->request.request, &error) != CODE_OK)
-			return client_failed("move", &error);
+			return fail(move->options, &error);
 	}
 	return verdict == MOVE_DONE ? EXIT_DONE : EXIT_REFUSED;
 }
@@ -347,13 +365,28 @@ static void name_slow_disks(const struct options *options)
 		    json_double(json_get(json_get(member, "document"), "disk"), "sync_ms");
 
 		if (ms >= SLOW_MS)
-			(void)fprintf(
-			    stderr,
-			    "failoverd: move: the disk of %s is slow: a write of its state has "
-			    "taken %.1f s\n",
-			    json_string(member, "name", "?"), ms / 1000);
+			command_complain(options, "move",
+			                 "the disk of %s is slow: a write of its state has "
+			                 "taken %.1f s",
+			                 json_string(member, "name", "?"), ms / 1000);
 	}
 	cJSON_Delete(found);
+}
+
+/* Adds the fields of --json to `report`, which may be NULL. `target`: "" if it is not known. */
+static void report_move(cJSON *report, const struct procedure *procedure, const char *target,
+                        bool has_changed)
+{
+	const cJSON *roles = json_get(procedure->plan, "roles");
+
+	if (report == NULL)
+		return;
+	json_bool(report, "changed", has_changed);
+	json_text(report, "from", json_string(json_named(roles, procedure->role), "owner", ""),
+	          true);
+	json_text(report, "to", target, true);
+	(void)cJSON_AddItemToObject(
+	    report, "roles", roles != NULL ? cJSON_Duplicate(roles, true) : cJSON_CreateArray());
 }
 
 enum exit_code move_and_wait(const struct options *options, const struct move_order *order)
@@ -361,7 +394,7 @@ enum exit_code move_and_wait(const struct options *options, const struct move_or
 	const struct control_request watch = {.action = "follow", .role = order->role};
 	struct move move = {.options = options,
 	                    .role = order->role,
-	                    .is_quiet = order->outage != NULL,
+	                    .is_quiet = order->outage != NULL || order->report != NULL,
 	                    .is_step = order->is_step,
 	                    .ends = uv_hrtime() + (uint64_t)options->timeout.ns,
 	                    .procedure = {.role = order->role, .target = order->target}};
@@ -373,7 +406,7 @@ enum exit_code move_and_wait(const struct options *options, const struct move_or
 	move.request.request.returns = order->returns;
 	if (client_open(&client, options->run_dir, options->timeout, &error) != CODE_OK ||
 	    client_send(client, &watch, &error) != CODE_OK)
-		result = client_failed("move", &error);
+		result = fail(options, &error);
 	else
 		result = watch_move(client, &move);
 	client_close(client);
@@ -383,6 +416,7 @@ enum exit_code move_and_wait(const struct options *options, const struct move_or
 		result = await_others(&move);
 	else if (move.taken && !move.is_step)
 		procedure_recover(options, move.role);
+	report_move(order->report, &move.procedure, move.target, move.accepted && !move.is_there);
 	procedure_clear(&move.procedure);
 	if (order->outage != NULL)
 		order->outage->ns =
@@ -398,7 +432,7 @@ enum exit_code move_back(const struct options *options, const char *role, const 
 	const bool is_there = procedure_print(&procedure, NULL) == 0;
 
 	if (result == EXIT_DONE && procedure_judge(&procedure) != PROCEDURE_HARMLESS) {
-		(void)fprintf(stderr, "failoverd: move: %s is not moved back to %s:\n", role, node);
+		command_complain(options, "move", "%s is not moved back to %s:", role, node);
 		(void)procedure_print(&procedure, stderr);
 		result = EXIT_REFUSED;
 	}
@@ -410,7 +444,22 @@ enum exit_code move_back(const struct options *options, const char *role, const 
 	    options, &(struct move_order){.role = role, .target = node, .returns = !is_placed});
 }
 
-static enum exit_code print_plan(struct procedure *procedure, const struct options *options)
+static void report_plan(const struct options *options, cJSON *report,
+                        const struct procedure *procedure, bool is_possible)
+{
+	const cJSON *role = json_named(json_get(procedure->plan, "roles"), procedure->role);
+
+	report_move(report, procedure, is_possible ? json_string(role, "next", "") : "", false);
+	json_bool(report, "would_change", is_possible && procedure_moves(role));
+	if (!is_possible)
+		command_complain(options, "move", "%s cannot move: %s", procedure->role,
+		                 role == NULL
+		                     ? "it is stopped"
+		                     : json_string(role, "reason", "see `failoverd status`"));
+}
+
+static enum exit_code print_plan(struct procedure *procedure, const struct options *options,
+                                 cJSON *report)
 {
 	const enum exit_code result = option_is_set(options, &option_wait)
 	                                  ? procedure_plan_patiently(procedure, options, "move")
@@ -419,7 +468,9 @@ static enum exit_code print_plan(struct procedure *procedure, const struct optio
 
 	if (result != EXIT_DONE)
 		return result;
-	if (procedure_print(procedure, stdout) == 0)
+	if (report != NULL)
+		report_plan(options, report, procedure, is_possible);
+	else if (procedure_print(procedure, stdout) == 0)
 		(void)printf("%s: stays: it is %s\n", procedure->role,
 		             is_possible ? "there already" : "stopped");
 	else if (has_copies(procedure))
@@ -439,23 +490,52 @@ static enum exit_code begin_move(struct procedure *procedure, const struct optio
 	return result;
 }
 
-static enum exit_code move_to(const struct options *options, const char *role, const char *target)
+static enum exit_code begin_reported_move(struct procedure *procedure,
+                                          const struct options *options, cJSON *report)
+{
+	const struct control_request request = {.action = "move",
+	                                        .role = procedure->role,
+	                                        .node = procedure->target,
+	                                        .limit = options->timeout};
+	enum exit_code result = announce(procedure, options, true);
+	cJSON *answer = NULL;
+
+	if (result == EXIT_DONE)
+		result = has_copies(procedure)
+		             ? copies_fetch(options, "move", request.role, request.node, &answer)
+		             : client_fetch(options, &request, &answer);
+	const bool is_accepted = json_is(answer, "ok");
+
+	if (result == EXIT_DONE && !is_accepted)
+		result = print_refusal(options, answer);
+	report_move(report, procedure, is_accepted ? json_string(answer, "target", "") : "",
+	            is_accepted && !is_there_already(answer));
+	cJSON_Delete(answer);
+	return result;
+}
+
+/* `report`: as in move_order. */
+static enum exit_code move_to(const struct options *options, const char *role, const char *target,
+                              cJSON *report)
 {
 	struct procedure procedure = {.role = role, .target = target};
 	enum exit_code result;
 
 	if (options->dry_run)
-		result = print_plan(&procedure, options);
+		result = print_plan(&procedure, options, report);
 	else if (option_is_set(options, &option_wait))
-		result =
-		    move_and_wait(options, &(struct move_order){.role = role, .target = target});
+		result = move_and_wait(
+		    options,
+		    &(struct move_order){.role = role, .target = target, .report = report});
+	else if (report != NULL)
+		result = begin_reported_move(&procedure, options, report);
 	else
 		result = begin_move(&procedure, options);
 	procedure_clear(&procedure);
 	return result;
 }
 
-static enum exit_code move_home(const struct options *options, const char *role)
+static enum exit_code move_home(const struct options *options, const char *role, cJSON *report)
 {
 	cJSON *status = NULL;
 	enum exit_code result = client_status(options, &status);
@@ -464,7 +544,7 @@ static enum exit_code move_home(const struct options *options, const char *role)
 	/* An unknown role has no nodes; the daemon refuses it. */
 	if (result == EXIT_DONE)
 		result = move_to(options, role,
-		                 json_string(cJSON_GetArrayItem(nodes, 0), "member", NULL));
+		                 json_string(cJSON_GetArrayItem(nodes, 0), "member", NULL), report);
 	cJSON_Delete(status);
 	return result;
 }
@@ -479,7 +559,7 @@ static enum exit_code move_with_loss(const struct options *options, const char *
 	if (json_is(data, "seeded") && json_string(data, "outage", NULL) != NULL)
 		result = seed_again(options, status);
 	else if (result == EXIT_DONE)
-		result = move_to(options, role, target);
+		result = move_to(options, role, target, NULL);
 	cJSON_Delete(status);
 	return result;
 }
@@ -490,11 +570,20 @@ static enum exit_code run_move(const struct options *options)
 
 	if (option_is_set(options, &home_option) && target != NULL)
 		return command_misused(options, "expected NODE or --home, not both");
+	if (option_is_set(options, &loss_option) && options->json)
+		return command_misused(options, "--accept-data-loss cannot be used with --json");
 	if (option_is_set(options, &loss_option))
 		return target != NULL ? move_with_loss(options, role, target)
 		                      : command_misused(options, "--accept-data-loss needs NODE");
-	return option_is_set(options, &home_option) ? move_home(options, role)
-	                                            : move_to(options, role, target);
+	cJSON *report = options->json ? cJSON_CreateObject() : NULL;
+
+	if (options->json && cJSON_AddStringToObject(report, "role", role) == NULL)
+		return command_fail(options, "out of memory");
+	const enum exit_code result = option_is_set(options, &home_option)
+	                                  ? move_home(options, role, report)
+	                                  : move_to(options, role, target, report);
+
+	return options->json ? outcome_print(options, report, result) : result;
 }
 
 const struct subcommand command_move = {
@@ -502,7 +591,8 @@ const struct subcommand command_move = {
     .operands = "ROLE [NODE]",
     .least = 1,
     .most = 2,
-    .options = {&option_wait, &home_option, &loss_option, &option_dry_run, CLIENT_OPTIONS},
+    .options = {&option_wait, &home_option, &loss_option, &option_dry_run, &option_json,
+                CLIENT_OPTIONS},
     .run = run_move,
     .summary = "move a role to a given node, or to the best other one",
     .details =

@@ -4,6 +4,8 @@
  */
 #pragma once
 
+#include <cjson/cJSON.h>
+
 #include "daemon/main/options.h"
 
 struct move_order {
@@ -18,6 +20,8 @@ struct move_order {
 	/* NULL: each phase is printed. Otherwise only this is set: from the beginning of the stop
 	 * until the role is up; 0 if it was there already, or did not get there. */
 	struct span *outage;
+	/* Not NULL: nothing is printed on stdout, and this object gets the fields of --json. */
+	cJSON *report;
 };
 
 /* Moves the role, and waits until it is up, as well as its followers and the roles that it

@@ -50,6 +50,7 @@ enum exit_code procedure_plan(struct procedure *procedure, const struct options 
 
 	if (result != EXIT_DONE || caller == NULL || json_is(procedure->plan, "ok"))
 		return result;
+	command_note_failure(options, json_string(procedure->plan, "error", ""));
 	return client_print(caller, procedure->plan);
 }
 
@@ -325,9 +326,9 @@ enum exit_code procedure_await(const struct options *options, const char *role, 
 			return result;
 		if (!has_failed && wait_again(instant_later(end, busy_until), LOOK_EVERY_MS))
 			continue;
-		(void)fprintf(stderr, "failoverd: move: %s %s %s; see `failoverd status %s`\n",
-		              role, has_failed ? "has failed on" : "is not up on",
-		              to != NULL ? to : "any node", role);
+		command_complain(options, "move", "%s %s %s; see `failoverd status %s`", role,
+		                 has_failed ? "has failed on" : "is not up on",
+		                 to != NULL ? to : "any node", role);
 		return EXIT_REFUSED;
 	}
 }
@@ -350,8 +351,7 @@ enum exit_code procedure_await_release(const struct options *options, const char
 		if (result != EXIT_DONE || is_down)
 			return result;
 	} while (wait_again(instant_later(end, busy_until), LOOK_EVERY_MS));
-	(void)fprintf(stderr,
-	              "failoverd: move: %s has not stopped on %s; see `failoverd status %s`\n",
-	              role, node, role);
+	command_complain(options, "move", "%s has not stopped on %s; see `failoverd status %s`",
+	                 role, node, role);
 	return EXIT_REFUSED;
 }

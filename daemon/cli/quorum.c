@@ -10,6 +10,7 @@
 #include "config/text.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/base/outcome.h"
 #include "daemon/cli/base/paint.h"
 #include "daemon/cli/base/turns.h"
 #include "proto/base/limits.h"
@@ -29,6 +30,7 @@ struct survey {
 	struct paint paint;
 	struct error error;
 	enum code code; /* of the first failure */
+	cJSON *report;  /* borrowed; not NULL: it gets the results, and nothing is printed */
 };
 
 /* NULL: it failed, now or before. */
@@ -91,6 +93,18 @@ static const char *vote_word(const cJSON *member)
 	return !json_is(member, "votes") ? "no" : waits && turns_is_up(member) ? "later" : "yes";
 }
 
+static void report_member(cJSON *report, const cJSON *member, bool survives, const char *text)
+{
+	cJSON *json = json_append(cJSON_GetObjectItemCaseSensitive(report, "members"));
+
+	json_text(json, "name", json_string(member, "name", ""), true);
+	json_text(json, "kind", json_string(member, "kind", ""), true);
+	json_text(json, "vote", vote_word(member), true);
+	json_text(json, "state", json_string(member, "state", ""), true);
+	json_bool(json, "may_fail", survives);
+	(void)cJSON_AddStringToObject(json, "if_it_fails", text);
+}
+
 /* False: its failure would be an outage. */
 static bool print_member(struct survey *survey, const cJSON *member)
 {
@@ -99,6 +113,10 @@ static bool print_member(struct survey *survey, const cJSON *member)
 	char text[TEXT_BYTES] = "it is not heard now";
 	const bool survives = !turns_is_up(member) || describe_failure(survey, name, text);
 
+	if (survey->report != NULL) {
+		report_member(survey->report, member, survives, text);
+		return survives;
+	}
 	paint_cell(paint, PAINT_PLAIN, name, NAME_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, json_string(member, "kind", "?"), KIND_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, vote_word(member), VOTE_WIDTH);
@@ -107,6 +125,15 @@ static bool print_member(struct survey *survey, const cJSON *member)
 	paint_rest(paint, survives ? PAINT_PLAIN : PAINT_WARN, text,
 	           NAME_WIDTH + KIND_WIDTH + VOTE_WIDTH + STATE_WIDTH + 4);
 	return survives;
+}
+
+static void report_pair(cJSON *report, const char *first, const char *second)
+{
+	const char *const pair[] = {first, second};
+
+	if (report != NULL)
+		(void)cJSON_AddItemToArray(cJSON_GetObjectItemCaseSensitive(report, "fatal_pairs"),
+		                           cJSON_CreateStringArray(pair, 2));
 }
 
 /* Which two failures at once would be an outage. */
@@ -128,6 +155,7 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 			(void)snprintf(names, sizeof names, "%s,%s", first, second);
 			if (describe_failure(survey, names, text))
 				continue;
+			report_pair(survey->report, first, second);
 			if (++outages <= PAIRS_SHOWN)
 				text_append(fatal, sizeof fatal, "%s%s and %s",
 				            fatal[0] != '\0' ? ", " : "", first, second);
@@ -135,7 +163,7 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 	}
 	if (outages > PAIRS_SHOWN)
 		text_append(fatal, sizeof fatal, ", and %d more", outages - PAIRS_SHOWN);
-	if (survey->code != CODE_OK || pairs == 0)
+	if (survey->code != CODE_OK || pairs == 0 || survey->report != NULL)
 		return;
 	(void)snprintf(text, sizeof text, "any two failures at once: %s%.900s",
 	               outages == 0       ? "no outage"
@@ -217,11 +245,23 @@ static void print_head(const struct paint *paint, const cJSON *status)
 	paint_rest(paint, PAINT_HEAD, "IF IT FAILS NOW", 0);
 }
 
+static void report_votes(cJSON *report, const cJSON *status)
+{
+	static const char *const copied[] = {"quorum", "generation", "maintenance"};
+
+	for (size_t i = 0; i < sizeof copied / sizeof *copied; i++)
+		(void)cJSON_AddItemToObject(report, copied[i],
+		                            cJSON_Duplicate(json_get(status, copied[i]), true));
+	(void)cJSON_AddArrayToObject(report, "members");
+	(void)cJSON_AddArrayToObject(report, "fatal_pairs");
+}
+
 /* The table of single failures, after the votes if `with_votes`. */
 static enum exit_code print_survey(const struct options *options, bool with_votes)
 {
 	const struct control_request request = {.action = "status"};
-	struct survey survey = {.paint = paint_stdout()};
+	struct survey survey = {.paint = paint_stdout(),
+	                        .report = options->json ? cJSON_CreateObject() : NULL};
 	enum exit_code result = EXIT_DONE;
 	const cJSON *member;
 	cJSON *status;
@@ -229,9 +269,11 @@ static enum exit_code print_survey(const struct options *options, bool with_vote
 	survey.code =
 	    client_open(&survey.client, options->run_dir, options->timeout, &survey.error);
 	status = ask(&survey, &request);
-	if (status != NULL && with_votes)
+	if (status != NULL && options->json)
+		report_votes(survey.report, status);
+	if (status != NULL && !options->json && with_votes)
 		print_votes(status);
-	if (status != NULL)
+	if (status != NULL && !options->json)
 		print_head(&survey.paint, status);
 	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
@@ -243,8 +285,11 @@ static enum exit_code print_survey(const struct options *options, bool with_vote
 		result = EXIT_UNHEALTHY;
 	cJSON_Delete(status);
 	client_close(survey.client);
-	return survey.code == CODE_OK ? result
-	                              : client_failed(options->command->name, &survey.error);
+	if (survey.code != CODE_OK) {
+		command_note_failure(options, survey.error.text);
+		result = client_failed(options->command->name, &survey.error);
+	}
+	return options->json ? outcome_print(options, survey.report, result) : result;
 }
 
 static enum exit_code run_quorum(const struct options *options)
@@ -283,23 +328,44 @@ static void print_role(const cJSON *role)
 		(void)printf("  %s\n", json_string(role, "data", ""));
 }
 
-static enum exit_code print_forecast(const cJSON *forecast)
+static enum exit_code judge_forecast(const cJSON *forecast)
+{
+	const cJSON *role;
+
+	cJSON_ArrayForEach(role, json_get(forecast, "roles"))
+	{
+		if (json_string(role, "next", NULL) == NULL || json_double(role, "wait_ms") > 0 ||
+		    json_is(role, "writes_wait"))
+			return EXIT_UNHEALTHY;
+	}
+	return EXIT_DONE;
+}
+
+static void print_forecast(const cJSON *forecast)
 {
 	const double heard = json_double(forecast, "voters_heard");
 	const double needed = json_double(forecast, "votes_needed");
-	enum exit_code result = EXIT_DONE;
 	const cJSON *role;
 
 	(void)printf("%squorum: %.0f voter%s reachable, %.0f needed\n", heard < needed ? "no " : "",
 	             heard, heard == 1 ? "" : "s", needed);
-	cJSON_ArrayForEach(role, json_get(forecast, "roles"))
-	{
-		print_role(role);
-		if (json_string(role, "next", NULL) == NULL || json_double(role, "wait_ms") > 0 ||
-		    json_is(role, "writes_wait"))
-			result = EXIT_UNHEALTHY;
-	}
-	return result;
+	cJSON_ArrayForEach(role, json_get(forecast, "roles")) print_role(role);
+}
+
+/* Frees the answer of the daemon, which may be NULL or a refusal. */
+static enum exit_code report_forecast(const struct options *options, cJSON *answer,
+                                      enum exit_code result)
+{
+	static const char *const copied[] = {"voters_heard", "votes_needed", "roles"};
+	cJSON *report = cJSON_CreateObject();
+
+	for (size_t i = 0; json_is(answer, "ok") && i < sizeof copied / sizeof *copied; i++)
+		(void)cJSON_AddItemToObject(
+		    report, copied[i], cJSON_DetachItemFromObjectCaseSensitive(answer, copied[i]));
+	if (json_is(answer, "ok"))
+		json_bool(report, "survives", result == EXIT_DONE);
+	cJSON_Delete(answer);
+	return outcome_print(options, report, result);
 }
 
 static enum exit_code run_what_if(const struct options *options)
@@ -316,15 +382,20 @@ static enum exit_code run_what_if(const struct options *options)
 		            options->operands[i]);
 	result = client_fetch(options, &request, &answer);
 	if (result == EXIT_DONE)
-		result = json_is(answer, "ok") ? print_forecast(answer)
-		                               : client_print("what-if", answer);
+		result = json_is(answer, "ok")
+		             ? judge_forecast(answer)
+		             : command_fail(options, "%s", json_string(answer, "error", "?"));
+	if (options->json)
+		return report_forecast(options, answer, result);
+	if (json_is(answer, "ok"))
+		print_forecast(answer);
 	cJSON_Delete(answer);
 	return result;
 }
 
 const struct subcommand command_quorum = {
     .name = "quorum",
-    .options = {CLIENT_OPTIONS},
+    .options = {&option_json, CLIENT_OPTIONS},
     .run = run_quorum,
     .summary = "show the votes, and which failures the cluster would survive",
     .details = "Exit code 0: any one member may fail; 6: not every one may, but there is a quorum; "
@@ -335,7 +406,7 @@ const struct subcommand command_what_if = {
     .name = "what-if",
     .operands = "[MEMBER...]",
     .most = OPERANDS_MAX,
-    .options = {CLIENT_OPTIONS},
+    .options = {&option_json, CLIENT_OPTIONS},
     .run = run_what_if,
     .summary = "show where each role would be if some members failed",
     .details = "Changes nothing. Exit code 0: every wanted role would be up; 3: some would be "

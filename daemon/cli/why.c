@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd why`: the last outage of a role, from the journals of all members that answer.
+ * `failoverd why`: the last outage of a role, or a list of the outages of all roles, from the
+ * journals of all members that answer.
  */
 #include "daemon/cli/journal/why.h"
 
@@ -8,124 +9,47 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/print.h"
 #include "daemon/base/wall_clock.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/moment.h"
-#include "daemon/cli/journal/merge.h"
+#include "daemon/cli/base/outcome.h"
+#include "daemon/cli/base/paint.h"
+#include "daemon/cli/journal/inquiry.h"
 
 static const struct cli_option at_option = {
     .name = "--at", .value = "TIME", .help = "the last one before this time: 10m, 03:12"};
+static const struct cli_option all_option = {.name = "--all",
+                                             .help = "all members or roles, not only one"};
+static const struct cli_option since_option = {
+    .name = "--since", .value = "TIME", .help = "only what happened since then: 10m, 03:12"};
 
-/* For the answers of all members. One that is unreachable is not waited for. */
-enum { LIMIT_MS = 10000 };
+/* --- one role */
 
-struct inquiry {
-	const struct options *options;
-	struct why_query query;
-	int64_t asked_ms;       /* since 1970 */
-	bool is_stale;          /* a journal was copied before that, */
-	bool is_behind;         /* and before the time in question */
-	char self[NAME_BYTES];  /* a copy, as entries move when they grow */
-	char owner[NAME_BYTES]; /* likewise */
-	char
-	    stay[WHY_SENTENCE_BYTES]; /* why the leader does not move for the role; "": no matter */
-	struct entries entries;       /* owned */
-	struct why why;               /* borrows from them */
-};
-
-/* NULL: no daemon answers, or it is not the one whose journal was read. */
-static cJSON *ask(const struct inquiry *inquiry, const char *document, const char *members)
-{
-	const struct gather_question query = {"why", document, members, span_ms(LIMIT_MS)};
-	cJSON *found = NULL;
-	struct error error;
-
-	if (gather_quietly(inquiry->options->run_dir, &query, &found, &error) == CODE_OK &&
-	    strcmp(json_string(found, "self", ""), inquiry->self) == 0)
-		return found;
-	cJSON_Delete(found);
-	return NULL;
-}
-
-/* The files of this host reach further back than what members send each other, but lack what could
- * not be written. */
-static enum code read_journals(struct inquiry *inquiry, struct error *error)
-{
-	struct entries *entries = &inquiry->entries;
-	const cJSON *member;
-	int answers = 0;
-
-	entries_free(entries);
-	enum code code = entries_read(entries, inquiry->options->state_dir, error);
-	if (code != CODE_OK || entries->count == 0)
-		return code;
-	memcpy(inquiry->self, entries->items[entries->count - 1].member, sizeof inquiry->self);
-	const int64_t written = entries->items[entries->count - 1].sequence;
-	cJSON *found = ask(inquiry, "journal", NULL);
-
-	cJSON_ArrayForEach(member, json_get(found, "members"))
-	{
-		const bool is_self = strcmp(json_string(member, "name", ""), inquiry->self) == 0;
-
-		answers += json_is(member, "ok");
-		if (code == CODE_OK)
-			code = entries_merge(entries, member, is_self ? written : 0, error);
-	}
-	inquiry->is_stale = merge_is_stale(json_get(found, "members"), inquiry->asked_ms);
-	inquiry->is_behind =
-	    inquiry->is_stale && merge_is_stale(json_get(found, "members"), inquiry->query.at_ms);
-	inquiry->query.is_running = found != NULL;
-	inquiry->query.is_majority = 2 * answers > cJSON_GetArraySize(json_get(found, "members"));
-	cJSON_Delete(found);
-	return code;
-}
-
-/* The role in question, in the answer of `member` to a request for its status. */
-static const cJSON *role_in(const struct inquiry *inquiry, const cJSON *found, const char *member)
-{
-	const cJSON *status = json_get(json_named(json_get(found, "members"), member), "document");
-
-	return json_named(json_get(status, "roles"), inquiry->query.role);
-}
-
-/* Only the node of the family knows of its back-off, so its answer is preferred. */
-static void ask_why_family_stays(struct inquiry *inquiry, const cJSON *stay)
+/* Why the leader does not move for the role; "": no matter. Only the node of the family knows of
+ * its back-off, so its answer is preferred. */
+static void ask_why_family_stays(const struct inquiry *inquiry, const cJSON *stay,
+                                 char out[WHY_SENTENCE_BYTES])
 {
 	const char *node = json_string(stay, "on", inquiry->self);
-	cJSON *found = strcmp(node, inquiry->self) == 0 ? NULL : ask(inquiry, "status", node);
-	const cJSON *there = json_get(role_in(inquiry, found, node), "family_stays");
+	cJSON *status = strcmp(node, inquiry->self) == 0 ? NULL : inquiry_status(inquiry, node);
+	const cJSON *role = json_named(json_get(status, "roles"), inquiry->query.role);
 
-	(void)snprintf(inquiry->stay, sizeof inquiry->stay, "%s",
-	               json_string(there, "detail", json_string(stay, "detail", "")));
-	cJSON_Delete(found);
+	(void)snprintf(
+	    out, WHY_SENTENCE_BYTES, "%s",
+	    json_string(json_get(role, "family_stays"), "detail", json_string(stay, "detail", "")));
+	cJSON_Delete(status);
 }
 
-/* The daemon may know of an owner whose journal is missing or behind. */
-static void ask_for_owner(struct inquiry *inquiry)
-{
-	cJSON *found = ask(inquiry, "status", inquiry->self);
-	const cJSON *role = role_in(inquiry, found, inquiry->self);
-	const char *phase = json_string(role, "phase", "");
-
-	(void)snprintf(inquiry->owner, sizeof inquiry->owner, "%s", json_string(role, "owner", ""));
-	inquiry->query.is_unheard = strcmp(phase, "unknown") == 0;
-	if (inquiry->query.is_unheard || strcmp(phase, "up") == 0)
-		inquiry->query.owner = inquiry->owner;
-	ask_why_family_stays(inquiry, json_get(role, "family_stays"));
-	cJSON_Delete(found);
-}
-
-static bool find_outage(struct inquiry *inquiry)
+static bool find_outage(struct inquiry *inquiry, struct why *why)
 {
 	inquiry->query.now_ms = wall_clock_ms();
-	return why_explain(inquiry->entries.items, inquiry->entries.count, &inquiry->query,
-	                   &inquiry->why);
+	return why_explain(inquiry->entries.items, inquiry->entries.count, &inquiry->query, why);
 }
 
-static void print_steps(const struct steps *steps, int64_t began_ms, const char *role)
+static void print_steps(const struct why *why)
 {
-	const size_t head = strlen(role);
+	const struct steps *steps = &why->steps;
 	int width = 0;
 
 	for (unsigned i = 0; i < steps->count; i++)
@@ -133,21 +57,18 @@ static void print_steps(const struct steps *steps, int64_t began_ms, const char 
 			width = (int)strlen(steps->entries[i]->member);
 	for (unsigned i = 0; i < steps->count; i++) {
 		const struct journal_entry *entry = steps->entries[i];
-		const char *text = entry->text;
+		const char *text = why_step_text(why, entry);
 
-		/* Every line is about this role. */
-		if (strncmp(text, role, head) == 0 && strncmp(text + head, ": ", 2) == 0)
-			text += head + 2;
 		if (i == STEPS_MAX / 2 && steps->left_out > 0)
 			(void)printf("%12s  %zu more lines: see `failoverd history %s --all`\n",
-			             "...", steps->left_out, role);
-		(void)printf("%+9" PRId64 " ms  %-*s  %s%s%s%s\n", entry->time_ms - began_ms, width,
-		             entry->member, text, entry->user[0] != '\0' ? " (by " : "",
+			             "...", steps->left_out, why->role);
+		(void)printf("%+9" PRId64 " ms  %-*s  %s%s%s%s\n", entry->time_ms - why->time_ms,
+		             width, entry->member, text, entry->user[0] != '\0' ? " (by " : "",
 		             entry->user, entry->user[0] != '\0' ? ")" : "");
 	}
 }
 
-static void print_why(const struct why *why, const char *role, const char *stay)
+static void print_why(const struct why *why, const char *stay)
 {
 	const char *const ends[] = {why->outage, why->attempts, stay, why->more};
 	char time[MOMENT_BYTES], zone[ZONE_BYTES];
@@ -156,7 +77,7 @@ static void print_why(const struct why *why, const char *role, const char *stay)
 	moment_format(why->time_ms, time);
 	moment_zone(why->time_ms, zone);
 	(void)printf("%s\n\n%s %s\n", why->cause, time, zone);
-	print_steps(&why->steps, why->time_ms, role);
+	print_steps(why);
 	for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
 		if (ends[i][0] == '\0')
 			continue;
@@ -165,57 +86,129 @@ static void print_why(const struct why *why, const char *role, const char *stay)
 	}
 }
 
-static enum exit_code explain(struct inquiry *inquiry)
+/* The daemon may know of an owner whose journal is missing or behind. */
+static void print_last(const struct options *options, struct inquiry *inquiry, struct why *why)
 {
-	const char *role = inquiry->query.role;
+	cJSON *status = why->is_whole ? NULL : inquiry_status(inquiry, inquiry->self);
+	const cJSON *role = json_named(json_get(status, "roles"), inquiry->query.role);
+	char stay[WHY_SENTENCE_BYTES] = "";
+
+	inquiry_note_owner(&inquiry->query, role);
+	(void)find_outage(inquiry, why);
+	if (inquiry->query.at_ms == INT64_MAX)
+		ask_why_family_stays(inquiry, json_get(role, "family_stays"), stay);
+	if (options->json)
+		(void)outcome_print_document(inquiry_outage_json(why), EXIT_DONE);
+	else
+		print_why(why, stay);
+	cJSON_Delete(status);
+}
+
+static enum exit_code explain(const struct options *options, struct inquiry *inquiry)
+{
 	struct error error;
-	enum code code = read_journals(inquiry, &error);
+	enum code code = inquiry_read(inquiry, &error);
 	unsigned waits = 0;
+	struct why why;
 
 	while (code == CODE_OK && inquiry->is_stale &&
-	       (inquiry->is_behind || !find_outage(inquiry) || !inquiry->why.is_whole) &&
+	       (inquiry->is_behind || !find_outage(inquiry, &why) || !why.is_whole) &&
 	       merge_wait(&waits))
-		code = read_journals(inquiry, &error);
+		code = inquiry_read(inquiry, &error);
 	if (code != CODE_OK)
-		return command_fail(inquiry->options, "%s", error.text);
-	if (find_outage(inquiry) && !inquiry->why.is_whole)
-		ask_for_owner(inquiry);
-	if (!find_outage(inquiry))
-		return command_fail(inquiry->options, "the journals have no record of role %s%s",
-		                    role,
+		return command_fail(options, "%s", error.text);
+	if (!find_outage(inquiry, &why))
+		return command_fail(options, "the journals have no record of role %s%s",
+		                    inquiry->query.role,
 		                    inquiry->query.at_ms == INT64_MAX ? "" : " up to that time");
-	print_why(&inquiry->why, role, inquiry->query.at_ms == INT64_MAX ? inquiry->stay : "");
+	print_last(options, inquiry, &why);
 	return EXIT_DONE;
 }
 
+/* --- all roles */
+
+static void print_outage(const cJSON *outage, const struct paint *paint)
+{
+	const int64_t began_ms = (int64_t)json_double(outage, "began_ms");
+	const int64_t ended_ms = (int64_t)json_double(outage, "ended_ms");
+	const bool is_first = json_is(outage, "first_start"),
+		   is_planned = json_is(outage, "planned");
+	char time[MOMENT_BYTES], zone[ZONE_BYTES];
+
+	moment_format(began_ms, time);
+	moment_zone(began_ms, zone);
+	paint_text(paint, "%s %s  %s: %s, ", time, zone, json_string(outage, "role", "?"),
+	           is_first     ? "first start"
+	           : is_planned ? "planned"
+	                        : "unplanned");
+	if (ended_ms == 0)
+		paint_text(paint, "not over\n");
+	else
+		paint_text(paint, "%s\n", span_string_rounded(span_ms(ended_ms - began_ms)).text);
+	paint_sentence(paint, is_first || is_planned ? PAINT_PLAIN : PAINT_WARN, ' ',
+	               json_string(outage, "cause", ""));
+}
+
+static enum exit_code list_all(const struct options *options, struct inquiry *inquiry,
+                               int64_t since_ms)
+{
+	const struct paint paint = paint_stdout();
+	cJSON *document = NULL;
+	const cJSON *outage;
+	struct error error;
+
+	if (inquiry_outages(inquiry, since_ms, &document, &error) != CODE_OK)
+		return command_fail(options, "%s", error.text);
+	if (options->json)
+		return outcome_print_document(document, EXIT_DONE);
+	cJSON_ArrayForEach(outage, json_get(document, "outages")) print_outage(outage, &paint);
+	if (cJSON_GetArraySize(json_get(document, "outages")) == 0)
+		paint_text(&paint, "the journals show no outage\n");
+	if (json_double(document, "omitted") > 0)
+		paint_text(&paint, "and %.0f older ones: see `failoverd why ROLE --at TIME`\n",
+		           json_double(document, "omitted"));
+	cJSON_Delete(document);
+	return EXIT_DONE;
+}
+
+/* --- the command */
+
 static enum exit_code run_why(const struct options *options)
 {
-	struct inquiry inquiry = {.options = options, .query.role = options->operands[0]};
+	const bool is_all = option_is_set(options, &all_option);
+	const struct cli_option *time = is_all ? &since_option : &at_option;
+	struct inquiry inquiry = {.run_dir = options->run_dir,
+	                          .state_dir = options->state_dir,
+	                          .query.role = options->operands[0]};
+	int64_t ms = is_all ? 0 : INT64_MAX;
 	struct error error;
-	enum exit_code result;
 
-	inquiry.query.self = inquiry.self;
-	inquiry.query.at_ms = INT64_MAX;
-	inquiry.asked_ms = wall_clock_ms();
-	if (option_text(options, &at_option) != NULL &&
-	    moment_parse(option_text(options, &at_option), wall_clock_ms(), &inquiry.query.at_ms,
-	                 &error) != CODE_OK) {
-		(void)fprintf(stderr, "failoverd: why: --at: %s\n", error.text);
+	if (is_all == (options->operand_count > 0))
+		return command_misused(options, "expected either ROLE or --all");
+	if (option_is_set(options, is_all ? &at_option : &since_option))
+		return command_misused(options, "--at goes with ROLE, and --since with --all");
+	if (option_is_set(options, time) &&
+	    moment_parse(option_text(options, time), wall_clock_ms(), &ms, &error) != CODE_OK) {
+		(void)command_fail(options, "%s: %s", time->name, error.text);
 		return EXIT_USAGE;
 	}
-	result = explain(&inquiry);
+	inquiry_begin(&inquiry, is_all ? INT64_MAX : ms);
+	const enum exit_code result =
+	    is_all ? list_all(options, &inquiry, ms) : explain(options, &inquiry);
+
 	entries_free(&inquiry.entries);
-	return result;
+	return options->json && result != EXIT_DONE ? outcome_print(options, NULL, result) : result;
 }
 
 const struct subcommand command_why = {
     .name = "why",
-    .operands = "ROLE",
-    .least = 1,
+    .operands = "[ROLE]",
     .most = 1,
-    .options = {&at_option, &option_state_dir, &option_run_dir},
+    .options = {&at_option, &all_option, &since_option, &option_json, &option_state_dir,
+                &option_run_dir},
     .run = run_why,
     .summary = "explain the last takeover, move, failure or outage of a role",
-    .details = "Reads the journals of all members that answer, or only that of this member while "
+    .details = "With --all, lists the outages of all roles. Reads the journals of all members that "
+               "answer, or only that of this member while "
 	       "no daemon runs.",
 };

@@ -368,25 +368,54 @@ void subcommand_print_help(const struct subcommand *command)
 enum exit_code subcommand_run(const struct subcommand *command, int argc, char **argv)
 {
 	struct options options;
-	struct error error;
+	struct error error, failure = {0};
 
 	if (options_parse(command, argc, argv, &options, &error) != CODE_OK)
 		return command_misused(&options, error.text);
+	options.failure = &failure;
 	if (!options.help)
 		return command->run(&options);
 	subcommand_print_help(command);
 	return EXIT_DONE;
 }
 
+void command_note_failure(const struct options *options, const char *message)
+{
+	if (options->failure != NULL && options->failure->code == CODE_OK)
+		(void)error_set(options->failure, CODE_INVALID, "%s", message);
+}
+
+__attribute__((format(__printf__, 3, 0))) static void
+complain(const struct options *options, const char *name, const char *format, va_list arguments)
+{
+	struct error message;
+	va_list again;
+
+	va_copy(again, arguments);
+	(void)vsnprintf(message.text, sizeof message.text, format, again);
+	va_end(again);
+	command_note_failure(options, message.text);
+	(void)fprintf(stderr, "failoverd: %s: ", name);
+	(void)vfprintf(stderr, format, arguments);
+	(void)fputc('\n', stderr);
+}
+
+void command_complain(const struct options *options, const char *name, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	complain(options, name, format, arguments);
+	va_end(arguments);
+}
+
 enum exit_code command_fail(const struct options *options, const char *format, ...)
 {
 	va_list arguments;
 
-	(void)fprintf(stderr, "failoverd: %s: ", options->command->name);
 	va_start(arguments, format);
-	(void)vfprintf(stderr, format, arguments);
+	complain(options, options->command->name, format, arguments);
 	va_end(arguments);
-	(void)fputc('\n', stderr);
 	return EXIT_REFUSED;
 }
 

@@ -70,6 +70,9 @@ struct options {
 	bool json, dry_run, force;
 	const char *without; /* members to leave out, separated by commas; NULL: none */
 
+	/* Not an option: the first error of the command, for --json. Borrowed; may be NULL. */
+	struct error *failure;
+
 	/* Not options: how host_open is to read the files. */
 	bool may_lack_key; /* only the daemon needs to read the key; then no member is `self` */
 	bool may_lack_id;  /* a passive witness may lack its id, which the command will assign */
@@ -121,3 +124,8 @@ void subcommand_print_help(const struct subcommand *command);
 enum exit_code command_fail(const struct options *options, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
 enum exit_code command_misused(const struct options *options, const char *message);
+/* Prints the same line for a step that has another command's name, such as the move in a drain. */
+void command_complain(const struct options *options, const char *name, const char *format, ...)
+    __attribute__((format(__printf__, 3, 4)));
+/* Keeps the message in options->failure, if it is the first. The three above do that, too. */
+void command_note_failure(const struct options *options, const char *message);

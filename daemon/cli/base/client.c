@@ -421,6 +421,7 @@ enum exit_code client_fetch(const struct options *options, const struct control_
 
 	if (client_query(options->run_dir, options->timeout, request, answer, &error) == CODE_OK)
 		return EXIT_DONE;
+	command_note_failure(options, error.text);
 	return client_failed(options->command->name, &error);
 }
 

@@ -312,12 +312,18 @@ static void describe_release(struct cause *cause, const struct incident *inciden
 	while (releases[i].reason[0] != '\0' && strcmp(releases[i].reason, releasing->reason) != 0)
 		i++;
 	releases[i].describe(cause, incident, releasing);
+	cause->is_planned = strcmp(releasing->reason, "move") == 0 ||
+	                    strcmp(releasing->reason, "stop") == 0 ||
+	                    strcmp(releasing->reason, "failback") == 0;
+	cause->successor = releasing->peer;
 }
 
 /* `entry`: the owner's decision to stop the role. */
 static void describe_decision(struct cause *cause, const struct incident *incident,
                               const struct journal_entry *entry)
 {
+	cause->is_planned = entry_is(entry, "restarting");
+	cause->successor = incident->from;
 	if (entry_is(entry, "releasing"))
 		describe_release(cause, incident, entry);
 	else if (entry_is(entry, "restarting"))
@@ -456,6 +462,7 @@ static void describe_hand_over(struct cause *cause, const struct incident *incid
 	             command_before(incident, sign, "resume", incident->from, ""))) {
 		describe(cause, "%s was ", incident->from);
 		describe_who(cause, incident, "drained", sign, "pause", incident->from);
+		cause->is_planned = true;
 		return;
 	}
 	for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++) {
@@ -469,7 +476,8 @@ static void describe_hand_over(struct cause *cause, const struct incident *incid
 	/* An earlier one has brought the role to that node. */
 	const struct journal_entry *move =
 	    command_before(incident, sign, "move", incident->role, "");
-	if (move != NULL && incident_index(incident, move) >= incident->first)
+	cause->is_planned = move != NULL && incident_index(incident, move) >= incident->first;
+	if (cause->is_planned)
 		describe_who(cause, incident, "it was moved", sign, "move", incident->role);
 	else
 		describe(cause, "%s released it", incident->from);
@@ -570,11 +578,40 @@ static void describe_loss(struct cause *cause, const struct incident *incident)
 	cause->command = first_command;
 }
 
+/* Whether something went wrong during an outage that planned work began. A role that was handed
+ * over or started again has to come up without a wait that a node reports. A host that returns may
+ * record the failure of an earlier epoch meanwhile. */
+static bool has_gone_wrong(const struct incident *incident, const struct cause *cause)
+{
+	static const char *const failures[] = {"failed",  "stop-failed", "may-run",
+	                                       "stalled", "lease-over",  NULL};
+	const bool is_handed = cause->successor[0] != '\0';
+	bool is_wanted = is_handed;
+	for (size_t i = incident->sign; i < incident->end; i++) {
+		const struct journal_entry *entry = &incident->entries[i];
+		if (is_handed && entry_is(entry, "member-lost") &&
+		    (strcmp(entry->peer, incident->from) == 0 ||
+		     strcmp(entry->peer, cause->successor) == 0))
+			return true;
+		if (strcmp(entry->role, incident->role) != 0)
+			continue;
+		if (entry_is(entry, "wanted"))
+			is_wanted = strcmp(entry->reason, "started") == 0;
+		if (entry_is(entry, "unowned")
+		        ? is_wanted && strcmp(entry->reason, "stopped") != 0
+		        : entry->epoch >= incident->epoch &&
+		              (entry_is_any(entry, failures) || entry_is_failure(entry)))
+			return true;
+	}
+	return is_handed && incident->next != NULL &&
+	       strcmp(entry_owner(incident->next), cause->successor) != 0;
+}
+
 void cause_find(const struct incident *incident, struct cause *cause)
 {
 	const struct journal_entry *fenced = incident_last(
 	    incident, incident->end, (struct wanted_entry){"fenced", NULL, incident->from});
-	*cause = (struct cause){.asked_on = ""};
+	*cause = (struct cause){.asked_on = "", .successor = ""};
 	if (incident->from[0] == '\0')
 		describe(cause, "the journals show no earlier owner");
 	else if (incident->loss != NULL)
@@ -588,6 +625,7 @@ void cause_find(const struct incident *incident, struct cause *cause)
 	if (stuck != NULL && incident_index(incident, stuck) < incident->end)
 		describe(cause, "; its stop failed on %s: %s", stuck->member, stuck->text);
 	describe_loss(cause, incident);
+	cause->is_planned = cause->is_planned && !has_gone_wrong(incident, cause);
 	if (!incident->is_over)
 		describe_obstacle(cause, incident);
 }

@@ -632,36 +632,28 @@ static void detect_absence(struct pass *pass)
 		go_down(pass, last);
 }
 
-static struct incident finished(struct incident incident, size_t end, bool is_over)
+void outage_measure(struct incident *incident)
 {
-	incident.end = end;
-	incident.is_over = is_over;
-	find_beginning(&incident);
-	if (incident.first > 0) {
-		const int64_t up_ms = incident.entries[incident.first - 1].time_ms;
-		struct window *began = &incident.began;
+	find_beginning(incident);
+	if (incident->first > 0) {
+		const int64_t up_ms = incident->entries[incident->first - 1].time_ms;
+		struct window *began = &incident->began;
 		began->earliest_ms = began->earliest_ms > up_ms ? began->earliest_ms : up_ms;
 		began->latest_ms = began->latest_ms > up_ms ? began->latest_ms : up_ms;
 	}
-	find_end(&incident);
-	return incident;
+	find_end(incident);
 }
 
-bool outage_find(const struct journal_entry *entries, size_t count, const char *role, int64_t at_ms,
-                 struct incident *incident)
+void outage_each(const struct journal_entry *entries, size_t count, const char *role,
+                 void (*take)(void *context, const struct incident *incident), void *context)
 {
 	struct pass pass = {.now = {.entries = entries, .count = count, .role = role, .from = ""}};
-	struct incident before = {0};
-	size_t i = 0;
-	bool is_over = false;
-	for (; i < count && !is_over; i++) {
+	for (size_t i = 0; i < count; i++) {
 		if (!advance(&pass, i))
 			continue;
-		is_over = entries[i].time_ms > at_ms;
-		if (is_over)
-			continue;
-		before = pass.now;
-		before.end = i + 1;
+		pass.now.end = i + 1;
+		pass.now.is_over = true;
+		take(context, &pass.now);
 		/* What shows a new owner may also show that it has lost the role. */
 		pass.is_down = entry_is_any(&entries[i], losses);
 		pass.now = (struct incident){.entries = entries,
@@ -669,17 +661,48 @@ bool outage_find(const struct journal_entry *entries, size_t count, const char *
 		                             .role = role,
 		                             .from = entry_owner(pass.owner),
 		                             .epoch = pass.owner->epoch,
-		                             .first = before.is_up ? i + 1 : i,
+		                             .first = pass.now.is_up ? i + 1 : i,
 		                             .sign = i};
 	}
 	if (!pass.is_down && pass.owner != NULL)
 		detect_absence(&pass);
-	if (pass.is_down) {
-		*incident = finished(pass.now, i, is_over);
+	pass.now.end = count;
+	if (pass.is_down)
+		take(context, &pass.now);
+}
+
+/* The last outage that had ended at a time, and the one after it. Their `entries` are NULL if there
+ * is none. */
+struct around {
+	int64_t at_ms;
+	struct incident before, after;
+};
+
+static void keep_if_near(void *context, const struct incident *incident)
+{
+	struct around *around = context;
+	if (around->after.entries != NULL)
+		return;
+	if (incident->is_over && incident->entries[incident->end - 1].time_ms <= around->at_ms)
+		around->before = *incident;
+	else
+		around->after = *incident;
+}
+
+bool outage_find(const struct journal_entry *entries, size_t count, const char *role, int64_t at_ms,
+                 struct incident *incident)
+{
+	struct around around = {.at_ms = at_ms};
+	outage_each(entries, count, role, keep_if_near, &around);
+	if (around.after.entries != NULL) {
+		*incident = around.after;
+		outage_measure(incident);
 		if (incident->began.earliest_ms <= at_ms)
 			return true;
 	}
-	if (before.end != 0)
-		*incident = finished(before, before.end, true);
-	return before.end != 0;
+	if (around.before.entries == NULL)
+		return false;
+	*incident = around.before;
+	outage_measure(incident);
+	return true;
 }

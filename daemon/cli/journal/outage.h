@@ -91,6 +91,12 @@ bool incident_votes_were_late(const struct incident *incident);
 bool outage_find(const struct journal_entry *entries, size_t count, const char *role, int64_t at_ms,
                  struct incident *incident);
 
+/* Passes each outage of the role to `take`, oldest first. Measuring one takes long, so its `loss`,
+ * `silence`, `onset` and windows are not set until outage_measure. */
+void outage_each(const struct journal_entry *entries, size_t count, const char *role,
+                 void (*take)(void *context, const struct incident *incident), void *context);
+void outage_measure(struct incident *incident);
+
 /* --- cause.c: the cause in words, as far as the available journals show it */
 
 enum { CAUSE_BYTES = 512 };
@@ -100,6 +106,9 @@ struct cause {
 	char text[CAUSE_BYTES];
 	const struct journal_entry *command; /* that led to it; NULL: none is known */
 	const char *asked_on;                /* where one was run; "": nowhere */
+	/* An operator or a failback began the outage, and nothing has failed during it. */
+	bool is_planned;
+	const char *successor; /* where planned work is to bring the role up; "": nowhere */
 };
 
 void cause_find(const struct incident *incident, struct cause *cause);

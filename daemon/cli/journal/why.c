@@ -413,23 +413,60 @@ static void write_more(const struct incident *incident, const struct cause *caus
 		         out[0] != '\0' ? "\n" : "", incident->from);
 }
 
+/* Where only the status shows that the role is up, the outage lasted at least to its last step. */
+static int64_t find_ending(const struct incident *incident, const struct why_query *query,
+                           const struct why *why)
+{
+	int64_t ms = why->time_ms;
+	if (incident->is_over)
+		ms = middle_of(incident->ended);
+	else if (!is_up_elsewhere(incident, query))
+		return 0;
+	else if (why->steps.count > 0)
+		ms = why->steps.entries[why->steps.count - 1]->time_ms;
+	return ms > why->time_ms ? ms : why->time_ms;
+}
+
+void why_describe(const struct incident *incident, const struct why_query *query, struct why *why)
+{
+	struct cause cause;
+	memset(why, 0, sizeof *why);
+	cause_find(incident, &cause);
+	write_cause(incident, query, &cause, why->cause);
+	why->time_ms = middle_of(incident->began);
+	find_steps(incident, cause.command, &why->steps);
+	write_attempts(incident, why->attempts);
+	if (incident->from[0] != '\0' || why->attempts[0] != '\0')
+		write_outage(incident, query, why->outage);
+	write_partition(incident, why->outage);
+	write_more(incident, &cause, why->more);
+	why->is_whole = incident->is_up;
+	why->role = incident->role;
+	why->from = incident->from;
+	why->to = is_up_elsewhere(incident, query) ? query->owner
+	          : incident->is_over              ? last_owner(incident)
+	                                           : "";
+	why->user = cause.command != NULL ? cause.command->user : "";
+	why->ended_ms = find_ending(incident, query, why);
+	why->is_planned = cause.is_planned;
+	why->is_doubtful = has_stayed(incident, query);
+}
+
 bool why_explain(const struct journal_entry *entries, size_t count, const struct why_query *query,
                  struct why *why)
 {
 	struct incident incident;
-	struct cause cause;
 	memset(why, 0, sizeof *why);
 	if (!outage_find(entries, count, query->role, query->at_ms, &incident))
 		return false;
-	cause_find(&incident, &cause);
-	write_cause(&incident, query, &cause, why->cause);
-	why->time_ms = middle_of(incident.began);
-	find_steps(&incident, cause.command, &why->steps);
-	write_attempts(&incident, why->attempts);
-	if (incident.from[0] != '\0' || why->attempts[0] != '\0')
-		write_outage(&incident, query, why->outage);
-	write_partition(&incident, why->outage);
-	write_more(&incident, &cause, why->more);
-	why->is_whole = incident.is_up;
+	why_describe(&incident, query, why);
 	return true;
+}
+
+const char *why_step_text(const struct why *why, const struct journal_entry *step)
+{
+	const size_t head = strlen(why->role);
+	if (strncmp(step->text, why->role, head) == 0 && strncmp(step->text + head, ": ", 2) == 0)
+		return step->text + head + 2;
+	return step->text;
 }

@@ -36,13 +36,21 @@ struct why {
 	char cause[WHY_SENTENCE_BYTES];
 	int64_t time_ms; /* when the outage began, since 1970 */
 	struct steps steps;
-	char outage[WHY_SENTENCE_BYTES];   /* how long the role was down */
-	char attempts[WHY_SENTENCE_BYTES]; /* which starts failed */
-	char more[WHY_SENTENCE_BYTES];     /* whose journal is missing or too short */
-	bool is_whole;                     /* the journals show the role up again */
+	char outage[WHY_SENTENCE_BYTES];     /* how long the role was down */
+	char attempts[WHY_SENTENCE_BYTES];   /* which starts failed */
+	char more[WHY_SENTENCE_BYTES];       /* whose journal is missing or too short */
+	bool is_whole;                       /* the journals show the role up again */
+	const char *role, *from, *to, *user; /* borrowed; "": none, or not known */
+	int64_t ended_ms;                    /* since 1970; 0: the role is still down */
+	bool is_planned;
+	bool is_doubtful; /* its owner is only unreachable: there may have been no outage */
 };
 
 /* `entries`: of all members, oldest first by one clock; borrowed as long as *why is used. False:
  * the journals have no outage of the role. */
 bool why_explain(const struct journal_entry *entries, size_t count,
                  const struct why_query *question, struct why *why);
+/* The same for a measured outage. Of `query`, the role and the time are not used. */
+void why_describe(const struct incident *incident, const struct why_query *query, struct why *why);
+/* The text of a step without the name of the role, which every step would repeat. */
+const char *why_step_text(const struct why *why, const struct journal_entry *step);

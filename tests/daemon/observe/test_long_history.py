@@ -33,6 +33,7 @@ USES = [
     Use("history --all"),
     Use("history web --all --json"),
     Use("why web"),
+    Use("why --all --json"),
     Use("what-if"),
     Use("what-if alpha"),
     Use("what-if alpha beta", (UNHEALTHY,)),

@@ -3,6 +3,7 @@
 resources of the role finish a start or a stop, so each phase lasts until it has been seen."""
 
 import getpass
+import json
 
 import pytest
 
@@ -56,6 +57,11 @@ def assert_planned(cluster, problem, word):
 def assert_unplanned(members, problem):
     for status in seen_by_all(members, problem):
         assert status["roles"][0]["planned"] is None and not status["planned"], status["self"]
+
+
+def last_outage(member):
+    places = member.options("state-dir", "run-dir")
+    return json.loads(member.command("why", "web", "--json", *places).stdout)
 
 
 def hold(cluster, *operations):
@@ -133,3 +139,6 @@ def test_a_move_that_fails_is_no_longer_planned(held):
     assert_unplanned(held.members, "stopping on beta")
     hold(held, "start")
     assert_unplanned(held.members, "starting on alpha")
+    outage = last_outage(held.w1)
+    assert (outage["planned"], outage["ended_ms"], outage["to"]) == (False, None, None)
+    assert "app on beta" in outage["attempts"]
