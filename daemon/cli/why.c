@@ -209,6 +209,6 @@ const struct subcommand command_why = {
     .run = run_why,
     .summary = "explain the last takeover, move, failure or outage of a role",
     .details = "With --all, lists the outages of all roles. Reads the journals of all members that "
-               "answer, or only that of this member while "
+	       "answer, or only that of this member while "
 	       "no daemon runs.",
 };

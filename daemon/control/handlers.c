@@ -405,14 +405,14 @@ void handle_force_quorum(const struct call *call)
 
 /* --- queries to other members */
 
-/* The names that clients use. Some documents reveal more than the status does, and one starts a
- * program. */
+/* The names that clients use. The configuration reveals more than the status does, and a check
+ * starts a program. Readers get the journal, from which the dashboard explains outages. */
 static const struct {
 	const char *word;
 	bool needs_admin;
 } documents[QUERY_SUBJECTS] = {
     [QUERY_STATUS] = {"status", false},  [QUERY_FACTS] = {"facts", false},
-    [QUERY_CONFIG] = {"config", true},   [QUERY_JOURNAL] = {"journal", true},
+    [QUERY_CONFIG] = {"config", true},   [QUERY_JOURNAL] = {"journal", false},
     [QUERY_CHECKED] = {"checked", true},
 };
 
@@ -492,7 +492,7 @@ void handle_ask(const struct call *call)
 	if (documents[document].needs_admin && !control_is_admin(call->client)) {
 		control_refuse(call->client,
 		               "permission denied: only those who may give commands can "
-		               "read configurations and journals");
+		               "read configurations and start checks");
 		return;
 	}
 	if (call->request->members[0] != '\0')

@@ -382,7 +382,8 @@ static enum code begin(struct web *web, const struct options *options, struct er
 		                 "--hosts is not for the console, which answers only on loopback");
 	if (!is_console && (option_is_set(options, &web_open) || option_is_set(options, &web_idle)))
 		return error_set(error, CODE_INVALID, "--open and --idle need --console");
-	if (site_open(&web->site, option_text(options, &web_hosts), error) != CODE_OK)
+	if (site_open(&web->site, option_text(options, &web_hosts), options->run_dir, error) !=
+	    CODE_OK)
 		return error->code;
 	return is_console ? begin_console(web, options, error)
 	                  : begin_serving(web, option_text(options, &web_listen), error);

@@ -9,7 +9,7 @@ if has_web
     input: ['dashboard.html', 'dashboard.css', 'elements.js', 'dashboard.js'],
     output: 'dashboard.c', capture: true, command: [find_program('page.py'), '@INPUT@'])
   web = declare_dependency(dependencies: [daemon, microhttpd, dependency('threads')],
-    link_with: static_library('web', 'hosts.c', 'metrics.c', 'site.c', dashboard,
+    link_with: static_library('web', 'hosts.c', 'metrics.c', 'outages.c', 'site.c', dashboard,
       dependencies: [daemon, microhttpd]))
   local_console = static_library('console', 'console.c', 'jobs.c', 'session.c', 'words.c',
     dependencies: web)

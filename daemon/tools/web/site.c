@@ -18,6 +18,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/tools/web/hosts.h"
 #include "daemon/tools/web/metrics.h"
+#include "daemon/tools/web/outages.h"
 
 /* Server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html). A slow
  * browser skips to the latest event, and holds one text in memory. An idle stream is suspended;
@@ -248,6 +249,7 @@ struct site {
 	struct MHD_Response *dashboard;
 	struct metrics_pages no_metrics;
 	struct events *events;
+	struct outages *outages;
 	char why[WHY_BYTES];
 };
 
@@ -318,12 +320,13 @@ static struct MHD_Response *make_dashboard(void)
 
 /* --- status documents */
 
-enum code site_open(struct site **site, const char *hosts, struct error *error)
+enum code site_open(struct site **site, const char *hosts, const char *run_dir, struct error *error)
 {
 	struct site *made = calloc(1, sizeof *made);
 
 	if (made == NULL || uv_mutex_init(&made->lock) != 0 ||
 	    (made->events = events_open()) == NULL ||
+	    (made->outages = outages_open(run_dir)) == NULL ||
 	    (made->dashboard = make_dashboard()) == NULL ||
 	    !is_made(made->no_metrics = make_metrics(NULL)))
 		return error_set(error, CODE_SYSTEM, "out of memory");
@@ -340,6 +343,7 @@ static cJSON *replace(struct site *site, cJSON *status)
 	cJSON *previous = site->status;
 	struct metrics_pages old;
 
+	outages_note_status(site->outages, status);
 	uv_mutex_lock(&site->lock);
 	old = site->metrics;
 	site->metrics = metrics;
@@ -494,6 +498,8 @@ enum MHD_Result site_answer(struct site *site, struct MHD_Connection *connection
 		return MHD_queue_response(connection, MHD_HTTP_OK, site->dashboard);
 	if (strcmp(path, "/events") == 0)
 		return answer_events(site, connection);
+	if (strcmp(path, "/outages") == 0)
+		return outages_answer(site->outages, connection);
 	if (strcmp(path, "/metrics") == 0)
 		return answer_metrics(site, connection);
 	buffer_add(&text, "no such page; there are /, /metrics, /healthz and /role/NAME\n");

@@ -27,8 +27,9 @@ unsigned verdicts_role(const cJSON *status, const char *name, struct instant now
 
 struct site;
 
-/* It lives as long as the process. `hosts`: borrowed, for host_names_init. */
-enum code site_open(struct site **site, const char *hosts, struct error *error);
+/* It lives as long as the process. It borrows `hosts`, for host_names_init, and `run_dir`. */
+enum code site_open(struct site **site, const char *hosts, const char *run_dir,
+                    struct error *error);
 /* Publishes a status document, and takes ownership of it. */
 void site_publish(struct site *site, cJSON *status);
 /* Publishes why the daemon does not answer. Call it repeatedly: a browser that hears nothing blames

@@ -363,6 +363,21 @@ def test_a_port_that_is_no_longer_configured_is_given_up(cluster):
 # --- the history
 
 
+def test_a_reader_gets_the_journals_but_no_configuration(owner):
+    def answer(document):
+        with connect("status.sock") as client, client.makefile() as lines:
+            client.sendall(json.dumps({"verb": "ask", "document": document}).encode() + b"\n")
+            first = json.loads(lines.readline())
+            return first, [json.loads(lines.readline()) for _ in first.get("members", [])]
+
+    def act():
+        assert all("daemon-started" in one["text"] for one in answer("journal")[1] or [{}])
+        for document in ("config", "checked"):
+            assert "permission denied" in answer(document)[0]["error"]
+
+    as_stranger(owner, act, READERS)
+
+
 def journal(owner):
     text = (owner.path / "state/journal.jsonl").read_text()
     return [json.loads(line) for line in text.split("\n")[:-1]]

@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import re
+import select
 import signal
 import socket
 import subprocess
@@ -233,6 +234,43 @@ def test_only_the_owner_takes_the_traffic_of_a_role(webs):
 
 
 @pytest.mark.skipif(PROGRAM is None, reason="chromium is not installed")
+def test_the_outages_follow_the_roles_and_delay_no_check(cluster):
+    def outages():
+        status, text = web.get("/outages")
+        assert status == 200, text
+        return json.loads(text)["outages"]
+
+    def newest():
+        return [(one["from"], one["to"], one["planned"]) for one in outages()][0]
+
+    cluster.start().owned("alpha").all_ready()
+    web = Web(cluster.beta)
+    try:
+        until(lambda: web.get("/healthz")[0] == 200, "it knows the status")
+        assert newest() == (None, "alpha", False)
+        assert cluster.w1.ask("move", "web", "beta", "--wait").returncode == DONE
+        until(lambda: web.get("/role/web")[0] == 200, "it knows of the move")
+        assert newest() == ("alpha", "beta", True)
+        assert web.get_as("evil.example", "/outages")[0] == 421
+        # A daemon that hangs holds up the request that has to ask it, and no other.
+        assert cluster.w1.ask("move", "web", "alpha", "--wait").returncode == DONE
+        until(lambda: web.get("/role/web") == (503, "up on alpha\n"), "it knows of the return")
+        worker = cluster.beta.worker
+        os.kill(worker, signal.SIGSTOP)
+        with web.connect() as waiting:
+            waiting.sendall(b"GET /outages HTTP/1.0\r\n\r\n")
+            assert web.get("/role/web")[0] == 503
+            assert not select.select([waiting], [], [], 0)[0]
+            os.kill(worker, signal.SIGCONT)
+            assert waiting.recv(8) == b"HTTP/1.1"
+        assert newest() == ("beta", "alpha", True)
+        cluster.beta.end()
+        until(lambda: web.get("/outages")[0] == 503, "nothing old is served")
+    finally:
+        web.process.terminate()
+        web.process.communicate()
+
+
 def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
     with browse(f"http://127.0.0.1:{webs[1].port}/", tmp_path) as page:
         row = "document.querySelector('[data-role=web]')"
