@@ -9,6 +9,14 @@ import pytest
 
 from lab.loopback import BINARY, DONE, USER, background, until
 
+FOLLOWER = f"""[role mail]
+nodes = alpha, beta
+with = web
+resources = post
+[resource post]
+type = process
+command = /bin/sleep 1000
+{USER}"""
 SCRIPT = """#!/bin/sh
 cd "${0%/*}"
 up=up-$FAILOVERD_NODE
@@ -21,7 +29,7 @@ esac
 
 
 @pytest.fixture(name="held")
-def make_held(cluster):
+def make_held(cluster, request):
     """The role is up on alpha, and a file hold-start or hold-stop delays that operation."""
     script = cluster.path / "app"
     script.write_text(SCRIPT)
@@ -32,6 +40,7 @@ def make_held(cluster):
             f"type = process\ncommand = /bin/sleep 1000\n{USER}",
             f"type = script\n{commands}status_interval = 100ms\nrestart = none\n{USER}",
         )
+        + getattr(request, "param", "")
     )
     yield cluster.start().owned("alpha").all_ready()
     for name in ("hold-start", "hold-stop"):
@@ -93,6 +102,20 @@ def test_a_move_is_planned_on_every_member(held, asked):
         ),
         "the command has its user",
     )
+
+
+@pytest.mark.parametrize("held", [FOLLOWER], indirect=True, ids=["follower"])
+def test_a_drain_is_planned_for_a_follower_too(held):
+    until(lambda: all(member.status()["healthy"] for member in held.members), "both are up")
+    hold(held, "stop", "start")
+    with background([BINARY, "drain", "alpha", *held.w1.options("run-dir")]):
+        assert_planned(held, "web is not down yet", "move")
+        hold(held, "start")
+        assert_planned(held, "starting on beta", "move")
+        assert [role["planned"] for role in held.w1.status()["roles"]] == ["move", "move"]
+        hold(held)
+        until(lambda: held.w1.status()["healthy"], "both are up again")
+    assert last_outage(held.w1)["planned"]
 
 
 def test_a_stop_a_start_and_a_restart_are_planned(held):
