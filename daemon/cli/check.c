@@ -22,6 +22,8 @@
 
 static const struct cli_option all_option = {.name = "--all",
                                              .help = "all members or roles, not only one"};
+static const struct cli_option file_only_option = {
+    .name = "--file-only", .help = "only the configuration, on any machine"};
 static const struct cli_option html_option = {.name = "--html",
                                               .help = "print a page for a browser"};
 static const struct cli_option timing_option = {
@@ -245,7 +247,7 @@ static bool would_refuse_reload(const struct check *check, const cJSON *status,
 }
 
 /* The same document as that of check_host, with a row for each fault of the two files. */
-static cJSON *report_unusable(struct check *check, const struct host *host)
+static cJSON *report_files(struct check *check, const struct host *host)
 {
 	cJSON *result = cJSON_CreateObject();
 	char line[FINDING_BYTES + FILE_PATH_BYTES];
@@ -301,8 +303,23 @@ static enum exit_code check_here(const struct options *options, enum check_forma
 	} else {
 		(void)fputs("failoverd: check: this configuration or key cannot be used\n", stderr);
 		if (host != NULL && format != CHECK_TEXT && !check.is_periodic)
-			print_document(report_unusable(&check, host), format);
+			print_document(report_files(&check, host), format);
 	}
+	host_close(host);
+	return result;
+}
+
+static enum exit_code check_file(const struct options *options, enum check_format format)
+{
+	struct check check = {.options = options, .format = format};
+	struct host *host = NULL;
+	const enum exit_code result = host_open_config(&host, options);
+
+	if (host != NULL && format != CHECK_TEXT)
+		print_document(report_files(&check, host), format);
+	else if (result == EXIT_DONE)
+		(void)printf("%s is a valid configuration of cluster %s; no host was checked\n",
+		             options->config, host->config.cluster);
 	host_close(host);
 	return result;
 }
@@ -318,6 +335,12 @@ static enum exit_code run_check(const struct options *options)
 	if (option_is_set(options, &timing_option) &&
 	    (format != CHECK_TEXT || option_is_set(options, &all_option)))
 		return command_misused(options, "--timing excludes --all, --json and --html");
+	if (option_is_set(options, &file_only_option) &&
+	    (option_is_set(options, &timing_option) || option_is_set(options, &all_option) ||
+	     format == CHECK_HTML))
+		return command_misused(options, "--file-only excludes --all, --html and --timing");
+	if (option_is_set(options, &file_only_option))
+		return check_file(options, format);
 	if (option_is_set(options, &timing_option))
 		return check_timing(options, option_span(options, &timing_option));
 	return option_is_set(options, &all_option) ? check_all(options, format)
@@ -326,7 +349,8 @@ static enum exit_code run_check(const struct options *options)
 
 const struct subcommand command_check = {
     .name = "check",
-    .options = {&all_option, &option_json, &html_option, &timing_option, HOST_OPTIONS},
+    .options = {&all_option, &file_only_option, &option_json, &html_option, &timing_option,
+                HOST_OPTIONS},
     .run = run_check,
     .summary = "check the configuration and this host, or all members",
     .details =

@@ -24,7 +24,8 @@ extern const struct subcommand command_status, command_why, command_history, com
     command_service_start, command_service_stop, command_service_fix, command_reserve_ports,
     command_directory, command_seed, command_rebuild, command_reload_for_signal,
     command_import_keepalived, command_import_wsfc, command_bundle, command_replay,
-    command_check_driver, command_config_add_role, command_config_accept, command_role_step;
+    command_check_driver, command_config_add_role, command_config_accept, command_role_step,
+    command_key_show;
 
 enum { NAME_WIDTH = 14, CONFIG_BYTES_MAX = 256 * 1024 };
 
@@ -51,8 +52,13 @@ static const struct subcommand complete_command = {
     .details = "Prints the completions of the last word, each with a tab and a description.",
 };
 
-static const struct subcommand *const key_commands[] = {&command_key_rotate, NULL};
-static const struct subcommand key = {.name = "key", .children = key_commands};
+static const struct subcommand *const key_commands[] = {&command_key_show, &command_key_rotate,
+                                                        NULL};
+static const struct subcommand key = {
+    .name = "key",
+    .summary = "show the public key of this host, or rotate it",
+    .children = key_commands,
+};
 static const struct subcommand *const witness_commands[] = {&command_witness_init, NULL};
 static const struct subcommand witness = {.name = "witness", .children = witness_commands};
 static const struct subcommand *const import_commands[] = {&command_import_keepalived,
@@ -152,6 +158,15 @@ static const struct subcommand *find(const struct subcommand *parent, const char
 
 /* --- help */
 
+static bool summary_names_children(const struct subcommand *command)
+{
+	for (const struct subcommand *const *child = command->children; *child != NULL; child++) {
+		if (strstr(command->summary, last_word(*child)) == NULL)
+			return false;
+	}
+	return true;
+}
+
 static void print_entry(FILE *out, const struct subcommand *command)
 {
 	const char *before = "";
@@ -159,7 +174,7 @@ static void print_entry(FILE *out, const struct subcommand *command)
 	if (command->summary == NULL)
 		command = command->children[0]; /* the only one */
 	(void)fprintf(out, "  %-*s%s\n", NAME_WIDTH, command->name, command->summary);
-	if (command->children == NULL)
+	if (command->children == NULL || summary_names_children(command))
 		return;
 	(void)fprintf(out, "  %*s", NAME_WIDTH, "");
 	for (const struct subcommand *const *child = command->children; *child != NULL; child++) {

@@ -12,6 +12,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/paint.h"
+#include "daemon/cli/base/settled.h"
 #include "daemon/cli/status_screen.h"
 #include "daemon/cli/status_view.h"
 #include "daemon/io/wait.h"
@@ -19,6 +20,8 @@
 
 static const struct cli_option watch_option = {.name = "--watch",
                                                .help = "follow the changes until interrupted"};
+static const struct cli_option accept_degraded_option = {
+    .name = "--accept-degraded", .help = "with --wait: the cluster may be degraded"};
 
 /* --- a witness of many clusters: a line for each, worst first, or one cluster in detail */
 
@@ -96,7 +99,7 @@ static void status_clusters_print(const cJSON *status, const struct paint *paint
 		print_one(status, paint);
 }
 
-enum { RETRY_MS = 1000 };
+enum { RETRY_MS = 1000, POLL_MS = 100 };
 
 static enum exit_code print_json(const cJSON *status, bool watch)
 {
@@ -174,6 +177,54 @@ static enum exit_code ask_once(const struct options *options)
 	return result;
 }
 
+static bool is_awaited(const struct options *options, const cJSON *status)
+{
+	return status_is_settled(status) &&
+	       (!json_is(status, "degraded") || option_is_set(options, &accept_degraded_option));
+}
+
+/* A daemon that is absent or silent may be starting. Waiting corrects no other error. */
+static bool is_worth_waiting(const struct options *options, enum code code, const cJSON *status)
+{
+	if (code != CODE_OK)
+		return code != CODE_DENIED;
+	return !cJSON_IsFalse(json_get(status, "ok")) && !is_awaited(options, status);
+}
+
+static enum exit_code wait_and_show(const struct options *options)
+{
+	const struct control_request request = {
+	    .action = "status", .cluster = option_text(options, &option_cluster_name)};
+	const struct instant until = wait_deadline(options->timeout);
+	cJSON *status = NULL;
+	struct error error;
+	enum code code;
+
+	do {
+		cJSON_Delete(status);
+		code = client_query(options->run_dir, options->timeout, &request, &status, &error);
+		if (json_get(status, "roles") != NULL &&
+		    check_names(options, status) != EXIT_DONE) {
+			cJSON_Delete(status);
+			return EXIT_REFUSED;
+		}
+	} while (is_worth_waiting(options, code, status) && wait_again(until, POLL_MS));
+	enum exit_code result =
+	    code == CODE_OK ? show(options, status) : client_failed("status", &error);
+
+	if (result == EXIT_DONE || result == EXIT_DEGRADED)
+		result = is_awaited(options, status) ? EXIT_DONE : EXIT_DEGRADED;
+	if (result == EXIT_DEGRADED || result == EXIT_UNHEALTHY) {
+		(void)fflush(stdout);
+		(void)command_fail(options, "%s; see --timeout",
+		                   result == EXIT_DEGRADED && !status_is_settled(status)
+		                       ? "not every reachable member votes as configured yet"
+		                       : "the cluster has not become healthy in time");
+	}
+	cJSON_Delete(status);
+	return result;
+}
+
 struct watching {
 	const struct options *options;
 	bool repaints;
@@ -239,6 +290,14 @@ static bool can_watch(const struct options *options)
 
 static enum exit_code run_status(const struct options *options)
 {
+	const bool waits = option_is_set(options, &option_wait);
+
+	if (waits && option_is_set(options, &watch_option))
+		return command_misused(options, "--wait excludes --watch");
+	if (!waits && option_is_set(options, &accept_degraded_option))
+		return command_misused(options, "--accept-degraded needs --wait");
+	if (waits)
+		return wait_and_show(options);
 	if (!option_is_set(options, &watch_option))
 		return ask_once(options);
 	if (!can_watch(options))
@@ -251,7 +310,8 @@ const struct subcommand command_status = {
     .name = "status",
     .operands = "[ROLE|MEMBER]",
     .most = 1,
-    .options = {&option_json, &watch_option, &option_cluster_name, CLIENT_OPTIONS},
+    .options = {&option_json, &watch_option, &option_wait, &accept_degraded_option,
+                &option_cluster_name, CLIENT_OPTIONS},
     .run = run_status,
     .summary = "show problems, members and roles, or one of them in detail",
     .details = "Shows the cluster as this member sees it. With ROLE, also which node would acquire "

@@ -21,6 +21,8 @@
 #include "daemon/run/account.h"
 #include "daemon/state/keys.h"
 
+enum viewpoint { AS_MEMBER, AS_MEMBER_WITHOUT_KEY, AS_OUTSIDER };
+
 static void print_findings(const struct findings *findings, const char *file)
 {
 	char line[FINDING_BYTES + FILE_PATH_BYTES];
@@ -101,10 +103,11 @@ static enum code check_access(const char *path, const char *place, struct error 
 	return CODE_OK;
 }
 
-static enum code read_text(const char *path, uint8_t *text, size_t *length, struct error *error)
+static enum code read_text(const char *path, enum viewpoint viewpoint, uint8_t *text,
+                           size_t *length, struct error *error)
 {
 	const char *place = sandbox_file(path);
-	enum code code = check_access(path, place, error);
+	enum code code = viewpoint == AS_OUTSIDER ? CODE_OK : check_access(path, place, error);
 
 	if (code != CODE_OK)
 		return code;
@@ -114,7 +117,8 @@ static enum code read_text(const char *path, uint8_t *text, size_t *length, stru
 	return code;
 }
 
-static enum code read_config(struct host *host, const struct options *options, bool has_key)
+static enum code read_config(struct host *host, const struct options *options,
+                             enum viewpoint viewpoint)
 {
 	const char *path = options->config;
 	uint8_t *text = malloc(CONFIG_FILE_BYTES);
@@ -124,18 +128,18 @@ static enum code read_config(struct host *host, const struct options *options, b
 
 	if (text == NULL) {
 		(void)fprintf(stderr, "failoverd: out of memory\n");
-	} else if ((code = read_text(path, text, &length, &error)) != CODE_OK) {
+	} else if ((code = read_text(path, viewpoint, text, &length, &error)) != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: configuration: %s\n", error.text);
 		host->config_error = error;
 	} else {
 		code = (options->may_lack_id ? config_load_without_id : config_load_into_zeroes)(
-		    (const char *)text, length, has_key ? &host->public : NULL, &host->config,
-		    &host->findings);
+		    (const char *)text, length, viewpoint == AS_MEMBER ? &host->public : NULL,
+		    &host->config, &host->findings);
 		/* Not a rule of config_load, which also reads copies with local values. */
 		if (code == CODE_OK &&
 		    (code = digest_check_identities(&host->config, &error)) != CODE_OK)
 			findings_error(&host->findings, 0, "%s", error.text);
-		if (code == CODE_OK) {
+		if (code == CODE_OK && viewpoint != AS_OUTSIDER) {
 			local_apply(&host->config);
 			account_fill(&host->config, options->daemon);
 		}
@@ -171,6 +175,15 @@ enum exit_code host_open_key(struct host **host, const struct options *options)
 	return read_key(*host, options->key) == CODE_OK ? EXIT_DONE : EXIT_CONFIG;
 }
 
+enum exit_code host_open_config(struct host **host, const struct options *options)
+{
+	const enum exit_code result = begin(host);
+
+	if (result != EXIT_DONE)
+		return result;
+	return read_config(*host, options, AS_OUTSIDER) == CODE_OK ? EXIT_DONE : EXIT_CONFIG;
+}
+
 enum exit_code host_open(struct host **host, const struct options *options)
 {
 	const enum exit_code result = begin(host);
@@ -179,7 +192,7 @@ enum exit_code host_open(struct host **host, const struct options *options)
 	if (result != EXIT_DONE)
 		return result;
 	key = read_key(*host, options->key);
-	config = read_config(*host, options, key == CODE_OK);
+	config = read_config(*host, options, key == CODE_OK ? AS_MEMBER : AS_MEMBER_WITHOUT_KEY);
 	if (key == CODE_DENIED && options->may_lack_key) {
 		(void)fputs("failoverd: continuing without the key; the daemon has it\n", stderr);
 		key = CODE_OK;

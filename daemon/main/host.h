@@ -22,4 +22,7 @@ struct host {
 enum exit_code host_open(struct host **host, const struct options *options);
 /* The same with the key alone. */
 enum exit_code host_open_key(struct host **host, const struct options *options);
+/* The same with the configuration alone, on any machine. It does not matter who may change the
+ * file, so nothing that it names may be run. */
+enum exit_code host_open_config(struct host **host, const struct options *options);
 void host_close(struct host *host); /* wipes the secret; accepts NULL */

@@ -45,6 +45,10 @@ enum code platform_check_config_path(const char *path, struct error *error);
 enum code platform_check_firewall(const char *receiver, bool is_tcp, uint16_t port,
                                   struct error *error);
 
+/* Whether the host starts the daemon with this state directory when it boots. CODE_DENIED: it does
+ * not, and the text says what to type. Other codes: no service is known to run that daemon. */
+enum code platform_check_boot(const char *state_dir, struct error *error);
+
 /* For a program with nothing to save: if a service manager has started it and expects an answer,
  * reports that it runs, and ends the process when the manager asks. */
 void platform_run_as_service(void);

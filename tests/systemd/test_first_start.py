@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`init --start` and `join --start` end with a quorum, or with the port that is closed."""
+"""`init --start` and `join --start` end with a healthy cluster, or with the port that is closed."""
 
 import re
 
@@ -78,9 +78,10 @@ def type_on(hosts, name, line):
     )
 
 
-def begin(hosts, *others, options=""):
-    """Types `init` on alpha and its commands on the others. For each: (exit code, output)."""
-    type_on(hosts, "alpha", f"failoverd init --start --members {len(others) + 1} {options}")
+def begin(hosts, *others, options="", own=""):
+    """Types `init` on alpha and its commands on the others; only `init` gets `own`. Returns
+    (exit code, output) for each."""
+    type_on(hosts, "alpha", f"failoverd init --start --members {len(others) + 1} {options} {own}")
     lines = printed(hosts, "alpha", "^    (failoverd join .*)\n") if others else []
     for name, line in zip(others, lines):
         type_on(hosts, name, f"{line} {options}")
@@ -100,13 +101,14 @@ def closed(hosts, sender, receiver):
     )
 
 
-def test_all_hosts_end_with_a_quorum_and_the_witness_package_joins_as_a_witness(hosts):
-    ended = begin(hosts, "beta", "w1")
+def test_all_hosts_end_healthy_and_the_witness_package_joins_as_a_witness(hosts):
+    ended = begin(hosts, "beta", "w1", own="--virtual-address 10.77.0.100/24")
 
+    assert hosts.command("alpha", "status")[0] == 0
     assert "[witness w1]" in hosts.containers["alpha"].must("cat", CONFIGURATION)
     for code, text in ended.values():
-        # The command returns with the quorum, which may be a heartbeat before the third voter.
-        assert code == 0 and re.search("There is a quorum: [23] of 3 voters", text), text
+        assert code == 0 and "There is a quorum: 3 of 3 voters" in text, text
+        assert "The cluster is healthy" in text and "0 missing, 0 warnings" in text, text
         assert "closed" not in text, text
     hosts.settle()
 
@@ -144,6 +146,16 @@ def test_a_script_need_not_wait(hosts):
 def test_a_single_member_is_its_own_quorum(hosts):
     code, text = begin(hosts)["alpha"]
     assert code == 0 and "There is a quorum: 1 of 1 voters" in text, text
+
+
+def test_check_notices_that_a_member_would_not_return_after_a_reboot(hosts):
+    told = "warning  boot: failoverd does not start when this host boots: systemctl enable"
+    begin(hosts)
+    assert told not in hosts.command("alpha", "check")[1]
+    for words in (["disable"], ["enable", "--runtime"], ["stop"]):
+        hosts.systemctl("alpha", *words, UNIT)
+        assert told in hosts.command("alpha", "check")[1], words
+    hosts.systemctl("alpha", "disable", "--runtime", UNIT)
 
 
 def test_the_witness_package_begins_no_cluster(hosts):

@@ -129,6 +129,7 @@ READERS = [
     "restart app",
     "am-i web",
     "standby",
+    "key show",
     "config polkit",
     "internal unit status failoverd",
     "internal probe tcp 127.0.0.1:9",

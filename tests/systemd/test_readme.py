@@ -186,8 +186,7 @@ def begin(fresh):
     print(f"a cluster after {boottime() - since:.1f} s")
     assert boottime() - since < THREE_MINUTES
     assert stands_on(fresh) == [owner]
-    # It is degraded until the last member to start may vote.
-    fresh.wait_for(lambda: fresh.containers["alpha"].run("failoverd", "status")[0] == 0, "healthy")
+    fresh.shell("alpha", "failoverd status")
     # All three start at once, and alpha may have been the slowest.
     fresh.shell("alpha", "failoverd move web alpha --wait")
 

@@ -178,6 +178,14 @@ def a_shutdown_waits_as_long_as_the_configuration_needs(program, place):
     file.write_text(before)
 
 
+def check_notices_that_it_would_not_start_at_boot(program):
+    told = "does not start when this host boots: sc.exe config failoverd start= auto"
+    run("sc", "config", "failoverd", "start=", "demand")
+    assert told in run(program, "check", expected=None)
+    run("sc", "config", "failoverd", "start=", "auto")
+    assert told not in run(program, "check", expected=None)
+
+
 def it_keeps_its_account_unless_told_otherwise(program, place):
     def installed(*words):
         run(program, "service", "install", *words)
@@ -209,6 +217,7 @@ def main(program, web=None):
         run(program, "service", "stop")
         assert exit_code() == 0
         a_shutdown_waits_as_long_as_the_configuration_needs(program, place)
+        check_notices_that_it_would_not_start_at_boot(program)
         it_keeps_its_account_unless_told_otherwise(program, place)
     finally:
         run(program, "service", "stop")

@@ -20,6 +20,7 @@ static const struct {
 	enum when when;
 } checks[] = {
     {"daemon", check_daemon, ALWAYS},
+    {"daemon", check_boot, ALWAYS},
     {"clock", check_clock, ALWAYS},
     {"privileges", check_rights, ALWAYS},
     {"self-fencing", check_layers, WITHOUT_DAEMON},

@@ -13,6 +13,7 @@ void check_find_daemon(struct check *check);
 /* See check_begin. */
 bool check_in_unit(struct check *check, int *result);
 void check_daemon(struct check *check);
+void check_boot(struct check *check);
 void check_clock(struct check *check);
 void check_rights(struct check *check);
 void check_user(struct check *check);

@@ -16,6 +16,7 @@
 #include "daemon/io/file.h"
 #include "daemon/platform/fallback.h"
 #include "daemon/platform/files.h"
+#include "daemon/platform/installation.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 #include "daemon/platform/run_as.h"
@@ -226,6 +227,21 @@ void check_daemon(struct check *check)
 		check_ok(check, "daemon", "not running");
 	if (check->guard != 0 && sandbox_is_outdated())
 		check_restart(check);
+}
+
+/* Before the first start the service is not expected to be enabled: that start enables it. */
+void check_boot(struct check *check)
+{
+	const char *state_dir = check->options->state_dir;
+	char path[FILE_PATH_BYTES];
+	struct error error;
+
+	if (check->guard == 0 &&
+	    (file_path(path, state_dir, "state", &error) != CODE_OK || !file_exists(path)))
+		return;
+	if (platform_check_boot(state_dir, &error) == CODE_DENIED)
+		check_warning(check, "boot", "failoverd does not start when this host boots: %s",
+		              error.text);
 }
 
 /* Returns 0 if files can be created in it, or a libuv error. */

@@ -33,6 +33,9 @@
 
 enum { ASK_AGAIN_MS = 500 };
 
+static const struct cli_option from_option = {
+    .name = "--from", .value = "FILE", .help = "send this file, also to this host"};
+
 struct push {
 	struct target_site site;
 	const char *action;           /* "push" or "rollback" */
@@ -127,14 +130,24 @@ static void print_command(const struct push *push, const char *action, const cha
                           FILE *out)
 {
 	const struct transport *transport = &push->site.reach->transport;
+	const char *from = option_text(push->site.options, &from_option);
+	const bool is_forward = strcmp(action, "push") == 0 && !push->site.is_back;
 
+	/* The file of this host is still the previous one. */
+	if (from != NULL &&
+	    version_read_meaning(from) != version_read_meaning(push->site.options->config))
+		action = "push";
 	/* Without a command, a rollback concerns only this host. */
 	if (transport->count == 0 && strcmp(action, "rollback") == 0) {
 		(void)fputs("    failoverd config rollback\n", out);
 		action = "push";
 	}
-	(void)fprintf(out, "    failoverd config %s%s%s%s%s", action,
-	              push->site.options->force ? " --force" : "",
+	(void)fprintf(out, "    failoverd config %s", action);
+	if (from != NULL && is_forward) {
+		(void)fputs(" --from", out);
+		print_word(from, out);
+	}
+	(void)fprintf(out, "%s%s%s%s", push->site.options->force ? " --force" : "",
 	              without != NULL ? " --without " : "", without != NULL ? without : "",
 	              transport->count > 0 ? " --" : "");
 	for (int i = 0; i < transport->count; i++)
@@ -559,7 +572,11 @@ const char *config_push_example(void)
 
 static enum exit_code run_config_push(const struct options *options)
 {
-	return config_push(options, NULL);
+	const char *from = option_text(options, &from_option);
+
+	if (from == NULL)
+		return config_push(options, NULL);
+	return names_member(options) ? bring(options, "push", from, NULL) : EXIT_USAGE;
 }
 
 static enum exit_code run_config_rollback(const struct options *options)
@@ -607,8 +624,8 @@ const struct subcommand command_config_push = {
     .name = "config push",
     .operands = "[-- COMMAND WORD...]",
     .most = OPERANDS_MAX,
-    .options = {&option_dry_run, &option_force, &option_without, &option_by_hand, HOST_OPTIONS,
-                &option_timeout},
+    .options = {&from_option, &option_dry_run, &option_force, &option_without, &option_by_hand,
+                HOST_OPTIONS, &option_timeout},
     .run = run_config_push,
     .summary = "send this host's file to all members, or to none",
     .details = "COMMAND reaches a member, with %m replaced by its name: -- ssh root@%m. All "

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The first start after `init` or `join`, and the wait for a quorum. A member that has not started
- * is as silent as one behind a firewall; a port is known to be closed only if a third member hears
- * the peer.
+ * The first start after `init` or `join`, and the wait for a healthy cluster. A member that has not
+ * started is as silent as one behind a firewall; a port is known to be closed only if a third
+ * member hears the peer.
  */
 #include "daemon/cli/setup/first_start.h"
 
@@ -13,6 +13,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/prompt.h"
+#include "daemon/cli/base/settled.h"
 #include "daemon/cli/base/transport.h"
 #include "daemon/io/wait.h"
 #include "daemon/main/host.h"
@@ -25,7 +26,7 @@
 const struct cli_option start_option = {.name = "--start",
                                         .help = "then check this host and start the daemon"};
 const struct cli_option no_wait_option = {.name = "--no-wait",
-                                          .help = "with --start: do not wait for a quorum"};
+                                          .help = "with --start: do not wait for the cluster"};
 const struct cli_option name_option = {
     .name = "--name", .value = "NAME", .help = "name of this host in the cluster (its host name)"};
 const struct cli_option address_option = {
@@ -165,6 +166,11 @@ static void print_unheard(const struct wait *wait)
 	cJSON_Delete(answers);
 }
 
+static bool is_complete(const cJSON *status)
+{
+	return status_is_settled(status) && !json_is(status, "degraded") && hears_all(status);
+}
+
 /* Leaves the last status in `wait`. */
 static enum exit_code poll_status(struct wait *wait)
 {
@@ -179,17 +185,37 @@ static enum exit_code poll_status(struct wait *wait)
 		const enum exit_code result = client_status(options, &wait->status);
 		const struct instant now = platform_now();
 
-		if (result != EXIT_DONE || (has_quorum(wait->status) && hears_all(wait->status)) ||
-		    !wait_again(until, POLL_MS))
+		if (result != EXIT_DONE || is_complete(wait->status) || !wait_again(until, POLL_MS))
 			return result;
-		if (has_quorum(wait->status)) {
+		if (status_is_settled(wait->status)) {
 			until = instant_earlier(until, instant_plus(now, span_ms(STARTUP_MS)));
-		} else if (instant_reached(now, advise_at)) {
+		} else if (!has_quorum(wait->status) && instant_reached(now, advise_at)) {
 			print_unheard(wait);
 			(void)fputs("Still waiting; Ctrl-C leaves the daemon running\n", stderr);
 			advise_at = INSTANT_NEVER;
 		}
 	}
+}
+
+static enum exit_code print_health(const struct wait *wait)
+{
+	const bool is_healthy = json_is(wait->status, "healthy");
+	const cJSON *reason;
+
+	if (is_healthy && !json_is(wait->status, "degraded")) {
+		(void)puts("The cluster is healthy; `failoverd status` shows it");
+		return EXIT_DONE;
+	}
+	(void)fflush(stdout);
+	cJSON_ArrayForEach(reason, json_get(wait->status, is_healthy ? "risks" : "problems"))
+	{
+		if (cJSON_IsString(reason))
+			(void)fprintf(stderr, "failoverd: %s: %s\n", wait->caller,
+			              reason->valuestring);
+	}
+	(void)fprintf(stderr, "failoverd: %s: the cluster is %s: see `failoverd status`\n",
+	              wait->caller, is_healthy ? "degraded" : "not healthy yet");
+	return is_healthy ? EXIT_DONE : EXIT_UNHEALTHY;
 }
 
 static enum exit_code print_result(const struct wait *wait)
@@ -201,10 +227,8 @@ static enum exit_code print_result(const struct wait *wait)
 	if (!hears_all(wait->status))
 		print_unheard(wait);
 	if (has_quorum(wait->status)) {
-		(void)printf("There is a quorum: %.0f of %.0f voters; `failoverd status` shows the "
-		             "cluster\n",
-		             heard, total);
-		return EXIT_DONE;
+		(void)printf("There is a quorum: %.0f of %.0f voters\n", heard, total);
+		return print_health(wait);
 	}
 	(void)fprintf(stderr, "failoverd: %s: no quorum yet: ", wait->caller);
 	if (json_string(json_get(wait->status, "generation"), "cluster_id", NULL) == NULL)
@@ -218,10 +242,10 @@ static enum exit_code print_result(const struct wait *wait)
 	return EXIT_UNHEALTHY;
 }
 
-/* Blocks until this member has a quorum and hears all others on every path; with a quorum only
- * briefly, and never longer than --timeout or a minute. Names each port that seems closed.
- * EXIT_DONE: there is a quorum; EXIT_UNHEALTHY: there is none. `caller` is for messages. */
-static enum exit_code first_quorum(const struct options *options, const char *caller)
+/* Blocks until the cluster is healthy and this member hears all others on every path; only briefly
+ * if it is merely degraded, and never longer than --timeout or a minute. Names each port that seems
+ * closed. EXIT_UNHEALTHY: there is no quorum, or a role is not up. `caller` is for messages. */
+static enum exit_code await_cluster(const struct options *options, const char *caller)
 {
 	struct options quiet = *options;
 	struct wait wait = {.options = options, .caller = caller};
@@ -230,7 +254,7 @@ static enum exit_code first_quorum(const struct options *options, const char *ca
 	quiet.only_errors = true;
 	enum exit_code result = host_open(&host, &quiet);
 	if (result == EXIT_DONE) {
-		(void)puts("The daemon is running; waiting for a quorum");
+		(void)puts("The daemon is running; waiting until the cluster is healthy");
 		(void)fflush(stdout);
 		wait.config = &host->config;
 		result = poll_status(&wait);
@@ -323,7 +347,7 @@ enum exit_code first_start(const struct options *options, const char *caller, co
 	        EXIT_DONE &&
 	    start(options, caller)) {
 		if (!option_is_set(options, &no_wait_option))
-			return first_quorum(options, caller);
+			return await_cluster(options, caller);
 		(void)puts("The daemon is running; `failoverd status` shows the cluster");
 		return EXIT_DONE;
 	}

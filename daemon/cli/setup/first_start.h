@@ -26,6 +26,6 @@ enum code first_start_listen(const struct options *options, struct join_guest *s
 /* Whether the configuration is for a service that can only be a witness. */
 bool first_start_is_witness_only(const struct options *options);
 
-/* With --start, runs `check`, starts the service if nothing is missing, and waits as first_quorum
+/* With --start, runs `check`, starts the service if nothing is missing, and waits as await_cluster
  * does. Without it, prints both commands behind the words `when`. `caller` is for messages. */
 enum exit_code first_start(const struct options *options, const char *caller, const char *when);

@@ -12,9 +12,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/permits.h"
 
-enum { PATH_BYTES = 128 };
+enum { PATH_BYTES = 128, PATIENCE_S = 5 };
 
 const char PLATFORM_START[] = "systemctl enable --now failoverd";
 const char PLATFORM_THEN[] = " && ";
@@ -42,6 +43,36 @@ enum code platform_check_firewall(const char *receiver, bool is_tcp, uint16_t po
 	(void)is_tcp;
 	(void)port;
 	return error_set(error, CODE_UNSUPPORTED, "netfilter gives no verdict without a packet");
+}
+
+enum code platform_check_boot(const char *state_dir, struct error *error)
+{
+	static const char *const show[] = {
+	    "systemctl", "show", "--property=UnitFileState", "--value", "failoverd.service", NULL};
+	static const struct {
+		const char *state, *remedy;
+	} cases[] = {
+	    {"disabled", "systemctl enable failoverd"},
+	    {"enabled-runtime", "systemctl enable failoverd"},
+	    {"linked", "systemctl enable failoverd"},
+	    {"masked", "systemctl unmask failoverd && systemctl enable failoverd"},
+	};
+	char *state = strcmp(state_dir, platform_places()->state_dir) == 0
+	                  ? spawn_for_output(show, -1, PATIENCE_S, NULL)
+	                  : NULL;
+	enum code code = CODE_UNSUPPORTED;
+
+	if (state == NULL)
+		return error_set(error, code, "no unit of systemd is known to run this daemon");
+	state[strcspn(state, "\n")] = '\0';
+	code = strcmp(state, "enabled") == 0
+	           ? CODE_OK
+	           : error_set(error, code, "the state of failoverd.service is '%s'", state);
+	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
+		if (strcmp(state, cases[i].state) == 0)
+			code = error_set(error, CODE_DENIED, "%s", cases[i].remedy);
+	free(state);
+	return code;
 }
 
 /* SIGTERM ends it. */

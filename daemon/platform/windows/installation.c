@@ -119,6 +119,27 @@ bool account_is_of_service(void *sid)
 	       EqualSid(sid, account_sid(&user));
 }
 
+enum code platform_check_boot(const char *state_dir, struct error *error)
+{
+	union {
+		QUERY_SERVICE_CONFIGW config;
+		uint8_t bytes[CONFIG_BYTES];
+	} found;
+	struct service service;
+	DWORD length = 0;
+	const bool is_known =
+	    open_service(&service, SERVICE_QUERY_CONFIG, "look at the service", NULL) == CODE_OK &&
+	    QueryServiceConfigW(service.service, &found.config, sizeof found, &length);
+
+	(void)state_dir; /* the service can be installed with any */
+	close_service(&service);
+	if (!is_known)
+		return error_set(error, CODE_NOT_FOUND, "no service is known to run this daemon");
+	return found.config.dwStartType <= SERVICE_AUTO_START
+	           ? CODE_OK
+	           : error_set(error, CODE_DENIED, "sc.exe config failoverd start= auto");
+}
+
 /* Installing. */
 
 /* The manager wants to know whose account it is. */

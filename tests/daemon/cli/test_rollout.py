@@ -259,3 +259,25 @@ def test_what_had_failed_on_a_standby_before_is_not_held_against_a_push(hosts):
     )
     file_of(hosts.alpha).write_text(broken.replace("sleep 1000", "sleep 1001"))
     config(hosts, "push")
+
+
+def test_a_file_from_elsewhere_reaches_this_host_only_with_all_others(hosts):
+    text, new = hosts.configuration.replace("= 200ms", "= 250ms"), hosts.path / "new.ini"
+    new.write_text(text)
+    new.chmod(0o644)
+    login = (hosts.w1.path / "login").read_text()
+
+    (hosts.w1.path / "login").write_text("exit 255\n")
+    config(hosts, "push", "--from", new, expected=REFUSED)
+    assert texts(hosts.members) == {hosts.configuration}
+
+    (hosts.w1.path / "login").write_text(f'[ "$3" != switch ] || exit 255\n{login}')
+    told = config(hosts, "push", "--from", new, expected=REFUSED)
+    assert f"is fixed:\n\n    failoverd config push --from {new} -- " in told
+    assert "To go back:\n\n    failoverd config push -- " in told
+
+    (hosts.w1.path / "login").write_text(login)
+    config(hosts, "push", "--from", new)
+    assert texts(hosts.members) == {text}
+    config(hosts, "rollback")
+    assert texts(hosts.members) == {hosts.configuration}

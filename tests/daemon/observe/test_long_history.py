@@ -69,6 +69,7 @@ USES = [
     Use("reload --dry-run"),
     Use("reload"),
     Use("keygen --out {new}"),
+    Use("key show"),
     Use("key rotate"),
     Use("witness init {new}", (DONE, REFUSED)),
     Use(f"import keepalived {min(IMPORTS.glob('keepalived/*.conf'))}"),
