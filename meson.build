@@ -72,6 +72,8 @@ if host_machine.system() == 'windows'
   subdir('scripts' / 'windows')
 else
   subdir('drivers')
+  install_subdir('scripts/ansible/roles', install_dir: get_option('datadir') / 'ansible',
+    exclude_directories: ['failoverd/action_plugins/__pycache__', 'failoverd/library/__pycache__'])
 endif
 install_data('scripts/notify-keepalived', 'scripts/notify-mail', 'scripts/notify-webhook',
   install_dir: get_option('datadir') / 'failoverd', install_mode: 'rwxr-xr-x')

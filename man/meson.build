@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The manuals. If lowdown is installed, man pages are built from them.
 manuals = files(
+  'failoverd-ansible.7.md',
   'failoverd-comparison.7.md',
   'failoverd-compatibility.7.md',
   'failoverd-console.7.md',

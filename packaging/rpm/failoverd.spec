@@ -65,6 +65,15 @@ Requires(post): python3
 With these, the data of a role follows it from node to node: PostgreSQL, DRBD, Redis, Valkey, or a
 directory.
 
+%package ansible
+Summary:        Ansible role for failoverd
+BuildArch:      noarch
+Recommends:     ansible-core >= 2.14
+
+%description ansible
+Installs, configures, grows and upgrades a failoverd cluster. The package is for the machine that runs
+Ansible, which needs no other part of failoverd.
+
 %prep
 %autosetup
 
@@ -141,6 +150,7 @@ fi
 %{_datadir}/zsh/site-functions/_failoverd \
 %{_mandir}/man5/failoverd*.5* \
 %{_mandir}/man7/failoverd-*.7* \
+%exclude %{_mandir}/man7/failoverd-ansible.7* \
 %{_mandir}/man8/failoverd.8* \
 %dir %{_datadir}/failoverd
 
@@ -170,6 +180,11 @@ fi
 %{_unitdir}/failoverd.service.d/failoverd-drivers.conf
 %{_unitdir}/failoverd-postgresql.socket
 %{_unitdir}/failoverd-postgresql@.service
+
+%files ansible
+%license LICENSE
+%{_datadir}/ansible/roles/failoverd
+%{_mandir}/man7/failoverd-ansible.7*
 
 %files web
 %license LICENSE

@@ -15,8 +15,8 @@ alone_ci=(sanitizers sanitizers-program)
 
 computing_release=(mutants packages "${computing_ci[@]}" fuzz contracts search oracle)
 # netns keeps the processors busy, so the parts that run beside it are those that need them least.
-waiting_release=(netns keepalived routed systemd domain witness mixed services windows program
-	versions injection drivers chaos unit powershell)
+waiting_release=(netns keepalived routed systemd domain witness mixed services ansible windows
+	program versions injection drivers chaos unit powershell)
 alone_release=(sanitizers sanitizers-program gate_silence netns-alone)
 
 computing_long=(packages search sim generated_mutants contracts model unit-pure)
@@ -41,7 +41,7 @@ declare -A directory_of=([netns]=tests/netns [netns-alone]=tests/netns [systemd]
 	[stores]=tests/netns/stores [agents]=tests/netns/heavy [powershell]=tests/powershell
 	[routed]=tests/netns/routed [keepalived]=tests/netns/keepalived [drivers]=tests/drivers
 	[fresh]=tests/fresh [soak]=tests/systemd/soak [program]=tests/daemon
-	[sanitizers-program]=tests/daemon [witness]=tests/witness)
+	[sanitizers-program]=tests/daemon [witness]=tests/witness [ansible]=tests/systemd/playbook)
 
 processors=$(nproc)
 # Seconds for each test of Check, whose own limit of 4 s is near where machines are busy.
@@ -64,6 +64,7 @@ packages_of() {
 	systemd* | services | soak)
 		list=("${packages_containers[@]}" "${packages_test[@]}" "${packages_writers[@]}")
 		;;
+	ansible) list=("${packages_containers[@]}" ansible-core ansible-lint) ;;
 	mixed | injection) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;
 	fresh) list=("${packages_containers[@]}" debian-archive-keyring) ;;
 	packages) list=("${packages_packages[@]}") ;;
@@ -305,6 +306,11 @@ part_systemd() {
 part_services() {
 	[ "$set" != long ] || local -x FAILOVERD_CAMPAIGN_FAULTS=100
 	run_marked own_machines --numprocesses $((processors + 1))
+}
+
+part_ansible() {
+	run_directory -s
+	sed -n 's/^gap: /  /p' "$log"
 }
 
 # Its log has a line for each minute.

@@ -9,7 +9,13 @@ import pytest
 
 from conftest import VERSION, run
 
-NAMES = ["failoverd", "failoverd-drivers", "failoverd-web", "failoverd-witness"]
+NAMES = [
+    "failoverd",
+    "failoverd-ansible",
+    "failoverd-drivers",
+    "failoverd-web",
+    "failoverd-witness",
+]
 
 
 def sums_in(directory):

@@ -1,0 +1,423 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Decides what a run does, from the inventory and from the survey of each host.
+
+The plan is made on the machine that runs Ansible, before anything changes, and touches no host.
+It has either refusals, or the configuration and the hosts that take each step.
+"""
+
+import hashlib
+import re
+import secrets
+
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.plugins.action import ActionBase
+
+HEADER = "; Ansible writes this file, and notices an edit by this checksum: "
+NEW_KEY = "(a new key)"
+#: A diff shows the values of these keys only, so a key that is added later is hidden by default.
+PUBLIC_KEYS = frozenset(
+    "address after failback heartbeat interface key lease listen name never_with nodes port "
+    "priority release resources timing two_node type unit user votes with".split()
+)
+
+
+class Refusal(Exception):
+    """Its text says what is wrong, and what to do."""
+
+
+# --- the file
+
+
+def parse(text):
+    """Returns {"node alpha": {key: value}}, in the order of the file."""
+    sections, values = {}, {}
+    for line in text.splitlines():
+        line = re.split(r"\s;", line)[0].strip()
+        if line.startswith("["):
+            values = sections.setdefault(" ".join(line.strip("[]").split()), {})
+        elif line and line[0] not in ";#":
+            key, _, value = line.partition("=")
+            values[key.strip()] = value.strip()
+    return sections
+
+
+def members_of(text):
+    """Returns {name: (kind, values)} for the members that have a daemon."""
+    return {
+        head.split()[-1]: (head.split()[0], values)
+        for head, values in parse(text).items()
+        if head.startswith(("node ", "witness ")) and "address" in values and "key" in values
+    }
+
+
+def meaning(text):
+    """Returns the sections without the members' keys, which `key rotate` may change."""
+    sections = parse(text)
+    for name, (kind, values) in members_of(text).items():
+        if "," not in values["key"]:
+            del sections[f"{kind} {name}"]["key"]
+    return sections
+
+
+def checksum(text):
+    ordered = sorted((head, sorted(values.items())) for head, values in meaning(text).items())
+    return hashlib.sha256(ascii(ordered).encode()).hexdigest()[:16]
+
+
+def is_edited(text):
+    return f"{HEADER}{checksum(text)}" not in text.splitlines()
+
+
+def value_text(value):
+    if isinstance(value, bool):
+        return "yes" if value else "no"
+    return ", ".join(map(str, value)) if isinstance(value, list) else str(value)
+
+
+def section_text(head, values):
+    lines = [f"[{head}]", *(f"{key} = {value_text(value)}" for key, value in values.items())]
+    return "\n".join(lines) + "\n\n"
+
+
+def render(cluster, members, rest):
+    body = section_text("cluster", cluster)
+    body += "".join(section_text(f"{kind} {name}", keys) for name, (kind, keys) in members.items())
+    body = (body + rest).rstrip() + "\n"
+    return f"{HEADER}{checksum(body)}\n{body}"
+
+
+def redact(text, earlier):
+    """Hides comments and private values, but marks a value that differs from `earlier`."""
+    before = parse(earlier)
+
+    def shown(head, key, value):
+        if key in PUBLIC_KEYS and not head.startswith("fence"):
+            return value
+        return "***" if before.get(head, {}).get(key, value) == value else "*** (changed)"
+
+    return "".join(
+        section_text(head, {key: shown(head, key, value) for key, value in keys.items() if value})
+        for head, keys in parse(text).items()
+    )
+
+
+# --- the plan
+
+
+def names(hosts):
+    return ", ".join(host["host"] for host in hosts)
+
+
+def refuse_any(hosts, reason):
+    if hosts:
+        raise Refusal(f"{names(hosts)}: {reason}")
+
+
+class Planner:
+    """`wish` has the variables that concern the whole cluster. Each of `hosts` has its `host`, its
+    `name`, and whether it `leaves`; if it `is_seen`, it also has the fields of the survey."""
+
+    def __init__(self, wish, hosts):
+        self.wish, self.hosts = wish, hosts
+        self.seen = [host for host in hosts if host["is_seen"]]
+        self.unseen = [host for host in hosts if not host["is_seen"]]
+        self.check_hosts()
+        self.staying = [host for host in self.seen if not host["leaves"]]
+        self.running = [host for host in self.seen if host["status"]]
+        self.configured = [host for host in self.seen if host["text"] is not None]
+        self.leaving = [host for host in self.configured if host["leaves"]]
+        self.stopped = [host for host in self.seen if host["has_state"] and not host["status"]]
+        self.leader = self.choose_leader()
+        self.listed = members_of(self.leader["text"]) if self.leader else {}
+        self.heard = self.leader["status"]["reachable"] if self.leader else []
+
+    def check_hosts(self):
+        all_names = [host["name"] for host in self.hosts]
+        refuse_any(
+            [host for host in self.hosts if all_names.count(host["name"]) > 1],
+            "two members have the same failoverd_name",
+        )
+        for host in self.seen:
+            if host.get("error"):
+                raise Refusal(f"{host['host']}: {host['error']}")
+            name = parse(host["text"] or "").get("cluster", {}).get("name", self.wish["cluster"])
+            if name != self.wish["cluster"]:
+                raise Refusal(
+                    f"{host['host']} belongs to the cluster {name}, not to "
+                    f"{self.wish['cluster']}: correct the inventory"
+                )
+        keys = [host["key"] for host in self.seen if host["key"]]
+        refuse_any(
+            [host for host in self.seen if keys.count(host["key"]) > 1],
+            "these hosts have the same key: they are one machine, or clones of one",
+        )
+
+    def choose_leader(self):
+        """Returns the member that pushes, whose view counts. None: there is no cluster yet."""
+        founded = [host for host in self.running if host["status"]["cluster_id"]]
+        if len({host["status"]["cluster_id"] for host in founded}) > 1:
+            ids = ", ".join(f"{host['host']}: {host['status']['cluster_id']}" for host in founded)
+            raise Refusal(f"the hosts belong to different clusters ({ids}): correct the inventory")
+        refuse_any(
+            [host for host in self.stopped if not host["leaves"] or not founded],
+            "the daemon is stopped. If this host is a member of this cluster, start it with "
+            "`systemctl start failoverd`, or name the host in failoverd_without",
+        )
+        if not founded:
+            return None
+        able = [host for host in founded if host["status"]["has_quorum"]]
+        if not able:
+            raise Refusal(
+                "the cluster has no quorum. Bring its members back; if they are lost or were "
+                "reinstalled, see MOST VOTERS ARE GONE in failoverd-cookbook(7)"
+            )
+        if all(host["leaves"] for host in able):
+            raise Refusal("no member with a quorum would stay: add the new members first")
+        # After an interrupted push the files differ, and the newest knows the most keys.
+        return max(
+            (host for host in able if not host["leaves"]),
+            key=lambda host: (
+                sum(other["key"] in host["text"] for other in self.seen if other["key"]),
+                sum(other["text"] == host["text"] for other in self.seen),
+                not host["witness"],
+            ),
+        )
+
+    def check_founding(self):
+        refuse_any(
+            self.unseen,
+            "not part of this run, and no other host has a running cluster. A cluster is created "
+            "only with all hosts of the group",
+        )
+        known = {host["name"] for host in self.staying} | set(members_of(self.wish["config"]))
+        refuse_any(
+            [host for host in self.configured if set(members_of(host["text"])) - known],
+            "its configuration has members that the inventory lacks, and they may have a cluster. "
+            "Add them, or stop the daemon and empty /etc/failoverd and /var/lib/failoverd",
+        )
+        if not self.wish["new_cluster"]:
+            raise Refusal(
+                "none of the hosts belongs to a running cluster. If this cluster runs nowhere "
+                "else, create it with -e failoverd_new_cluster=true"
+            )
+
+    def is_listed(self, host):
+        keys = self.listed.get(host["name"], (None, {}))[1].get("key", "")
+        return bool(host["key"]) and host["key"] in keys
+
+    def check_membership(self):
+        refuse_any(
+            [host for host in self.configured if not self.is_listed(host)],
+            f"{self.leader['host']} does not list this host's key under this name. It belongs to "
+            "another cluster, or was replaced: correct the inventory, or purge failoverd there",
+        )
+        refuse_any(
+            [host for host in self.seen if not host["status"] and host["name"] in self.heard],
+            "the cluster hears this member, but no daemon runs on this host. The inventory names "
+            "another machine, or the old one is still on",
+        )
+        wanted = {host["name"] for host in self.hosts} | set(members_of(self.wish["config"]))
+        if strangers := [name for name in self.heard if name in set(self.listed) - wanted]:
+            raise Refusal(
+                f"{', '.join(strangers)}: this member runs, but is not in the group. Add it; to "
+                "remove it, also set failoverd_state: absent"
+            )
+        refuse_any(
+            [
+                host
+                for host in self.unseen
+                if host["name"] not in self.heard and not host["leaves"] and not host["is_left_out"]
+            ],
+            "neither this run nor the cluster reaches this host. To continue without it, name it "
+            "in failoverd_without",
+        )
+
+    def cluster_section(self):
+        keys = [
+            parse(host["text"]).get("cluster", {}).get("digest_key")
+            for host in ([self.leader] if self.leader else self.configured)
+        ]
+        key = next(filter(None, keys), self.wish["new_digest_key"])
+        return {"name": self.wish["cluster"], "digest_key": key, **self.wish["settings"]}
+
+    def member_sections(self, with_leaving):
+        """Keeps the order of the file, which decides who fences first in a pair."""
+        sections = {}
+        for host in self.staying:
+            keys = {"address": host["address"], "key": host["key"] or NEW_KEY, **host["settings"]}
+            sections[host["name"]] = ("witness" if host["witness"] else "node", keys)
+        for host in self.unseen:
+            name = host["name"]
+            if name in self.listed and (not host["leaves"] or name in self.heard):
+                sections[name] = self.listed[name]
+        for host in self.leaving if with_leaving and self.leader else []:
+            kind, keys = self.listed[host["name"]]
+            sections[host["name"]] = (kind, {**keys, "votes": 0})
+        order = [*self.listed, *(host["name"] for host in self.hosts)]
+        return dict(sorted(sections.items(), key=lambda item: order.index(item[0])))
+
+    def check_edits(self, *texts):
+        """An edit may be overwritten if the inventory has it, too, or if its checksum is named."""
+        edited = [
+            host
+            for host in self.configured
+            if is_edited(host["text"])
+            and meaning(host["text"]) not in map(meaning, texts)
+            and checksum(host["text"]) not in self.wish["overwrite"]
+        ]
+        if not edited:
+            return
+        found, wanted = meaning(edited[0]["text"]), meaning(texts[0])
+        heads = [head for head in {**found, **wanted} if found.get(head) != wanted.get(head)]
+        sums = ",".join(sorted({checksum(host["text"]) for host in edited}))
+        raise Refusal(
+            f"{names(edited)}: the configuration was changed outside of Ansible, and differs from "
+            f"the inventory in [{'], ['.join(heads)}]. Make the inventory the same, or discard the "
+            f"change with -e failoverd_overwrite={sums}"
+        )
+
+    def push(self, text, base):
+        """Returns the push of a file that replaces the leader's file `base`."""
+        guests = {host["name"]: host["host"] for host in self.running}
+        without = [name for name in members_of(text) if name not in guests]
+        excused = {host["name"] for host in self.hosts if host["is_left_out"]}
+        excused |= set(self.wish["without"])
+        if absent := [name for name in without if name in self.heard and name not in excused]:
+            raise Refusal(
+                f"{', '.join(absent)}: the configuration has to change, but this member is not "
+                "part of this run. Run without --limit and serial, with all hosts reachable"
+            )
+        return {
+            "text": text,
+            "replaces": hashlib.sha256(base.encode()).hexdigest(),
+            "without": without,
+            "guests": [
+                host
+                for name, host in guests.items()
+                if name in members_of(text) and name != self.leader["name"]
+            ],
+        }
+
+    def pushes(self, text, last_text):
+        """Returns the pushes before and after members leave; None for one that is not needed."""
+        if not self.leader:
+            return None, None
+        differing = set(self.leader["status"]["differing"])
+        differing -= {host["name"] for host in self.hosts if host["is_left_out"]}
+        differing -= set(self.wish["without"])
+        is_due = differing or any(host["text"] != text for host in self.running)
+        return (
+            self.push(text, self.leader["text"]) if is_due else None,
+            self.push(last_text, text) if last_text != text else None,
+        )
+
+    def make(self):
+        if self.leader:
+            self.check_membership()
+        else:
+            self.check_founding()
+        text, last_text = (
+            render(self.cluster_section(), self.member_sections(with_leaving), self.wish["config"])
+            for with_leaving in (True, False)
+        )
+        self.check_edits(last_text, text)
+        first_push, last_push = self.pushes(text, last_text)
+        before = self.leader["text"] if self.leader else ""
+        in_service = [host for host in self.staying if host["status"] and self.leader]
+        new = [host for host in self.staying if host not in in_service]
+        steps = {
+            "staying": self.staying,
+            "new": new,
+            "keyless": [host for host in new if not host["key"]],
+            "in_service": sorted(in_service, key=lambda host: host["status"]["owned"]),
+            "outdated": [host for host in in_service if host["is_outdated"]],
+            "disabled": [host for host in in_service if not host["is_enabled"]],
+            "draining": [host for host in self.leaving if host["status"].get("owned")],
+            "leaving": self.leaving,
+        }
+        is_busy = first_push or last_push or new or self.leaving
+        return {
+            **{step: [host["host"] for host in hosts] for step, hosts in steps.items()},
+            "leader": self.leader["host"] if self.leader else None,
+            "members": [host["name"] for host in self.staying],
+            "reachable": [name for name in self.heard if name in members_of(last_text)],
+            "text": text,
+            "first_push": first_push,
+            "last_push": last_push,
+            "has_steps": bool(is_busy),
+            "is_healthy": all(host["status"]["is_healthy"] for host in in_service),
+            "report": {
+                "has_changed": bool(is_busy),
+                "before": redact(before, before),
+                "after": redact(last_text, before),
+            },
+        }
+
+
+def make_plan(wish, hosts):
+    try:
+        return Planner(wish, hosts).make()
+    except Refusal as refusal:
+        return {"report": {"refusal": f"{refusal}. The configuration was not changed."}}
+
+
+# --- Ansible
+
+
+def as_list(value):
+    """A list may come from the command line, as text with commas."""
+    return [str(item) for item in value] if isinstance(value, list) else str(value).split(",")
+
+
+def describe(host, variables, is_in_run, without):
+    survey = (variables.get("failoverd_survey") or {}) if is_in_run else {}
+    found = {
+        "host": host,
+        "name": str(variables.get("failoverd_name", host)),
+        "leaves": variables.get("failoverd_state") == "absent",
+        "is_seen": "member" in survey or bool(survey.get("failed")),
+        **survey.get("member", {}),
+    }
+    if survey.get("failed"):
+        found["error"] = f"the survey has failed: {survey.get('module_stderr') or survey['msg']}"
+    if "member" in survey and not found.get("key"):
+        found["key"] = (variables.get("failoverd_keygen") or {}).get("key")
+    return {**found, "is_left_out": host in without}
+
+
+class ActionModule(ActionBase):
+    """With `report`, shows that part of a plan; the whole plan has secrets, and is not logged."""
+
+    _requires_connection = False
+
+    def run(self, tmp=None, task_vars=None):
+        super().run(tmp, task_vars)
+        arguments = self._task.args
+        if "report" in arguments:
+            return self.show(arguments["report"])
+        group = task_vars["groups"].get(arguments["group"], [])
+        in_run = task_vars["ansible_play_batch"]
+        if strangers := [host for host in in_run if host not in group]:
+            refusal = f"{', '.join(strangers)}: not in the group {arguments['group']}"
+            return {"report": {"refusal": f"{refusal}; see failoverd_group"}}
+        if self._task.play.strategy.rpartition(".")[2] in ("free", "host_pinned"):
+            return {"report": {"refusal": "the role needs the strategy linear"}}
+        wish = {
+            **arguments,
+            "cluster": str(arguments["cluster"]),
+            "new_cluster": boolean(arguments["new_cluster"]),
+            "without": as_list(arguments["without"]),
+            "overwrite": as_list(arguments["overwrite"]),
+            "new_digest_key": secrets.token_hex(16),
+        }
+        variables = task_vars["hostvars"]
+        hosts = [describe(host, variables[host], host in in_run, wish["without"]) for host in group]
+        return make_plan(wish, hosts)
+
+    @staticmethod
+    def show(report):
+        if "refusal" in report:
+            return {"failed": True, "msg": report["refusal"]}
+        diff = {"before": report["before"], "after": report["after"]}
+        headers = {f"{side}_header": "failoverd.ini" for side in diff}
+        return {"changed": report["has_changed"], "diff": {**diff, **headers}}

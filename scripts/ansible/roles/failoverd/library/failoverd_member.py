@@ -1,0 +1,354 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Takes one step of the role failoverd on one host, through the commands of failoverd(8).
+
+Each step can be repeated after an interruption. `config push` and `config accept` run as jobs that
+outlive the module: they wait for each other across hosts, and a push has to be able to go back
+even if Ansible is gone.
+"""
+
+import fcntl
+import hashlib
+import json
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+from ansible.module_utils.basic import AnsibleModule
+
+DOCUMENTATION = """
+module: failoverd_member
+short_description: Take one step of the role failoverd on this host
+description: Only the role uses this module; see failoverd-ansible(7).
+"""
+
+CONFIG = Path("/etc/failoverd/failoverd.ini")
+KEY = Path("/etc/failoverd/node.key")
+STATE = Path("/var/lib/failoverd")
+JOBS = Path("/run/failoverd-ansible")
+UNIT = "failoverd.service"
+NOT_RUNNING = 4
+POLL_S = 0.1
+#: A push waits for each of up to 16 members, and may have to go back.
+STEPS_OF_A_PUSH = 32
+
+
+class Failure(Exception):
+    """Its text is for the operator."""
+
+
+def read(path):
+    return path.read_text(encoding="utf-8") if path.exists() else None
+
+
+def wait_until(condition, seconds):
+    end = time.monotonic() + seconds
+    while not (result := condition()) and time.monotonic() < end:
+        time.sleep(POLL_S)
+    return result
+
+
+def run(*words):
+    return subprocess.run(
+        list(map(str, words)),
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        encoding="utf-8",
+        errors="replace",
+        check=False,
+    )
+
+
+def must(*words):
+    done = run(*words)
+    if done.returncode != 0:
+        raise Failure(f"{' '.join(map(str, words))}: {done.stdout}{done.stderr}")
+    return done.stdout
+
+
+def write_private(path, text):
+    """Replaces the file as a whole. Only root and the daemon can read it."""
+    with tempfile.NamedTemporaryFile("w", encoding="utf-8", dir=path.parent, delete=False) as file:
+        file.write(text)
+        file.flush()
+        shutil.chown(file.name, "root", "failoverd")
+        os.fchmod(file.fileno(), 0o640)
+        os.fsync(file.fileno())
+    os.replace(file.name, path)
+
+
+def reachable(status):
+    return [member["name"] for member in status["members"] if member["state"] in ("self", "up")]
+
+
+class Job:
+    """The one job of this host. It holds the lock for as long as it runs."""
+
+    lock, output, code = (JOBS / name for name in ("lock", "output", "code"))
+
+    def is_over(self):
+        if not self.lock.exists():
+            return True
+        with self.lock.open() as lock:
+            try:
+                fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
+            except BlockingIOError:
+                return False
+        return True
+
+    def start(self, words, text=None):
+        """Gives the job `text` in the file `new.ini`, which is removed at its end."""
+        JOBS.mkdir(mode=0o700, exist_ok=True)
+        with self.lock.open("w") as lock:
+            try:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                raise Failure("another run of the role is changing the configuration") from None
+            self.code.unlink(missing_ok=True)
+            if text is not None:
+                write_private(JOBS / "new.ini", text)
+            with self.output.open("w") as output:
+                subprocess.Popen(
+                    ["sh", "-c", '"$@"; echo $? >code; rm -f new.ini', "sh", *words],
+                    cwd=JOBS,
+                    stdin=subprocess.DEVNULL,
+                    stdout=output,
+                    stderr=output,
+                    pass_fds=[lock.fileno()],
+                    start_new_session=True,
+                )
+
+    def text(self):
+        return self.output.read_text(encoding="utf-8", errors="replace")
+
+    def result(self):
+        """Returns what the job has printed, without its tokens, or fails with that."""
+        text = re.sub(r"On \S+, type as .*\n\n.*config accept .*\n\n", "", self.text())
+        if (read(self.code) or "").strip() != "0":
+            raise Failure(text)
+        return text
+
+
+class Member:
+    """Each step is a method, which returns the result of the module."""
+
+    def __init__(self, module):
+        self.module, self.given = module, module.params
+        self.program = module.get_bin_path("failoverd", opt_dirs=["/usr/local/sbin"])
+        self.seconds = self.given["timeout"]
+        self.timeout = ("--timeout", f"{self.seconds}s")
+
+    def status(self):
+        """Returns None if the daemon does not answer."""
+        done = run(self.program, "status", "--json")
+        if done.returncode == NOT_RUNNING:
+            return None
+        if not done.stdout:
+            raise Failure(done.stderr)
+        return json.loads(done.stdout)
+
+    def status_after_start(self):
+        """Returns None if no daemon runs. One that is starting does not know the cluster yet."""
+
+        def look():
+            status = self.status()
+            if status is None and run("systemctl", "is-active", UNIT).stdout.strip() != "active":
+                return [None]
+            return status and not status["starting"] and [status]
+
+        found = wait_until(look, self.seconds)
+        if not found:
+            raise Failure("the daemon does not answer: see `journalctl -u failoverd`")
+        return found[0]
+
+    def is_outdated(self, status):
+        """A package leaves the old program running if the new one refuses the configuration."""
+        return os.readlink(f"/proc/{status['pid']}/exe").endswith(" (deleted)")
+
+    def look(self):
+        if not wait_until(Job().is_over, self.seconds):
+            raise Failure("an earlier run is still changing the configuration: try again later")
+        found = {"text": read(CONFIG), "has_state": (STATE / "state").exists()}
+        found.update(key=None, status={})
+        if found["text"] is None and not found["has_state"] and not self.program:
+            return found
+        if not self.program:
+            raise Failure("it has files of failoverd, but not the program: install or purge it")
+        if any(Path(f"{KEY}.{suffix}").exists() for suffix in ("new", "old")):
+            raise Failure("`failoverd key rotate` has not finished there: run it again")
+        if KEY.exists() or found["text"] is not None:
+            found["key"] = must(self.program, "key", "show").strip()
+        status = self.status_after_start()
+        if found["text"] is None and (found["has_state"] or status):
+            raise Failure(f"it has been a member, but {CONFIG} is missing: restore it, or purge")
+        if status:
+            found["is_outdated"] = self.is_outdated(status)
+            found["is_enabled"] = run("systemctl", "is-enabled", UNIT).stdout.strip() == "enabled"
+            found["status"] = {
+                "cluster_id": status["generation"]["cluster_id"],
+                "has_quorum": status["quorum"]["seen"],
+                "is_healthy": status["healthy"],
+                "reachable": reachable(status),
+                "differing": [
+                    member["name"]
+                    for member in status["members"]
+                    if member["state"] == "up" and member["config_differs"]
+                ],
+                "owned": sum(role["owner"] == status["self"] for role in status["roles"]),
+            }
+        return found
+
+    def survey(self):
+        """Returns a failure as `error`, because Ansible does not show the result of this step."""
+        try:
+            found = self.look()
+        except (Failure, OSError) as failure:
+            found = {"error": str(failure).strip()}
+        manager = "apt" if shutil.which("apt-get") else "auto"
+        return {"member": {**self.given["member"], **found}, "package_manager": manager}
+
+    def keygen(self):
+        is_new = not KEY.exists()
+        if is_new:
+            must(self.program, "keygen")
+        return {"changed": is_new, "key": must(self.program, "key", "show").strip()}
+
+    def check(self):
+        with tempfile.TemporaryDirectory(dir="/run") as directory:
+            file = Path(directory, CONFIG.name)
+            write_private(file, self.given["text"])
+            done = run(self.program, "check", "--config", file)
+        if done.returncode != 0:
+            missing = re.findall("^MISSING.*\n", done.stdout, re.M)
+            raise Failure("".join([done.stderr, *missing]).replace(f"{directory}/", ""))
+        return {}
+
+    def start(self):
+        """A daemon that runs here has not been admitted to any cluster, so it owns nothing."""
+        if read(CONFIG) != self.given["text"]:
+            status = self.status()
+            if status and status["generation"]["cluster_id"]:
+                raise Failure("this host has joined a cluster meanwhile: run the playbook again")
+            write_private(CONFIG, self.given["text"])
+            if status:
+                must(self.program, "reload", *self.timeout)
+        must("systemctl", "enable", "--now", UNIT)
+        return {"changed": True}
+
+    def push(self):
+        """Returns the operands of `config accept` for each member, or why there are none."""
+        job, without = Job(), self.given["without"]
+        words = [self.program, "config", "push", "--from", JOBS / "new.ini", "--by-hand"]
+        words += [*self.timeout, *(["--without", ",".join(without)] if without else [])]
+        try:
+            if hashlib.sha256(read(CONFIG).encode()).hexdigest() != self.given["replaces"]:
+                raise Failure(f"{CONFIG} was changed during this run: run the playbook again")
+            job.start(words, self.given["text"])
+        except Failure as failure:
+            return {"invitations": {}, "error": str(failure)}
+
+        def invitations():
+            found = re.findall(r"^On (\S+), .*\n\n.* accept (\S+) (\S+)\n", job.text(), re.M)
+            return {name: operands for name, *operands in found}
+
+        count = len(self.given["members"])
+        wait_until(lambda: len(invitations()) >= count or job.is_over(), self.seconds)
+        return {"invitations": invitations()}
+
+    def accept(self):
+        job = Job()
+        job.start([self.program, "config", "accept", *self.given["invitation"]])
+        wait_until(lambda: "Connected" in job.text() or job.is_over(), self.seconds)
+        if "Connected" not in job.text():
+            raise Failure(f"{job.text()}Open the TCP port of failoverd between the members.")
+        return {"changed": True}
+
+    def await_push(self):
+        """Also reports the `error` of the step `push`, whose result Ansible does not show."""
+        if self.given["error"]:
+            raise Failure(self.given["error"])
+        job = Job()
+        if not wait_until(job.is_over, STEPS_OF_A_PUSH * self.seconds):
+            raise Failure(f"the push has not ended; its output is in {job.output}")
+        return {"changed": True, "stdout": job.result()}
+
+    def settle(self):
+        """Waits until all roles are up, and `members` are reachable and vote."""
+        missing = []
+
+        def are_all_back():
+            words = (self.program, "status", "--wait", "--accept-degraded", *self.timeout)
+            done = run(*words, "--json")
+            if done.returncode != 0:
+                raise Failure(done.stderr + run(self.program, "status").stdout)
+            missing[:] = set(self.given["members"]) - set(reachable(json.loads(done.stdout)))
+            return not missing
+
+        if not wait_until(are_all_back, self.seconds):
+            raise Failure(f"this member does not reach {', '.join(sorted(missing))}")
+        return {}
+
+    def reload(self):
+        status = self.status_after_start()
+        if status is None:
+            raise Failure("the daemon has stopped: see `journalctl -u failoverd`")
+        is_outdated = self.is_outdated(status)
+        if is_outdated:
+            must(self.program, "reload", "--keep-config", *self.timeout)
+        return {**self.settle(), "changed": is_outdated}
+
+    def drain(self):
+        name = self.given["member"]["name"]
+        return {"changed": True, "stdout": must(self.program, "drain", name, *self.timeout)}
+
+    def retire(self):
+        """The key goes last: with it, a later run still recognizes the rest as this member's."""
+
+        def has_no_vote():
+            status = self.status_after_start()
+            return not status or status["self"] not in status["generation"]["voters"]
+
+        if not wait_until(has_no_vote, self.seconds):
+            raise Failure("this member still votes:\n" + run(self.program, "quorum").stdout)
+        must("systemctl", "disable", "--now", UNIT)
+        must(self.program, "cleanup")
+        shutil.rmtree(STATE, ignore_errors=True)
+        for file in (*CONFIG.parent.glob(f"{CONFIG.name}.*"), CONFIG, KEY):
+            file.unlink(missing_ok=True)
+        return {"changed": True}
+
+
+READING_STEPS = ("survey", "check", "settle")
+WRITING_STEPS = ("keygen", "start", "push", "accept", "await_push", "reload", "drain", "retire")
+
+
+def main():
+    module = AnsibleModule(
+        argument_spec={
+            "step": {"required": True, "choices": READING_STEPS + WRITING_STEPS},
+            "timeout": {"type": "int", "required": True},
+            "member": {"type": "dict"},
+            "members": {"type": "list", "elements": "str"},
+            "without": {"type": "list", "elements": "str"},
+            "replaces": {},
+            "error": {},
+            "text": {"no_log": True},
+            "invitation": {"type": "list", "elements": "str", "no_log": True},
+        },
+        supports_check_mode=True,
+    )
+    step = module.params["step"]
+    if module.check_mode and step in WRITING_STEPS:
+        module.exit_json(changed=True)
+    try:
+        module.exit_json(**getattr(Member(module), step)())
+    except Failure as failure:
+        module.fail_json(msg=str(failure).strip())
+
+
+if __name__ == "__main__":
+    main()
