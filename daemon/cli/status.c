@@ -99,7 +99,7 @@ static void status_clusters_print(const cJSON *status, const struct paint *paint
 		print_one(status, paint);
 }
 
-enum { RETRY_MS = 1000, POLL_MS = 100 };
+enum { RETRY_MS = 1000, POLL_MS = 100, ANSWER_MS = 2000 };
 
 static enum exit_code print_json(const cJSON *status, bool watch)
 {
@@ -202,7 +202,8 @@ static enum exit_code wait_and_show(const struct options *options)
 
 	do {
 		cJSON_Delete(status);
-		code = client_query(options->run_dir, options->timeout, &request, &status, &error);
+		code =
+		    client_query(options->run_dir, span_ms(ANSWER_MS), &request, &status, &error);
 		if (json_get(status, "roles") != NULL &&
 		    check_names(options, status) != EXIT_DONE) {
 			cJSON_Delete(status);

@@ -506,13 +506,14 @@ static enum exit_code bring(const struct options *options, const char *action, c
 	         (result = reach_open(&reach, options, &host->config)) == EXIT_DONE) {
 		push->action = action;
 		push->invited = invited;
-		push->site =
-		    (struct target_site){.options = options,
-		                         .reach = &reach,
-		                         .version = version,
-		                         .is_back = strcmp(action, "rollback") == 0,
-		                         .is_forced = options->force,
-		                         .config_digest = host->config.setup.config_digest};
+		push->site = (struct target_site){
+		    .options = options,
+		    .reach = &reach,
+		    .version = version,
+		    .is_back = strcmp(action, "rollback") == 0,
+		    .is_private = option_is_set(options, &from_option) && file_is_private(path),
+		    .is_forced = options->force,
+		    .config_digest = host->config.setup.config_digest};
 		result = run(push, &host->config);
 	}
 	reach_close(&reach, result);

@@ -40,7 +40,7 @@ static void add_words(const struct target_site *site, const struct target *targe
 
 	if (strcmp(action, "discard") == 0)
 		return;
-	if (is_receive && file_is_private(site->options->config))
+	if (is_receive && (site->is_private || file_is_private(site->options->config)))
 		*more++ = RECEIVE_PRIVATE;
 	if (is_receive && site->is_forced)
 		*more++ = "--force";

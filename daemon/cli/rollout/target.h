@@ -37,6 +37,7 @@ struct target_site {
 	const struct version *version;
 	uint64_t config_digest; /* of what it means, as daemons compare it */
 	bool is_back;           /* the members return to it */
+	bool is_private;        /* it is private, even if the file of this host is not */
 	bool is_forced;         /* it may list retired keys */
 	/* The digest of the only other file that a member may have; NULL: any file is replaced. */
 	const char *replaces;

@@ -54,6 +54,8 @@ def config(tmp_path):
         (["config", "diff", "w"], ["w1"]),
         (["config", "push", "--w"], ["--without"]),
         (["help", "mov"], ["move"]),
+        (["key", "s"], ["show"]),
+        (["status", "--acc"], ["--accept-degraded"]),
         (["int"], []),
         (["no-such-command", ""], []),
     ],

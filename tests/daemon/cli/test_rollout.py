@@ -264,7 +264,7 @@ def test_what_had_failed_on_a_standby_before_is_not_held_against_a_push(hosts):
 def test_a_file_from_elsewhere_reaches_this_host_only_with_all_others(hosts):
     text, new = hosts.configuration.replace("= 200ms", "= 250ms"), hosts.path / "new.ini"
     new.write_text(text)
-    new.chmod(0o644)
+    new.chmod(0o600)
     login = (hosts.w1.path / "login").read_text()
 
     (hosts.w1.path / "login").write_text("exit 255\n")
@@ -278,6 +278,7 @@ def test_a_file_from_elsewhere_reaches_this_host_only_with_all_others(hosts):
 
     (hosts.w1.path / "login").write_text(login)
     config(hosts, "push", "--from", new)
+    assert not any(file_of(member).stat().st_mode & 0o004 for member in hosts.members)
     assert texts(hosts.members) == {text}
     config(hosts, "rollback")
     assert texts(hosts.members) == {hosts.configuration}

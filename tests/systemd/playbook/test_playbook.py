@@ -5,6 +5,7 @@ Each step begins where the one before has ended. The log has the client's longes
 """
 
 import contextlib
+import json
 import re
 import signal
 
@@ -101,15 +102,31 @@ def edit(ansible, old, new):
     ansible.save()
 
 
+@contextlib.contextmanager
+def port_closed(cluster, name, protocol):
+    host = cluster.members[name].host
+    chain = f"type filter hook output priority 0; {protocol} dport 7360 reject;"
+    host.plumb(["nft", "-f", "-"], f"table ip closed {{ chain output {{ {chain} }}; }}\n")
+    yield
+    host.plumb(["nft", "delete", "table", "ip", "closed"])
+
+
 def create(cluster, ansible):
+    """A firewall holds the cluster up, and meanwhile the inventory is corrected."""
     refused(cluster, ansible, "create it with -e failoverd_new_cluster=true")
     before = fingerprints(cluster)
     trial = ansible.must("new_cluster", "--check --diff")
     assert "+[witness w1]" in trial.text and trial.changed == set(FIRST)
     assert fingerprints(cluster) == before
 
+    with port_closed(cluster, "w1", "udp"):
+        for timing in ("wan", "lan"):
+            more = json.dumps({"failoverd_settings": {"timing": timing}, "failoverd_timeout": 10})
+            failed = ansible.run("new_cluster", f"-e '{more}'")
+            assert failed.code != 0 and "has not become healthy" in failed.text
     ansible.must("new_cluster")
 
+    assert {cluster.status(name).json["timing"]["lease_ms"] for name in FIRST} == {2000}
     assert "digest_key" in assert_healthy(cluster, *FIRST)
     assert cluster.shell("w1", f"stat -c '%U %G %a' {CONFIGURATION}") == "root failoverd 640\n"
     cluster.probe("web")
@@ -120,7 +137,23 @@ def change_nothing(cluster, ansible):
     before = fingerprints(cluster)
     assert ansible.must("new_cluster").changed == set()
     assert ansible.must("--check").changed == set()
+    assert ansible.must(more="--limit beta").changed == set()
     assert fingerprints(cluster) == before
+
+
+def name_a_stranger(cluster, ansible):
+    """gamma is the only member of another cluster with the same name."""
+    cluster.shell(
+        "gamma",
+        "apt-get install -y failoverd 2>&1; failoverd init --start --cluster-name ledger "
+        "--members 1 --name gamma --address 10.0.0.14",
+    )
+    ansible.hosts["gamma"] = {"failoverd_address": "10.0.0.14"}
+    ansible.save()
+    refused(cluster, ansible, "the hosts belong to different clusters")
+    del ansible.hosts["gamma"]
+    ansible.save()
+    cluster.shell("gamma", "apt-get purge -y failoverd 2>&1")
 
 
 def move(cluster, _):
@@ -182,6 +215,22 @@ def keep_an_edit(cluster, ansible):
     assert "extra" not in assert_healthy(cluster, *FIRST)
 
 
+def catch_up(cluster, ansible):
+    """A member misses a change. The first push after its return finds a closed port."""
+    cluster.shell("w1", "systemctl stop failoverd")
+    edit(ansible, "user    = nobody\n", "user    = nobody\nstart_timeout = 9s\n")
+    refused(cluster, ansible, "w1: the daemon is stopped")
+    ansible.must(more="-e failoverd_without=w1")
+    cluster.shell("w1", "systemctl start failoverd; failoverd status --wait --accept-degraded")
+    with port_closed(cluster, "w1", "tcp"):
+        refused(cluster, ansible, "Open the TCP port", more="-e failoverd_timeout=10")
+
+    with client_watches(cluster, "the return of a member"):
+        ansible.must()
+
+    assert "start_timeout" in assert_healthy(cluster, *FIRST)
+
+
 def replace_a_dead_node(cluster, ansible):
     old_key = cluster.shell("beta", "failoverd key show").strip()
     cluster.power_off("beta")
@@ -236,12 +285,14 @@ def upgrade(cluster, ansible):
         assert ansible.run().code != 0
         assert upgraded_to("+1") == ["beta"]
         ansible.offer_version("+2")
+        ansible.must(more="--limit beta")
+        assert upgraded_to("+2") == ["beta"]
         done = ansible.must()
 
     assert upgraded_to("+2") == list(ADDRESSES)
     assert all(cluster.status(name).json["pid"] != pid for name, pid in workers.items())
     turns = re.findall(r"Make sure that the new program.*\n\w+: \[(\w+)\]", done.text)
-    assert len(turns) == len(ADDRESSES) and turns[-1] == cluster.owner("web") == "alpha"
+    assert len(turns) == len(ADDRESSES) - 1 and turns[-1] == cluster.owner("web") == "alpha"
     assert_healthy(cluster, *ADDRESSES)
 
 
@@ -274,10 +325,12 @@ def lose_the_majority(cluster, ansible):
 STEPS = (
     create,
     change_nothing,
+    name_a_stranger,
     move,
     change_configuration,
     fail_to_change,
     keep_an_edit,
+    catch_up,
     replace_a_dead_node,
     grow,
     rotate_a_key,

@@ -173,11 +173,13 @@ class Planner:
             )
         if all(host["leaves"] for host in able):
             raise Refusal("no member with a quorum would stay: add the new members first")
-        # After an interrupted push the files differ, and the newest knows the most keys.
+        # After an interrupted push the files differ, and the newest knows the most keys. A member
+        # accepts a push only from one that its own file has.
         return max(
             (host for host in able if not host["leaves"]),
             key=lambda host: (
                 sum(other["key"] in host["text"] for other in self.seen if other["key"]),
+                sum(host["name"] in members_of(other["text"]) for other in self.running),
                 sum(other["text"] == host["text"] for other in self.seen),
                 not host["witness"],
             ),

@@ -228,15 +228,15 @@ class Member:
         return {}
 
     def start(self):
-        """A daemon that runs here has not been admitted to any cluster, so it owns nothing."""
+        """A daemon that has not been admitted to any cluster owns nothing, and may restart."""
+        status = self.status()
+        is_admitted = status and status["generation"]["cluster_id"]
         if read(CONFIG) != self.given["text"]:
-            status = self.status()
-            if status and status["generation"]["cluster_id"]:
+            if is_admitted:
                 raise Failure("this host has joined a cluster meanwhile: run the playbook again")
             write_private(CONFIG, self.given["text"])
-            if status:
-                must(self.program, "reload", *self.timeout)
-        must("systemctl", "enable", "--now", UNIT)
+        must("systemctl", "enable", UNIT)
+        must("systemctl", "start" if is_admitted else "restart", UNIT)
         return {"changed": True}
 
     def push(self):

@@ -6,7 +6,7 @@
   any_errors_fatal: true
   block:
     - name: Generate a key
-      ansible.legacy.failoverd_member:
+      failoverd_member:
         step: keygen
         timeout: "{{ failoverd_timeout }}"
       when: inventory_hostname in failoverd_plan.keyless
@@ -18,7 +18,7 @@
         failoverd_shows_diff: false
 
     - name: Check the configuration on this host
-      ansible.legacy.failoverd_member:
+      failoverd_member:
         step: check
         timeout: "{{ failoverd_timeout }}"
         text: "{{ failoverd_plan.text }}"
@@ -27,7 +27,7 @@
         - not failoverd_plan.keyless
 
     - name: Drain a member that leaves
-      ansible.legacy.failoverd_member:
+      failoverd_member:
         step: drain
         timeout: "{{ failoverd_timeout }}"
         member:
@@ -42,14 +42,14 @@
       when: failoverd_plan.first_push is mapping and not ansible_check_mode
 
     - name: Start a new member
-      ansible.legacy.failoverd_member:
+      failoverd_member:
         step: start
         timeout: "{{ failoverd_timeout }}"
         text: "{{ failoverd_plan.text }}"
       when: inventory_hostname in failoverd_plan.new
 
     - name: Stop a member that leaves, and delete its key and state
-      ansible.legacy.failoverd_member:
+      failoverd_member:
         step: retire
         timeout: "{{ failoverd_timeout }}"
       when: inventory_hostname in failoverd_plan.leaving

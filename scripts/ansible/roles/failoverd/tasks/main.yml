@@ -3,7 +3,7 @@
 ---
 # The result has the configuration, and so may have secrets. The plan reports any failure.
 - name: Look at this host
-  ansible.legacy.failoverd_member:
+  failoverd_member:
     step: survey
     timeout: "{{ failoverd_timeout }}"
     member:
@@ -37,7 +37,7 @@
       when: failoverd_plan.has_steps
 
     - name: Wait until all roles are up and all members vote
-      ansible.legacy.failoverd_member:
+      failoverd_member:
         step: settle
         timeout: "{{ failoverd_timeout }}"
         members: "{{ failoverd_plan.members }}"

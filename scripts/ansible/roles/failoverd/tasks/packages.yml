@@ -11,6 +11,19 @@
   register: failoverd_copied
   diff: false
 
+# dnf does this by itself. If it fails, the installation says whether that matters.
+- name: Refresh the lists of packages
+  ansible.builtin.apt:
+    update_cache: true
+    update_cache_retries: 1
+  when:
+    - inventory_hostname in failoverd_plan.staying
+    - failoverd_survey.package_manager == 'apt'
+    - inventory_hostname in failoverd_plan.new or failoverd_copied is changed or not failoverd_package_files
+    - not ansible_check_mode
+  changed_when: false
+  failed_when: false
+
 # In check mode the files have not been copied.
 - name: Install the packages on new members, and try them on the others
   ansible.builtin.import_tasks: install.yml
@@ -23,7 +36,7 @@
 - name: Note whether this host needs an upgrade
   ansible.builtin.set_fact:
     failoverd_needs_upgrade: >-
-      {{ failoverd_from_files is changed or failoverd_from_manager is changed
+      {{ failoverd_from_files.changed or failoverd_from_manager.changed
          or inventory_hostname in failoverd_plan.outdated }}
 
 - name: Upgrade one member after the other

@@ -3,7 +3,7 @@
 ---
 # The plan has the configuration. The next task reports any failure.
 - name: Decide on the steps # noqa: run-once[task]
-  ansible.legacy.failoverd_plan:
+  failoverd_plan:
     group: "{{ failoverd_group }}"
     cluster: "{{ failoverd_cluster }}"
     settings: "{{ failoverd_settings }}"
@@ -17,7 +17,7 @@
   ignore_errors: true
 
 - name: Show the plan # noqa: run-once[task]
-  ansible.legacy.failoverd_plan:
+  failoverd_plan:
     report: "{{ failoverd_plan.report | default({'refusal': failoverd_plan.msg | default('')}) }}"
   run_once: true
   when: failoverd_shows_diff | default(true) or 'has_steps' not in failoverd_plan

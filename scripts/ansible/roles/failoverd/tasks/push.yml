@@ -7,7 +7,7 @@
     failoverd_begun: "{{ hostvars[failoverd_plan.leader].failoverd_push_begun }}"
   block:
     - name: Begin the push
-      ansible.legacy.failoverd_member:
+      failoverd_member:
         step: push
         timeout: "{{ failoverd_timeout }}"
         text: "{{ failoverd_push.text }}"
@@ -19,14 +19,14 @@
       no_log: true
 
     - name: Accept the push
-      ansible.legacy.failoverd_member:
+      failoverd_member:
         step: accept
         timeout: "{{ failoverd_timeout }}"
         invitation: "{{ failoverd_begun.invitations[failoverd_name | string] }}"
       when: failoverd_name | string in failoverd_begun.invitations
 
     - name: Wait until all members have switched
-      ansible.legacy.failoverd_member:
+      failoverd_member:
         step: await_push
         timeout: "{{ failoverd_timeout }}"
         error: "{{ failoverd_begun.error | default(omit) }}"

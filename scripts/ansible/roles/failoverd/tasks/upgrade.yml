@@ -6,7 +6,7 @@
   when: inventory_hostname == failoverd_turn
   block:
     - name: Wait until the cluster is ready for an upgrade
-      ansible.legacy.failoverd_member:
+      failoverd_member:
         step: settle
         timeout: "{{ failoverd_timeout }}"
         members: "{{ failoverd_plan.reachable }}"
@@ -17,7 +17,7 @@
         failoverd_is_trial: false
 
     - name: Make sure that the new program runs, and that the cluster is well
-      ansible.legacy.failoverd_member:
+      failoverd_member:
         step: reload
         timeout: "{{ failoverd_timeout }}"
         members: "{{ failoverd_plan.reachable }}"
