@@ -180,9 +180,11 @@ def a_shutdown_waits_as_long_as_the_configuration_needs(program, place):
 
 def check_notices_that_it_would_not_start_at_boot(program):
     told = "does not start when this host boots: sc.exe config failoverd start= auto"
-    run("sc", "config", "failoverd", "start=", "demand")
+    # Wine's sc cannot change a service.
+    run(program, "service", "uninstall")
+    run("sc", "create", "failoverd", "binpath=", "failoverd.exe", "start=", "demand")
     assert told in run(program, "check", expected=None)
-    run("sc", "config", "failoverd", "start=", "auto")
+    run(program, "service", "install")
     assert told not in run(program, "check", expected=None)
 
 

@@ -60,6 +60,20 @@ def test_the_manual_has_every_variable_and_the_examples_of_the_role():
     assert load("example/playbook.yml") == yaml.safe_load(MANUAL.block("gather_facts"))
 
 
+def test_a_play_whose_hosts_do_not_wait_for_each_other_is_refused(tmp_path):
+    settings = {"HOME": str(tmp_path), "ANSIBLE_ROLES_PATH": str(ROLE.parent)}
+    done = subprocess.run(
+        "ansible-playbook -i inventory.yml playbook.yml --check --connection local --limit alpha "
+        "-e ansible_become=false -e ansible_python_interpreter=/usr/bin/python3".split(),
+        cwd=ROLE / "example",
+        env={**os.environ, "LC_ALL": "C.UTF-8", "ANSIBLE_STRATEGY": "free", **settings},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+    )
+    assert done.returncode != 0 and "needs the strategy linear" in done.stdout, done.stdout
+
+
 def fresh(name):
     inventory = {"address": f"10.0.0.{len(name)}", "witness": False, "settings": {}}
     place = {"host": name, "name": name, "leaves": False, "is_seen": True, "is_left_out": False}
