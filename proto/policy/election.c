@@ -408,10 +408,12 @@ void election_released(struct step *step, uint8_t r)
 	if (claim->forced || claim->reason == RELEASE_FAILED || claim->reason == RELEASE_UNFIT ||
 	    claim->reason == RELEASE_NETWORK)
 		flapping_lose(role, claim->epoch);
-	/* Let another node try first. */
+	/* Another node tries first. An operator's stop says nothing against this node, so the next
+	 * start goes to the best node, however soon it comes. */
 	struct span pause = span_times(heartbeat, 2);
 	pause = span_plus(pause, step_jitter(step, pause));
-	claim->policy.seek_after = instant_plus(step->now, pause);
+	const bool was_stopped = claim->reason == RELEASE_STOP && !claim->forced;
+	claim->policy.seek_after = was_stopped ? step->now : instant_plus(step->now, pause);
 	if (claim->successor != 0) {
 		role->handed_epoch = claim->epoch;
 		role->successor = claim->successor;

@@ -192,8 +192,6 @@ def test_a_role_with_replicated_data_goes_where_its_dry_run_says(cluster):
     assert "web would move from beta to alpha." in said
     pair.in_sync(cluster.alpha)
     do(cluster, "stop", "web", "--wait")
-    pause = cluster.alpha.status()["clock_ms"] + 4 * cluster.w1.status()["timing"]["heartbeat_ms"]
-    until(lambda: cluster.alpha.status()["clock_ms"] > pause, "alpha no longer lets beta go first")
     assert "web would start on alpha." in come_true(cluster, "start", "web")
 
 
