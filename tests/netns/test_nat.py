@@ -317,7 +317,7 @@ def assert_done(*programs):
 def test_init_behind_nat_connects_to_a_witness_whose_address_is_mapped(make):
     cluster = make(NatCluster)
     forget_files(cluster, *cluster.members)
-    words = f"--cluster-name lab --members 3 --address 10.77.0.11 --connect {PUBLIC}".split()
+    words = f"--cluster-name lab --members 3 --address 10.77.0.11 --connect-to {PUBLIC}".split()
     init = begin(cluster, "alpha", "init", *words)
     of_node, of_witness = commands_of(init)
     witness = begin(cluster, "w1", *of_witness, "--witness")
@@ -337,7 +337,7 @@ def test_a_stranger_does_not_end_the_wait_of_an_invited_witness(make):
     cluster.start("alpha", "beta")
     cluster.settle()
     with Remote(cluster) as remote:
-        invite = remote.start("alpha", "--connect", PUBLIC, verb="invite")
+        invite = remote.start("alpha", "--connect-to", PUBLIC, verb="invite")
         invite.is_expected_to_end = True
         (words,) = commands_of(invite)
         invite.kill(signal.SIGSTOP)
@@ -355,7 +355,7 @@ def test_a_stranger_does_not_end_the_wait_of_an_invited_witness(make):
 def test_a_masqueraded_node_joins_a_host_whose_address_is_mapped(make):
     cluster = make(NatCluster)
     forget_files(cluster, *cluster.members)
-    words = f"--cluster-name lab --members 2 --address {PUBLIC} --listen {PRIVATE}".split()
+    words = f"--cluster-name lab --members 2 --address {PUBLIC} --listen-on {PRIVATE}".split()
     init = begin(cluster, "w1", "init", *words)
     (words,) = commands_of(init)
 

@@ -196,7 +196,7 @@ static void ended(void *context, const char *why)
 		    "command %s",
 		    why, guest->settings.port,
 		    guest->settings.take_step != NULL ? "a remote login: -- ssh root@%m"
-						      : "the option --connect");
+						      : "the option --connect-to");
 	fail(guest, CODE_DENIED, text);
 }
 

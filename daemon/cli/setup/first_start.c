@@ -31,7 +31,7 @@ const struct cli_option name_option = {
     .name = "--name", .value = "NAME", .help = "name of this host in the cluster (its host name)"};
 const struct cli_option address_option = {
     .name = "--address", .value = "ADDRESS,...", .help = "where the other members reach this host"};
-const struct cli_option listen_option = {.name = "--listen",
+const struct cli_option listen_option = {.name = "--listen-on",
                                          .value = "ADDRESS,...",
                                          .help = "own addresses to which a NAT maps --address"};
 
@@ -295,7 +295,7 @@ enum code first_start_listen(const struct options *options, struct join_guest *s
 		return code;
 	if (local.address_count != self->address_count)
 		return error_set(error, CODE_INVALID,
-		                 "--listen needs --address, with the same number of addresses");
+		                 "--listen-on needs --address, with the same number of addresses");
 	self->listen_count = local.address_count;
 	memcpy(self->listen, local.addresses, local.address_count * sizeof *self->listen);
 	return CODE_OK;

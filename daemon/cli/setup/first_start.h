@@ -18,7 +18,7 @@ extern const struct cli_option name_option, address_option, listen_option, start
  * with files that the service would not read. */
 enum code first_start_is_possible(const struct options *options, struct error *error);
 
-/* Adds the addresses of --listen to `self`, which has its other addresses already. CODE_INVALID:
+/* Adds the addresses of --listen-on to `self`, which has its other addresses already. CODE_INVALID:
  * they do not match those. */
 enum code first_start_listen(const struct options *options, struct join_guest *self,
                              struct error *error);

@@ -285,7 +285,7 @@ void invitation_place(struct invitation *invitation, const struct config_member 
 	invitation->local_address = *config_local_address(self, path);
 }
 
-const struct cli_option connect_option = {.name = "--connect",
+const struct cli_option connect_option = {.name = "--connect-to",
                                           .value = "ADDRESS",
                                           .help =
                                               "of a host that cannot reach this one across NAT"};

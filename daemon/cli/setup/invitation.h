@@ -34,7 +34,7 @@ void compose_member(struct buffer *out, const struct join_guest *member, bool ha
 
 extern const struct cli_option connect_option;
 
-/* Reads --connect into `address`, which stays unchanged without it. CODE_INVALID: no address. */
+/* Reads --connect-to into `address`, which stays unchanged without it. CODE_INVALID: no address. */
 enum code invitation_connect_to(const struct options *options, struct address *address,
                                 struct error *error);
 
@@ -45,7 +45,7 @@ struct invitation {
 	const char *command;                   /* for messages */
 	const char *config;                    /* the file */
 	struct address address, local_address; /* see invitation_place */
-	struct address connect_to; /* of the last guest, from --connect; family 0: none */
+	struct address connect_to; /* of the last guest, from --connect-to; family 0: none */
 	uint16_t port;
 	uint8_t count;   /* of guests; 0: the file is written at once */
 	bool starts;     /* the guests are to start their daemons */
