@@ -37,8 +37,9 @@ struct control_client {
 	bool is_unreadable; /* see platform_access_screen */
 	bool admin;
 	unsigned kept;
-	uint64_t heard; /* loop time */
-	size_t have;    /* bytes of `line` */
+	uint64_t heard;    /* loop time */
+	size_t have;       /* bytes of `line` */
+	bool expects_many; /* see control_expect_many */
 	char line[CONTROL_LINE_BYTES];
 };
 
@@ -163,6 +164,23 @@ static void reply_sent(uv_write_t *write, int status)
 		drop_for_error(client, status);
 }
 
+static bool has_room(const struct control_client *client, size_t length)
+{
+	const struct control *control = client->control;
+	size_t all = length;
+
+	if (client->pipe.write_queue_size + length <= CONTROL_WAITING_BYTES)
+		return true;
+	for (unsigned i = 0; i < control->client_count; i++)
+		all += control->clients[i]->pipe.write_queue_size;
+	return client->expects_many && all <= CONTROL_SHARED_BYTES;
+}
+
+void control_expect_many(struct control_client *client)
+{
+	client->expects_many = true;
+}
+
 void control_reply(struct control_client *client, const char *text)
 {
 	const size_t length = strlen(text);
@@ -173,7 +191,7 @@ void control_reply(struct control_client *client, const char *text)
 		return;
 	if (client->control->hooks.replied != NULL)
 		client->control->hooks.replied(client->control->hooks.context, client, text);
-	if (client->pipe.write_queue_size + length > CONTROL_WAITING_BYTES) {
+	if (!has_room(client, length)) {
 		control_drop(client);
 		return;
 	}

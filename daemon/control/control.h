@@ -19,6 +19,8 @@ enum {
 	CONTROL_LINE_BYTES = 4096, /* four times the longest request */
 	/* Answers that a client has not read yet; more, and it is dropped. */
 	CONTROL_WAITING_BYTES = 512 * 1024,
+	/* The limit for all clients together if one expects many: twice 16 journals. */
+	CONTROL_SHARED_BYTES = 6 * 1024 * 1024,
 	CONTROL_IDLE_MS = 10000,
 };
 
@@ -49,6 +51,9 @@ enum code control_open(struct control **control, uv_loop_t *loop, const char *pa
 
 /* Copies `text` (one JSON text, no line end) and sends it. */
 void control_reply(struct control_client *client, const char *text);
+/* Lets more than CONTROL_WAITING_BYTES wait for this client, because the answers of all members may
+ * arrive faster than it can parse them. */
+void control_expect_many(struct control_client *client);
 /* Prints, sends and frees `json`. */
 void control_reply_json(struct control_client *client, struct cJSON *json);
 /* Answers {"ok":true,"text":...}. */

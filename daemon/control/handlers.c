@@ -507,6 +507,7 @@ void handle_ask(const struct call *call)
 	members |= (uint16_t)(1U << setup->self);
 	if (passive != NO_MEMBER)
 		members &= (uint16_t) ~(1U << passive);
+	control_expect_many(call->client);
 	announce(setup, call->daemon->config->cluster, call->client, members);
 	for (uint8_t i = 0; i < setup->member_count; i++)
 		if ((members & 1U << i) != 0)

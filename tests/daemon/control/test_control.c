@@ -48,6 +48,8 @@ static void on_line(void *context, struct control_client *client, const char *li
 		text[sizeof text - 1] = '\0';
 		for (unsigned i = 0; i < 20; i++)
 			control_reply(client, text);
+	} else if (strcmp(line, "many") == 0) {
+		control_expect_many(client);
 	} else if (strcmp(line, "slow") == 0) {
 		for (const uint64_t end = uv_hrtime() + 1000000; uv_hrtime() < end;)
 			;
@@ -340,6 +342,29 @@ START_TEST(a_client_that_does_not_read_is_dropped)
 }
 END_TEST
 
+START_TEST(a_client_that_expects_many_answers_is_dropped_only_at_the_shared_limit)
+{
+	struct bench bench;
+	int fd;
+
+	open_bench(&bench);
+	fd = connect_to(&bench);
+	say(fd, "many\nmuch\nmuch\n");
+	while (bench.lines < 3 && bench.gone == 0)
+		(void)uv_run(&bench.loop, UV_RUN_ONCE);
+	(void)uv_run(&bench.loop, UV_RUN_NOWAIT);
+	ck_assert_uint_eq(bench.gone, 0);
+	say(fd, "much\nmuch\nmuch\nmuch\n");
+	while (bench.lines < 7 && bench.gone == 0)
+		(void)uv_run(&bench.loop, UV_RUN_ONCE);
+	for (unsigned turn = 0; turn < 10; turn++)
+		(void)uv_run(&bench.loop, UV_RUN_NOWAIT);
+	ck_assert_uint_eq(bench.gone, 1);
+	(void)close(fd);
+	close_bench(&bench);
+}
+END_TEST
+
 START_TEST(one_client_too_many_is_refused_and_the_others_stay)
 {
 	struct bench bench;
@@ -442,6 +467,7 @@ int main(void)
 	    a_refusal_is_quoted_json_and_the_end,
 	    a_line_without_end_is_refused_at_the_limit,
 	    a_client_that_does_not_read_is_dropped,
+	    a_client_that_expects_many_answers_is_dropped_only_at_the_shared_limit,
 	    one_client_too_many_is_refused_and_the_others_stay,
 	    a_client_that_says_nothing_is_dropped_unless_it_is_kept,
 	    a_client_that_has_asked_and_shut_its_side_still_gets_the_answer,
