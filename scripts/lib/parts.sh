@@ -91,7 +91,8 @@ install_for() {
 		"${packages_runners[@]}" ${more[@]+"${more[@]}"}
 	[[ ! " $* " =~ \ (fuzz|sanitizers) ]] || need_sanitizers
 	[[ " ${more[*]:-} " != *" ipmitool "* ]] || need_fence_agent
-	[[ ! " $* " =~ program\  || $set = ci ]] || need_if_offered chromium
+	[[ ! " $* " =~ (program|services|netns|mixed)\  || $set =~ ci|quick ]] ||
+		need_if_offered chromium
 	[[ " $* " != *" contracts "* ]] || need_if_offered frama-c-base why3 cvc4
 	# The package depends on the daemons of Pacemaker and Corosync, which Debian would start.
 	[[ ! " $* " =~ \ (oracle|mutants)\  ]] || need_unpacked pacemaker pacemaker-cli-utils

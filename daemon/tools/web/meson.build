@@ -4,10 +4,8 @@ microhttpd = dependency('libmicrohttpd', version: '>=0.9.71', required: false,
   allow_fallback: host_machine.system() == 'windows')
 has_web = microhttpd.found() and not get_option('static')
 summary('failoverd web', has_web, bool_yn: true)
+subdir('page')
 if has_web
-  dashboard = custom_target('dashboard',
-    input: ['dashboard.html', 'dashboard.css', 'elements.js', 'dashboard.js'],
-    output: 'dashboard.c', capture: true, command: [find_program('page.py'), '@INPUT@'])
   web = declare_dependency(dependencies: [daemon, microhttpd, dependency('threads')],
     link_with: static_library('web', 'hosts.c', 'metrics.c', 'outages.c', 'site.c', dashboard,
       dependencies: [daemon, microhttpd]))

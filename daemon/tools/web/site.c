@@ -420,6 +420,7 @@ static enum MHD_Result answer_events(struct site *site, struct MHD_Connection *c
 		return send_text(connection, MHD_HTTP_SERVICE_UNAVAILABLE, &text);
 	}
 	set_header(response, "Content-Type", "text/event-stream");
+	set_header(response, "X-Accel-Buffering", "no"); /* or nginx would hold the events back */
 	set_header(response, "Cache-Control", "no-store");
 	return send_response(connection, MHD_HTTP_OK, response);
 }

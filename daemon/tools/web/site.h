@@ -14,8 +14,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 
-/* One self-contained page, which the build makes from dashboard.html, dashboard.css and the
- * scripts. */
+/* One self-contained page, which the build makes from the folder page/. */
 const char *dashboard_page(void);
 /* A Content-Security-Policy that allows only the script and style of that page. */
 const char *dashboard_policy(void);

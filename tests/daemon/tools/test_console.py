@@ -19,8 +19,8 @@ from pathlib import Path
 
 import pytest
 
-from chromium import PROGRAM, browse
 from conftest import lent
+from lab.chromium import PROGRAM, browse
 from lab.console import Console, install
 from lab.loopback import DONE, PATIENCE, REFUSED, Cluster, background, free_port, runs, until
 

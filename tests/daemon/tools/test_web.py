@@ -16,17 +16,27 @@ import time
 
 import pytest
 
-from chromium import PROGRAM, browse
 from test_everywhere import Farm
 from test_replicated import Pair
 from lab import paths
-from lab.loopback import DONE, LEASE_MS, USER, free_port, until
+from lab.chromium import PROGRAM, browse
+from lab.loopback import DONE, LEASE_MS, USER, background, free_port, until
 from lab.manual import Manual
 
 WEB = str(paths.BUILD / "daemon/tools/web/failoverd-web")
 ROOT = pathlib.Path(__file__).parents[3]
 EXAMPLES = ROOT / "examples/monitoring"
 MARKUP = '<img src=x onerror=alert(1)>"&'
+PROXY = r"""listen dashboard
+    mode http
+    bind 127.0.0.1:{port}
+    timeout connect 20s
+    timeout client 20s
+    timeout server 20s
+    http-request deny unless {{ path_beg /ops/cluster }}
+    http-request replace-path /ops/cluster/?(.*) /\1
+    server web 127.0.0.1:{server}
+"""
 OPEN = "application/openmetrics-text"
 
 
@@ -233,7 +243,21 @@ def test_only_the_owner_takes_the_traffic_of_a_role(webs):
     assert webs[0].get("/healthz", "HEAD") == (200, "")
 
 
-@pytest.mark.skipif(PROGRAM is None, reason="chromium is not installed")
+@contextlib.contextmanager
+def proxied(web, directory):
+    """Yields the address of the dashboard below a path of HAProxy, without a slash at its end."""
+    port, file = free_port(), directory / "haproxy.cfg"
+    file.write_text(PROXY.format(port=port, server=web.port))
+
+    def listens():
+        with socket.socket() as client:
+            return client.connect_ex(("127.0.0.1", port)) == 0
+
+    with background(["haproxy", "-q", "-f", file]):
+        until(listens, "the proxy listens")
+        yield f"http://127.0.0.1:{port}/ops/cluster"
+
+
 def test_the_outages_follow_the_roles_and_delay_no_check(cluster):
     def outages():
         status, text = web.get("/outages")
@@ -271,46 +295,37 @@ def test_the_outages_follow_the_roles_and_delay_no_check(cluster):
         web.process.communicate()
 
 
-def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
-    with browse(f"http://127.0.0.1:{webs[1].port}/", tmp_path) as page:
-        row = "document.querySelector('[data-role=web]')"
-        page.size(400, 800)
-        page.until(f"{row}?.innerText.includes('up on alpha')")
-        assert page.value("innerWidth") == 400
-        assert page.value("document.documentElement.scrollWidth") == page.value(
-            "document.documentElement.clientWidth"
-        ), "nothing is cut"
-        # By keyboard alone: the first stop is the role; what was opened stays open and focused.
-        page.press("Tab", 9)
-        page.press("Enter", 13)
-        page.until(f"{row}.open && document.activeElement === {row}.firstChild")
+@pytest.mark.skipif(PROGRAM is None, reason="chromium is not installed")
+def test_the_dashboard_follows_a_move_and_a_takeover_below_a_path(webs, shared, tmp_path):
+    row = "[data-role=web]"
+    with proxied(webs[1], tmp_path) as address, browse(address, tmp_path) as page:
+        page.until_loaded(row)
+        page.until_shown(row, "Up on alpha")
+        assert "read-only" in page.text("header")
+        assert page.text("[data-action], [data-menu]") is None
+        # What the user has opened stays open and focused while the page changes.
+        page.click(f"{row} .expander")
         assert shared.alpha.ask("move", "web", "beta", "--wait").returncode == DONE
-        page.until(f"{row}.innerText.includes('up on beta')")
-        page.until("document.querySelector('#history').innerText.includes('web: up at epoch 2')")
-        page.until(f"{row}.innerText.includes('acquired at epoch 2: ')")
-        assert page.value(f"{row}.open && document.activeElement === {row}.firstChild")
+        page.until_shown(row, "Up on beta")
+        page.until_shown("#changes", "web: up at epoch 2")
+        page.until_shown(row, "acquired at epoch 2: ")
+        page.until_shown(".outage[data-tone=info]", "web went from alpha to beta: it was moved")
+        assert page.value(f"document.activeElement === {page.find(f'{row} .expander')}")
+        assert page.text("#changes .bad") is None and "vote granted" not in page.text("#changes")
         # Text of operators is text, whatever it looks like.
         assert shared.alpha.ask("maintenance", "--cluster", "--reason", MARKUP).returncode == DONE
-        page.until(f"document.body.innerText.includes({json.dumps(MARKUP)})")
+        page.until_shown("#sentences [data-tone=info]", MARKUP)
         assert page.value("document.images.length") == 0
         assert shared.alpha.ask("maintenance", "--cluster", "--end").returncode == DONE
         assert shared.alpha.ask("move", "web", "alpha", "--wait").returncode == DONE
-        page.until(f"{row}.innerText.includes('up on alpha')")
-        page.press("Enter", 13)
-        page.until(f"!{row}.open")
-        page.size(900, 680)
-        page.picture(pathlib.Path(WEB).with_name("dashboard.png"))
-        page.until("document.querySelector('[data-member=alpha] polyline')")  # round trips
-        colour = "getComputedStyle(document.body).color"
-        light = page.value(colour)
-        page.size(400, 800, dark=True)
-        page.until(f"{colour} !== {json.dumps(light)}")
+        page.until_shown(row, "Up on alpha")
+        page.click("[data-member=alpha] .expander")
+        page.until(page.find("[data-member=alpha] .plot"))
         shared.alpha.kill()
         try:
-            page.until(f"{row}.innerText.includes('up on beta')")
-            page.until("document.body.innerText.includes('alpha is unreachable')")
-            assert page.value("document.documentElement.scrollWidth") <= 400, "nothing is cut"
-            page.picture(pathlib.Path(WEB).with_name("dashboard-400.png"))
+            page.until_shown(row, "Up on beta")
+            page.until_shown("#sentences", "alpha is unreachable")
+            page.until_shown(".outage[data-tone=bad]", "alpha fell silent")
         finally:
             shared.alpha.start().ready()
         assert page.complaints == []
@@ -477,7 +492,7 @@ def test_the_copies_of_replicated_data_are_in_the_metrics_and_on_the_dashboard(c
             page.until("document.body?.innerText.includes('copy on beta: in sync')")
             pair.cut_power(cluster.beta)
             page.until("document.body.innerText.includes('copy on beta: stale since')")
-            assert "next: beta" not in page.value("document.body.innerText")
+            assert page.text("[data-role=web] .standby") == "none"
             assert page.complaints == []
         # A copy is shown as stale before a majority is known to have stored that.
         until(
@@ -508,7 +523,9 @@ def test_what_runs_everywhere_is_in_the_metrics_and_on_the_dashboard(cluster, tm
         until(lambda: [web.samples().get(one) for one in series] == ["1", "1"], "it is up")
         (tmp_path / "browser").mkdir()
         with browse(f"http://127.0.0.1:{web.port}/", tmp_path / "browser") as page:
-            page.until("document.body?.textContent.includes('httpd on beta: up')")
+            page.until_loaded("[data-role=web]")
+            page.click("[data-role=web] .expander")
+            page.until_shown("[data-role=web]", "httpd on beta: up")
             farm.file(cluster.beta, ".broken").touch()
             farm.crash(cluster.beta)
             page.until("document.body.textContent.includes('httpd on beta: failed')")

@@ -12,6 +12,8 @@ import shutil
 import subprocess
 import time
 
+from . import paths
+
 PROGRAM = shutil.which("chromium")
 PATIENCE = 30.0  # s
 
@@ -24,6 +26,8 @@ class Page:
         self.session, self.last, self.rest = None, 0, b""
         #: What the console and the browser complained of.
         self.complaints = []
+        #: An expression for the document in which selectors are looked up, such as that of a frame.
+        self.document = "document"
 
     def receive(self, end):
         while b"\0" not in self.rest:
@@ -42,7 +46,8 @@ class Page:
             self.complaints.append(message["params"])
         return message
 
-    def call(self, method, **parameters):
+    def send(self, method, **parameters):
+        """Returns the answer, which may be an error."""
         self.last += 1
         message = {"id": self.last, "method": method, "params": parameters}
         if self.session:
@@ -51,6 +56,10 @@ class Page:
         end = time.monotonic() + PATIENCE
         while (answer := self.receive(end)).get("id") != self.last:
             pass
+        return answer
+
+    def call(self, method, **parameters):
+        answer = self.send(method, **parameters)
         assert "error" not in answer, answer
         return answer["result"]
 
@@ -89,7 +98,51 @@ class Page:
             const look = () => ({expression}) ? done(true) : Date.now() > end ? done(false)
                 : setTimeout(look, 20);
             look(); }})""")
-        assert done, f"not in time: {expression}; there is: {self.value('document.body.innerText')}"
+        assert done, f"not in time: {expression}; there is: {self.text()}"
+
+    def text(self, selector="body"):
+        """What the element shows; None if there is no such element."""
+        return self.value(f"{self.find(selector)}?.innerText")
+
+    def find(self, selector):
+        """An expression for the first such element."""
+        return f"{self.document}?.querySelector({json.dumps(selector)})"
+
+    def until_shown(self, selector, text=""):
+        self.until(f"{self.find(selector)}?.innerText.includes({json.dumps(text)})")
+
+    def until_loaded(self, selector):
+        """Waits for a visible element of a document that is still to be loaded. `until` cannot do
+        that, because its script ends with the document in which it began."""
+        end = time.monotonic() + PATIENCE
+        visible = f"Boolean({self.find(selector)}?.offsetWidth)"
+        while (
+            not self.send("Runtime.evaluate", expression=visible)
+            .get("result", {})
+            .get("result", {})
+            .get("value")
+        ):
+            assert time.monotonic() < end, (
+                f"no {selector} in {self.value('document.body.innerText')}"
+            )
+            time.sleep(0.1)
+
+    def click(self, selector):
+        """With the mouse, so that it fails if the element is covered or inert."""
+        self.until(self.find(selector))
+        x, y = self.value(f"""(element => {{
+            element.scrollIntoView({{block: "center"}});
+            const box = element.getBoundingClientRect();
+            const frame = element.ownerDocument.defaultView.frameElement?.getBoundingClientRect();
+            return [box.x + box.width / 2 + (frame?.x || 0),
+                box.y + box.height / 2 + (frame?.y || 0)];
+            }})({self.find(selector)})""")
+        for kind in ("mousePressed", "mouseReleased"):
+            self.call("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=1)
+
+    def type(self, selector, text):
+        self.click(selector)
+        self.call("Input.insertText", text=text)
 
     def press(self, key, code):
         text = {"Enter": "\r"}.get(key, "")
@@ -103,8 +156,11 @@ class Page:
                 text=text if kind == "keyDown" else "",
             )
 
-    def picture(self, path):
-        data = self.call("Page.captureScreenshot", format="png")["data"]
+    def picture(self, path, is_whole=False):
+        """Of what fits the window, or of the whole page."""
+        size = self.call("Page.getLayoutMetrics")["cssContentSize"]
+        whole = {"clip": {**size, "scale": 1}, "captureBeyondViewport": True} if is_whole else {}
+        data = self.call("Page.captureScreenshot", format="png", **whole)["data"]
         path.write_bytes(base64.b64decode(data))
 
 
@@ -118,14 +174,18 @@ def high_pipe():
 
 
 @contextlib.contextmanager
-def browse(address, directory):
-    """Yields the page; what the browser writes goes to `directory`."""
+def browse(address, directory, host=None):
+    """Yields the page; what the browser writes goes to `directory`. With `host`, the browser has
+    the network of that machine of the lab, but survives the loss of its power."""
     command_out, command_in = high_pipe()
     event_out, event_in = high_pipe()
     words = [
+        *([paths.tool("host"), "plumb", str(host.pid)] if host else []),
         PROGRAM,
         "--headless=new",
-        "--no-sandbox",
+        *(["--no-sandbox"] if os.geteuid() == 0 else []),
+        "--disable-quic",
+        "--hide-scrollbars",
         "--disable-gpu",
         "--disable-dev-shm-usage",
         "--remote-debugging-pipe",

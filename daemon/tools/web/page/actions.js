@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+// The actions that the page offers. Each is one command of failoverd(8), and these tables only
+// decide where it is offered: the command itself refuses what is not allowed or not safe.
+//
+// An action has a `name`, a `verb` for its buttons, and these functions of its subject, which is a
+// role, a resource, a member or the status: `applies`, `title`, optionally `fields` and a `preface`
+// to its dry run, and `words`, which also gets the values of the fields.
+// An action with `isQuery` changes nothing, and runs at once.
+// Any other runs with --dry-run first, and with --wait afterwards if it `waits`.
+
+function offered(actions, subject) {
+	const isAllowed = state.canAct && state.connection === "live";
+	return isAllowed ? actions.filter(action => action.applies(subject)) : [];
+}
+
+function hasQuorum() {
+	return state.status.quorum.seen;
+}
+
+function option(name, value) {
+	return value.trim() ? [`${name}=${value.trim()}`] : [];
+}
+
+// --- maintenance of a role, a resource or the cluster
+
+function maintenanceActions({ isActive, canBegin, word, name }) {
+	const lengths = [["10m", "10 minutes"], ["30m", "30 minutes"], ["1h", "1 hour"],
+		["4h", "4 hours"]];
+	return [{
+		name: "maintenance", verb: "Begin maintenance",
+		applies: subject => !isActive(subject) && canBegin(subject),
+		title: subject => `Begin a maintenance of ${name(subject)}`,
+		fields: () => [
+			{ name: "length", title: "For", value: "30m",
+				choices: lengths.map(([value, text]) => ({ value, text })) },
+			{ name: "reason", title: "Reason", value: "", hint: "Other operators see this text." }],
+		words: (subject, { length, reason }) =>
+			["maintenance", word(subject), `--for=${length}`, ...option("--reason", reason)],
+	}, {
+		name: "end-maintenance", verb: "End maintenance", applies: isActive,
+		title: subject => `End the maintenance of ${name(subject)}`,
+		words: subject => ["maintenance", word(subject), "--end"],
+	}];
+}
+
+function ownMaintenanceActions(canBegin) {
+	return maintenanceActions({
+		isActive: subject => subject.maintenance_ms !== null, canBegin,
+		word: subject => subject.name, name: subject => subject.name,
+	});
+}
+
+// An action whose command takes nothing but the name of its subject.
+function simpleAction(name, verb, applies, more) {
+	return {
+		name, verb, applies, title: subject => `${verb} ${subject.name}`,
+		words: subject => [name, subject.name], ...more,
+	};
+}
+
+// --- roles and resources
+
+function targetsOf(role) {
+	return role.nodes.filter(node => node.member !== role.owner);
+}
+
+// The user always confirms a named node, so the move goes where its dry run said.
+function targetField(role) {
+	const ready = targetsOf(role).filter(node => node.ready).map(node => node.member);
+	return {
+		name: "target", title: "Move to", value: ready.includes(role.next) ? role.next : ready[0],
+		choices: targetsOf(role).map(node => ({
+			value: node.member, text: `${node.member} (${nodeState(node, role)[1]})`,
+			isDisabled: !node.ready,
+		})),
+	};
+}
+
+function hasSomethingToClear(role) {
+	const isQuarantined = node =>
+		state.status.members.some(one => one.name === node.member && one.quarantine_ms > 0);
+	return role.nodes.some(node => node.failures > 0 || isQuarantined(node)) ||
+		[...role.resources, ...role.instances || []].some(one => one.state === "failed") ||
+		role.replication?.copies.some(copy => copy.kept_aside);
+}
+
+function isOwned(role) {
+	return Boolean(role.owner) && role.wanted === "started" && !role.planned;
+}
+
+const ROLE_ACTIONS = [
+	simpleAction("move", "Move", role => hasQuorum() && isOwned(role) && !role.with &&
+		targetsOf(role).some(node => node.ready), {
+		waits: true, fields: role => [targetField(role)],
+		preface: () => "These roles would stop, and start again on these nodes",
+		words: (role, { target }) => ["move", role.name, target],
+	}),
+	simpleAction("start", "Start", role => hasQuorum() && role.wanted === "stopped",
+		{ waits: true }),
+	simpleAction("restart", "Restart", role => isOwned(role) && role.phase !== "stopping"),
+	simpleAction("clear", "Clear failures", hasSomethingToClear,
+		{ title: role => `Clear the failures of ${role.name}` }),
+	...ownMaintenanceActions(isOwned),
+	simpleAction("stop", "Stop", role => hasQuorum() && role.wanted === "started",
+		{ waits: true, isDanger: true }),
+];
+
+// A role hides a resource of the same name from the commands.
+function isOperable(resource) {
+	return isOwned(resource.role) && !knownRoles().some(role => role.name === resource.name);
+}
+
+const RESOURCE_ACTIONS = [simpleAction("restart", "Restart", isOperable),
+	...ownMaintenanceActions(isOperable)];
+
+// --- members and the cluster
+
+function whatIfAction(verb, applies, chosenOf) {
+	return {
+		name: "what-if", verb, applies, isQuery: true, title: () => "What if members failed?",
+		fields: subject => [{
+			name: "members", title: "Failing members", value: chosenOf(subject),
+			boxes: state.status.members.map(member => member.name),
+		}],
+		words: (_, { members }) => ["what-if", ...members],
+	};
+}
+
+// A paused node keeps the roles that were not moved away, and can be drained again.
+function canDrain(member) {
+	return member.kind === "node" && isReachable(member) &&
+		(!member.paused || knownRoles().some(role => role.owner === member.name));
+}
+
+const MEMBER_ACTIONS = [
+	simpleAction("drain", "Drain", canDrain, {
+		preface: member => `${member.name} would be paused, and its roles would go to these nodes`,
+	}),
+	simpleAction("resume", "Resume", member => member.paused && isReachable(member), {
+		fields: () => [{ name: "roles", title: "Roles", value: "stay", choices: [
+			{ value: "stay", text: "Move back only roles with failback" },
+			{ value: "return", text: "Move back all roles that prefer this node" }] }],
+		words: (member, { roles }) =>
+			["resume", member.name, ...roles === "return" ? ["--failback"] : []],
+	}),
+	whatIfAction("What if it failed?", isReachable, member => [member.name]),
+];
+
+// Commands are not accepted over the network, so each member has to be reached in another way.
+function reachChoices() {
+	const byHand = { value: "hand", text: "Show a command to type on each member",
+		words: ["--by-hand"] };
+	return [backend.isWindows ? { value: "winrm", text: "Through WinRM", words: [] } : {
+		value: "ssh", text: "Through SSH as root",
+		words: ["--", "ssh", "-o", "BatchMode=yes", "root@%m"],
+	}, byHand];
+}
+
+const ADD_ROLE = {
+	name: "add-role", verb: "Add role", isPrimary: true, applies: hasQuorum,
+	title: () => "Add a generic service role",
+	fields: status => {
+		const nodes = status.members.filter(one => one.kind === "node").map(one => one.name)
+			.sort((a, b) => (b === status.self) - (a === status.self));
+		return [
+			{ name: "service", title: "Service", value: "", isRequired: true,
+				hint: `A ${backend.isWindows ? "Windows service" : "systemd unit"} that is ` +
+					"installed on the nodes." },
+			{ name: "address", title: "Address", value: "", isRequired: true,
+				hint: "A free address in the network of the nodes." },
+			{ name: "role", title: "Role name", value: "",
+				hint: "By default, the role is named after the service." },
+			{ name: "dns", title: "DNS name", value: "",
+				hint: "The name has to resolve to the address." },
+			{ name: "nodes", title: "Nodes", value: nodes, boxes: nodes, isRequired: true },
+			{ name: "reach", title: "Reach the other members", value: reachChoices()[0].value,
+				choices: reachChoices() }];
+	},
+	words: (_, { service, address, role, dns, nodes, reach }) =>
+		["config", "add-role", service.trim(), address.trim(), ...option("--role-name", role),
+			...option("--dns-name", dns), `--nodes=${nodes.join(",")}`,
+			...reachChoices().find(choice => choice.value === reach).words],
+};
+
+const CLUSTER_ACTIONS = [
+	{
+		name: "check", verb: "Check all", applies: () => true, isQuery: true,
+		title: () => "Check all members", words: () => ["check", "--all"],
+	},
+	whatIfAction("What if", () => true, () => []),
+	...maintenanceActions({
+		isActive: status => status.maintenance !== null, canBegin: hasQuorum,
+		word: () => "--cluster", name: () => "the whole cluster",
+	}),
+	ADD_ROLE,
+];

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// The top of the page: the verdict, the actions on the whole cluster, and what needs attention.
+
+// What planned work causes is still shown, but it does not count as a failure.
+function sentencesOf(status) {
+	const unplanned = (list, tone) => list.filter(text => !status.planned.includes(text))
+		.map(text => [tone, text]);
+	return [...unplanned(status.problems, "bad"), ...unplanned(status.risks, "warn"),
+		...status.planned.map(text => ["info", text]), ...unplanned(status.warnings, "soft")];
+}
+
+// Returns a tone and a text.
+function verdict() {
+	if (state.connection !== "live")
+		return ["soft", state.connection === "lost" ? "Unknown" : "Connecting"];
+	const [tone] = sentencesOf(state.status)[0] || [];
+	const risk = state.status.single_point_of_failure ?
+		"One more failure would be an outage" : "Degraded";
+	const text = { bad: "Not healthy", warn: risk, info: "Planned work" }[tone];
+	return text ? [tone, text] : ["good", "Healthy"];
+}
+
+function viewHeader() {
+	const { status } = state;
+	const quorum = status?.quorum;
+	return h("header", null,
+		h("div", null,
+			h("div.title", null, h("h1", null, status?.cluster || "failoverd"),
+				h("p", { id: "verdict", role: "status" }, label(...verdict()))),
+			state.connection === "live" && h("p.soft", null,
+				`${quorum.voters_heard} of ${count(quorum.voters_total, "voter")} reachable, ` +
+				`${quorum.votes_needed} needed · seen by ${status.self}`,
+				state.canAct ? state.user && ` · acting as ${state.user}` : " · read-only")),
+		status && h("div.tools", null, offered(CLUSTER_ACTIONS, status).map(action =>
+			h("button.button", {
+				key: action.name, "data-action": action.name, class: action.isPrimary && "primary",
+				onclick: () => openDialog(action, status),
+			}, action.verb))));
+}
+
+function viewLoss() {
+	const since = state.status ? ` The page shows the state of ${moment(state.heardAt)}.` : "";
+	return state.connection === "lost" && h("div.alert.bad", { id: "loss", role: "alert" },
+		icon("bad"), h("div", null, h("b", null, state.loss.title), h("p", null, state.loss.text),
+			h("p", null, `What the cluster does now is not known here.${since}`)));
+}
+
+function viewNotice() {
+	const { tone, text } = state.notice || {};
+	return text && h("div.alert", { class: tone, id: "notice", role: "alert" }, icon(tone),
+		h("div.lines", null, text),
+		h("button.link", { onclick: () => change({ notice: null }) }, "Dismiss"));
+}
+
+function viewSentences() {
+	const sentences = sentencesOf(state.status);
+	return sentences.length > 0 && h("section.alert.list", {
+		class: sentences[0][0], "aria-label": "What needs attention",
+	}, shortList("sentences", "ul", sentences, 4, ([tone, text]) =>
+		h("li", { key: text, "data-tone": tone }, icon(tone), h("span", null, text))));
+}
