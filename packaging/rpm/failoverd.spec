@@ -54,6 +54,16 @@ Requires:       (failoverd or failoverd-witness)
 Serves the status of a failoverd cluster over HTTP: a page for browsers, metrics for Prometheus, and
 health checks for load balancers.
 
+%package -n cockpit-failoverd
+Summary:        Cockpit page for a failoverd cluster
+BuildArch:      noarch
+Requires:       failoverd = %{version}-%{release}
+Requires:       cockpit-bridge >= 239
+
+%description -n cockpit-failoverd
+Shows which role runs where, and moves, starts, stops and adds roles with the login and the rights of
+Cockpit.
+
 %package drivers
 Summary:        Drivers of failoverd for replicated data
 BuildArch:      noarch
@@ -185,6 +195,10 @@ fi
 %license LICENSE
 %{_datadir}/ansible/roles/failoverd
 %{_mandir}/man7/failoverd-ansible.7*
+
+%files -n cockpit-failoverd
+%license LICENSE
+%{_datadir}/cockpit/failoverd
 
 %files web
 %license LICENSE

@@ -10,6 +10,7 @@ import pytest
 from conftest import VERSION, run
 
 NAMES = [
+    "cockpit-failoverd",
     "failoverd",
     "failoverd-ansible",
     "failoverd-drivers",
