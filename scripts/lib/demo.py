@@ -24,10 +24,12 @@ from lab import (  # noqa: E402
     paths,
     why_impossible,
 )
+from lab.console import Console  # noqa: E402
 from nodes import database  # noqa: E402
 
 PAGE_PORT = 80
 ADDRESS = "10.77.0.100"
+CONSOLE_OPTIONS = ("--idle", "8h")
 TICK = 0.1  # one character of the picture
 IS_TERMINAL = sys.stdout.isatty()
 COLOURS = {"alpha": "32", "beta": "36", "bold": "1", "grey": "90", "red": "31"}
@@ -63,6 +65,13 @@ class Show:
             )
             sys.stdout.flush()
         print(flush=True)
+
+    def keep_running(self, console):
+        with console:
+            tell("Open the console in a browser. Its address works once:")
+            tell(f"  {paint(console.url, 'bold')}")
+            while True:
+                self.picture(6)
 
     def run(self, member, *words):
         """A command as an operator types it, and what it prints."""
@@ -160,8 +169,7 @@ class WebShow(Show):
         for member in self.cluster.members.values():
             tell(f"  {paths.FAILOVERD} status --run-dir {member.directory / 'run'}")
         tell("and move, stop, start, drain, resume in the same way.")
-        while True:
-            self.picture(6)
+        self.keep_running(Console(self.cluster.members["beta"], *CONSOLE_OPTIONS))
 
 
 class DatabaseShow(Show):
@@ -223,8 +231,9 @@ class DatabaseShow(Show):
         tell("In another terminal, as root, for failoverd or runuser -u postgres psql:")
         for name, container in self.cluster.containers.items():
             tell(f"  nsenter -a -t {container.first}    # {name}")
-        while True:
-            self.picture(6)
+        # The console sees the files of beta, but listens on the loopback of this machine.
+        enter = ["nsenter", "--mount", "--pid", "-t", str(self.cluster.containers["beta"].first)]
+        self.keep_running(Console(None, *CONSOLE_OPTIONS, program=[*enter, nodes.PROGRAM]))
 
 
 @contextlib.contextmanager

@@ -31,5 +31,5 @@ if host_machine.system() == 'linux'
   lab_tools += executable('stalls', 'stalls.c', dependencies: dependency('threads'))
   lab_tools += shared_library('wallclock', 'wallclock.c', include_directories: root)
   lab_tools += shared_library('netlock', 'netlock.c')
-  alias_target('lab', failoverd_exe, tools_exe, lab_tools)
+  alias_target('lab', failoverd_exe, tools_exe, has_web ? [web_exe] : [], lab_tools)
 endif
