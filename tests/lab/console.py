@@ -102,3 +102,12 @@ class Console:
 
     def __exit__(self, *_):
         self.close()
+
+
+def start_console(member):
+    """Starts a console on the machine of a member of the lab, and returns its address. It ends with
+    that machine."""
+    words = [install(member.directory / "programs"), "web", "--console", *member.options()]
+    console = member.host.start("console", words)
+    console.wait_line("#token=")
+    return next(word for word in console.text().split() if "#token=" in word)

@@ -36,6 +36,7 @@ OWN_MACHINES = (
     "test_readme.py",
     "test_cookbook.py",
     "test_add_role.py",
+    "test_console.py",
     "test_forced_release.py",
     "test_services.py",
     "test_examples.py",

@@ -22,6 +22,7 @@ PROGRAM = "/usr/local/sbin/failoverd"
 SSH = """#!/bin/sh
 cd /run/login
 cat >in
+while [ "$1" = -o ]; do shift 2; done
 echo "$@" >words
 read -r code <code
 cat out
