@@ -28,6 +28,7 @@ from cost import measure_crowd, measure_floor, measure_large
 from database import measure_database
 from faults import FAULT_MEASUREMENTS
 from gate import measure_gate
+from live_page import measure_cockpit, measure_console
 from lost_route import measure_lost_route
 from many import measure_many, measure_storm
 from operating import measure_commands, measure_differences, measure_web
@@ -224,6 +225,8 @@ ROWS = {
     "windows-move": measure_windows_move,
     "calm": measure_calm,
     "weighted-probe": measure_weighted_probe,
+    "console": measure_console,
+    "cockpit": measure_cockpit,
     "clients": measure_clients,
     "database": measure_database,
 }
@@ -245,6 +248,7 @@ def parse():
         "clients (that wait on a TCP connection, beside keepalived; as root); "
         "lost-route (until it is back, beside keepalived); "
         "weighted-probe (until it has moved the address, beside keepalived); "
+        "console (until a change is on the page); cockpit (likewise; boots containers, as root); "
         "database (PostgreSQL, beside Patroni; boots containers, as root); "
         "replicated-move (PostgreSQL and Redis, beside another build; as root); "
         "windows (under wine); windows-move (likewise, beside another "
