@@ -6,11 +6,15 @@
  */
 #include "proto/explain/planned.h"
 
+#include "proto/explain/copies_view.h"
 #include "proto/policy/fitness.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/request.h"
 #include "proto/policy/scheduler.h"
 #include "proto/state/peers.h"
+
+/* A former primary has to start again as a replica before it can connect. */
+enum { RECONNECT_MS = 10000 };
 
 /* What a node, which may be this member, says of a role. */
 struct said {
@@ -266,6 +270,45 @@ static bool has_any_request(const struct member *m)
 	return has;
 }
 
+/* --- replicas after the work */
+
+/* Whether a member of the in-sync set is not connected, and none has anything worse. */
+static bool lacks_only_connections(const struct member *m, uint8_t r, struct instant now)
+{
+	struct copies_view view;
+	bool lacks = false;
+	if (!member_view_copies(m, r, now, &view))
+		return false;
+	for (uint8_t i = 0; i < view.count; i++) {
+		const struct copy_view *copy = &view.copies[i];
+		if (!copy->is_in_set || copy->fault == FAULT_NONE)
+			continue;
+		if (copy->fault < FAULT_STOPPED || copy->member == view.primary)
+			return false;
+		lacks = true;
+	}
+	return lacks;
+}
+
+static void follow_replicas(struct planned_role *role, const struct member *m, uint8_t r,
+                            bool is_in_work)
+{
+	if (is_in_work)
+		role->reconnect_by = instant_plus(m->now, span_ms(RECONNECT_MS));
+	else if (instant_before(m->now, role->reconnect_by) &&
+	         (!role->is_up || !lacks_only_connections(m, r, m->now)))
+		role->reconnect_by = (struct instant){0};
+}
+
+bool planned_is_reconnecting(const struct planned *planned, const struct member *m, uint8_t r,
+                             struct instant now)
+{
+	return r < m->setup->role_count && instant_before(now, planned->roles[r].reconnect_by) &&
+	       lacks_only_connections(m, r, now);
+}
+
+/* --- all roles */
+
 void planned_init(struct planned *planned)
 {
 	for (uint8_t r = 0; r < ROLES_MAX; r++)
@@ -277,11 +320,13 @@ uint64_t planned_update(struct planned *planned, const struct member *m)
 	const bool has_requests = has_any_request(m);
 	uint64_t affected = 0;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
-		const struct planned_role *role = &planned->roles[r];
+		struct planned_role *role = &planned->roles[r];
 		const bool was_planned = role->work != PLANNED_NONE;
 		follow_role(planned, m, r, has_requests);
-		if ((was_planned && role->is_up) || role->is_stopped ||
-		    (has_requests && role->is_up && is_restarting(m, r, m->now)))
+		const bool is_up_by_work =
+		    role->is_up && (was_planned || (has_requests && is_restarting(m, r, m->now)));
+		follow_replicas(role, m, r, is_up_by_work || role->work != PLANNED_NONE);
+		if (is_up_by_work || role->is_stopped)
 			affected |= UINT64_C(1) << r;
 	}
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {

@@ -23,6 +23,8 @@ struct planned_role {
 	uint64_t successor;      /* that `node` has named; 0: none */
 	struct instant held_at;  /* when `node` last reported that it holds the role */
 	struct instant deadline; /* of work in which nothing is being stopped or started */
+	/* Until then the replicas may take to reconnect after the work; zero once they have. */
+	struct instant reconnect_by;
 };
 
 struct planned {
@@ -37,5 +39,9 @@ uint64_t planned_update(struct planned *planned, const struct member *m);
  * know whether a resource has failed. */
 enum planned_work planned_view(const struct planned *planned, const struct member *m, uint8_t role,
                                struct instant now);
+/* Whether replicas are not connected only because planned work has just replaced or restarted their
+ * primary. */
+bool planned_is_reconnecting(const struct planned *planned, const struct member *m, uint8_t role,
+                             struct instant now);
 /* For JSON; "" for PLANNED_NONE. */
 const char *planned_word(enum planned_work work);

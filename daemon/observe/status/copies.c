@@ -496,9 +496,19 @@ void status_judge_copies(const struct status_health *health, const struct status
 
 	if (!look_at(&s, from, role->setup_role, now))
 		return;
+	const bool is_reconnecting =
+	    planned_is_reconnecting(from->planned, from->member, s.index, now);
+	const int first_problem = cJSON_GetArraySize(health->problems);
+
 	warn_of_waiting(health->problems, &s);
+	if (is_reconnecting && s.view.missing != 0)
+		health_plan(health, health->problems, first_problem);
 	for (uint8_t i = 0; i < s.view.count; i++) {
+		const int first_risk = cJSON_GetArraySize(health->risks);
+
 		warn_of_copy(health, &s, &s.view.copies[i]);
+		if (is_reconnecting && s.view.copies[i].is_in_set)
+			health_plan(health, health->risks, first_risk);
 		warn_of_disks(health->outages, &s, s.view.copies[i].member);
 	}
 	if (s.view.is_void && role->wanted != WANTED_STARTED)
@@ -530,6 +540,8 @@ void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, s
 	json_number(json, "min_copies", s.role->min_copies);
 	json_ms(json, "max_lag_ms", s.role->max_lag);
 	json_bool(json, "writes_wait", s.view.missing != 0 || s.view.lacks_copies);
+	json_bool(json, "reconnecting",
+	          planned_is_reconnecting(from->planned, from->member, role, now));
 	write_outage(&s, outage);
 	json_text(json, "outage", outage, true);
 	cJSON *list = cJSON_AddArrayToObject(json, "copies");

@@ -671,7 +671,10 @@ static void judge_role(const struct status_health *health, const struct status_s
 		return;
 	}
 	warn_of_exposure(health->outages, setup, outlook, view);
-	if (are_standbys_drained(view, exposure))
+	if (are_standbys_drained(view, exposure) ||
+	    (exposure->fatal == 1U << view->owner &&
+	     planned_is_reconnecting(from->planned, from->member, view->setup_role,
+	                             from->member->now)))
 		health_plan(health, health->outages, first);
 }
 
