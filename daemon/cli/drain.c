@@ -59,6 +59,7 @@ static enum exit_code look_up(const struct options *options, const char *node, b
 
 static enum exit_code refuse(void)
 {
+	(void)fflush(stdout); /* in a pipe, the plan with the reasons would come last */
 	(void)fputs("failoverd: drain: refused; nothing was changed. To move what can move, use "
 	            "`failoverd drain --keep-roles` and `failoverd move`\n",
 	            stderr);
