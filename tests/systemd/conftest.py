@@ -37,6 +37,7 @@ OWN_MACHINES = (
     "test_cookbook.py",
     "test_add_role.py",
     "test_console.py",
+    "test_cockpit.py",
     "test_forced_release.py",
     "test_services.py",
     "test_examples.py",

@@ -16,7 +16,7 @@ useradd -m -s /bin/bash tom
 for user in ada rita tom; do echo $user:{PASSWORD}; done | chpasswd
 systemctl start cockpit.socket
 """
-COCKPIT = "http://127.0.0.1:9090/failoverd"
+COCKPIT = "http://127.0.0.1:9090{root}/failoverd"
 FRAME = "document.querySelector('iframe[name$=\"/failoverd\"]')?.contentDocument"
 
 
@@ -26,8 +26,9 @@ def make_cockpit():
 
 
 @contextlib.contextmanager
-def logged_in(cluster, directory, user):
-    with browse(COCKPIT, directory, cluster.members["beta"].host) as page:
+def logged_in(cluster, directory, user, root=""):
+    """`root` is the UrlRoot of Cockpit."""
+    with browse(COCKPIT.format(root=root), directory, cluster.members["beta"].host) as page:
         page.size(1400, 1000)
         page.until_loaded("#login-user-input")
         page.type("#login-user-input", user)

@@ -8,8 +8,16 @@ const CONTROL_SOCKET = "/run/failoverd/control.sock";
 // A daemon that is being reloaded is back within this time.
 const RELOAD_MS = 1000;
 
-function spawn(words, err) {
-	return cockpit.spawn([PROGRAM, ...words], { superuser: "try", err });
+// Cockpit ends the process that it has started when the user leaves the page, logs out or gives up
+// administrative access, and a drain that ends halfway leaves roles on a paused node. So only a
+// shell is that process. The command runs in a session of its own, and what it prints is discarded
+// once nobody reads it. Descriptor 4 carries its exit code past the pipe.
+const SHELTER = ["sh", "-c", `exec 3>&1
+	exit $(setsid sh -c '{ "$@" 2>&1 4>&-; echo $? >&4; } | { cat >&3 || cat >/dev/null; }' \
+		sh "$@" 4>&1 </dev/null 2>/dev/null || echo 1)`, "sh"];
+
+function spawn(words, err, wrapper = []) {
+	return cockpit.spawn([...wrapper, PROGRAM, ...words], { superuser: "try", err });
 }
 
 // Cockpit has its own choice between light and dark, which overrides that of the browser.
@@ -73,7 +81,7 @@ const backend = {
 	},
 
 	run(words, onOutput) {
-		return new Promise((resolve, reject) => spawn(words, "out").stream(text => {
+		return new Promise((resolve, reject) => spawn(words, "out", SHELTER).stream(text => {
 			onOutput(text);
 		}).then(() => resolve(0), error => Number.isInteger(error.exit_status) ?
 			resolve(error.exit_status) : reject(lossOf(error))));
