@@ -127,8 +127,9 @@ class Page:
             )
             time.sleep(0.1)
 
-    def click(self, selector):
-        """With the mouse, so that it fails if the element is covered or inert."""
+    def click(self, selector, count=1):
+        """With the mouse, so that it fails if the element is covered or inert. With a `count` of 2,
+        it is the second click of a double click."""
         self.until(self.find(selector))
         x, y = self.value(f"""(element => {{
             element.scrollIntoView({{block: "center"}});
@@ -138,7 +139,9 @@ class Page:
                 box.y + box.height / 2 + (frame?.y || 0)];
             }})({self.find(selector)})""")
         for kind in ("mousePressed", "mouseReleased"):
-            self.call("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=1)
+            self.call(
+                "Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=count
+            )
 
     def type(self, selector, text):
         self.click(selector)

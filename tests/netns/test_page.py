@@ -2,13 +2,17 @@
 """The layout of the page for the smallest and the largest cluster, healthy and in trouble, on a
 desktop and on a phone. The pictures are left in the build directory for people to look at."""
 
+import signal
+
 import pytest
 
 from lab import Role, paths
 from lab.chromium import PROGRAM, browse
 from lab.cluster import NODE_NAMES
 from lab.console import start_console
-from lab.page import ALPHA, CLUSTER, WEB, Administrator
+from lab.manual import Manual
+from lab.page import ALPHA, CLUSTER, DIALOG, WEB, Administrator
+from lab.status import wait_in_sync
 
 pytestmark = pytest.mark.skipif(PROGRAM is None, reason="chromium is not installed")
 
@@ -85,6 +89,87 @@ def test_a_role_is_moved_by_keyboard_alone(make, tmp_path):
         page.press("Escape", 27)
         page.until(f"document.activeElement === {page.find(f'{WEB} [data-menu]')}")
         admin.sees_all_well("beta")
+
+
+def note_alarms(page):
+    """From now on, `alarms` in the page collects what is shown as a failure, however briefly."""
+    page.value("""window.alarms = new Set(); new MutationObserver(() => document.querySelectorAll(
+        "#page .label.bad, #sentences [data-tone=bad]").forEach(one => alarms.add(one.innerText)))
+        .observe(document.body, {subtree: true, childList: true, attributes: true})""")
+
+
+def test_planned_work_on_a_database_and_its_follower_raises_no_alarm(make, tmp_path):
+    driver = tmp_path / "driver"
+    driver.write_text(Manual("failoverd-driver.7").block("#!/bin/sh"))
+    driver.chmod(0o755)
+    data = {"type": "replicated", "driver": driver, "param.root": tmp_path}
+    cluster = make(
+        roles=[Role("db", resources={"data": data}), Role("web", resources=APP, **{"with": "db"})]
+    )
+    cluster.start_all()
+    cluster.settle()
+    cluster.wait_for(lambda: cluster.status("w1").copy("db", "alpha")["driver_state"], "a status")
+    cluster.must("w1", "seed", "db", "alpha")
+    wait_in_sync(cluster, "db", cluster.nodes, 30)
+    beta = cluster.members["beta"]
+    with browse(start_console(beta), tmp_path, beta.host) as page:
+        admin = Administrator(page)
+        page.until_loaded(WEB)
+        admin.sees_all_well("alpha")
+        note_alarms(page)
+        cluster.must("w1", "move", "db", "beta", "--wait")
+        admin.sees_all_well("beta")
+        look(page, "database")
+        cluster.must("w1", "stop", "db", "--wait")
+        page.until(f"!{page.find('.member .chip')}")
+        stopped = page.text(WEB)
+        cluster.must("w1", "start", "db", "--wait")
+        admin.sees_all_well("alpha")
+        assert page.value("[...alarms]") == []
+        assert "Stopped with db" in stopped
+
+        cluster.power_off("alpha")
+        page.until("alarms.has('Unreachable')")
+
+
+def test_a_question_follows_what_another_administrator_does(make, tmp_path):
+    cluster = make(nodes=3, witnesses=0, roles=[Role("web", "10.77.0.100/24")]).boot()
+    beta = cluster.members["beta"]
+    with browse(start_console(beta), tmp_path, beta.host) as page:
+        admin = Administrator(page)
+        page.until_loaded(WEB)
+        admin.sees_all_well("alpha")
+        admin.choose(WEB, "move")
+        assert "web: beta" in admin.wait_step("asking")
+        cluster.must("gamma", "move", "web", "beta", "--wait")
+        admin.sees(DIALOG, "This does not apply now")
+        assert page.value(f"{page.find('#confirm')}.disabled")
+        admin.select("target", "alpha")
+        assert "web: alpha" in admin.wait_step("asking")
+        admin.close()
+
+        admin.choose(WEB, "maintenance")
+        admin.wait_step("asking")
+        page.click("#confirm", count=2)
+        assert page.text("#confirm"), "the second half of a double click answers no question"
+        cluster.must("gamma", "maintenance", "web", "--for", "1h")
+        admin.sees(DIALOG, "This does not apply now")
+
+
+def test_the_page_tells_a_shutdown_and_a_partition_from_an_outage(make, tmp_path):
+    cluster = make(roles=[Role("web", "10.77.0.100/24")]).boot()
+    beta = cluster.members["beta"]
+    with browse(start_console(beta), tmp_path, beta.host) as page:
+        admin = Administrator(page)
+        page.until_loaded(WEB)
+        cluster.isolate("beta")
+        admin.sees(".outage[data-tone=warn]", "not known here")
+        admin.sees("#missing-journals", "alpha, w1")
+        cluster.heal()
+        admin.sees_all_well("alpha")
+        page.until(f"!{page.find('.outage')}")
+        cluster.end_daemon("w1", signal.SIGTERM)
+        admin.sees("[data-member=w1]", "Shut down")
 
 
 @pytest.mark.alone

@@ -69,9 +69,9 @@ function targetField(role) {
 	const ready = targetsOf(role).filter(node => node.ready).map(node => node.member);
 	return {
 		name: "target", title: "Move to", value: ready.includes(role.next) ? role.next : ready[0],
-		choices: targetsOf(role).map(node => ({
+		choices: role.nodes.map(node => ({
 			value: node.member, text: `${node.member} (${nodeState(node, role)[1]})`,
-			isDisabled: !node.ready,
+			isDisabled: !ready.includes(node.member),
 		})),
 	};
 }
@@ -126,15 +126,20 @@ function whatIfAction(verb, applies, chosenOf) {
 	};
 }
 
+function ownsRoles(member) {
+	return knownRoles().some(role => role.owner === member.name);
+}
+
 // A paused node keeps the roles that were not moved away, and can be drained again.
 function canDrain(member) {
 	return member.kind === "node" && isReachable(member) &&
-		(!member.paused || knownRoles().some(role => role.owner === member.name));
+		(!member.paused || ownsRoles(member));
 }
 
 const MEMBER_ACTIONS = [
 	simpleAction("drain", "Drain", canDrain, {
-		preface: member => `${member.name} would be paused, and its roles would go to these nodes`,
+		preface: member => `${member.name} would be paused` +
+			(ownsRoles(member) ? ", and its roles would go to these nodes" : ""),
 	}),
 	simpleAction("resume", "Resume", member => member.paused && isReachable(member), {
 		fields: () => [{ name: "roles", title: "Roles", value: "stay", choices: [

@@ -6,6 +6,7 @@
 //   waiting   the dry run or a query is running
 //   asking    the dry run has succeeded, and the user may confirm
 //   refused   the dry run has failed
+//   outdated  the cluster has changed, and the action or one of the choices no longer applies
 //   running   the command is running
 //   done, failed
 
@@ -54,10 +55,37 @@ async function runInDialog(dialog, step, words) {
 	return dialog.run === run ? code : null;
 }
 
+// Returns the subject as the latest status has it, if it still exists.
+function findAgain(subject) {
+	const named = (list, { name }) => list.find(one => one.name === name);
+	if (subject.quorum)
+		return state.status;
+	if (!subject.role)
+		return named(subject.resources ? knownRoles() : state.status.members, subject);
+	const role = findAgain(subject.role), resource = role && named(role.resources, subject);
+	return resource && { ...resource, role };
+}
+
+// Brings the subject and the choices up to date, but never changes what the user has chosen.
+// Returns whether the action applies with those values.
+function refresh(dialog) {
+	const subject = findAgain(dialog.subject);
+	if (!subject)
+		return false;
+	Object.assign(dialog, { subject, fields: dialog.action.fields?.(subject) || [] });
+	return dialog.action.applies(subject) && dialog.fields.every(({ name, choices }) =>
+		!choices || choices.some(one => one.value === dialog.values[name] && !one.isDisabled));
+}
+
 async function ask(dialog) {
 	const { isQuery } = dialog.action;
 	if (!isComplete(dialog))
 		return;
+	if (!isQuery && !refresh(dialog)) {
+		Object.assign(dialog, { step: "outdated", run: null, output: "" });
+		draw();
+		return;
+	}
 	const code = await runInDialog(dialog, "waiting",
 		isQuery ? wordsOf(dialog) : wordsOf(dialog, "--dry-run"));
 	if (code === null)
@@ -72,7 +100,8 @@ async function ask(dialog) {
 // A question about a cluster that has changed since the dry run would mislead the user.
 function askAgain() {
 	const { dialog } = state;
-	if (["waiting", "asking", "refused"].includes(dialog?.step) && !dialog.action.isQuery)
+	const hasAsked = ["waiting", "asking", "refused", "outdated"].includes(dialog?.step);
+	if (hasAsked && !dialog.action.isQuery)
 		ask(dialog);
 }
 
@@ -126,6 +155,7 @@ function viewField(dialog, field) {
 const STEP_LABELS = {
 	waiting: ["soft", "Asking the cluster"], asking: ["info", "This would happen"],
 	refused: ["bad", "This is not possible now"], running: ["info", "In progress"],
+	outdated: ["warn", "This does not apply now: the cluster has changed"],
 	done: ["good", "Done"], failed: ["bad", "Failed"],
 };
 
@@ -157,7 +187,9 @@ function viewDialog(dialog) {
 		h("div.tools", null,
 			!isSettled && !action.isQuery && h("button.button", {
 				id: "confirm", type: "button", class: action.isDanger ? "danger" : "primary",
-				disabled: step !== "asking" || !isLive, onclick: () => carryOut(dialog),
+				disabled: step !== "asking" || !isLive,
+				// The first half of a double click may have put this button under the mouse.
+				onclick: event => event.detail > 1 || carryOut(dialog),
 			}, action.verb),
 			["form", "refused"].includes(step) && h("button.button",
 				{ id: "preview", key: "preview" }, step === "form" ? "Preview" : "Ask again"),

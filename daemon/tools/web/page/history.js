@@ -10,8 +10,14 @@ function outageName(outage) {
 	return `outage ${outage.role} ${outage.from} ${Math.round(outage.began_ms / 1000)}`;
 }
 
+// A member without a quorum cannot tell whether the others still run the role.
+function isUncertain(outage) {
+	return outage.ended_ms === null &&
+		knownRoles().some(role => role.name === outage.role && role.owner_unknown);
+}
+
 function outageTone(outage) {
-	return outage.planned ? "info" : "bad";
+	return outage.planned ? "info" : isUncertain(outage) ? "warn" : "bad";
 }
 
 // Draws one lane for each role. The last lane takes all roles for which no lane is left.
@@ -56,13 +62,21 @@ function viewOutage(outage) {
 	const name = outageName(outage);
 	// The journals take a moment longer than the status.
 	const isUp = knownRoles().some(role => role.name === outage.role && role.phase === "up");
-	const length = outage.ended_ms === null ? (isUp ? "just ended" : "not over") :
-		duration(outage.ended_ms - outage.began_ms);
+	const open = isUp ? "just ended" : isUncertain(outage) ? "not known here" : "not over";
+	const length = outage.ended_ms === null ? open : duration(outage.ended_ms - outage.began_ms);
 	return h("li.outage", { key: name, id: name, "data-tone": outageTone(outage) },
 		expander(name, h("time", null, moment(outage.began_ms)),
 			h("span.cause", null, outage.cause),
 			label(outageTone(outage), outage.planned ? `planned, ${length}` : length)),
 		state.opened.has(name) && viewWhy(outage));
+}
+
+// Only the journal of the node that gave a role up says when and why it did.
+function viewMissingJournals() {
+	const missing = state.status.members.filter(member => !isReachable(member));
+	return missing.some(member => member.kind === "node") &&
+		h("p.empty", { id: "missing-journals" }, "Causes and lengths may be incomplete without " +
+			`the journal of ${missing.map(member => member.name).join(", ")}.`);
 }
 
 function viewOutages() {
@@ -78,6 +92,7 @@ function viewOutages() {
 		`Last ${text}`)));
 	return card("outages", "Outages", choice,
 		state.outagesError && h("p.empty", null, label("warn", state.outagesError)),
+		viewMissingJournals(),
 		shown.length > 0 ?
 			[viewLanes(shown, end - period, end),
 				shortList("outages", "ol", shown, 5, viewOutage)] :

@@ -67,20 +67,35 @@ function fetchOutagesLater() {
 
 // --- the status
 
-// What the outages and the dry runs depend on.
 function placement(status) {
-	return JSON.stringify([status.quorum.seen, status.maintenance !== null,
+	return [status.quorum.seen, status.maintenance !== null,
 		status.members.map(member => [member.state, member.paused]),
-		status.roles.map(role => [role.owner, role.epoch_text, role.phase, role.wanted])]);
+		status.roles.map(role => [role.owner, role.epoch_text, role.phase, role.wanted,
+			role.planned, role.nodes.map(node => node.failures)])];
+}
+
+function basisOfQuestions(status) {
+	return [placement(status), status.roles.map(role => [role.next, role.maintenance_ms !== null,
+		role.nodes.map(node => node.ready), role.replication?.copies.map(copy => copy.state),
+		role.resources.map(resource => resource.maintenance_ms !== null)])];
+}
+
+// A restart in place may be over between two documents, and then shows only in a resource's age.
+function basisOfOutages(status) {
+	return [placement(status), status.roles.map(role =>
+		role.resources.map(resource => [resource.state, resource.since_ms < 1000]))];
 }
 
 function takeStatus(status) {
-	const hasChanged = state.connection !== "live" || placement(status) !== placement(state.status);
+	const before = state.connection === "live" && state.status;
+	const hasChanged = basis =>
+		!before || JSON.stringify(basis(status)) !== JSON.stringify(basis(before));
 	noteRoundTrips(status);
 	change({ status, connection: "live", heardAt: Date.now() });
-	if (!hasChanged)
+	if (hasChanged(basisOfQuestions))
+		askAgain();
+	if (!hasChanged(basisOfOutages))
 		return;
-	askAgain();
 	fetchOutages();
 	fetchOutagesLater();
 }

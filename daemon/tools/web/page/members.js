@@ -19,7 +19,9 @@ const MEMBER_CONDITIONS = [
 ];
 
 function memberState(member) {
-	return isReachable(member) ? MEMBER_CONDITIONS.find(([applies]) => applies(member)).slice(1) :
+	if (isReachable(member))
+		return MEMBER_CONDITIONS.find(([applies]) => applies(member)).slice(1);
+	return member.leaving ? ["warn", "Shut down"] :
 		["bad", MEMBER_STATES[member.state] || member.state];
 }
 

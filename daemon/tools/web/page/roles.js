@@ -7,6 +7,23 @@ const PHASES = {
 	down: ["bad", "Down"], unknown: ["warn", "Owned, state unknown,"],
 };
 
+// Returns the role that an operator has stopped, if that is this one or one that it follows.
+function stoppedRoleOf(role) {
+	const leader = knownRoles().find(one => one.name === role.with);
+	return role.wanted === "stopped" ? role : leader && stoppedRoleOf(leader);
+}
+
+function ownerlessState(role) {
+	const stopped = stoppedRoleOf(role);
+	const releasing = role.nodes.find(node => node.claim === "releasing" &&
+		state.status.members.some(one => one.name === node.member && isReachable(one)));
+	if (releasing)
+		return ["bad", `Stopping on ${releasing.member}`];
+	if (!stopped)
+		return ["bad", "Down"];
+	return ["soft", stopped === role ? "Stopped" : `Stopped with ${stopped.name}`];
+}
+
 // Returns a tone and a text.
 function roleState(role) {
 	const place = role.owner ? ` on ${role.owner}` : "";
@@ -17,12 +34,13 @@ function roleState(role) {
 	if (role.planned)
 		return ["info", PLANNED[role.planned] + (role.planned === "move" ? "" : place)];
 	if (!role.owner)
-		return role.wanted === "stopped" ? ["soft", "Stopped"] : ["bad", "Down"];
+		return ownerlessState(role);
 	const [tone, text] = PHASES[role.phase] || ["warn", role.phase];
 	if (role.maintenance_ms !== null)
 		return ["info", `${text}${place}, in maintenance`];
 	if (tone === "good" && role.replication?.writes_wait)
-		return ["bad", `${text}${place}, but writes wait`];
+		return [role.replication.reconnecting ? "info" : "bad",
+			`${text}${place}, but writes wait`];
 	const failed = role.resources.find(resource => resource.state === "failed");
 	return failed && tone === "good" ? ["warn", `${text}${place}, but ${failed.name} failed`] :
 		[tone, text + place];
@@ -57,7 +75,7 @@ function copyTone(copy, role) {
 		return "bad";
 	if (!copy.reason && ["primary", "in-sync", "following"].includes(copy.state))
 		return "good";
-	return role.planned ? "info" : "warn";
+	return role.planned || role.replication.reconnecting ? "info" : "warn";
 }
 
 function viewCopies(role) {
@@ -88,7 +106,7 @@ function viewResources(role) {
 			line(one.name, resourceTone(one, role), one.name, text(one),
 				h("span.badge", null, one.type),
 				menu(`resource ${role.name} ${one.name}`,
-					offered(RESOURCE_ACTIONS, { ...one, role }), one))),
+					offered(RESOURCE_ACTIONS, { ...one, role }), { ...one, role }))),
 		instances.map(one => line(`${one.name} ${one.member}`, resourceTone(one, role),
 			`${one.name} on ${one.member}`, text(one))));
 }

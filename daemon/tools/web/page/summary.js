@@ -17,7 +17,9 @@ function verdict() {
 	const risk = state.status.single_point_of_failure ?
 		"One more failure would be an outage" : "Degraded";
 	const text = { bad: "Not healthy", warn: risk, info: "Planned work" }[tone];
-	return text ? [tone, text] : ["good", "Healthy"];
+	if (text)
+		return [tone, text];
+	return knownRoles().some(role => role.planned) ? ["info", "Planned work"] : ["good", "Healthy"];
 }
 
 function viewHeader() {
