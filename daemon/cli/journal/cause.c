@@ -322,7 +322,7 @@ static void describe_release(struct cause *cause, const struct incident *inciden
 static void describe_decision(struct cause *cause, const struct incident *incident,
                               const struct journal_entry *entry)
 {
-	cause->is_planned = entry_is(entry, "restarting");
+	cause->is_planned = entry_is(entry, "restarting") || strcmp(entry->reason, "edit") == 0;
 	cause->successor = incident->from;
 	if (entry_is(entry, "releasing"))
 		describe_release(cause, incident, entry);
@@ -354,7 +354,7 @@ static const struct journal_entry *find_leader(const struct incident *incident,
 		const bool is_interruption =
 		    entry_is(at, "interrupted") &&
 		    (strcmp(at->reason, "failed") == 0 || strcmp(at->reason, "stopped") == 0 ||
-		     strcmp(at->reason, "reload") == 0);
+		     strcmp(at->reason, "reload") == 0 || strcmp(at->reason, "edit") == 0);
 		if (is_shared ? entry_is(at, "restarting") ||
 		                    (is_interruption && strcmp(at->resource, entry->resource) == 0)
 		              : names_role(entry->text, at->role) &&

@@ -32,6 +32,8 @@ static bool is_planned(const struct journal_entry *entry, bool is_in_work)
 {
 	if (strcmp(entry->event, "unfit") == 0)
 		return strcmp(entry->reason, "paused") == 0;
+	if (strcmp(entry->event, "interrupted") == 0 && strcmp(entry->reason, "edit") == 0)
+		return true;
 	if (strcmp(entry->event, "releasing") == 0 || strcmp(entry->event, "interrupted") == 0)
 		is_in_work &= is_among(entry->reason, harmless_reasons);
 	return is_among(entry->event, commands) ||

@@ -115,7 +115,7 @@ static const char *explain_stop(const struct runner *runner, uint8_t r, uint16_t
 		const char *reason, *words, *name;
 	} stops[] = {
 	    {!role_is_active(runner, r), "release", "the release of ", role_name(runner, r)},
-	    {edited != NO_INSTANCE, "reload", "a reload that changes ",
+	    {edited != NO_INSTANCE, "edit", "a reload that changes ",
 	     edited != NO_INSTANCE ? name_at(runner, edited) : ""},
 	    {(instance->roles & role->leaders) != 0 && instance->now.is_restarting, "leader",
 	     "a restart of ", role_name(runner, leader)},

@@ -165,3 +165,14 @@ def test_a_move_that_fails_is_no_longer_planned(held):
     outage = last_outage(held.w1)
     assert (outage["planned"], outage["ended_ms"], outage["to"]) == (False, None, None)
     assert "app on beta" in outage["attempts"]
+
+
+def test_the_restart_for_an_edit_is_a_planned_outage(held):
+    held.config.write_text(held.configuration.replace("app start", "app start anew"))
+    assert held.alpha.command("reload", *held.alpha.options()).returncode == DONE
+    outage = until(
+        lambda: "a reload" in (last := last_outage(held.alpha))["cause"] and last, "the outage"
+    )
+    assert outage["planned"]
+    journal = held.alpha.status()["journal"]
+    assert [line["planned"] for line in journal if line["event"] == "interrupted"] == [True]
