@@ -3,6 +3,8 @@
 the configuration's group, Cockpit's own style and path, and the unit of the dashboard."""
 
 import json
+import re
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -10,7 +12,7 @@ from conftest import VIP, open_lab
 from lab import Role, paths
 from lab.chromium import PROGRAM as CHROMIUM
 from lab.observe import SLOW_PERIOD_US
-from lab.page import ALPHA, WEB, Administrator
+from lab.page import ALPHA, WEB, Administrator, add_a_role
 from nodes import UnitCluster, make_base, make_product
 from nodes.cockpit import USERS, logged_in, make_cockpit, turn_on_administrative_access
 
@@ -32,6 +34,7 @@ def boot(tmp_path_factory):
     roles = [Role("web", VIP, resources={"app": app}, priority=9), Role("mail", "10.77.0.150/24")]
     files = {
         "usr/local/bin/app": APP,
+        "etc/systemd/system/ledger.service": "[Service]\nExecStart=/bin/tail -f /dev/null\n",
         "etc/cockpit/cockpit.conf": f"[WebService]\nUrlRoot = {ROOT}\n",
     }
     with open_lab() as lab:
@@ -92,6 +95,22 @@ def test_a_drain_outlives_the_session_that_began_it(cluster, tmp_path, user, lea
     cluster.wait_up("mail", "beta")
     lines = map(json.loads, cluster.must("beta", "history", "--json").splitlines())
     assert [line["user"] for line in lines if line["event"] == "command"][-1] == user
+
+
+def test_a_role_is_added_by_hand(cluster, tmp_path):
+    cluster.must("beta", "resume", "alpha")
+    with logged_in(cluster, tmp_path, "ada", ROOT) as page, ThreadPoolExecutor() as pool:
+        turn_on_administrative_access(page)
+        admin = Administrator(page)
+        add_a_role(admin, "ledger", "10.77.0.151", "hand")
+        page.click("#confirm")
+        admin.sees("#output", "Waiting for the other members")
+        lines = re.findall(r"On (\w+), type .*\s+failoverd (.*)", page.text("#output"))
+        assert sorted(name for name, _ in lines) == ["alpha", "w1"]
+        list(pool.map(lambda line: cluster.must(line[0], *line[1].split()), lines))
+        admin.wait_step("done")
+        admin.close()
+        admin.sees("[data-role=ledger]", "Up on beta")
 
 
 def test_the_page_has_the_style_that_was_chosen_in_cockpit(cluster, tmp_path):

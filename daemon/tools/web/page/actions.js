@@ -7,6 +7,7 @@
 // to its dry run, and `words`, which also gets the values of the fields.
 // An action with `isQuery` changes nothing, and runs at once.
 // Any other runs with --dry-run first, and with --wait afterwards if it `waits`.
+// Where `question` returns a text for those values, that text takes the place of the dry run.
 
 function offered(actions, subject) {
 	const isAllowed = state.canAct && state.connection === "live";
@@ -181,6 +182,12 @@ const ADD_ROLE = {
 			{ name: "reach", title: "Reach the other members", value: reachChoices()[0].value,
 				choices: reachChoices() }];
 	},
+	// A dry run by hand would need its own `config accept` on each member, and would hold the port
+	// of the real command until it has had them.
+	question: (_, { service, address, nodes, reach }) => reach === "hand" &&
+		`${service.trim()} would become a role at ${address.trim()} on ${nodes.join(", ")}.\n` +
+		"You would get a command to type on each other member within 15 minutes.\n" +
+		"The nodes are examined only then, and nothing is changed if one of them is unfit.",
 	words: (_, { service, address, role, dns, nodes, reach }) =>
 		["config", "add-role", service.trim(), address.trim(), ...option("--role-name", role),
 			...option("--dns-name", dns), `--nodes=${nodes.join(",")}`,

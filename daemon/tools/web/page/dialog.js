@@ -81,8 +81,11 @@ async function ask(dialog) {
 	const { isQuery } = dialog.action;
 	if (!isComplete(dialog))
 		return;
-	if (!isQuery && !refresh(dialog)) {
-		Object.assign(dialog, { step: "outdated", run: null, output: "" });
+	const isOutdated = !isQuery && !refresh(dialog);
+	const question = !isOutdated && dialog.action.question?.(dialog.subject, dialog.values);
+	if (isOutdated || question) {
+		Object.assign(dialog,
+			{ step: isOutdated ? "outdated" : "asking", run: null, output: question || "" });
 		draw();
 		return;
 	}

@@ -91,7 +91,8 @@ function viewOutages() {
 	}, PERIODS.map(([ms, text]) => h("option", { value: ms, selected: ms === period },
 		`Last ${text}`)));
 	return card("outages", "Outages", choice,
-		state.outagesError && h("p.empty", null, label("warn", state.outagesError)),
+		state.outagesError && state.connection === "live" &&
+			h("p.empty", null, label("warn", state.outagesError)),
 		viewMissingJournals(),
 		shown.length > 0 ?
 			[viewLanes(shown, end - period, end),
