@@ -441,6 +441,36 @@ static bool calls_node(const struct journal_entry *candidates, const char *node,
 	return candidates != NULL && strstr(candidates->text, said) != NULL;
 }
 
+/* The last `stop` of the role in this ownership; NULL: there is none. The first sign of the outage
+ * may be the next owner, long after the command. */
+static const struct journal_entry *find_stop(const struct incident *incident)
+{
+	const struct wanted_entry any = {"command", NULL, NULL};
+	const struct journal_entry *command = incident_last(incident, incident->sign + 1, any);
+	while (command != NULL &&
+	       (strcmp(command->reason, "stop") != 0 || command->role[0] == '\0'))
+		command = incident_last(incident, incident_index(incident, command), any);
+	return command;
+}
+
+/* Nothing was wrong with the owner, so only an operator can explain the release. */
+static void describe_by_command(struct cause *cause, const struct incident *incident)
+{
+	const struct journal_entry *sign = &incident->entries[incident->sign];
+	const struct journal_entry *stop = find_stop(incident);
+	const struct journal_entry *move =
+	    command_before(incident, sign, "move", incident->role, "");
+	/* An earlier move has brought the role to that node. */
+	const bool was_moved = move != NULL && incident_index(incident, move) >= incident->first;
+	cause->is_planned = was_moved || stop != NULL;
+	if (was_moved)
+		describe_who(cause, incident, "it was moved", sign, "move", incident->role);
+	else if (stop != NULL)
+		describe_who(cause, incident, "it was stopped", stop, "stop", incident->role);
+	else
+		describe(cause, "%s released it", incident->from);
+}
+
 static void describe_hand_over(struct cause *cause, const struct incident *incident)
 {
 	static const struct {
@@ -473,14 +503,7 @@ static void describe_hand_over(struct cause *cause, const struct incident *incid
 		         incident->from, gap + 2);
 		return;
 	}
-	/* An earlier one has brought the role to that node. */
-	const struct journal_entry *move =
-	    command_before(incident, sign, "move", incident->role, "");
-	cause->is_planned = move != NULL && incident_index(incident, move) >= incident->first;
-	if (cause->is_planned)
-		describe_who(cause, incident, "it was moved", sign, "move", incident->role);
-	else
-		describe(cause, "%s released it", incident->from);
+	describe_by_command(cause, incident);
 }
 
 static void explain_by_others(struct cause *cause, const struct incident *incident)

@@ -100,3 +100,14 @@ def test_why_lists_planned_work_and_failures_newest_first(cluster):
     assert "no record of role nothing" in result(w1, "why nothing", REFUSED)["error"]
     for words in ("why", "why web --all", "why web --since 1m", "why --all --at 1m"):
         assert w1.ask(*words.split()).returncode == USAGE
+
+
+def test_a_stop_stays_planned_work_when_the_journal_of_the_owner_is_gone(cluster):
+    w1 = cluster.start().owned("alpha").all_ready().w1
+    for words in ("stop web --wait", "start web --wait", "move web beta --wait"):
+        assert w1.ask(*words.split()).returncode == DONE
+    cluster.alpha.kill()
+    until(lambda: w1.ask("quorum").returncode == DEGRADED, "alpha is missed")
+    moved, stopped, _ = result(w1, "why --all")["outages"]
+    assert moved["planned"] and stopped["planned"]
+    assert f"it was stopped by {getpass.getuser()}, on w1" in stopped["cause"]
