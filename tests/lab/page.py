@@ -164,11 +164,11 @@ def ask_questions(admin):
     assert all(name in report for name in ("alpha", "beta", "w1"))
 
 
-def clear_a_failure(admin, fail_on_alpha):
-    """`fail_on_alpha` makes the role fail there once."""
+def clear_a_failure(admin, fail_on_alpha, cause="failed"):
+    """`fail_on_alpha` makes the role fail there once, and the time line has to give this cause."""
     fail_on_alpha()
     admin.sees(WEB, "Up on beta")
-    admin.sees(".outage[data-tone=bad]", "failed")
+    admin.sees(".outage[data-tone=bad]", cause)
     question, _ = admin.act(WEB, "clear")
     assert "alpha" in question
     admin.sees_all_well("beta")
@@ -176,13 +176,28 @@ def clear_a_failure(admin, fail_on_alpha):
     admin.move("alpha")
 
 
-def add_a_role(admin, service, address, reach=None):
-    """Leaves the dialog open at its question."""
+def describe_a_role(admin, service, address):
     admin.choose(CLUSTER, "add-role")
     admin.page.type("#field-service", service)
     admin.page.type("#field-address", address)
-    if reach:
-        admin.select("reach", reach)
+
+
+def give_up_adding_a_role(admin, service, address):
+    """Each dry run waits for `config accept` on the same TCP port, which the next one needs."""
+    describe_a_role(admin, service, address)
+    for _ in range(2):
+        admin.select("reach", "hand")
+        admin.sees("#output", "Waiting for the other members")
+    admin.close()
+
+
+def add_a_role(admin, service, address, by_hand=None):
+    """Leaves the dialog open at its question. Without SSH or WinRM, `by_hand` types on the other
+    members what the dry run asks for."""
+    describe_a_role(admin, service, address)
+    if by_hand:
+        admin.select("reach", "hand")
+        by_hand()
     else:
         admin.page.click("#preview")
     assert address in admin.wait_step("asking")

@@ -110,6 +110,12 @@ static enum MHD_Result answer_alive(struct local_console *console, struct consol
 	return send_text(call, MHD_HTTP_NO_CONTENT, "");
 }
 
+static enum MHD_Result answer_abandon(struct local_console *console, struct console_call *call)
+{
+	jobs_abandon_dry_runs(console->jobs);
+	return send_text(call, MHD_HTTP_NO_CONTENT, "");
+}
+
 static enum MHD_Result answer_run(struct local_console *console, struct console_call *call)
 {
 	const struct body *body = *call->request;
@@ -147,6 +153,7 @@ static const struct route {
     {"GET", "/events", NEEDS_SESSION, answer_site},
     {"GET", "/outages", NEEDS_SESSION, answer_site},
     {"POST", "/run", NEEDS_SESSION, answer_run},
+    {"POST", "/abandon", NEEDS_SESSION, answer_abandon},
     {"POST", "/alive", NEEDS_SESSION, answer_alive},
 };
 

@@ -37,7 +37,7 @@ struct job {
 	/* Under the lock, up to the blank line. */
 	enum { JOB_OVER, JOB_ORDERED, JOB_RUNNING } state;
 	struct MHD_Connection *connection; /* NULL: nobody listens */
-	bool is_suspended, is_cut;
+	bool is_suspended, is_cut, is_abandoned;
 	struct buffer unsent;
 	size_t sent; /* of that */
 
@@ -265,18 +265,22 @@ static void spawn(struct job *job, uv_loop_t *loop)
 		(void)uv_read_start((uv_stream_t *)&job->outputs[i].pipe, lend, on_read);
 }
 
-static void spawn_ordered(uv_async_t *ordered)
+static void follow_orders(uv_async_t *ordered)
 {
 	struct jobs *jobs = ordered->data;
 
 	for (struct job *job = jobs->slots; job < jobs->slots + JOBS_MAX; job++) {
 		uv_mutex_lock(&jobs->lock);
 		const bool is_ordered = job->state == JOB_ORDERED;
+		const bool is_abandoned = job->is_abandoned;
 		if (is_ordered)
 			job->state = JOB_RUNNING;
+		job->is_abandoned = false;
 		uv_mutex_unlock(&jobs->lock);
 		if (is_ordered)
 			spawn(job, ordered->loop);
+		if (is_abandoned && uv_is_active((uv_handle_t *)&job->process))
+			platform_end_family(job->process.pid);
 	}
 }
 
@@ -311,7 +315,7 @@ enum code jobs_open(struct jobs **jobs, uv_loop_t *loop, const struct options *o
 	struct jobs *made = *jobs = calloc(1, sizeof *made);
 
 	if (made == NULL || uv_mutex_init(&made->lock) != 0 ||
-	    uv_async_init(loop, &made->ordered, spawn_ordered) != 0)
+	    uv_async_init(loop, &made->ordered, follow_orders) != 0)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->ordered.data = made;
 	made->options = options;
@@ -340,12 +344,21 @@ struct MHD_Response *jobs_start(struct jobs *jobs, const struct words *words,
 	if (response != NULL) {
 		job->state = JOB_ORDERED;
 		job->connection = connection;
-		job->is_cut = false;
+		job->is_cut = job->is_abandoned = false;
 		job->words = *words;
 		(void)uv_async_send(&jobs->ordered);
 	}
 	uv_mutex_unlock(&jobs->lock);
 	return response;
+}
+
+void jobs_abandon_dry_runs(struct jobs *jobs)
+{
+	uv_mutex_lock(&jobs->lock);
+	for (struct job *job = jobs->slots; job < jobs->slots + JOBS_MAX; job++)
+		job->is_abandoned = job->state != JOB_OVER && job->words.is_dry_run;
+	(void)uv_async_send(&jobs->ordered);
+	uv_mutex_unlock(&jobs->lock);
 }
 
 bool jobs_are_busy(struct jobs *jobs)

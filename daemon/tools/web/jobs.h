@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The commands that the local console runs, and their output as lines of JSON. Nothing here ends a
- * command: half a move or half a new role is worse than either a whole one or none.
+ * The commands that the local console runs, and their output as lines of JSON. Only a dry run is
+ * ever ended: half a move or half a new role is worse than either a whole one or none.
  */
 #pragma once
 
@@ -23,6 +23,8 @@ enum code jobs_open(struct jobs **jobs, uv_loop_t *loop, const struct options *o
  * are under way. From any thread. */
 struct MHD_Response *jobs_start(struct jobs *jobs, const struct words *words,
                                 struct MHD_Connection *connection);
+/* Has the loop end the dry runs that are under way. From any thread. */
+void jobs_abandon_dry_runs(struct jobs *jobs);
 /* Whether a command runs, or its output is still being sent. From any thread. */
 bool jobs_are_busy(struct jobs *jobs);
 /* Says on standard error which commands the console waits for. From the loop. */

@@ -117,6 +117,7 @@ static enum code permit(struct words *words, struct error *error)
 		return refuse(words->items[0], error);
 	words->name_count = count_name(row);
 	words->reads_files = row->reads_files;
+	words->is_dry_run = false;
 	for (unsigned at = words->name_count; at < words->count; at++) {
 		const char *word = words->items[at];
 
@@ -127,6 +128,7 @@ static enum code permit(struct words *words, struct error *error)
 		if (word[0] == '-' ? !is_option_of(row, word)
 		                   : !is_operand_of(row, operands++, word))
 			return refuse(word, error);
+		words->is_dry_run |= strcmp(word, "--dry-run") == 0;
 	}
 	return CODE_OK;
 }

@@ -20,6 +20,7 @@ struct words {
 	unsigned count;
 	unsigned name_count; /* so many of them name the command */
 	bool reads_files;    /* the command takes --config, --key and --state-dir */
+	bool is_dry_run;
 	char items[WORDS_MAX][WORD_BYTES];
 };
 

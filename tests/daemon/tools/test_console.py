@@ -98,7 +98,7 @@ def test_without_the_session_there_is_only_the_page(console):
         for secret in "", "0" * 64, console.token:
             for path in "/events", "/outages", "/metrics", "/healthz", "/role/web":
                 assert console.ask("GET", path, secret=secret)[0] == 401
-            for path in "/run", "/alive":
+            for path in "/run", "/abandon", "/alive":
                 assert console.ask("POST", path, STOP, secret=secret)[0] == 401
         if not is_open:
             console.log_in()
@@ -329,6 +329,22 @@ def test_a_command_is_never_cut_short(alpha, event):
                 *lines, last = map(json.loads, response)
                 assert last == {"exit": REFUSED} and "nothing was changed" in str(lines)
         assert console.process.wait(PATIENCE) == DONE
+
+
+def test_only_a_dry_run_can_be_abandoned(alpha):
+    with Console(alpha) as console, contextlib.ExitStack() as stack:
+        console.log_in()
+        with console.start(*ADD_ROLE, "--dry-run") as response:
+            invitations(response)
+            assert console.ask("POST", "/abandon")[0] == 204
+            assert json.loads(response.readlines()[-1]) == {"exit": 128 + signal.SIGTERM}
+        with console.start(*ADD_ROLE) as response:
+            typed = invitations(response)
+            assert console.ask("POST", "/abandon")[0] == 204
+            for member in alpha.cluster.beta, alpha.cluster.w1:
+                words = [install(alpha.path / "programs"), *typed[member.name].split()]
+                stack.enter_context(background(words + member.options(), stdin=subprocess.DEVNULL))
+            assert json.loads(response.readlines()[-1]) == {"exit": REFUSED}
 
 
 def test_only_so_many_commands_run_at_once(alpha, tmp_path):

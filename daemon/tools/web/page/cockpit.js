@@ -80,8 +80,11 @@ const backend = {
 		return JSON.parse(await spawn(["why", "--all", "--json"], "message"));
 	},
 
-	run(words, onOutput) {
-		return new Promise((resolve, reject) => spawn(words, "out", SHELTER).stream(text => {
+	run(words, onOutput, signal) {
+		// Only a dry run has a signal, and only a dry run may be interrupted.
+		const command = signal ? spawn(words, "out") : spawn(words, "out", SHELTER);
+		signal?.addEventListener("abort", () => command.close("cancelled"));
+		return new Promise((resolve, reject) => command.stream(text => {
 			onOutput(text);
 		}).then(() => resolve(0), error => Number.isInteger(error.exit_status) ?
 			resolve(error.exit_status) : reject(lossOf(error))));

@@ -34,6 +34,18 @@ function isComplete({ fields, values }) {
 	return fields.every(field => !field.isRequired || String(values[field.name]).trim() !== "");
 }
 
+// The dry run of `config add-role` may wait for the other members for minutes, on a TCP port that
+// the next one needs. So a dry run ends when its answer is no longer wanted, and before the next.
+let dryRun = { controller: new AbortController(), end: Promise.resolve() };
+
+function runDry(words, onOutput) {
+	const controller = new AbortController(), { signal } = controller;
+	const code = dryRun.end.then(() => signal.aborted ? NaN : backend.run(words, onOutput, signal));
+	dryRun.controller.abort();
+	dryRun = { controller, end: code.catch(() => {}) };
+	return code;
+}
+
 // Shows the output of the command while it runs. Returns its exit code, or null if the dialog has
 // gone on to another command meanwhile. A command whose end was not seen has the code NaN.
 async function runInDialog(dialog, step, words) {
@@ -47,7 +59,8 @@ async function runInDialog(dialog, step, words) {
 	};
 	Object.assign(dialog, { step, run, output: "" });
 	draw();
-	const code = await backend.run(words, print).catch(error => {
+	const command = words.includes("--dry-run") ? runDry(words, print) : backend.run(words, print);
+	const code = await command.catch(error => {
 		print(`${error.message}\n` + (step !== "running" ? "" :
 			"The command may have been carried out: `failoverd history` shows that.\n"));
 		return NaN;
@@ -129,6 +142,7 @@ function viewField(dialog, field) {
 	const set = (changed, asks) => {
 		dialog.values[field.name] = changed;
 		Object.assign(dialog, { step: "form", run: null, output: "" });
+		dryRun.controller.abort();
 		draw();
 		if (asks)
 			ask(dialog);
@@ -202,12 +216,19 @@ function viewDialog(dialog) {
 			}, isSettled || action.isQuery ? "Close" : "Cancel")));
 }
 
+// The event is queued, so another dialog may be open by the time it arrives.
+function forgetDialog() {
+	if (dialogElement.open)
+		return;
+	dryRun.controller.abort();
+	change({ dialog: null });
+}
+
 function drawDialog() {
 	const { dialog } = state;
 	setProperties(dialogElement, {
 		"data-state": dialog?.step, class: dialog?.action.isQuery && "wide",
-		// The event is queued, so another dialog may be open by the time it arrives.
-		onclose: () => dialogElement.open || change({ dialog: null }),
+		onclose: forgetDialog,
 	});
 	patch(dialogElement, dialog && viewDialog(dialog));
 }

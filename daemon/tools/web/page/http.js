@@ -5,7 +5,8 @@
 //   begin()                   prepares the backend, once
 //   watch(onStatus, signal)   reports each status until it fails with a Loss or is aborted
 //   outages()                 returns the document of `failoverd why --all --json`
-//   run(words, onOutput)      runs a command, and returns its exit code
+//   run(words, onOutput, signal)
+//                             runs a command, and returns its exit code; the signal ends a dry run
 
 // A proxy may serve the page below any path, with or without a slash at its end.
 const BASE = location.origin + location.pathname.replace(/\/?$/, "/");
@@ -36,6 +37,17 @@ async function* linesOf(response) {
 		rest = lines.pop();
 		yield* lines;
 	}
+}
+
+// Returns the exit code.
+async function followCommand(response, onOutput) {
+	for await (const line of linesOf(response)) {
+		const news = JSON.parse(line);
+		if (news.exit !== undefined)
+			return news.exit;
+		onOutput(news.out ?? news.err);
+	}
+	throw new Loss("The connection to the console was lost", "");
 }
 
 // The console ends when nobody uses it; an open page alone does not keep it running.
@@ -82,14 +94,20 @@ const backend = {
 		return (await request("outages")).json();
 	},
 
-	async run(words, onOutput) {
+	async run(words, onOutput, signal) {
 		const response = await request("run", { method: "POST", body: JSON.stringify({ words }) });
-		for await (const line of linesOf(response)) {
-			const news = JSON.parse(line);
-			if (news.exit !== undefined)
-				return news.exit;
-			onOutput(news.out ?? news.err);
+		let abandoning;
+		const abandon = () => {
+			abandoning = request("abandon", { method: "POST" }).catch(() => {});
+		};
+		if (signal?.aborted)
+			abandon();
+		signal?.addEventListener("abort", abandon);
+		try {
+			return await followCommand(response, onOutput);
+		} finally {
+			signal?.removeEventListener("abort", abandon);
+			await abandoning; // a late request would end the next dry run
 		}
-		throw new Loss("The connection to the console was lost", "");
 	},
 };
