@@ -25,11 +25,11 @@ AUTOMATIC, MANUAL = 2, 3
 
 
 class Site:
-    def __init__(self, lab):
+    def __init__(self, lab, hosts=HOSTS):
         self.lab, self.switch = lab, Switch(lab)
         self.watch = Watch(self.switch)
         self.consoles = {
-            name: Console(lab, self.switch, name, index) for index, name in enumerate(HOSTS, 11)
+            name: Console(lab, self.switch, name, index) for index, name in enumerate(hosts, 11)
         }
         self.alpha = self.consoles["alpha"]
         for console in self.consoles.values():
