@@ -70,8 +70,10 @@ jobs:
         run: |
           apt-get update -qq
           apt-get install -y --no-install-recommends \
-            ./failoverd_*.deb ./failoverd-drivers_*.deb ./failoverd-web_*.deb
+            ./failoverd_*.deb ./failoverd-drivers_*.deb ./failoverd-web_*.deb \
+            ./cockpit-failoverd_*.deb ./failoverd-ansible_*.deb
           failoverd version
-          apt-get purge -y failoverd failoverd-drivers failoverd-web
+          apt-get purge -y failoverd failoverd-drivers failoverd-web \
+            cockpit-failoverd failoverd-ansible
           apt-get install -y --no-install-recommends ./failoverd-witness_*.deb
           failoverd version

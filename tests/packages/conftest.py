@@ -69,3 +69,8 @@ def files_of(directory):
         for path in directory.rglob("*")
         if not path.is_dir() and "share/doc" not in str(path)
     }
+
+
+def program_of(script):
+    """The program that this script of the Cockpit plug-in runs, named as `files_of` names it."""
+    return re.search(r'^const PROGRAM = "/(.*)";', script, re.MULTILINE)[1]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What is in the packages for Debian."""
 
-from conftest import files_of, run
+from conftest import files_of, program_of, run
 
 
 def test_the_package_of_a_witness_has_little_beside_the_program(unpacked):
@@ -32,3 +32,9 @@ def test_the_drivers_and_their_drop_in_have_a_package_of_their_own(packages, unp
         run("/usr/bin/python3", "-BES", driver, "status", env={"FAILOVERD_PARAM_data": "/nowhere"})
         == "state=empty\n"
     )
+
+
+def test_the_page_for_cockpit_runs_the_program_where_its_package_puts_it(unpacked):
+    page = unpacked["cockpit-failoverd"] / "usr/share/cockpit/failoverd"
+    assert {"index.html", "console.css", "console.js", "manifest.json"} == files_of(page)
+    assert program_of((page / "console.js").read_text()) in files_of(unpacked["failoverd"])

@@ -3,7 +3,7 @@
 
 import pytest
 
-from conftest import files_of, run
+from conftest import files_of, program_of, run
 
 
 @pytest.fixture(scope="module")
@@ -45,3 +45,9 @@ def test_no_upgrade_restarts_the_daemon(rpms):
         scripts = run("rpm", "-qp", "--scripts", rpms[name])
         assert "failoverd reload --keep-config" in scripts
         assert "restart" not in scripts
+
+
+def test_the_page_for_cockpit_runs_the_program_where_its_package_puts_it(rpms):
+    unpack = 'rpm2archive - <"$0" | tar -xzO ./usr/share/cockpit/failoverd/console.js'
+    script = run("sh", "-c", unpack, rpms["cockpit-failoverd"])
+    assert program_of(script) in files_in(rpms["failoverd"])
