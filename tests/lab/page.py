@@ -183,21 +183,20 @@ def describe_a_role(admin, service, address):
 
 
 def give_up_adding_a_role(admin, service, address):
-    """Each dry run waits for `config accept` on the same TCP port, which the next one needs."""
+    """Where WinRM fails, each dry run waits for `config accept` on the same TCP port, which the
+    next one needs."""
     describe_a_role(admin, service, address)
     for _ in range(2):
-        admin.select("reach", "hand")
+        admin.select("reach", "winrm")
         admin.sees("#output", "Waiting for the other members")
     admin.close()
 
 
-def add_a_role(admin, service, address, by_hand=None):
-    """Leaves the dialog open at its question. Without SSH or WinRM, `by_hand` types on the other
-    members what the dry run asks for."""
+def add_a_role(admin, service, address, reach=None):
+    """Leaves the dialog open at its question."""
     describe_a_role(admin, service, address)
-    if by_hand:
-        admin.select("reach", "hand")
-        by_hand()
+    if reach:
+        admin.select("reach", reach)
     else:
         admin.page.click("#preview")
     assert address in admin.wait_step("asking")

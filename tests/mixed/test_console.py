@@ -70,10 +70,10 @@ def at_the_console(site, directory):
         yield Administrator(page), lambda: console.kill(signal.SIGKILL)
 
 
-def invitations(admin, step):
+def invitations(admin):
     """The line to type on each other member. The command waits for those, so the page can show
     them only if the output arrives while the command runs."""
-    admin.sees(f"dialog[data-state={step}] #output", "Waiting for the other members")
+    admin.sees("dialog[data-state=running] #output", "Waiting for the other members")
     lines = dict(re.findall(rf"On (\w+), .*\s+({ACCEPT})", admin.page.text("#output")))
     assert lines.keys() == {"alpha", "w1"}
     return lines
@@ -85,11 +85,9 @@ def accept(site, lines):
 
 def begin_to_add(site, admin, service):
     """Confirms the question, and returns the invitations for which the command then waits."""
-    stories.add_a_role(
-        admin, service, SERVICES[service], lambda: accept(site, invitations(admin, "waiting"))
-    )
+    stories.add_a_role(admin, service, SERVICES[service], "hand")
     admin.page.click("#confirm")
-    return invitations(admin, "running")
+    return invitations(admin)
 
 
 def answer(site, *words):

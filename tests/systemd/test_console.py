@@ -112,7 +112,6 @@ def test_every_action_a_refusal_and_a_power_cut(cluster, tmp_path, enter, servic
         admin.sees(".outage[data-tone=bad]", MARKUP)
         assert page.text("img") is None
 
-        stories.give_up_adding_a_role(admin, service, SERVICES[service])
         with cluster.logins("beta"):
             stories.add_a_role(admin, service, SERVICES[service])
             admin.confirm()
