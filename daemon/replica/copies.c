@@ -210,6 +210,14 @@ bool copies_leave(struct copies *copies)
 	return is_any;
 }
 
+bool copies_fail_to_archive(const struct copies *copies, uint8_t role)
+{
+	for (unsigned i = 0; copies != NULL && i < copies->count; i++)
+		if (copies->all[i]->role == role)
+			return copies->all[i]->fails_to_archive;
+	return false;
+}
+
 const char *copies_text(const struct copies *copies, uint8_t role)
 {
 	for (unsigned i = 0; copies != NULL && i < copies->count; i++) {

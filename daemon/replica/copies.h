@@ -56,6 +56,8 @@ bool copies_leave(struct copies *copies);
 /* A redacted line for people about the role's copy here, or "": the progress of a rebuild, why a
  * verb fails, or the driver's `detail`. Borrowed until the loop turns. */
 const char *copies_text(const struct copies *copies, uint8_t role);
+/* Whether the last status of the role's copy here had archiving-fails=yes. */
+bool copies_fail_to_archive(const struct copies *copies, uint8_t role);
 
 /* --- for the resource in the role's group */
 

@@ -529,6 +529,7 @@ void copy_ended(void *context, const struct driver_result *result)
 	if (result->has_status) {
 		copy->misses = 0;
 		copy->is_recovering = result->is_recovering;
+		copy->fails_to_archive = result->fails_to_archive;
 		copy->throttles[VERB_STATUS] = (struct log_throttle){0};
 		memcpy(copy->detail, result->detail, DETAIL_BYTES);
 		report(copy, result->status);

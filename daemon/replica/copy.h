@@ -50,6 +50,7 @@ struct copy {
 	unsigned misses; /* runs of `status` in a row that proved nothing */
 	struct copy_status status;
 	bool is_recovering; /* as in the driver_result with that status */
+	bool fails_to_archive; /* likewise */
 	struct attempt attempts[COPY_VERBS];
 	struct copy_order seen;    /* the order at the last turn */
 	struct instant stirred_at; /* a verb ended, or the order changed */

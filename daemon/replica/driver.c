@@ -167,6 +167,7 @@ static void take_result(struct driver *driver, struct task_end end, const char *
 	result->status.asked_at = asked_at;
 	result->is_unready = driver->reader.is_unready;
 	result->is_recovering = driver->reader.is_recovering;
+	result->fails_to_archive = driver->reader.fails_to_archive;
 	publish(driver, driver->reader.detail, result->detail);
 	if (end.exited)
 		publish(driver, end.last_line, result->reason);

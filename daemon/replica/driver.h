@@ -15,6 +15,7 @@ struct driver_result {
 	bool has_status;
 	bool is_unready;           /* that status has ready=no */
 	bool is_recovering;        /* that status has recovering=yes */
+	bool fails_to_archive;     /* that status has archiving-fails=yes */
 	struct copy_status status; /* what was printed, and `asked_at` */
 	char detail[DETAIL_BYTES]; /* of that status */
 	char reason[DETAIL_BYTES]; /* its last line for people, or what else went wrong; or "" */

@@ -87,6 +87,11 @@ static bool read_recovering(struct status_reader *reader, const char *value)
 	return read_flag(value, &reader->is_recovering);
 }
 
+static bool read_archiving_fails(struct status_reader *reader, const char *value)
+{
+	return read_flag(value, &reader->fails_to_archive);
+}
+
 static bool read_reloadable(struct status_reader *reader, const char *value)
 {
 	return read_flag(value, &reader->status.can_reload);
@@ -150,6 +155,7 @@ static const struct key {
     {"recovering", read_recovering, "yes or no"},
     {"reloadable", read_reloadable, "yes or no"},
     {"pending-restart", read_pending_restart, "yes or no"},
+    {"archiving-fails", read_archiving_fails, "yes or no"},
     {"detail", read_detail, "text"},
 };
 

@@ -21,6 +21,7 @@ struct status_reader {
 	char detail[STATUS_DETAIL_BYTES]; /* printable, but not redacted */
 	bool is_unready;                  /* the driver has printed ready=no */
 	bool is_recovering;               /* recovering=yes */
+	bool fails_to_archive;            /* archiving-fails=yes */
 	bool can_reside;                  /* resident=yes */
 	struct error error;               /* the first; CODE_OK: none */
 	uint32_t seen;                    /* keys, a bit each */

@@ -21,6 +21,9 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
+    #: Why the archiver fails or is stuck, and why the archive has a gap or would get one.
+    Problems = tuple["str | None", "str | None"]
+
     from postgres.server import Server
     from postgres.upstream import Primary
 
@@ -123,11 +126,15 @@ def own_archiver_problem(server: "Server") -> "str | None":
     return archiver_problem(server, ready) if ready else None
 
 
-def tend_replica(server: "Server", published: "str | None") -> "str | None":
-    """`published` is the primary's file with its horizon, or None if it has not answered. Returns
-    why a promotion would leave a gap, if it would."""
+def tend_replica(server: "Server", published: "str | None") -> "Problems":
+    """`published` is the primary's file with its horizon, or None if it has not answered."""
     if not retain(server):
-        return own_archiver_problem(server)
+        return own_archiver_problem(server), None
+    return None, follow_horizon(server, published)
+
+
+def follow_horizon(server: "Server", published: "str | None") -> "str | None":
+    """Returns why a promotion would leave a gap, if it would."""
     note_timeline(server)
     replayed, size = map(int, server.sql.row(f"SELECT pg_last_wal_replay_lsn() - '0/0', {SIZE}"))
     own = replayed - replayed % size, timelines.newest(server)
@@ -294,11 +301,11 @@ def gap_problem(server: "Server") -> "str | None":
     return f"the WAL archive may lack {gap[0]}: take a new backup" if gap else None
 
 
-def tend_primary(server: "Server") -> "str | None":
-    """Advances the horizon. Returns what is wrong with the archive, if anything is."""
+def tend_primary(server: "Server") -> "Problems":
+    """Advances the horizon."""
     if server.sql.value("SHOW archive_mode") == "off":
         retain(server)
-        return None
+        return None, None
     note_timeline(server)
     flushed, size = map(int, server.sql.row(f"SELECT pg_current_wal_flush_lsn() - '0/0', {SIZE}"))
     ready = waiting(os.listdir(server.file(STATUS)))
@@ -307,4 +314,5 @@ def tend_primary(server: "Server") -> "str | None":
     if retain(server):
         write_horizon(server, *horizon)
         retain(server, horizon[0])
-    return (archiver_problem(server, ready) if ready else None) or gap_problem(server)
+    failure = archiver_problem(server, ready) if ready else None
+    return failure, None if failure else gap_problem(server)

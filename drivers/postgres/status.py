@@ -346,6 +346,7 @@ def of_running(server: "Server") -> "Facts":
     return {
         **facts,
         "ready": facts.get("ready") or found.get("ready"),
+        "archiving-fails": found.get("archiving-fails"),
         "detail": "; ".join(str(each).strip() for each in details if each) or None,
     }
 

@@ -37,6 +37,7 @@ class Upkeep:
         self.due = 0.0
         self.tested_at = ""
         self.checkpointed_timeline = 0
+        self.fails_to_archive = False
         self.unlogged: dict[str, tuple[int, bool]] = {}
 
     def has_unlogged_tables(self) -> bool:
@@ -72,12 +73,18 @@ class Upkeep:
             self.server.connect().submit("CHECKPOINT")  # it goes on without the connection
         self.checkpointed_timeline = timeline
 
+    def note_archive(self, problems: "archive.Problems") -> "str | None":
+        """Monitoring must learn of the archiver even if `detail` shows another problem."""
+        failure, gap = problems
+        self.fails_to_archive = failure is not None
+        return failure or gap
+
     def of_primary(self) -> "Findings":
         server, self.primary = self.server, None
         server.remove_lost_and_found()
         problems = [
             pooler.resume(server),
-            archive.tend_primary(server),
+            self.note_archive(archive.tend_primary(server)),
             server.cache.get(preflight.obstacle),
         ]
         own = drift.describe(server)
@@ -125,7 +132,7 @@ class Upkeep:
             *drift.differences(own, primary),
             server.cache.get(drift.missing_locale),
             server.cache.get(drift.pending_restart),
-            archive.tend_replica(server, horizon),
+            self.note_archive(archive.tend_replica(server, horizon)),
             logical.tend_replica(
                 server, primary["slot"], self.primary if horizon is not None else None
             ),
@@ -158,7 +165,7 @@ class Upkeep:
         return {"ready": "no" if any(problems) else None, "detail": "; ".join(found) or None}
 
     def findings(self, facts: "Facts", is_after_verb: bool) -> "Facts":
-        """The keys `ready` and `detail` for a primary or a replica with this status."""
+        """The keys `ready`, `detail` and `archiving-fails` for a primary or a replica with this status."""
         now = time.monotonic()
         # A new detail or a new server may mean a change of the primary, which must not wait.
         sign = facts["state"], bool(facts.get("detail")), self.server.identity()
@@ -170,5 +177,6 @@ class Upkeep:
             self.due = now + PERIOD_UNREADY
         elif now >= self.due:
             self.facts = self.run(facts)
+            self.facts["archiving-fails"] = "yes" if self.fails_to_archive else None
             self.due = now + (PERIOD_UNREADY if self.facts.get("ready") else PERIOD)
         return self.facts

@@ -145,6 +145,7 @@ def test_the_next_primary_archives_the_backlog(alpha, beta, change):
     archive_all(primary)
     assert restored_rows(primary) == primary.rows()
     assert facts["ready"] == "no" and "archiving fails" in facts["detail"]
+    assert facts["archiving-fails"] == "yes" and "archiving-fails" not in primary.status()
     assert "ready" not in primary.status()
 
 
@@ -345,6 +346,9 @@ def test_a_replica_that_archives_too_reports_a_failure_and_skips_duplicates(host
     churn(alpha, 2)
     archive_all(alpha)
     until(lambda: "archiving fails" in beta.status().get("detail", ""))
+    beta.configure("max_connections = 150")
+    until(lambda: "archiving" not in beta.status()["detail"])
+    assert beta.status()["archiving-fails"] == "yes", "another problem has hidden it"
     beta.configure(SETTINGS + "archive_mode = always")
     until(lambda: beta.status() and not list(beta.path("pg_wal/archive_status").glob("*.ready")))
 

@@ -136,6 +136,8 @@ def test_failing_archiving_degrades_the_cluster(make):
         "the witness reports it",
         PATIENCE,
     )
+    copies = [cluster.status(name).copy(ROLE, "alpha") for name in ("alpha", "w1")]
+    assert [copy["archiving_fails"] for copy in copies] == [True, None]
 
 
 def test_status_and_move_name_a_logical_slot_that_would_be_lost(make):

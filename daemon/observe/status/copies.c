@@ -149,6 +149,10 @@ static void add_copy(cJSON *list, const struct dataset *s, const struct copy_vie
 	json_number_if(json, "lag_bytes", copy->behind,
 	               copy->is_connected && replicated_counts_bytes(s->from->config, s->index));
 	json_bool(json, "kept_aside", copy->has_kept);
+	if (copy->member == s->setup->self)
+		json_bool(json, "archiving_fails", copies_fail_to_archive(s->from->copies, s->index));
+	else
+		json_null(json, "archiving_fails");
 	json_text(json, "stale_since", since, has_left_set(s, copy));
 }
 

@@ -162,12 +162,6 @@ static bool has_unplanned_findings(const struct sample *sample)
 	return has_unplanned(sample->object, "problems") || has_unplanned(sample->object, "risks");
 }
 
-/* The detail is all that the other members learn from a driver; see failoverd-driver(7). */
-static bool fails_to_archive(const struct sample *sample)
-{
-	return strstr(json_string(sample->object, "detail", ""), "WAL archiving ") != NULL;
-}
-
 /* A name that ends in _total is a counter, every other one a gauge. */
 static const struct metric metrics[] = {
     {OF_THIS, "failoverd_healthy", "Quorum, and every wanted role is up.", .member = "healthy"},
@@ -312,7 +306,7 @@ static const struct metric metrics[] = {
     {OF_COPIES, "failoverd_copy_lag_bytes", "How much the copy has yet to confirm.",
      .member = "lag_bytes"},
     {OF_COPIES, "failoverd_copy_archiving_fails", "The copy fails to archive its WAL, or is stuck.",
-     .value = fails_to_archive},
+     .member = "archiving_fails"},
 
     {OF_RESOURCES, "failoverd_resource_up", "The resource is up on this host.", .member = "state",
      .word = "up"},
