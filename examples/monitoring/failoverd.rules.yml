@@ -57,6 +57,22 @@ groups:
         expr: >-
           max by (job, cluster, role) ((failoverd_role_planned + failoverd_role_maintenance > bool 0)
             * on (job, instance) group_left (cluster) instance:failoverd_observer:info)
+      # The wanted roles of which no member knows an owner. One that holds its role without a quorum
+      # counts, too. No maintenance excuses these: the service is down, and nobody works on it.
+      - record: cluster_role:failoverd_role_unowned:info
+        expr: >-
+          max by (job, cluster, role) ((failoverd_role_owner
+            and on (job, instance, role) failoverd_role_wanted == 1
+            unless on (job, instance, role) failoverd_role_planned == 1)
+            * on (job, instance) group_left (cluster) instance:failoverd_cluster:info) == bool 0
+          > 0
+      # The roles with a node that is lost and was not drained.
+      - record: cluster_role:failoverd_role_lacks_node:info
+        expr: >-
+          group by (job, cluster, role) (failoverd_role_owner
+            * on (job, instance) group_left (cluster) instance:failoverd_observer:info
+            and on (job, cluster, member) (cluster_member:failoverd_member_up:max == 0
+              unless cluster_member:failoverd_member_paused:max == 1))
       # When a role was last taken over from each member. Only the new owner reports that, and only
       # until its daemon restarts, so the rule remembers it.
       - record: cluster_member:failoverd_takeover:timestamp
@@ -88,7 +104,8 @@ groups:
         expr: >-
           max by (job, cluster) (failoverd_quorum
             * on (job, instance) group_left (cluster) instance:failoverd_cluster:info) == 0
-          unless cluster:failoverd_maintenance:max == 1
+          unless (cluster:failoverd_maintenance:max == 1
+            unless on (job, cluster) cluster_role:failoverd_role_unowned:info)
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -116,7 +133,9 @@ groups:
           unless on (job, cluster) ((failoverd_only_giving_way
             * on (job, instance) group_left (cluster) instance:failoverd_observer:info) == 1
             and on (job, cluster) cluster_member:failoverd_member_paused:max == 1)
-          unless on (job, cluster) cluster:failoverd_maintenance:max == 1
+          unless (cluster_role:failoverd_role_up:max
+            and on (job, cluster) cluster:failoverd_maintenance:max == 1
+            unless cluster_role:failoverd_role_unowned:info)
           unless on (job, cluster, role) ALERTS{alertname="FailoverdMayRunTwice"}
         for: 30s
         labels: {severity: critical}
@@ -129,8 +148,10 @@ groups:
           max by (job, cluster, role) (failoverd_role_writes_wait
             * on (job, instance) group_left (cluster) instance:failoverd_observer:info) == 1
           and cluster_role:failoverd_role_up:max == 1
-          unless cluster_role:failoverd_role_planned:max == 1
-          unless on (job, cluster) cluster:failoverd_maintenance:max == 1
+          unless ((cluster_role:failoverd_role_planned:max == 1
+              or cluster_role:failoverd_role_up:max
+                and on (job, cluster) cluster:failoverd_maintenance:max == 1)
+            unless cluster_role:failoverd_role_lacks_node:info)
         for: 30s
         labels: {severity: critical}
         annotations:

@@ -78,6 +78,7 @@ def of_web(value, member=None):
 
 TAKEN = {"only": {"beta": {"role_takeover_age_seconds": of_web(5, "alpha")}}}
 DRAINED = {"member_paused": {'member="alpha"': 1}, "unplanned_findings": 0}
+OWNED = {"role_owner": {**of_web(1, "alpha"), **of_web(0, "beta")}}
 DOWN = {"role_up": of_web(0), "unplanned_findings": 1}
 TAKEOVER, CLUSTER_DOWN = "Takeover warning member=alpha", "ClusterDown critical"
 ROLE_DOWN = "RoleDown critical role=web"
@@ -156,7 +157,34 @@ INCIDENTS = {
         [(2, DRAINED), (15, {**DRAINED, "dead": ["alpha"], "unplanned_findings": 1})],
         [],
     ),
-    "work on the network": ([(15, {"maintenance": 1, "cut": MEMBERS})], []),
+    "work on the network, in which the owner holds its role": (
+        [(15, {"maintenance": 1, "cut": MEMBERS, "only": {"alpha": OWNED}})],
+        [],
+    ),
+    "work on the network that costs the role": (
+        [(15, {"maintenance": 1, "cut": MEMBERS})],
+        ["NoQuorum critical"],
+    ),
+    "work on a service in the cluster's maintenance": (
+        [(15, {"maintenance": 1, **DOWN, **OWNED, "role_writes_wait": of_web(1)})],
+        [],
+    ),
+    "the owner dies in the cluster's maintenance": (
+        [(2, {"maintenance": 1, **OWNED}), (15, {"maintenance": 1, "dead": ["alpha"], **DOWN})],
+        [ROLE_DOWN],
+    ),
+    "work on a replica": (
+        [(15, {**OWNED, "role_maintenance": of_web(1), "role_writes_wait": of_web(1)})],
+        [],
+    ),
+    "the replica dies in a maintenance": (
+        [(15, {**OWNED, "maintenance": 1, "dead": ["beta"], "role_writes_wait": of_web(1)})],
+        ["WritesWait critical role=web"],
+    ),
+    "the other node dies after a drain": (
+        [(2, DRAINED), (15, {**DRAINED, "dead": ["beta"], **DOWN})],
+        [ROLE_DOWN],
+    ),
     "a forgotten drain": ([(5 * 60, DRAINED)], ["Drained info member=alpha"]),
 }
 
@@ -233,11 +261,6 @@ def test_a_witness_has_the_metrics_that_the_alerts_depend_on(cluster):
         until(lambda: web.samples().get("failoverd_" + series) == value, f"{series} is {value}")
 
     try:
-        becomes("0", 'copy_archiving_fails{role="web",member="alpha"}')
-        pair.fault(pair.alpha, "status", "echo ready=no; echo detail=WAL archiving fails at 01")
-        becomes("1", 'copy_archiving_fails{role="web",member="alpha"}')
-        becomes("1", "unplanned_findings")
-        pair.mend(pair.alpha, "status")
         becomes("0", "unplanned_findings")
         becomes("0", 'role_leader_down{role="mail"}')
         pair.must(pair.w1, "stop", "web")
@@ -246,6 +269,24 @@ def test_a_witness_has_the_metrics_that_the_alerts_depend_on(cluster):
         pair.beta.end()
         becomes("0", 'member_up{member="beta"}')
         becomes("1", 'member_paused{member="beta"}')
+    finally:
+        web.process.kill()
+        web.process.communicate()
+
+
+def test_failing_archiving_is_measured_whatever_the_driver_says_to_people(cluster):
+    pair, web = Pair(cluster).write().start().seed(), Web(cluster.alpha)
+
+    def becomes(value):
+        series = 'failoverd_copy_archiving_fails{role="web",member="alpha"}'
+        until(lambda: web.samples().get(series) == value, f"{series} is {value}")
+
+    try:
+        becomes("0")
+        pair.fault(pair.alpha, "status", "echo archiving-fails=yes; echo detail=another problem")
+        becomes("1")
+        pair.fault(pair.alpha, "status", "echo detail=WAL archiving is well")
+        becomes("0")
     finally:
         web.process.kill()
         web.process.communicate()
