@@ -330,6 +330,10 @@ def test_check_says_that_a_drop_in_needs_a_restart(web):
     web.wait_for(lambda: boottime() > since + 1, "the next second")
     with drop_in(web, "ProtectHome=no"):
         assert told()
+        # A package gives its files the time of its build.
+        path = f"/etc/systemd/system/{UNIT}.d/try.conf"
+        web.containers["beta"].must("touch", "--date=2020-01-01", path)
+        assert told()
         web.systemctl("beta", "restart", UNIT)
         assert not told()
     web.systemctl("beta", "restart", UNIT)

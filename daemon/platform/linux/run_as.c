@@ -505,13 +505,13 @@ bool sandbox_is_here(void)
 	return getenv("FAILOVERD_SANDBOX") != NULL;
 }
 
-/* DropInPaths=FILE FILE */
+/* DropInPaths=FILE FILE. A package gives its files the modification time of its own build. */
 static bool has_newer(char *files, long long since)
 {
 	struct stat facts;
 	for (char *rest = NULL, *file = strtok_r(files, " ", &rest); file != NULL;
 	     file = strtok_r(NULL, " ", &rest))
-		if (stat(file, &facts) == 0 && facts.st_mtime > since)
+		if (stat(file, &facts) == 0 && facts.st_ctime > since)
 			return true;
 	return false;
 }
