@@ -49,7 +49,7 @@ struct copy {
 	} unreported;
 	unsigned misses; /* runs of `status` in a row that proved nothing */
 	struct copy_status status;
-	bool is_recovering; /* as in the driver_result with that status */
+	bool is_recovering;    /* as in the driver_result with that status */
 	bool fails_to_archive; /* likewise */
 	struct attempt attempts[COPY_VERBS];
 	struct copy_order seen;    /* the order at the last turn */

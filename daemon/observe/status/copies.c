@@ -150,7 +150,8 @@ static void add_copy(cJSON *list, const struct dataset *s, const struct copy_vie
 	               copy->is_connected && replicated_counts_bytes(s->from->config, s->index));
 	json_bool(json, "kept_aside", copy->has_kept);
 	if (copy->member == s->setup->self)
-		json_bool(json, "archiving_fails", copies_fail_to_archive(s->from->copies, s->index));
+		json_bool(json, "archiving_fails",
+		          copies_fail_to_archive(s->from->copies, s->index));
 	else
 		json_null(json, "archiving_fails");
 	json_text(json, "stale_since", since, has_left_set(s, copy));

@@ -51,12 +51,13 @@ def make_python():
     return make_installed("systemd-ansible", ("python3", "python3-apt"))
 
 
-def make_layer(directory, package):
-    """A layer whose repository has the package, and what that needs."""
-    with layer(directory, "managed", make_python()) as root:
+def make_layer(directory, *packages, system=make_python):
+    """A layer whose repository has the packages, and what those need."""
+    with layer(directory, "managed", system()) as root:
         (root / ARCHIVE).mkdir(parents=True)
-        shutil.copy(package, root / ARCHIVE)
-        make_archive(root, package)
+        for package in packages:
+            shutil.copy(package, root / ARCHIVE)
+        make_archive(root, *packages)
         write(root, "etc/systemd/system/lab-network.service", NETWORK)
         enable(root, "lab-network.service")
         inside(root, "apt-get", "-qq", "update")
@@ -68,8 +69,8 @@ class ManagedCluster(UnitCluster):
 
     program = "/usr/sbin/failoverd"
 
-    def __init__(self, lab, layer_directory, **wishes):
-        super().__init__(lab, f"{make_python()}:{make_base()}", layer_directory, **wishes)
+    def __init__(self, lab, layer_directory, system=make_python, **wishes):
+        super().__init__(lab, f"{system()}:{make_base()}", layer_directory, **wishes)
 
     def _furnish(self, member):
         write(member.directory / "container/upper", "etc/hostname", f"{member.name}\n")

@@ -26,6 +26,7 @@ WISH = {
     "config": ROLES,
     "new_cluster": True,
     "without": [],
+    "revoked": [],
     "overwrite": [],
     "new_digest_key": "1" * 32,
 }
@@ -169,6 +170,37 @@ def test_an_edit_is_kept_until_the_inventory_has_it_or_its_checksum_is_named(hos
     assert "command = *** (changed)" in plan(hosts, overwrite=overwrite)["report"]["after"]
     change_files(hosts, "a secret", "a third")
     assert "refusal" in plan(hosts, overwrite=overwrite)["report"]
+
+
+def test_two_quorums_are_refused(hosts):
+    """One node of a pair with fencing was restored from a time when it was the only voter."""
+    del hosts["gamma"]
+    for name, host in hosts.items():
+        host["status"] = status(reachable=[name])
+    assert "alpha, beta: each has a quorum" in plan(hosts)["report"]["refusal"]
+
+
+@pytest.mark.parametrize("act", ["replaced", "absent", "omitted"])
+def test_a_dead_node_must_lose_its_access_to_a_passive_witness(hosts, act):
+    config = ROLES + "[witness share]\ntype = directory\npath = /srv/witness\n"
+    text = plan(hosts, config=config)["text"]
+    for host in hosts.values():
+        host.update(text=text, status=status(reachable=["alpha", "beta", "share"]))
+    hosts["gamma"].update(is_seen=False, is_left_out=True)
+    assert not plan(hosts, config=config)["has_steps"]
+    if act == "replaced":
+        hosts["gamma"] = {**fresh("gamma"), "key": None}
+    elif act == "absent":
+        hosts["gamma"]["leaves"] = True
+    else:
+        del hosts["gamma"]
+    assert "-e failoverd_revoked=gamma" in plan(hosts, config=config)["report"]["refusal"]
+    assert plan(hosts, config=config, revoked=["gamma"])["first_push"]
+
+
+def test_only_nodes_that_get_another_driver_may_be_restarted(hosts):
+    assert plan(hosts, config=ROLES + "driver = redis\n")["gaining_data"] == ["alpha", "beta"]
+    assert plan(hosts, config=ROLES + "user = nobody\n")["gaining_data"] == []
 
 
 def test_a_diff_hides_comments_and_the_options_of_fence_agents():

@@ -50,6 +50,25 @@ def members_of(text):
     }
 
 
+def has_passive_witness(text):
+    return any(head.startswith("witness ") and "type" in keys for head, keys in parse(text).items())
+
+
+def drivers_on(name, text):
+    """Returns the drivers of the replicated data of which this node has a copy."""
+    sections = parse(text)
+
+    def items(values, key):
+        return values.get(key, "").replace(",", " ").split()
+
+    return {
+        sections.get(f"resource {resource}", {}).get("driver")
+        for head, values in sections.items()
+        if head.startswith("role ") and name in (items(values, "nodes") or [name])
+        for resource in items(values, "resources")
+    } - {None}
+
+
 def meaning(text):
     """Returns the sections without the members' keys, which `key rotate` may change."""
     sections = parse(text)
@@ -113,6 +132,10 @@ def refuse_any(hosts, reason):
         raise Refusal(f"{names(hosts)}: {reason}")
 
 
+def are_apart(one, other):
+    return not set(one["status"]["reachable"]) & set(other["status"]["reachable"])
+
+
 class Planner:
     """`wish` has the variables that concern the whole cluster. Each of `hosts` has its `host`, its
     `name`, and whether it `leaves`; if it `is_seen`, it also has the fields of the survey."""
@@ -161,7 +184,8 @@ class Planner:
         refuse_any(
             [host for host in self.stopped if not host["leaves"] or not founded],
             "the daemon is stopped. If this host is a member of this cluster, start it with "
-            "`systemctl start failoverd`, or name the host in failoverd_without",
+            "`systemctl start failoverd`, or name the host in failoverd_without. For a restored node "
+            "of a pair with fencing, first see TWO NODES ALONE in failoverd-cookbook(7)",
         )
         if not founded:
             return None
@@ -171,6 +195,11 @@ class Planner:
                 "the cluster has no quorum. Bring its members back; if they are lost or were "
                 "reinstalled, see MOST VOTERS ARE GONE in failoverd-cookbook(7)"
             )
+        refuse_any(
+            [host for host in able if any(are_apart(host, other) for other in able)],
+            "each has a quorum without the other, so roles may run twice. Stop the daemon on the "
+            "one that was restored or forced by mistake",
+        )
         if all(host["leaves"] for host in able):
             raise Refusal("no member with a quorum would stay: add the new members first")
         # After an interrupted push the files differ, and the newest knows the most keys. A member
@@ -278,6 +307,25 @@ class Planner:
             f"change with -e failoverd_overwrite={sums}"
         )
 
+    def check_dropped_keys(self, text):
+        """A passive witness refuses no key, so with its vote an old machine could own a role. A
+        node that leaves in order has lost its vote, and is stopped."""
+        if not self.leader or not has_passive_witness(self.leader["text"]):
+            return
+        kept = {name: keys["key"] for name, (_, keys) in members_of(text).items()}
+        if dropped := [
+            name
+            for name, (kind, keys) in self.listed.items()
+            if kind == "node" and keys.get("votes") != "0" and name not in self.wish["revoked"]
+            if name not in kept or kept[name] not in keys["key"]
+        ]:
+            raise Refusal(
+                f"{', '.join(dropped)}: if the old machine returns, the vote of the passive "
+                "witness lets it run roles a second time. Wipe it, or end its access as REPLACE A "
+                "DEAD MEMBER in failoverd-cookbook(7) says. Then add -e failoverd_revoked="
+                + ",".join(dropped)
+            )
+
     def push(self, text, base):
         """Returns the push of a file that replaces the leader's file `base`."""
         guests = {host["name"]: host["host"] for host in self.running}
@@ -323,15 +371,22 @@ class Planner:
             for with_leaving in (True, False)
         )
         self.check_edits(last_text, text)
+        self.check_dropped_keys(text)
         first_push, last_push = self.pushes(text, last_text)
         before = self.leader["text"] if self.leader else ""
         in_service = [host for host in self.staying if host["status"] and self.leader]
+        in_service.sort(key=lambda host: host["status"]["owned"])
         new = [host for host in self.staying if host not in in_service]
         steps = {
             "staying": self.staying,
             "new": new,
             "keyless": [host for host in new if not host["key"]],
-            "in_service": sorted(in_service, key=lambda host: host["status"]["owned"]),
+            "in_service": in_service,
+            "gaining_data": [
+                host
+                for host in in_service
+                if drivers_on(host["name"], text) - drivers_on(host["name"], host["text"])
+            ],
             "outdated": [host for host in in_service if host["is_outdated"]],
             "disabled": [host for host in in_service if not host["is_enabled"]],
             "draining": [host for host in self.leaving if host["status"].get("owned")],
@@ -409,6 +464,7 @@ class ActionModule(ActionBase):
             "cluster": str(arguments["cluster"]),
             "new_cluster": boolean(arguments["new_cluster"]),
             "without": as_list(arguments["without"]),
+            "revoked": as_list(arguments["revoked"]),
             "overwrite": as_list(arguments["overwrite"]),
             "new_digest_key": secrets.token_hex(16),
         }

@@ -16,4 +16,5 @@ failoverd_package_files: []
 
 failoverd_new_cluster: false
 failoverd_without: []
+failoverd_revoked: []
 failoverd_overwrite: ""

@@ -85,6 +85,57 @@ def reachable(status):
     return [member["name"] for member in status["members"] if member["state"] in ("self", "up")]
 
 
+def unseeded(status):
+    """Returns the roles that wait for their first `seed`."""
+    return [
+        role
+        for role in status["roles"]
+        if role["replication"]
+        and all(copy["state"] == "unseeded" for copy in role["replication"]["copies"])
+    ]
+
+
+def waits_only_for_seed(status):
+    """Such a cluster is not healthy, but only the operator knows which node has the data."""
+    roles = {role["name"]: role for role in status["roles"]}
+
+    def waits(role):
+        leader = roles.get(role["with"] or role["with_replica"])
+        return role in unseeded(status) or (leader is not None and waits(leader))
+
+    return (
+        bool(unseeded(status))
+        and status["quorum"]["seen"]
+        and all(
+            member["votes"] == member["votes_in_file"]
+            for member in status["members"]
+            if member["state"] in ("self", "up")
+        )
+        and all(
+            role["phase"] == "up" or role["wanted"] != "started" or waits(role)
+            for role in roles.values()
+        )
+    )
+
+
+def lacking_copies(status):
+    """Returns {sentence: whether waiting helps} for the copies that roles lack on running nodes.
+    No copy is made for a stopped role, or in a maintenance."""
+    return {
+        f"the copy of {role['name']} on {copy['member']} is {copy['text']}": (
+            role["phase"] == "up" and not role["maintenance_ms"] and not status["maintenance"]
+        )
+        for role in status["roles"]
+        if (data := role["replication"]) and data["seeded"] and data["in_sync"] < data["wanted"]
+        for copy in data["copies"]
+        if copy["state"] not in ("primary", "in-sync") and copy["member"] in reachable(status)
+    }
+
+
+def is_read_only(path):
+    return os.path.exists(path) and bool(os.statvfs(path).f_flag & os.ST_RDONLY)
+
+
 class Job:
     """The one job of this host. It holds the lock for as long as it runs."""
 
@@ -191,7 +242,7 @@ class Member:
             found["status"] = {
                 "cluster_id": status["generation"]["cluster_id"],
                 "has_quorum": status["quorum"]["seen"],
-                "is_healthy": status["healthy"],
+                "is_healthy": status["healthy"] and not lacking_copies(status),
                 "reachable": reachable(status),
                 "differing": [
                     member["name"]
@@ -276,21 +327,61 @@ class Member:
             raise Failure(f"the push has not ended; its output is in {job.output}")
         return {"changed": True, "stdout": job.result()}
 
+    def await_status(self, obstacle):
+        """Waits until `obstacle` finds nothing in the status, and returns that status."""
+        end = time.monotonic() + self.seconds
+        while True:
+            done = run(self.program, "status", "--wait", "--accept-degraded", "--timeout", "1s")
+            status = self.status()
+            if not status or not (done.returncode == 0 or waits_only_for_seed(status)):
+                reason = "the cluster has not become healthy"
+            elif missing := set(self.given["members"]) - set(reachable(status)):
+                reason = f"this member does not reach {', '.join(sorted(missing))}"
+            elif not (reason := obstacle(status)):
+                return status
+            if time.monotonic() > end:
+                raise Failure(f"{reason} (after {self.seconds} s)\n{done.stdout}")
+            time.sleep(5 * POLL_S)
+
     def settle(self):
         """Waits until all roles are up, and `members` are reachable and vote."""
-        missing = []
-
-        def are_all_back():
-            words = (self.program, "status", "--wait", "--accept-degraded", *self.timeout)
-            done = run(*words, "--json")
-            if done.returncode != 0:
-                raise Failure(done.stderr + run(self.program, "status").stdout)
-            missing[:] = set(self.given["members"]) - set(reachable(json.loads(done.stdout)))
-            return not missing
-
-        if not wait_until(are_all_back, self.seconds):
-            raise Failure(f"this member does not reach {', '.join(sorted(missing))}")
+        self.await_status(lambda _: None)
         return {}
+
+    def finish(self):
+        """Also waits for the copies: whoever sees a run succeed may reinstall the next node."""
+        advice = "Take no other node down, and run the playbook again until it has no such message"
+
+        def obstacle(status):
+            awaited = [text for text, is_made in lacking_copies(status).items() if is_made]
+            return awaited and f"{'; '.join(awaited)}. {advice}"
+
+        status = self.await_status(obstacle)
+        for text in lacking_copies(status):
+            self.module.warn(f"{text}. {advice}")
+        for role in unseeded(status):
+            self.module.warn(f"{role['name']} {role['replication']['outage']}")
+        return {}
+
+    def restart(self):
+        """A daemon keeps the sandbox of its start, which lacks what was installed since."""
+        paths = must("systemctl", "show", "--value", "--property=ReadWritePaths", UNIT).split()
+        root = f"/proc/{self.status()['pid']}/root"
+        if not any(is_read_only(root + path.lstrip("-+")) for path in paths):
+            return {}
+
+        def obstacle(status):
+            is_in_work = any(role["maintenance_ms"] for role in status["roles"])
+            if is_in_work or status["maintenance"] or status["single_point_of_failure"]:
+                return (
+                    "this daemon can write to replicated data only after a restart, which could "
+                    "now stop a role. When that suits, run `systemctl restart failoverd` there"
+                )
+            return None
+
+        self.await_status(obstacle)
+        must("systemctl", "restart", UNIT)
+        return {**self.settle(), "changed": True}
 
     def reload(self):
         status = self.status_after_start()
@@ -322,8 +413,8 @@ class Member:
         return {"changed": True}
 
 
-READING_STEPS = ("survey", "check", "settle")
-WRITING_STEPS = ("keygen", "start", "push", "accept", "await_push", "reload", "drain", "retire")
+READING_STEPS = ("survey", "check", "settle", "finish")
+WRITING_STEPS = tuple("keygen start push accept await_push reload restart drain retire".split())
 
 
 def main():

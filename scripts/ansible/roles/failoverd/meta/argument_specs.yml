@@ -59,6 +59,10 @@ argument_specs:
         description: Hosts that are down and are left as they are.
         type: list
         elements: str
+      failoverd_revoked:
+        description: Nodes whose old machine has lost its access to the passive witness.
+        type: list
+        elements: str
       failoverd_overwrite:
         description: The checksum of an edit of the configuration that may be discarded.
         type: str

@@ -36,9 +36,9 @@
       ansible.builtin.include_tasks: change.yml
       when: failoverd_plan.has_steps
 
-    - name: Wait until all roles are up and all members vote
+    - name: Wait until all roles are up, all members vote and all copies are in sync
       failoverd_member:
-        step: settle
+        step: finish
         timeout: "{{ failoverd_timeout }}"
         members: "{{ failoverd_plan.members }}"
       when:

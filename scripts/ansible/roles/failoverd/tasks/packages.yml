@@ -47,3 +47,10 @@
   when:
     - hostvars[failoverd_turn].failoverd_needs_upgrade
     - not ansible_check_mode
+
+- name: Restart one node after the other, if it gets replicated data
+  ansible.builtin.include_tasks: restart.yml
+  loop: "{{ failoverd_plan.gaining_data }}"
+  loop_control:
+    loop_var: failoverd_turn
+  when: not ansible_check_mode

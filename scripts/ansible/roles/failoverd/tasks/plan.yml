@@ -10,6 +10,7 @@
     config: "{{ failoverd_config }}"
     new_cluster: "{{ failoverd_new_cluster }}"
     without: "{{ failoverd_hosts_left_out }}"
+    revoked: "{{ failoverd_revoked }}"
     overwrite: "{{ failoverd_overwrite }}"
   run_once: true
   register: failoverd_plan
