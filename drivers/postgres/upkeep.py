@@ -165,7 +165,7 @@ class Upkeep:
         return {"ready": "no" if any(problems) else None, "detail": "; ".join(found) or None}
 
     def findings(self, facts: "Facts", is_after_verb: bool) -> "Facts":
-        """The keys `ready`, `detail` and `archiving-fails` for a primary or a replica with this status."""
+        """The keys `ready`, `detail` and `archiving-fails` for a server with this status."""
         now = time.monotonic()
         # A new detail or a new server may mean a change of the primary, which must not wait.
         sign = facts["state"], bool(facts.get("detail")), self.server.identity()

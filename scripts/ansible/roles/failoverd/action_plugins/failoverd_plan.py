@@ -184,8 +184,8 @@ class Planner:
         refuse_any(
             [host for host in self.stopped if not host["leaves"] or not founded],
             "the daemon is stopped. If this host is a member of this cluster, start it with "
-            "`systemctl start failoverd`, or name the host in failoverd_without. For a restored node "
-            "of a pair with fencing, first see TWO NODES ALONE in failoverd-cookbook(7)",
+            "`systemctl start failoverd`, or name the host in failoverd_without. For a restored "
+            "node of a pair with fencing, first see TWO NODES ALONE in failoverd-cookbook(7)",
         )
         if not founded:
             return None

@@ -33,6 +33,7 @@ JOBS = Path("/run/failoverd-ansible")
 UNIT = "failoverd.service"
 NOT_RUNNING = 4
 POLL_S = 0.1
+IN_SYNC = ("primary", "in-sync")
 #: A push waits for each of up to 16 members, and may have to go back.
 STEPS_OF_A_PUSH = 32
 
@@ -126,9 +127,10 @@ def lacking_copies(status):
             role["phase"] == "up" and not role["maintenance_ms"] and not status["maintenance"]
         )
         for role in status["roles"]
-        if (data := role["replication"]) and data["seeded"] and data["in_sync"] < data["wanted"]
+        if (data := role["replication"]) and data["seeded"]
+        if sum(copy["state"] in IN_SYNC for copy in data["copies"]) < data["wanted"]
         for copy in data["copies"]
-        if copy["state"] not in ("primary", "in-sync") and copy["member"] in reachable(status)
+        if copy["state"] not in IN_SYNC and copy["member"] in reachable(status)
     }
 
 
@@ -350,7 +352,7 @@ class Member:
 
     def finish(self):
         """Also waits for the copies: whoever sees a run succeed may reinstall the next node."""
-        advice = "Take no other node down, and run the playbook again until it has no such message"
+        advice = "Take no other node down until `failoverd status` shows the copies in sync"
 
         def obstacle(status):
             awaited = [text for text, is_made in lacking_copies(status).items() if is_made]
