@@ -64,7 +64,7 @@ packages_of() {
 	systemd* | services | soak)
 		list=("${packages_containers[@]}" "${packages_test[@]}" "${packages_writers[@]}")
 		;;
-	ansible) list=("${packages_containers[@]}" ansible-core ansible-lint) ;;
+	ansible) list=("${packages_containers[@]}" ansible-core ansible-lint openssh-client) ;;
 	mixed | injection) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;
 	fresh) list=("${packages_containers[@]}" debian-archive-keyring) ;;
 	packages) list=("${packages_packages[@]}") ;;
