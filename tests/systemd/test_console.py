@@ -122,6 +122,9 @@ def test_every_action_a_refusal_and_a_power_cut(cluster, tmp_path, enter, servic
         stories.watch_a_power_cut(admin, lambda: cluster.power_off("alpha"))
         page.picture(paths.BUILD / f"console-{enter.__name__}.png")
         stories.lose_the_connection(admin, cut)
+    # The lab puts its own copy of the file on a machine that it boots.
+    file = cluster.containers["beta"].must("cat", "/etc/failoverd/failoverd.ini")
+    (cluster.members["alpha"].directory / "failoverd.ini").write_text(file)
     cluster.power_on("alpha")
 
 
