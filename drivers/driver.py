@@ -73,7 +73,10 @@ def wait_for() -> list[str]:
 
 
 def may_rewind() -> bool:
-    """Whether the daemon has proved that the primary has all acknowledged writes of this copy."""
+    """Whether the daemon has proved that the primary has all acknowledged writes of this copy.
+
+    `start` gets that proof only after a status with rewinds-at-start=yes.
+    """
     return variable("MAY_REWIND") == "yes"
 
 

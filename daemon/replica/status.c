@@ -102,6 +102,11 @@ static bool read_pending_restart(struct status_reader *reader, const char *value
 	return read_flag(value, &reader->status.has_pending_restart);
 }
 
+static bool read_rewinds_at_start(struct status_reader *reader, const char *value)
+{
+	return read_flag(value, &reader->status.rewinds_at_start);
+}
+
 static bool read_position(struct status_reader *reader, const char *value)
 {
 	return read_number(value, &reader->status.position);
@@ -155,6 +160,7 @@ static const struct key {
     {"recovering", read_recovering, "yes or no"},
     {"reloadable", read_reloadable, "yes or no"},
     {"pending-restart", read_pending_restart, "yes or no"},
+    {"rewinds-at-start", read_rewinds_at_start, "yes or no"},
     {"archiving-fails", read_archiving_fails, "yes or no"},
     {"detail", read_detail, "text"},
 };

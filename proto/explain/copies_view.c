@@ -116,16 +116,24 @@ bool copy_is_seen(const struct copy_view *copy)
 	       (copy->fault == FAULT_BROKEN && copy->data != 0);
 }
 
+/* A copy with the role's data that has yet to start has its ticket only for a rewind. */
+static bool asks_for_rebuild(const struct copies_view *view, const struct copy_report *report)
+{
+	const bool is_to_start = report->state == COPY_STOPPED || report->state == COPY_BROKEN;
+	return report->ticket != 0 &&
+	       (!is_to_start || report->data != view->data || report->is_withdrawing);
+}
+
 static enum copy_condition condition_of(const struct sources *from, const struct copies_view *view,
                                         const struct copy_view *copy)
 {
 	const struct setup_role *role = &from->m->setup->roles[from->role];
 	const struct replica_report *seen = seen_by_primary(from, view->primary, copy->member);
-	const uint32_t ticket = last_report(from, copy->member)->ticket;
+	const struct copy_report *report = last_report(from, copy->member);
 	const bool has_lost_data = copy->fault >= FAULT_EMPTY && copy->fault <= FAULT_ROLLED_BACK;
 	if (copy->member == view->primary)
 		return CONDITION_PRIMARY;
-	if (seen != NULL && ticket != 0 && seen->permit == ticket &&
+	if (seen != NULL && asks_for_rebuild(view, report) && seen->permit == report->ticket &&
 	    copy->fault != FAULT_UNREACHABLE)
 		return CONDITION_REBUILDING;
 	if (copy->fault == FAULT_BROKEN || copy->fault == FAULT_UNRESPONSIVE)

@@ -139,6 +139,17 @@ bool copy_needs_rebuild(const struct member *m, uint8_t r)
 	       status->data != m->roles[r].record.in_sync.data;
 }
 
+bool copy_rewinds_at_start(const struct member *m, uint8_t r)
+{
+	const struct copy_status *status = &m->roles[r].replication.status;
+	return status->rewinds_at_start && status->state == COPY_STOPPED && !status->is_async;
+}
+
+static bool needs_ticket(const struct member *m, uint8_t r)
+{
+	return copy_needs_rebuild(m, r) || copy_rewinds_at_start(m, r);
+}
+
 bool copy_is_current(const struct member *m, uint8_t r)
 {
 	return is_member(m, r) && !copy_is_rolled_back(m, r);
@@ -299,8 +310,8 @@ void copy_hear(struct step *step, uint8_t r, const struct copy_status *status)
 	                    (own->cannot_start || status->verb == VERB_START);
 	if (status->verb == VERB_FOLLOW && !status->has_failed)
 		own->followed_epoch = status->epoch;
-	/* Only here: between two statuses a rebuild may be under way. */
-	if (!copy_needs_rebuild(m, r))
+	/* Only here: between two statuses a rebuild or a rewind may be under way. */
+	if (!needs_ticket(m, r))
 		own->ticket = 0;
 	if (is_member(m, r) && status->durable > own->highest_durable)
 		own->highest_durable = status->durable;
@@ -345,8 +356,9 @@ void copy_update(struct step *step, uint8_t r)
 		own->followed_epoch = 0;
 	if (!set_has(copy_set_members(m, r), m->setup->self) || own->lead.seed != 0)
 		own->highest_durable = 0;
-	if (own->ticket == 0 && copy_needs_rebuild(m, r)) {
+	if (own->ticket == 0 && needs_ticket(m, r)) {
 		own->ticket = copy_draw(step, 0);
+		own->ticket_at = step->now;
 		step_changed(step);
 	}
 }

@@ -36,6 +36,8 @@ bool copy_is_in_maintenance(const struct member *m, uint8_t role, struct instant
 bool copy_is_withdrawing(const struct member *m, uint8_t role);
 bool copy_is_rolled_back(const struct member *m, uint8_t role);
 bool copy_needs_rebuild(const struct member *m, uint8_t role);
+/* Whether the copy is stopped, and its driver asks for leave to rewind it as it starts. */
+bool copy_rewinds_at_start(const struct member *m, uint8_t role);
 /* R1: it is in the set, and is the copy that was put there. */
 bool copy_is_current(const struct member *m, uint8_t role);
 /* It is current, and runs as a replica or is a stopped primary. */

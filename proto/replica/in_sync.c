@@ -14,7 +14,8 @@
  *   R4  A replica is added only after the primary has waited for it, and it has then caught up.
  *   R5  A voter counts towards a commit only while its vote is with this owner. So a vote for a
  *       later owner came after the set was on that disk, and R1 applies.
- *   R6  A copy is rebuilt only while a committed set leaves it out, and no later one has it.
+ *   R6  A copy is rebuilt or rewound only while a committed set leaves it out, and no later one
+ *       has it.
  *   R7  A replica follows only the primary of the newest epoch that it knows (copy.c).
  *
  * So every set that a later owner can find consists of copies for which the primary has waited

@@ -10,6 +10,7 @@
 #include "proto/replica/copy.h"
 #include "proto/replica/in_sync.h"
 #include "proto/replica/rewind.h"
+#include "proto/state/peers.h"
 
 static void order_seed(const struct replication *own, struct copy_order *order)
 {
@@ -46,8 +47,8 @@ static void order_owner(const struct member *m, uint8_t r, struct instant now,
 		order->verb = VERB_CHECKPOINT;
 }
 
-/* R6. The ticket is in every report until the rebuild is over. */
-static bool may_rebuild(const struct member *m, uint8_t r, uint8_t primary)
+/* R6. The ticket is in every report until the rebuild or the rewind is over. */
+static bool has_permit(const struct member *m, uint8_t r, uint8_t primary)
 {
 	const struct replica_report *seen = copy_seen_by(m, r, primary);
 	const uint32_t ticket = m->roles[r].replication.ticket;
@@ -62,6 +63,40 @@ static bool runs_elsewhere(const struct member *m, uint8_t r, struct instant now
 			return true;
 	}
 	return false;
+}
+
+static bool hears_all_nodes(const struct member *m, uint8_t r, struct instant now)
+{
+	for (uint8_t i = 0; i < m->setup->roles[r].node_count; i++) {
+		const uint8_t p = m->setup->roles[r].nodes[i];
+		if (p != m->setup->self && copy_report_of(m, r, p, now) == NULL)
+			return false;
+	}
+	return true;
+}
+
+/* A start without the permit costs a full copy later, so it waits while a permit may come. A copy
+ * that could take over waits only in the first heartbeats of its daemon, which has yet to hear who
+ * owns the role. One that is outside the set delays no takeover, and waits for up to a lease. */
+static bool awaits_permit(const struct member *m, uint8_t r, uint8_t primary, struct instant now)
+{
+	const struct instant limit =
+	    instant_plus(m->roles[r].replication.ticket_at, m->timing.lease);
+	if (!copy_rewinds_at_start(m, r) || instant_reached(now, limit) ||
+	    (primary != NO_MEMBER && has_permit(m, r, primary)))
+		return false;
+	if (peers_are_expected(m, now))
+		return runs_elsewhere(m, r, now) || !hears_all_nodes(m, r, now);
+	return runs_elsewhere(m, r, now) && !set_has(copy_set_members(m, r), m->setup->self);
+}
+
+static bool may_rewind(const struct member *m, uint8_t r, const struct copy_order *order)
+{
+	const bool starts_with_permit = order->verb == VERB_START && copy_rewinds_at_start(m, r) &&
+	                                order->primary != NO_MEMBER &&
+	                                has_permit(m, r, order->primary);
+	return (order->verb == VERB_REBUILD || starts_with_permit) &&
+	       rewind_is_allowed(m, r, order->primary);
 }
 
 static enum copy_verb verb_to_follow(const struct member *m, uint8_t r, struct copy_order *order)
@@ -94,14 +129,14 @@ static enum copy_verb verb_of_replica(const struct member *m, uint8_t r, struct 
 		           ? VERB_STOP
 		           : VERB_STATUS;
 	if (copy_needs_rebuild(m, r))
-		return order->primary != NO_MEMBER && may_rebuild(m, r, order->primary)
+		return order->primary != NO_MEMBER && has_permit(m, r, order->primary)
 		           ? VERB_REBUILD
 		           : VERB_STATUS;
 	if (m->roles[r].replication.command.verb == VERB_STOP &&
 	    !set_has(copy_set_members(m, r), m->setup->self))
 		return VERB_STOP;
 	if (is_ours && status->state == COPY_STOPPED)
-		return VERB_START;
+		return awaits_permit(m, r, order->primary, now) ? VERB_STATUS : VERB_START;
 	/* Until then this node may get the role again, and start the copy as a primary. */
 	if (is_ours && status->state == COPY_STOPPED_PRIMARY && runs_elsewhere(m, r, now))
 		return VERB_START;
@@ -140,8 +175,7 @@ struct copy_order member_copy_order(const struct member *m, uint8_t r, struct in
 		order.is_urgent |= order.primary == NO_MEMBER && copy_may_be_behind(m, r, now) &&
 		                   copy_status_is_old(m, r);
 		order.verb = verb_of_replica(m, r, now, &order);
-		order.may_rewind =
-		    order.verb == VERB_REBUILD && rewind_is_allowed(m, r, order.primary);
+		order.may_rewind = may_rewind(m, r, &order);
 	}
 	if (order.verb == VERB_STATUS && role->replication.is_clearing)
 		order.verb = VERB_CLEAR;

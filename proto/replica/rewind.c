@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Decides whether a rebuild may discard writes. By the rules of in_sync.c a new primary has every
+ * Decides whether a copy may discard writes. By the rules of in_sync.c a new primary has every
  * acknowledged write, so whatever else an old copy has is worthless. But those rules believe the
  * disks. If a voter's state or the promoted copy was restored from a backup without any sign,
  * the old copy may be the only one with some acknowledged writes.
@@ -18,6 +18,12 @@
  *
  * A machine that is restored together with its memory may see no interruption. Therefore the old
  * copy also refuses the rewind if the last set that it was in lacks the new primary.
+ *
+ * Some servers can rewind only in their crash recovery, so `start` may get the same leave, for the
+ * same proof. Such a recovery may also cut off acknowledged writes that the primary has. The copy
+ * must then not be promoted until it has them again, so that `start` needs the permit of R6 as a
+ * rebuild does (order.c), and R4 readmits the copy. No proof can cover the loss of the primary's
+ * disk in the meantime. For that case failoverd-driver(7) has the driver keep what it cuts off.
  */
 #include "proto/replica/rewind.h"
 

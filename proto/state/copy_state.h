@@ -36,7 +36,7 @@ struct copy_order {
 	bool may_promote;    /* ... which has to wait for this */
 	bool is_urgent;      /* something waits for the next status */
 	bool is_requested;   /* an operator has asked for this verb */
-	bool may_rewind;     /* a rebuild may discard what the primary lacks; see rewind.c */
+	bool may_rewind;     /* the verb may discard what the primary lacks; see rewind.c */
 	uint8_t primary;     /* to follow or copy from; NO_MEMBER: none */
 	uint16_t wait_for;
 	uint32_t data;     /* the id that the copy has to have; 0: there is none */
@@ -59,6 +59,7 @@ struct copy_status {
 	bool has_kept; /* it has kept acknowledged writes aside, and no operator has cleared that */
 	bool can_reload;
 	bool has_pending_restart; /* it has kept a setting that the primary must change first */
+	bool rewinds_at_start;    /* it is stopped, and only `start` can rewind it */
 	uint32_t data;
 	uint64_t position, durable;
 	uint8_t follows; /* NO_MEMBER: nobody */
@@ -142,6 +143,7 @@ struct replication {
 	uint64_t highest_durable;  /* that it reported as a member of the set */
 	uint64_t followed_epoch;   /* of the primary that it was last told to follow */
 	uint32_t ticket;           /* as in copy_report */
+	struct instant ticket_at;  /* when that was drawn */
 	struct instant primary_at; /* another member of the set may have been the primary then */
 	struct instant
 	    compares_until; /* so long after its start, a copy that is ahead goes first */

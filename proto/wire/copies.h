@@ -38,7 +38,7 @@ struct replica_report {
 	uint64_t member; /* id; 0: this entry and the following are unused */
 	uint64_t behind; /* in units of positions; REPLICA_DISCONNECTED: it receives nothing */
 	uint32_t lag_ms; /* it has all that the primary had so long before its last status */
-	uint32_t permit; /* its `ticket`, if it may be rebuilt; else 0 */
+	uint32_t permit; /* its `ticket`, if it may be rebuilt or rewound; else 0 */
 };
 static const uint64_t REPLICA_DISCONNECTED = UINT64_MAX;
 
@@ -50,7 +50,7 @@ struct copy_report {
 	bool is_withdrawing; /* it asks to leave the set, for an operator's restart or rebuild */
 	uint8_t rewindable;  /* a bit for each entry of `replicas`; see proto/replica/rewind.c */
 	uint32_t data;       /* its id; 0: it has none */
-	uint32_t ticket;     /* not 0 from when it needs a rebuild until that is over */
+	uint32_t ticket;     /* not 0 from when it needs a rebuild or a rewind until that is over */
 	uint64_t position, durable;
 	struct replica_report replicas[COPIES_MAX - 1];
 };

@@ -211,6 +211,22 @@ REPLICAS = [
         RESTORES,
     ),
     Mutant(
+        "started-rewound-without-permit",
+        ORDER,
+        "has_permit(m, r, order->primary);",
+        "true;",
+        "R6: a start rewinds only a copy that a committed set leaves out",
+        ("proto/rewind",),
+    ),
+    Mutant(
+        "started-rewound-without-proof",
+        ORDER,
+        "rewind_is_allowed(m, r, order->primary);",
+        "(starts_with_permit || rewind_is_allowed(m, r, order->primary));",
+        "a start rewinds only with the proof that a rebuild needs",
+        RESTORES,
+    ),
+    Mutant(
         "proof-outlasts-copy",
         REWIND,
         "return has_stopped ||",

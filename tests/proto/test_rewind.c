@@ -120,6 +120,75 @@ START_TEST(a_rewind_needs_the_proof_and_a_primary_of_the_last_set)
 }
 END_TEST
 
+/* A has crashed as the primary of the set AB. */
+static struct solo *crashed(void)
+{
+	struct solo *s = replicated_new("AB");
+	struct copy_status status = replicated_status(s);
+	status.state = COPY_STOPPED;
+	status.rewinds_at_start = true;
+	replicated_hear(s, status);
+	return s;
+}
+
+/* B has taken over with the proof, and has written a set without A, but has given no permit. */
+static struct copy_report *leave_out(struct solo *s)
+{
+	struct copy_report *primary = &replicated_report(s, B)->copy;
+	s->role->record.in_sync.members[0] = s->setup.members[B].id;
+	s->role->record.in_sync.members[1] = 0;
+	replicated_store(s, "A");
+	primary->replicas[0] =
+	    (struct replica_report){.member = s->m.self_id, .behind = REPLICA_DISCONNECTED};
+	primary->rewindable = 1;
+	replicated_hear_primary(s, CLAIM_EPOCH);
+	return primary;
+}
+
+enum lack { NOTHING, PROOF, PERMIT, PRIMARY, REQUEST, SYNC_MODE, LACKS };
+
+START_TEST(a_start_rewinds_only_with_the_proof_and_the_permit)
+{
+	struct solo *s = crashed();
+	struct copy_report *primary = leave_out(s);
+	primary->rewindable = _i != PROOF;
+	primary->replicas[0].permit = s->role->replication.ticket + (_i == PERMIT);
+	s->role->replication.status.rewinds_at_start = _i != REQUEST;
+	s->role->replication.status.is_async = _i == SYNC_MODE;
+	if (_i == PRIMARY)
+		lose_primary(s);
+	if (_i == PERMIT) {
+		ck_assert_int_eq(replicated_order(s).verb, VERB_STATUS);
+		solo_wait(s, LEASE_MS);
+		solo_hear(s, "BC");
+		ck_assert_uint_eq(replicated_order(s).primary, B);
+	}
+	ck_assert_int_eq(replicated_order(s).verb, VERB_START);
+	ck_assert_int_eq(replicated_order(s).may_rewind, _i == NOTHING);
+	hear_state(s, COPY_REPLICA);
+	ck_assert_uint_eq(s->role->replication.ticket, 0);
+	free(s);
+}
+END_TEST
+
+START_TEST(a_copy_of_the_set_delays_its_start_only_while_its_daemon_expects_the_others)
+{
+	struct solo *s = crashed();
+	const struct instant started_at = s->m.started_at;
+	s->m.started_at = s->now;
+	ck_assert_int_eq(replicated_order(s).verb, VERB_START);
+	lose_primary(s);
+	ck_assert_int_eq(replicated_order(s).verb, VERB_STATUS);
+	s->m.started_at = started_at;
+	ck_assert_int_eq(replicated_order(s).verb, VERB_START);
+	solo_hear(s, "B");
+	replicated_hear_primary(s, CLAIM_EPOCH);
+	ck_assert_int_eq(replicated_order(s).verb, VERB_START);
+	ck_assert(!replicated_order(s).may_rewind);
+	free(s);
+}
+END_TEST
+
 START_TEST(after_a_cold_start_the_copy_that_is_ahead_goes_first_for_a_while)
 {
 	struct solo *s = replicated_new("AB");
@@ -153,11 +222,13 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    after_a_cold_start_the_copy_that_is_ahead_goes_first_for_a_while,
 	    a_seed_has_to_see_that_no_other_copy_has_an_id,
+	    a_copy_of_the_set_delays_its_start_only_while_its_daemon_expects_the_others,
 	};
 	const struct suite suite = {
 	    .name = "rewind",
 	    .loops = {{an_ordinary_takeover_inherits_the_proof_of_the_old_primary, 2},
 	              {a_gap_in_which_something_could_be_restored_ends_the_proof, GAPS},
+	              {a_start_rewinds_only_with_the_proof_and_the_permit, LACKS},
 	              {a_rewind_needs_the_proof_and_a_primary_of_the_last_set,
 	               sizeof returns / sizeof *returns}}};
 	return suite_run(&suite, tests);

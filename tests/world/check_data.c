@@ -126,9 +126,9 @@ void check_verb(struct world *world, uint8_t h, const struct copy_order *order)
 {
 	if (order->verb == VERB_CREATE)
 		check_seed(world, h);
-	if (order->verb == VERB_REBUILD) {
+	if (order->verb == VERB_REBUILD || order->may_rewind) {
 		const struct record newest = check_newest_record(world);
-		world->check.data.rebuilds++;
+		world->check.data.rebuilds += order->verb == VERB_REBUILD;
 		if (world->check.voters.forced == 0 && newest.in_sync.data == order->data &&
 		    (in_sync_has(&newest.in_sync, world->setup.members[h].id) ||
 		     majority_may_list(world, h)) &&

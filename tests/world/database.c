@@ -56,7 +56,7 @@ static void enter(struct database *db, enum copy_state state)
 	db->state = state;
 	db->follows = NO_MEMBER;
 	db->connected = db->waits_for = 0;
-	db->has_clients = false;
+	db->has_clients = db->has_crashed = false;
 }
 
 static bool runs(const struct database *db)
@@ -256,6 +256,20 @@ static bool rebuild(struct world *world, uint8_t h, const struct copy_order *ord
 	return true;
 }
 
+/* Its crash recovery also cuts off the last acknowledged write, which is too little for the floor
+ * to show. The driver keeps what it cuts off until the primary has sent it again, so a write counts
+ * as destroyed only if a running primary lacks it. */
+static void rewind_at_start(struct world *world, uint8_t h, const struct copy_order *order)
+{
+	struct database *db = database_of(world, h);
+	const struct database *from = database_of(world, order->primary);
+	if (from->state == COPY_PRIMARY && from->id == db->id)
+		check_destroyed(world, h, order->primary);
+	story_tell(world, h, "(its copy is rewound as it starts)");
+	const uint64_t acknowledged = writes_acknowledged(world, db->log).position;
+	db->synced = db->log.position = acknowledged > 0 ? acknowledged - 1 : 0;
+}
+
 static void create(struct world *world, uint8_t h, uint32_t id)
 {
 	struct database *db = database_of(world, h);
@@ -275,6 +289,8 @@ bool database_obey(struct world *world, uint8_t h, const struct copy_order *orde
 		create(world, h, order->data);
 		break;
 	case VERB_START:
+		if (db->has_crashed && order->may_rewind)
+			rewind_at_start(world, h, order);
 		if (copy_is_stopped(db->state))
 			enter(db, rng_chance(&world->rng, 200) ? COPY_STARTING : COPY_REPLICA);
 		return runs(db);
@@ -314,6 +330,7 @@ void database_status(const struct world *world, uint8_t h, struct copy_status *s
 	status->is_async = world->plan.is_async;
 	status->has_kept = db->has_kept;
 	status->can_reload = true;
+	status->rewinds_at_start = db->has_crashed;
 	status->data = db->id;
 	status->position = db->log.position;
 	status->durable = db->synced;
@@ -332,8 +349,11 @@ void database_crash(struct world *world, uint8_t h, bool power)
 	struct database *db = database_of(world, h);
 	if (power || world->plan.is_async)
 		db->log.position = db->synced;
-	if (runs(db))
-		enter(db, COPY_STOPPED);
+	if (!runs(db))
+		return;
+	const bool was_primary = db->state == COPY_PRIMARY;
+	enter(db, COPY_STOPPED);
+	db->has_crashed = was_primary;
 }
 
 void database_empty(struct world *world, uint8_t h)

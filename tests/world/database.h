@@ -39,6 +39,7 @@ struct database {
 	bool has_clients;    /* it was promoted by its driver, not by hand */
 	bool is_broken;      /* it does not start */
 	bool is_stalled;     /* it stays connected, and receives nothing */
+	bool has_crashed;    /* as a primary, and has not run since */
 	bool has_kept;       /* as in copy_status */
 	int64_t complete_at; /* it last had all that its primary had */
 	struct writes backup;

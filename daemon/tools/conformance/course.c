@@ -32,7 +32,8 @@ enum need {
 	RESIDENT = 1 << 2,        /* the last status of the copy has resident=yes */
 	STOPPED_PRIMARY = 1 << 3, /* that is the last state of the copy */
 	NO_STOPPED_PRIMARY = 1 << 4,
-	KILLED = 1 << 5, /* killing the processes has stopped the replica */
+	KILLED = 1 << 5,  /* killing the processes has stopped the replica */
+	REWINDS = 1 << 6, /* a status of beta has had rewinds-at-start=yes */
 };
 
 struct course {
@@ -42,7 +43,7 @@ struct course {
 	uint64_t highest_durable[INSTANCES];
 	bool can_reside[INSTANCES];
 	struct trial_run *residents[INSTANCES]; /* NULL: each verb is a process */
-	bool has_started, has_run, is_async, is_killed;
+	bool has_started, has_run, is_async, is_killed, rewinds;
 	bool is_incomplete;        /* a step could not establish its condition */
 	uint64_t mark;             /* the position that the replica has to reach */
 	unsigned writes;           /* so far */
@@ -102,6 +103,7 @@ static enum code accept_status(struct course *course, uint8_t on,
 	if (status->durable > course->highest_durable[on])
 		course->highest_durable[on] = status->durable;
 	course->has_run |= runs;
+	course->rewinds |= on == BETA && status->rewinds_at_start;
 	course->is_async = runs ? status->is_async : course->is_async;
 	return CODE_OK;
 }
@@ -135,6 +137,11 @@ static const char *reason_of(const struct step *step)
 	return step->reason != NULL ? step->reason : "";
 }
 
+static bool may_rewind(const struct step *step)
+{
+	return step->verb == VERB_REBUILD || (step->verb == VERB_START && step->with_other);
+}
+
 static struct copy_order order_of(const struct course *course, const struct step *step,
                                   uint32_t data)
 {
@@ -145,7 +152,7 @@ static struct copy_order order_of(const struct course *course, const struct step
 
 	return (struct copy_order){.verb = step->verb,
 	                           .primary = waits ? NO_MEMBER : other,
-	                           .may_rewind = true,
+	                           .may_rewind = may_rewind(step),
 	                           .wait_for = waits ? member_bit(other) : 0,
 	                           .data = data,
 	                           .position = restarts ? last->position : 0};
@@ -241,8 +248,9 @@ static enum code judge_verb(struct course *course, const struct step *step)
 	};
 	const struct copy_status *status = &course->last[step->on];
 	const unsigned allowed = results[step->verb];
-	const uint8_t other = step->with_other ? other_of(step->on) : NO_MEMBER;
-	const char *expected = step->with_other ? name_of(course, other) : "nobody";
+	const bool names_other = step->with_other && step->verb != VERB_START;
+	const uint8_t other = names_other ? other_of(step->on) : NO_MEMBER;
+	const char *expected = names_other ? name_of(course, other) : "nobody";
 	struct error *error = &course->error;
 
 	if ((allowed >> status->state & 1) == 0)
@@ -268,7 +276,7 @@ static enum code judge_verb(struct course *course, const struct step *step)
 /* The daemon believes a status that the verb prints, so that has to be right, too. */
 static enum code try_verb(struct course *course, const struct step *step)
 {
-	if (step->verb == VERB_REBUILD)
+	if (may_rewind(step))
 		course->highest_durable[step->on] = 0;
 	enum code code = run_verb(course, step, course->trial.data);
 
@@ -560,6 +568,9 @@ static const struct step steps[] = {
     {BETA, .verb = VERB_DEMOTE, .reason = "lease-over"},
     {ALPHA, .verb = VERB_PROMOTE},
     {ALPHA, .check = check_read, .title = "it has every write", .needs = CLIENT},
+    {BETA, .verb = VERB_START, .with_other = true, .needs = SYNC | REWINDS},
+    {BETA, .verb = VERB_FOLLOW, .with_other = true, .needs = SYNC | REWINDS},
+    {ALPHA, CAUGHT_UP, .needs = SYNC | REWINDS},
 
     /* A demotion while a write waits. */
     {BETA, .verb = VERB_STOP},
@@ -598,7 +609,7 @@ static const struct step steps[] = {
 static bool applies(const struct course *course, const struct step *step)
 {
 	const bool is_stopped_primary = course->last[step->on].state == COPY_STOPPED_PRIMARY;
-	const unsigned given = (course->is_async ? 0U : SYNC) |
+	const unsigned given = (course->is_async ? 0U : SYNC) | (course->rewinds ? REWINDS : 0U) |
 	                       (course->client != NULL ? CLIENT : 0U) |
 	                       (course->can_reside[step->on] ? RESIDENT : 0U) |
 	                       (is_stopped_primary ? STOPPED_PRIMARY : NO_STOPPED_PRIMARY) |
