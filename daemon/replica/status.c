@@ -60,6 +60,12 @@ static bool read_mode(struct status_reader *reader, const char *value)
 	return reader->status.is_async || strcmp(value, "sync") == 0;
 }
 
+static bool read_unit(struct status_reader *reader, const char *value)
+{
+	reader->status.counts_transactions = strcmp(value, "transactions") == 0;
+	return reader->status.counts_transactions || strcmp(value, "bytes") == 0;
+}
+
 static bool read_ready(struct status_reader *reader, const char *value)
 {
 	reader->is_unready = strcmp(value, "no") == 0;
@@ -152,6 +158,7 @@ static const struct key {
     {"mode", read_mode, "sync or async"},
     {"ready", read_ready, "yes or no"},
     {"position", read_position, "a decimal number of 64 bits"},
+    {"unit", read_unit, "bytes or transactions"},
     {"durable", read_durable, "a decimal number of 64 bits"},
     {"follows", read_follows, "a node"},
     {"waits-for", read_waits_for, "nodes"},

@@ -237,6 +237,7 @@ bool member_view_copies(const struct member *m, uint8_t r, struct instant now,
 		const struct copy_view copy = view_copy(&from, view, role->nodes[i]);
 		view->copies[view->count++] = copy;
 		view->is_async |= last_report(&from, copy.member)->is_async;
+		view->counts_transactions |= last_report(&from, copy.member)->counts_transactions;
 		if (copy.condition == CONDITION_PRIMARY || copy.condition == CONDITION_IN_SYNC)
 			view->in_sync |= member_bit(copy.member);
 	}

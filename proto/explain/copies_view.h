@@ -63,6 +63,7 @@ struct copies_view {
 	bool is_void;       /* a forced quorum or an unclean recovery may have lost a later set */
 	bool was_recovered; /* the later of those two was the recovery */
 	bool is_async;
+	bool counts_transactions; /* the positions are no bytes */
 	bool has_quorum;
 	/* A node that is not heard renews its lease at a witness, so it may be the primary. */
 	bool has_unheard_owner;

@@ -373,6 +373,7 @@ void copy_fill_report(const struct member *m, uint8_t r, struct copy_report *rep
 	    .is_async = own->status.is_async,
 	    .is_rolled_back = copy_is_rolled_back(m, r),
 	    .has_kept = own->status.has_kept,
+	    .counts_transactions = own->status.counts_transactions,
 	    .is_withdrawing = copy_is_withdrawing(m, r),
 	    .data = own->status.data,
 	    .ticket = own->ticket,

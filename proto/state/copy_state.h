@@ -58,6 +58,7 @@ struct copy_status {
 	bool is_async;
 	bool has_kept; /* it has kept acknowledged writes aside, and no operator has cleared that */
 	bool can_reload;
+	bool counts_transactions; /* its positions are no bytes */
 	bool has_pending_restart; /* it has kept a setting that the primary must change first */
 	bool rewinds_at_start;    /* it is stopped, and only `start` can rewind it */
 	uint32_t data;

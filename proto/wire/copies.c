@@ -25,14 +25,17 @@ const char *copy_word(enum copy_state state)
 enum { STATE_BITS = 4, STATE_MASK = (1 << STATE_BITS) - 1 };
 static_assert(COPY_STATES <= 1 << STATE_BITS && STATE_BITS + COPIES_MAX - 1 <= 8, "both fit");
 
-/* The byte after the state: four bits, and the number of replicas above them. */
+/* The byte after the state: four bits, the number of replicas in the next three, and one more. */
 enum {
 	BIT_ASYNC = 1 << 0,
 	BIT_ROLLED_BACK = 1 << 1,
 	BIT_KEPT = 1 << 2,
 	BIT_WITHDRAWING = 1 << 3,
 	REPLICAS_SHIFT = 4,
+	REPLICAS_MASK = 7,
+	BIT_TRANSACTIONS = 1 << 7,
 };
+static_assert(COPIES_MAX - 1 <= REPLICAS_MASK, "the number fits");
 
 void copy_report_put(struct writer *writer, const struct copy_report *report)
 {
@@ -45,6 +48,7 @@ void copy_report_put(struct writer *writer, const struct copy_report *report)
 	           (report->is_async ? BIT_ASYNC : 0u) |
 	               (report->is_rolled_back ? BIT_ROLLED_BACK : 0u) |
 	               (report->has_kept ? BIT_KEPT : 0u) |
+	               (report->counts_transactions ? BIT_TRANSACTIONS : 0u) |
 	               (report->is_withdrawing ? BIT_WITHDRAWING : 0u) | count << REPLICAS_SHIFT,
 	           1);
 	writer_put(writer, report->data, 4);
@@ -63,7 +67,7 @@ bool copy_report_get(struct reader *reader, struct copy_report *report)
 {
 	const uint64_t first = reader_take(reader, 1), bits = reader_take(reader, 1);
 	const uint64_t state = first & STATE_MASK, rewindable = first >> STATE_BITS;
-	const uint64_t count = bits >> REPLICAS_SHIFT;
+	const uint64_t count = bits >> REPLICAS_SHIFT & REPLICAS_MASK;
 
 	if (state == COPY_UNKNOWN || state >= COPY_STATES || count >= COPIES_MAX ||
 	    rewindable >> count != 0)
@@ -72,6 +76,7 @@ bool copy_report_get(struct reader *reader, struct copy_report *report)
 	                               .is_async = (bits & BIT_ASYNC) != 0,
 	                               .is_rolled_back = (bits & BIT_ROLLED_BACK) != 0,
 	                               .has_kept = (bits & BIT_KEPT) != 0,
+	                               .counts_transactions = (bits & BIT_TRANSACTIONS) != 0,
 	                               .is_withdrawing = (bits & BIT_WITHDRAWING) != 0,
 	                               .rewindable = (uint8_t)rewindable};
 	report->data = (uint32_t)reader_take(reader, 4);

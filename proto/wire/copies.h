@@ -45,8 +45,9 @@ static const uint64_t REPLICA_DISCONNECTED = UINT64_MAX;
 struct copy_report {
 	enum copy_state state; /* with COPY_UNKNOWN the rest is 0 */
 	bool is_async;
-	bool is_rolled_back; /* it is in the set, and has less than it is known to have had */
-	bool has_kept;       /* as in copy_status */
+	bool is_rolled_back;      /* it is in the set, and has less than it is known to have had */
+	bool has_kept;            /* as in copy_status */
+	bool counts_transactions; /* likewise */
 	bool is_withdrawing; /* it asks to leave the set, for an operator's restart or rebuild */
 	uint8_t rewindable;  /* a bit for each entry of `replicas`; see proto/replica/rewind.c */
 	uint32_t data;       /* its id; 0: it has none */

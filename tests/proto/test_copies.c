@@ -15,6 +15,7 @@ static const struct in_sync_set largest_set = {1, 2, 3, 4, UINT64_MAX, {6, 7, 8,
 static const struct copy_report largest_report = {
     .state = COPY_PRIMARY,
     .is_async = true,
+    .counts_transactions = true,
     .is_rolled_back = true,
     .has_kept = true,
     .is_withdrawing = true,
@@ -75,6 +76,7 @@ START_TEST(the_largest_report_comes_back)
 	ck_assert(copy_report_get(&(struct reader){bytes, sizeof bytes, false}, &got));
 	ck_assert(got.state == COPY_PRIMARY && got.is_async && got.is_rolled_back);
 	ck_assert(got.has_kept && got.is_withdrawing && got.rewindable == 9);
+	ck_assert(got.counts_transactions);
 	ck_assert(got.data == 1 && got.ticket == 2 && got.position == UINT64_MAX &&
 	          got.durable == 4);
 	ck_assert_mem_eq(got.replicas, largest_report.replicas, sizeof got.replicas);

@@ -384,6 +384,7 @@ static void pack_copy(struct codec *codec, struct entry_history *history, struct
 	pack_flag(codec, &status->can_reload);
 	pack_flag(codec, &status->has_pending_restart);
 	pack_flag(codec, &status->rewinds_at_start);
+	pack_flag(codec, &status->counts_transactions);
 	status->data = (uint32_t)pack_number(codec, status->data, UINT32_MAX);
 	varint_u64(codec, &status->position);
 	varint_u64(codec, &status->durable);

@@ -71,6 +71,11 @@ static void append_since(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 	            s->view.count > 2 ? " or earlier" : "");
 }
 
+static bool counts_bytes(const struct dataset *s)
+{
+	return !s->view.counts_transactions && replicated_counts_bytes(s->from->config, s->index);
+}
+
 static void append_lag(const struct dataset *s, const struct copy_view *copy, const char *before,
                        char out[COPIES_TEXT_BYTES])
 {
@@ -83,7 +88,10 @@ static void append_lag(const struct dataset *s, const struct copy_view *copy, co
 		amount /= 1000;
 	text_append(out, COPIES_TEXT_BYTES, "%s%" PRId64 ".%" PRId64 "s", before, tenths / 10,
 	            tenths % 10);
-	if (replicated_counts_bytes(s->from->config, s->index))
+	if (s->view.counts_transactions)
+		text_append(out, COPIES_TEXT_BYTES, " and %" PRIu64 " transaction%s", copy->behind,
+		            copy->behind == 1 ? "" : "s");
+	else if (counts_bytes(s))
 		text_append(out, COPIES_TEXT_BYTES, " and %" PRIu64 " %s", amount, units[unit]);
 	text_append(out, COPIES_TEXT_BYTES, " behind");
 }
@@ -146,8 +154,7 @@ static void add_copy(cJSON *list, const struct dataset *s, const struct copy_vie
 	json_text(json, "detail", driver_detail(s, copy), true);
 	json_number_if(json, "position", copy->position, copy->position != 0);
 	json_ms_if(json, "lag_ms", copy->lag, copy->is_connected);
-	json_number_if(json, "lag_bytes", copy->behind,
-	               copy->is_connected && replicated_counts_bytes(s->from->config, s->index));
+	json_number_if(json, "lag_bytes", copy->behind, copy->is_connected && counts_bytes(s));
 	json_bool(json, "kept_aside", copy->has_kept);
 	if (copy->member == s->setup->self)
 		json_bool(json, "archiving_fails",

@@ -528,6 +528,15 @@ def test_forecasts_count_the_disks_that_must_store_the_set(cluster, failing, los
     until(lambda: pair.alpha.ask("what-if", lost).returncode == DONE, "the disk works again")
 
 
+def test_a_lag_in_transactions_is_not_shown_as_bytes(pair):
+    pair.cluster.start()
+    until(lambda: pair.w1.ask("seed", "web", "alpha").returncode == DONE, "it is seeded")
+    pair.becomes(pair.beta, "in-sync")
+    pair.says(pair.alpha, "s/position=0/position=50000/; $a unit=transactions")
+    copy = pair.becomes(pair.beta, "catching-up")
+    assert "and 50000 transactions behind" in copy["text"] and copy["lag_bytes"] is None
+
+
 def test_a_driver_gets_a_new_state_id_only_when_the_state_is_lost(pair):
     driver = pair.root / "driver"
     driver.write_text(

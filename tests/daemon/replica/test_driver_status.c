@@ -73,6 +73,7 @@ START_TEST(one_fault_makes_the_status_void)
 	    {"state=replica\ndurable=\n", "wrong 'durable'"},
 	    {"state=replica\nid=0x123456\n", "wrong 'id'"},
 	    {"state=replica\nid=123456789\n", "wrong 'id'"},
+	    {"state=replica\nunit=rows\n", "wrong 'unit'"},
 	    {"state=replica\nmode=quick\n", "wrong 'mode'"},
 	    {"state=primary\nreplica.beta=1 \n", "wrong 'replica.beta'"},
 	    {"state=primary\nreplica.beta=1\nreplica.beta=2\n", "'replica.beta' twice"},
