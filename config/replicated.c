@@ -58,6 +58,14 @@ bool replicated_counts_bytes(const struct config *config, uint8_t role)
 	return index == CONFIG_RESOURCES_MAX || !has_driver(&config->resources[index], "directory");
 }
 
+unsigned replicated_node_count(const struct config_resource *resource)
+{
+	unsigned count = 0;
+	for (const char *at = resource->peers.nodes; *at != '\0'; at++)
+		count += *at == '=';
+	return count;
+}
+
 void replicated_command(const struct config_resource *resource, const char *verb,
                         struct command *command)
 {

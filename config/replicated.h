@@ -14,6 +14,8 @@ uint8_t replicated_of(const struct config *config, uint8_t role);
 bool replicated_is_drbd(const struct config *config, uint8_t role);
 /* Whether the positions of the role's copies are bytes. Those of a directory are times. */
 bool replicated_counts_bytes(const struct config *config, uint8_t role);
+/* How many nodes the role of `resource` has. */
+unsigned replicated_node_count(const struct config_resource *resource);
 /* The parameter's value that says where its data is, borrowed; "": none does, or the driver is not
  * one of ours. */
 const char *replicated_place(const struct config_resource *resource);

@@ -161,6 +161,7 @@ static void take_result(struct driver *driver, struct task_end end, const char *
 	const struct instant asked_at = result->status.asked_at;
 	struct error error;
 	const enum code code = status_reader_end(&driver->reader, &error);
+	(void)status_reader_limit(&driver->reader, replicated_node_count(&driver->config));
 	result->has_failed = problem != NULL;
 	result->has_status = end.exited && code == CODE_OK;
 	result->status = driver->reader.status;

@@ -123,6 +123,11 @@ static bool read_durable(struct status_reader *reader, const char *value)
 	return read_number(value, &reader->status.durable);
 }
 
+static bool read_max_nodes(struct status_reader *reader, const char *value)
+{
+	return read_number(value, &reader->max_nodes) && reader->max_nodes >= 2;
+}
+
 static bool read_follows(struct status_reader *reader, const char *value)
 {
 	if (*value != '\0')
@@ -169,6 +174,7 @@ static const struct key {
     {"pending-restart", read_pending_restart, "yes or no"},
     {"rewinds-at-start", read_rewinds_at_start, "yes or no"},
     {"archiving-fails", read_archiving_fails, "yes or no"},
+    {"max-nodes", read_max_nodes, "a decimal number of at least 2"},
     {"detail", read_detail, "text"},
 };
 
@@ -244,6 +250,19 @@ enum code status_reader_end(struct status_reader *reader, struct error *error)
 	if (reader->status.state == COPY_UNKNOWN)
 		return error_set(error, CODE_NOT_FOUND, "printed no state");
 	return CODE_OK;
+}
+
+bool status_reader_limit(struct status_reader *reader, unsigned nodes)
+{
+	if (reader->max_nodes == 0 || nodes <= reader->max_nodes)
+		return false;
+	(void)snprintf(reader->detail, sizeof reader->detail,
+	               "the driver supports %u nodes, but the role has %u: shorten its `nodes`",
+	               (unsigned)reader->max_nodes, nodes);
+	reader->is_unready = true;
+	if (reader->status.data == 0)
+		reader->status.state = COPY_BROKEN;
+	return true;
 }
 
 bool status_has_line(const char *line)

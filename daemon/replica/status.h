@@ -23,6 +23,7 @@ struct status_reader {
 	bool is_recovering;               /* recovering=yes */
 	bool fails_to_archive;            /* archiving-fails=yes */
 	bool can_reside;                  /* resident=yes */
+	uint64_t max_nodes;               /* 0: the driver names no limit */
 	struct error error;               /* the first; CODE_OK: none */
 	uint32_t seen;                    /* keys, a bit each */
 	size_t length;                    /* of the line so far; more than fits: it is too long */
@@ -36,6 +37,10 @@ void status_reader_feed(struct status_reader *reader, const char *bytes, size_t 
 /* CODE_OK: see reader->status. CODE_NOT_FOUND: there was no state. CODE_INVALID: a value is wrong,
  * a key is repeated, or the output ends within a line. */
 enum code status_reader_end(struct status_reader *reader, struct error *error);
+/* Call it after status_reader_end. Returns true if a role of `nodes` exceeds max-nodes, which
+ * `detail` then says. A copy without an id becomes broken, so that it is neither seeded nor filled.
+ * One with an id is only not ready, because a reload must not take a running role down. */
+bool status_reader_limit(struct status_reader *reader, unsigned nodes);
 
 /* Whether a line has the form key=value, and so is not for people. */
 bool status_has_line(const char *line);

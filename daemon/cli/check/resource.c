@@ -9,6 +9,7 @@
 
 #include "config/print.h"
 #include "config/redact.h"
+#include "config/replicated.h"
 #include "config/resource_type.h"
 #include "config/suggest.h"
 #include "daemon/cli/check/checks.h"
@@ -432,6 +433,10 @@ static void ask_driver(struct check_subject *on, const struct config_resource *c
 		memcpy(result.end.last_line, lines.last, sizeof lines.last);
 		program_describe(&result.end, &(struct given){.resource = config}, how, sizeof how);
 		check_warning(on->check, row.text, "the driver %s, and %s", error.text, how);
+		return;
+	}
+	if (status_reader_limit(&reader, replicated_node_count(config))) {
+		check_missing(on->check, row.text, "%s", reader.detail);
 		return;
 	}
 	redact_output(&(struct given){.resource = config}, reader.detail);

@@ -529,12 +529,38 @@ def test_forecasts_count_the_disks_that_must_store_the_set(cluster, failing, los
 
 
 def test_a_lag_in_transactions_is_not_shown_as_bytes(pair):
-    pair.cluster.start()
-    until(lambda: pair.w1.ask("seed", "web", "alpha").returncode == DONE, "it is seeded")
-    pair.becomes(pair.beta, "in-sync")
+    pair.start().seed()
     pair.says(pair.alpha, "s/position=0/position=50000/; $a unit=transactions")
     copy = pair.becomes(pair.beta, "catching-up")
     assert "and 50000 transactions behind" in copy["text"] and copy["lag_bytes"] is None
+
+
+def test_a_role_with_more_nodes_than_its_driver_supports_is_not_seeded(cluster):
+    gamma = Member(cluster, "gamma", "127.0.0.4")
+    cluster.nodes.append(gamma)
+    cluster.members.append(gamma)
+    cluster.config.write_text(cluster.config.read_text() + gamma.section())
+    pair = Copies(cluster).write(nodes="alpha, beta, gamma")
+    why = "the driver supports 2 nodes, but the role has 3: shorten its `nodes`"
+    for node in cluster.nodes:
+        pair.says(node, "$a max-nodes=2")
+    checked = pair.alpha.command("check", *pair.alpha.options())
+    assert checked.returncode != DONE and why in " ".join(checked.stdout.split()), checked
+    cluster.start()
+    pair.shows(pair.w1, f"alpha is broken: {why}", "status")
+    assert why in refusal(pair.w1, "seed", "web", "alpha")
+    assert set(pair.verbs(pair.alpha)) <= {"status"}
+
+
+def test_an_old_primary_that_boots_learns_before_its_start_that_it_may_rewind(pair):
+    pair.says(pair.alpha, "$a rewinds-at-start=yes")
+    pair.start().seed()
+    pair.cut_power(pair.alpha)
+    pair.becomes(pair.beta, "primary")
+    pair.fault(pair.alpha, "start", 'echo "$FAILOVERD_MAY_REWIND $FAILOVERD_PRIMARY" >>"$it.leave"')
+    pair.alpha.start()
+    pair.in_sync(pair.beta)
+    assert pair.read(pair.alpha, "leave") == "yes beta\n"
 
 
 def test_a_driver_gets_a_new_state_id_only_when_the_state_is_lost(pair):

@@ -59,6 +59,21 @@ START_TEST(an_unknown_node_matches_no_order_and_confirms_nothing)
 }
 END_TEST
 
+START_TEST(too_many_nodes_stop_only_a_copy_without_an_id)
+{
+	struct status_reader reader;
+	ck_assert_int_eq(read_text(&reader, "state=empty\n", NULL), CODE_OK);
+	ck_assert(!status_reader_limit(&reader, 3));
+	ck_assert_int_eq(read_text(&reader, "state=empty\nmax-nodes=2\n", NULL), CODE_OK);
+	ck_assert(!status_reader_limit(&reader, 2) && reader.status.state == COPY_EMPTY);
+	ck_assert(status_reader_limit(&reader, 3) && reader.status.state == COPY_BROKEN);
+	ck_assert_int_eq(read_text(&reader, "state=primary\nid=0123abcd\nmax-nodes=2\n", NULL),
+	                 CODE_OK);
+	ck_assert(status_reader_limit(&reader, 3) && reader.is_unready);
+	ck_assert_int_eq(reader.status.state, COPY_PRIMARY);
+}
+END_TEST
+
 START_TEST(one_fault_makes_the_status_void)
 {
 	static const struct {
@@ -74,6 +89,7 @@ START_TEST(one_fault_makes_the_status_void)
 	    {"state=replica\nid=0x123456\n", "wrong 'id'"},
 	    {"state=replica\nid=123456789\n", "wrong 'id'"},
 	    {"state=replica\nunit=rows\n", "wrong 'unit'"},
+	    {"state=replica\nmax-nodes=1\n", "wrong 'max-nodes'"},
 	    {"state=replica\nmode=quick\n", "wrong 'mode'"},
 	    {"state=primary\nreplica.beta=1 \n", "wrong 'replica.beta'"},
 	    {"state=primary\nreplica.beta=1\nreplica.beta=2\n", "'replica.beta' twice"},
@@ -105,6 +121,7 @@ int main(void)
 	    every_key_is_read_among_lines_for_people,
 	    an_unknown_node_matches_no_order_and_confirms_nothing,
 	    one_fault_makes_the_status_void,
+	    too_many_nodes_stop_only_a_copy_without_an_id,
 	    only_the_detail_may_be_cut,
 	};
 	return suite_run(&(struct suite){.name = "driver status"}, tests);

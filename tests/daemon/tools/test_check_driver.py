@@ -101,6 +101,15 @@ def test_the_example_of_the_manual_passes(tmp_path):
     assert "the crash of a lagging replica was not tried" in result.out
 
 
+def test_only_the_start_after_a_takeover_may_rewind(tmp_path):
+    asks = 'echo rewinds-at-start=yes; echo "$1 $me $FAILOVERD_MAY_REWIND" >>calls\ncase $1 in'
+    result = check(tmp_path, driver=("case $1 in", asks))
+    assert result.code == DONE, result.text
+    calls = (tmp_path / "trial/calls").read_text().splitlines()
+    assert {call for call in calls if "yes" in call} == {"rebuild beta yes", "start beta yes"}
+    assert calls.count("start beta yes") == 2  # Each verb runs twice.
+
+
 def test_a_driver_with_every_optional_feature_passes(tmp_path):
     result = check(tmp_path, texts=FULL)
     assert result.code == DONE and "passes as a synchronous driver;" in result.out, result.text
