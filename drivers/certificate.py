@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Makes self-signed X.509 certificates (RFC 5280) for servers that have none.
+"""Makes X.509 certificates (RFC 5280) for servers that have none.
 
 The cryptography is that of the libcrypto which Python itself uses. The program openssl may be
 missing, and dates a certificate by the clock, so that a node with an earlier clock would refuse it.
@@ -15,8 +15,9 @@ from driver import Failure
 #: Tags of DER.
 INTEGER, BIT_STRING, OCTET_STRING, OID, UTF8_STRING = 0x02, 0x03, 0x04, 0x06, 0x0C
 UTC_TIME, GENERALIZED_TIME, SEQUENCE, SET, VERSION, EXTENSIONS = 0x17, 0x18, 0x30, 0x31, 0xA0, 0xA3
+BOOLEAN, DNS_NAME, IP_ADDRESS = 0x01, 0x82, 0x87
 #: The contents of object identifiers.
-COMMON_NAME, BASIC_CONSTRAINTS, ED25519 = "550403", "551d13", "2b6570"
+COMMON_NAME, ALTERNATIVE_NAMES, BASIC_CONSTRAINTS, ED25519 = "550403", "551d11", "551d13", "2b6570"
 EC_PUBLIC_KEY, P_256, ECDSA_WITH_SHA256 = "2a8648ce3d0201", "2a8648ce3d030107", "2a8648ce3d040302"
 #: More than a public key or a signature of either algorithm takes.
 BUFFER_BYTES = 512
@@ -76,26 +77,41 @@ class Key:
         return buffer.raw[: length.value]
 
 
-def self_signed(key: Key, algorithm: bytes, digest: "str | None") -> str:
-    """The key and a certificate that is valid at any time, as the text of one PEM file."""
-    name = der(SEQUENCE, der(SET, der(SEQUENCE, oid(COMMON_NAME), der(UTF8_STRING, b"failoverd"))))
+def name(common: bytes) -> bytes:
+    return der(SEQUENCE, der(SET, der(SEQUENCE, oid(COMMON_NAME), der(UTF8_STRING, common))))
+
+
+def extension(identifier: str, *content: bytes) -> bytes:
+    return der(SEQUENCE, oid(identifier), der(OCTET_STRING, der(SEQUENCE, *content)))
+
+
+def body(key: Key, algorithm: bytes, issuer: bytes, subject: bytes, *extensions: bytes) -> bytes:
+    """The part of a certificate that is signed. It is valid at any time."""
     validity = der(
         SEQUENCE, der(UTC_TIME, b"700101000000Z"), der(GENERALIZED_TIME, b"99991231235959Z")
     )
-    no_authority = der(SEQUENCE, oid(BASIC_CONSTRAINTS), der(OCTET_STRING, der(SEQUENCE)))
-    body = der(
+    return der(
         SEQUENCE,
         der(VERSION, der(INTEGER, b"\2")),
-        der(INTEGER, b"\1"),
+        der(INTEGER, b"\1" if issuer == subject else b"\2"),
         algorithm,
-        name,
+        name(issuer),
         validity,
-        name,
+        name(subject),
         key.public(),
-        der(EXTENSIONS, der(SEQUENCE, no_authority)),
+        der(EXTENSIONS, der(SEQUENCE, *extensions)),
     )
-    signed = der(SEQUENCE, body, algorithm, der(BIT_STRING, b"\0", key.sign(body, digest)))
-    return pem("CERTIFICATE", signed) + pem("PRIVATE KEY", key.pkcs8)
+
+
+def signed(content: bytes, key: Key, algorithm: bytes, digest: "str | None") -> str:
+    signature = der(BIT_STRING, b"\0", key.sign(content, digest))
+    return pem("CERTIFICATE", der(SEQUENCE, content, algorithm, signature))
+
+
+def self_signed(key: Key, algorithm: bytes, digest: "str | None") -> str:
+    """The key and its certificate, as the text of one PEM file."""
+    content = body(key, algorithm, b"failoverd", b"failoverd", extension(BASIC_CONSTRAINTS))
+    return signed(content, key, algorithm, digest) + pem("PRIVATE KEY", key.pkcs8)
 
 
 def ed25519(private: bytes) -> str:
@@ -104,10 +120,39 @@ def ed25519(private: bytes) -> str:
     return self_signed(Key(algorithm, der(OCTET_STRING, private)), algorithm, None)
 
 
-def ecdsa(private: bytes) -> str:
-    """A PEM file for this key of 32 bytes. Unlike Ed25519, ECDSA allows channel binding."""
-    key = Key(
+def ecdsa_key(private: bytes) -> Key:
+    return Key(
         der(SEQUENCE, oid(EC_PUBLIC_KEY), oid(P_256)),
         der(SEQUENCE, der(INTEGER, b"\1"), der(OCTET_STRING, private)),
     )
-    return self_signed(key, der(SEQUENCE, oid(ECDSA_WITH_SHA256)), "EVP_sha256")
+
+
+def ecdsa(private: bytes) -> str:
+    """A PEM file for this key of 32 bytes. Unlike Ed25519, ECDSA allows channel binding."""
+    return self_signed(ecdsa_key(private), der(SEQUENCE, oid(ECDSA_WITH_SHA256)), "EVP_sha256")
+
+
+def alternative_name(address: str) -> bytes:
+    import ipaddress
+
+    try:
+        return der(IP_ADDRESS, ipaddress.ip_address(address).packed)
+    except ValueError:
+        return der(DNS_NAME, address.encode())
+
+
+def issue(authority_private: bytes, private: bytes, addresses: list[str]) -> tuple[str, str]:
+    """Two PEM files, for clients that insist on checking the address: the certificate of an
+    authority, and a key with the chain that this authority has issued for `addresses`."""
+    signer, key = ecdsa_key(authority_private), ecdsa_key(private)
+    algorithm, issuer = der(SEQUENCE, oid(ECDSA_WITH_SHA256)), b"failoverd authority"
+    may_issue = extension(BASIC_CONSTRAINTS, der(BOOLEAN, b"\xff"))
+    names = extension(ALTERNATIVE_NAMES, *map(alternative_name, addresses))
+    authority, issued = (
+        signed(content, signer, algorithm, "EVP_sha256")
+        for content in (
+            body(signer, algorithm, issuer, issuer, may_issue),
+            body(key, algorithm, issuer, b"failoverd", extension(BASIC_CONSTRAINTS), names),
+        )
+    )
+    return authority, issued + authority + pem("PRIVATE KEY", key.pkcs8)
