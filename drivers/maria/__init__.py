@@ -1,0 +1,24 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The driver for MariaDB.
+
+    layout     where the files are, and the settings
+    client     connections, through PyMySQL
+    server     its process
+    tls        how a node authenticates the other
+    access     the accounts, and connections to the other node
+    gtid       positions, and whether one history contains another
+    relay      what a replica has received but not applied
+    events     scheduled events
+    preflight  what the driver refuses to run
+    guard      keeps the distribution's unit from starting the server
+    status, create, replica, primary, copying: the verbs
+
+Four things hold for data that has an id:
+
+- Each start gives a read-only server that follows nobody and runs no events.
+- Each start gives the server a new random server_id. The binary log only grows while a server runs,
+  so two transactions never get the same GTID, and a GTID identifies all the history before it.
+- Relay logs are deleted only after their last whole transaction is applied, since the replica has
+  acknowledged them.
+- The password for the replication depends on the id, so no copy receives from other data.
+"""

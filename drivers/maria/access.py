@@ -1,0 +1,118 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The account with which the nodes log in to each other, and those connections.
+
+Each node makes the account for itself, outside the binary log. It can read that log, the state of
+the replication, and which events are enabled. It can read no other table, and change nothing.
+"""
+
+import driver
+from driver import Failure
+from maria import client, layout, tls
+from maria.server import MIXED, Server
+
+USER = "failoverd_replication"
+ACCOUNT = f"{USER}@'%'"
+GRANTS = (
+    "REPLICATION SLAVE, SLAVE MONITOR ON *.*",
+    "SELECT (db, name, modified, status) ON mysql.event",
+)
+CHECK_EVERY = 5  # seconds
+UNKNOWN_THREAD = 1094
+
+
+def password() -> str:
+    """It is for the role's data only. MariaDB takes at most 32 characters for a replica."""
+    return driver.derived_secret("mariadb account " + driver.variable("DATA_ID"))[:28] + MIXED
+
+
+def has_credentials(server: Server) -> bool:
+    """Whether this verb has the secret, and the data is the role's."""
+    return bool(driver.variable("SECRET")) and server.data_id() == driver.variable("DATA_ID")
+
+
+def digest() -> str:
+    """It changes with all that a connection between the nodes depends on."""
+    parts = password(), driver.variable("NODES"), str(driver.wants_tls()), driver.param("ca", "")
+    return driver.sha256(" ".join(parts).encode()).hex()
+
+
+def end_sessions(server: Server, ids: list[str], what: str = "CONNECTION") -> None:
+    for each in ids:
+        try:
+            server.sql.run(f"KILL {what} {int(each)}")
+        except client.Error as error:
+            if error.code not in (UNKNOWN_THREAD, 1957):  # the session or query has ended
+                raise
+
+
+def description(server: Server) -> str:
+    """It changes when the account, the credentials or the process do."""
+    try:
+        rows = server.sql.query(f"SHOW GRANTS FOR {ACCOUNT}")
+        rows += server.sql.query(f"SHOW CREATE USER {ACCOUNT}")
+    except client.Error as error:
+        if error.code not in (1133, 1141):  # there is no such account
+            raise
+        rows = []
+    return f"{digest()} {server.own_pid()} {driver.sha256(repr(rows).encode()).hex()}"
+
+
+def admit(server: Server) -> None:
+    """Puts the account and the certificate in force, and ends the logins with earlier ones."""
+    before = driver.read(server.own(layout.ADMITTED), "")
+    if before == description(server):
+        return
+    if tls.provide(server):
+        server.sql.run("FLUSH LOCAL SSL")
+    server.sql.run(
+        f"CREATE OR REPLACE USER {ACCOUNT} IDENTIFIED BY '{password()}'"
+        f" REQUIRE {'SSL' if driver.wants_tls() else 'NONE'} PASSWORD EXPIRE NEVER",
+        *(f"GRANT {grant} TO {ACCOUNT}" for grant in GRANTS),
+        "FLUSH LOCAL HOSTS",  # failed handshakes may have got the other node blocked
+    )
+    if not before.startswith(digest()):
+        sessions = server.sql.rows("SHOW PROCESSLIST")
+        end_sessions(server, [each["Id"] for each in sessions if each["User"] == USER])
+    driver.write(server.own(layout.ADMITTED), description(server))
+
+
+def keep_up(server: Server) -> None:
+    """For `status`: takes up a new secret at once, and mends the account now and then."""
+    is_current = driver.read(server.own(layout.ADMITTED), "").startswith(digest())
+    if server.is_due("account", CHECK_EVERY) or not is_current:
+        admit(server)
+
+
+def other_node() -> "str | None":
+    return next((name for name in driver.nodes() if name != driver.variable("NODE")), None)
+
+
+def connect(server: Server, node: str, seconds: float) -> client.Connection:
+    """A new connection to the server of another node, at its first address that answers."""
+    failure = Failure(f"{node} is not a node of the role")
+    addresses = driver.nodes().get(node, [])
+    for address in addresses:
+        try:
+            return client.Connection(
+                f"the server on {node}",
+                seconds / len(addresses),
+                host=address,
+                port=server.extra_port(),
+                user=USER,
+                password=password(),
+                ssl=tls.context(server),
+            )
+        except client.Error as error:
+            failure = error
+    raise failure
+
+
+def peer(server: Server, node: str, seconds: float) -> client.Connection:
+    """A connection to another node that is kept for the next time."""
+    key = node, digest()
+    if key not in server.peers or not server.peers[key].is_idle():
+        while server.peers:
+            server.peers.popitem()[1].close()
+        server.peers[key] = connect(server, node, seconds)
+    server.peers[key].seconds = seconds
+    return server.peers[key]

@@ -1,0 +1,213 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Where the data and the programs are, and the settings that the driver owns.
+
+The server's user can neither rename /var/lib/mysql nor make anything beside it. So the files of the
+node are in a subdirectory of the data, which the server ignores and which no copy includes.
+"""
+
+import os
+
+import driver
+from driver import Failure, param
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+# Files in the data directory, which are replaced with the data.
+ID = "failoverd.id"
+DIVERGED = "failoverd.diverged"  # it says why the copy cannot follow
+BY_HAND = "failoverd.started-by-hand"  # the data may have writes that are in no binary log
+EVENTS = "failoverd.events"  # see events.py
+RELAY = "failoverd-relay"  # the stem of the relay logs
+RECEIVED = "failoverd.received"  # see relay.py
+CONNECTION_FILES = ("master.info", "relay-log.info")
+#: The directory of the node's own files.
+OWN = ".failoverd"
+# Files in that directory.
+MANAGED = "managed"  # see guard.py
+PROCESS = "process"  # identifies the server that the driver has started last
+PROMOTED = "promoted"  # identifies the server that may have been made writable
+WAITING = "waiting"  # the node for which the primary waits
+FOLLOWING = "following"  # the primary, and a digest of the credentials for it
+ADMITTED = "admitted"  # a digest of the credentials that the running server has
+LOGIN = "login.cnf"  # an option file with the driver's local account
+
+#: With these, a commit waits for the replica before anybody sees it, and never gives up.
+SEMI_SYNC = {
+    "rpl_semi_sync_master_wait_point": "AFTER_SYNC",
+    "rpl_semi_sync_master_wait_no_slave": "1",
+    "rpl_semi_sync_master_timeout": "18446744073709551615",
+}
+#: With these, a commit is on the disks of both nodes when it is acknowledged.
+DURABLE = {"sync_binlog": "1", "innodb_flush_log_at_trx_commit": "1", "sync_relay_log": "1"}
+#: They are given on the command line, which overrides the option files.
+REQUIRED = {
+    **SEMI_SYNC,
+    **DURABLE,
+    "read_only": "1",
+    "skip_slave_start": "1",
+    "event_scheduler": "OFF",
+    "log_slave_updates": "1",
+    "binlog_format": "ROW",
+    "gtid_strict_mode": "1",
+    "relay_log": RELAY,
+    "relay_log_index": RELAY + ".index",
+    "relay_log_recovery": "0",
+    "relay_log_purge": "1",
+    "max_relay_log_size": "16M",  # the driver may have to read one to find its place
+    "master_info_file": CONNECTION_FILES[0],
+    "relay_log_info_file": CONNECTION_FILES[1],
+    "slave_net_timeout": "4",
+    "rpl_semi_sync_master_enabled": "0",
+    "rpl_semi_sync_slave_kill_conn_timeout": "1",
+    # With either of these two, a recovery from a crash may undo an acknowledged commit.
+    "rpl_semi_sync_slave_enabled": "0",
+    "init_rpl_role": "MASTER",
+    "ignore_db_dirs": OWN,
+}
+#: They hold unless the administrator has set them.
+DEFAULTS = {"log_bin": "mariadb-bin", "expire_logs_days": "10", "extra_max_connections": "10"}
+
+
+def spawn(words: list[str], output: int, **how: "Any") -> int:
+    """Starts a program without input, and returns its process id."""
+    actions = [
+        (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
+        (os.POSIX_SPAWN_DUP2, output, 1),
+        (os.POSIX_SPAWN_DUP2, output, 2),
+    ]
+    return os.posix_spawn(words[0], words, environment(), file_actions=actions, **how)
+
+
+def environment() -> dict[str, str]:
+    return {name: value for name, value in os.environ.items() if name != "FAILOVERD_SECRET"}
+
+
+def program(name: str) -> str:
+    for directory in ("sbin", "bin", "libexec", "scripts"):
+        if os.path.exists(path := f"{param('basedir', '/usr')}/{directory}/{name}"):
+            return path
+    raise Failure(f"{name} is not installed: install MariaDB (not MySQL), or set param.basedir")
+
+
+def output_of(name: str, *arguments: str) -> str:
+    """All output of one of MariaDB's programs, which has to succeed."""
+    path, (source, sink) = program(name), os.pipe()
+    with open(source, errors="replace") as output:
+        with open(sink, "wb"):
+            pid = spawn([path, *arguments], sink)
+        text = output.read()
+    if os.waitpid(pid, 0)[1]:
+        raise Failure(f"{name} failed: {text[-400:]}")
+    return text
+
+
+def defaults() -> list[str]:
+    """The first argument of any of MariaDB's programs, if the option files are not the usual."""
+    return [f"--defaults-file={param('config')}"] if param("config") else []
+
+
+def read_settings() -> dict[str, str]:
+    """The server's options, by names with underscores. One without a value has an empty one."""
+    if not all(os.path.isabs(param(name, "/")) for name in ("data", "config", "basedir", "ca")):
+        raise Failure("param.data, param.config, param.basedir and param.ca must be absolute paths")
+    lines = output_of("my_print_defaults", *defaults(), "--mysqld").splitlines()
+    settings: dict[str, str] = {}
+    for word in (*lines, *param("options", "").split()):
+        if word.startswith("--"):
+            name, _, value = word[2:].partition("=")
+            name = name.replace("-", "_").removeprefix("loose_")
+            settings.pop(name, None)  # the order tells which of two opposites wins
+            settings[name] = value
+    return settings
+
+
+class Layout:
+    """Reads the settings when they are first needed, so that a failure is reported as any other."""
+
+    _settings: "dict[str, str] | None" = None
+    _data = ""
+
+    def settings(self) -> dict[str, str]:
+        """Those of the administrator: the option files, and param.options."""
+        if self._settings is None:
+            self._settings = read_settings()
+        return self._settings
+
+    def forget_settings(self) -> None:
+        self._settings, self._data = None, ""
+
+    def is_on(self, name: str) -> bool:
+        return self.settings().get(name, "0").upper() not in ("0", "OFF", "FALSE", "DISABLED")
+
+    @property
+    def data(self) -> str:
+        self._data = self._data or os.path.realpath(
+            param("data") or self.settings().get("datadir") or "/var/lib/mysql"
+        )
+        return self._data
+
+    def file(self, name: str) -> str:
+        return f"{self.data}/{name}"
+
+    def has(self, name: str) -> bool:
+        return os.path.exists(self.file(name))
+
+    def own(self, name: str = "") -> str:
+        """A path in the directory of the node's own files."""
+        return f"{self.data}/{OWN}/{name}"
+
+    def claim(self) -> None:
+        """Makes that directory. From now on the distribution's unit does not start the server."""
+        os.makedirs(self.own(), 0o700, exist_ok=True)
+        if driver.write(self.own(MANAGED), ""):
+            driver.sync(self.data)
+
+    def is_whole(self) -> bool:
+        return self.has("mysql/db.frm")
+
+    def data_id(self) -> "str | None":
+        return driver.read(self.file(ID), "").strip() or None
+
+    def mark(self) -> None:
+        """Gives the data the role's id. That is the last step of making a copy."""
+        driver.write(self.file(ID), driver.variable("DATA_ID") + "\n")
+
+    def socket(self) -> str:
+        return os.path.join(self.data, self.settings().get("socket") or "/run/mysqld/mysqld.sock")
+
+    def port(self) -> int:
+        return self._number(param("port") or self.settings().get("port") or "3306")
+
+    def extra_port(self) -> int:
+        """The nodes connect to each other there, because clients cannot use up its connections."""
+        return self._number(self.settings().get("extra_port") or "0") or self.port() + 1
+
+    @staticmethod
+    def _number(port: str) -> int:
+        if not port.isdecimal():
+            raise Failure(f"the port '{port}' is not a number: correct it")
+        return int(port)
+
+    def log(self) -> str:
+        """The file for the server's output. The setting log_error takes most of that elsewhere."""
+        return param("log") or self.own("server.log")
+
+    def required(self) -> dict[str, str]:
+        given = self.settings()
+        has_expiry = "binlog_expire_logs_seconds" in given or "log_bin" in given
+        usual = {name: value for name, value in DEFAULTS.items() if name not in given}
+        if has_expiry:
+            usual.pop("expire_logs_days", None)
+        return {
+            **usual,
+            **({"basedir": param("basedir", "")} if param("basedir") else {}),
+            **REQUIRED,
+            "datadir": self.data,
+            "socket": self.socket(),
+            "port": str(self.port()),
+            "extra_port": str(self.extra_port()),
+            "bind_address": param("listen", "*"),
+            "skip_networking": "0",
+        }

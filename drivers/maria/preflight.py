@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What the driver refuses to run, because it could not keep its promise. Nothing is changed."""
+
+import driver
+from driver import Failure
+from maria import layout, tls
+
+MAX_NODES = 2
+OLDEST = (10, 11)
+#: Options with which a replica would lack commits, or the driver could not do its work.
+FORBIDDEN = (
+    "binlog_do_db binlog_ignore_db replicate_do_db replicate_do_table replicate_ignore_db"
+    " replicate_ignore_table replicate_rewrite_db replicate_wild_do_table"
+    " replicate_wild_ignore_table slave_skip_errors encrypt_binlog skip_grant_tables"
+    " skip_log_bin disable_log_bin innodb_read_only"
+).split()
+
+
+def check_settings(server: layout.Layout) -> None:
+    """It is cheap enough for a `status`."""
+    if len(driver.nodes()) > MAX_NODES:
+        raise Failure("MariaDB can be replicated between two nodes only: list two in `nodes`")
+    if server.has("mysql.ibd"):
+        raise Failure("the data is that of MySQL, which is not supported: migrate it to MariaDB")
+    if server.is_on("wsrep_on"):
+        raise Failure("Galera is not supported, and needs no failover: turn wsrep_on off")
+    for name in filter(server.is_on, FORBIDDEN):
+        raise Failure(f"the option {name} does not work with failoverd: remove it")
+    tls.check(server)
+
+
+def check(server: layout.Layout) -> None:
+    words = layout.output_of("mariadbd", "--no-defaults", "--version").partition(" Ver ")[2]
+    if "MariaDB" not in words:
+        raise Failure("the server is not MariaDB: MySQL is not supported")
+    if tuple(map(int, words.split(".")[:2])) < OLDEST:
+        raise Failure(f"MariaDB {words.partition('-')[0]} is too old: install 10.11 or later")
+    check_settings(server)
+    from maria import client  # noqa: F401 (it fails without PyMySQL)

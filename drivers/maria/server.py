@@ -1,0 +1,258 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The process of the server on this node, and the driver's connection to it."""
+
+import os
+import sys
+import time
+
+import driver
+from driver import Failure, param
+from maria import layout
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    import signal as signal
+    from collections.abc import Callable, Mapping
+    from typing import TypeVar
+
+    from maria.client import Connection
+
+    Result = TypeVar("Result")
+else:
+    import _signal as signal  # `signal` takes 5 ms to import
+
+ANSWER = 5  # seconds
+FOREVER = float("inf")
+LOG_BYTES = 10 << 20
+NAMES = ("mariadbd\n", "mysqld\n")
+#: The error of a client that finds nobody listening.
+NOT_LISTENING = 2003
+#: The driver's local account. It may change no table.
+USER = "failoverd"
+RIGHTS = (
+    "SELECT, SHOW DATABASES, RELOAD, PROCESS, LOCK TABLES, EVENT, SET USER, CREATE USER, SUPER,"
+    " BINLOG ADMIN, BINLOG MONITOR, CONNECTION ADMIN, READ_ONLY ADMIN, SLAVE MONITOR,"
+    " REPLICATION SLAVE, REPLICATION SLAVE ADMIN, REPLICATION MASTER ADMIN"
+)
+#: This ending of a password satisfies the plugins that check passwords.
+MIXED = "aA1-"
+
+
+def until(condition: "Callable[[], Result]", seconds: float = FOREVER) -> "Result":
+    """The first true result, or the last. Looks often at first, and then ever less."""
+    begin = time.monotonic()
+    while not (result := condition()) and (waited := time.monotonic() - begin) < seconds:
+        time.sleep(min(0.002 + waited / 60, 0.1))
+    return result
+
+
+def send(pid: int, number: int) -> None:
+    try:
+        os.kill(pid, number)
+    except ProcessLookupError:
+        pass
+
+
+def identity(pid: "int | str") -> str:
+    """Words that no other process has had. They are empty when its last thread has ended."""
+    fields = driver.read(f"/proc/{pid}/stat", "").rpartition(") ")[2].split()
+    if not fields or fields[0] in "ZX" and int(fields[17]) <= 1:
+        return ""
+    return f"{pid} {fields[19]} {driver.read('/proc/sys/kernel/random/boot_id', '').strip()}"
+
+
+def lock_holder(path: str) -> "int | None":
+    """The process that has locked a file, by fcntl(2)."""
+    import fcntl
+    import struct
+
+    form = "hhqqi4x"
+    try:
+        with open(path, "rb", buffering=0) as file:
+            answer = fcntl.fcntl(file, fcntl.F_GETLK, struct.pack(form, fcntl.F_WRLCK, 0, 0, 0, 0))
+    except FileNotFoundError:
+        return None
+    kind, *_, pid = struct.unpack(form, answer)
+    if kind != fcntl.F_UNLCK and pid <= 0:
+        raise Failure("a process that the driver cannot see uses the data: stop it")
+    return None if kind == fcntl.F_UNLCK else pid
+
+
+class Server(layout.Layout):
+    _connection: "Connection | None" = None
+
+    def __init__(self) -> None:
+        #: The connections to other nodes that access.py keeps, by node and password.
+        self.peers: dict[tuple[str, str], Connection] = {}
+        self._due: dict[str, float] = {}
+
+    def is_due(self, task: str, seconds: float) -> bool:
+        """True at most once in `seconds` for a resident driver, and once for any other."""
+        if (now := time.monotonic()) < self._due.get(task, 0):
+            return False
+        self._due[task] = now + seconds
+        return True
+
+    def own_pid(self) -> "int | None":
+        """The server, if the driver has started it."""
+        noted = driver.read(self.own(layout.PROCESS), "")
+        return int(noted.split()[0]) if noted and identity(noted.split()[0]) == noted else None
+
+    def pid(self) -> "int | None":
+        """The server, whoever has started it."""
+        return self.own_pid() or lock_holder(self.file("aria_log_control"))
+
+    def works_here(self, pid: str) -> bool:
+        try:
+            is_here = os.path.samefile(f"/proc/{pid}/cwd", self.data)
+        except OSError:
+            return False
+        return is_here and driver.read(f"/proc/{pid}/comm") in NAMES
+
+    def processes(self) -> set[int]:
+        """Also a server that has no lock yet, or whose files were deleted."""
+        found = {int(pid) for pid in os.listdir("/proc") if pid.isdigit() and self.works_here(pid)}
+        return found | {pid} if (pid := self.pid()) else found
+
+    def may_be_writable(self) -> bool:
+        """Whether the driver has begun to promote the running server, and not demoted it since."""
+        return driver.read(self.own(layout.PROMOTED)) == driver.read(self.own(layout.PROCESS), "")
+
+    def password(self) -> str:
+        return driver.read(self.own(layout.LOGIN), "").partition("password=")[2].strip()
+
+    def connect(self, seconds: float = ANSWER) -> "Connection":
+        """A new connection, whose statements go into no binary log."""
+        from maria import client  # a `demote` at the end of a lease does not need it
+
+        if not (pid := self.own_pid()):
+            raise Failure("the server does not run")
+        # The option files may have changed since the start.
+        words = driver.read(f"/proc/{pid}/cmdline", "").split("\0")
+        sockets = [word.partition("=")[2] for word in words if word.startswith("--socket=")]
+        return client.Connection(
+            "the server",
+            seconds,
+            unix_socket=sockets[-1] if sockets else self.socket(),
+            user=USER,
+            password=self.password(),
+            init_command=client.SESSION,
+        )
+
+    @property
+    def sql(self) -> "Connection":
+        self._connection = self._connection or self.connect()
+        return self._connection
+
+    def is_open(self) -> bool:
+        """Whether it answers. It does not listen until it has recovered from a crash."""
+        from maria.client import Error
+
+        try:
+            return bool(self.sql)
+        except Error as error:
+            if error.code != NOT_LISTENING:
+                raise
+            return False
+
+    def hang_up(self) -> None:
+        for connection in filter(None, (self._connection, *self.peers.values())):
+            connection.close()
+        self._connection, self.peers = None, {}
+
+    def refresh(self) -> None:
+        """A resident driver keeps its connection, so clients cannot take that from it."""
+        if not (self._connection and self._connection.is_idle()):
+            self.hang_up()
+            self.forget_settings()
+            self._due.clear()
+
+    def write_init_file(self) -> str:
+        """Each start makes the local account anew, so a new copy and a mistake cannot lock the
+        driver out. The administrator's own file still runs."""
+        password = self.password() or os.urandom(14).hex() + MIXED
+        driver.write(self.own(layout.LOGIN), f"[client]\nuser={USER}\npassword={password}\n")
+        theirs = self.settings().get("init_file")
+        driver.write(
+            self.own("init.sql"),
+            "SET sql_log_bin = 0;\n"
+            f"CREATE OR REPLACE USER {USER}@localhost IDENTIFIED BY '{password}'"
+            " PASSWORD EXPIRE NEVER;\n"
+            f"GRANT {RIGHTS} ON *.* TO {USER}@localhost WITH GRANT OPTION;\n"
+            + (driver.read(os.path.join(self.data, theirs), "") if theirs else ""),
+        )
+        return self.own("init.sql")
+
+    def command(self, more: "Mapping[str, str]") -> list[str]:
+        from maria import tls
+
+        settings = {
+            **self.required(),
+            **tls.provide(self),
+            "server_id": str(int.from_bytes(os.urandom(4), sys.byteorder) | 1 << 16),
+            "init_file": self.write_init_file(),
+            **more,
+        }
+        return [
+            layout.program("mariadbd"),
+            *layout.defaults(),
+            *param("options", "").split(),
+            *(f"--{name.replace('_', '-')}={value}" for name, value in settings.items()),
+        ]
+
+    def open_log(self) -> int:
+        if os.path.isfile(self.log()) and os.path.getsize(self.log()) > LOG_BYTES:
+            os.rename(self.log(), self.log() + ".old")
+        return os.open(self.log(), os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o640)
+
+    def last_error(self, offset: int) -> str:
+        """Why the server has ended, from what it has written after `offset`."""
+        lines = driver.read(self.log(), "")[offset:].splitlines()
+        errors = [line.partition("[ERROR] ")[2] for line in lines if "[ERROR] " in line]
+        return errors[0] if errors else "see its error log"
+
+    def start(self, more: "Mapping[str, str] | None" = None, seconds: float = FOREVER) -> None:
+        """Starts the server read-only, with `more` settings. Waits until it answers, or for
+        `seconds`. Raises Failure if it ends."""
+        self.claim()
+        for name in layout.CONNECTION_FILES:  # a power cut may have torn them; see relay.py
+            driver.remove(self.file(name))
+        words, log = self.command(more or {}), self.open_log()
+        offset = len(driver.read(self.log(), ""))
+        pid = child = layout.spawn(words, log, setsid=True)
+        os.close(log)
+        driver.write(self.own(layout.PROCESS), identity(pid))
+
+        def is_up() -> bool:
+            try:
+                return self.is_open()
+            except Failure:
+                if until(lambda: os.waitpid(child, os.WNOHANG)[0], 1):
+                    raise Failure(f"the server has ended: {self.last_error(offset)}") from None
+                raise
+
+        until(is_up, seconds)
+
+    def start_alone(self) -> None:
+        """Starts the server where no client finds it."""
+        self.start({"skip_networking": "1", "extra_port": "0", "socket": self.own("socket")})
+
+    def end(self, number: int, seconds: float) -> bool:
+        """Sends a signal, and returns whether the server has ended within `seconds`."""
+        if pid := self.own_pid():
+            send(pid, number)  # before the search, which takes a moment
+        pids = self.processes()
+        for each in pids - {pid}:
+            send(each, number)
+        self.hang_up()
+        return until(lambda: not any(map(identity, pids)), seconds)
+
+    def kill(self) -> None:
+        """Only this ends a commit that waits with no risk that its client is told of success."""
+        if not self.end(signal.SIGKILL, ANSWER):
+            raise Failure("the server cannot be killed")
+
+    def stop(self, patience: float = FOREVER) -> None:
+        """Shuts the server down, whoever has started it, and kills it after `patience` seconds."""
+        if not self.end(signal.SIGTERM, patience):
+            self.kill()
