@@ -86,6 +86,10 @@ static const struct shipped {
      "root",
      "disk, filesystem, minor, network, port, rate, snapshots, timeout",
      {"disk", ""}},
+    {"mariadb",
+     "mysql",
+     "basedir, ca, config, data, listen, log, options, port, tls",
+     {"data", "config"}},
     {"postgresql",
      "postgres",
      "bin, ca, config, data, initdb, listen, log, options, pgbouncer, port, restore, slot_limit, "

@@ -9,6 +9,7 @@ import driver
 from driver import Failure
 from maria import client, layout, tls
 from maria.server import MIXED, Server
+from maria.server import USER as LOCAL_USER
 
 USER = "failoverd_replication"
 ACCOUNT = f"{USER}@'%'"
@@ -43,6 +44,13 @@ def end_sessions(server: Server, ids: list[str], what: str = "CONNECTION") -> No
         except client.Error as error:
             if error.code not in (UNKNOWN_THREAD, 1957):  # the session or query has ended
                 raise
+
+
+def end_clients(server: Server) -> None:
+    """No commit may be waiting: the other commits of its group would be acknowledged."""
+    spared = (USER, LOCAL_USER, "system user", "event_scheduler")
+    sessions = server.sql.rows("SHOW PROCESSLIST")
+    end_sessions(server, [each["Id"] for each in sessions if each["User"] not in spared])
 
 
 def description(server: Server) -> str:

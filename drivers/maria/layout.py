@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 # Files in the data directory, which are replaced with the data.
 ID = "failoverd.id"
 DIVERGED = "failoverd.diverged"  # it says why the copy cannot follow
-BY_HAND = "failoverd.started-by-hand"  # the data may have writes that are in no binary log
+ALTERED = "failoverd.altered"  # it says why the GTIDs may not describe the data
 EVENTS = "failoverd.events"  # see events.py
 RELAY = "failoverd-relay"  # the stem of the relay logs
 RECEIVED = "failoverd.received"  # see relay.py
@@ -31,7 +31,17 @@ PROMOTED = "promoted"  # identifies the server that may have been made writable
 WAITING = "waiting"  # the node for which the primary waits
 FOLLOWING = "following"  # the primary, and a digest of the credentials for it
 ADMITTED = "admitted"  # a digest of the credentials that the running server has
+BINLOG_INDEX = "binlog-index"  # the path of the list of binary logs
+REWOUND = "rewound-binlog"  # the last binary log as it was before the last rewind
 LOGIN = "login.cnf"  # an option file with the driver's local account
+
+WRITTEN_TO = "it was written to as a replica: let only administrators have READ_ONLY ADMIN"
+STARTED_BY_HAND = "its server was started without failoverd, and may have been written to"
+#: The errors of an SQL thread that show that the copy differs from the primary: a database, table,
+#: column, key or row is there or is missing, a column has another type, or a GTID is in use.
+DIFFERENT_DATA = (
+    "1007 1008 1032 1049 1050 1051 1054 1060 1061 1062 1091 1146 1396 1451 1452 1677 1950".split()
+)
 
 #: With these, a commit waits for the replica before anybody sees it, and never gives up.
 SEMI_SYNC = {
@@ -50,6 +60,7 @@ REQUIRED = {
     "event_scheduler": "OFF",
     "log_slave_updates": "1",
     "binlog_format": "ROW",
+    "binlog_checksum": "CRC32",
     "gtid_strict_mode": "1",
     "relay_log": RELAY,
     "relay_log_index": RELAY + ".index",
@@ -67,7 +78,17 @@ REQUIRED = {
     "ignore_db_dirs": OWN,
 }
 #: They hold unless the administrator has set them.
-DEFAULTS = {"log_bin": "mariadb-bin", "expire_logs_days": "10", "extra_max_connections": "10"}
+DEFAULTS = {
+    "log_bin": "mariadb-bin",
+    "expire_logs_days": "10",
+    "max_binlog_size": "100M",
+    "extra_max_connections": "10",
+}
+
+
+def assignments(settings: dict[str, str]) -> str:
+    """The list for a statement SET."""
+    return ", ".join(f"GLOBAL {name} = {value}" for name, value in settings.items())
 
 
 def spawn(words: list[str], output: int, **how: "Any") -> int:

@@ -18,8 +18,6 @@ FORBIDDEN = (
 
 def check_settings(server: layout.Layout) -> None:
     """It is cheap enough for a `status`."""
-    if len(driver.nodes()) > MAX_NODES:
-        raise Failure("MariaDB can be replicated between two nodes only: list two in `nodes`")
     if server.has("mysql.ibd"):
         raise Failure("the data is that of MySQL, which is not supported: migrate it to MariaDB")
     if server.is_on("wsrep_on"):
@@ -30,6 +28,8 @@ def check_settings(server: layout.Layout) -> None:
 
 
 def check(server: layout.Layout) -> None:
+    if len(driver.nodes()) > MAX_NODES:
+        raise Failure("MariaDB can be replicated between two nodes only: list two in `nodes`")
     words = layout.output_of("mariadbd", "--no-defaults", "--version").partition(" Ver ")[2]
     if "MariaDB" not in words:
         raise Failure("the server is not MariaDB: MySQL is not supported")

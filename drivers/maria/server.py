@@ -155,6 +155,14 @@ class Server(layout.Layout):
                 raise
             return False
 
+    def waiting_commits(self) -> int:
+        return int(self.sql.counters("Rpl_semi_sync_master_wait_sessions")[""])
+
+    def note_stranger(self) -> None:
+        """A server that the driver has not started may write outside the binary log."""
+        if self.data_id() and self.pid() and not self.own_pid():
+            driver.write(self.file(layout.ALTERED), layout.STARTED_BY_HAND)
+
     def hang_up(self) -> None:
         for connection in filter(None, (self._connection, *self.peers.values())):
             connection.close()

@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The verb `create`: adopts the server that is there, or initializes one."""
+
+import os
+
+import driver
+from driver import Failure
+from maria import layout, preflight, relay
+from maria.server import Server
+
+
+def initialize(server: Server) -> None:
+    if set(os.listdir(server.data)) - {layout.OWN, "lost+found"}:
+        raise Failure("the data directory has files, but no database: empty it")
+    layout.output_of(
+        "mariadb-install-db",
+        *layout.defaults(),
+        *driver.param("options", "").split(),
+        *([f"--basedir={driver.param('basedir')}"] if driver.param("basedir") else []),
+        f"--datadir={server.data}",
+        f"--ignore-db-dirs={layout.OWN}",
+        "--skip-test-db",
+        "--skip-name-resolve",
+    )
+
+
+def check_is_no_replica(server: Server) -> None:
+    """The driver would end that replication, and lose what it has not applied."""
+    has_source = server.has("master.info") or driver.read(server.file("multi-master.info"))
+    if has_source and not server.data_id():
+        raise Failure("the server is a replica of another: run STOP SLAVE and RESET SLAVE ALL")
+
+
+def create(server: Server) -> None:
+    preflight.check(server)
+    check_is_no_replica(server)
+    os.makedirs(server.data, 0o700, exist_ok=True)
+    driver.check_writable(server.data)
+    server.stop()
+    if not server.is_whole():
+        initialize(server)
+    server.claim()
+    relay.note(server)
+    server.start_alone()
+    relay.apply_rest(server, is_promotion=True)
+    # With a first transaction, no copy has the empty position, which fits any history.
+    server.sql.run("SET sql_log_bin = 1", "FLUSH PRIVILEGES")
+    server.stop()
+    server.mark()
+    for name in (layout.DIVERGED, layout.ALTERED):
+        driver.remove(server.file(name))

@@ -1,0 +1,125 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The verbs `promote`, `wait-for`, `checkpoint`, `demote` and `stop`."""
+
+import driver
+from driver import Failure
+from maria import layout
+from maria.server import ANSWER, Server, until
+
+# The other modules are imported where they are needed: the end of a lease must not wait for them.
+
+FORCED = "lease-over"
+#: Seconds that a demotion waits for running writes, and then for the replica.
+LAST_WRITES = 1
+
+
+def wait_for(server: Server) -> None:
+    """The server waits for any one replica, so the note says which node that is."""
+    if not server.own_pid() or not server.may_be_writable():
+        raise Failure("the server is not the primary")
+    if len(nodes := driver.wait_for()) > 1:
+        raise Failure("MariaDB can wait for one replica only: list two nodes in `nodes`")
+    settings = {**layout.SEMI_SYNC, **layout.DURABLE}
+    server.sql.run("SET " + layout.assignments(settings))
+    counters = server.sql.counters("Rpl_semi_sync_master_")
+    if nodes and counters["status"] == "OFF":  # also if it is enabled, but has timed out
+        server.sql.run("SET GLOBAL rpl_semi_sync_master_enabled = 0")
+    server.sql.run(f"SET GLOBAL rpl_semi_sync_master_enabled = {len(nodes)}")
+    driver.write(server.own(layout.WAITING), ",".join(nodes))
+
+
+def begin_new_history(server: Server) -> None:
+    """No other copy can then follow without a rebuild, whatever its GTIDs say."""
+    from maria import gtid, relay
+
+    own = int(server.sql.value("@@global.server_id"))
+    state = [(domain, own, number + 1) for domain, _, number in relay.Applied(server).latest]
+    server.sql.run(
+        "RESET MASTER", f"SET GLOBAL gtid_binlog_state = '{gtid.join(state)}'", seconds=60
+    )
+    driver.remove(server.file(layout.ALTERED))
+
+
+def promote(server: Server) -> None:
+    from maria import access, events, relay
+
+    relay.apply_rest(server, is_promotion=True)
+    if server.has(layout.ALTERED):
+        begin_new_history(server)
+    access.admit(server)
+    driver.remove(server.file(layout.DIVERGED))
+    driver.write(server.own(layout.BINLOG_INDEX), server.sql.value("@@log_bin_index"))
+    driver.write(server.own(layout.PROMOTED), driver.read(server.own(layout.PROCESS), ""))
+    wait_for(server)
+    server.sql.run("SET GLOBAL gtid_strict_mode = 1", "SET GLOBAL read_only = 0")
+    events.resume(server)
+
+
+def checkpoint(server: Server) -> None:
+    """Lets the replica apply its backlog now, or the clients would have to wait for that."""
+    from maria import access, gtid
+
+    if not (node := driver.read(server.own(layout.WAITING))):
+        return
+    written, mark = server.sql.value("@@gtid_binlog_pos"), None
+    try:
+        replica = access.peer(server, node, ANSWER)
+        while replica.value(f"MASTER_GTID_WAIT('{written}', {LAST_WRITES})") != "0":
+            if mark == (mark := gtid.position(replica.value("@@gtid_slave_pos"))):
+                return  # its promotion removes what holds it up
+            driver.progress(mark)
+    except Failure as failure:
+        driver.say(failure)
+
+
+def end_writes(server: Server) -> None:
+    """Leaves a server that is read-only and has no clients, or raises Failure.
+
+    The server goes on waiting for acknowledgements, also of accounts that read_only does not stop.
+    """
+    from maria import access, gtid, relay, status
+
+    was_primary = server.may_be_writable()
+    server.sql.run("SET GLOBAL event_scheduler = OFF", seconds=LAST_WRITES)
+    server.sql.run("SET GLOBAL read_only = 1", seconds=LAST_WRITES)
+    if not until(lambda: not server.waiting_commits(), LAST_WRITES):
+        raise Failure("commits still wait for the replica")
+    if not was_primary:
+        relay.stop_receiving(server)
+        return
+    access.end_clients(server)
+
+    def is_sent() -> bool:
+        confirmed = status.confirmed(server, access.other_node() or "")
+        return confirmed is None or confirmed >= gtid.position(
+            server.sql.value("@@gtid_binlog_pos")
+        )
+
+    if access.has_credentials(server) and server.sql.counters(status.CLIENTS)[""] != "0":
+        until(is_sent, LAST_WRITES)
+    driver.remove(server.own(layout.PROMOTED))
+
+
+def demote(server: Server) -> None:
+    """A server that goes on running can acknowledge the first commit of the next primary."""
+    reason = driver.variable("REASON")
+    if not server.own_pid():
+        server.note_stranger()
+        server.stop(0 if reason == FORCED or server.data_id() else float("inf"))
+    elif reason == FORCED:
+        server.kill()
+    else:
+        try:
+            end_writes(server)
+        except (Failure, OSError) as failure:
+            driver.say(f"killing the server: {failure}")
+            server.kill()
+        if reason == "restart":
+            server.stop()
+
+
+def stop(server: Server) -> None:
+    """A shutdown would commit what waits, so that is ended first. The relay logs stay."""
+    if server.may_be_writable() or not server.own_pid():
+        demote(server)
+    server.stop()

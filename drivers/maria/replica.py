@@ -1,0 +1,124 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The verbs `start` and `follow`."""
+
+import os
+
+import driver
+from driver import Failure
+from maria import access, gtid, layout, preflight, relay, tls
+from maria.client import Connection, literal
+from maria.server import ANSWER, Server, until
+
+#: Seconds. After a longer recovery from a crash, `status` tells when the server is up.
+START = 10
+#: With these, a recovery from a crash undoes the transactions that were not committed in InnoDB.
+REWIND = {"init_rpl_role": "SLAVE", "rpl_semi_sync_slave_enabled": "1"}
+#: The primary cannot send what follows the position of the replica.
+NOT_IN_BINLOG = "1236"
+
+
+def keep_last_binlog(server: Server) -> None:
+    """A rewind also undoes the last acknowledged commits, until the primary sends them again."""
+    import shutil
+
+    noted = driver.read(server.own(layout.BINLOG_INDEX), "")
+    if names := noted and driver.read(os.path.join(server.data, noted), "").splitlines():
+        shutil.copyfile(os.path.join(server.data, names[-1]), server.own(layout.REWOUND))
+        driver.sync(server.own(layout.REWOUND))
+
+
+def start(server: Server) -> None:
+    if server.own_pid() and not server.may_be_writable():
+        if not server.is_open():
+            return
+        if server.sql.value("@@read_only") not in ("0", "OFF"):
+            relay.stop_receiving(server)
+            return
+    if not server.is_whole():
+        raise Failure("there is no data")
+    preflight.check_settings(server)
+    server.note_stranger()
+    server.kill()
+    relay.note(server)
+    if driver.may_rewind() and server.may_be_writable():
+        try:
+            keep_last_binlog(server)
+            server.start(REWIND, START)
+            return
+        except (Failure, OSError) as failure:  # it cannot undo a change of the schema
+            driver.say(f"cannot rewind: {failure}")
+            server.kill()
+    server.start(seconds=START)
+
+
+def following(node: str) -> str:
+    """The text of the note about the connection to this primary."""
+    return f"{node} {access.digest()}"
+
+
+def is_receiving(state: dict[str, str]) -> bool:
+    """The primary names its file only after it has accepted the position of the replica."""
+    return state.get("Slave_IO_Running") == "Yes" and bool(state["Master_Log_File"])
+
+
+def obstacle(server: Server, primary: Connection) -> "str | None":
+    """Why the copy cannot follow. A server that is not yet promoted may have more to apply."""
+    if not until(lambda: primary.value("@@read_only") in ("0", "OFF"), ANSWER):
+        raise Failure(f"{primary.who} is not the primary yet")
+    theirs = gtid.parse(primary.value("@@gtid_binlog_state"))
+    for own in relay.Applied(server).latest:
+        if not gtid.contains(theirs, own):
+            return f"it has the transaction {gtid.join([own])}, which the primary lacks"
+    return driver.read(server.file(layout.ALTERED))
+
+
+def receive(server: Server, node: str, address: str) -> "str | None":
+    """Starts the replication, and returns the reason if the primary refuses the position."""
+    verified = driver.wants_tls()
+    relay.stop_waiting(server)
+    server.sql.run(
+        "SET GLOBAL rpl_semi_sync_slave_enabled = 1, GLOBAL gtid_strict_mode = 1,"
+        " GLOBAL event_scheduler = OFF, " + layout.assignments(layout.DURABLE),
+        f"SET GLOBAL gtid_slave_pos = '{gtid.join(relay.Applied(server).latest)}'",
+        f"""CHANGE MASTER TO master_host = {literal(address)}, master_port = {server.extra_port()},
+            master_user = '{access.USER}', master_password = '{access.password()}',
+            master_use_gtid = slave_pos, master_connect_retry = 1, master_heartbeat_period = 1,
+            master_delay = 0, master_ssl = {verified:d},
+            master_ssl_verify_server_cert = {verified:d},
+            master_ssl_ca = {literal(tls.authority(server) if verified else "")}""",
+        "START SLAVE",
+    )
+    driver.write(server.own(layout.FOLLOWING), following(node))
+    state: dict[str, str] = {}
+
+    def is_decided() -> bool:
+        state.update(server.sql.row("SHOW SLAVE STATUS"))
+        return is_receiving(state) or state["Last_IO_Errno"] != "0"
+
+    until(is_decided, ANSWER)
+    is_refused = state["Last_IO_Errno"] == NOT_IN_BINLOG
+    return "the primary no longer has the binary logs that it needs" if is_refused else None
+
+
+def follow(server: Server) -> None:
+    from maria import status
+
+    if server.may_be_writable():
+        raise Failure("the server is the primary")
+    if not (node := driver.variable("PRIMARY")):
+        relay.stop_receiving(server)
+        return
+    access.admit(server)
+    facts = status.of_replica(server)
+    if facts.get("follows") == node and facts["state"] == "replica":
+        return
+    primary = access.peer(server, node, ANSWER)
+    try:
+        relay.apply_rest(server)
+        reason = obstacle(server, primary) or receive(server, node, primary.link.host)
+    except relay.CannotApply as failure:
+        reason = str(failure)
+    if reason:
+        driver.write(server.file(layout.DIVERGED), reason)
+    else:
+        driver.remove(server.file(layout.DIVERGED))

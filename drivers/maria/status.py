@@ -1,0 +1,196 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The verb `status`. It runs no statement that could queue behind a commit that waits."""
+
+import aside
+import driver
+from driver import Failure
+from maria import layout, preflight
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from driver import Facts
+    from maria.server import Server
+
+CLIENTS = "Rpl_semi_sync_master_clients"
+AWAITS_ACK = "Waiting for semi-sync ACK from slave"
+# Seconds.
+PEER_ANSWER, APPLY_LAG = 1, 30
+SAFE = {**layout.SEMI_SYNC, **layout.DURABLE}
+VARIABLES = ("read_only", "server_id", "gtid_binlog_pos", "gtid_slave_pos", *SAFE)
+
+
+def unsafe(variables: dict[str, str], wanted: dict[str, str]) -> "str | None":
+    """A warning about the first of these settings that was changed in the running server."""
+    changed = (name for name in wanted if variables[name].replace("ON", "1") != wanted[name])
+    return next((f"{name} was changed, which can lose commits" for name in changed), None)
+
+
+def confirmed(server: "Server", node: str) -> "int | None":
+    """What that node has on its disk, if it receives from this very server now."""
+    from maria import access, gtid
+
+    try:
+        state = access.peer(server, node, PEER_ANSWER).row("SHOW SLAVE STATUS")
+    except Failure:
+        return None
+    if state.get("Slave_IO_Running") != "Yes" or not state["Master_Log_File"]:
+        return None
+    is_ours = state["Master_Server_Id"] == server.sql.value("@@global.server_id")
+    return gtid.position(state["Gtid_IO_Pos"]) if is_ours else None
+
+
+def stuck_queries(server: "Server") -> list[str]:
+    rows = server.sql.query(f"""SELECT query_id FROM information_schema.processlist
+        WHERE state = '{AWAITS_ACK}' AND time_ms > 1000""")
+    return [query for (query,) in rows]
+
+
+def has_third_replica(server: "Server", clients: int, expected: int) -> bool:
+    """The server takes the acknowledgement of any replica. An old connection of the other node
+    may linger for a moment."""
+    from maria import access
+
+    if clients <= expected:
+        return False
+    sessions = server.sql.rows("SHOW PROCESSLIST")
+    senders = [each["User"] for each in sessions if each["Command"] == "Binlog Dump"]
+    return clients > senders.count(access.USER) and set(senders) != {access.USER} and bool(senders)
+
+
+def of_primary(server: "Server") -> "Facts":
+    """The order matters: first who waits, then the position, and then that of the replica."""
+    from maria import access, events, gtid
+
+    counters = server.sql.counters("Rpl_semi_sync_master_")
+    stuck = stuck_queries(server) if counters["wait_sessions"] != "0" else []
+    variables = server.sql.variables(*VARIABLES)
+    position = gtid.position(variables["gtid_binlog_pos"], variables["gtid_slave_pos"])
+    awaited, problem = driver.read(server.own(layout.WAITING), ""), unsafe(variables, SAFE)
+    if not server.may_be_writable():
+        problem = "it was made writable by hand"
+    elif bool(awaited) != (counters["status"] == "ON"):
+        problem = problem or "rpl_semi_sync_master_enabled was changed, which can lose commits"
+    facts: Facts = {
+        "state": "primary",
+        "position": position,
+        "waits-for": driver.variable("NODE") if problem else awaited,
+    }
+    node, clients = access.other_node(), int(counters["clients"])
+    received = confirmed(server, node) if node and clients and driver.variable("SECRET") else None
+    if has_third_replica(server, clients, int(received is not None)):
+        # The daemon then takes the other node out of the in-sync set, and promises nothing false.
+        problem = "a third server acknowledges commits: turn its rpl_semi_sync_slave_enabled off"
+    elif received is not None:
+        # The server counts a transaction before it is on the disk, but sends it only afterwards.
+        facts.update({f"replica.{node}": received, "durable": min(received, position)})
+        if received >= position:
+            # A replica that has reconnected does not acknowledge what it already had.
+            access.end_sessions(server, stuck, "QUERY ID")
+    return {**facts, "detail": problem or events.warning(server)}
+
+
+def followed(server: "Server", state: dict[str, str]) -> "str | None":
+    """None also if the connection is not as `follow` would make it now."""
+    from maria import access
+
+    node, _, digest = driver.read(server.own(layout.FOLLOWING), "").partition(" ")
+    addresses, receiver = driver.nodes().get(node, []), state.get("Slave_IO_Running", "No")
+    if receiver == "No" or state["Master_Host"] not in addresses or state["Using_Gtid"] == "No":
+        return None
+    if access.has_credentials(server) and digest != access.digest():
+        return None
+    if receiver != "Yes":
+        return node if len(addresses) == 1 else None  # another address may work
+    is_acknowledging = server.sql.counters("Rpl_semi_sync_slave_status")[""] == "ON"
+    return node if is_acknowledging else None
+
+
+def hindrance(state: dict[str, str]) -> "str | None":
+    """What a replica that follows has to say."""
+    if state["Slave_IO_Running"] != "Yes":
+        return state["Last_IO_Error"].rpartition("message: ")[2] or None
+    if state["Slave_SQL_Running"] != "Yes":
+        return "its SQL thread is stopped, which delays a takeover: run START SLAVE"
+    if int(state["Seconds_Behind_Master"] or 0) > APPLY_LAG:
+        return f"it applies {state['Seconds_Behind_Master']} s late, which delays a takeover"
+    return None
+
+
+def of_replica(server: "Server") -> "Facts":
+    from maria import gtid, relay
+
+    variables, state = server.sql.variables(*VARIABLES), server.sql.row("SHOW SLAVE STATUS")
+    logged, replicated = variables["gtid_binlog_pos"], variables["gtid_slave_pos"]
+    received = state.get("Gtid_IO_Pos", "") if state.get("Using_Gtid") != "No" else ""
+    facts: Facts = {
+        "state": "replica",
+        "position": gtid.position(logged, replicated, received, relay.noted(server)),
+        "durable": gtid.position(replicated, "" if state else logged),
+    }
+    own = [each for each in gtid.parse(logged) if each[1] == int(variables["server_id"])]
+    if reason := driver.read(server.file(layout.DIVERGED)):
+        return {**facts, "state": "diverged", "detail": reason}
+    if not (node := followed(server, state)):
+        return {**facts, "detail": state.get("Last_IO_Error") or None}
+    if not set(own) <= set(gtid.parse(replicated)) or state["Last_SQL_Errno"] != "0":
+        # `follow` tries again, and decides whether the copy has diverged.
+        return {**facts, "detail": state["Last_SQL_Error"] or layout.WRITTEN_TO}
+    if problem := unsafe(variables, layout.DURABLE):
+        return {**facts, "detail": problem}
+    return {**facts, "follows": node, "detail": hindrance(state)}
+
+
+def keep_up(server: "Server", facts: "Facts") -> "Facts":
+    """No verb tells a server of a new secret. Returns the keys for what went wrong."""
+    from maria import access, events
+
+    if not access.has_credentials(server):
+        return {}
+    try:
+        access.keep_up(server)
+        if facts.get("follows") and not facts.get("detail"):
+            events.keep_up(server, str(facts["follows"]))
+    except (Failure, OSError) as error:
+        return {"detail": f"the other node may be unable to connect: {error}"}
+    return {} if driver.wants_tls() else {"detail": driver.TLS_IS_OFF}
+
+
+def of_running(server: "Server") -> "Facts":
+    if not server.is_open():
+        if server.may_be_writable():
+            raise Failure("the server does not answer on its socket")
+        return {"state": "starting"}
+    is_writable = server.sql.value("@@read_only") in ("0", "OFF")
+    facts = of_primary(server) if is_writable else of_replica(server)
+    details = (facts.get("detail"), keep_up(server, facts).get("detail"))
+    return {**facts, "resident": "yes", "detail": "; ".join(map(str, filter(None, details))) or None}
+
+
+def of_copy(server: "Server") -> "Facts":
+    if server.own_pid():
+        return of_running(server) if server.data_id() else {"state": "starting"}
+    if server.pid():
+        if not server.data_id():
+            return {"state": "primary"}
+        server.note_stranger()
+        return {"state": "primary", "detail": layout.STARTED_BY_HAND}
+    if not server.is_whole():
+        return {"state": "empty"}
+    return {"state": "stopped", "rewinds-at-start": "yes" if server.may_be_writable() else None}
+
+
+def status(server: "Server") -> "Facts":
+    facts = of_copy(server)
+    try:
+        preflight.check_settings(server)
+    except Failure as failure:
+        facts.update({"ready": "no", "detail": failure})
+        if not server.data_id():
+            facts["state"] = "broken"  # so that the daemon neither seeds nor replaces it
+    return {
+        **facts,
+        "id": server.data_id() if facts["state"] != "empty" else None,
+        "unit": "transactions",
+        "max-nodes": preflight.MAX_NODES,
+        **aside.status(server.own()),
+    }
