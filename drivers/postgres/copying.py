@@ -18,7 +18,8 @@ from postgres import archive, configuration, layout, replica, restore, status, s
 from postgres import slotfile, timelines, upstream, wal
 from postgres.restore import SHUTDOWN, recover
 from postgres.server import SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, environment, literal
-from postgres.storage import sync_tree, unused
+from postgres.storage import unused
+from trees import is_mount_point, move_entry, sync_tree
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -230,7 +231,7 @@ def base_backup(server: "Server", primary: upstream.Primary, lock: int, *options
 def wal_options(server: "Server") -> list[str]:
     """The new WAL goes beside the old. The place is noted, because the link may be deleted."""
     note, link = server.beside("wal-parent"), server.file("pg_wal")
-    if storage.is_mount_point(place := os.path.realpath(link)):
+    if is_mount_point(place := os.path.realpath(link)):
         raise Failure(f"{place} is a mount point: make pg_wal a link to a directory below one")
     if os.path.islink(link):
         driver.write(note, os.path.dirname(os.path.realpath(link)))
@@ -288,7 +289,7 @@ def copy_from_backup(server: "Server", primary: upstream.Primary, lock: int, kee
         if code != 0:
             raise Failure(f"param.restore has exited with status {code}")
         if wal_place and not os.path.islink(server.file("pg_wal")):
-            storage.move_entry(server.file("pg_wal"), wal_place[0])
+            move_entry(server.file("pg_wal"), wal_place[0])
             os.symlink(wal_place[0], server.file("pg_wal"))
         sync_tree(server.data)
         restore.catch_up(server, primary)

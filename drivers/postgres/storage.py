@@ -4,7 +4,6 @@
 Nothing is kept inside these directories, because pg_rewind would delete it there.
 """
 
-import errno
 import os
 import shutil
 import time
@@ -12,6 +11,7 @@ import time
 import driver
 from driver import Failure, say
 from postgres import layout
+from trees import delete, is_mount_point, move_entry, size_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -20,27 +20,10 @@ if TYPE_CHECKING:
     from postgres.server import Server
 
 
-def sync_tree(top: str) -> None:
-    """As pg_basebackup would, but not in silence."""
-    reported = time.monotonic()
-    for directory, _, names in os.walk(top, followlinks=True):
-        for path in (*(f"{directory}/{name}" for name in names), directory):
-            driver.sync(path)
-            if time.monotonic() > reported + 1:
-                reported = time.monotonic()
-                say(f"writing {path} to disk")
-
-
 def unused(stem: str) -> str:
     """A name with the time in it."""
     name = f"{stem}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
     return next(name + "+" * n for n in range(100) if not os.path.lexists(name + "+" * n))
-
-
-def is_mount_point(path: str) -> bool:
-    """os.path.ismount misses a bind mount within one file system."""
-    mounts = (line.split()[4] for line in driver.read("/proc/self/mountinfo", "").splitlines())
-    return path.replace(" ", "\\040") in mounts
 
 
 def can_rename(path: str) -> bool:
@@ -51,37 +34,6 @@ def tablespaces(data: str) -> dict[str, str]:
     """The location of each link."""
     links = filter(os.path.islink, layout.entries(data + "/pg_tblspc"))
     return {link: os.readlink(link) for link in links}
-
-
-def delete(path: str) -> None:
-    if os.path.isdir(path) and not os.path.islink(path):
-        shutil.rmtree(path)
-    elif os.path.lexists(path):
-        os.unlink(path)
-
-
-def move_entry(source: str, target: str) -> None:
-    """The source is deleted only when the target is on disk."""
-    try:
-        os.rename(source, target)
-    except OSError as error:
-        if error.errno != errno.EXDEV:
-            raise
-        partial = target + ".partial"
-        if os.path.islink(source):
-            os.symlink(os.readlink(source), partial)
-        elif os.path.isdir(source):
-            sync_tree(shutil.copytree(source, partial, symlinks=True))
-        else:
-            driver.sync(shutil.copy2(source, partial))
-        os.rename(partial, target)
-    driver.sync(os.path.dirname(target))
-    delete(source)
-
-
-def size_of(top: str) -> int:
-    walk = os.walk(top)
-    return sum(os.lstat(f"{where}/{name}").st_size for where, _, names in walk for name in names)
 
 
 def keep_aside(server: "Server", locations: "Collection[str]") -> None:
