@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Measures, moves and deletes trees of files, for the drivers that replace a data directory."""
+"""Locks, measures, moves and deletes trees of files, for the drivers that replace a data directory."""
 
 import errno
+import fcntl
 import os
 import shutil
 import time
@@ -56,3 +57,11 @@ def move_entry(source: str, target: str) -> None:
 def size_of(top: str) -> int:
     walk = os.walk(top)
     return sum(os.lstat(f"{where}/{name}").st_size for where, _, names in walk for name in names)
+
+
+def try_lock(descriptor: int) -> bool:
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return False
+    return True

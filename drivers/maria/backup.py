@@ -1,0 +1,164 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs mariadb-backup on the primary, and sends its stream to the node that asks for a copy.
+
+A backup ends with a lock that waits for all commits. With `min_copies = 2` those commits wait for
+the very replica that is being made. The data then stands still, so it is copied without that lock,
+and its position is that of the last commit that got through.
+"""
+
+import contextlib
+import json
+import os
+import re
+import resource
+import select
+import socket
+import subprocess
+import time
+
+import driver
+import trees
+from driver import Failure
+from maria import client, layout, places, transfer
+from maria.server import Server
+from maria.transfer import Channel
+
+SCRATCH, LOG = "backup", "backup.log"  # files of the node
+LOCK_WAIT_TIMEOUT = 1205
+SEMI_SYNC = "Rpl_semi_sync_master_"
+#: Statements that change the data before they wait, and that no recovery undoes.
+LASTING = re.compile(r"\s*(XA|GRANT|REVOKE|CREATE|ALTER|DROP|RENAME|SET\s+PASSWORD)\b", re.I)
+UNREPEATABLE = "a statement that cannot be undone waits for the replica: set min_copies = 1 for now"
+
+
+class Again(Exception):
+    """Commits have begun or ceased to wait, so the other kind of backup is needed."""
+
+
+class Backup:
+    def __init__(self, server: Server, channel: Channel, is_still: bool) -> None:
+        self.server, self.channel, self.is_still = server, channel, is_still
+        self.sql = server.connect()
+        self.place: "dict[str, str] | None" = None
+
+    def last_commit(self) -> dict[str, str]:
+        """Unlike SHOW MASTER STATUS, this leaves out the commits that wait, and is not held up."""
+        return self.sql.counters("Binlog_snapshot_")
+
+    def block_ddl(self) -> None:
+        try:
+            self.sql.run("BACKUP STAGE START")
+        except client.Error as error:
+            if error.code == LOCK_WAIT_TIMEOUT:
+                raise Failure("another backup is running: wait for its end") from None
+            raise
+        try:
+            self.sql.run("BACKUP STAGE BLOCK_DDL", seconds=transfer.PATIENCE)
+        except client.Error as error:
+            raise Failure(UNREPEATABLE) if error.code == LOCK_WAIT_TIMEOUT else error from None
+        self.place = self.last_commit()
+
+    def check(self) -> None:
+        before, self.place = self.place, self.last_commit()
+        if not self.is_still:
+            if before == self.place and self.sql.counters(SEMI_SYNC)["wait_sessions"] != "0":
+                raise Again
+            return
+        if before != self.place:
+            raise Again
+        for session in self.sql.rows("SHOW PROCESSLIST"):
+            if LASTING.match(session["Info"]) and not session["State"].endswith(" lock"):
+                raise Failure(UNREPEATABLE)
+
+    def command(self) -> list[str]:
+        return [
+            layout.program("mariadb-backup"),
+            f"--defaults-file={self.server.own(layout.LOGIN)}",
+            "--backup",
+            "--stream=xbstream",
+            f"--socket={self.sql.value('@@socket')}",
+            f"--target-dir={self.server.own(SCRATCH)}",
+            f"--tmpdir={self.server.own(SCRATCH)}",
+            f"--open-files-limit={resource.getrlimit(resource.RLIMIT_NOFILE)[1]}",
+            *(["--no-lock", "--binlog-info=OFF"] if self.is_still else []),
+        ]
+
+    def pass_on(self, stream: int) -> None:
+        due = time.monotonic() + 1
+        while True:
+            if select.select([stream], [], [], 1)[0]:
+                if not (block := os.read(stream, transfer.BLOCK_BYTES)):
+                    return
+                self.channel.send(transfer.DATA, block)
+            if time.monotonic() >= due:
+                self.channel.send(transfer.ALIVE)
+                self.check()
+                due = time.monotonic() + 1
+
+    def stream(self) -> None:
+        with open(self.server.own(LOG), "wb") as log:
+            child = subprocess.Popen(self.command(), stdout=subprocess.PIPE, stderr=log)
+        with child:
+            assert child.stdout
+            try:
+                self.pass_on(child.stdout.fileno())
+            except BaseException:
+                child.kill()
+                raise
+        if child.returncode:
+            raise Failure(places.complaint("mariadb-backup", driver.read(self.server.own(LOG), "")))
+
+    def run(self) -> dict[str, str]:
+        """What the other node has to know beside the stream."""
+        with contextlib.closing(self.sql):
+            if self.is_still:
+                self.block_ddl()
+            self.stream()
+            facts = {"state": self.sql.value("@@gtid_binlog_state")}
+            if self.is_still:
+                self.check()
+                assert self.place
+                name, offset = client.literal(self.place["file"]), int(self.place["position"])
+                facts["position"] = self.sql.value(f"IFNULL(BINLOG_GTID_POS({name}, {offset}), 0)")
+            if facts.get("position") == "0":
+                raise Failure("the binary log lacks the last commit")
+            return facts
+
+
+def send_copy(server: Server, channel: Channel) -> None:
+    upgrades = {name: driver.read(server.file(name)) for name in places.UPGRADE_FILES}
+    offer = {"version": server.sql.value("@@version"), "bytes": places.size(server), **upgrades}
+    layout.program("mariadb-backup")
+    channel.send(transfer.OFFER, json.dumps(offer).encode())
+    channel.link.settimeout(None)  # the other node may have to delete its data to make room
+    channel.receive()
+    channel.link.settimeout(transfer.PATIENCE)
+    lock = os.open(server.own(), os.O_RDONLY)
+    while not trees.try_lock(lock):  # a copy for a receiver that has vanished ends soon
+        channel.send(transfer.ALIVE)
+        time.sleep(0.2)
+    is_still = server.sql.counters(SEMI_SYNC)["status"] == "ON"
+    for _ in range(4):
+        trees.delete(server.own(SCRATCH))
+        os.mkdir(server.own(SCRATCH), 0o700)
+        try:
+            facts = Backup(server, channel, is_still).run()
+        except Again:
+            channel.send(transfer.AGAIN)
+            is_still = not is_still
+        else:
+            return channel.send(transfer.DONE, json.dumps(facts).encode())
+    raise Failure("commits wait for a replica now and then, and no backup gets through")
+
+
+def serve(server: Server, link: socket.socket, key: str) -> None:
+    """Runs in a process of its own, which ends afterwards."""
+    link.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    link.setsockopt(socket.SOL_TCP, socket.TCP_KEEPIDLE, transfer.PATIENCE)
+    channel = Channel(link, key, is_server=True)
+    try:
+        send_copy(server, channel)
+    except (Failure, OSError) as error:
+        channel.send(transfer.FAILED, str(error).encode())
+    finally:
+        server.hang_up()

@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Makes the primary offer physical copies. mariadb-backup can only run on the host of its server.
+
+Only `start` may leave a process behind, so each running server has one beside it: see listener.py.
+That process listens while there is a file with the terms, which the primary's `status` writes.
+"""
+
+import os
+import sys
+
+import driver
+from driver import Failure, param
+from maria import layout
+from maria.server import Server, identity, send, signal
+
+# Files of the node.
+PROCESS = "donor"  # identifies the process
+TERMS = "donor.terms"  # the key, the port, the addresses of this node, and those of all nodes
+TROUBLE = "donor.trouble"  # why the process cannot listen
+#: The usual port for the state transfers of MariaDB.
+PORT = "4444"
+PROGRAM = "import sys; sys.path.insert(0, sys.argv[1]); import maria.listener as m; m.main()"
+
+
+def port() -> int:
+    text = param("copy_port", PORT)
+    if not text.isdecimal() or not 0 < int(text) < 65536:
+        raise Failure("param.copy_port has to be a number from 1 to 65535")
+    return int(text)
+
+
+def key() -> str:
+    return driver.derived_secret("mariadb copy " + driver.variable("DATA_ID"))
+
+
+def pid(server: Server) -> "int | None":
+    """A process that was made for an earlier server does not count: it is about to end."""
+    own, _, its_server = driver.read(server.own(PROCESS), "").partition("\n")
+    is_current = own and its_server == driver.read(server.own(layout.PROCESS))
+    return int(own.split()[0]) if is_current and identity(own.split()[0]) == own else None
+
+
+def launch(server: Server) -> None:
+    """For `start`, once the server has its process."""
+    if pid(server):
+        return
+    driver.remove(server.own(TERMS))
+    its_server = driver.read(server.own(layout.PROCESS), "")
+    drivers = os.path.dirname(os.path.abspath(driver.__file__))
+    log = server.open_log()
+    words = [sys.executable, "-IB", "-c", PROGRAM, drivers, its_server]
+    child = layout.spawn(words, log, setsid=True, setsigmask=[signal.SIGHUP])
+    os.close(log)
+    driver.write(server.own(PROCESS), f"{identity(child)}\n{its_server}")
+
+
+def notify(server: Server) -> None:
+    if process := pid(server):
+        send(process, signal.SIGHUP)
+
+
+def keep_up(server: Server) -> None:
+    """For the `status` of a primary. A process that has died is replaced, though the new one lasts
+    only as long as this driver."""
+    if not driver.variable("SECRET") or server.data_id() != driver.variable("DATA_ID"):
+        return
+    nodes = driver.nodes()
+    everyone = [address for addresses in nodes.values() for address in addresses]
+    own = nodes.get(driver.variable("NODE"), [])
+    try:
+        launch(server)
+        terms = f"{key()}\n{port()}\n{' '.join(own)}\n{' '.join(everyone)}"
+        if driver.write(server.own(TERMS), terms):
+            notify(server)
+    except (Failure, OSError) as error:  # a primary without a status would lose its role
+        driver.say(f"cannot offer copies: {error}")
+
+
+def end(server: Server) -> None:
+    """Ends the listening, and a copy that is under way, whose locks would hold up a demotion."""
+    try:
+        os.unlink(server.own(TERMS))  # `launch` repeats that after a power cut
+    except FileNotFoundError:
+        return
+    notify(server)
