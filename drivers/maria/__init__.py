@@ -11,6 +11,8 @@
     events     scheduled events
     preflight  what the driver refuses to run
     guard      keeps the distribution's unit from starting the server
+    places     which files make up the data
+    donor, listener, backup, transfer: how the primary sends a physical copy
     status, create, replica, primary, copying: the verbs
 
 Four things hold for data that has an id:

@@ -62,18 +62,12 @@ def notify(server: Server) -> None:
 def keep_up(server: Server) -> None:
     """For the `status` of a primary. A process that has died is replaced, though the new one lasts
     only as long as this driver."""
-    if not driver.variable("SECRET") or server.data_id() != driver.variable("DATA_ID"):
-        return
     nodes = driver.nodes()
     everyone = [address for addresses in nodes.values() for address in addresses]
     own = nodes.get(driver.variable("NODE"), [])
-    try:
-        launch(server)
-        terms = f"{key()}\n{port()}\n{' '.join(own)}\n{' '.join(everyone)}"
-        if driver.write(server.own(TERMS), terms):
-            notify(server)
-    except (Failure, OSError) as error:  # a primary without a status would lose its role
-        driver.say(f"cannot offer copies: {error}")
+    launch(server)
+    if driver.write(server.own(TERMS), f"{key()}\n{port()}\n{' '.join(own)}\n{' '.join(everyone)}"):
+        notify(server)
 
 
 def end(server: Server) -> None:

@@ -77,8 +77,9 @@ def end_writes(server: Server) -> None:
 
     The server goes on waiting for acknowledgements, also of accounts that read_only does not stop.
     """
-    from maria import access, gtid, relay, status
+    from maria import access, donor, gtid, relay, status
 
+    donor.end(server)
     was_primary = server.may_be_writable()
     server.sql.run("SET GLOBAL event_scheduler = OFF", seconds=LAST_WRITES)
     server.sql.run("SET GLOBAL read_only = 1", seconds=LAST_WRITES)

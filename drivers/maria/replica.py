@@ -5,7 +5,7 @@ import os
 
 import driver
 from driver import Failure
-from maria import access, gtid, layout, preflight, relay, tls
+from maria import access, donor, gtid, layout, preflight, relay, tls
 from maria.client import Connection, literal
 from maria.server import ANSWER, Server, until
 
@@ -27,7 +27,7 @@ def keep_last_binlog(server: Server) -> None:
         driver.sync(server.own(layout.REWOUND))
 
 
-def start(server: Server) -> None:
+def start_server(server: Server) -> None:
     if server.own_pid() and not server.may_be_writable():
         if not server.is_open():
             return
@@ -49,6 +49,11 @@ def start(server: Server) -> None:
             driver.say(f"cannot rewind: {failure}")
             server.kill()
     server.start(seconds=START)
+
+
+def start(server: Server) -> None:
+    start_server(server)
+    donor.launch(server)
 
 
 def following(node: str) -> str:

@@ -142,12 +142,14 @@ def of_replica(server: "Server") -> "Facts":
 
 def keep_up(server: "Server", facts: "Facts") -> "Facts":
     """No verb tells a server of a new secret. Returns the keys for what went wrong."""
-    from maria import access, events
+    from maria import access, donor, events
 
     if not access.has_credentials(server):
         return {}
     try:
         access.keep_up(server)
+        if facts["state"] == "primary":
+            donor.keep_up(server)
         if facts.get("follows") and not facts.get("detail"):
             events.keep_up(server, str(facts["follows"]))
     except (Failure, OSError) as error:
