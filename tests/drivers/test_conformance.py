@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from lab.manual import Manual
 from loopback import give
+from mariadb_nodes import SMALL, choose_version  # noqa: F401 (a fixture)
 from postgresql_hosts import BUILD, DEBIAN, programs_of
 from lab.drivers import install_drivers
 from verbs import DRIVERS, ROOT, as_user
@@ -121,6 +122,25 @@ def test_a_postgresql_that_forgets_the_wal_that_it_has_not_replayed_fails(top):
     (top / "drivers/forgetful").chmod(0o755)
     output = check_postgresql(top, 15497, "forgetful", f"cp -a {wal} {earlier}", code=1)
     assert re.search(r"^FAILED beta: .*the acknowledged write \w+ is lost", output, re.M), output
+
+
+def test_mariadb(top, version):
+    (top / "my.cnf").write_text(f"{SMALL}init_file = {top}/init.sql\n")
+    (top / "init.sql").write_text(
+        "CREATE DATABASE IF NOT EXISTS app;\nGRANT ALL ON app.* TO app IDENTIFIED BY 'app';\n"
+        "GRANT REPLICATION SLAVE ADMIN ON *.* TO app;\n"
+    )
+    ask = "mariadb --no-defaults -BN -h $FAILOVERD_ADDRESS -P 13398 -uapp -papp app -e"
+    output = passes(
+        top,
+        "nobody",
+        "mariadb",
+        [f"config={top}/my.cnf", "data=%d", "listen=%a", "port=13398", "options=--socket=%d/socket"],
+        f'{ask} "CREATE TABLE $2 (a int)"',
+        f'{ask} "SHOW TABLES"',
+        f'{ask} "STOP SLAVE SQL_THREAD"',
+    )
+    assert "passes as a synchronous driver;" in output and "unmet" not in output, output
 
 
 @pytest.mark.ci
