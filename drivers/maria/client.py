@@ -2,6 +2,7 @@
 """Connections to a server, through PyMySQL. All values are text, and all errors are failures."""
 
 import select
+import site
 import sys
 
 from driver import Failure
@@ -10,6 +11,8 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
+# The driver runs without `site`, whose search for packages takes long.
+sys.path += site.getsitepackages()
 # PyMySQL would load this large package in each verb, for logins that only MySQL has.
 sys.modules.setdefault("cryptography", None)  # type: ignore[arg-type]
 try:
