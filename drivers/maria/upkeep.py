@@ -1,0 +1,167 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The warnings of `status` that no takeover waits for: tables, settings, readers and locks.
+
+They are sought in no other verb, and in a resident driver only every few seconds. The first 79
+bytes of each say what is wrong and what to do, since other members see no more.
+"""
+
+import os
+
+import driver
+from driver import Failure
+from maria import access, donor, layout
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from maria.server import Server
+
+#: Seconds between two rounds, between two questions to the primary, and for its answer.
+PERIOD, COMPARE_EVERY, ANSWER = 5, 30, 0.25
+#: Seconds for which a lock may hold up writes without a warning.
+LOCK_WAIT = 3
+SYSTEM_DATABASES = ("mysql", "sys", "performance_schema", "lost+found", layout.OWN)
+#: The engines without transactions, by the ending of a file of their tables.
+ENGINES = {".MYI": "MyISAM", ".MAI": "Aria", ".CSV": "CSV", ".ARZ": "ARCHIVE"}
+#: A MEMORY table has only its definition, which begins with these bytes and this fourth one.
+DEFINITION, MEMORY = b"\xfe\x01", b"\x06"
+FILTERS = (
+    "replicate_do_db replicate_do_table replicate_ignore_db replicate_ignore_table"
+    " replicate_rewrite_db replicate_wild_do_table replicate_wild_ignore_table"
+).split()
+#: The driver sets them at each start. status.py watches those that decide about acknowledgements.
+EXPECTED = {"binlog_format": "ROW", "gtid_strict_mode": "ON"}
+#: If one of them differs, clients notice a move.
+ALIKE = (
+    "lower_case_table_names sql_mode character_set_server collation_server time_zone tx_isolation"
+    " max_allowed_packet max_connections innodb_strict_mode"
+).split()
+
+
+def is_memory_table(definition: str) -> bool:
+    with open(definition, "rb") as file:
+        head = file.read(4)
+    return head.startswith(DEFINITION) and head.endswith(MEMORY)
+
+
+def unsafe_table(database: str) -> "str | None":
+    """The files tell, because information_schema would wait for any change of the schema."""
+    names = set(os.listdir(database))
+    for name in sorted(each for each in names if not each.startswith("#sql")):
+        table, ending = os.path.splitext(name)
+        engine = ENGINES.get(ending)
+        if ending == ".frm" and table + ".ibd" not in names:
+            engine = "MEMORY" if is_memory_table(f"{database}/{name}") else None
+        if engine:
+            table = f"{os.path.basename(database)}.{table.partition('#')[0]}"
+            return f"use ENGINE=InnoDB, or a crash can lose rows: {table} is {engine}"
+    return None
+
+
+def copy_warnings(server: "Server") -> "Iterator[str]":
+    try:
+        layout.program("mariadb-backup")
+    except Failure:
+        yield "no copy can be made: install the package mariadb-backup"
+    if trouble := driver.read(server.own(donor.TROUBLE)):
+        yield f"no copy can be made: set another param.copy_port ({trouble})"
+    index = server.sql.value("@@log_bin_index")
+    for name in driver.read(os.path.join(server.data, index), "").splitlines()[:-1]:
+        if not os.path.exists(os.path.join(server.data, name)):
+            yield "a binary log was deleted by hand: use PURGE BINARY LOGS to mend their index"
+            return
+
+
+def session_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
+    for session in server.sql.rows("SHOW PROCESSLIST"):
+        user, state = session["User"], session["State"]
+        is_held_up = state.endswith(" lock") and int(session["Time"] or 0) >= LOCK_WAIT
+        if session["Command"] == "Binlog Dump" and user != access.USER and is_primary:
+            yield f"a reader of the binary log may get commits that a takeover undoes: {user}"
+        elif is_held_up and is_primary and state == "Waiting for backup lock":
+            yield "writes wait for the lock of a backup: end it, and use --single-transaction"
+        elif is_held_up and user == "system user":
+            yield "a lock keeps it from applying: end that backup or session, as a takeover would"
+
+
+def setting_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
+    now = server.sql.variables(*EXPECTED, *FILTERS, "event_scheduler")
+    for name in filter(now.get, FILTERS):
+        if not is_primary:  # it has acknowledged commits, and thrown them away
+            driver.write(server.file(layout.DIVERGED), f"{name} was set, so it may lack commits")
+        yield f"a replica with a filter loses commits: clear {name}"
+    for name, value in EXPECTED.items():
+        if now[name].replace("1", "ON") != value:
+            yield f"the copies can come to differ: SET GLOBAL {name} = {value}"
+    if now["event_scheduler"] == "ON" and not is_primary:
+        yield "events can write to the replica: SET GLOBAL event_scheduler = OFF"
+    for source in server.sql.rows("SHOW ALL SLAVES STATUS"):
+        if name := source["Connection_name"]:
+            yield f"a move does not take another source along: STOP and RESET SLAVE '{name}' ALL"
+
+
+def differences(server: "Server", node: str) -> list[str]:
+    """A primary that does not answer is no matter for this module."""
+    try:
+        theirs = access.peer(server, node, ANSWER).variables("version", *ALIKE)
+    except Failure:
+        return []
+    own = server.sql.variables("version", *ALIKE)
+    releases = [[int(part) for part in each["version"].split(".")[:2]] for each in (own, theirs)]
+    found = ["its MariaDB is older than the primary's: upgrade it"] * (releases[0] < releases[1])
+    return found + [
+        f"{name} differs from the primary: set it to '{theirs[name]}'"
+        for name in ALIKE
+        if own[name] != theirs[name]
+    ]
+
+
+class Upkeep:
+    """What a resident driver remembers about one server in one state."""
+
+    def __init__(self, sign: object) -> None:
+        self.sign = sign
+        self.found: list[str] = []
+        self.differences: list[str] = []
+        self.tables: dict[str, tuple[int, "str | None"]] = {}
+
+    def table_warnings(self, server: "Server") -> list[str]:
+        """Only the databases that have changed are listed again."""
+        known, self.tables = self.tables, {}
+        for entry in os.scandir(server.data):
+            try:
+                if entry.is_dir() and entry.name not in SYSTEM_DATABASES:
+                    changed_at, before = entry.stat().st_mtime_ns, known.get(entry.name, (0, None))
+                    is_known = before[0] == changed_at
+                    found = before if is_known else (changed_at, unsafe_table(entry.path))
+                    self.tables[entry.name] = found
+            except (FileNotFoundError, PermissionError):  # dropped just now, or no database
+                continue
+        return sorted(warning for _, warning in self.tables.values() if warning)[:1]
+
+    def run(self, server: "Server", is_primary: bool, follows: str) -> list[str]:
+        if follows and server.is_due("compare", COMPARE_EVERY if not self.differences else 0):
+            self.differences = differences(server, follows)
+        return [
+            *setting_warnings(server, is_primary),
+            *session_warnings(server, is_primary),
+            *([*self.table_warnings(server), *copy_warnings(server)] if is_primary else []),
+            *self.differences,
+        ]
+
+
+_upkeep = Upkeep(None)
+
+
+def findings(server: "Server", is_primary: bool, follows: str) -> list[str]:
+    """`follows` is the node from which a replica receives now, or empty."""
+    global _upkeep
+    if (sign := (server.own_pid(), is_primary)) != _upkeep.sign:
+        _upkeep = Upkeep(sign)
+    if driver.current_verb() == "status" and server.is_due("upkeep", PERIOD):
+        try:
+            _upkeep.found = list(dict.fromkeys(_upkeep.run(server, is_primary, follows)))
+        except (Failure, OSError) as error:  # a primary without a status would lose its role
+            _upkeep.found = [str(error)]
+    return _upkeep.found
