@@ -68,7 +68,7 @@ def transactions(server: "Server") -> "Iterator[tuple[gtid.Gtid, str, int]]":
         for offset, kind, origin, event in events(path):
             if kind == GTID and len(event) >= HEADER.size + GTID_BODY.size:
                 number, domain, flags = GTID_BODY.unpack_from(event, HEADER.size)
-                begun = (domain, origin, number), name, offset
+                begun = (domain, origin, number), os.path.basename(name), offset
             elif begun and is_last(kind, event, flags):
                 yield begun
                 begun = None
