@@ -7,7 +7,7 @@ install_data('postgresql', install_dir: drivers_directory, install_mode: 'rwxr-x
 install_subdir('postgres', install_dir: drivers_directory, exclude_directories: '__pycache__')
 install_data('mariadb', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_subdir('maria', install_dir: drivers_directory, exclude_directories: '__pycache__')
-install_data('aside.py', 'certificate.py', 'trees.py', install_dir: drivers_directory)
+install_data('aside.py', 'certificate.py', 'unit.py', 'trees.py', install_dir: drivers_directory)
 install_data('redis', 'directory', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_data('redis', rename: 'valkey', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_subdir('keyvalue', install_dir: drivers_directory, exclude_directories: '__pycache__')

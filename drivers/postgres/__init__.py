@@ -13,7 +13,6 @@
     timelines  the history of the local copy
     slots      the slots of the other nodes
     upstream   the primary, and whether this copy can follow it
-    unit       the server's own systemd unit
     archive, fetch, restore: the WAL archive, and backups
     configuration, drift: the same settings on all nodes
     logical, slotfile: logical slots

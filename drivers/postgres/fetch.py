@@ -5,7 +5,7 @@ import os
 import time
 
 import driver
-from postgres import unit
+import unit
 from postgres.server import environment, send, signal, spawn, until
 
 TYPE_CHECKING = False

@@ -5,8 +5,9 @@ import os
 import time
 
 import driver
+import unit
 from driver import Failure
-from postgres import access, layout, slotfile, slots, status, timelines, unit, wal
+from postgres import access, layout, slotfile, slots, status, timelines, wal
 from postgres.layout import AS_REPLICA
 from postgres.server import IN_ARCHIVE_RECOVERY, send, signal, until
 

@@ -6,8 +6,9 @@ import sys
 import time
 
 import driver
+import unit
 from driver import Failure, param
-from postgres import layout, mistakes, pooler, tls, unit, wal
+from postgres import layout, mistakes, pooler, tls, wal
 from postgres.cache import Cache
 
 TYPE_CHECKING = False

@@ -9,8 +9,9 @@ import os
 import time
 
 import driver
+import unit
 from driver import Failure
-from postgres import archive, configuration, drift, layout, logical, pooler, preflight, unit
+from postgres import archive, configuration, drift, layout, logical, pooler, preflight
 from postgres import timelines, upstream
 from postgres.primary import mend_role
 
@@ -26,6 +27,7 @@ if TYPE_CHECKING:
 PERIOD, PERIOD_UNREADY, ANSWER = 4, 0.5, 0.25
 #: A replica is not ready while it has more bytes to replay.
 REPLAY_LAG = 128 << 20
+MANUAL = "failoverd-postgresql(7)"
 
 
 class Upkeep:
@@ -160,7 +162,7 @@ class Upkeep:
             if not driver.IS_RESIDENT:
                 self.primary = None
         found = [*filter(None, problems)][:1] + [
-            *filter(None, [*warnings, unit.warning(self.server)])
+            *filter(None, [*warnings, unit.warning(self.server.postmaster(), MANUAL)])
         ]
         return {"ready": "no" if any(problems) else None, "detail": "; ".join(found) or None}
 

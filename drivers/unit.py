@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the server in a systemd unit of its own, outside the sandbox of the daemon.
+"""Runs a database server in a systemd unit of its own, outside the sandbox of the daemon.
 
-The driver connects to failoverd-postgresql.socket, and systemd starts this file as the user
-postgres. It reads the command from the connection, and becomes the postmaster. A restore_command
-is run in the same way.
+The driver connects to a socket such as failoverd-postgresql.socket, and systemd starts this file as
+the server's user. It reads the command from the connection, and becomes the server. PostgreSQL's
+restore_command is run in the same way.
 
 The daemon must still be able to end the server by killing what the driver has left. So the driver
-leaves a process that only holds the connection, and the postmaster has asked the kernel for SIGKILL
+leaves a process that only holds the connection, and the server has asked the kernel for SIGKILL
 when that connection closes (F_SETSIG in fcntl(2)). systemd then kills the rest of the unit.
 """
 
@@ -14,12 +14,9 @@ import _socket  # `socket` takes as long to import as the interpreter takes to s
 import os
 import sys
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from postgres.server import Server
-
-SOCKET = "/run/failoverd-postgresql.socket"
-DAEMON, USER = "/failoverd.service", "postgres"
+#: The socket of the unit that runs as each user.
+SOCKETS = {"postgres": "/run/failoverd-postgresql.socket"}
+DAEMON = "/failoverd.service"
 ANSWER = 10  # seconds
 
 _reserved: "list[_socket.socket | None]" = []
@@ -33,19 +30,19 @@ def is_in_sandbox(pid: object = "self") -> bool:
         return False
 
 
-def warning(server: "Server") -> "str | None":
-    if not is_in_sandbox(server.postmaster()):
+def warning(pid: object, manual: str) -> "str | None":
+    if not is_in_sandbox(pid):
         return None
-    return "the server runs in the daemon's sandbox: see failoverd-postgresql(7)"
+    return f"the server runs in the daemon's sandbox: see {manual}"
 
 
 def connect() -> "_socket.socket | None":
     """Makes systemd start an instance of the unit. Returns None if there is no such unit."""
-    if not is_in_sandbox() or os.environ.get("USER") != USER:
+    if not is_in_sandbox() or not (path := SOCKETS.get(os.environ.get("USER", ""))):
         return None
     link = _socket.socket(_socket.AF_UNIX)
     link.settimeout(ANSWER)
-    return None if link.connect_ex(SOCKET) else link
+    return None if link.connect_ex(path) else link
 
 
 def reserve() -> None:
@@ -54,7 +51,7 @@ def reserve() -> None:
 
 
 def spawn(words: list[str], variables: dict[str, str], log: str) -> "tuple[int, int] | None":
-    """The ids of the postmaster and of a child that ends with it, or None without the unit."""
+    """The ids of the server and of a child that ends with it, or None without the unit."""
     if not (link := _reserved.pop() if _reserved else connect()):
         return None
     fields = [log, str(len(words)), *words, *map("=".join, variables.items())]
@@ -71,14 +68,14 @@ def spawn(words: list[str], variables: dict[str, str], log: str) -> "tuple[int, 
         link.close()
 
 
-def become_postmaster() -> None:
+def become_server() -> None:
     """Only the server's own user is served, who could run any program through the server anyway."""
     import fcntl
 
     link = _socket.socket(fileno=os.dup(0))
     credentials = link.getsockopt(_socket.SOL_SOCKET, _socket.SO_PEERCRED, 12)
     if int.from_bytes(credentials[4:8], sys.byteorder) != os.getuid():
-        sys.exit(f"only the user {USER} may start the server")
+        sys.exit("only the server's own user may start it")
     if not (length := int(sys.stdin.buffer.readline(16) or 0)):
         return  # the driver has failed after `reserve`
     log, count, *fields = os.fsdecode(sys.stdin.buffer.read(length)).split("\0")
@@ -96,4 +93,4 @@ def become_postmaster() -> None:
 
 
 if __name__ == "__main__":
-    become_postmaster()
+    become_server()
