@@ -88,7 +88,7 @@ static const struct shipped {
      {"disk", ""}},
     {"mariadb",
      "mysql",
-     "basedir, ca, config, data, listen, log, options, port, tls",
+     "basedir, ca, config, copy_port, data, listen, log, options, port, tls",
      {"data", "config"}},
     {"postgresql",
      "postgres",

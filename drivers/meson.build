@@ -14,8 +14,11 @@ install_subdir('keyvalue', install_dir: drivers_directory, exclude_directories: 
 install_subdir('mirror', install_dir: drivers_directory, exclude_directories: '__pycache__')
 if unit_directory != 'no'
   install_data('failoverd-drivers.conf', install_dir: unit_directory / 'failoverd.service.d')
-  install_data('failoverd-postgresql.socket', install_dir: unit_directory)
-  configure_file(input: 'failoverd-postgresql@.service.in', output: '@BASENAME@',
-    configuration: {'drivers': get_option('prefix') / drivers_directory},
-    install: true, install_dir: unit_directory)
+  install_data('failoverd-mariadb.conf', install_dir: unit_directory / 'mariadb.service.d')
+  foreach unit : ['failoverd-mariadb', 'failoverd-postgresql']
+    install_data(unit + '.socket', install_dir: unit_directory)
+    configure_file(input: unit + '@.service.in', output: '@BASENAME@',
+      configuration: {'drivers': get_option('prefix') / drivers_directory},
+      install: true, install_dir: unit_directory)
+  endforeach
 endif

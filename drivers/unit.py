@@ -15,7 +15,7 @@ import os
 import sys
 
 #: The socket of the unit that runs as each user.
-SOCKETS = {"postgres": "/run/failoverd-postgresql.socket"}
+SOCKETS = {"postgres": "/run/failoverd-postgresql.socket", "mysql": "/run/failoverd-mariadb.socket"}
 DAEMON = "/failoverd.service"
 ANSWER = 10  # seconds
 

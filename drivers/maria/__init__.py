@@ -10,7 +10,6 @@
     relay      what a replica has received but not applied
     events     scheduled events
     preflight  what the driver refuses to run
-    guard      keeps the distribution's unit from starting the server
     places     which files make up the data
     donor, listener, backup, transfer: how the primary sends a physical copy
     status, create, replica, primary, copying: the verbs

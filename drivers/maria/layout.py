@@ -25,7 +25,7 @@ CONNECTION_FILES = ("master.info", "relay-log.info")
 #: The directory of the node's own files.
 OWN = ".failoverd"
 # Files in that directory.
-MANAGED = "managed"  # see guard.py
+MANAGED = "managed"  # failoverd-mariadb.conf looks for it
 PROCESS = "process"  # identifies the server that the driver has started last
 PROMOTED = "promoted"  # identifies the server that may have been made writable
 WAITING = "waiting"  # the node for which the primary waits

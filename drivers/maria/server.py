@@ -6,6 +6,7 @@ import sys
 import time
 
 import driver
+import unit
 from driver import Failure, param
 from maria import layout
 
@@ -160,7 +161,10 @@ class Server(layout.Layout):
 
     def note_stranger(self) -> None:
         """A server that the driver has not started may write outside the binary log."""
-        if self.data_id() and self.pid() and not self.own_pid():
+        if not self.data_id() or not (pid := self.pid()) or self.own_pid():
+            return
+        # A verb may have been killed before it could note the process.
+        if f"--relay-log={layout.RELAY}" not in driver.read(f"/proc/{pid}/cmdline", ""):
             driver.write(self.file(layout.ALTERED), layout.STARTED_BY_HAND)
 
     def hang_up(self) -> None:
@@ -222,12 +226,16 @@ class Server(layout.Layout):
     def start(self, more: "Mapping[str, str] | None" = None, seconds: float = FOREVER) -> None:
         """Starts the server read-only, with `more` settings. Waits until it answers, or for
         `seconds`. Raises Failure if it ends."""
+        unit.reserve()
         self.claim()
         for name in layout.CONNECTION_FILES:  # a power cut may have torn them; see relay.py
             driver.remove(self.file(name))
         words, log = self.command(more or {}), self.open_log()
         offset = len(driver.read(self.log(), ""))
-        pid = child = layout.spawn(words, log, setsid=True)
+        if pids := unit.spawn(words, layout.environment(), self.log()):
+            pid, child = pids
+        else:
+            pid = child = layout.spawn(words, log, setsid=True)
         os.close(log)
         driver.write(self.own(layout.PROCESS), identity(pid))
 

@@ -3,6 +3,7 @@
 
 import aside
 import driver
+import unit
 from driver import Failure
 from maria import layout, preflight
 
@@ -154,7 +155,9 @@ def keep_up(server: "Server", facts: "Facts") -> "Facts":
             events.keep_up(server, str(facts["follows"]))
     except (Failure, OSError) as error:
         return {"detail": f"the other node may be unable to connect: {error}"}
-    return {} if driver.wants_tls() else {"detail": driver.TLS_IS_OFF}
+    if not driver.wants_tls():
+        return {"detail": driver.TLS_IS_OFF}
+    return {"detail": unit.warning(server.own_pid(), "failoverd-mariadb(7)")}
 
 
 def of_running(server: "Server") -> "Facts":

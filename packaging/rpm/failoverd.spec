@@ -72,8 +72,8 @@ Requires:       python3 >= 3.9
 Requires(post): python3
 
 %description drivers
-With these, the data of a role follows it from node to node: PostgreSQL, DRBD, Redis, Valkey, or a
-directory.
+With these, the data of a role follows it from node to node: PostgreSQL, MariaDB, DRBD, Redis,
+Valkey, or a directory.
 
 %package ansible
 Summary:        Ansible role for failoverd
@@ -188,6 +188,10 @@ fi
 %{_libexecdir}/failoverd
 %dir %{_unitdir}/failoverd.service.d
 %{_unitdir}/failoverd.service.d/failoverd-drivers.conf
+%dir %{_unitdir}/mariadb.service.d
+%{_unitdir}/mariadb.service.d/failoverd-mariadb.conf
+%{_unitdir}/failoverd-mariadb.socket
+%{_unitdir}/failoverd-mariadb@.service
 %{_unitdir}/failoverd-postgresql.socket
 %{_unitdir}/failoverd-postgresql@.service
 

@@ -24,7 +24,8 @@ packages_machines=(qemu-system-x86 cpio)
 packages_stores=("${packages_machines[@]}" busybox-static nfs-ganesha nfs-ganesha-vfs
 	samba python3-fusepy)
 packages_async=(redis-server rsync stunnel4)
-packages_drivers=(postgresql pgbackrest pgbouncer "${packages_async[@]}" acl attr openssl strace)
+packages_drivers=(postgresql pgbackrest pgbouncer "${packages_async[@]}" acl attr openssl strace
+	mariadb-server mariadb-backup python3-pymysql)
 # Each distribution has other versions of these tools. Later versions of mypy drop Python 3.9.
 conda_linters=(clang-format=14.0.6 mypy=1.19.1 ruff=0.16.9 shellcheck=0.11.0)
 conda_object_stores=(minio-server=2025.01.20 seaweedfs=4.18)
