@@ -18,6 +18,7 @@ manuals = files(
   'failoverd-notify.7.md',
   'failoverd-passive-witness.5.md',
   'failoverd-placement.7.md',
+  'failoverd-mariadb.7.md',
   'failoverd-postgresql.7.md',
   'failoverd-probes.5.md',
   'failoverd-protocol.7.md',
