@@ -87,7 +87,8 @@ def admit(server: Server) -> None:
 def keep_up(server: Server) -> None:
     """For `status`: takes up a new secret at once, and mends the account now and then."""
     is_current = driver.read(server.own(layout.ADMITTED), "").startswith(digest())
-    if server.is_due("account", CHECK_EVERY) or not is_current:
+    # A commit that waits may hold the lock of the accounts.
+    if not is_current or server.is_due("account", CHECK_EVERY) and not server.waiting_commits():
         admit(server)
 
 

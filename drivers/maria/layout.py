@@ -32,6 +32,7 @@ WAITING = "waiting"  # the node for which the primary waits
 FOLLOWING = "following"  # the primary, and a digest of the credentials for it
 ADMITTED = "admitted"  # a digest of the credentials that the running server has
 BINLOG_INDEX = "binlog-index"  # the path of the list of binary logs
+WRITER = "writer"  # the server_id of a primary that may have left unacknowledged commits
 REWOUND = "rewound-binlog"  # the last binary log as it was before the last rewind
 LOGIN = "login.cnf"  # an option file with the driver's local account
 
@@ -133,6 +134,7 @@ def read_settings() -> dict[str, str]:
     """The server's options, by names with underscores. One without a value has an empty one."""
     if not all(os.path.isabs(param(name, "/")) for name in ("data", "config", "basedir", "ca")):
         raise Failure("param.data, param.config, param.basedir and param.ca must be absolute paths")
+    program("mariadbd")  # MySQL has a my_print_defaults too
     lines = output_of("my_print_defaults", *defaults(), "--mysqld").splitlines()
     settings: dict[str, str] = {}
     for word in (*lines, *param("options", "").split()):

@@ -49,6 +49,7 @@ def promote(server: Server) -> None:
     access.admit(server)
     driver.remove(server.file(layout.DIVERGED))
     driver.write(server.own(layout.BINLOG_INDEX), server.sql.value("@@log_bin_index"))
+    driver.write(server.own(layout.WRITER), server.sql.value("@@global.server_id"))
     driver.write(server.own(layout.PROMOTED), driver.read(server.own(layout.PROCESS), ""))
     wait_for(server)
     server.sql.run("SET GLOBAL gtid_strict_mode = 1", "SET GLOBAL read_only = 0")
@@ -98,6 +99,7 @@ def end_writes(server: Server) -> None:
 
     if access.has_credentials(server) and server.sql.counters(status.CLIENTS)[""] != "0":
         until(is_sent, LAST_WRITES)
+    driver.remove(server.own(layout.WRITER))
     driver.remove(server.own(layout.PROMOTED))
 
 

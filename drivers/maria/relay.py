@@ -33,8 +33,8 @@ STANDALONE = 1
 STEP, BLOCKED, STOPPING = 0.25, 0.5, 30
 
 
-class CannotApply(Failure):
-    """The copy and its relay log do not fit together."""
+class Mismatch(Failure):
+    """The copy differs from the primary by more than commits that were never acknowledged."""
 
 
 def is_last(kind: int, event: bytes, flags: int) -> bool:
@@ -124,10 +124,10 @@ def resume(server: "Server", is_promotion: bool) -> None:
     applied = Applied(server)
     first = next((each for each in transactions(server) if not applied.has(each[0])), None)
     if not first:
-        raise CannotApply("its relay log has lost transactions that it had acknowledged")
+        raise Mismatch("its relay log has lost transactions that it had acknowledged")
     if applied.has_number_of(first[0]):
         if not is_promotion:
-            raise CannotApply(layout.WRITTEN_TO)
+            raise Mismatch(layout.WRITTEN_TO)
         driver.write(server.file(layout.ALTERED), layout.WRITTEN_TO)
     stop_waiting(server)
     server.sql.run(
@@ -155,7 +155,7 @@ def await_applied(server: "Server", target: list[gtid.Gtid], is_promotion: bool)
             return
         if state.get("Slave_SQL_Running") != "Yes":
             if state.get("Last_SQL_Errno") in layout.DIFFERENT_DATA:
-                raise CannotApply(f"it cannot apply a transaction: {state['Last_SQL_Error']}")
+                raise Mismatch(f"it cannot apply a transaction: {state['Last_SQL_Error']}")
             raise Failure(f"the SQL thread has stopped: {state.get('Last_SQL_Error')}")
         if server.sql.value(f"MASTER_GTID_WAIT('{gtid.join(missing)}', {STEP})") == "0":
             return

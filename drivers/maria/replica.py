@@ -17,14 +17,27 @@ REWIND = {"init_rpl_role": "SLAVE", "rpl_semi_sync_slave_enabled": "1"}
 NOT_IN_BINLOG = "1236"
 
 
-def keep_last_binlog(server: Server) -> None:
-    """A rewind also undoes the last acknowledged commits, until the primary sends them again."""
+def last_binlog(server: Server) -> "str | None":
+    """Of a server that has ended as the primary."""
+    index = server.may_be_writable() and driver.read(server.own(layout.BINLOG_INDEX))
+    names = driver.read(os.path.join(server.data, index), "").splitlines() if index else []
+    paths = [os.path.join(server.data, name) for name in names[-1:]]
+    return next(filter(os.path.exists, paths), None)
+
+
+def rewind(server: Server, binlog: str) -> bool:
+    """It also undoes the last acknowledged commits, until the primary sends them again."""
     import shutil
 
-    noted = driver.read(server.own(layout.BINLOG_INDEX), "")
-    if names := noted and driver.read(os.path.join(server.data, noted), "").splitlines():
-        shutil.copyfile(os.path.join(server.data, names[-1]), server.own(layout.REWOUND))
+    try:
+        shutil.copyfile(binlog, server.own(layout.REWOUND))
         driver.sync(server.own(layout.REWOUND))
+        server.start(REWIND, START)
+    except (Failure, OSError) as failure:  # it cannot undo a change of the schema
+        driver.say(f"cannot rewind: {failure}")
+        server.kill()
+        return False
+    return True
 
 
 def start_server(server: Server) -> None:
@@ -40,15 +53,10 @@ def start_server(server: Server) -> None:
     server.note_stranger()
     server.kill()
     relay.note(server)
-    if driver.may_rewind() and server.may_be_writable():
-        try:
-            keep_last_binlog(server)
-            server.start(REWIND, START)
-            return
-        except (Failure, OSError) as failure:  # it cannot undo a change of the schema
-            driver.say(f"cannot rewind: {failure}")
-            server.kill()
-    server.start(seconds=START)
+    if binlog := last_binlog(server):
+        driver.sync(binlog)  # the recovery commits all that is in it, and a power cut may follow
+    if not (binlog and driver.may_rewind() and rewind(server, binlog)):
+        server.start(seconds=START)
 
 
 def start(server: Server) -> None:
@@ -71,10 +79,14 @@ def obstacle(server: Server, primary: Connection) -> "str | None":
     if not until(lambda: primary.value("@@read_only") in ("0", "OFF"), ANSWER):
         raise Failure(f"{primary.who} is not the primary yet")
     theirs = gtid.parse(primary.value("@@gtid_binlog_state"))
-    for own in relay.Applied(server).latest:
-        if not gtid.contains(theirs, own):
-            return f"it has the transaction {gtid.join([own])}, which the primary lacks"
-    return driver.read(server.file(layout.ALTERED))
+    applied = relay.Applied(server)
+    extra = [each for each in applied.latest + applied.state if not gtid.contains(theirs, each)]
+    if not extra:
+        return driver.read(server.file(layout.ALTERED))
+    reason = f"it has the transaction {gtid.join(extra[:1])}, which the primary lacks"
+    if any(str(each[1]) != driver.read(server.own(layout.WRITER)) for each in extra):
+        raise relay.Mismatch(reason)  # it is no commit that waited, so it has to be kept
+    return reason
 
 
 def receive(server: Server, node: str, address: str) -> "str | None":
@@ -121,8 +133,8 @@ def follow(server: Server) -> None:
     try:
         relay.apply_rest(server)
         reason = obstacle(server, primary) or receive(server, node, primary.link.host)
-    except relay.CannotApply as failure:
-        reason = str(failure)
+    except relay.Mismatch as failure:
+        driver.write(server.file(layout.ALTERED), reason := str(failure))
     if reason:
         driver.write(server.file(layout.DIVERGED), reason)
     else:

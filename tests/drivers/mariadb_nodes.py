@@ -80,12 +80,15 @@ class Node(loopback.Node):
     def words(self):
         return {word for (word,) in self.sql("SELECT word FROM words")}
 
-    def begin_write(self, word, user="app"):
-        """A future of a write, which has reached the binary log."""
+    def begin(self, write):
+        """A future of a function that writes, once that has reached the binary log."""
         before = self.value("@@gtid_binlog_pos")
-        future = concurrent.futures.ThreadPoolExecutor(1).submit(self.write, word, user)
+        future = concurrent.futures.ThreadPoolExecutor(1).submit(write)
         until(lambda: self.value("@@gtid_binlog_pos") != before, "the commit waits")
         return future
+
+    def begin_write(self, word, user="app"):
+        return self.begin(lambda: self.write(word, user))
 
     def start_by_hand(self, *options):
         """As the distribution would. Returns a connection of the owner of the data."""

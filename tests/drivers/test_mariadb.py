@@ -136,6 +136,18 @@ def test_a_change_of_the_waiting_is_reported_and_undone(pair):
     waiting.result(PATIENCE)
 
 
+def test_commits_that_wait_with_locks_hold_no_verb_up(pair):
+    """The second has the locks of the accounts and of the binary log."""
+    alpha, beta = pair
+    beta.run("follow")
+    waiting = [alpha.begin_write("first"), alpha.begin(lambda: alpha.sql("CREATE USER late"))]
+    facts = alpha.status()
+    assert facts["waits-for"] == "beta" and "detail" not in facts
+    assert alpha.run("wait-for")["waits-for"] == ""
+    for each in waiting:
+        each.result(PATIENCE)
+
+
 # Copies that have diverged.
 
 
@@ -148,6 +160,17 @@ def test_the_same_position_with_other_content_has_diverged(pair):
     beta.write("new")
     facts = alpha.run("follow", PRIMARY="beta")
     assert facts["state"] == "diverged" and facts["position"] == beta.status()["position"]
+    assert "kept" not in alpha.run("rebuild", PRIMARY="beta", MAY_REWIND="yes")
+
+
+def test_a_transaction_of_its_own_is_found_behind_later_ones(pair):
+    alpha, beta = pair
+    beta.sql("SET GLOBAL gtid_strict_mode = 0", "INSERT INTO words VALUES ('errant')")
+    for word in "first", "second":
+        alpha.write(word)
+    has_applied(beta, {"errant", "first", "second"})
+    restart(beta)
+    assert beta.run("follow", PRIMARY="alpha")["state"] == "diverged"
 
 
 def test_a_primary_that_was_restored_does_not_repeat_a_gtid(pair, template):
@@ -174,6 +197,7 @@ def test_a_write_on_a_replica_is_noticed_and_costs_no_commit(pair, is_promoted):
     alpha.write("acknowledged")
     if not is_promoted:
         assert beta.run("follow", PRIMARY="alpha")["state"] == "diverged"
+        assert beta.run("rebuild", PRIMARY="alpha", MAY_REWIND="yes")["kept"] == "yes"
         return
     restart(alpha)
     beta.lead()
