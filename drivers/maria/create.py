@@ -4,24 +4,34 @@
 import os
 
 import driver
+import trees
 from driver import Failure
 from maria import layout, preflight, relay
 from maria.server import Server
 
+NEW = "new"  # a directory of the node
+
 
 def initialize(server: Server) -> None:
+    """In a directory of its own, so that a run that is killed leaves no half of a database."""
     if set(os.listdir(server.data)) - {layout.OWN, "lost+found"}:
         raise Failure("the data directory has files, but no database: empty it")
+    trees.delete(new := server.own(NEW))
+    server.claim()
     layout.output_of(
         "mariadb-install-db",
         *layout.defaults(),
         *driver.param("options", "").split(),
         *([f"--basedir={driver.param('basedir')}"] if driver.param("basedir") else []),
-        f"--datadir={server.data}",
-        f"--ignore-db-dirs={layout.OWN}",
+        f"--datadir={new}",
+        "--skip-log-bin",
         "--skip-test-db",
         "--skip-name-resolve",
     )
+    trees.sync_tree(new)
+    for name in sorted(os.listdir(new), key="mysql".__eq__):  # that one makes the data whole
+        trees.move_entry(f"{new}/{name}", server.file(name))
+    os.rmdir(new)
 
 
 def check_is_no_replica(server: Server) -> None:
