@@ -85,7 +85,7 @@ class Node(Copy):
 
     def refuses(self, verb, reason, **variables):
         assert self.attempt(verb, **variables) != 0, self.output
-        assert reason in self.output.splitlines()[-1]
+        assert reason in self.output.splitlines()[-1], self.output
 
     def mount(self, options):
         if os.getuid() != 0:

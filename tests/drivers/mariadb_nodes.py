@@ -15,7 +15,6 @@ import pytest
 from verbs import PATIENCE, ROOT, until
 
 
-
 #: scripts/fetch-mariadb makes it.
 NEWER = ROOT / "build/mariadb-11.8"
 PORT = 13306
@@ -42,6 +41,7 @@ class Node(loopback.Node):
         super().__init__("mariadb", top, network, name)
         self.config = self.top / "my.cnf"
         self.config.write_text(f"{SMALL}datadir = {self.data}\nsocket = {self.top}/socket\n")
+        self.configure(f"tmpdir = {self.top}")  # each start deletes the temporary tables there
         self.config.chmod(0o644)
         self.variables.update(
             NODES=" ".join(self.variables["NODES"].split()[:2]),
