@@ -160,6 +160,15 @@ def keep_up(server: "Server", facts: "Facts") -> "Facts":
     return {"detail": unit.warning(server.own_pid(), "failoverd-mariadb(7)")}
 
 
+def warnings(server: "Server", facts: "Facts") -> list[str]:
+    from maria import access, upkeep
+
+    if not access.has_credentials(server):
+        return []
+    follows = "" if facts.get("detail") else str(facts.get("follows", ""))
+    return upkeep.findings(server, facts["state"] == "primary", follows)
+
+
 def of_running(server: "Server") -> "Facts":
     if not server.is_open():
         if server.may_be_writable():
@@ -167,8 +176,12 @@ def of_running(server: "Server") -> "Facts":
         return {"state": "starting"}
     is_writable = server.sql.value("@@read_only") in ("0", "OFF")
     facts = of_primary(server) if is_writable else of_replica(server)
-    details = (facts.get("detail"), keep_up(server, facts).get("detail"))
-    return {**facts, "resident": "yes", "detail": "; ".join(map(str, filter(None, details))) or None}
+    details = (facts.get("detail"), keep_up(server, facts).get("detail"), *warnings(server, facts))
+    return {
+        **facts,
+        "resident": "yes",
+        "detail": "; ".join(map(str, filter(None, details))) or None,
+    }
 
 
 def of_copy(server: "Server") -> "Facts":
