@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Locks, measures, moves and deletes trees of files, for the drivers that replace a data directory."""
+"""Locks, measures, moves and deletes trees of files, for drivers that replace their data."""
 
 import errno
 import fcntl

@@ -12,6 +12,8 @@
     preflight  what the driver refuses to run
     places     which files make up the data
     donor, listener, backup, transfer: how the primary sends a physical copy
+    maintenance  Debian's account on a new copy
+    upkeep     warnings that no takeover waits for
     status, create, replica, primary, copying: the verbs
 
 Four things hold for data that has an id:

@@ -28,7 +28,9 @@ LOCK_WAIT_TIMEOUT = 1205
 SEMI_SYNC = "Rpl_semi_sync_master_"
 #: Statements that change the data before they wait, and that no recovery undoes.
 LASTING = re.compile(r"\s*(XA|GRANT|REVOKE|CREATE|ALTER|DROP|RENAME|SET\s+PASSWORD)\b", re.I)
-UNREPEATABLE = "a statement that cannot be undone waits for the replica: set min_copies = 1 for now"
+IS_ARIA = """SELECT 1 FROM information_schema.tables
+    WHERE table_schema = {} AND table_name = {} AND engine = 'Aria'"""
+DEADLOCK = "set min_copies = 1 for now: more than a change of rows waits for this replica"
 
 
 class Again(Exception):
@@ -45,30 +47,42 @@ class Backup:
         """Unlike SHOW MASTER STATUS, this leaves out the commits that wait, and is not held up."""
         return self.sql.counters("Binlog_snapshot_")
 
+    def has_waiting_commits(self) -> bool:
+        return self.sql.counters(SEMI_SYNC)["wait_sessions"] != "0"
+
+    def uses_aria(self) -> bool:
+        """A write to an Aria table is not held back by BLOCK_DDL, and no recovery undoes it."""
+        for table in self.sql.rows("SHOW OPEN TABLES WHERE In_use AND `Database` != 'mysql'"):
+            names = (client.literal(table[column]) for column in ("Database", "Table"))
+            if self.sql.rows(IS_ARIA.format(*names)):
+                return True
+        return False
+
     def block_ddl(self) -> None:
+        """A backup that was killed just now keeps its lock for up to a second."""
         try:
-            self.sql.run("BACKUP STAGE START")
+            stages = "BACKUP STAGE START", "BACKUP STAGE BLOCK_DDL"
+            self.sql.run("SET lock_wait_timeout = 3", *stages, seconds=transfer.PATIENCE / 2)
         except client.Error as error:
-            if error.code == LOCK_WAIT_TIMEOUT:
-                raise Failure("another backup is running: wait for its end") from None
-            raise
-        try:
-            self.sql.run("BACKUP STAGE BLOCK_DDL", seconds=transfer.PATIENCE)
-        except client.Error as error:
-            raise Failure(UNREPEATABLE) if error.code == LOCK_WAIT_TIMEOUT else error from None
+            if error.code != LOCK_WAIT_TIMEOUT:
+                raise
+            reason = DEADLOCK if self.has_waiting_commits() else "another backup has its lock"
+            raise Failure(reason) from None
         self.place = self.last_commit()
 
     def check(self) -> None:
         before, self.place = self.place, self.last_commit()
         if not self.is_still:
-            if before == self.place and self.sql.counters(SEMI_SYNC)["wait_sessions"] != "0":
+            if before == self.place and self.has_waiting_commits():
                 raise Again
             return
         if before != self.place:
             raise Again
         for session in self.sql.rows("SHOW PROCESSLIST"):
             if LASTING.match(session["Info"]) and not session["State"].endswith(" lock"):
-                raise Failure(UNREPEATABLE)
+                raise Failure(DEADLOCK)
+        if self.has_waiting_commits() and self.uses_aria():
+            raise Failure(DEADLOCK)
 
     def command(self) -> list[str]:
         return [

@@ -19,7 +19,7 @@ import aside
 import driver
 import trees
 from driver import Failure, say
-from maria import donor, gtid, layout, places, preflight, transfer
+from maria import donor, gtid, layout, maintenance, places, preflight, transfer
 from maria.server import Server, until
 from maria.transfer import Channel
 
@@ -103,9 +103,10 @@ def put_aside(server: Server) -> None:
 def vacate(server: Server) -> None:
     """Empties the data directory. What need not be kept is in OLD afterwards, or deleted."""
     if not server.data_id() and server.has(UNFINISHED):
-        paths = [path for path in places.of_data(server) if path != server.file(UNFINISHED)]
-        for path in (*paths, server.file(UNFINISHED)):
+        for path in set(places.of_data(server)) - {server.file(UNFINISHED)}:
             discard(path)
+    driver.remove(server.file(UNFINISHED))
+    maintenance.save(server)
     is_kept, leaving = must_keep(server), server.own(LEAVING)
     for path in places.of_data(server):
         target = f"{leaving}/{os.path.basename(path)}"
@@ -134,6 +135,9 @@ def check_movable(server: Server) -> None:
 
 def make_room(server: Server, wanted: int) -> None:
     """Data that need not be kept is deleted before the copy only if there is no other way."""
+    device = os.stat(server.data).st_dev
+    elsewhere = (os.lstat(path) for path in places.of_data(server))
+    wanted += sum(each.st_size for each in elsewhere if each.st_dev != device)
     lacking = wanted + wanted // 20 + SPARE_BYTES - shutil.disk_usage(server.data).free
     if lacking <= 0:
         return
@@ -145,18 +149,21 @@ def make_room(server: Server, wanted: int) -> None:
     discard(server.own(OLD))
 
 
-def run(lock: int, name: str, *arguments: str) -> "str | None":
+def run(lock: int, name: str, *arguments: str, script: str = "") -> "str | None":
     """Returns the complaint of a program that has failed. It may be silent for long, as a recovery
     is, but is no longer reported as alive when it has ceased to use the processor."""
     with open(os.memfd_create("output"), "w+", errors="replace") as output:
         child = subprocess.Popen(
             [layout.program(name), *arguments],
-            stdin=subprocess.DEVNULL,
+            stdin=subprocess.PIPE,
             stdout=output,
             stderr=output,
             pass_fds=[lock],
             env=layout.environment(),
         )
+        assert child.stdin
+        with contextlib.suppress(BrokenPipeError), child.stdin:
+            child.stdin.write(script.encode())
         ticks: list[str] = []
         while not until(lambda: child.poll() is not None, 1):
             before, ticks = ticks, driver.read(f"/proc/{child.pid}/stat", "").split()[13:15]
@@ -224,7 +231,9 @@ def prepare(server: Server, facts: "dict[str, Any]", lock: int) -> str:
             if path.endswith(".isl"):  # a table with DATA DIRECTORY stays with its database
                 os.unlink(path)
     say("preparing the copy")
-    if complaint := run(lock, "mariadb-backup", "--no-defaults", "--prepare", f"--target-dir={new}"):
+    if complaint := run(
+        lock, "mariadb-backup", "--no-defaults", "--prepare", f"--target-dir={new}"
+    ):
         raise Failure(complaint)
     for path in places.listing(new):
         name = os.path.basename(path)
@@ -246,11 +255,20 @@ def move_in(server: Server) -> None:
     os.rmdir(server.own(NEW))
 
 
-def undo_waiting_commits(server: Server, lock: int) -> None:
-    """They come after the position, so the replica receives them. Only the next start tells
-    whether this has worked: the server may exit with an error after it."""
+def bootstrap(server: Server, lock: int, *options: str, script: str = "") -> "str | None":
+    """Runs the server once, without clients and without a binary log."""
     given = *layout.defaults(), *driver.param("options", "").split(), f"--datadir={server.data}"
-    run(lock, "mariadbd", *given, "--bootstrap", "--skip-log-bin", "--tc-heuristic-recover=ROLLBACK")
+    return run(lock, "mariadbd", *given, "--bootstrap", "--skip-log-bin", *options, script=script)
+
+
+def adapt(server: Server, facts: "dict[str, Any]", lock: int) -> None:
+    if "position" in facts:
+        # The commits that waited come after the position, so the replica will receive them. Only
+        # the next start tells whether they are undone: this run may end with an error anyway.
+        bootstrap(server, lock, "--tc-heuristic-recover=ROLLBACK")
+    if statements := maintenance.statements(server):
+        if complaint := bootstrap(server, lock, script=statements):
+            raise Failure(complaint)
 
 
 def set_position(server: Server, position: str, state: str) -> None:
@@ -300,12 +318,12 @@ def rebuild(server: Server) -> None:
         raise Failure(f"cannot copy from {node}: {error}") from None
     vacate(server)
     move_in(server)
-    if "position" in facts:
-        undo_waiting_commits(server, lock)
+    adapt(server, facts, lock)
     set_position(server, position, facts["state"])
-    server.mark()
-    driver.remove(server.file(UNFINISHED))
     discard(server.own(OLD))
+    server.mark()
+    for path in (server.file(UNFINISHED), server.own(maintenance.SAVED)):
+        driver.remove(path)
 
 
 def clear(server: Server) -> None:

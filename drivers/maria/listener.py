@@ -101,5 +101,6 @@ class Listener:
 
 
 def main() -> None:
-    os.chdir("/")
-    Listener().run(sys.argv[2])
+    listener = Listener()
+    os.chdir(listener.server.own())
+    listener.run(sys.argv[2])

@@ -60,7 +60,10 @@ def of_data(server: layout.Layout) -> list[str]:
     named = [server.settings().get(name) for name in HOST_FILES]
     named += [param(name) for name in ("config", "log", "ca")]
     named += [layout.OWN, "lost+found", *(server.settings().get(name) for name in HOMES)]
-    named += [os.path.dirname(server.settings().get("log_bin", "")), server.settings().get("tmpdir")]
+    named += [
+        os.path.dirname(server.settings().get("log_bin", "")),
+        server.settings().get("tmpdir"),
+    ]
     staying = [resolve(server, name) + "/" for name in named if name]
     inside = [
         path
