@@ -374,7 +374,9 @@ def test_a_copy_does_not_follow_other_data(pair):
 
 
 def test_the_account_of_the_replication_has_the_least_rights(pair):
-    grants = [row.split(" TO ")[0] for (row,) in pair[0].sql("SHOW GRANTS FOR failoverd_replication")]
+    grants = [
+        row.split(" TO ")[0] for (row,) in pair[0].sql("SHOW GRANTS FOR failoverd_replication")
+    ]
     assert grants[0] == "GRANT REPLICATION SLAVE, SLAVE MONITOR ON *.*"
     assert len(grants) == 2 and grants[1].endswith(") ON `mysql`.`event`")
 
