@@ -2,6 +2,7 @@
 """The bundled drivers pass `failoverd check-driver`. DRBD needs two kernels, and so cannot."""
 
 import re
+import shlex
 import shutil
 import subprocess
 import tempfile
@@ -130,18 +131,13 @@ def test_mariadb(top, version):
         "CREATE DATABASE IF NOT EXISTS app;\nGRANT ALL ON app.* TO app IDENTIFIED BY 'app';\n"
         "GRANT REPLICATION SLAVE ADMIN ON *.* TO app;\n"
     )
+    example = Manual("failoverd-mariadb.7").block("failoverd check-driver")
     ask = "mariadb --no-defaults -BN -h $FAILOVERD_ADDRESS -P 13398 -uapp -papp app -e"
     output = passes(
         top,
         "nobody",
         "mariadb",
-        [
-            f"config={top}/my.cnf",
-            "data=%d",
-            "listen=%a",
-            "port=13398",
-            "options=--socket=%d/socket",
-        ],
+        [f"config={top}/my.cnf", *shlex.split(example.replace("\\\n", ""))[4:]],
         f'{ask} "CREATE TABLE $2 (a int)"',
         f'{ask} "SHOW TABLES"',
         f'{ask} "STOP SLAVE SQL_THREAD"',
