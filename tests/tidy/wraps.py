@@ -41,7 +41,8 @@ def fetch(root, offered):
         shutil.copytree(root / "subprojects/packagefiles", copy / "subprojects/packagefiles")
         for wrap in root.glob("subprojects/*.wrap"):
             shutil.copy(wrap, copy / "subprojects")
-        (copy / "scripts").mkdir()
+        (copy / "scripts/lib").mkdir(parents=True)
+        shutil.copy(root / "scripts/lib/trixie.sh", copy / "scripts/lib")
         script = shutil.copy(root / "scripts/fetch-sources", copy / "scripts")
         (copy / "apt-get").write_text(APT_GET)
         (copy / "apt-get").chmod(0o755)
