@@ -159,6 +159,16 @@ need_conda() {
 	printf '%s\n' "$wanted" >"$prefix/versions"
 }
 
+# Debian 12 has MariaDB 10.11. That of Debian 13 is unpacked into build/mariadb-11.8.
+need_newer_mariadb() {
+	local prefix=$root/build/mariadb-11.8
+	[ ! -e "$prefix/complete" ] && grep -qsx VERSION_CODENAME=bookworm /etc/os-release || return 0
+	need_packages patchelf debian-archive-keyring
+	say "Missing packages of Debian 13, to be unpacked in $prefix: mariadb-server mariadb-backup"
+	may_install || die "packages are missing; run again with --yes to install them"
+	"$root/scripts/fetch-mariadb" "$prefix" || die "MariaDB could not be fetched from Debian 13"
+}
+
 # What meson takes where it is there. A build directory remembers what it was configured with.
 optional_dependencies() {
 	printf 'clang %s\n' "$(command -v clang)"
