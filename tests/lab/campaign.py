@@ -11,7 +11,7 @@ Knows nothing of what the machines are. Of a cluster it needs `nodes`, `promise`
     deafen(name, *to)   `name` receives nothing from these members; a store is neither read nor
                         written
     heal()              undoes that
-    kill(name, what)    ends "postmaster", "worker" or "daemon" by SIGKILL (only for PROCESSES)
+    kill(name, what)    ends "server", "worker" or "daemon" by SIGKILL (only for PROCESSES)
 """
 
 import os
@@ -41,7 +41,7 @@ SEQUENCES = (
     "power_during_rejoin",
     "partition_during_rejoin",
 )
-PROCESSES = ("kill_postmaster", "kill_daemon", "reload")
+PROCESSES = ("kill_server", "kill_daemon", "reload")
 KINDS = POWER + PARTITIONS + FREEZES + MOVES + SEQUENCES + PROCESSES
 
 
@@ -298,8 +298,8 @@ class Campaign:
 
     # processes
 
-    def kill_postmaster(self):
-        self.cluster.kill(self.either(), "postmaster")
+    def kill_server(self):
+        self.cluster.kill(self.either(), "server")
         self.writes_go_on()
 
     def kill_daemon(self):

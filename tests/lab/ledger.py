@@ -2,7 +2,8 @@
 """Clients that write to a PostgreSQL all the time, and the oracle that judges what they were told.
 
 Knows nothing of failoverd, or of how the data is replicated. The servers must trust the client as
-the user postgres, and have the names of their machines as host names.
+the user postgres, and have the names of their machines as host names. mariadb.py has the same for
+MariaDB.
 """
 
 import itertools
@@ -14,7 +15,7 @@ from typing import NamedTuple
 
 from .host import LabError, boottime
 
-WRITER = Path(__file__).parent / "tools/writer.py"
+TOOLS = Path(__file__).parent / "tools"
 #: For pg_hba.conf.
 TRUST = "host postgres postgres samenet trust"
 #: Seconds that a writer waits for an answer. One at a node's own address waits for as long as any
@@ -57,46 +58,39 @@ def rival_primaries(commits):
 class Ledger:
     """`client` is a machine of the lab, and `file` is where its writers record."""
 
+    writer = TOOLS / "writer.py"
+
     def __init__(self, client, file, patience=60):
         self.client, self.file, self.patience = client, file, patience
         self.program = None
         self._commits, self._place = [], 0
         file.touch()
 
+    def query(self, address, statement):
+        """The command that prints the rows."""
+        return ["psql", "-XAtqw", "-h", address, "-U", "postgres", "-c", statement]
+
     def sql(self, address, statement):
         """The rows, as text with | between the columns."""
+        enter = ["nsenter", "-n", "-t", str(self.client.pid), "timeout", str(self.patience)]
         done = subprocess.run(
-            [
-                "nsenter",
-                "-n",
-                "-t",
-                str(self.client.pid),
-                "timeout",
-                str(self.patience),
-                "psql",
-                "-XAtqw",
-                "-h",
-                address,
-                "-U",
-                "postgres",
-                "-c",
-                statement,
-            ],
-            capture_output=True,
-            text=True,
+            [*enter, *self.query(address, statement)], capture_output=True, text=True
         )
         if done.returncode != 0:
             raise LabError(f"{address}: {statement}: {done.stderr.strip() or 'no answer'}")
         return done.stdout.splitlines()
 
+    def create_tables(self, address):
+        self.sql(address, "CREATE TABLE entries (writer int, number int)")
+
     def start(self, address, own_addresses, period=0.05, at_address=2, impatient=IMPATIENT):
         """Creates the table. Then some writers use `address`, and one each of the others."""
-        self.sql(address, "CREATE TABLE entries (writer int, number int)")
+        self.create_tables(address)
         self.program = self.client.start(
             "writers",
             [
                 sys.executable,
-                WRITER,
+                self.writer,
                 self.file,
                 period,
                 *[f"{address}:{impatient}"] * at_address,
@@ -135,9 +129,8 @@ class Ledger:
         times = sorted(commit.acknowledged for commit in self._commits)
         return max(after - before for before, after in zip(times, times[1:]) if after > since)
 
-    def lost(self, address, promised=None):
-        """The acknowledged commits that the server lacks, of all or of those in `promised`."""
-        promised = promised or self.commits()  # first, for more are written meanwhile
+    def present(self, address):
+        """For each writer, the numbers that the server has."""
         present = {}
         for row in self.sql(
             address,
@@ -146,6 +139,12 @@ class Ledger:
             present[int(row.partition("|")[0])] = set().union(
                 *(range(int(low), int(high)) for low, high in re.findall(r"(\d+),(\d+)", row))
             )
+        return present
+
+    def lost(self, address, promised=None):
+        """The acknowledged commits that the server lacks, of all or of those in `promised`."""
+        promised = promised or self.commits()  # first, for more are written meanwhile
+        present = self.present(address)
         return [c for c in promised if c.number not in present.get(c.writer, ())]
 
     def violations(self, address):

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Machines with the distribution's PostgreSQL, and a cluster that replicates it under the shipped
-unit while a Ledger writes. For tests, the demonstration and the benchmark.
+"""Machines with a database of the distribution, and a cluster that replicates it under the
+shipped unit while a Ledger writes. For tests, the demonstration and the benchmark.
 """
 
 import re
@@ -31,10 +31,43 @@ BRISK = {"heartbeat": "100ms", "lease": "1s", "release": "300ms"}
 MASKED = ("timers.target", "systemd-logind.service", "getty.target", "e2scrub_reap.service")
 
 
+class Engine(NamedTuple):
+    """What differs between the kinds of database."""
+
+    name: str
+    driver: str
+    resource: str
+    home: str  # on a disk of its own
+    unit: str  # of the distribution
+    logs: str  # a pattern of files
+    process: str  # the oldest with this name is the server
+    ledger: type
+
+
+POSTGRESQL = Engine(
+    name="PostgreSQL",
+    driver="postgresql",
+    resource="pg",
+    home=HOME,
+    unit="postgresql@.service",
+    logs="var/log/postgresql/*",
+    process="postgres",
+    ledger=Ledger,
+)
+
+
 class Layers(NamedTuple):
     product: Path
     installed: Path
-    version: str
+    engine: Engine
+    data: str
+    version: str = ""
+
+
+def trim(root):
+    """Makes the boots of a system with the product shorter."""
+    inside(root, "systemctl", "mask", *MASKED)
+    inside(root, "python3", "-m", "compileall", "-q", "/usr/local/libexec/failoverd/drivers")
 
 
 def make_database(directory, name="systemd-database", more=()):
@@ -46,9 +79,8 @@ def make_database(directory, name="systemd-database", more=()):
         write(root, f"etc/postgresql/{version}/main/conf.d/lab.conf", SETTINGS)
         with open(root / f"etc/postgresql/{version}/main/pg_hba.conf", "a") as rules:
             print(TRUST, file=rules)
-        inside(root, "systemctl", "mask", *MASKED)
-        inside(root, "python3", "-m", "compileall", "-q", "/usr/local/libexec/failoverd/drivers")
-    return Layers(product, installed, version)
+        trim(root)
+    return Layers(product, installed, POSTGRESQL, f"/{HOME}/{version}/main", version)
 
 
 class DatabaseMachines(UnitCluster):
@@ -56,22 +88,23 @@ class DatabaseMachines(UnitCluster):
 
     def __init__(self, lab, layers, **wishes):
         super().__init__(lab, f"{layers.installed}:{make_base()}", layers.product, **wishes)
-        self.layers = layers
+        self.layers, self.engine = layers, layers.engine
         self.binds = []  # further directories of this host that the machines see
-        self.data = f"/{HOME}/{layers.version}/main"
+        self.data = layers.data
         self.client = lab.host("client")
         self.switch.connect(self.client, CLIENT_INDEX)
-        self.ledger = Ledger(self.client, lab.directory / "commits")
+        self.ledger = self.engine.ledger(self.client, lab.directory / "commits")
         for name, member in self.members.items():
             write(self.upper(name), "etc/hostname", f"{name}\n")
             subprocess.run(
-                ["cp", "-a", layers.installed / HOME, member.directory / "disk"], check=True
+                ["cp", "-a", layers.installed / self.engine.home, member.directory / "disk"],
+                check=True,
             )
             if name not in self.nodes:
-                self.mask(name, "postgresql@.service")
+                self.mask(name, self.engine.unit)
 
     def _binds(self, member):
-        return [f"{member.directory}/disk:/{HOME}", *self.binds]
+        return [f"{member.directory}/disk:/{self.engine.home}", *self.binds]
 
     def upper(self, name):
         return self.members[name].directory / "container/upper"
@@ -115,7 +148,7 @@ class DatabaseMachines(UnitCluster):
         return super().report() + "".join(
             f"\n== {file.name} of {name}\n{file.read_text(errors='replace')}"
             for name in self.nodes
-            for file in self.upper(name).glob("var/log/postgresql/*")
+            for file in self.upper(name).glob(self.engine.logs)
             if file.is_file()  # a deleted file is a device in the upper layer
         )
 
@@ -124,6 +157,7 @@ class DatabaseCluster(DatabaseMachines):
     """`witness` is "host", "directory" or None. `keys` are further ones of the resource."""
 
     def __init__(self, lab, layers, nodes=2, witness="host", timing=None, **keys):
+        resource, driver = layers.engine.resource, layers.engine.driver
         super().__init__(
             lab,
             layers,
@@ -131,9 +165,9 @@ class DatabaseCluster(DatabaseMachines):
             witnesses=int(witness == "host"),
             timing=timing or "lan",
             settings={} if timing else BRISK,
-            roles=[Role(ROLE, others=("pg", "db-ip"))],
+            roles=[Role(ROLE, others=(resource, "db-ip"))],
             sections={
-                ("resource", "pg"): {"type": "replicated", "driver": "postgresql", **keys},
+                ("resource", resource): {"type": "replicated", "driver": driver, **keys},
                 ("resource", "db-ip"): {
                     "type": "vip",
                     "address": f"{ADDRESS}/24",
@@ -224,8 +258,8 @@ class DatabaseCluster(DatabaseMachines):
         self.containers[name].thaw()
 
     def kill(self, name, what):
-        if what == "postmaster":
-            pids = [self.shell(name, f"head -n 1 {self.data}/postmaster.pid").strip()]
+        if what == "server":
+            pids = [self.shell(name, f"pgrep --oldest --exact {self.engine.process}").strip()]
         else:
             pids = [self.worker(name)] + [self.guard(name)] * (what == "daemon")
         self.signal(name, signal.SIGKILL, *pids)

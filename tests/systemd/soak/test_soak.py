@@ -50,7 +50,7 @@ ENDING = FREEZES + (
     "edit_and_rollback",
 )
 SPARING = PARTITIONS + (
-    "kill_postmaster",
+    "kill_server",
     "kill_service",
     "move",
     "move_web",
