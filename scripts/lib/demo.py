@@ -173,8 +173,8 @@ class WebShow(Show):
 
 
 class DatabaseShow(Show):
-    def __init__(self, cluster):
-        self.cluster, self.ledger = cluster, cluster.ledger
+    def __init__(self, cluster, prompt):
+        self.cluster, self.ledger, self.prompt = cluster, cluster.ledger, prompt
         self.shown = 0  # commits that are in the picture already
 
     def answering(self):
@@ -184,13 +184,15 @@ class DatabaseShow(Show):
 
     def introduce(self):
         self.cluster.boot()
-        tell("alpha and beta have PostgreSQL as its package leaves it. The file says:")
-        for line in self.cluster.configuration.partition("[resource pg]\n")[2].splitlines()[:2]:
+        engine = self.cluster.engine
+        tell(f"alpha and beta have {engine.name} as its package leaves it. The file says:")
+        section = self.cluster.configuration.partition(f"[resource {engine.resource}]\n")[2]
+        for line in section.splitlines()[:2]:
             tell(paint(line, "grey"))
         self.run("alpha", "seed", database.ROLE, "alpha", "--wait")
         self.cluster.begin_writing()
         self.run("alpha", "status")
-        tell("Four clients insert rows: a is a commit on alpha, b on beta, a dot is none.")
+        tell("Clients insert rows: a is a commit on alpha, b on beta, a dot is none.")
         self.picture(4)
 
     def count(self, since):
@@ -228,7 +230,7 @@ class DatabaseShow(Show):
 
     def stay(self):
         title("The cluster keeps running until you press Ctrl-C")
-        tell("In another terminal, as root, for failoverd or runuser -u postgres psql:")
+        tell(f"In another terminal, as root, for failoverd or {self.prompt}:")
         for name, container in self.cluster.containers.items():
             tell(f"  nsenter -a -t {container.first}    # {name}")
         # The console sees the files of beta, but listens on the loopback of this machine.
@@ -243,18 +245,26 @@ def web_show():
 
 
 @contextlib.contextmanager
-def database_show():
+def database_show(name, make_layers, prompt):
     if reason := nodes.why_impossible():
         raise LabError(reason)
-    title("Two nodes and a witness, one PostgreSQL")
+    title(f"Two nodes and a witness, one {name}")
     tell("Each is a container with systemd. Making their system takes minutes the first time.")
     with (
         Lab() as lab,
         contextlib.closing(
-            nodes.DatabaseCluster(lab, nodes.make_database(lab.directory), timing="lan")
+            nodes.DatabaseCluster(lab, make_layers(lab.directory), timing="lan")
         ) as cluster,
     ):
-        yield DatabaseShow(cluster)
+        yield DatabaseShow(cluster, prompt)
+
+
+SHOWS = {
+    "database": lambda: database_show(
+        "PostgreSQL", nodes.make_database, "runuser -u postgres psql"
+    ),
+    "mariadb": lambda: database_show("MariaDB", nodes.make_mariadb, "mariadb"),
+}
 
 
 def play(make_show, once):
@@ -276,7 +286,7 @@ def main():
         sys.exit(f"scripts/demo: {reason}{advice}")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     try:
-        play(database_show if "database" in sys.argv[1:] else web_show, "--once" in sys.argv[1:])
+        play(SHOWS.get(sys.argv[-1], web_show), "--once" in sys.argv[1:])
     except KeyboardInterrupt:
         print("\nCleaned up: nothing is left on this machine")
     except LabError as error:

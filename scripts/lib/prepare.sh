@@ -17,7 +17,7 @@ packages_windows=(gcc-mingw-w64-x86-64 dpkg-dev wixl msitools lowdown osslsignco
 # Programs for Windows run where the processor is theirs.
 [ "$(uname -m)" != x86_64 ] || packages_windows+=(wine wine64)
 packages_containers=(mmdebstrap systemd-container dpkg-dev)
-packages_writers=(python3-psycopg2 postgresql-client)
+packages_writers=(python3-psycopg2 postgresql-client python3-pymysql mariadb-client-core)
 # The version of systemd decides what the unit may use.
 packages_packages=(dpkg-dev rpm xz-utils python3 git systemd gcc-mingw-w64-x86-64 wixl msitools)
 packages_machines=(qemu-system-x86 cpio)

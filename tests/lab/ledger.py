@@ -58,7 +58,7 @@ def rival_primaries(commits):
 class Ledger:
     """`client` is a machine of the lab, and `file` is where its writers record."""
 
-    writer = TOOLS / "writer.py"
+    writer = [TOOLS / "writer.py"]
 
     def __init__(self, client, file, patience=60):
         self.client, self.file, self.patience = client, file, patience
@@ -90,7 +90,7 @@ class Ledger:
             "writers",
             [
                 sys.executable,
-                self.writer,
+                *self.writer,
                 self.file,
                 period,
                 *[f"{address}:{impatient}"] * at_address,

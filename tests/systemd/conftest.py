@@ -22,6 +22,7 @@ from nodes import (
     UnitCluster,
     make_base,  # noqa: E402
     make_database,
+    make_mariadb,
     make_product,
     make_services,
     why_impossible,
@@ -175,6 +176,18 @@ def database(database_layers):
     """Makes a DatabaseCluster, whose machines have yet to boot."""
     with open_lab(is_in_memory=True) as lab:
         yield lambda **wishes: DatabaseCluster(lab, database_layers, **wishes)
+
+
+@pytest.fixture(scope="session")
+def mariadb_layers(tmp_path_factory):
+    return make_mariadb(tmp_path_factory.mktemp("mariadb"))
+
+
+@pytest.fixture
+def mariadb(mariadb_layers):
+    """A DatabaseCluster with MariaDB, whose machines have yet to boot."""
+    with open_lab(is_in_memory=True) as lab:
+        yield DatabaseCluster(lab, mariadb_layers)
 
 
 @pytest.fixture

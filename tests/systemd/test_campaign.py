@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Random faults against PostgreSQL on two nodes, under the shipped unit: see lab/campaign.py.
+"""Random faults against PostgreSQL and MariaDB under the shipped unit: see lab/campaign.py.
 
 FAILOVERD_CAMPAIGN_FAULTS is their number for each kind of witness, and FAILOVERD_CAMPAIGN_SEED
 repeats a plan. A container keeps what it has not synced; tests/vm has machines that lose it.
@@ -10,8 +10,9 @@ import subprocess
 
 import pytest
 
-from lab import boottime, paths
+from lab import LabError, boottime, paths
 from lab.campaign import Campaign, wishes
+from lab.mariadb import MariaCampaign
 from nodes.database import ADDRESS, ROLE
 
 
@@ -51,9 +52,36 @@ def test_the_oracle_notices_two_primaries(database):
     assert "two primaries acknowledged" in cluster.ledger.violations(alpha)[-1]
 
 
-def test_the_demo_shows_a_power_cut_that_loses_no_commit():
+def test_mariadb_loses_no_acknowledged_commit_in_random_faults(mariadb):
+    cluster = mariadb.boot().seed()
+    MariaCampaign(cluster, cluster.ledger, ROLE, ADDRESS, rejoin=5).run(*wishes(faults=5))
+
+
+def test_the_oracle_notices_what_two_servers_of_mariadb_do_not_share(mariadb):
+    """Before the seed, each node runs the server that the distribution has given it."""
+    ledger = mariadb.boot().ledger
+    alpha, beta = map(mariadb.address, mariadb.nodes)
+    ledger.create_tables(beta)
+    ledger.start(alpha, [beta])
+    for name in 2 * mariadb.nodes:
+        ledger.wait_commit(server=name)
+    mariadb.wait_for(lambda: len({c.writer for c in ledger.commits()}) == 6, "all have written")
+    assert "two primaries acknowledged" in ledger.violations(alpha)[-1]
+    for name in mariadb.nodes:
+        commits = ledger.commits()
+        assert ledger.lost(mariadb.address(name), commits) == [
+            commit for commit in commits if commit.server != name
+        ]
+    ledger.patience = 3
+    for compare in (ledger.compare_entries, ledger.compare_tables):
+        with pytest.raises(LabError, match="the copies are equal, but"):
+            compare([alpha, beta])
+
+
+@pytest.mark.parametrize("show", ["database", "mariadb"])
+def test_the_demo_shows_a_power_cut_that_loses_no_commit(show):
     done = subprocess.run(
-        ["timeout", "900", paths.ROOT / "scripts/demo", "database"],
+        ["timeout", "900", paths.ROOT / "scripts/demo", show],
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,

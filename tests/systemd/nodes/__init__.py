@@ -11,6 +11,7 @@ from .beacons import BEACON, PATIENCE, Beacons
 from .cluster import PROGRAM, UNIT, UnitCluster
 from .database import DatabaseCluster, make_database
 from .fresh import FreshCluster, make_fresh
+from .mariadb import make_mariadb
 from .services import ADDRESSES, EquippedCluster, make_services
 
 __all__ = [
@@ -28,6 +29,7 @@ __all__ = [
     "make_base",
     "make_database",
     "make_fresh",
+    "make_mariadb",
     "make_product",
     "make_services",
     "why_impossible",

@@ -60,6 +60,7 @@ class Layers(NamedTuple):
     product: Path
     installed: Path
     engine: Engine
+    disk: Path  # what a machine has in the engine's home at first
     data: str
     version: str = ""
 
@@ -80,7 +81,9 @@ def make_database(directory, name="systemd-database", more=()):
         with open(root / f"etc/postgresql/{version}/main/pg_hba.conf", "a") as rules:
             print(TRUST, file=rules)
         trim(root)
-    return Layers(product, installed, POSTGRESQL, f"/{HOME}/{version}/main", version)
+    return Layers(
+        product, installed, POSTGRESQL, installed / HOME, f"/{HOME}/{version}/main", version
+    )
 
 
 class DatabaseMachines(UnitCluster):
@@ -96,10 +99,7 @@ class DatabaseMachines(UnitCluster):
         self.ledger = self.engine.ledger(self.client, lab.directory / "commits")
         for name, member in self.members.items():
             write(self.upper(name), "etc/hostname", f"{name}\n")
-            subprocess.run(
-                ["cp", "-a", layers.installed / self.engine.home, member.directory / "disk"],
-                check=True,
-            )
+            subprocess.run(["cp", "-a", layers.disk, member.directory / "disk"], check=True)
             if name not in self.nodes:
                 self.mask(name, self.engine.unit)
 

@@ -1,0 +1,46 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The distribution's MariaDB for the machines of database.py."""
+
+import shlex
+
+from lab.mariadb import ACCOUNT, MariaLedger
+
+from .base import inside, layer, make_product, write
+from .database import Engine, Layers, trim
+from .fresh import make_installed
+
+PACKAGES = ("mariadb-server", "mariadb-backup", "python3-pymysql", "openssl")
+SETTINGS = """[mariadbd]
+bind-address = 0.0.0.0
+innodb_buffer_pool_size = 32M
+innodb_log_file_size = 8M
+"""
+MARIADB = Engine(
+    name="MariaDB",
+    driver="mariadb",
+    resource="maria",
+    home="var/lib/mysql",
+    unit="mariadb.service",
+    logs="var/log/mysql/*",
+    process="mariadbd",
+    ledger=MariaLedger,
+)
+
+
+def furnish(root):
+    """Makes the server small, and opens it to the client."""
+    write(root, "etc/mysql/mariadb.conf.d/90-lab.cnf", SETTINGS)
+    # A server without grant tables can create no account.
+    statements = f"FLUSH PRIVILEGES; {ACCOUNT};".replace("; ", ";\n")
+    inside(root, "sh", "-ec", f"echo {shlex.quote(statements)} | mariadbd --user=mysql --bootstrap")
+
+
+def make_mariadb(directory):
+    """MariaDB as its package leaves it, but open to the client; over it, the product."""
+    installed = make_installed("systemd-mariadb", PACKAGES)
+    product = make_product(directory, installed)
+    with layer(directory, product.name, installed) as root:
+        furnish(root)
+        trim(root)
+        inside(root, "cp", "-a", f"/{MARIADB.home}", "/disk")
+    return Layers(product, installed, MARIADB, product / "disk", f"/{MARIADB.home}")
