@@ -155,6 +155,36 @@ def test_the_readme_replicates_a_database_with_ten_lines_and_two_commands(fresh)
     fresh.shell("beta", "apt remove failoverd-drivers; test ! -e /usr/libexec/failoverd")
 
 
+def test_the_manual_replicates_mariadb_with_ten_lines_and_two_commands(fresh):
+    """Both servers run with the settings of their package, and have data."""
+    start = Manual("failoverd-mariadb.7").section("QUICK START")
+    lines, commands = start.block("[role db]"), start.block("failoverd seed")
+    assert len(lines.splitlines()) <= 10 and len(re.split(r"\n|&&|;", commands.strip())) <= 2
+    give_addresses(fresh, block("[cluster]", "[role web]"))
+    begin(fresh)
+
+    def ask(name, statement, *login):
+        return fresh.containers[name].must("mariadb", *login, "-BNe", statement).strip()
+
+    for name in ("alpha", "beta"):
+        fresh.shell(name, "apt install --no-install-recommends mariadb-server", 10 * PATIENCE)
+        ask(name, f"CREATE DATABASE shop; CREATE TABLE shop.notes AS SELECT 'of {name}' note")
+        ask(name, "GRANT ALL ON shop.* TO shop IDENTIFIED BY 'secret'")
+        out = fresh.shell(name, f"exec 2>&1; {start.block('apt install')}", 10 * PATIENCE)
+        fresh.shell(name, re.search("systemctl restart failoverd", out)[0])
+        agree(fresh, *FIRST)
+    fresh.containers["alpha"].must("tee", "-a", CONFIGURATION, text=lines)
+    with fresh.logins("alpha"):
+        print(fresh.shell("alpha", commands))
+    client = ("-h", re.search(r"address += ([\d.]+)", lines)[1], "-ushop", "-psecret", "shop")
+    assert ask("beta", "SELECT * FROM shop.notes") == "of alpha"
+    assert "/aside/" in fresh.shell("beta", "find /var/lib/mysql -name notes.ibd")
+    ask("beta", "UPDATE notes SET note = 'written'", *client)
+    fresh.power_off("alpha")
+    fresh.wait_up("db", "beta", PATIENCE)
+    assert ask("beta", "DELETE FROM notes RETURNING note", *client) == "written"
+
+
 def sql(fresh, name, statement):
     return (
         fresh.containers[name]

@@ -12,6 +12,7 @@ from .base import NETWORK, PACKAGES, enable, inside, layer, make_base, write
 from .cluster import UnitCluster
 
 ARCHIVE = "srv/archive"
+DATABASES = ("postgresql", "mariadb-server", "mariadb-backup", "python3-pymysql")
 #: Restarts without a question what uses a replaced library, as on Ubuntu.
 NEEDRESTART = "$nrconf{restart} = 'a';\n"
 
@@ -85,7 +86,7 @@ def make_fresh(directory):
     with layer(directory, "fresh", _make_restarter()) as root:
         made = _must([paths.ROOT / "scripts/package", root / "root"]).split()
         # The package for witnesses excludes the others, and needs nothing that they do not.
-        make_archive(root, "postgresql", *(package for package in made if "witness" not in package))
+        make_archive(root, *DATABASES, *(package for package in made if "witness" not in package))
         write(root, "etc/needrestart/conf.d/lab.conf", NEEDRESTART)
         write(root, "etc/systemd/system/lab-network.service", NETWORK)
         enable(root, "lab-network.service")
