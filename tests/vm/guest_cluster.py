@@ -8,11 +8,11 @@ import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from guests import PATIENCE, Guest, Image, make_system
+from guests import PATIENCE, Guest, Image, make_mariadb_system, make_system
 from lab import Cluster, Status
 from lab.cluster import CLIENT_INDEX, DRIFT
 from lab.ledger import TRUST, Ledger
-from nodes import make_product
+from nodes import make_product, mariadb
 from nodes.base import inside, write
 
 LEASE, RELEASE = 6, 3
@@ -27,21 +27,37 @@ recovery_init_sync_method = syncfs
 ASK_EVERY = 5
 
 
-def make_image(place):
-    """The product, and PostgreSQL as its package leaves it, but open to the client."""
-
+def _make_image(place, system, open_database):
     def furnish(root):
-        (config,) = root.glob("etc/postgresql/*/main")
-        write(config, "conf.d/lab.conf", SETTINGS)
-        with open(config / "pg_hba.conf", "a") as rules:
-            print(TRUST, file=rules)
+        open_database(root)
         # Where the package has what the manual names.
         (root / "usr/share/failoverd").symlink_to("/usr/local/share/failoverd")
         inside(root, "systemctl", "disable", "failoverd.service", "lab-network.service")
         inside(root, "python3", "-m", "compileall", "-q", "/usr/local/libexec/failoverd/drivers")
 
-    system = make_system()
     return Image(place, f"{make_product(place, system)}:{system}", furnish)
+
+
+def make_image(place):
+    """The product, and PostgreSQL as its package leaves it, but open to the client."""
+
+    def open_database(root):
+        (config,) = root.glob("etc/postgresql/*/main")
+        write(config, "conf.d/lab.conf", SETTINGS)
+        with open(config / "pg_hba.conf", "a") as rules:
+            print(TRUST, file=rules)
+
+    return _make_image(place, make_system(), open_database)
+
+
+def make_mariadb_image(place):
+    """The same with MariaDB."""
+
+    def open_database(root):
+        mariadb.furnish(root)
+        inside(root, "systemctl", "disable", mariadb.MARIADB.unit)
+
+    return _make_image(place, make_mariadb_system(), open_database)
 
 
 class GuestCluster(Cluster):
@@ -49,7 +65,7 @@ class GuestCluster(Cluster):
 
     witness = "w1"
 
-    def __init__(self, lab, image, text, disk_mib=1):
+    def __init__(self, lab, image, text, disk_mib=1, ledger=Ledger):
         super().__init__(lab, timing="lan", settings=TIMING)
         self.promise = (LEASE + RELEASE) * (1 + DRIFT) / (1 - DRIFT)
         self.configuration += text
@@ -61,7 +77,7 @@ class GuestCluster(Cluster):
         self._asked, self._deaf, self._thaw, self._freezes = {}, set(), {}, 0
         self.client = lab.host("client")
         self.switch.connect(self.client, CLIENT_INDEX)
-        self.ledger = Ledger(self.client, lab.directory / "commits", PATIENCE)
+        self.ledger = ledger(self.client, lab.directory / "commits", PATIENCE)
 
     def address(self, name):
         return self.switch.ports[name][0].ipv4

@@ -14,6 +14,7 @@ import threading
 
 from lab import LabError
 from lab.programs import unpack
+from nodes import mariadb
 from nodes.base import enable, inside, layer, write
 from nodes.fresh import make_installed
 
@@ -78,6 +79,10 @@ ARGUMENTS = (
 def make_system():
     """The layer with the services, over the base of the containers."""
     return make_installed("vm-node", PACKAGES)
+
+
+def make_mariadb_system():
+    return make_installed("vm-mariadb", (*mariadb.PACKAGES, "kmod", "busybox-static", "nftables"))
 
 
 class Image:

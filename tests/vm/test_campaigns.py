@@ -9,11 +9,12 @@ import shutil
 
 import pytest
 
-from guest_cluster import GuestCluster, make_image
+from guest_cluster import GuestCluster, make_image, make_mariadb_image
 from guests import DISK, PATIENCE
 from lab import Lab, paths
 from lab.campaign import FREEZES, MOVES, PARTITIONS, POWER, SEQUENCES, Campaign, wishes
 from lab.manual import Manual
+from lab.mariadb import LAGS, MariaCampaign, MariaLedger
 from lab.status import wait_in_sync
 
 MANUAL = Manual("failoverd-replication.7")
@@ -43,6 +44,12 @@ def image(guests_are_possible, tmp_path_factory):
     place = tmp_path_factory.mktemp("image")
     yield make_image(place)
     shutil.rmtree(place)
+
+
+@pytest.fixture
+def mariadb_image(guests_are_possible, tmp_path):
+    yield make_mariadb_image(tmp_path)
+    shutil.rmtree(tmp_path)
 
 
 @pytest.fixture
@@ -85,9 +92,9 @@ class AttendedCampaign(Campaign):
         super().settle()
 
 
-def run(cluster, role, faults, campaign=Campaign):
+def run(cluster, role, faults, campaign=Campaign, kinds=KINDS):
     cluster.ledger.start(ADDRESS, map(cluster.address, cluster.nodes), period=1, impatient=20)
-    campaign(cluster, cluster.ledger, role, ADDRESS, rejoin=40).run(*wishes(faults), KINDS)
+    campaign(cluster, cluster.ledger, role, ADDRESS, rejoin=40).run(*wishes(faults), kinds)
 
 
 @pytest.mark.recipes("failoverd-replication.7: DRBD")
@@ -120,3 +127,17 @@ def test_postgresql_loses_no_acknowledged_commit(lab, image):
     cluster.boot()
     seed(cluster, "db")
     run(cluster, "db", len(KINDS))
+
+
+def test_mariadb_loses_no_acknowledged_commit(lab, mariadb_image):
+    """Each fault has a power cut of a node, which is all that containers cannot show."""
+    text = (
+        "[role db]\nnodes = alpha, beta\nresources = maria, ip\n"
+        f"[resource maria]\ntype = replicated\ndriver = mariadb\n{SLOW_COPY}{VIP}"
+    )
+    kinds = ("power_primary", "power_replica", "power_both", "power_during_move", *SEQUENCES, *LAGS)
+    cluster = GuestCluster(lab, mariadb_image, text, ledger=MariaLedger)
+    cluster.boot()
+    cluster.must("alpha", "seed", "db", "alpha", timeout=PATIENCE - 10)
+    wait_in_sync(cluster, "db", cluster.nodes, PATIENCE)
+    run(cluster, "db", len(kinds), MariaCampaign, kinds)
