@@ -11,6 +11,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+from mariadb import measure_mariadb
 from measure import (
     PORT,
     PROBE_US,
@@ -229,6 +230,7 @@ ROWS = {
     "cockpit": measure_cockpit,
     "clients": measure_clients,
     "database": measure_database,
+    "mariadb": measure_mariadb,
 }
 
 
@@ -250,6 +252,7 @@ def parse():
         "weighted-probe (until it has moved the address, beside keepalived); "
         "console (until a change is on the page); cockpit (likewise; boots containers, as root); "
         "database (PostgreSQL, beside Patroni; boots containers, as root); "
+        "mariadb (beside PostgreSQL and plain replication; likewise); "
         "replicated-move (PostgreSQL and Redis, beside another build; as root); "
         "windows (under wine); windows-move (likewise, beside another "
         "failoverd.exe); calm (half an hour without a fault)",
