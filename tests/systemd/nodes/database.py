@@ -39,7 +39,7 @@ class Engine(NamedTuple):
     resource: str
     home: str  # on a disk of its own
     unit: str  # of the distribution
-    logs: str  # a pattern of files
+    logs: str  # a pattern of files in the directory of a member
     process: str  # the oldest with this name is the server
     ledger: type
 
@@ -50,7 +50,7 @@ POSTGRESQL = Engine(
     resource="pg",
     home=HOME,
     unit="postgresql@.service",
-    logs="var/log/postgresql/*",
+    logs="container/upper/var/log/postgresql/*",
     process="postgres",
     ledger=Ledger,
 )
@@ -148,7 +148,7 @@ class DatabaseMachines(UnitCluster):
         return super().report() + "".join(
             f"\n== {file.name} of {name}\n{file.read_text(errors='replace')}"
             for name in self.nodes
-            for file in self.upper(name).glob(self.engine.logs)
+            for file in self.members[name].directory.glob(self.engine.logs)
             if file.is_file()  # a deleted file is a device in the upper layer
         )
 

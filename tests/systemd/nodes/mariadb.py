@@ -21,7 +21,7 @@ MARIADB = Engine(
     resource="maria",
     home="var/lib/mysql",
     unit="mariadb.service",
-    logs="var/log/mysql/*",
+    logs="disk/.failoverd/server.log",
     process="mariadbd",
     ledger=MariaLedger,
 )
