@@ -100,7 +100,7 @@ install_for() {
 	[[ ! " $* " =~ \ (systemd|services)\  || $set = ci ]] || need_conda podman "${conda_quadlet[@]}"
 	[[ " $* " != *" stores "* ]] || need_conda object-stores "${conda_object_stores[@]}"
 	[[ " $* " != *" drivers "* || $set = ci ]] || need_conda valkey "${conda_valkey[@]}"
-	[[ " $* " != *" drivers "* || $set = ci ]] || need_newer_mariadb
+	[[ ! " $* " =~ \ (drivers|services)\  || $set = ci ]] || need_newer_mariadb
 	if [[ $set != ci && " $* " =~ \ (drivers|services)\  ||
 		$set =~ long|release && $* = *netns* ]]; then
 		for name in "${conda_postgresql[@]}"; do

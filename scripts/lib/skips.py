@@ -137,6 +137,11 @@ def lacks_history():
     return done.stdout.strip() != "false"
 
 
+def lacks_bookworm():
+    """Only on Debian 12 does scripts/test fetch the MariaDB of Debian 13."""
+    return platform.freedesktop_os_release().get("VERSION_CODENAME") != "bookworm"
+
+
 def always():
     return True
 
@@ -159,6 +164,7 @@ EXCUSES = [
     (r"micromamba", lacks_micromamba),
     (r"chromium", lambda: lacks_package("chromium")),
     (r"frama-c", lambda: lacks_package("frama-c-base")),
+    (r"fetch-mariadb", lambda: lacks_bookworm() or lacks_root()),
     (r"not installed", lacks_packages),
 ]
 

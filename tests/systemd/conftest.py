@@ -27,6 +27,7 @@ from nodes import (
     make_services,
     why_impossible,
 )
+from nodes.mariadb import NEWER  # noqa: E402
 
 #: Each of these files has machines of its own; the tests of all others share a cluster. In this
 #: order, after those of the shared cluster, which take longest. The README is a single test, and
@@ -179,8 +180,12 @@ def database(database_layers):
 
 
 @pytest.fixture(scope="session")
-def mariadb_layers(tmp_path_factory):
-    return make_mariadb(tmp_path_factory.mktemp("mariadb"))
+def mariadb_layers(request, tmp_path_factory):
+    """A test may ask for "11.8" in place of the version of the distribution."""
+    is_newer = getattr(request, "param", None) == "11.8"
+    if is_newer and not (NEWER / "complete").exists():
+        pytest.skip("scripts/fetch-mariadb has not run")
+    return make_mariadb(tmp_path_factory.mktemp("mariadb"), is_newer)
 
 
 @pytest.fixture

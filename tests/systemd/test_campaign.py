@@ -52,6 +52,9 @@ def test_the_oracle_notices_two_primaries(database):
     assert "two primaries acknowledged" in cluster.ledger.violations(alpha)[-1]
 
 
+@pytest.mark.parametrize(
+    "mariadb_layers", ["installed", pytest.param("11.8", marks=pytest.mark.long)], indirect=True
+)
 def test_mariadb_loses_no_acknowledged_commit_in_random_faults(mariadb):
     cluster = mariadb.boot().seed()
     MariaCampaign(cluster, cluster.ledger, ROLE, ADDRESS, rejoin=5).run(*wishes(faults=5))
