@@ -28,6 +28,11 @@ def position(*texts: str) -> int:
     return sum(number for _, _, number in latest(*texts))
 
 
+def includes(state: str, *texts: str) -> bool:
+    """Whether a server with this gtid_binlog_state has all of these transactions."""
+    return all(contains(parse(state), each) for each in parse(",".join(texts)))
+
+
 def contains(state: list[Gtid], gtid: Gtid) -> bool:
     """Whether a server with this gtid_binlog_state has the transaction, and so all before it."""
     return any(each[:2] == gtid[:2] and each[2] >= gtid[2] for each in state)

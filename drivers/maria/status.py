@@ -31,12 +31,17 @@ def confirmed(server: "Server", node: str) -> "int | None":
     from maria import access, gtid
 
     try:
-        state = access.peer(server, node, PEER_ANSWER).row("SHOW SLAVE STATUS")
+        replica = access.peer(server, node, PEER_ANSWER)
+        state, history = replica.row("SHOW SLAVE STATUS"), replica.value("@@gtid_binlog_state")
     except Failure:
         return None
     if state.get("Slave_IO_Running") != "Yes" or not state["Master_Log_File"]:
         return None
-    is_ours = state["Master_Server_Id"] == server.sql.value("@@global.server_id")
+    # After RESET MASTER or DELETE_DOMAIN_ID, its numbers stand for other transactions than ours.
+    own = server.sql.variables("server_id", "gtid_binlog_state")
+    is_ours = state["Master_Server_Id"] == own["server_id"] and gtid.includes(
+        own["gtid_binlog_state"], history, state["Gtid_IO_Pos"]
+    )
     return gtid.position(state["Gtid_IO_Pos"]) if is_ours else None
 
 

@@ -9,7 +9,7 @@ import os
 
 import driver
 from driver import Failure
-from maria import access, donor, layout
+from maria import access, donor, gtid, layout
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -103,10 +103,14 @@ def setting_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
 
 def differences(server: "Server", node: str) -> list[str]:
     """A primary that does not answer is no matter for this module."""
+    history = server.sql.value("@@gtid_binlog_state")
     try:
-        theirs = access.peer(server, node, ANSWER).variables("version", *ALIKE)
+        theirs = access.peer(server, node, ANSWER).variables("version", "gtid_binlog_state", *ALIKE)
     except Failure:
         return []
+    if not gtid.includes(theirs["gtid_binlog_state"], history):
+        server.sql.run("STOP SLAVE IO_THREAD")  # the next `follow` decides whether it has diverged
+        return ["the primary has forgotten transactions, as after RESET MASTER"]
     own = server.sql.variables("version", *ALIKE)
     releases = [[int(part) for part in each["version"].split(".")[:2]] for each in (own, theirs)]
     found = ["its MariaDB is older than the primary's: upgrade it"] * (releases[0] < releases[1])
