@@ -55,6 +55,8 @@ def create(server: Server) -> None:
     relay.apply_rest(server, is_promotion=True)
     # With a first transaction, no copy has the empty position, which fits any history.
     server.sql.run("SET sql_log_bin = 1", "FLUSH PRIVILEGES")
+    # What a former replica has left there is in no binary log, so no copy could ever reach it.
+    server.sql.run("SET sql_log_bin = 0", "SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos")
     server.stop()
     server.mark()
     for name in (layout.DIVERGED, layout.ALTERED):
