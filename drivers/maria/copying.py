@@ -321,6 +321,7 @@ def rebuild(server: Server) -> None:
     adapt(server, facts, lock)
     set_position(server, position, facts["state"])
     discard(server.own(OLD))
+    driver.remove(server.own(layout.WRITER))
     server.mark()
     for path in (server.file(UNFINISHED), server.own(maintenance.SAVED)):
         driver.remove(path)

@@ -39,10 +39,11 @@ LOGIN = "login.cnf"  # an option file with the driver's local account
 WRITTEN_TO = "it was written to as a replica: let only administrators have READ_ONLY ADMIN"
 STARTED_BY_HAND = "its server was started without failoverd, and may have been written to"
 #: The errors of an SQL thread that show that the copy differs from the primary: a database, table,
-#: column, key or row is there or is missing, a column has another type, or a GTID is in use.
+#: column, key or row is there or is missing, a column has another type, a GTID is in use, or an
+#: XA transaction is there or is missing.
 DIFFERENT_DATA = (
-    "1007 1008 1032 1049 1050 1051 1054 1060 1061 1062 1091 1146 1396 1451 1452 1677 1950".split()
-)
+    "1007 1008 1032 1049 1050 1051 1054 1060 1061 1062 1091 1146 1396 1451 1452 1677 1950 1397 1440"
+).split()
 
 #: With these, a commit waits for the replica before anybody sees it, and never gives up.
 SEMI_SYNC = {

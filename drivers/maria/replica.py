@@ -74,6 +74,13 @@ def is_receiving(state: dict[str, str]) -> bool:
     return state.get("Slave_IO_Running") == "Yes" and bool(state["Master_Log_File"])
 
 
+def doubtful_xa(server: Server) -> "str | None":
+    """A recovery leaves a transaction prepared even if the binary log has its XA COMMIT."""
+    if driver.read(server.own(layout.WRITER)) and server.sql.rows("XA RECOVER"):
+        return "it has crashed with a prepared XA transaction, whose outcome it may have lost"
+    return None
+
+
 def obstacle(server: Server, primary: Connection) -> "str | None":
     """Why the copy cannot follow. A server that is not yet promoted may have more to apply."""
     if not until(lambda: primary.value("@@read_only") in ("0", "OFF"), ANSWER):
@@ -82,7 +89,7 @@ def obstacle(server: Server, primary: Connection) -> "str | None":
     applied = relay.Applied(server)
     extra = [each for each in applied.latest + applied.state if not gtid.contains(theirs, each)]
     if not extra:
-        return driver.read(server.file(layout.ALTERED))
+        return driver.read(server.file(layout.ALTERED)) or doubtful_xa(server)
     reason = f"it has the transaction {gtid.join(extra[:1])}, which the primary lacks"
     if any(str(each[1]) != driver.read(server.own(layout.WRITER)) for each in extra):
         raise relay.Mismatch(reason)  # it is no commit that waited, so it has to be kept
@@ -139,3 +146,4 @@ def follow(server: Server) -> None:
         driver.write(server.file(layout.DIVERGED), reason)
     else:
         driver.remove(server.file(layout.DIVERGED))
+        driver.remove(server.own(layout.WRITER))
