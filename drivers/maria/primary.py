@@ -58,7 +58,7 @@ def promote(server: Server) -> None:
 
 def checkpoint(server: Server) -> None:
     """Lets the replica apply its backlog now, or the clients would have to wait for that."""
-    from maria import access, gtid
+    from maria import access, relay
 
     if not (node := driver.read(server.own(layout.WAITING))):
         return
@@ -66,7 +66,7 @@ def checkpoint(server: Server) -> None:
     try:
         replica = access.peer(server, node, ANSWER)
         while replica.value(f"MASTER_GTID_WAIT('{written}', {LAST_WRITES})") != "0":
-            if mark == (mark := gtid.position(replica.value("@@gtid_slave_pos"))):
+            if mark == (mark := relay.work_done(replica)):
                 return  # its promotion removes what holds it up
             driver.progress(mark)
     except Failure as failure:

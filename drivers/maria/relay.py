@@ -20,6 +20,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from maria.client import Connection
     from maria.server import Server
 
 #: The header of an event has its type and its length. Its last four bytes are a checksum.
@@ -138,11 +139,11 @@ def resume(server: "Server", is_promotion: bool) -> None:
     )
 
 
-def work_done(server: "Server") -> str:
+def work_done(sql: "Connection") -> str:
     """It changes while the server applies, also within a large transaction."""
-    rows = server.sql.counters("Handler_")
+    rows = sql.counters("Handler_")
     changed = sum(int(rows[name]) for name in ("write", "update", "delete"))
-    return f"{changed}-{server.sql.counters('Innodb_data_written')['']}"
+    return f"{changed}-{sql.counters('Innodb_data_written')['']}"
 
 
 def await_applied(server: "Server", target: list[gtid.Gtid], is_promotion: bool) -> None:
@@ -159,7 +160,7 @@ def await_applied(server: "Server", target: list[gtid.Gtid], is_promotion: bool)
             raise Failure(f"the SQL thread has stopped: {state.get('Last_SQL_Error')}")
         if server.sql.value(f"MASTER_GTID_WAIT('{gtid.join(missing)}', {STEP})") == "0":
             return
-        if is_promotion and mark != (mark := work_done(server)):
+        if is_promotion and mark != (mark := work_done(server.sql)):
             driver.progress(mark)
         if is_promotion and time.monotonic() > began_at + BLOCKED:
             access.end_clients(server)
