@@ -64,6 +64,7 @@ REQUIRED = {
     "binlog_format": "ROW",
     "binlog_checksum": "CRC32",
     "gtid_strict_mode": "1",
+    "replicate_events_marked_for_skip": "REPLICATE",
     "relay_log": RELAY,
     "relay_log_index": RELAY + ".index",
     "relay_log_recovery": "0",

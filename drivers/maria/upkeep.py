@@ -30,6 +30,10 @@ FILTERS = (
     "replicate_do_db replicate_do_table replicate_ignore_db replicate_ignore_table"
     " replicate_rewrite_db replicate_wild_do_table replicate_wild_ignore_table"
 ).split()
+#: The filters that CHANGE MASTER sets, as SHOW SLAVE STATUS names them.
+SOURCE_FILTERS = "Replicate_Do_Domain_Ids Replicate_Ignore_Domain_Ids Replicate_Ignore_Server_Ids"
+#: Unless it is REPLICATE, any client can hide its commits from the replica.
+SKIPPING = "replicate_events_marked_for_skip"
 #: The driver sets them at each start. status.py watches those that decide about acknowledgements.
 EXPECTED = {"binlog_format": "ROW", "gtid_strict_mode": "ON"}
 #: If one of them differs, clients notice a move.
@@ -86,8 +90,10 @@ def session_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
 
 
 def setting_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
-    now = server.sql.variables(*EXPECTED, *FILTERS, "event_scheduler")
-    for name in filter(now.get, FILTERS):
+    now = server.sql.variables(*EXPECTED, *FILTERS, SKIPPING, "event_scheduler")
+    source = server.sql.row("SHOW SLAVE STATUS")
+    filters = [*filter(now.get, FILTERS), *filter(source.get, SOURCE_FILTERS.split())]
+    for name in filters + [SKIPPING] * (now[SKIPPING] != "REPLICATE"):
         if not is_primary:  # it has acknowledged commits, and thrown them away
             driver.write(server.file(layout.DIVERGED), f"{name} was set, so it may lack commits")
         yield f"a replica with a filter loses commits: clear {name}"

@@ -90,3 +90,17 @@ def test_a_move_waits_while_the_replica_applies_one_long_transaction(pair):
     alpha.sql("INSERT INTO words SELECT seq FROM seq_1_to_50")
     alpha.run("checkpoint")
     assert len(beta.words()) == 50
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        "CHANGE MASTER TO ignore_domain_ids = (0)",
+        "SET GLOBAL replicate_events_marked_for_skip = FILTER_ON_SLAVE",
+    ],
+)
+def test_a_replica_that_filters_by_other_means_than_names_has_diverged(pair, change):
+    alpha, beta = pair
+    beta.sql("STOP SLAVE", change, "START SLAVE")
+    alpha.sql("SET skip_replication = 1", "INSERT INTO words VALUES ('dropped')", user="app")
+    assert "may lack commits" in beta.reaches("diverged")["detail"]
