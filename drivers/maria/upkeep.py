@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 PERIOD, COMPARE_EVERY, ANSWER = 5, 30, 0.25
 #: Seconds for which a lock may hold up writes without a warning.
 LOCK_WAIT = 3
+#: With less room than this, a disk counts as full.
+SPARE_BYTES = 16 << 20
 SYSTEM_DATABASES = ("mysql", "sys", "performance_schema", "lost+found", layout.OWN)
 #: The engines without transactions, by the ending of a file of their tables.
 ENGINES = {".MYI": "MyISAM", ".MAI": "Aria", ".CSV": "CSV", ".ARZ": "ARCHIVE"}
@@ -75,6 +77,15 @@ def copy_warnings(server: "Server") -> "Iterator[str]":
         if not os.path.exists(os.path.join(server.data, name)):
             yield "a binary log was deleted by hand: use PURGE BINARY LOGS to mend their index"
             return
+
+
+def disk_warnings(server: "Server") -> "Iterator[str]":
+    """A server that cannot write a log neither fails nor ends: it waits for room."""
+    logs = os.path.dirname(os.path.join(server.data, server.sql.value("@@log_bin_basename")))
+    for directory in server.data, os.path.normpath(logs):
+        disk = os.statvfs(directory)
+        if disk.f_bavail * disk.f_frsize < SPARE_BYTES:
+            yield f"commits hang on a full disk: free space in {directory}"
 
 
 def session_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
@@ -154,6 +165,7 @@ class Upkeep:
         if follows and server.is_due("compare", COMPARE_EVERY if not self.differences else 0):
             self.differences = differences(server, follows)
         return [
+            *disk_warnings(server),
             *setting_warnings(server, is_primary),
             *session_warnings(server, is_primary),
             *([*self.table_warnings(server), *copy_warnings(server)] if is_primary else []),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The driver for MariaDB is not misled by GTIDs that were reset, left over or only half true."""
+"""The driver for MariaDB is not misled by a server whose GTIDs or health are only half true."""
 
 import pytest
 from mariadb_nodes import (  # noqa: F401 (fixtures)
@@ -104,3 +104,14 @@ def test_a_replica_that_filters_by_other_means_than_names_has_diverged(pair, cha
     beta.sql("STOP SLAVE", change, "START SLAVE")
     alpha.sql("SET skip_replication = 1", "INSERT INTO words VALUES ('dropped')", user="app")
     assert "may lack commits" in beta.reaches("diverged")["detail"]
+
+
+def test_a_full_disk_is_named(make, template):
+    node = make("alpha")
+    node.mount("size=120m")
+    node.take_files(template)
+    node.run("start")
+    node.reaches("replica")
+    assert "detail" not in node.lead()
+    node.fill_disk()
+    assert "full disk" in node.status().get("detail", "")
