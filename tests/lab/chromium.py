@@ -18,6 +18,15 @@ PROGRAM = shutil.which("chromium")
 PATIENCE = 30.0  # s
 
 
+def wait(expression):
+    """Returns a promise of whether the expression becomes true in time."""
+    return f"""new Promise(done => {{
+        const end = Date.now() + {PATIENCE * 800};
+        const look = () => ({expression}) ? done(true) : Date.now() > end ? done(false)
+            : setTimeout(look, 20);
+        look(); }})"""
+
+
 class Page:
     """One tab. Messages are JSON texts with a zero behind each."""
 
@@ -93,11 +102,7 @@ class Page:
 
     def until(self, expression):
         """Waits in the page for what its next events bring."""
-        done = self.value(f"""new Promise(done => {{
-            const end = Date.now() + {PATIENCE * 800};
-            const look = () => ({expression}) ? done(true) : Date.now() > end ? done(false)
-                : setTimeout(look, 20);
-            look(); }})""")
+        done = self.value(wait(expression))
         assert done, f"not in time: {expression}; there is: {self.text()}"
 
     def text(self, selector="body"):
@@ -112,20 +117,13 @@ class Page:
         self.until(f"{self.find(selector)}?.innerText.includes({json.dumps(text)})")
 
     def until_loaded(self, selector):
-        """Waits for a visible element of a document that is still to be loaded. `until` cannot do
-        that, because its script ends with the document in which it began."""
+        """Waits for a visible element of a document that is still to be loaded. A script ends with
+        the document in which it began, so the wait is repeated in each new document."""
         end = time.monotonic() + PATIENCE
-        visible = f"Boolean({self.find(selector)}?.offsetWidth)"
-        while (
-            not self.send("Runtime.evaluate", expression=visible)
-            .get("result", {})
-            .get("result", {})
-            .get("value")
-        ):
-            assert time.monotonic() < end, (
-                f"no {selector} in {self.value('document.body.innerText')}"
-            )
-            time.sleep(0.1)
+        visible = f"{self.find(selector)}?.offsetWidth"
+        while "error" in self.send("Runtime.evaluate", expression=wait(visible), awaitPromise=True):
+            assert time.monotonic() < end, f"no document stays while waiting for {selector}"
+        assert self.value(visible), f"no {selector} in {self.value('document.body.innerText')}"
 
     def click(self, selector, count=1):
         """With the mouse, so that it fails if the element is covered or inert. With a `count` of 2,
