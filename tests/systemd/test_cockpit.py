@@ -14,6 +14,7 @@ from lab.chromium import PROGRAM as CHROMIUM
 from lab.observe import SLOW_PERIOD_US
 from lab.page import ALPHA, WEB, Administrator, add_a_role
 from nodes import UnitCluster, make_base, make_product
+from nodes.base import write
 from nodes.cockpit import USERS, logged_in, make_cockpit, turn_on_administrative_access
 
 pytestmark = pytest.mark.skipif(CHROMIUM is None, reason="chromium is not installed")
@@ -44,8 +45,7 @@ def boot(tmp_path_factory):
         for name in cluster.nodes:
             root = cluster.members[name].directory / "container/upper"
             for file, text in files.items():
-                (root / file).parent.mkdir(parents=True, exist_ok=True)
-                (root / file).write_text(text)
+                write(root, file, text)
             (root / "usr/local/bin/app").chmod(0o755)
         cluster.probe_us = SLOW_PERIOD_US
         cluster.boot()

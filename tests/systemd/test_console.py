@@ -15,6 +15,7 @@ from lab.chromium import browse
 from lab.observe import SLOW_PERIOD_US
 from lab.page import MARKUP, WEB, Administrator
 from nodes import PROGRAM, UnitCluster, make_base, make_product
+from nodes.base import write
 from nodes.cockpit import (
     FRAME,
     PASSWORD,
@@ -48,8 +49,7 @@ def boot(tmp_path_factory):
             files = {"usr/local/bin/app": APP, "etc/last-words": f"{MARKUP}\n"}
             files |= {f"etc/systemd/system/{service}.service": IDLE for service in SERVICES}
             for file, text in files.items():
-                (root / file).parent.mkdir(parents=True, exist_ok=True)
-                (root / file).write_text(text)
+                write(root, file, text)
             (root / "usr/local/bin/app").chmod(0o755)
         cluster.probe_us = SLOW_PERIOD_US
         cluster.boot()
