@@ -7,6 +7,10 @@
     tls        how a node authenticates the other
     access     the accounts, and connections to the other node
     gtid       positions, and whether one history contains another
+    binlog     the transactions in a binary log or relay log
+    retention  relay logs that outlive their deletion by an operator
+    gaps       commits that a replica has skipped
+    canary     servers that were started without the driver
     relay      what a replica has received but not applied
     events     scheduled events
     preflight  what the driver refuses to run

@@ -59,5 +59,5 @@ def create(server: Server) -> None:
     server.sql.run("SET sql_log_bin = 0", "SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos")
     server.stop()
     server.mark()
-    for name in (layout.DIVERGED, layout.ALTERED):
+    for name in (layout.INCOMPLETE, layout.DIVERGED, layout.ALTERED):
         driver.remove(server.file(name))

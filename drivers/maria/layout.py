@@ -18,6 +18,9 @@ if TYPE_CHECKING:
 ID = "failoverd.id"
 DIVERGED = "failoverd.diverged"  # it says why the copy cannot follow
 ALTERED = "failoverd.altered"  # it says why the GTIDs may not describe the data
+INCOMPLETE = "failoverd.incomplete"  # it says why the copy may lack acknowledged commits
+CANARY = "failoverd.canary"  # the path of the canary; see canary.py
+RETAINED = "failoverd.relay."  # the stem of the links; see retention.py
 EVENTS = "failoverd.events"  # see events.py
 RELAY = "failoverd-relay"  # the stem of the relay logs
 RECEIVED = "failoverd.received"  # see relay.py
@@ -34,6 +37,7 @@ ADMITTED = "admitted"  # a digest of the credentials that the running server has
 BINLOG_INDEX = "binlog-index"  # the path of the list of binary logs
 WRITER = "writer"  # the server_id of a primary that may have left unacknowledged commits
 REWOUND = "rewound-binlog"  # the last binary log as it was before the last rewind
+CHECKPOINT = "checkpoint"  # see gaps.py
 LOGIN = "login.cnf"  # an option file with the driver's local account
 
 WRITTEN_TO = "it was written to as a replica: let only administrators have READ_ONLY ADMIN"
@@ -58,6 +62,7 @@ REQUIRED = {
     **SEMI_SYNC,
     **DURABLE,
     "read_only": "1",
+    "transaction_read_only": "1",  # unlike read_only, this also stops root and ALL PRIVILEGES
     "skip_slave_start": "1",
     "event_scheduler": "OFF",
     "log_slave_updates": "1",
@@ -229,6 +234,9 @@ class Layout:
             **usual,
             **({"basedir": param("basedir", "")} if param("basedir") else {}),
             **REQUIRED,
+            "init_slave": "; ".join(
+                filter(None, ["SET tx_read_only = 0", given.get("init_slave")])
+            ),
             "datadir": self.data,
             "socket": self.socket(),
             "port": str(self.port()),

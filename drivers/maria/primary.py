@@ -40,10 +40,35 @@ def begin_new_history(server: Server) -> None:
     driver.remove(server.file(layout.ALTERED))
 
 
-def promote(server: Server) -> None:
-    from maria import access, events, relay
+def finish_replication(server: Server) -> None:
+    """The daemon promotes a copy that is marked as incomplete only with --accept-data-loss."""
+    from maria import gaps, relay
 
-    relay.apply_rest(server, is_promotion=True)
+    is_loss_accepted = server.has(layout.INCOMPLETE)
+    try:
+        relay.apply_rest(server, is_promotion=True)
+    except relay.Mismatch as failure:
+        if not is_loss_accepted:
+            gaps.mark_incomplete(server, str(failure))
+            raise
+        relay.discard(server)
+    driver.remove(server.file(layout.INCOMPLETE))
+
+
+def allow_writes(server: Server) -> None:
+    """A session keeps the tx_read_only with which it began, so the replica's clients reconnect."""
+    from maria import access
+
+    server.sql.run("SET GLOBAL gtid_strict_mode = 1, GLOBAL tx_read_only = 0")
+    if server.sql.value("@@read_only") not in ("0", "OFF") and not server.waiting_commits():
+        access.end_clients(server)
+    server.sql.run("SET GLOBAL read_only = 0")
+
+
+def promote(server: Server) -> None:
+    from maria import access, events
+
+    finish_replication(server)
     if server.has(layout.ALTERED):
         begin_new_history(server)
     access.admit(server)
@@ -52,7 +77,7 @@ def promote(server: Server) -> None:
     driver.write(server.own(layout.WRITER), server.sql.value("@@global.server_id"))
     driver.write(server.own(layout.PROMOTED), driver.read(server.own(layout.PROCESS), ""))
     wait_for(server)
-    server.sql.run("SET GLOBAL gtid_strict_mode = 1", "SET GLOBAL read_only = 0")
+    allow_writes(server)
     events.resume(server)
 
 
@@ -82,7 +107,7 @@ def end_writes(server: Server) -> None:
 
     donor.end(server)
     was_primary = server.may_be_writable()
-    server.sql.run("SET GLOBAL event_scheduler = OFF", seconds=LAST_WRITES)
+    server.sql.run("SET GLOBAL tx_read_only = 1, GLOBAL event_scheduler = OFF", seconds=LAST_WRITES)
     server.sql.run("SET GLOBAL read_only = 1", seconds=LAST_WRITES)
     if not until(lambda: not server.waiting_commits(), LAST_WRITES):
         raise Failure("commits still wait for the replica")

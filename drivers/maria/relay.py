@@ -2,34 +2,23 @@
 """What a replica has received, and so acknowledged, but not yet applied.
 
 A replica that uses GTIDs deletes its relay logs when it starts with both of its threads stopped, as
-after any restart. So the driver reads those logs itself, and has the server apply them by file and
-offset. It needs neither master.info nor relay-log.info for that, which the server does not sync.
+after any restart. So the driver retains those logs, reads them itself, and has the server apply
+them by file and offset. That needs neither master.info nor relay-log.info, which the server does
+not sync.
 """
 
-import os
-import struct
 import time
-import zlib
 
 import driver
 from driver import Failure
-from maria import access, gtid, layout
+from maria import access, binlog, gaps, gtid, layout, retention
 from maria.client import literal
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from maria.client import Connection
     from maria.server import Server
 
-#: The header of an event has its type and its length. Its last four bytes are a checksum.
-HEADER, MAGIC_BYTES, CHECKSUM_BYTES = struct.Struct("<4xBII6x"), 4, 4
-GTID_BODY = struct.Struct("<QIB")
-# Types of events.
-QUERY, XID, XA_PREPARE, GTID, COMPRESSED_QUERY = 2, 16, 38, 162, 165
-#: The flag of a transaction that is one statement, such as a change of the schema.
-STANDALONE = 1
 # Seconds.
 STEP, BLOCKED, STOPPING = 0.25, 0.5, 30
 
@@ -38,50 +27,13 @@ class Mismatch(Failure):
     """The copy differs from the primary by more than commits that were never acknowledged."""
 
 
-def is_last(kind: int, event: bytes, flags: int) -> bool:
-    """Whether the event ends its transaction, and was written in full."""
-    content = event[:-CHECKSUM_BYTES]
-    ends = kind in (XID, XA_PREPARE) or flags & STANDALONE
-    return bool(ends or content.endswith((b"\0COMMIT", b"\0ROLLBACK"))) and (
-        zlib.crc32(content) == int.from_bytes(event[-CHECKSUM_BYTES:], "little")
-    )
-
-
-def events(path: str) -> "Iterator[tuple[int, int, int, bytes]]":
-    """The offset, type, server_id and bytes of each event that may begin or end a transaction."""
-    with open(path, "rb") as file:
-        content, offset = file.read(), MAGIC_BYTES
-    while offset + HEADER.size <= len(content):
-        kind, origin, length = HEADER.unpack_from(content, offset)
-        if length < HEADER.size or offset + length > len(content):
-            return  # a crash has torn it
-        if kind in (QUERY, XID, XA_PREPARE, GTID, COMPRESSED_QUERY):
-            yield offset, kind, origin, content[offset : offset + length]
-        offset += length
-
-
-def transactions(server: "Server") -> "Iterator[tuple[gtid.Gtid, str, int]]":
-    """Each whole transaction in the relay logs, with the file and offset of its beginning."""
-    begun, flags = None, 0
-    for name in driver.read(server.file(layout.RELAY + ".index"), "").split():
-        if not os.path.exists(path := os.path.join(server.data, name)):
-            continue  # the server was deleting it
-        for offset, kind, origin, event in events(path):
-            if kind == GTID and len(event) >= HEADER.size + GTID_BODY.size:
-                number, domain, flags = GTID_BODY.unpack_from(event, HEADER.size)
-                begun = (domain, origin, number), os.path.basename(name), offset
-            elif begun and is_last(kind, event, flags):
-                yield begun
-                begun = None
-
-
 def noted(server: "Server") -> str:
     return driver.read(server.file(layout.RECEIVED), "")
 
 
 def note(server: "Server", known: str = "") -> None:
     """Notes the last GTIDs that were received, which a server forgets with its connection."""
-    last = {each[0]: each for each, _, _ in transactions(server)}
+    last = {each.gtid[0]: each.gtid for each in binlog.transactions(retention.update(server))}
     if received := gtid.latest(gtid.join(list(last.values())), noted(server), known):
         driver.write(server.file(layout.RECEIVED), gtid.join(received))
 
@@ -103,6 +55,15 @@ class Applied:
         return any(each[0] == wanted[0] and each[2] >= wanted[2] for each in self.latest)
 
 
+def has_lost_logs(server: "Server") -> bool:
+    """Whether the server has deleted relay logs that it has yet to apply. They are retained."""
+    if not retention.prune(server, lambda wanted: Applied(server).has(wanted)):
+        return False
+    if all(map(Applied(server).has, gtid.parse(noted(server)))):
+        note(server)
+    return True
+
+
 def stop_receiving(server: "Server") -> dict[str, str]:
     """Returns the state of the replication after that."""
     if (state := server.sql.row("SHOW SLAVE STATUS")).get("Slave_IO_Running", "No") == "No":
@@ -120,23 +81,58 @@ def stop_waiting(server: "Server") -> None:
     server.sql.run("SET GLOBAL rpl_semi_sync_master_enabled = 0")
 
 
-def resume(server: "Server", is_promotion: bool) -> None:
-    """Starts the SQL thread at the first transaction that the server lacks."""
+def start_threads(server: "Server", statement: str, may_be_parallel: bool) -> None:
+    """The SQL thread inherits tx_read_only, and init_slave turns that off. The threads of parallel
+    replication do not run init_slave, so the setting has to be off while they are created."""
+    gaps.expect_start(server)
+    if server.sql.value("@@slave_parallel_threads") == "0":
+        return server.sql.run(statement)
+    mode = server.settings().get("slave_parallel_mode", "optimistic") if may_be_parallel else "none"
+    server.sql.run(f"SET GLOBAL slave_parallel_mode = {literal(mode)}")
+    try:
+        server.sql.run("SET GLOBAL tx_read_only = 0", statement)
+    finally:
+        server.sql.run("SET GLOBAL tx_read_only = 1")
+
+
+def next_batch(server: "Server", applied: Applied) -> list[binlog.Transaction]:
+    """The retained transactions from the first that the server lacks. They end before any that was
+    received a second time, after the relay logs had been deleted."""
+    batch: list[binlog.Transaction] = []
+    numbers: dict[int, int] = {}
+    for each in binlog.transactions(retention.update(server)):
+        domain, _, number = each.gtid
+        if number <= numbers.get(domain, 0):
+            break
+        if batch or not applied.has(each.gtid):
+            batch.append(each)
+            numbers[domain] = number
+    return batch
+
+
+def resume(server: "Server", is_promotion: bool) -> list[gtid.Gtid]:
+    """Starts the SQL thread at the first transaction that the server lacks. Returns the last GTIDs
+    that it will apply."""
+    server.sql.run("STOP SLAVE", seconds=STOPPING)
     applied = Applied(server)
-    first = next((each for each in transactions(server) if not applied.has(each[0])), None)
-    if not first:
+    if not (batch := next_batch(server, applied)):
         raise Mismatch("its relay log has lost transactions that it had acknowledged")
-    if applied.has_number_of(first[0]):
+    if applied.has_number_of(batch[0].gtid):
         if not is_promotion:
             raise Mismatch(layout.WRITTEN_TO)
         driver.write(server.file(layout.ALTERED), layout.WRITTEN_TO)
     stop_waiting(server)
+    server.sql.run("RESET SLAVE ALL", seconds=STOPPING)
+    links = retention.links(server)
+    wanted = links[links.index(batch[0].first) : links.index(batch[-1].last) + 1]
+    first = retention.restore(server, wanted)
     server.sql.run(
         f"SET GLOBAL gtid_strict_mode = {int(not server.has(layout.ALTERED))}",
         "CHANGE MASTER TO master_host = 'nobody.invalid', master_use_gtid = no,"
-        f" relay_log_file = {literal(first[1])}, relay_log_pos = {first[2]}",
-        "START SLAVE SQL_THREAD",
+        f" relay_log_file = {literal(first)}, relay_log_pos = {batch[0].offset}",
     )
+    start_threads(server, "START SLAVE SQL_THREAD", may_be_parallel=False)
+    return list({each.gtid[0]: each.gtid for each in batch}.values())
 
 
 def work_done(sql: "Connection") -> str:
@@ -147,7 +143,8 @@ def work_done(sql: "Connection") -> str:
 
 
 def await_applied(server: "Server", target: list[gtid.Gtid], is_promotion: bool) -> None:
-    """A promotion does not wait for readers, whose locks may hold the SQL thread up for ever."""
+    """Returns early if an operator stops the SQL thread or deletes its logs. A promotion does not
+    wait for readers, whose locks may hold the SQL thread up forever."""
     mark, began_at = "", time.monotonic()
     while True:
         state = server.sql.row("SHOW SLAVE STATUS")
@@ -157,8 +154,12 @@ def await_applied(server: "Server", target: list[gtid.Gtid], is_promotion: bool)
         if state.get("Slave_SQL_Running") != "Yes":
             if state.get("Last_SQL_Errno") in layout.DIFFERENT_DATA:
                 raise Mismatch(f"it cannot apply a transaction: {state['Last_SQL_Error']}")
-            raise Failure(f"the SQL thread has stopped: {state.get('Last_SQL_Error')}")
+            if state.get("Last_SQL_Error"):
+                raise Failure(f"the SQL thread has stopped: {state['Last_SQL_Error']}")
+            return
         if server.sql.value(f"MASTER_GTID_WAIT('{gtid.join(missing)}', {STEP})") == "0":
+            return
+        if state["Slave_IO_Running"] != "No":
             return
         if is_promotion and mark != (mark := work_done(server.sql)):
             driver.progress(mark)
@@ -166,19 +167,38 @@ def await_applied(server: "Server", target: list[gtid.Gtid], is_promotion: bool)
             access.end_clients(server)
 
 
-def apply_rest(server: "Server", is_promotion: bool = False) -> None:
-    """Ends the replication. The relay logs are deleted only when all in them is applied."""
-    state = stop_receiving(server)
-    received = state.get("Gtid_IO_Pos", "") if state.get("Using_Gtid") != "No" else ""
-    is_applying = state.get("Slave_SQL_Running") == "Yes"
-    if state and not is_applying:
-        note(server, received)
-    target = gtid.latest(received, noted(server))
-    if not all(map(Applied(server).has, target)):
-        if not is_applying:
-            resume(server, is_promotion)
-        await_applied(server, target, is_promotion)
-    if state or target:
+def check_gaps(server: "Server") -> None:
+    if reason := gaps.check(server):
+        raise Mismatch(reason)
+
+
+def discard(server: "Server") -> None:
+    """Ends the replication, and deletes the relay logs with whatever is still in them."""
+    if server.sql.row("SHOW SLAVE STATUS") or noted(server):
         server.sql.run("STOP SLAVE", "RESET SLAVE ALL", seconds=STOPPING)
+    retention.clear(server)
+    gaps.forget(server)
     for path in (server.file(layout.RECEIVED), server.own(layout.FOLLOWING)):
         driver.remove(path)
+
+
+def apply_rest(server: "Server", is_promotion: bool = False) -> None:
+    """Ends the replication. The relay logs are deleted only when all in them is applied."""
+    target: list[gtid.Gtid] = []
+    while True:
+        state = stop_receiving(server)
+        check_gaps(server)
+        received = state.get("Gtid_IO_Pos", "") if state.get("Using_Gtid") != "No" else ""
+        is_applying = not has_lost_logs(server) and state.get("Slave_SQL_Running") == "Yes"
+        # After a batch, the SQL thread still runs, but has no further logs.
+        if is_applying := is_applying and state["Using_Gtid"] != "No":
+            target = gtid.latest(received, noted(server), gtid.join(target))
+        else:
+            note(server, ",".join([received, gtid.join(target)]))
+            target = gtid.parse(noted(server))
+        if all(map(Applied(server).has, target)):
+            return discard(server)
+        goal = gtid.parse(received) if is_applying else []
+        if all(map(Applied(server).has, goal)):
+            goal = resume(server, is_promotion)
+        await_applied(server, goal, is_promotion)

@@ -102,7 +102,8 @@ def receive(server: Server, node: str, address: str) -> "str | None":
     relay.stop_waiting(server)
     server.sql.run(
         "SET GLOBAL rpl_semi_sync_slave_enabled = 1, GLOBAL gtid_strict_mode = 1,"
-        " GLOBAL event_scheduler = OFF, " + layout.assignments(layout.DURABLE),
+        " GLOBAL tx_read_only = 1, GLOBAL event_scheduler = OFF, "
+        + layout.assignments(layout.DURABLE),
         f"SET GLOBAL gtid_slave_pos = '{gtid.join(relay.Applied(server).latest)}'",
         f"""CHANGE MASTER TO master_host = {literal(address)}, master_port = {server.extra_port()},
             master_user = '{access.USER}', master_password = '{access.password()}',
@@ -110,8 +111,8 @@ def receive(server: Server, node: str, address: str) -> "str | None":
             master_delay = 0, master_ssl = {verified:d},
             master_ssl_verify_server_cert = {verified:d},
             master_ssl_ca = {literal(tls.authority(server) if verified else "")}""",
-        "START SLAVE",
     )
+    relay.start_threads(server, "START SLAVE", may_be_parallel=True)
     driver.write(server.own(layout.FOLLOWING), following(node))
     state: dict[str, str] = {}
 

@@ -187,7 +187,7 @@ class Server(layout.Layout):
         theirs = self.settings().get("init_file")
         driver.write(
             self.own("init.sql"),
-            "SET sql_log_bin = 0;\n"
+            "SET sql_log_bin = 0, tx_read_only = 0;\n"
             f"CREATE OR REPLACE USER {USER}@localhost IDENTIFIED BY '{password}'"
             " PASSWORD EXPIRE NEVER;\n"
             f"GRANT {RIGHTS} ON *.* TO {USER}@localhost WITH GRANT OPTION;\n"
@@ -196,11 +196,12 @@ class Server(layout.Layout):
         return self.own("init.sql")
 
     def command(self, more: "Mapping[str, str]") -> list[str]:
-        from maria import tls
+        from maria import canary, tls
 
         settings = {
             **self.required(),
             **tls.provide(self),
+            **canary.renew(self),
             "server_id": str(int.from_bytes(os.urandom(4), sys.byteorder) | 1 << 16),
             "init_file": self.write_init_file(),
             **more,

@@ -14,10 +14,11 @@ if TYPE_CHECKING:
 
 CLIENTS = "Rpl_semi_sync_master_clients"
 AWAITS_ACK = "Waiting for semi-sync ACK from slave"
+AWAITS_SPACE = "Waiting for someone to free space"
 # Seconds.
 PEER_ANSWER, APPLY_LAG = 1, 30
 SAFE = {**layout.SEMI_SYNC, **layout.DURABLE}
-VARIABLES = ("read_only", "server_id", "gtid_binlog_pos", "gtid_slave_pos", *SAFE)
+VARIABLES = ("read_only", "tx_read_only", "server_id", "gtid_binlog_pos", "gtid_slave_pos", *SAFE)
 
 
 def unsafe(variables: dict[str, str], wanted: dict[str, str]) -> "str | None":
@@ -123,10 +124,13 @@ def hindrance(state: dict[str, str]) -> "str | None":
 
 
 def of_replica(server: "Server") -> "Facts":
-    from maria import gtid, relay
+    from maria import gaps, gtid, relay
 
     variables, state = server.sql.variables(*VARIABLES), server.sql.row("SHOW SLAVE STATUS")
     logged, replicated = variables["gtid_binlog_pos"], variables["gtid_slave_pos"]
+    if reason := gaps.check(server, logged) or driver.read(server.file(layout.INCOMPLETE)):
+        return {"state": "diverged", "position": 0, "detail": reason}
+    has_lost_logs = relay.has_lost_logs(server)
     received = state.get("Gtid_IO_Pos", "") if state.get("Using_Gtid") != "No" else ""
     facts: Facts = {
         "state": "replica",
@@ -136,12 +140,12 @@ def of_replica(server: "Server") -> "Facts":
     own = [each for each in gtid.parse(logged) if each[1] == int(variables["server_id"])]
     if reason := driver.read(server.file(layout.DIVERGED)):
         return {**facts, "state": "diverged", "detail": reason}
-    if not (node := followed(server, state)):
+    if has_lost_logs or not (node := followed(server, state)):
         return {**facts, "detail": state.get("Last_IO_Error") or None}
     if not set(own) <= set(gtid.parse(replicated)) or state["Last_SQL_Errno"] != "0":
         # `follow` tries again, and decides whether the copy has diverged.
         return {**facts, "detail": state["Last_SQL_Error"] or layout.WRITTEN_TO}
-    if problem := unsafe(variables, layout.DURABLE):
+    if problem := unsafe(variables, {**layout.DURABLE, "tx_read_only": "1"}):
         return {**facts, "detail": problem}
     return {**facts, "follows": node, "detail": hindrance(state)}
 
@@ -174,6 +178,23 @@ def warnings(server: "Server", facts: "Facts") -> list[str]:
     return upkeep.findings(server, facts["state"] == "primary", follows)
 
 
+def check_disk(server: "Server", facts: "Facts") -> "Facts":
+    """A server that cannot write a log does not fail by itself: it waits for free space. Raises
+    Failure if commits wait for that and a replica could take over."""
+    from maria import upkeep
+
+    if not (directory := upkeep.full_directory(server)):
+        return {}
+    if any(key.startswith("replica.") for key in facts) and any(
+        each["State"] == AWAITS_SPACE for each in server.sql.rows("SHOW PROCESSLIST")
+    ):
+        raise Failure(f"commits hang because the disk is full: free space in {directory}")
+    return {
+        "ready": "no",
+        "detail": f"writes fail or hang on a full disk: free space in {directory}",
+    }
+
+
 def of_running(server: "Server") -> "Facts":
     if not server.is_open():
         if server.may_be_writable():
@@ -181,9 +202,12 @@ def of_running(server: "Server") -> "Facts":
         return {"state": "starting"}
     is_writable = server.sql.value("@@read_only") in ("0", "OFF")
     facts = of_primary(server) if is_writable else of_replica(server)
-    details = (facts.get("detail"), keep_up(server, facts).get("detail"), *warnings(server, facts))
+    disk = check_disk(server, facts)
+    details = [each.get("detail") for each in (disk, facts, keep_up(server, facts))]
+    details += warnings(server, facts)
     return {
         **facts,
+        **disk,
         "resident": "yes",
         "detail": "; ".join(map(str, filter(None, details))) or None,
     }

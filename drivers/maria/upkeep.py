@@ -9,7 +9,7 @@ import os
 
 import driver
 from driver import Failure
-from maria import access, donor, gtid, layout
+from maria import access, donor, gaps, gtid, layout
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -28,14 +28,6 @@ SYSTEM_DATABASES = ("mysql", "sys", "performance_schema", "lost+found", layout.O
 ENGINES = {".MYI": "MyISAM", ".MAI": "Aria", ".CSV": "CSV", ".ARZ": "ARCHIVE"}
 #: A MEMORY table has only its definition, which begins with these bytes and this fourth one.
 DEFINITION, MEMORY = b"\xfe\x01", b"\x06"
-FILTERS = (
-    "replicate_do_db replicate_do_table replicate_ignore_db replicate_ignore_table"
-    " replicate_rewrite_db replicate_wild_do_table replicate_wild_ignore_table"
-).split()
-#: The filters that CHANGE MASTER sets, as SHOW SLAVE STATUS names them.
-SOURCE_FILTERS = "Replicate_Do_Domain_Ids Replicate_Ignore_Domain_Ids Replicate_Ignore_Server_Ids"
-#: Unless it is REPLICATE, any client can hide its commits from the replica.
-SKIPPING = "replicate_events_marked_for_skip"
 #: The driver sets them at each start. status.py watches those that decide about acknowledgements.
 EXPECTED = {"binlog_format": "ROW", "gtid_strict_mode": "ON"}
 #: If one of them differs, clients notice a move.
@@ -79,13 +71,14 @@ def copy_warnings(server: "Server") -> "Iterator[str]":
             return
 
 
-def disk_warnings(server: "Server") -> "Iterator[str]":
-    """A server that cannot write a log neither fails nor ends: it waits for room."""
-    logs = os.path.dirname(os.path.join(server.data, server.sql.value("@@log_bin_basename")))
-    for directory in server.data, os.path.normpath(logs):
+def full_directory(server: "Server") -> "str | None":
+    """The directory of the data or of the binary log, if its disk is full."""
+    logs = os.path.dirname(os.path.join(server.data, server.settings().get("log_bin", "")))
+    for directory in dict.fromkeys((server.data, os.path.normpath(logs))):
         disk = os.statvfs(directory)
         if disk.f_bavail * disk.f_frsize < SPARE_BYTES:
-            yield f"commits hang on a full disk: free space in {directory}"
+            return directory
+    return None
 
 
 def session_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
@@ -101,12 +94,8 @@ def session_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
 
 
 def setting_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
-    now = server.sql.variables(*EXPECTED, *FILTERS, SKIPPING, "event_scheduler")
-    source = server.sql.row("SHOW SLAVE STATUS")
-    filters = [*filter(now.get, FILTERS), *filter(source.get, SOURCE_FILTERS.split())]
-    for name in filters + [SKIPPING] * (now[SKIPPING] != "REPLICATE"):
-        if not is_primary:  # it has acknowledged commits, and thrown them away
-            driver.write(server.file(layout.DIVERGED), f"{name} was set, so it may lack commits")
+    now = server.sql.variables(*EXPECTED, "event_scheduler")
+    for name in gaps.filters(server):
         yield f"a replica with a filter loses commits: clear {name}"
     for name, value in EXPECTED.items():
         if now[name].replace("1", "ON") != value:
@@ -165,7 +154,6 @@ class Upkeep:
         if follows and server.is_due("compare", COMPARE_EVERY if not self.differences else 0):
             self.differences = differences(server, follows)
         return [
-            *disk_warnings(server),
             *setting_warnings(server, is_primary),
             *session_warnings(server, is_primary),
             *([*self.table_warnings(server), *copy_warnings(server)] if is_primary else []),

@@ -53,8 +53,9 @@ class Node(loopback.Node):
     def configure(self, *lines):
         self.config.write_text("\n".join([self.config.read_text(), *lines, ""]))
 
-    def connect(self, user="admin"):
-        """The account `app` is that of an application, and `admin` has all rights."""
+    def connect(self, user="admin", insists=True):
+        """The account `app` is that of an application. `admin` has all rights, and if it insists,
+        its session overrides the server's tx_read_only."""
         return pymysql.connect(
             host=self.address,
             port=PORT,
@@ -64,6 +65,7 @@ class Node(loopback.Node):
             autocommit=True,
             read_timeout=PATIENCE,
             ssl_disabled=True,
+            init_command="SET tx_read_only = 0" if insists and user == "admin" else None,
         )
 
     def sql(self, *statements, user="admin"):

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The driver for MariaDB is not misled by a server whose GTIDs or health are only half true."""
 
+import concurrent.futures
+
+import pymysql
 import pytest
 from mariadb_nodes import (  # noqa: F401 (fixtures)
     ask,
@@ -115,3 +118,144 @@ def test_a_full_disk_is_named(make, template):
     assert "detail" not in node.lead()
     node.fill_disk()
     assert "full disk" in node.status().get("detail", "")
+
+
+@pytest.mark.parametrize(
+    "commands",
+    [
+        ["RESET SLAVE ALL"],
+        ["START SLAVE"],
+        ["CHANGE MASTER TO master_connect_retry = 5", "START SLAVE"],
+    ],
+)
+@pytest.mark.parametrize("is_restarted", [False, True])
+def test_a_promotion_applies_relay_logs_that_were_deleted_by_hand(pair, commands, is_restarted):
+    alpha, beta = pair
+    beta.sql("STOP SLAVE SQL_THREAD")
+    alpha.write("first")
+    beta.sql("FLUSH LOCAL RELAY LOGS")
+    alpha.write("second")
+    position = beta.status()["position"]
+    alpha.crash()
+    beta.sql("STOP SLAVE", *commands)
+    if is_restarted:
+        beta.crash()
+        beta.run("start")
+        assert beta.reaches("replica")["position"] == position
+    assert beta.lead()["position"] == position
+    assert beta.words() == {"first", "second"}
+
+
+def test_transactions_that_were_received_twice_are_applied_once(pair):
+    alpha, beta = pair
+    beta.sql("STOP SLAVE SQL_THREAD")
+    alpha.write("twice")
+    beta.sql("STOP SLAVE", "START SLAVE IO_THREAD")
+    alpha.write("once")
+    facts = beta.status()
+    assert "follows" not in facts and facts["position"] == alpha.status()["position"]
+    alpha.crash()
+    beta.lead()
+    assert beta.words() == {"twice", "once"}
+
+
+def test_applied_relay_logs_take_no_room(pair):
+    alpha, beta = pair
+    for word in map(str, range(4)):
+        beta.sql("FLUSH LOCAL RELAY LOGS")
+        alpha.write(word)
+        until(lambda word=word: word in beta.words(), "it is applied")
+        assert beta.status()["follows"] == "alpha"
+    links = list(beta.data.glob("failoverd.relay.*"))
+    assert links and all(link.stat().st_nlink == 2 for link in links)
+
+
+@pytest.mark.parametrize("how", ["counter", "position"])
+@pytest.mark.parametrize("verb", ["status", "promote"])
+def test_a_replica_that_has_skipped_a_commit_counts_as_rolled_back(pair, how, verb):
+    """The daemon promotes a copy below the durable position only with --accept-data-loss."""
+    alpha, beta = pair
+    beta.sql("STOP SLAVE SQL_THREAD")
+    alpha.write("skipped")
+    setting = f"gtid_slave_pos = '{alpha.value('@@gtid_binlog_pos')}'"
+    assert int(beta.status()["durable"]) > 0
+    setting = "sql_slave_skip_counter = 1" if how == "counter" else setting
+    beta.sql("STOP SLAVE", f"SET GLOBAL {setting}", "START SLAVE")
+    alpha.write("later")
+    until(lambda: beta.words() == {"later"}, "it skips one commit")
+    if verb == "promote":
+        beta.refuses("promote", "skipped")
+    facts = beta.status()
+    assert (facts["state"], facts["position"]) == ("diverged", "0") and "skipped" in facts["detail"]
+    assert "replica.beta" not in alpha.status()
+    assert int(beta.lead()["position"]) > 0
+
+
+def test_a_backup_that_pauses_the_replica_costs_no_copy(pair):
+    alpha, beta = pair
+    alpha.write("before")
+    beta.sql("STOP SLAVE SQL_THREAD", "FLUSH LOCAL BINARY LOGS")
+    alpha.sql("INSERT INTO words VALUES ('during')", "CREATE TABLE more (a int)")
+    assert beta.status()["follows"] == "alpha"
+    beta.sql("START SLAVE SQL_THREAD")
+    alpha.write("after")
+    until(lambda: len(beta.words()) == 3, "it catches up")
+    assert beta.status()["follows"] == "alpha"
+
+
+def test_a_replica_refuses_the_writes_of_an_account_with_all_rights(pair):
+    alpha, beta = pair
+    early = beta.connect()
+    beta.sql("SET GLOBAL read_only = 0")
+    for statement in "INSERT INTO words VALUES ('lost')", "CREATE TABLE more (a int)":
+        with pytest.raises(pymysql.MySQLError, match="READ ONLY"):
+            ask(beta.connect(insists=False), statement)
+    beta.sql("SET GLOBAL read_only = 1")
+    alpha.run("demote", REASON="move")
+    with pytest.raises(pymysql.MySQLError, match="READ ONLY"):
+        ask(alpha.connect(insists=False), "INSERT INTO words VALUES ('lost')")
+    beta.lead()
+    ask(beta.connect(insists=False), "INSERT INTO words VALUES ('kept')")
+    with pytest.raises(pymysql.OperationalError, match="Lost connection|gone away"):
+        ask(early, "DO 0")  # this session would have stayed read-only
+
+
+@pytest.mark.parametrize("has_crashed", [False, True])
+def test_a_start_by_hand_is_noticed_after_that_server_has_ended(pair, has_crashed):
+    _, beta = pair
+    beta.crash() if has_crashed else beta.run("stop")
+    beta.start_by_hand("--skip-slave-start")
+    beta.sql("INSERT INTO words VALUES ('unlogged')", "SHUTDOWN")
+    until(lambda: not beta.processes(), "the server has ended")
+    beta.run("start")
+    facts = beta.run("follow", PRIMARY="alpha")
+    assert facts["state"] == "diverged" and "without failoverd" in facts["detail"]
+
+
+def test_a_primary_whose_commits_hang_on_a_full_disk_has_failed(make, template):
+    alpha, beta = make("alpha"), make("beta")
+    for node in alpha, beta:
+        node.mount("size=120m")
+        node.take_files(template)
+        node.run("start")
+        node.reaches("replica")
+    alpha.lead(beta)
+    beta.follow(alpha)
+    alpha.fill_disk()
+    assert alpha.status()["ready"] == "no"
+    client = concurrent.futures.ThreadPoolExecutor(1)
+    client.submit(alpha.sql, *(f"INSERT INTO words VALUES ({each})" for each in range(100)))
+    until(lambda: alpha.attempt("status") != 0, "the status fails")
+    assert "disk is full" in alpha.output
+    assert alpha.run("demote", REASON="failure")["state"] != "primary"
+
+
+def test_parallel_replication_applies_on_a_read_only_replica(pair):
+    """After a START SLAVE by hand its threads cannot write, and `follow` starts them again."""
+    alpha, beta = pair
+    beta.sql("STOP SLAVE", "SET GLOBAL slave_parallel_threads = 2", "START SLAVE")
+    alpha.write("first")
+    until(lambda: "follows" not in beta.status(), "the SQL thread stops")
+    beta.follow(alpha)
+    alpha.write("second")
+    until(lambda: beta.words() == {"first", "second"}, "it applies")
