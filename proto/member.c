@@ -106,8 +106,8 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 	m->roles_id = roles_digest(setup);
 	m->random = seed;
 	m->sent.is_short = !setup->members[setup->self].is_node;
-	/* Its numbers start elsewhere each time, so that an old echo cannot be taken for one of
-	 * this process even if the incarnation was lost with the disk. */
+	/* Sequence numbers start at a random value, so that an old echo cannot be mistaken for an
+	 * echo of this process, even if the incarnation was lost with the disk. */
 	m->seq = seed >> 24;
 	m->request_counter = (uint32_t)seed;
 	m->joined_at = INSTANT_NEVER;
@@ -179,7 +179,7 @@ static void heartbeat_update(struct step *step)
 	m->membership.page_due = m->membership.speaks;
 	m->heartbeat_at = step->now;
 	m->next_heartbeat = instant_plus(step->now, pace_in_step(m, step->now));
-	m->page_count = m->next_page_role = 0; /* the pace above went by the last count */
+	m->page_count = m->next_page_role = 0; /* the pace above still used the last page count */
 	m->wake = instant_earlier(m->wake, m->next_heartbeat);
 	step->out->send = true;
 }
@@ -240,7 +240,7 @@ static void update(struct step *step)
 	record_reserve(step);
 	leave_update(step);
 	heartbeat_update(step);
-	/* Their deadlines lay beyond the heartbeat that has just become due. */
+	/* Revisit the skipped roles, whose deadlines lay beyond the heartbeat that is now due. */
 	for (uint8_t r = 0; step->out->send && r < m->role_count; r++)
 		if ((step->skipped >> r & 1) != 0)
 			election_seek(step, r);
@@ -254,7 +254,8 @@ static void leave(struct step *step)
 	step->m->leaving = true;
 }
 
-/* The last word of this incarnation: others must not take silence for an end. */
+/* Reports unfinished releases before this incarnation exits, so that other members do not mistake
+ * its silence for a finished release. */
 static void give_up(struct step *step)
 {
 	for (uint8_t r = 0; r < step->m->role_count; r++)
@@ -266,7 +267,7 @@ static void fitness(struct step *step, const struct event *event)
 	const uint8_t r = event->as.fitness.role;
 	const bool fit = event->as.fitness.fit;
 	struct role *role = &step->m->roles[r];
-	/* To wait for a first answer is normal, and is not logged. */
+	/* Waiting for the first result of a fitness check is normal, and is not logged. */
 	const bool had_lack = !role->resources_fit && !role->is_checking;
 	const bool has_lack = !fit && !event->as.fitness.is_checking;
 	role->is_checking = event->as.fitness.is_checking;

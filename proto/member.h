@@ -40,13 +40,13 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 uint64_t member_use_reserve(struct member *m, const struct durable *durable,
                             const struct kept *kept);
 
-/* Between member_init and the first step: something of the role may run here from `epoch`, although
- * no claim was kept. It is released like a role whose lease has just ended. The setup must list
- * this member for it. */
+/* Reports that a resource of the role may still run here from `epoch`, although no claim was kept.
+ * The role is released as if its lease had just ended. Call it between member_init and the first
+ * step; the setup must list this member for the role. */
 void member_find_remains(struct member *m, uint8_t role, uint64_t epoch, struct instant now);
 
-/* Applies one event. Cannot fail, does not allocate; *out is overwritten. A state that breaks a
- * rule afterwards is named in out->broken, which every caller looks at first. */
+/* Applies one event, and overwrites *out. It cannot fail and does not allocate. If the new state
+ * breaks an invariant, out->broken names the invariant; every caller checks that first. */
 void member_step(struct member *m, const struct event *event, struct effects *out);
 
 /*
@@ -60,36 +60,37 @@ bool member_only_heard(const struct member *m, enum event_kind kind, const struc
 struct instant member_deadline(const struct member *m);
 
 /*
- * Makes the next page of the heartbeat that is due; false: all pages are made. `now` is read from
- * the lease clock before the first page is sent, for it dates every vote that answers it.
+ * Makes the next page of the heartbeat that is due. Returns false once all pages are made. Read
+ * `now` from the lease clock before the first page is sent, because it dates every vote that
+ * answers the page.
  */
 bool member_next_page(struct member *m, struct instant now, struct heartbeat *page);
 
-/* The snapshot to write to disk; returns its write_seq for EVENT_PERSISTED. */
+/* Fills in the snapshot to write to disk, and returns its write_seq for EVENT_PERSISTED. */
 uint64_t member_durable(const struct member *m, struct durable *out);
 
-/* The snapshot for a restart of the process on this boot. */
+/* Fills in the snapshot that is kept for a restart of the process on this boot. */
 void member_keep(const struct member *m, struct kept *out);
 
 /* Changes the timing, as a reload does. Leases and promises in force keep what was declared. */
 void member_set_timing(struct member *m, struct timing timing);
 
-/* This process is about to end for another one that continues: asks for leases of `lease` at least,
- * so that they outlast the change, with the next heartbeat, which is due at the next event. Until
+/* Prepares for replacing this process: asks for leases of at least `lease`, so that they outlast
+ * the change. The request goes out with a heartbeat at the next event, and stays in force until
  * member_set_timing. */
 void member_prolong(struct member *m, struct span lease);
-/* Whether every lease of this member has half of that left and needs no packet gate, an owner has
- * stored its state, and no role is sought, starts or stops here: what is half up when the process
- * ends has failed for the next. */
+/* Returns whether this process can be replaced now: every lease has half of its length left and
+ * needs no packet gate, an owner has stored its state, and no role is being sought, started or
+ * stopped here. The next process would count a half-started role as failed. */
 bool member_may_be_replaced(const struct member *m, struct instant now);
 
-/* What the passive witness is to be asked for; after a step with `ask_witness`. */
+/* Fills in the request for the passive witness. Call it after a step that set `ask_witness`. */
 void member_witness_request(const struct member *m, struct witness_request *out);
 
-/* The roles of setup whose lease here rests on the vote of the passive witness, as a set; members
- * alone are no majority for it. */
+/* Returns the set of setup roles whose lease here rests on the vote of the passive witness, because
+ * the other voters alone are no majority. */
 uint64_t member_needs_witness(const struct member *m);
-/* The holder of the passive witness's vote for the role, as last read; 0: none. */
+/* Returns the holder of the passive witness's vote for the role, as last read, or 0. */
 uint64_t member_witness_holder(const struct member *m, uint8_t witness, uint8_t role);
 
 /*
@@ -102,125 +103,139 @@ uint64_t member_witness_holder(const struct member *m, uint8_t witness, uint8_t 
  * A rebuild is of no use any more when `primary` changes.
  */
 struct copy_order member_copy_order(const struct member *m, uint8_t role, struct instant now);
-/* As in failoverd-driver(7). */
+/* Returns the name of a driver verb, as in failoverd-driver(7). */
 const char *verb_word(enum copy_verb verb);
 
-/* What was heard from each member, for admission. */
+/* Returns the replay windows, which record the pages heard from each member, for admission. */
 const struct replay_window *member_heard(const struct member *m);
 /* Returns the cluster that this member belongs to or is just joining, or CLUSTER_ID_NONE. */
 uint64_t member_cluster_id(const struct member *m);
 
-/* What people want to know; all values as of `now`. */
+/* The views below describe the member's state for display; all values are as of `now`. */
 
 struct path_view {
 	bool heard;
-	struct span age; /* since a page last arrived on it */
+	struct span age; /* the time since a page last arrived on this path */
 	bool has_rtt;
 	struct span rtt;
 	uint8_t loss_in;  /* percent of the peer's pages that did not arrive here */
-	uint8_t loss_out; /* percent of ours that did not arrive there, as the peer says */
+	uint8_t loss_out; /* percent of our pages that did not reach the peer, as it reports */
 };
 
 struct peer_view {
-	bool heard;    /* within a lease */
-	bool fresh;    /* heard, and it hears us: counts as reachable */
-	bool expected; /* not fresh, but this member has only just begun */
+	bool heard;    /* the peer was heard within a lease */
+	bool fresh;    /* the peer is heard and hears us, so it counts as reachable */
+	bool expected; /* the peer is not fresh, but this member has only just started */
 	bool ever;
 	struct span age;
 	uint32_t incarnation;
 	bool paused, relearning, abstaining, leaving;
-	bool stray; /* it runs a resource of a role to which it has no claim */
+	bool stray; /* the peer runs a resource of a role to which it has no claim */
 	bool disarmed;
-	bool disk_fails, witness_refuses; /* while it is heard; see readiness_report */
-	bool lacks_guard;                 /* likewise */
-	struct span quarantine;           /* what is left of it; 0: it is in none */
+	/* as the peer reports while it is heard; see readiness_report */
+	bool disk_fails, witness_refuses;
+	bool lacks_guard;       /* the peer has no guard, as it reports while it is heard */
+	struct span quarantine; /* the time left of the peer's quarantine, or 0 */
 	bool voters_differ, config_differs;
-	bool disbelieved; /* within the last minute it reported numbers that cannot be meant */
-	bool crowds;      /* likewise it claimed more roles than it may that no other member has */
+	bool disbelieved; /* the peer reported implausible numbers within the last minute */
+	/* within the last minute the peer claimed too many roles that no other member has */
+	bool crowds;
 	uint8_t path_count;
 	struct path_view paths[PATHS_MAX];
 };
 
-/* `member` may be this member itself: then fresh, and no paths. */
+/* Fills in the view of a peer. `member` may be this member itself, which is fresh and has no
+ * paths. */
 void member_view_peer(const struct member *m, uint8_t member, struct instant now,
                       struct peer_view *view);
 
 struct vote_view {
-	struct span age;  /* since it arrived */
-	struct span took; /* from the heartbeat that asked for it until then */
+	struct span age;  /* the time since the vote arrived */
+	struct span took; /* the time from the heartbeat that asked for the vote until it arrived */
 };
 
-/* The newest vote of `peer` for this member's claim at `epoch`, as of the last step. False: the
- * peer reports no such vote, or the vote is too old to date. */
+/* Describes the newest vote of `peer` for this member's claim at `epoch`, as of the last step.
+ * Returns false if the peer reports no such vote, or the vote is too old to date. */
 bool member_view_vote(const struct member *m, uint8_t role, uint64_t epoch, uint8_t peer,
                       struct vote_view *view);
 
-/* Whether some member is `expected`: until then the views lack members that are there. */
+/* Returns whether some member is still `expected`. While one is, the views may lack members that
+ * are running. */
 bool member_is_starting(const struct member *m, struct instant now);
 
 struct candidate_view {
 	uint8_t member;
 	bool reachable;
-	bool known; /* it has said something about the role */
+	bool known; /* the candidate has reported on the role */
 	enum unfit unfit;
 	struct constraint constraint; /* with UNFIT_CONSTRAINT, as far as it is known here */
-	enum readiness readiness;     /* to take over if the owner failed now */
-	bool mismatch;                /* its definition of the role differs from ours */
+	/* whether the candidate could take over if the owner failed now */
+	enum readiness readiness;
+	bool mismatch; /* the candidate's definition of the role differs from ours */
 	uint8_t failures;
-	uint16_t penalty;       /* or PENALTY_UNKNOWN */
-	bool failed_known;      /* since when this member has known of the last one: */
-	struct span failed_ago; /* not when it was before the daemon here started */
-	struct span retry_in;   /* what is left of its back-off; 0: nothing, or not known */
+	uint16_t penalty; /* the candidate's probe penalty, or PENALTY_UNKNOWN */
+	/* failed_ago is valid; false if the last failure was before this daemon started */
+	bool failed_known;
+	/* the time since this member learned of the candidate's last failure */
+	struct span failed_ago;
+	struct span retry_in; /* the time left of the candidate's back-off; 0 if none or unknown */
 	enum claim_state claim;
 	enum role_phase phase;
-	bool may_run; /* it is not the owner any more, and could not prove that it is down there */
+	/* the candidate is no longer the owner, and could not prove that the role is down */
+	bool may_run;
 };
 
-/* The owner could hand the role over to it now. A takeover also needs `readiness`. */
+/* Returns whether the owner could hand the role over to this candidate now. A takeover also needs
+ * `readiness`. */
 bool candidate_is_ready(const struct candidate_view *view);
-/* What is to be said against it, in one word; "": nothing. */
+/* Returns one word for what keeps the candidate from the role, or "" if nothing does. */
 const char *candidate_word(const struct candidate_view *view);
 
 struct role_view {
 	uint64_t id;
-	uint8_t setup_role; /* setup.role_count: only heard of */
+	/* the index in setup.roles; setup.role_count for a role that is only heard of */
+	uint8_t setup_role;
 	enum wanted wanted;
-	uint8_t leader; /* the role that it is with: index in setup.roles; ROLES_MAX: none */
-	uint8_t owner;  /* NO_MEMBER: no owner is known */
+	/* the role that this role runs with, as an index in setup.roles; ROLES_MAX: none */
+	uint8_t leader;
+	uint8_t owner; /* NO_MEMBER: no owner is known */
 	enum role_phase owner_phase;
-	bool is_phase_unknown;        /* only a vote shows the owner; owner_phase is void */
-	uint8_t shown_by;             /* then: the member whose vote that is */
-	bool is_held;                 /* by this member, without a majority, as configured */
-	bool placed;                  /* an operator moved it there: no failback */
-	bool in_maintenance;          /* the role or one of its resources is, on its owner */
-	struct span maintenance_left; /* of the whole role; 0: it is not in maintenance */
-	bool defers_failure; /* maintenance, also of a follower, keeps it there if it fails */
-	/* Which other role keeps it down, on its owner or on a node that could be, if any does. */
+	bool is_phase_unknown; /* only a vote shows the owner, so owner_phase is not valid */
+	uint8_t shown_by;      /* with is_phase_unknown: the member whose vote shows the owner */
+	bool is_held;          /* this member keeps the role without a majority, as configured */
+	bool placed;         /* an operator moved the role to its owner, so it does not fail back */
+	bool in_maintenance; /* the role or one of its resources is in maintenance on the owner */
+	struct span maintenance_left; /* the time left of the whole role's maintenance, or 0 */
+	/* maintenance, also of a follower, keeps the role on its owner if it fails */
+	bool defers_failure;
+	/* The other role, if any, that keeps this role down on its owner or on a possible owner. */
 	struct constraint constraint;
-	uint64_t epoch;         /* of the owner, else the highest known */
-	enum claim_state claim; /* this member's */
-	struct span lease_left; /* this member's, while it holds; else 0 */
-	uint8_t holder;         /* to whom this member's vote is promised; NO_MEMBER: it is free */
-	struct span promised;   /* for how long still */
-	struct span
-	    flaps_for; /* a node would leave it without an owner so long if this one failed */
+	uint64_t epoch;         /* the owner's epoch, or without an owner the highest known epoch */
+	enum claim_state claim; /* the state of this member's claim to the role */
+	/* the time left of this member's lease while it holds the role, else 0 */
+	struct span lease_left;
+	uint8_t holder;       /* to whom this member's vote is promised; NO_MEMBER: it is free */
+	struct span promised; /* the time left of this member's promise to `holder` */
+	/* how long a node would leave the role without an owner if this node failed */
+	struct span flaps_for;
 	enum obstacle obstacle; /* what keeps this member from seeking; none while it claims */
-	bool retrying;          /* this member waits out a back-off */
+	bool retrying;          /* this member is waiting for a back-off to end */
 	struct span retry_in;
 	uint8_t candidate_count;
 	struct candidate_view candidates[MEMBERS_MAX]; /* in the order of `nodes` */
 };
 
-/* The word for owner_phase, or "unknown". */
+/* Returns the word for the view's owner_phase, or "unknown". */
 const char *owner_phase_word(const struct role_view *view);
 
-/* Roles of setup first, in its order, then those only heard of. */
+/* Returns the number of known roles. The setup's roles come first, in their order, followed by the
+ * roles that are only heard of. */
 uint8_t member_role_count(const struct member *m);
 void member_view_role(const struct member *m, uint8_t role, struct instant now,
                       struct role_view *view);
 
-/* Which other role keeps `role` of setup from `member`, as far as is known here; NO_MEMBER: from
- * every node but that of its owner. */
+/* Returns the constraint that keeps the setup's `role` off `member`, as far as is known here. With
+ * NO_MEMBER, returns the constraint that keeps the role off every node but its owner. */
 struct constraint member_constraint(const struct member *m, uint8_t role, uint8_t member,
                                     struct instant now);
 
@@ -233,24 +248,24 @@ struct member_view {
 	bool abstaining;
 	struct span abstains_for;
 	bool paused;
-	bool file_voters_differ;     /* the file names other voters than the remembered set */
-	struct span disarmed_for;    /* failover is suspended for so long; 0: it is not */
-	uint8_t disarmed_by;         /* the member where that was typed; NO_MEMBER: not known */
+	bool file_voters_differ;  /* the file names other voters than the remembered set */
+	struct span disarmed_for; /* the time for which failover is still suspended, or 0 */
+	uint8_t disarmed_by; /* the member on which failover was suspended; NO_MEMBER if unknown */
 	const char *disarmed_reason; /* borrowed */
-	const struct margin *margin; /* likewise */
+	const struct margin *margin; /* borrowed */
 };
 
 void member_view(const struct member *m, struct instant now, struct member_view *view);
 
-/* Right to act: the claim is `holding` and its lease has not ended. Read before every act of a
- * start. */
+/* Returns whether this member may act for the role: the claim is `holding` and its lease has not
+ * ended. Check this before every action of a start. */
 bool member_may_act(const struct member *m, uint8_t role, struct instant now);
-/* Lease end of role for the guard, as the clock will show it at the rate it runs now; INSTANT_PAST
- * when this member has no lease. */
+/* Returns the role's lease end for the guard, as the clock will show it at its current rate.
+ * Returns INSTANT_PAST if this member has no lease. */
 struct instant member_lease_end(const struct member *m, uint8_t role);
-/* How long after that lease end the resources may take to be down: what was declared by the
- * heartbeats that it rests on. */
+/* Returns how long after the lease end the role's resources may take to be down, as declared by the
+ * heartbeats that the lease rests on. */
 struct span member_release_limit(const struct member *m, uint8_t role);
-/* How long after that lease end others wait: the same, or less where the packet gate silences the
- * role before it is down. */
+/* Returns how long after the lease end the other members wait: member_release_limit, or less if the
+ * packet gate silences the role before it is down. */
 struct span member_silent_after(const struct member *m, uint8_t role);

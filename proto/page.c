@@ -28,7 +28,7 @@
 #include "proto/wire/sent.h"
 #include "proto/wire/wire.h"
 
-/* Left on a page of brief reports for resources, matches and the host. */
+/* The room that a page of brief reports leaves for news of resources, matches and the host. */
 enum { NEWS_BYTES = 128 };
 
 static uint32_t age_us(struct instant now, struct instant then)
@@ -57,7 +57,7 @@ static void fill_path(const struct peer *peer, const struct path *path, struct i
 	out->loss_percent = path_loss(path, peer->heard);
 }
 
-/* Beside a generation there is no room for the paths. */
+/* A page with a generation section has no room for path statistics in its echoes. */
 static void fill_echoes(const struct member *m, struct instant now, struct heartbeat *page)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
@@ -94,8 +94,9 @@ static void drop_notes(struct heartbeat *page)
 			memset(r->note, 0, sizeof r->note);
 }
 
-/* Until a later owner is known, and for a promise at least, so that all learn of the hand-over. Not
- * for ever: such a report is not brief, and a drained node would need several pages. */
+/* Returns whether the report still names the successor: until a later owner is known, and for at
+ * least a promise, so that all members learn of the hand-over. It does not do so forever, because
+ * such a report is not brief, and a drained node would need several pages. */
 static bool names_successor(const struct member *m, const struct role *role, struct instant now)
 {
 	return role->claim.state == CLAIM_NONE &&
@@ -149,7 +150,7 @@ static bool fill_role(const struct member *m, uint8_t r, struct instant now,
 	return report->is_candidate || report->top != 0 || report->record.epoch != 0;
 }
 
-/* The other members ignore the claims of a witness, so it reports a leftover as a stray. */
+/* The other members ignore the claims of a witness, so a witness reports an orphan as a stray. */
 static bool has_stray(const struct member *m)
 {
 	bool has = m->stray;
@@ -183,8 +184,9 @@ static void fill_sender(const struct member *m, struct instant now, struct heart
 	page->clock = now;
 }
 
-/* Says which roles this member has: on the first page, for the others to know, and where brief
- * reports refer to it. Not where the page is so full that these would not have room. */
+/* Puts the digest of this member's role list on the first page, to inform the other members, and on
+ * pages whose brief reports refer to the list. The digest is omitted if the page is too full for
+ * brief reports. */
 static void fill_list(const struct member *m, bool is_common, struct heartbeat *page)
 {
 	if (!m->first_page && !is_common)
@@ -194,8 +196,8 @@ static void fill_list(const struct member *m, bool is_common, struct heartbeat *
 		page->roles_id = 0;
 }
 
-/* Makes room for roles with many resources in a large cluster; the first page has told of the
- * paths. Returns the bytes that this saves. */
+/* Drops the path statistics, which the first page has already carried, to make room for roles with
+ * many resources in a large cluster. Returns the bytes saved. */
 static size_t drop_paths(struct heartbeat *page)
 {
 	size_t saved = 0;
@@ -207,8 +209,9 @@ static size_t drop_paths(struct heartbeat *page)
 	return saved;
 }
 
-/* Only an edit leaves a role with an in-sync set and with more resources than a page has room for
- * beside it. A member that learns this record finds no set, and promotes nothing. */
+/* Drops the in-sync set from a report, and returns the bytes saved. Only an edit can leave a role
+ * with a set and too many resources to fit on a page with it. A member that learns this record
+ * finds no set, and promotes nothing. */
 static size_t drop_copies(struct role_report *report)
 {
 	const size_t before = wire_role_bytes(report);
@@ -223,9 +226,9 @@ static void fill_roles(struct member *m, struct instant now, struct heartbeat *p
 	const bool is_common = listed_by_all(m, now);
 	uint8_t long_ones = 0;
 	fill_list(m, is_common, page);
-	/* With the head of the section of identities, which no role counts as its own. */
+	/* The length includes the header of the identities section, which no role's size counts. */
 	size_t length = wire_bytes(page) + WIRE_SECTION_BYTES;
-	/* limits.h and wire.c see to it that this much always fits. */
+	/* The limits in limits.h and wire.c ensure that a page without roles always fits. */
 	assert(length <= WIRE_BODY_BYTES);
 	while (m->next_page_role < m->role_count && long_ones < PAGE_LONG_ROLES_MAX) {
 		struct role_report *report = &page->roles[page->role_count];
@@ -267,7 +270,7 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 		membership_fill_report(m, &page->generation);
 		m->membership.page_due = false;
 	} else if (m->fenced_page) {
-		/* Before the claims that build on it. */
+		/* Power-off and release reports are sent before the claims that depend on them. */
 		fence_fill_page(m, now, page);
 		relay_fill_page(m, now, page);
 		m->fenced_page = false;

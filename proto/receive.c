@@ -44,8 +44,8 @@ static bool is_same_grant(const struct peer_role_report *before, const struct ro
 	       stamp_equal(before->report.by, report->by);
 }
 
-/* When the vote of the peer that sent `page` can be had: its promise ran from when it heard the
- * page `by`, which its echo of the holder dates. */
+/* Returns when the vote of the peer that sent `page` will be free. The peer's promise ran from when
+ * it heard the holder's page `by`, and its echo of the holder dates that moment. */
 static struct instant vote_free_at(const struct step *step, uint8_t r,
                                    const struct peer_role_report *before,
                                    const struct role_report *report, const struct heartbeat *page,
@@ -81,8 +81,8 @@ static void hear_none(struct step *step, uint8_t r, const struct role_report *re
 {
 	struct role *role = &step->m->roles[r];
 	peers_votes_come_free(step, r, page->sender, page->stamp.incarnation);
-	/* A successor asks for the vote at once, and would first have to check a page from every
-	 * voter that says it is free. */
+	/* Announce the free vote only if there is no successor. A successor asks for the vote at
+	 * once, and would first have to verify a page from every voter that says it is free. */
 	if (voting_none(step, r, page->sender, page->stamp) && report->successor == 0)
 		step_changed(step);
 	retract_hear_none(step, r, page);
@@ -98,7 +98,7 @@ static void hear_none(struct step *step, uint8_t r, const struct role_report *re
 	role->successor_until = instant_plus(step->now, span_times(step->m->timing.heartbeat, 3));
 }
 
-/* When a peer's count of failures was last seen to grow; INSTANT_PAST: not known. */
+/* Returns when a peer's failure count was last seen to grow, or INSTANT_PAST if unknown. */
 static struct instant note_peer_failure(struct role *role, uint64_t peer,
                                         const struct peer_role_report *before,
                                         const struct role_report *report, struct instant now)
@@ -112,7 +112,8 @@ static struct instant note_peer_failure(struct role *role, uint64_t peer,
 	return now;
 }
 
-/* False: something was left out that a member has to learn if it lacks its state, or settles. */
+/* Processes one role report. Returns false if it ignored something that a member must learn while
+ * the member lacks its state or settles into a generation. */
 static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat *page,
                       const struct role_report *said, struct instant echoed)
 {
@@ -124,8 +125,8 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 		return true;
 	const bool has_epochs = peer_limits_role(step, sender, &believed);
 	epochs_hear_role(step, report, instant_before(step->now, fresh_until));
-	/* Its epochs must be handed on, even if only others have the role; see handover.c and
-	 * rebuild.c. */
+	/* The role's epochs must be handed on, even if only other members have the role; see
+	 * handover.c and rebuild.c. */
 	if ((m->membership.stored.is_unsettled || rebuild_is_pending(m)) && report->top != 0)
 		(void)role_table_place(step, sender,
 		                       &(struct role_report){.role = report->role,
@@ -135,7 +136,8 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	if (r >= m->role_count)
 		return has_epochs;
 	struct peer_role_report *heard = &m->peers[sender].roles[r];
-	/* What the newer page said in its place may not have been believed. */
+	/* This page is outdated. The newer page may not have been believed, so check that this
+	 * report has nothing that is still unknown. */
 	if (heard->known && !stamp_newer(page->stamp, heard->stamp))
 		return has_epochs && report->top <= m->roles[r].voter.top &&
 		       !record_newer(&report->record, &m->roles[r].record);
@@ -165,8 +167,8 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 		voter_raise_top(&m->roles[r].voter, report->top);
 	else if (!is_put_off)
 		voter_raise_seen(&m->roles[r].voter, report->top);
-	/* Only a page of the present moves votes, also for `none`: a sender whose disk was lost may
-	 * have used its numbers before, and a recording of that incarnation may be newer by
+	/* Only a fresh page changes votes, even for `none`: a sender whose disk was lost may have
+	 * used its numbers before, and a replayed page of that incarnation may be newer by
 	 * number. */
 	bool is_fresh = instant_before(step->now, fresh_until);
 	if (report->is_candidate && report->claim != CLAIM_NONE && is_fresh)
@@ -199,7 +201,7 @@ static void hear_sender(struct step *step, uint8_t sender, const struct heartbea
 	peer->cluster_id = page->cluster_id;
 	peer->voters = page->voters;
 	peer->config = page->config;
-	/* A first page without it leaves open which list the sender has. */
+	/* A first page without roles_id means that the sender's role list is unknown. */
 	if (page->has_requests || page->roles_id != 0)
 		peer->roles_id = page->roles_id;
 	peer->paused = page->paused;
@@ -223,7 +225,7 @@ static void hear_requests(struct step *step, uint8_t sender, const struct heartb
 	peer->requests_from = page->stamp;
 	peer->requests_fresh_until = fresh_until;
 	peer->request_count = page->request_count;
-	/* Said on the first page, like requests. */
+	/* Only the first page of a heartbeat carries the disarm state, as with requests. */
 	peer->disarmed = page->disarm.left_ms > 0;
 	for (uint8_t i = 0; i < page->request_count; i++)
 		peer->requests[i] = page->requests[i];

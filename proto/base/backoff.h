@@ -6,7 +6,7 @@
 
 #include "proto/base/clock.h"
 
-/* `first`, doubled `doublings` times, but at most `limit`. */
+/* Returns `first` doubled `doublings` times, but at most `limit`. */
 static inline struct span backoff(struct span first, struct span limit, unsigned doublings)
 {
 	for (; doublings > 0 && first.ns < limit.ns; doublings--)

@@ -7,7 +7,8 @@
 #include <assert.h>
 #include <string.h>
 
-/* Spelled out, four bytes are one instruction. Most fields of a page have four or eight. */
+/* Unrolled, the four stores compile to one instruction. Most fields of a page have four or eight
+ * bytes. */
 static void put_four(uint8_t *bytes, uint32_t value)
 {
 	bytes[0] = (uint8_t)(value >> 24);

@@ -17,7 +17,7 @@ struct span {
 	int64_t ns;
 };
 
-/* Before and after every instant a clock can show. */
+/* Two special instants: one before and one after every instant that a clock can show. */
 static const struct instant INSTANT_PAST = {INT64_MIN / 4};
 static const struct instant INSTANT_NEVER = {INT64_MAX / 4};
 
@@ -56,7 +56,7 @@ static inline struct instant instant_minus(struct instant t, struct span d)
 	return (struct instant){t.ns - d.ns};
 }
 
-/* Moves an instant that a clock can show; the two others stay what they are. */
+/* Shifts an instant by `ns`. INSTANT_PAST and INSTANT_NEVER are returned unchanged. */
 static inline struct instant instant_shift(struct instant t, int64_t ns)
 {
 	return t.ns == INSTANT_PAST.ns || t.ns == INSTANT_NEVER.ns ? t
@@ -73,7 +73,7 @@ static inline bool instant_before(struct instant a, struct instant b)
 	return a.ns < b.ns;
 }
 
-/* True from the moment `t` on. */
+/* Returns true if `now` is at or after `t`. */
 static inline bool instant_reached(struct instant now, struct instant t)
 {
 	return now.ns >= t.ns;

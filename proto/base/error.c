@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Fills struct error. A text that does not fit ends early rather than fails: the beginning of a
- * sentence is worth more at three in the morning than none.
+ * Fills struct error. A text that does not fit is truncated, because the beginning of a message is
+ * more useful than no message.
  */
 #include "proto/base/error.h"
 

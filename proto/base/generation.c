@@ -156,7 +156,8 @@ static void take_out(struct voters *voters, uint64_t id)
 	*voters = rest;
 }
 
-/* One voter more or less: a majority of the one set and a majority of the other share a voter. */
+/* A change adds or removes only one voter, so any majority of the old set shares a voter with any
+ * majority of the new set. */
 bool change_apply(struct change change, struct voters *voters)
 {
 	const bool is_in = voters_contain(voters, change.member);

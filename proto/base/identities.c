@@ -20,7 +20,8 @@ bool identities_meet(const struct identities *a, const struct identities *b)
 	return false;
 }
 
-/* Every heartbeat asks this, mostly of two sets from the same file: those need no search. */
+/* This test runs for every heartbeat, mostly on two sets from the same configuration file. Such
+ * sets have the same order, so they need no search. */
 bool identities_cover(const struct identities *whole, const struct identities *part)
 {
 	for (uint8_t i = 0; i < part->count; i++)

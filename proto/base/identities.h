@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the resources of a role are, whatever the role is called and whichever file describes it:
- * short hashes of their names, addresses and commands. Two roles that have one in common may not be
- * up on two members. Two different things with the same hash cost a wait, never safety. Pure.
+ * Identifies the resources of a role by short hashes of their names, addresses and commands,
+ * independently of the role's name and of the configuration file. Two roles that share an identity
+ * must not be up on two members. A hash collision causes a wait, but is never unsafe. Pure.
  */
 #pragma once
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Two for each resource of a role (CONFIG_ROLE_RESOURCES_MAX). */
+/* A role has up to two identities for each of its resources (CONFIG_ROLE_RESOURCES_MAX). */
 enum { IDENTITIES_MAX = 128 };
-/* Of all roles of a file together; it bounds the pages of a heartbeat. */
+/* The limit on the identities of all roles in a file together, which bounds the number of pages in
+ * a heartbeat. */
 enum { IDENTITIES_TOTAL_MAX = 1152 };
 
 struct identities {
@@ -21,9 +22,10 @@ struct identities {
 
 bool identities_have(const struct identities *set, uint32_t id);
 bool identities_meet(const struct identities *a, const struct identities *b);
-/* Whether all of `part` are in `whole`. */
+/* Returns whether every identity in `part` is also in `whole`. */
 bool identities_cover(const struct identities *whole, const struct identities *part);
-/* Takes away what is not in `wanted`. */
+/* Removes from *set every identity that is not in `wanted`. */
 void identities_keep(struct identities *set, const struct identities *wanted);
-/* Each once. False: there is no room for all of `more`, and *set did not change. */
+/* Adds the identities in `more` to *set, without duplicates. Returns false, leaving *set unchanged,
+ * if they do not all fit. */
 bool identities_add(struct identities *set, const struct identities *more);

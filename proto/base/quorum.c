@@ -11,7 +11,7 @@ uint8_t quorum_of(uint8_t voters)
 	return (uint8_t)(voters / 2 + 1);
 }
 
-/* Kept sorted, latest first: there are at most MEMBERS_MAX. */
+/* Inserts a vote so that the tally stays sorted, latest first. There are at most MEMBERS_MAX. */
 void tally_add(struct tally *tally, struct instant at)
 {
 	assert(tally->count < MEMBERS_MAX);

@@ -10,17 +10,18 @@
 #include "proto/base/clock.h"
 #include "proto/base/limits.h"
 
-/* Instants of the votes that were found, at most one for each voter. */
+/* The instants of the votes that were counted, at most one for each voter. */
 struct tally {
 	uint8_t count;
 	struct instant at[MEMBERS_MAX];
 };
 
-/* More than half of `voters`: any two majorities share a voter, on which everything rests. */
+/* Returns the size of a majority: more than half of `voters`. Safety rests on the fact that any two
+ * majorities share a voter. */
 uint8_t quorum_of(uint8_t voters);
 
 void tally_add(struct tally *tally, struct instant at);
 
-/* The latest instant which a majority of `voters` reaches or exceeds, that is the
- * quorum_of(voters)-th latest vote; INSTANT_PAST when there are fewer votes. */
+/* Returns the latest instant that a majority of `voters` reaches or exceeds, that is, the
+ * quorum_of(voters)-th latest vote. Returns INSTANT_PAST if there are fewer votes. */
 struct instant tally_majority(const struct tally *tally, uint8_t voters);

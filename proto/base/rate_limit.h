@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * So many at once, and then one after each while: a bucket that fills up, as the one moment when it
- * will be full (the generic cell rate algorithm, ITU-T I.371). Begins full with INSTANT_PAST.
+ * A token bucket, which allows a burst and then one action per interval. The only state is the
+ * instant when the bucket will be full (the generic cell rate algorithm, ITU-T I.371). Set that
+ * instant to INSTANT_PAST to begin with a full bucket.
  */
 #pragma once
 
@@ -9,7 +10,8 @@
 
 #include "proto/base/clock.h"
 
-/* Takes one out of a bucket that holds `most` and gets one each `each`; false: it is empty. */
+/* Takes a token from a bucket that holds `most` tokens and gains one in every interval `each`.
+ * Returns false if the bucket is empty. */
 static inline bool rate_limit_take(struct instant *full_at, struct instant now, struct span each,
                                    int64_t most)
 {

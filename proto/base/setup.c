@@ -23,7 +23,8 @@ enum {
 	ID_BYTES = 8,
 };
 
-/* The first eight bytes of a hash, big-endian. Zero means "none" everywhere, so it becomes one. */
+/* Returns the first eight bytes of a hash, big-endian. The id 0 means "none" everywhere, so 0 is
+ * replaced by 1. */
 static uint64_t id_of_hash(const uint8_t hash[HASH_BYTES])
 {
 	uint64_t id = 0;
@@ -46,7 +47,7 @@ uint64_t name_id(const char *name)
 	return hash_id((const uint8_t *)name, strlen(name));
 }
 
-/* With an hour each for lease and release the product stays below 2^53, far from the edge. */
+/* Even with an hour each for lease and release the product stays below 2^53, far from overflow. */
 struct span timing_promise(struct timing timing)
 {
 	const int64_t slow = 1000 - DRIFT_PER_MILLE;
@@ -123,8 +124,8 @@ uint8_t setup_passive(const struct setup *setup)
 	return NO_MEMBER;
 }
 
-/* A change needs a majority without the passive witness. Of four voters, that and a silent one
- * leave none. */
+/* A change of voters needs a majority without the passive witness. Among four voters, the witness
+ * and one silent voter leave no such majority. */
 uint8_t setup_min_voters(const struct setup *setup)
 {
 	enum { PASSIVE_MIN_VOTERS = 4 };
@@ -156,7 +157,7 @@ bool voters_contain(const struct voters *voters, uint64_t id)
 	return false;
 }
 
-/* The word in front keeps the digest of a set apart from the identity of any name. */
+/* The prefix "voters" keeps the digest of a set distinct from the id of any name. */
 uint64_t voters_digest(const struct voters *voters)
 {
 	static const char word[] = "voters";

@@ -15,42 +15,52 @@
 #include "proto/base/identities.h"
 #include "proto/base/limits.h"
 
-/* Index into setup.members. */
+/* The value of an index into setup.members that stands for no member. */
 enum { NO_MEMBER = 0xff };
 
-/* Identity of a cluster, member or role on the wire: a hash of its name, never 0. */
+/* Returns the id of a cluster, member or role on the wire: a hash of its name, never 0. */
 uint64_t name_id(const char *name);
-/* The same of any bytes. */
+/* Returns an id for arbitrary bytes: their hash, never 0. */
 uint64_t hash_id(const uint8_t *bytes, size_t length);
 
 struct timing {
-	struct span heartbeat; /* one datagram to every other member this often */
-	struct span lease;     /* how long a vote supports an owner, from its heartbeat's send */
-	struct span release;   /* forced release of all resources takes at most this long */
+	struct span heartbeat; /* the interval between heartbeats to every other member */
+	/* how long a vote supports an owner, counted from when the owner sent its heartbeat */
+	struct span lease;
+	struct span release; /* forced release of all resources takes at most this long */
 };
 
-/* How long a voter's grant to a claimant with this timing binds it, on the voter's own clock:
- * (lease + release) * (1 + drift) / (1 - drift), rounded up. */
+/* Returns how long a grant to a claimant with this timing binds the voter, on the voter's own
+ * clock: (lease + release) * (1 + drift) / (1 - drift), rounded up. */
 struct span timing_promise(struct timing timing);
-/* The same with the release of a role that the packet gate silences; see gated.c. */
+/* Returns `timing` with the short release time of a role that the packet gate silences; see
+ * gated.c. */
 struct timing timing_gated(struct timing timing);
-/* No longer than that of the longest timing. A longer one is capped, not refused. */
+/* Returns `promise`, capped at the promise of the longest allowed timing. A longer promise is not
+ * refused. */
 struct span promise_capped(struct span promise);
 
 struct setup_member {
 	char name[NAME_BYTES];
 	uint64_t id;
-	bool is_node; /* may own roles; false: a witness */
+	bool is_node; /* the member may own roles; false for a witness */
 	bool votes;
-	bool has_status;    /* its fence agent may be asked whether it is off; see power_status.c */
-	bool has_test;      /* one of its fence agents has a status, believed early or not */
-	bool is_passive;    /* a witness without a process; see passive.c. One at most */
-	uint16_t capacity;  /* sum of the loads of its roles at most; 0: any */
-	uint8_t path_count; /* addresses; path i to a peer exists while both have an address i */
-	struct span fence_limit; /* switching it off takes at most so long; 0: it cannot be done */
+	/* the member's fence agent may be asked whether the member is off; see power_status.c */
+	bool has_status;
+	/* one of the member's fence agents can report the power status, whether or not an early
+	 * "off" is believed */
+	bool has_test;
+	/* the member is a witness without a process (passive.c); a cluster has at most one */
+	bool is_passive;
+	uint16_t capacity; /* the limit on the total load of the node's roles; 0: unlimited */
+	/* the number of the member's addresses; path i to a peer exists if both have an address
+	 * i */
+	uint8_t path_count;
+	/* the longest time that fencing the member takes; 0 if it cannot be fenced */
+	struct span fence_limit;
 };
 
-/* A node's probes have no result yet. It is worse than any sum of weights. */
+/* The penalty of a node whose probes have no result yet; worse than any sum of weights. */
 enum { PENALTY_UNKNOWN = UINT16_MAX };
 
 static inline uint16_t penalty_add(uint16_t a, uint16_t b)
@@ -67,63 +77,77 @@ struct penalty_waits {
 struct setup_role {
 	char name[NAME_BYTES];
 	uint64_t id;
-	uint32_t definition; /* digest of the role and its resources; differs: config mismatch */
-	struct identities identities; /* of its resources */
-	uint8_t paths; /* bit i: an address of it is on the network of path i; for client_path.c */
+	/* a digest of the role and its resources, to detect a configuration mismatch */
+	uint32_t definition;
+	struct identities identities; /* the identities of the role's resources */
+	/* bit i is set if an address of the role is on the network of path i; see client_path.c */
+	uint8_t paths;
 	uint8_t node_count;
-	uint8_t nodes[MEMBERS_MAX]; /* indexes of members, best first */
+	uint8_t nodes[MEMBERS_MAX]; /* the member indexes of the role's nodes, best first */
 	bool fails_back;
-	struct span failback; /* with fails_back: after the better node was fit for this long */
-	/* Only at this time of the day, in minutes since midnight; both the same: always. */
+	/* with fails_back: how long a better node must be fit before the role moves back */
+	struct span failback;
+	/* The time of day during which failback is allowed, in minutes since midnight. Equal values
+	 * allow failback at any time. */
 	uint16_t failback_from, failback_to;
-	/* Each node probes itself for it, and reports a penalty; see penalty.c. */
+	/* Each node probes its own fitness for the role, and reports a penalty; see penalty.c. */
 	bool probes_nodes;
-	/* It runs only where another system is, so its failures move nothing; see retry.c. */
+	/* The role runs only where an outside system is, so its failures move nothing; see
+	 * retry.c. */
 	bool follows;
 	/* How far apart two nodes may notice the same change; 0: no probe has a weight. */
 	struct span penalty_wait;
-	/* It fails over so often within that time, and then more slowly; 0: any. See flapping.c. */
+	/* The role fails over at most `failovers` times within `failover_window`, and more slowly
+	 * after that; 0 means no limit. See flapping.c. */
 	uint8_t failovers;
 	struct span failover_window;
-	bool holds;    /* its owner keeps it without a majority: see hold.c */
-	bool fences;   /* the old owner is switched off before this role starts elsewhere */
-	bool on_proof; /* it is not; but the role need not wait for one that is found to be off */
-	bool is_gated; /* only addresses: behind a packet gate it needs no release; see gated.c */
-	/* Sets of other roles of this setup, a bit for each index; both ways. See placement.c. */
-	uint64_t never_with; /* it is never on a node with one of them */
-	uint64_t avoid;      /* and not with one of these while there is another node */
-	/* Likewise, one way. */
-	uint64_t with;             /* one at most: it is only where that role is owned */
-	uint64_t with_replica;     /* one at most: it needs a current copy; see read_only.c */
-	uint64_t after;            /* it starts when they are up, wherever that is, ... */
-	struct span after_timeout; /* ... or after it was owned for so long */
+	bool holds;  /* the owner keeps the role without a majority; see hold.c */
+	bool fences; /* the old owner is switched off before this role starts elsewhere */
+	/* the old owner is not fenced, but a takeover need not wait for an owner that is found to
+	 * be off */
+	bool on_proof;
+	/* the role has only addresses, so behind a packet gate it needs no release time; see
+	 * gated.c */
+	bool is_gated;
+	/* Symmetric constraints, as sets of role indexes with a bit for each; see placement.c. */
+	uint64_t never_with; /* the roles with which this role never shares a node */
+	/* the roles with which this role shares a node only if there is no other node */
+	uint64_t avoid;
+	/* One-way constraints, as sets of role indexes with a bit for each. */
+	uint64_t with; /* this role runs only where the given role (at most one) is owned */
+	/* this role needs a current copy of the given role (at most one); see read_only.c */
+	uint64_t with_replica;
+	uint64_t after; /* the roles that must be up, on any node, before this role starts */
+	struct span after_timeout; /* how long this role waits for `after` once it has an owner */
 	bool lacks_influence;      /* this follower never makes its leader move */
-	uint16_t load;             /* of the capacity of its node; 0 counts as 1 */
-	uint16_t priority;         /* the higher one stays where not both can be */
-	/* Of replicated data; see in_sync.c. */
-	uint8_t copies;      /* the size that the in-sync set aims at; 0: the role has none */
-	uint8_t min_copies;  /* writes wait rather than go to fewer */
-	struct span max_lag; /* a replica that is further behind leaves the set */
-	/* This member is among `nodes` only for what it still has of it: its file does not let it
-	 * own the role any more, see retire.c. */
+	uint16_t load;     /* how much of its node's capacity the role takes; 0 counts as 1 */
+	uint16_t priority; /* if two roles cannot both be on a node, the higher priority stays */
+	/* The following settings apply to replicated data; see in_sync.c. */
+	uint8_t copies;      /* the target size of the in-sync set; 0 if the role has no such set */
+	uint8_t min_copies;  /* writes wait rather than go to fewer copies than this */
+	struct span max_lag; /* a replica that lags by more than this leaves the in-sync set */
+	/* This member's file no longer lets it own the role. The member is among `nodes` only
+	 * because of what it still runs of the role; see retire.c. */
 	bool retired;
-	bool forgotten; /* and no role of the file has this name */
+	bool forgotten; /* the role is retired, and the file has no role of this name */
 };
 
 struct setup {
-	uint64_t name_hash;     /* of the name of the cluster */
-	uint64_t config_digest; /* of the whole file's meaning */
+	uint64_t name_hash;     /* a hash of the cluster name */
+	uint64_t config_digest; /* a digest of the meaning of the whole configuration file */
 	struct timing timing;
-	struct span boot_wait; /* after its start a member waits so long for better ones */
-	bool has_watchdog;     /* every owner has one; see retract.c */
-	bool keeps_step;       /* see pace.c */
+	struct span boot_wait; /* how long a member waits for better nodes after it starts */
+	bool has_watchdog;     /* every owner has a watchdog; see retract.c */
+	bool keeps_step;       /* this member matches the faster heartbeats of others; see pace.c */
 	uint8_t self;          /* index of this member */
 	struct span
-	    drop_voter_after; /* a voter that is silent for so long loses its vote; 0: never */
-	uint8_t min_voters;   /* but so many stay */
-	/* Two nodes that vote and can fence each other, and no other member; see two_node.c. */
+	    drop_voter_after; /* a voter that is silent this long loses its vote; 0: never */
+	uint8_t min_voters;   /* drop_voter_after leaves at least this many voters */
+	/* The cluster has only two nodes, which both vote and can fence each other; see
+	 * two_node.c. */
 	bool is_pair;
-	struct span fence_delay; /* the length of a turn; see two_node.c */
+	/* in a pair, the length of a node's turn to fence; see two_node.c */
+	struct span fence_delay;
 	uint8_t member_count;
 	struct setup_member members[MEMBERS_MAX];
 	uint8_t role_count;
@@ -138,7 +162,7 @@ static inline uint64_t role_bit(uint8_t role)
 	return UINT64_C(1) << role;
 }
 
-/* For sets of roles and of members. No set has NO_MEMBER. */
+/* Returns whether a set of roles or members contains `index`. No set contains NO_MEMBER. */
 static inline bool set_has(uint64_t set, uint8_t index)
 {
 	return index != NO_MEMBER && (set >> index & 1) != 0;
@@ -152,46 +176,49 @@ static inline unsigned set_size(uint64_t set)
 	return size;
 }
 
-/* The empty set for NO_MEMBER. */
+/* Returns the set that contains only `member`, or the empty set for NO_MEMBER. */
 static inline uint16_t member_bit(uint8_t member)
 {
 	return member == NO_MEMBER ? 0 : (uint16_t)(1u << member);
 }
 
-/* Index of the member or role with this id; NO_MEMBER, or role_count, when there is none. */
+/* These return the index of the member or role with this id. If there is none, they return
+ * NO_MEMBER and role_count respectively. */
 uint8_t setup_member_of(const struct setup *setup, uint64_t id);
 uint8_t setup_role_of(const struct setup *setup, uint64_t id);
 /* Whether the member with this index is among the nodes of the role. */
 bool setup_role_lists(const struct setup_role *role, uint8_t member);
-/* What the role takes of the capacity of its node. */
+/* Returns how much of its node's capacity the role takes. */
 static inline unsigned setup_role_load(const struct setup_role *role)
 {
 	return role->load == 0 ? 1 : role->load;
 }
-/* What the takeover of a gated role waits for: the whole promise if it needs a passive witness,
- * which makes no shorter one. */
+/* Returns the promise that the takeover of a gated role waits for. This is the whole promise if the
+ * takeover needs a passive witness, because such a witness makes no shorter promise. */
 struct span setup_gated_promise(const struct setup *setup);
-/* In a pair: from the last heartbeat of a lost owner until the other node may start its roles, if
- * the first run of the agents succeeds. */
+/* Returns, for a pair, the time from the last heartbeat of a lost owner until the other node may
+ * start the owner's roles, if the first run of the fence agents succeeds. */
 struct span setup_pair_takeover(const struct setup *setup);
-/* Whether fence agents are run for the role, if only to ask them. */
+/* Returns whether fence agents are run for the role, even if only to query the power status. */
 bool setup_role_uses_agents(const struct setup_role *role);
-/* The passive witness; NO_MEMBER: this cluster has none. */
+/* Returns the index of the passive witness, or NO_MEMBER if the cluster has none. */
 uint8_t setup_passive(const struct setup *setup);
-/* How many voters `drop_voter_after` leaves in effect. */
+/* Returns the effective minimum number of voters that `drop_voter_after` leaves. */
 uint8_t setup_min_voters(const struct setup *setup);
 
-/* The set of members with a vote. Remembered, not reread: see member.h. */
+/* The set of members with a vote. A member stores this set instead of rereading it from the
+ * configuration file; see member.h. */
 struct voters {
 	uint8_t count;
-	uint64_t ids[MEMBERS_MAX];       /* ascending */
-	uint32_t state_ids[MEMBERS_MAX]; /* with which each was admitted; see recovery.c */
+	uint64_t ids[MEMBERS_MAX]; /* member ids, in ascending order */
+	/* the state id with which each voter was admitted; see recovery.c */
+	uint32_t state_ids[MEMBERS_MAX];
 };
 
 struct voters setup_voters(const struct setup *setup);
 bool voters_contain(const struct voters *voters, uint64_t id);
 uint64_t voters_digest(const struct voters *voters);
 
-/* Of the roles of this setup in their order, with what each is. A list with a retired role is that
- * of this member alone. Never 0. */
+/* Returns a digest, never 0, of the roles of this setup in their order and of their definitions. A
+ * list with a retired role has a digest that only this member has. */
 uint64_t roles_digest(const struct setup *setup);

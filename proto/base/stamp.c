@@ -16,9 +16,9 @@ bool stamp_equal(struct stamp a, struct stamp b)
 	return a.incarnation == b.incarnation && a.seq == b.seq;
 }
 
-/* Another machine with the same key may have the same incarnation: it began with an old copy of the
- * disk, or with none. But each process begins to count at a random number below 2^40, and needs
- * months for so many pages. */
+/* Another machine with the same key may have the same incarnation, if it began with an old copy of
+ * the disk or with none. But each process starts counting at a random number below 2^40, and needs
+ * months to send 2^32 pages. */
 bool stamp_continues(struct stamp stamp, struct stamp before)
 {
 	const uint64_t pages = UINT64_C(1) << 32;

@@ -8,30 +8,31 @@
 
 #include "proto/base/constraint.h"
 
-/* The later a reason is listed, the less the move lacks. */
+/* The later a reason is listed, the closer the family is to moving. */
 enum stay_reason {
 	STAY_NONE,    /* the follower is not down because of its node */
 	STAY_NO_NODE, /* no other node can run the follower */
-	/* These speak against `node`. */
-	STAY_LEADER,     /* it is not ready for the leader */
-	STAY_FAILED,     /* the follower has failed there too often */
-	STAY_UNPROVEN,   /* the follower waits there, or its probes have no result */
-	STAY_QUARANTINE, /* it is in quarantine */
-	STAY_CONSTRAINT, /* `constraint` says why */
-	STAY_BROKEN,     /* constraint.role has to come along, and has failed there twice */
-	STAY_PRIORITY,   /* constraint.role would have to leave, and matters as much */
-	/* With these, nothing speaks against `node`. */
-	STAY_INFLUENCE,   /* the follower has none */
-	STAY_MAINTENANCE, /* of the family or of the cluster */
-	STAY_PAUSED,      /* the node of the family is */
+	/* The following reasons rule out the target node, stay.node. */
+	STAY_LEADER,     /* the target node is not ready for the leader */
+	STAY_FAILED,     /* the follower has failed too often on the target node */
+	STAY_UNPROVEN,   /* the follower waits on the target node, or its probes have no result */
+	STAY_QUARANTINE, /* the target node is in quarantine */
+	STAY_CONSTRAINT, /* stay.constraint rules out the target node */
+	STAY_BROKEN,     /* constraint.role must move too, and has failed twice on the target */
+	/* constraint.role would have to leave the target node, and is at least as important */
+	STAY_PRIORITY,
+	/* With the following reasons, nothing rules out the target node. */
+	STAY_INFLUENCE,   /* the follower has `influence = no` */
+	STAY_MAINTENANCE, /* the family or the cluster is in maintenance */
+	STAY_PAUSED,      /* the family's current node is paused */
 	STAY_LIMIT,       /* failover_limit holds the follower back */
 	STAY_BACK_OFF,    /* the family came back a short time ago, which only its owner knows */
-	STAY_PENDING,     /* nothing is known that keeps the family */
+	STAY_PENDING,     /* nothing is known to keep the family on its node */
 };
 enum { STAY_REASONS = STAY_PENDING + 1 };
 
 struct stay {
 	enum stay_reason reason;
-	uint8_t node; /* index in setup.members */
+	uint8_t node; /* the target node, as an index into setup.members */
 	struct constraint constraint;
 };

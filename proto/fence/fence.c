@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Switching off a node that may still run a role, before this member takes it. voter.c has the
+ * Fences a node that may still run a role, before this member takes the role. voter.c has the
  * promises that do not expire, and what frees them. This file decides which node may be fenced and
- * reports the result to the others; policy decides whose turn it is. How it is done is the shell's.
+ * reports the result to the other members; policy decides whose turn it is, and the shell runs the
+ * agents.
  *
- * A node that could be the owner is never fenced. A node asks for it only when a majority of the
- * voters, itself among them, can reach it now, and each of their votes is either free or promised
- * to a node that is unreachable here and has not renewed it for a lease. An owner has a majority
- * too; the voter in both has not renewed for a lease, so the lease of that owner is over, by its
- * own clock too. An isolated node does not reach a majority and never asks; when a cluster splits,
- * at most one side has one. But see two_node.c.
+ * A node that could be the owner is never fenced. A node requests fencing only when a majority of
+ * the voters, itself among them, can reach it now, and each of their votes is either free or
+ * promised to a node that is unreachable here and has not renewed the vote for a lease. An owner
+ * has a majority too; the voter in both majorities has not renewed for a lease, so the owner's
+ * lease is over, by the owner's clock too. An isolated node does not reach a majority and never
+ * requests fencing; when a cluster splits, at most one side has a majority. But see two_node.c.
  *
- * A confirmed power-off is reported for two leases and then forgotten. A member that was not
- * reachable in that time, or that asked and died before it could say it, costs one more request: to
- * switch off what is off changes nothing. Two that ask at once do no harm either. A restart of the
- * process loses what is here, and nothing but time.
+ * A confirmed power-off is reported for two leases and then forgotten. If a member was unreachable
+ * in that time, or the requester died before it could report, one more request is needed, and
+ * switching off a node that is off changes nothing. Two requests at once do no harm either. A
+ * restart of the process loses the fencing state, which only costs time.
  */
 #include "proto/fence/fence.h"
 
@@ -29,20 +30,22 @@
 #include "proto/witness/passive.h"
 
 enum {
-	/* After a failure: an agent that cannot log in now may do so when a controller has come up
-	 * again, which takes some of them ten seconds; asking faster locks accounts. After a
-	 * success that did not bring the role, likewise. */
+	/* The delay before fencing is retried after a failure, or after a success that did not
+	 * bring the role. An agent that cannot log in now may succeed once its controller is up
+	 * again, which takes some controllers ten seconds; faster retries lock accounts. */
 	AGAIN_FIRST_S = 10,
-	/* Doubled after each failure up to this: an operator who repairs the agent should not have
-	 * to wait longer for the cluster to notice. */
+	/* The retry delay doubles after each failure up to this limit, so that the cluster soon
+	 * notices when an operator has repaired the agent. */
 	AGAIN_LIMIT_S = 300,
-	/* To every voter that is reachable several heartbeats bring the news in this time. */
+	/* A power-off is reported for this many leases, in which several heartbeats bring the news
+	 * to every reachable voter. */
 	REPORT_LEASES = 2,
 };
 
-/* --- whom */
+/* --- choosing the target */
 
-/* By then a lease of the member that was renewed at `renewed_at` is over on its own clock too. */
+/* Returns the time by which a lease that `member` renewed at `renewed_at` is over, on that member's
+ * clock too. */
 static struct instant lease_is_over_at(const struct member *m, uint8_t member,
                                        struct instant renewed_at)
 {
@@ -59,7 +62,7 @@ static bool is_out_of_reach(struct step *step, uint8_t member)
 	       (m->peers[member].leaving || step_reached(step, m->peers[member].fresh_until));
 }
 
-/* What this member could have if those in its way were off. */
+/* The votes that this member could get if the nodes that block it were off. */
 struct hope {
 	unsigned votes;
 	uint8_t target; /* the blocking node with the newest epoch; NO_MEMBER: none */
@@ -102,7 +105,7 @@ static void hope_for(struct step *step, uint8_t r, uint8_t peer, struct hope *ho
 		return;
 	}
 	uint8_t holder = member_index(m, heard->report.holder);
-	/* As of its last page: it may have renewed since. */
+	/* The vote is judged as of the voter's last page; it may have been renewed since. */
 	if (!heard->report.endless || !is_out_of_reach(step, holder) ||
 	    instant_before(heard->at, lease_is_over_at(m, holder, heard->same_since)))
 		return;
@@ -110,8 +113,8 @@ static void hope_for(struct step *step, uint8_t r, uint8_t peer, struct hope *ho
 	is_in_the_way(hope, holder, heard->report.granted);
 }
 
-/* What is newer is what this member has heard or granted itself; `top` would not do, as it starts
- * beyond every epoch that is in use when this member was rebooted, too. */
+/* The peer's epoch is compared with what this member has itself heard or granted. `top` would not
+ * do, because after a reboot it starts beyond every epoch in use. */
 bool fence_is_last_owner(const struct member *m, uint8_t r, uint8_t p)
 {
 	const struct role *role = &m->roles[r];
@@ -123,7 +126,7 @@ bool fence_is_last_owner(const struct member *m, uint8_t r, uint8_t p)
 	       report->claim_epoch >= role->voter.granted;
 }
 
-/* For the case that those who voted for the owner have lost their memory. While it is heard, it is
+/* Finds a silent owner even if its voters have lost their memory. An owner that is still heard is
  * waited for instead (candidacy.c). */
 static void look_for_owner(const struct step *step, uint8_t r, struct hope *hope)
 {
@@ -134,9 +137,10 @@ static void look_for_owner(const struct step *step, uint8_t r, struct hope *hope
 }
 
 /* A passive witness counts as reachable for long after its last answer. That proves no majority:
- * this node may have been cut off from it together with the target. So it must have answered in the
- * last third of the lease for which the target still counted as reachable, or later. That costs
- * one read at most, as passive.c reads it as often once a member is missed. */
+ * this node may have been cut off from the witness and the target at once. So the witness must have
+ * answered in the last third of the lease for which the target still counted as reachable, or
+ * later. This costs at most one read, because passive.c reads the witness that often once a member
+ * is missing. */
 static bool answered_since(const struct member *m, uint8_t witness, uint8_t target)
 {
 	const struct peer *peer = &m->peers[target];
@@ -147,7 +151,7 @@ static bool answered_since(const struct member *m, uint8_t witness, uint8_t targ
 static uint8_t target_of(struct step *step, uint8_t r)
 {
 	struct hope hope = {.target = NO_MEMBER};
-	uint8_t witness = NO_MEMBER; /* a passive one whose vote is hoped for */
+	uint8_t witness = NO_MEMBER; /* a passive witness whose vote is counted on */
 	if (!hope_for_own(step, r, &hope))
 		return NO_MEMBER;
 	for (uint8_t p = 0; p < step->m->setup->member_count; p++) {
@@ -172,7 +176,7 @@ uint8_t fence_aim(struct step *step, uint8_t r)
 	return step->m->roles[r].fence_target = target_of(step, r);
 }
 
-/* --- asking for it */
+/* --- requesting fencing */
 
 struct span fence_again_after(uint8_t failures)
 {
@@ -199,12 +203,12 @@ static uint32_t newest_incarnation(const struct member *m, uint8_t member)
 	return newest;
 }
 
-/* `r` waits for it; ROLES_MAX: the quorum does. */
+/* Requests that `member` be fenced for role `r`, or for the quorum if `r` is ROLES_MAX. */
 static void ask(struct step *step, uint8_t member, uint8_t r)
 {
 	struct member *m = step->m;
 	struct fencing *fencing = &m->peers[member].fencing;
-	/* What is still said of an earlier time would be taken for the answer to this request. */
+	/* A report of an earlier power-off would be mistaken for the answer to this request. */
 	fencing->reported_until = INSTANT_PAST;
 	fencing->was_found = false;
 	fencing->asked = true;
@@ -219,7 +223,8 @@ static void ask(struct step *step, uint8_t member, uint8_t r)
 	                                 .span = m->setup->members[member].fence_limit});
 }
 
-/* It came back, it was freed by itself, or this member can no longer take over. */
+/* Cancels fencing, because the target is back, the votes came free without it, or this member can
+ * no longer take over. */
 static void cancel(struct step *step, uint8_t member)
 {
 	struct fencing *fencing = &step->m->peers[member].fencing;
@@ -229,8 +234,8 @@ static void cancel(struct step *step, uint8_t member)
 	step_log(step, (struct decision){.kind = DECISION_FENCE_CANCELLED, .peer = member});
 }
 
-/* `member` blocks nothing any more: a node that could not switch it off need not wait. The agent
- * still gets the shortest rest, so that a link that comes and goes locks no account. */
+/* Ends the back-off after failed fencing, because `member` no longer blocks anything. The agent
+ * still gets the shortest retry delay, so that a flapping link locks no account. */
 static void fence_forgive(struct step *step, uint8_t member)
 {
 	struct member *m = step->m;
@@ -281,7 +286,7 @@ void fence_update(struct step *step)
 			m->roles[r].fence_since = INSTANT_NEVER;
 }
 
-/* --- what came of it */
+/* --- the result of fencing */
 
 static void failed(struct step *step, uint8_t member)
 {
@@ -347,18 +352,19 @@ void fence_ended(struct step *step, const struct event *event)
 /*
  * Reports of a power-off, sent and received.
  *
- * Such a report means that at some moment after the request the member had no power. So whatever it
- * said before that moment is void, in every role, whether that role asks for it or not: voters free
- * what they promised it before (voter_hear_off). They compare with their own clocks: the page that
- * says it was made after one of their own that it echoes, so the request was later than the sending
- * of that page less the age which the page names, stretched by the drift. A later promise may be to
- * an incarnation that started after the power came back, and stays in force.
+ * Such a report means that the fenced member had no power at some moment after the request. So
+ * whatever that member said before that moment is void in every role, whether or not the role uses
+ * fencing: voters free their earlier promises to it (voter_hear_off). A voter dates the request on
+ * its own clock: the reporting page was made after the voter's page that it echoes, so the request
+ * was later than the sending of the echoed page less the reported age, stretched by the drift. A
+ * later promise may be to an incarnation that started after the power came back, and stays in
+ * force.
  */
 
-/* Words against each other are noted once in so long. */
+/* Contradictory power-off reports are logged at most once in this many seconds. */
 enum { DOUBT_S = 60 };
 
-/* --- believing */
+/* --- accepting reports */
 
 bool fence_may_report(const struct member *m, uint8_t r, uint8_t reporter)
 {
@@ -368,8 +374,9 @@ bool fence_may_report(const struct member *m, uint8_t r, uint8_t reporter)
 	return heard->known && heard->report.is_candidate;
 }
 
-/* No agent can switch off a member without a [fence] section. But its configuration may have one
- * that ours lacks: then it asked for a vote that only such news can free. */
+/* No agent can switch off a member without a [fence] section. But the member's own configuration
+ * may have a section that ours lacks; the member has then asked for a vote that only a power-off
+ * report can free. */
 static bool can_be_off(const struct member *m, uint8_t r, uint8_t member)
 {
 	const struct setup_member *setup = &m->setup->members[member];
@@ -379,8 +386,8 @@ static bool can_be_off(const struct member *m, uint8_t r, uint8_t member)
 	       (heard->known && heard->report.fences);
 }
 
-/* A member that is found off early would keep its rank, and be handed roles, for the rest of a
- * lease. */
+/* Marks a member that is found off early as unreachable. Otherwise it would keep its rank, and be
+ * handed roles, for the rest of a lease. */
 static void end_freshness(struct step *step, const struct fence_news *news)
 {
 	struct peer *peer = &step->m->peers[news->member];
@@ -480,7 +487,7 @@ bool fence_covers(const struct member *m, const struct role_report *report, stru
 	       instant_before(since, fencing->asked_at);
 }
 
-/* Reports that contradict each other: an operator has to look at the agent. */
+/* Logs that reports contradict each other, so that an operator checks the fence agent. */
 static void doubt(struct step *step, enum decision_kind kind, uint8_t peer)
 {
 	struct fencing *fencing = &step->m->peers[peer].fencing;
@@ -491,8 +498,8 @@ static void doubt(struct step *step, enum decision_kind kind, uint8_t peer)
 	step_log(step, (struct decision){.kind = kind, .peer = peer});
 }
 
-/* The sender lives: in a new incarnation, or it was never off. `echoed_at`: it has heard what this
- * member sent then. */
+/* Handles proof that the sender is alive: it has a new incarnation, or was never off. The page
+ * echoes what this member sent at `echoed_at`. */
 static void hear_incarnation(struct step *step, uint8_t sender, const struct heartbeat *page,
                              struct instant echoed_at)
 {

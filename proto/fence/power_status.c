@@ -40,15 +40,18 @@
 enum {
 	/* One or two heartbeats in a row are lost on any network. */
 	SILENT_HEARTBEATS = 3,
-	/* Between two tests that an agent passes: the load on its device does not count. */
+	/* The interval between successful tests of an agent; long enough to put no real load on its
+	 * device. */
 	RETEST_S = 600,
-	/* Between the tests of nodes that are not next: a controller has few sessions. */
+	/* The offset between the tests of nodes that are not next in line, because a controller
+	 * allows few sessions. */
 	STAGGER_S = 10,
 };
 
 /* --- who asks */
 
-/* This member's vote is bound to `member` as the owner of a role that takes "off" for a proof. */
+/* Returns whether this member's vote is bound to `member` as the owner of a role that accepts the
+ * status "off" as proof. */
 static bool waits_for(const struct member *m, uint8_t r, uint8_t member, struct instant now)
 {
 	const struct voter *voter = &m->roles[r].voter;
@@ -66,9 +69,10 @@ static bool lists_any(const struct setup_role *role, uint32_t members)
 	return false;
 }
 
-/* The role for which this member is the one to ask; ROLES_MAX: none. A controller has few sessions,
- * so the next owner of the first role asks for all roles in which its word counts. Where members
- * disagree on that, two ask or none does, which costs nothing but time. */
+/* Returns the role for which this member should query the agent, or ROLES_MAX. A controller allows
+ * few sessions, so the next owner of the first role queries for all roles in which its report
+ * counts. If members disagree about the next owner, two query or none does, which only costs
+ * time. */
 static uint8_t role_to_ask_for(const struct member *m, uint8_t owner, next_owner_fn *next_owner,
                                struct instant now)
 {
@@ -85,8 +89,9 @@ static uint8_t role_to_ask_for(const struct member *m, uint8_t owner, next_owner
 	return ROLES_MAX;
 }
 
-/* Whether the readiness of this member needs a test now. The next owner tests at once, and so do
- * the others if it cannot fence; otherwise they wait for their periodic turn. */
+/* Returns whether this member must test the owner's fence agent now to know its own readiness. The
+ * next owner tests at once, and so do the other nodes if the next owner cannot fence; otherwise
+ * they wait for their periodic turn. */
 static bool readiness_needs_test(const struct member *m, uint8_t owner, next_owner_fn *next_owner,
                                  struct instant now)
 {
@@ -110,14 +115,15 @@ static bool readiness_needs_test(const struct member *m, uint8_t owner, next_own
 	return false;
 }
 
-/* --- when */
+/* --- when to ask */
 
-/* It has spoken since the owner fell silent, and has not renewed for it meanwhile. A passive
- * witness hears no heartbeats, and has no opinion. */
+/* Returns whether `voter` has sent a page since the owner fell silent, without renewing its vote
+ * for the owner meanwhile. A passive witness hears no heartbeats, and has no opinion. */
 static bool misses_too(const struct member *m, uint8_t r, uint8_t voter, uint8_t owner)
 {
 	const struct peer_role_report *heard = &m->peers[voter].roles[r];
-	/* More than one heartbeat, and safely less than the two that it has sent by then. */
+	/* The gap is more than one heartbeat, and safely less than the two heartbeats that the
+	 * voter has sent by then. */
 	const struct span gap = span_divided(span_times(m->peers[owner].timing.heartbeat, 3), 2);
 	struct instant since = m->peers[owner].heard_at;
 	if (voter == m->setup->self || m->setup->members[voter].is_passive)
@@ -149,7 +155,8 @@ static bool test_is_due(const struct step *step, uint8_t member)
 	       instant_reached(step->now, instant_plus(peer->status.tested_at, pause));
 }
 
-/* Once in a silence, and not for every hiccup of a bad network. */
+/* The agent is queried once per silence of the member, and not for every hiccup of a bad
+ * network. */
 static bool question_is_due(struct step *step, uint8_t member)
 {
 	const struct peer *peer = &step->m->peers[member];
@@ -176,7 +183,7 @@ static void owner_update(struct step *step, uint8_t member, next_owner_fn *next_
 {
 	struct member *m = step->m;
 	struct peer *peer = &m->peers[member];
-	/* Fencing goes first: the shell has ended the question for it. */
+	/* Fencing has priority: the shell has cancelled the status query for it. */
 	if (peer->fencing.asked)
 		peer->status.is_open = false;
 	if (peer->fencing.asked || peer->status.is_open || peer->heard_at.ns == INSTANT_PAST.ns)
@@ -229,7 +236,8 @@ static void found_off(struct step *step, uint8_t member)
 {
 	struct peer *peer = &step->m->peers[member];
 	struct status_query *query = &peer->status;
-	/* It may have lost power since; or the agent is wrong, which the next test shows. */
+	/* The member was heard after the query. Either it has lost power since, or the agent is
+	 * wrong, which the next test shows. */
 	if (!instant_before(peer->heard_at, query->asked_at)) {
 		query->on_in = 0;
 		return;
@@ -250,7 +258,7 @@ void power_status_hear(struct step *step, const struct event *event)
 	const uint8_t member = event->as.status.member;
 	assert(member < step->m->setup->member_count);
 	struct status_query *query = &step->m->peers[member].status;
-	/* The answer to an earlier question may be older than this one. */
+	/* Ignore the answer to an earlier query, which may predate the current query. */
 	if (!query->is_open || query->number != event->as.status.number)
 		return;
 	query->is_open = false;
@@ -264,7 +272,7 @@ void power_status_hear(struct step *step, const struct event *event)
 		found_off(step, member);
 }
 
-/* The page was sent after the answer had come, for it echoes a later one of this member. */
+/* A page that echoes one sent after the answer "off" arrived was itself sent after that answer. */
 void power_status_hear_page(struct step *step, uint8_t sender, uint32_t incarnation,
                             struct instant echoed_at)
 {

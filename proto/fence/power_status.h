@@ -6,15 +6,16 @@
 
 #include "proto/state/step.h"
 
-/* Which node policy expects to get the role if `owner` lost it. It only decides who asks. */
+/* Returns the node that policy expects to get the role if `owner` lost it. The result only decides
+ * which node queries the fence agent. */
 typedef uint8_t next_owner_fn(const struct member *m, uint8_t role, uint8_t owner,
                               struct instant now);
 
-/* After fence_update. */
+/* Starts the power status queries that are due. Call it after fence_update. */
 void power_status_update(struct step *step, next_owner_fn *next_owner);
-/* EVENT_STATUS. */
+/* Handles EVENT_STATUS, the answer to a power status query. */
 void power_status_hear(struct step *step, const struct event *event);
-/* A page of `sender` in that incarnation, which echoes what this member sent at `echoed_at`: an
- * agent that had called it off before is not asked again. */
+/* Notes a page from `sender` in `incarnation` that echoes what this member sent at `echoed_at`. A
+ * fence agent that had reported the sender off before that time is not queried again. */
 void power_status_hear_page(struct step *step, uint8_t sender, uint32_t incarnation,
                             struct instant echoed_at);

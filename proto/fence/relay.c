@@ -18,8 +18,8 @@
 #include "proto/state/peers.h"
 #include "proto/wire/wire.h"
 
-/* The node whose release the voter has missed; NO_MEMBER: there is none. A voter that hears the
- * owner reports a change within a lease, so an ordinary move causes no report. */
+/* Returns the node whose release `voter` has missed, or NO_MEMBER. A voter that hears the owner
+ * reports a change within a lease, so an ordinary move causes no report. */
 static uint8_t missed_by(const struct member *m, uint8_t r, uint8_t voter, struct instant now)
 {
 	const struct peer_role_report *vote = &m->peers[voter].roles[r];

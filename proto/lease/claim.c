@@ -27,9 +27,9 @@
 /* --- a later owner */
 
 /*
- * Another node owns the role at a later epoch. No majority grants that while this lease runs, by
- * clocks within the bound; so the clock of this machine has stopped, as when a hypervisor pauses
- * it, and the lease really ended long ago.
+ * Returns another node that owns the role at a later epoch, or NO_MEMBER. With clocks within the
+ * drift bound, no majority grants a later epoch while this lease runs. So this machine's clock has
+ * stopped, as when a hypervisor pauses it, and the lease really ended long ago.
  */
 static uint8_t superseded_by(const struct member *m, uint8_t r)
 {
@@ -50,8 +50,8 @@ static void superseded_update(struct step *step, uint8_t r)
 {
 	struct role *role = &step->m->roles[r];
 	uint8_t owner = superseded_by(step->m, r);
-	/* Only an owner writes a record: a later one is as good as its claim. And after the last of
-	 * an epoch this owner could carry out no command. */
+	/* Only an owner writes a record, so a record of a later epoch proves a later owner. And
+	 * after the last record of an epoch, this owner could carry out no command. */
 	if (role->record.epoch > role->claim.epoch || record_is_last(&role->record))
 		lease_shorten(&role->claim, step->now);
 	if (owner == NO_MEMBER)
@@ -68,7 +68,7 @@ static void superseded_update(struct step *step, uint8_t r)
 
 /* --- a release that fails or is late: reported here and by the others; moves no vote */
 
-/* Says it here. */
+/* Logs that the role may still be running on this node. */
 static void log_overdue(struct step *step, uint8_t r)
 {
 	const struct role *role = &step->m->roles[r];
@@ -79,10 +79,11 @@ static void log_overdue(struct step *step, uint8_t r)
 	                                 .span = instant_since(step->now, role->claim.lease_end)});
 }
 
-/* The others waited for `release` and may start the role now. What was not proven to be down by
- * then, such as a script whose `stop` takes longer, may run twice from now on: every member reports
- * it, and the claim stays until it is proven. A host that was frozen notices only later; it gets
- * half of `release`, for as a rule nothing is left then. */
+/* Detects an overdue release: the other members have waited for `release` and may start the role
+ * now. A resource that was not proven down by then, such as a script whose `stop` takes longer, may
+ * run twice from now on. Every member reports this, and the claim stays until the resource is
+ * proven down. A host that was frozen notices the expiry late; it gets another half of `release`,
+ * after which usually nothing is left. */
 void overdue_update(struct step *step, uint8_t r)
 {
 	struct claim *claim = &step->m->roles[r].claim;
@@ -97,8 +98,8 @@ void overdue_update(struct step *step, uint8_t r)
 	log_overdue(step, r);
 }
 
-/* The lease is still renewed, so no other node starts the role. A forced release has until
- * overdue_update to repeat the stop. */
+/* After a failed stop the lease is still renewed, so no other node starts the role. A forced
+ * release may repeat the stop until overdue_update finds it overdue. */
 void overdue_stop_failed(struct step *step, uint8_t r, uint64_t epoch)
 {
 	struct claim *claim = &step->m->roles[r].claim;
@@ -145,15 +146,16 @@ static void enter(struct step *step, uint8_t r, enum claim_state state)
 	claim->state = state;
 	claim->since = step->now;
 	claim->may_run = false;
-	/* What policy has noted belongs to the state that ends. */
+	/* Reset the policy's fields, which belong to the claim state that is ending. */
 	claim->policy.open_since = claim->policy.reserved_since = INSTANT_NEVER;
 	claim->policy.maintained = MAINTAINED_NOTHING;
 	claim->policy.failure_due = claim->policy.deferral_noted = claim->policy.is_resumed = false;
 	step_changed(step);
 }
 
-/* Everything seen, so that an old grant never counts for a new claim; and all earlier generations,
- * whose voters may be off, or have lost their disks. */
+/* Returns the epoch that a new claim must exceed. It covers every epoch seen, so that an old grant
+ * never counts for a new claim, and all earlier generations, whose voters may be off or have lost
+ * their disks. */
 static uint64_t used_epoch(const struct member *m, const struct role *role)
 {
 	const uint64_t first = generation_epoch(m->membership.stored.id);
@@ -350,7 +352,8 @@ void claim_give_way(struct step *step, uint8_t r, bool ends_lease)
 {
 	struct claim *claim = &step->m->roles[r].claim;
 	if (claim_withdraw(step, r)) {
-		claim->policy.seek_after = step->now; /* no back-off: it has lost no election */
+		/* no back-off, as the seeker has lost no election */
+		claim->policy.seek_after = step->now;
 	} else if (claim->state != CLAIM_NONE && ends_lease) {
 		lease_shorten(claim, step->now);
 	}

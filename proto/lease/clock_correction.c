@@ -32,17 +32,18 @@
 #include "proto/wire/sent.h"
 
 enum {
-	/* Less than a lease divided by this is not put right: the reading is not that exact. */
+	/* An error below a lease divided by this is not corrected: the reading is not that
+	 * exact. */
 	HEEDED = 1000,
-	/* The rate is measured over a heartbeat, and over no less than this. */
+	/* The slew rate is measured over a heartbeat, but over at least this time. */
 	WINDOW_MS = 250,
-	/* So many windows in a row are not a disturbance of the measuring. */
+	/* Slew in this many windows in a row is real, and not a measurement error. */
 	WINDOWS_BEFORE_LOG = 4,
 	MILLION = 1000000,
 	BOUND_PPM = DRIFT_PER_MILLE * 1000,
-	/* Beyond what any kernel does: a reading like this is none. */
+	/* No kernel slews faster than this, so a higher reading is ignored. */
 	RATE_MAX_PPM = 200000,
-	/* No kernel lets a clock lose or gain more than a time divided by this. */
+	/* No kernel lets a clock lose or gain more than the elapsed time divided by this. */
 	WORST = 10,
 };
 
@@ -60,7 +61,7 @@ static void count_lost(struct member *m, struct span lost)
 		for (uint8_t r = 0; r < m->role_count; r++)
 			peer->roles[r].fresh_until =
 			    instant_shift(peer->roles[r].fresh_until, -lost.ns);
-		/* Else it would be taken for a clock_pause. */
+		/* Otherwise the lost time would be mistaken for a pause of the clock. */
 		peer->lag.least.ns -= lost.ns;
 		peer->lag.least_now.ns -= lost.ns;
 	}
@@ -89,7 +90,7 @@ static void count_gained(struct member *m, struct span gained)
 	passive_count_gained(m, gained);
 	if (m->membership.is_informed)
 		m->membership.settles_at = instant_shift(m->membership.settles_at, gained.ns);
-	/* What was over at the step before does not come back to life. */
+	/* An abstention that was over at the previous step is not revived. */
 	if (m->abstaining)
 		m->abstain_until = instant_shift(m->abstain_until, gained.ns);
 }
@@ -221,30 +222,30 @@ void slew_wake(struct step *step)
 }
 
 /*
- * Detects that this member's clock has stopped, as it does in a machine that its hypervisor paused,
- * from the clocks of the others, which every page carries.
+ * Detects from the other members' clocks, which every page carries, that this member's clock has
+ * stopped, as it does when a hypervisor pauses the machine.
  *
- * The difference between a page's local time of arrival and its sender's timestamp is
- * the same for all pages of a sender, but for the time each was on its way, and for the drift. A
- * page that waited somewhere makes the difference larger, never smaller; so the least of a while is
- * that of the page that was least delayed, and a page far below it shows one thing only: that the
- * local clock missed that much. It may be too much by what even the quickest page of that while
- * took, and by the drift over two such whiles, which is a twelfth of a lease. Only a majority of
- * those who can be reached is believed, as a single clock may jump, and only more than half a
- * lease.
+ * The difference between a page's local arrival time and its sender's timestamp is the same for all
+ * pages of a sender, except for transit time and drift. A delay makes the difference larger, never
+ * smaller. So the minimum over a window belongs to the least delayed page, and a page far below the
+ * minimum can only mean that the local clock missed that much time. The estimate may be too high by
+ * the transit time of the window's quickest page, and by the drift over two windows, which is a
+ * twelfth of a lease. Because a single clock may jump, a pause is believed only if a majority of
+ * the reachable members show it, and only if it exceeds half a lease.
  *
- * Intervals on the local clock were then longer than measured. Promises given to others last
- * longer too, which is harmless. What others promised to this member does not: so every page it
- * sent counts as sent that much earlier, and every lease, and the freshness of those it heard, ends
- * that much earlier. Until that many pages are read, this member believes what was true before its
- * pause; the first page of an owner at a later epoch ends a lease by itself (election.c).
+ * Intervals on the local clock were then longer than measured. Promises given to others last longer
+ * too, which is harmless. Promises made to this member do not: so every page that it sent counts as
+ * sent that much earlier, and every lease, and the freshness of every peer, ends that much earlier.
+ * Until enough pages are read, this member believes what was true before its pause; the first page
+ * of an owner at a later epoch ends a lease by itself (election.c).
  */
 
 enum {
-	/* How long the least is looked for. */
+	/* The window, in leases, over which the minimum clock difference is taken. */
 	WHILE_LEASES = 2,
-	/* Pages that waited during the pause are read one after the other, and each shows more of
-	 * it: what is missed beyond half a lease counts from this part of a lease on. */
+	/* Pages that were queued during a pause are read one by one, and each reveals more of the
+	 * pause. Beyond half a lease, further missed time counts once it reaches a lease divided by
+	 * this. */
 	FURTHER = 16,
 };
 
@@ -279,7 +280,8 @@ void clock_pause_hear(struct step *step, uint8_t sender, const struct heartbeat 
 	lag->missed_at = step->now;
 }
 
-/* What a majority of those who can be reached agrees on; 0: nothing was missed. */
+/* Returns the time that the local clock missed according to a majority of the reachable members, or
+ * 0. */
 static struct span missed_by_majority(const struct step *step)
 {
 	const struct member *m = step->m;
@@ -313,14 +315,14 @@ static void go_on_without(struct member *m, struct span missed)
 		for (uint8_t r = 0; r < m->role_count; r++)
 			peer->roles[r].fresh_until =
 			    instant_shift(peer->roles[r].fresh_until, -missed.ns);
-		/* What it says of others who were off would be believed of too late a moment. */
+		/* This member's report of a power-off would now be dated too late. */
 		peer->fencing.reported_until = INSTANT_PAST;
 		peer->lag.least.ns -= missed.ns;
 		peer->lag.missed_at = INSTANT_PAST;
 	}
 }
 
-/* Said once, when it does not grow any more. */
+/* Logs a pause of the clock once, when its measured length has stopped growing. */
 static void log_pause(struct step *step)
 {
 	struct member *m = step->m;
@@ -346,7 +348,7 @@ void clock_pause_update(struct step *step)
 	log_pause(step);
 }
 
-/* A gap in which this process did not run: what was true before may not be. */
+/* Detects a gap in which this process did not run, after which its knowledge may be outdated. */
 void clock_notice_gap(struct step *step)
 {
 	struct member *m = step->m;

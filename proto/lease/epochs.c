@@ -37,7 +37,8 @@
 #include "proto/state/step.h"
 #include "proto/state/voter_set.h"
 
-/* After a start, and after the abstention, in heartbeats: others are not heard at once. */
+/* How many heartbeats to wait for other members after a start and after the abstention, since they
+ * are not heard at once. */
 enum { PATIENCE = 4 };
 
 void epochs_begin(struct member *m, uint64_t reserved)
@@ -58,9 +59,10 @@ void epochs_jump(struct step *step)
 	step_changed(step);
 }
 
-/* Each start reserves a block beyond what may have been used. It gives back what it did not need,
- * or the next restart would have to jump as far as this host ever restarted. Everything that was
- * ever granted is below `top` now, and that is below the end of the block that stays. */
+/* Gives back unneeded reserved epochs. Each start reserves a block beyond what may have been used,
+ * so without this the next restart would have to jump a block for every earlier restart. Every
+ * epoch that was ever granted is below `top` now, and `top` is below the end of the block that
+ * stays reserved. */
 static void shrink(struct step *step)
 {
 	struct member *m = step->m;
@@ -77,8 +79,9 @@ static void shrink(struct step *step)
 	m->reserved_write_seq = step_persist(step);
 }
 
-/* What others know of each role holds whatever this member has used, and no more of that than the
- * disk allowed. An epoch that is beyond is none of its own. */
+/* Ends the uncertainty about used epochs. What the other members know of each role covers whatever
+ * this member has used. This member used no more than its disk allowed, so an epoch beyond that is
+ * not its own. */
 static void know(struct step *step)
 {
 	struct member *m = step->m;
@@ -116,7 +119,7 @@ void epochs_hear_role(struct step *step, const struct role_report *report, bool 
 	struct member *m = step->m;
 	if (m->epoch_jump == 0)
 		return;
-	/* A role that is not in the table: one number for all of those. */
+	/* epoch_floor stands for the epochs of all roles that are not in the table. */
 	if (roles_find(m, report->role) >= m->role_count && report->top > m->epoch_floor)
 		m->epoch_floor = report->top < m->epoch_jump ? report->top : m->epoch_jump;
 	if (is_fresh && report->is_candidate && report->claim == CLAIM_SEEKING &&
@@ -165,7 +168,7 @@ static bool others_vouch(const struct member *m)
 	return epochs_suffice(m, all, late) && handover_is_vouched(m);
 }
 
-/* Whether those that are there could vouch, in time. */
+/* Returns whether the reachable voters could vouch in time for this member's epochs. */
 static bool others_could(const struct member *m, struct instant now)
 {
 	uint8_t could = 0;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the echoes of a page prove: that its sender hears this member, since when, and so that the
- * page is of the present.
+ * What the echoes of a page prove: that its sender hears this member, since when, and therefore
+ * that the page is recent.
  */
 #include "proto/lease/freshness.h"
 
@@ -36,7 +36,7 @@ const struct echo *fresh_echo(const struct heartbeat *page, uint64_t member)
 	return NULL;
 }
 
-/* When this very incarnation sent what the page echoes; INSTANT_PAST: it echoes nothing of it. */
+/* Returns when this incarnation sent what the page echoes, or INSTANT_PAST if it did not. */
 struct instant fresh_echoed_at(struct step *step, struct peer *peer, const struct heartbeat *page)
 {
 	struct member *m = step->m;
@@ -49,14 +49,15 @@ struct instant fresh_echoed_at(struct step *step, struct peer *peer, const struc
 }
 
 /*
- * Until when a page is fresh: a lease from when this member sent what the page echoes, so a one-way
- * link is no link, and a recording played back later proves nothing; and a lease of the sender from
- * its arrival, as a member that is silent for as long as it declares itself is not there.
+ * A page is fresh for a lease from when this member sent what the page echoes, so a one-way link is
+ * no link, and a replayed page proves nothing. It is also fresh for at most the sender's lease from
+ * its arrival, because a member that is silent for its own lease counts as absent.
  *
- * Where the leases of the two differ, the echo may be as old as the longer one allows: the one with
- * the long lease speaks rarely. No safety hangs on these lengths, for a promise runs from the
- * receipt of a page and a lease from its send, however long it was on its way. But who counts as
- * there for longer than its own lease, because this member has a longer one, is waited for in vain.
+ * If the two members' leases differ, the echo may be as old as the longer lease allows, since the
+ * member with the long lease sends rarely. Safety does not depend on these lengths: a promise runs
+ * from the receipt of a page and a lease from its sending, however long the page was in transit.
+ * But if a sender counted as present for longer than its own lease, because this member has a
+ * longer one, it would be waited for in vain.
  */
 struct instant fresh_until_of(const struct step *step, const struct heartbeat *page,
                               struct instant echoed)
@@ -69,11 +70,11 @@ struct instant fresh_until_of(const struct step *step, const struct heartbeat *p
 }
 
 /*
- * A holder that says `none` after it got this vote has released it, however long ago it last heard
- * this member: a deaf owner releases at the end of its lease, and says so on pages that are no
- * longer fresh. That they were made after the vote was given, by the incarnation that it was given
- * to, shows in what they echo: a page which this member sent later. A recording of an earlier
- * incarnation with the same numbers, or of a time before, cannot echo that.
+ * A holder that says `none` after it got this vote has released the vote, however long ago it last
+ * heard this member: a deaf owner releases at the end of its lease, and says so on pages that are
+ * no longer fresh. Such a page echoes a page that this member sent after the grant. That proves
+ * that it was made after the grant, by the incarnation that got the vote. A replayed page of an
+ * earlier time, or of an earlier incarnation with the same numbers, cannot have that echo.
  */
 bool fresh_since_grant(const struct member *m, uint8_t r, const struct heartbeat *page)
 {

@@ -9,13 +9,13 @@
 
 #include "proto/state/step.h"
 
-/* NULL: the page echoes nothing of `member`. */
+/* Returns the page's echo of `member`, or NULL if the page has none. */
 const struct echo *fresh_echo(const struct heartbeat *page, uint64_t member);
-/* When this very incarnation sent what the page of `peer` echoes, INSTANT_PAST if it echoes nothing
- * of it; notes the round trips. */
+/* Returns when this incarnation sent the page that `page` echoes, or INSTANT_PAST if `page` echoes
+ * nothing of this incarnation. Also records the round-trip times to `peer`. */
 struct instant fresh_echoed_at(struct step *step, struct peer *peer, const struct heartbeat *page);
-/* Until when the page is fresh. */
+/* Returns the time until which the page is fresh. */
 struct instant fresh_until_of(const struct step *step, const struct heartbeat *page,
                               struct instant echoed);
-/* It was made after this member gave its vote in the role. */
+/* Returns whether the page was made after this member gave its vote in the role. */
 bool fresh_since_grant(const struct member *m, uint8_t role, const struct heartbeat *page);

@@ -9,15 +9,16 @@
 
 #include "proto/state/step.h"
 
-/* Whether all that the claim covers is silent from its lease end on. */
+/* Returns whether the packet gate silences all of the claim's resources from its lease end on. */
 bool gated_is_silenced(const struct member *m, uint8_t role);
-/* Whether a page that is made now says so. */
+/* Returns whether a page that is made now declares the claim as gated. */
 bool gated_is_declared(const struct member *m, uint8_t role);
-/* What a vote binds for that is given for this report on a page with this timing. */
+/* Returns the length of the promise that a voter makes for `report` on a page with this timing. */
 struct span gated_promise(struct timing timing, const struct role_report *report);
-/* EVENT_GATES. */
+/* Handles EVENT_GATES, which lists the roles that are behind a packet gate. */
 void gated_hear(struct member *m, uint64_t roles);
-/* The claim was kept, with all that it covers; `is_gated` as it was then. */
+/* Restores the gate state of a kept claim. `is_gated` is the value that the previous process
+ * had. */
 void gated_resume(struct member *m, uint8_t role, bool is_gated);
-/* The page that is being made says `gated` for the role. */
+/* Records that the page being made says `gated` for the role. */
 void gated_sent(struct member *m, uint8_t role);

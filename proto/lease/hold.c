@@ -13,7 +13,8 @@
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 
-/* One that is heard and could have voted for another owner. It need not hear this member. */
+/* Returns whether voter `p` is heard and could have voted for another owner. The voter need not
+ * hear this member. */
 static bool is_alive(const struct member *m, uint8_t p, struct instant now)
 {
 	const struct peer *peer = &m->peers[p];

@@ -8,5 +8,6 @@
 
 #include "proto/state/step.h"
 
-/* After lease_update has returned true. */
+/* Renews the lease of an owner without a majority, for `no_quorum = hold`. Call it after
+ * lease_update has returned true. */
 void hold_alone(struct step *step, uint8_t role);

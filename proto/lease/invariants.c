@@ -12,32 +12,33 @@
 
 /* --- a vote; see voter.c */
 
-/* An epoch is given once: `top` refuses what it covers, so it covers what was given. */
+/* An epoch is granted only once. Epochs up to `top` are refused, so `top` must cover every
+ * grant. */
 static bool a_granted_epoch_is_covered_by_top(const struct voter *voter)
 {
 	return voter->granted <= voter->top;
 }
 
-/* A seeker takes an epoch above all that the pages say was seen, so they never say less than what
- * was used. */
+/* A seeker takes an epoch above every `seen` that the pages report, so `seen` must never be below
+ * an epoch that was used. */
 static bool top_is_covered_by_what_was_seen(const struct voter *voter)
 {
 	return voter->top <= voter->seen;
 }
 
-/* Epoch 0 and incarnation 0 mean "none"; a lease counts a vote only by both. */
+/* Epoch 0 and incarnation 0 mean "none", and a lease counts a vote only if the vote has both. */
 static bool a_promise_names_its_epoch_and_page(const struct voter *voter)
 {
 	return voter->holder == 0 || (voter->granted > 0 && voter->by.incarnation > 0);
 }
 
-/* A promise runs from the receipt of a page, so it was renewed before it ends, ... */
+/* A promise runs from the receipt of a page, so it cannot end before its last renewal. */
 static bool a_promise_ends_after_it_was_renewed(const struct voter *voter)
 {
 	return voter->holder == 0 || !instant_before(voter->until, voter->renewed_at);
 }
 
-/* ... and nothing was received in the future. */
+/* The page that last renewed a promise cannot have been received in the future. */
 static bool a_promise_was_renewed_before_now(const struct voter *voter, struct instant now)
 {
 	return voter->holder == 0 || instant_reached(now, voter->renewed_at);
@@ -60,7 +61,7 @@ const char *voter_check(const struct voter *voter, struct instant now)
 
 /* --- a claim; see claim.c and lease.c */
 
-/* What others hear as `none` frees their promises, and another member may start the role. */
+/* The claim `none` frees the voters' promises, so another member may then start the role. */
 static bool nothing_is_up_without_a_claim(const struct role *role)
 {
 	return role->phase == PHASE_DOWN || role->claim.state == CLAIM_HOLDING ||
@@ -79,7 +80,7 @@ static bool what_may_run_is_being_released(const struct role *role)
 	return !role->claim.may_run || role->claim.state == CLAIM_RELEASING;
 }
 
-/* Every grant is for an epoch. */
+/* Every grant is for an epoch, so every claim needs one. */
 static bool a_claim_has_an_epoch(const struct role *role)
 {
 	return role->claim.state == CLAIM_NONE || role->claim.epoch > 0;
@@ -99,7 +100,8 @@ static bool an_owner_has_a_lease(const struct role *role, struct instant now)
 	return role->claim.state != CLAIM_HOLDING || instant_before(now, role->claim.lease_end);
 }
 
-/* A majority answered something that this member had sent. */
+/* A lease is confirmed as of a page that this member has already sent and a majority has
+ * answered. */
 static bool a_lease_was_confirmed_before_now(const struct role *role, struct instant now)
 {
 	return role->claim.state != CLAIM_HOLDING || instant_reached(now, role->claim.confirmed_at);
@@ -112,19 +114,19 @@ static bool a_seeker_withdraws_in_time(const struct role *role, struct instant n
 	       instant_before(now, role->claim.policy.deadline);
 }
 
-/* An answer says what a majority stored under this member's lease. */
+/* The answer to a command reports what a majority stored under this member's lease. */
 static bool only_an_owner_carries_out_commands(const struct role *role)
 {
 	return !role->operation.active || role->claim.state == CLAIM_HOLDING;
 }
 
-/* What the pages say is on disk was known before it was written. */
+/* The record that the pages report as stored was known in memory before it was written. */
 static bool the_disk_knows_nothing_newer(const struct role *role)
 {
 	return !record_newer(&role->stored, &role->record);
 }
 
-/* The name of the first rule that does not hold for `role` at `now`; NULL: all of them do. */
+/* Returns the name of the first invariant that `role` breaks at `now`, or NULL if all hold. */
 static const char *claim_check(const struct role *role, struct instant now)
 {
 	if (!nothing_is_up_without_a_claim(role))
@@ -158,7 +160,7 @@ static bool its_tables_are_within_their_limits(const struct member *m)
 	       m->request_count <= REQUESTS_MAX && m->owed_count <= ANSWERS_MAX;
 }
 
-/* What no disk holds is not relied on. */
+/* The member never counts more as stored than it has asked the disk to write. */
 static bool nothing_is_stored_that_was_not_asked_for(const struct member *m)
 {
 	return m->persisted <= m->write_seq && m->reserved_on_disk <= m->reserved_epoch;
@@ -170,20 +172,20 @@ static bool has_a_voter(const struct member *m)
 	return m->voters.count > 0 && m->voters.count <= MEMBERS_MAX;
 }
 
-/* A voter that may have promised more than it remembers gives nothing until that is over. */
+/* A voter that may have forgotten promises grants nothing until those promises have expired. */
 static bool it_abstains_until_its_promises_are_over(const struct member *m)
 {
 	return m->abstaining ==
 	       (instant_before(m->now, m->abstain_until) || membership_is_closed(m));
 }
 
-/* A deadline that lies in the past would wake it for ever; ... */
+/* A deadline in the past would wake the member forever. */
 static bool it_sleeps_until_something_is_due(const struct member *m)
 {
 	return instant_before(m->now, m->wake);
 }
 
-/* ... and one that it sleeps through would leave the others without a word. */
+/* A member that slept through its next heartbeat would leave the other members without news. */
 static bool it_wakes_for_the_next_heartbeat(const struct member *m)
 {
 	return m->persisted < m->incarnation_write_seq ||
@@ -191,7 +193,7 @@ static bool it_wakes_for_the_next_heartbeat(const struct member *m)
 	        !instant_before(m->next_heartbeat, m->wake));
 }
 
-/* Its last word is `none` for every role. */
+/* The last page of a member that leaves says `none` for every role. */
 static bool it_leaves_without_a_claim(const struct member *m)
 {
 	for (uint8_t r = 0; m->left && r < m->role_count; r++)
@@ -203,19 +205,19 @@ static bool it_leaves_without_a_claim(const struct member *m)
 static const char *whole_check(const struct member *m)
 {
 	if (!its_tables_are_within_their_limits(m))
-		return "its tables are within their limits";
+		return "the member's tables are within their limits";
 	if (!nothing_is_stored_that_was_not_asked_for(m))
 		return "nothing is stored that was not asked for";
 	if (!has_a_voter(m))
-		return "somebody has a vote";
+		return "there is at least one voter";
 	if (!it_abstains_until_its_promises_are_over(m))
-		return "it abstains until its promises are over";
+		return "the member abstains until its promises are over";
 	if (!it_sleeps_until_something_is_due(m))
-		return "it sleeps until something is due";
+		return "the member sleeps until something is due";
 	if (!it_wakes_for_the_next_heartbeat(m))
-		return "it wakes for the next heartbeat";
+		return "the member wakes for the next heartbeat";
 	if (!it_leaves_without_a_claim(m))
-		return "it leaves without a claim";
+		return "the member leaves without a claim";
 	return NULL;
 }
 
@@ -243,14 +245,14 @@ static struct voter voter_of(const struct kept_role *kept)
 	                      .seen = kept->top};
 }
 
-/* One that read another number would take an owner for none, or the reverse. */
+/* A process that read an invalid state might mistake an owner for a non-owner, or the reverse. */
 static bool its_states_exist(const struct kept_role *kept)
 {
 	return (unsigned)kept->claim < CLAIM_STATES && (unsigned)kept->phase < ROLE_PHASES &&
 	       (unsigned)kept->reason < RELEASE_REASONS;
 }
 
-/* Resources are taken over by their epoch. */
+/* The next process adopts running resources by their epoch, so they must have one. */
 static bool what_is_up_has_an_epoch(const struct kept_role *kept)
 {
 	return kept->phase == PHASE_DOWN ||
@@ -264,7 +266,7 @@ static const char *kept_role_check(const struct kept_role *kept, struct instant 
 	if (kept->role == 0)
 		return "every role has a name";
 	if (!its_states_exist(kept))
-		return "its states exist";
+		return "the kept states are valid";
 	if (!what_is_up_has_an_epoch(kept))
 		return "what is up has an epoch";
 	return voter_check(&voter, now);
@@ -274,7 +276,7 @@ const char *kept_check(const struct kept *kept, struct instant now)
 {
 	const char *broken = NULL;
 	if (kept->role_count > ROLES_MAX || kept->peer_count > MEMBERS_MAX)
-		return "its tables are within their limits";
+		return "the kept tables are within their limits";
 	for (uint8_t r = 0; r < kept->role_count && broken == NULL; r++)
 		broken = kept_role_check(&kept->roles[r], now);
 	return broken;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What holds between two steps, and of the memory that one process leaves to the next. Names the
- * first invariant that is broken, and repairs nothing.
+ * Checks the invariants that hold between two steps, and for the memory that one process leaves to
+ * the next. The checks name the first broken invariant, and repair nothing.
  */
 #pragma once
 
@@ -9,11 +9,12 @@
 #include "proto/state/member_state.h"
 #include "proto/state/snapshot_state.h"
 
-/* The name of the first rule that does not hold at `now`; NULL: all of them do. */
+/* Returns the name of the first invariant that the vote breaks at `now`, or NULL if all hold. */
 const char *voter_check(const struct voter *voter, struct instant now);
 
-/* After a step. The name of the first rule that does not hold; NULL: all of them do. */
+/* Returns the name of the first invariant that the member breaks after a step, or NULL. */
 const char *member_check(const struct member *m);
 
-/* Memory that was read back, before it is given to member_init at `now`. Likewise. */
+/* Checks kept memory before it is given to member_init at `now`. Returns the name of the first
+ * broken invariant, or NULL if all hold. */
 const char *kept_check(const struct kept *kept, struct instant now);

@@ -19,22 +19,25 @@
 #include "proto/wire/sent.h"
 
 /*
- * An owner waits for no disk, neither its own nor a voter's. So it counts the votes of two
- * neighbouring generations, towards a majority of the later one. That meets the majorities of both
- * neighbours of the later one; the generation before those is over, as the later one was decided;
- * and a voter that has gone further does not count, as handover.c needs it.
+ * The votes that support a claim. An owner waits for no disk, neither its own nor a voter's. So it
+ * counts the votes of two neighbouring generations, towards a majority of the later generation.
+ * Such a majority intersects the majorities of both neighbours of the later generation. The
+ * generation before those is over, because the later one was decided. A voter that has gone further
+ * does not count, as handover.c requires.
  */
 struct support {
-	uint64_t neighbour; /* digest of the generation that counts beside this member's; 0: none */
+	/* the digest of the generation that counts beside this member's, or 0 */
+	uint64_t neighbour;
 	struct tally until;
-	struct tally ungated; /* the same of the votes that cover the whole release */
+	/* like `until`, but only the votes that cover the whole release time */
+	struct tally ungated;
 	struct tally asked;
 	struct span release;
 };
 
-/* The vote of a peer counts from the moment this node sent the page which the peer says it granted
- * `by`, for as long as that page declared. Having heard a page is not having promised for it, so
- * the echo does not count; and the setting of today is not what was promised. */
+/* A peer's vote counts from the moment this node sent the page that the vote names in `by`, for as
+ * long as that page declared. The echo does not count, because hearing a page is not promising for
+ * it. Nor does the current timing, which may differ from what was promised. */
 static void add_vote(const struct member *m, uint8_t r, uint8_t peer, uint64_t first_seq,
                      struct support *support)
 {
@@ -63,8 +66,9 @@ static void add_vote(const struct member *m, uint8_t r, uint8_t peer, uint64_t f
 		support->release = sent->release;
 }
 
-/* It counts for no more than it was given for: what the claim would cover in addition may have been
- * promised to another in the meantime, or in the very step in which the claim began to grow. */
+/* This member's own vote counts only for the resources that it was given for. Resources that the
+ * claim has added may have been promised to another member meanwhile, even in the step in which the
+ * claim began to grow. */
 static void add_own_vote(const struct step *step, uint8_t r, const struct identities *what,
                          struct support *support)
 {
@@ -74,8 +78,9 @@ static void add_own_vote(const struct step *step, uint8_t r, const struct identi
 	    voter->holder != m->self_id || voter->granted != m->roles[r].claim.epoch ||
 	    voter_is_free(voter, step->now) || !identities_cover(&m->roles[r].promised, what))
 		return;
-	/* Same clock, so no drift; but a promise that the disk did not yet allow to grow with a
-	 * raised setting supports no more than it covers. */
+	/* The own vote uses the same clock, so there is no drift. But if the timing was raised and
+	 * the disk does not yet allow a longer promise, the vote supports only what its promise
+	 * covers. */
 	struct timing timing = declared_to_self(m);
 	struct instant covered = instant_minus(voter->until, timing.release);
 	struct instant until = instant_plus(step->now, timing.lease);
@@ -98,7 +103,8 @@ static struct support support_without(const struct step *step, uint8_t r, uint8_
 	return support;
 }
 
-/* In the generation that this member has yet to store. A voter that is new there does not count. */
+/* Returns the claim's support in the next generation, which this member has yet to store. A voter
+ * that is new in that generation does not count. */
 static struct support support_in_successor(const struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -128,8 +134,9 @@ static bool needs_no_gate(const struct claim *claim, const struct support *suppo
 	       support->release.ns >= claim->release_limit.ns;
 }
 
-/* An owner among two nodes whose partner is late: no other node gets the role without this node's
- * vote, or without fencing it. See two_node.c. */
+/* Returns whether the lease may rest on the owner's own vote, because its partner in a pair is
+ * late. No other node gets the role without this node's vote, or without fencing this node. See
+ * two_node.c. */
 static bool rests_on_own_vote(const struct step *step, uint8_t r, const struct support *support)
 {
 	const struct member *m = step->m;
@@ -138,7 +145,7 @@ static bool rests_on_own_vote(const struct step *step, uint8_t r, const struct s
 	       instant_before(tally_majority(&support->until, m->voters.count), soon);
 }
 
-/* Returns the number of voters of which it has to be a majority. */
+/* Collects the claim's votes, and returns the number of voters of which they must be a majority. */
 static uint8_t gather_support(struct step *step, uint8_t r, struct support *support)
 {
 	struct member *m = step->m;
@@ -153,7 +160,7 @@ static uint8_t gather_support(struct step *step, uint8_t r, struct support *supp
 
 static void extend(struct claim *claim, const struct support *support, uint8_t voters)
 {
-	/* Also while an earlier, longer lease still counts. */
+	/* confirmed_at advances even while an earlier, longer lease still counts. */
 	struct instant asked = tally_majority(&support->asked, voters);
 	claim->confirmed_at = instant_later(claim->confirmed_at, asked);
 	struct instant until = tally_majority(&support->until, voters);
@@ -172,7 +179,7 @@ bool lease_update(struct step *step, uint8_t r)
 	struct member *m = step->m;
 	struct claim *claim = &m->roles[r].claim;
 	voting_self(step, r);
-	/* A lease that ended never comes back: a voter may have promised another since. */
+	/* A lease that ended never comes back: a voter may have promised another node since. */
 	if (claim->state != CLAIM_SEEKING && instant_reached(step->now, claim->lease_end))
 		return false;
 	struct support support;
@@ -200,7 +207,7 @@ void lease_extend_alone(struct claim *claim, struct instant end)
 {
 	assert(claim->is_held);
 	claim->lease_end = instant_later(claim->lease_end, end);
-	claim->is_gated = false; /* it rests on no vote at all */
+	claim->is_gated = false; /* this lease rests on no vote at all */
 }
 
 static void add_all(const struct step *step, uint8_t r, uint64_t first_seq, struct support *support)
@@ -239,11 +246,12 @@ uint32_t lease_votes(const struct step *step, uint8_t r)
 	return support_without(step, r, NO_MEMBER).until.count;
 }
 
-/* A disk or service that hangs would keep a role for as long as heartbeats flow. */
+/* Without proofs, a node with a hung disk or service would keep its role as long as heartbeats
+ * flow. */
 void lease_prove(struct step *step, uint8_t r, uint64_t epoch, struct instant at)
 {
 	struct claim *claim = &step->m->roles[r].claim;
-	/* An orderly release needs the lease for as long as it takes. */
+	/* Proofs also count during an orderly release, which needs the lease until it is done. */
 	if ((claim->state != CLAIM_HOLDING && claim->state != CLAIM_RELEASING) ||
 	    claim->epoch != epoch)
 		return;

@@ -9,26 +9,27 @@
 
 #include "proto/state/step.h"
 
-/* The four ways in which claim.lease_end changes. It grows only by votes, or in hold.c. */
+/* Only the next four functions change claim.lease_end. It grows only by votes, or in hold.c. */
 
-/* Renews the lease from the votes that were heard. False: it has expired, which is final. */
+/* Renews the lease from the votes heard. Returns false if the lease has expired, which is final. */
 bool lease_update(struct step *step, uint8_t role);
-/* It ends at `end` at the latest. Always safe. */
+/* Makes the lease end at `end` at the latest. Shortening a lease is always safe. */
 void lease_shorten(struct claim *claim, struct instant end);
-/* Before the first step: what the previous process on this boot had. */
+/* Restores the lease end of the previous process on this boot, before the first step. */
 void lease_restore(struct claim *claim, struct instant end);
-/* Only for hold.c. */
+/* Extends the lease to `end` without any votes. Only hold.c may call this. */
 void lease_extend_alone(struct claim *claim, struct instant end);
 
-/* Whether the lease also depends on EVENT_WORKS. */
+/* Returns whether the lease also depends on proofs that the resources work (EVENT_WORKS). */
 bool lease_needs_proofs(const struct claim *claim);
-/* Until when a majority supports the claim without the vote of `voter`. */
+/* Returns until when a majority supports the claim without the vote of `voter`. */
 struct instant lease_without(const struct step *step, uint8_t role, uint8_t voter);
 uint32_t lease_votes(const struct step *step, uint8_t role);
-/* Whether a majority supports the claim for this page of this incarnation, or later ones. If so,
- * the lease rests on them alone from now on. */
+/* Returns whether a majority supports the claim by votes for page `seq` of this incarnation or
+ * later pages. If so, the lease rests only on such votes from now on. */
 bool lease_rests_on(struct step *step, uint8_t role, uint64_t seq);
-/* EVENT_WORKS. It can end the lease earlier than a majority allows, and never later. */
+/* Handles EVENT_WORKS, a proof that the resources work. Proofs can end the lease earlier than a
+ * majority allows, but never later. */
 void lease_prove(struct step *step, uint8_t role, uint64_t epoch, struct instant at);
-/* The lease has ended: says why. */
+/* Logs why the lease has ended. */
 void lease_log_over(struct step *step, uint8_t role);

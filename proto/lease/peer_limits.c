@@ -33,10 +33,11 @@ enum {
 	CREDIT = 16,
 	CREDIT_MS = 1000,
 	CATCH_UP_LEAPS = 1024,
-	RECORD_CREDIT = 64, /* pages: more than a heartbeat has */
+	RECORD_CREDIT = 64, /* in pages, and more than a heartbeat has */
 	LOG_INTERVAL_MS = 60000,
 	INCARNATIONS_LEAP = 100,
-	/* Long beside the 20 minutes for which a member may have to abstain each time. */
+	/* How often a single member can make this member begin a new incarnation. This is long
+	 * compared with the 20 minutes for which a member may have to abstain each time. */
 	LONE_WORD_MS = 24 * 3600 * 1000,
 };
 
@@ -45,7 +46,7 @@ static bool pay(struct step *step, struct peer *peer)
 	return rate_limit_take(&peer->credit_full_at, step->now, span_ms(CREDIT_MS), CREDIT);
 }
 
-/* Up to here every epoch is believed. */
+/* Returns the epoch up to which every reported epoch is believed. */
 static uint64_t near_epoch(const struct member *m)
 {
 	const uint64_t reserved = m->reserved_epoch - EPOCH_BLOCK / 2;
@@ -62,7 +63,8 @@ static bool majority_reported(const struct member *m, uint64_t epoch)
 	return count >= quorum_of(m->voters.count);
 }
 
-/* No further than the least of them, or a liar would get a leap for each of its echoes. */
+/* Follows the epochs that a majority reports, but only to the lowest of them. Otherwise a lying
+ * member would gain a leap for each of its echoes. */
 static void follow_majority(struct member *m)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
@@ -92,7 +94,8 @@ static bool is_plausible(struct step *step, uint8_t sender, uint64_t epoch)
 		m->epoch_followed = m->epoch_approached = near + EPOCH_LEAP;
 		return false;
 	}
-	/* With what will be reserved for it: the other roles of this page cost no more. */
+	/* Include the epochs that will be reserved, so the page's other roles cost no more
+	 * credit. */
 	m->epoch_followed = epoch + EPOCH_BLOCK / 2;
 	return true;
 }
@@ -127,9 +130,9 @@ static void take_out_claim(struct role_report *report)
 	report->placed = report->expired = report->gated = false;
 }
 
-/* A member that lost its disk, or got an old copy of it back, continues from what others remember.
- * A little more than it knows itself is believed of one, and anything of two: one alone could lead
- * it to its last incarnation. */
+/* A member that lost its disk, or got an old copy back, continues from the incarnation that others
+ * remember. A single peer is believed only for a small increase, because it could otherwise lead
+ * this member to the last possible incarnation. Two peers are believed for any increase. */
 bool peer_limits_incarnation(struct step *step, uint8_t sender, uint32_t incarnation)
 {
 	struct member *m = step->m;
@@ -151,10 +154,10 @@ bool peer_limits_incarnation(struct step *step, uint8_t sender, uint32_t incarna
 }
 
 /*
- * Each new incarnation costs an abstention, so the word of one member alone counts once in a long
- * while. After that it does not count against a majority that hears this incarnation and knows of
- * no later one. Without such a majority this member is of no use until the sender hears it again,
- * and a sender that lies could as well withhold its vote.
+ * Each new incarnation costs an abstention, so a single member's report is accepted only once in a
+ * long while. After that, the report does not count against a majority that hears this incarnation
+ * and knows of no later one. Without such a majority this member is of no use until the sender
+ * hears it again, and a sender that lies could as well withhold its vote.
  */
 bool peer_limits_restart(struct step *step, uint8_t sender)
 {
@@ -172,7 +175,7 @@ bool peer_limits_restart(struct step *step, uint8_t sender)
 	if (rate_limit_take(&peer->lone_word_at, step->now, span_ms(LONE_WORD_MS), 1) ||
 	    against < quorum_of(m->voters.count))
 		return true;
-	/* One member is always the first to report a clone. */
+	/* Wait a lease before logging, because one member is always the first to report a clone. */
 	if (instant_reached(step->now, instant_plus(peer->remembers_since, m->timing.lease)))
 		log_decision(step, (struct decision){.kind = DECISION_INCARNATION_DISBELIEVED,
 		                                     .epoch = peer->remembers,
@@ -183,7 +186,7 @@ bool peer_limits_restart(struct step *step, uint8_t sender)
 static bool shares_another_file(const struct member *m, uint8_t sender)
 {
 	const uint64_t file = m->peers[sender].config;
-	/* 0: of those that were not heard. */
+	/* The configuration digest is 0 for members that were not heard. */
 	if (file == 0 || file == m->setup->config_digest)
 		return false;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
@@ -193,12 +196,12 @@ static bool shares_another_file(const struct member *m, uint8_t sender)
 }
 
 /*
- * A witness owns nothing, whatever it says.
+ * Returns whether `sender` may own the role. A witness owns nothing, whatever it says.
  *
- * A node that the local file does not list for the role may have read another file than this
- * member, as in every edit that goes from member to member. Then a second member has read it, too,
- * before the node is needed: the owner, if there is one, or the next that the operator reloads. One
- * that has the vote already may be an owner whose file is the older one.
+ * A node that the local file does not list for the role may have read a different file, as happens
+ * whenever an edit is rolled out. A second member has then read that file too, before the node is
+ * needed: the owner, if there is one, or the next member that the operator reloads. A node that
+ * already has the vote may be an owner whose file is the older one.
  */
 static bool may_own(const struct member *m, uint8_t sender, uint64_t id)
 {
@@ -226,8 +229,9 @@ static uint64_t kept_for(const struct member *m, uint8_t sender, uint64_t claime
 	return found;
 }
 
-/* A claim keeps others from every role that has one of its resources (sharing.c), so the same holds
- * for those, whatever name they are claimed under. Returns that role, or 0. */
+/* A claim keeps other nodes from every role that shares one of its resources (sharing.c), so
+ * resources are limited to their role's nodes, whatever name they are claimed under. Returns the
+ * role whose resource `sender` claims without being allowed to, or 0. */
 static uint64_t intrudes_on(const struct member *m, uint8_t sender,
                             const struct role_report *report)
 {
@@ -270,7 +274,7 @@ bool peer_limits_role(struct step *step, uint8_t sender, struct role_report *rep
 	                                     .role = report->role,
 	                                     .epoch = highest,
 	                                     .peer = sender});
-	/* As much of it as may be of this member itself, before its host restarted. */
+	/* Keep only the epochs that this member itself may have used before its host restarted. */
 	report->top = m->epoch_jump > m->epoch_approached ? m->epoch_jump : m->epoch_approached;
 	report->record = (struct record){0};
 	if (report->claim != CLAIM_NONE)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What must be on disk: the operators' records, the reserved epochs, the longest promise, and the
- * votes that do not expire. What this member says of itself is what its disk holds; what it only
- * intends stays with it.
+ * votes that do not expire. A member reports only what its disk holds, never what it only intends
+ * to write.
  */
 #include "proto/lease/record.h"
 
@@ -25,7 +25,7 @@ static void adopt(struct step *step, uint8_t r, struct record record)
 	role->record = record;
 	role->record_write_seq = step_persist(step);
 	if (restarted) {
-		/* An operator says: try again. */
+		/* By starting a stopped role, an operator asks for another attempt. */
 		role->failures = 0;
 		role->retry_at = step->now;
 	}
@@ -36,12 +36,13 @@ void record_hear(struct step *step, uint8_t r, const struct record *record)
 	if (!record_newer(record, &step->m->roles[r].record))
 		return;
 	adopt(step, r, *record);
-	/* Whatever `top` came with it: an owner at a lower epoch would have to give up at once. */
+	/* Count the record's epoch as seen, whatever `top` came with it: an owner at a lower epoch
+	 * would have to give up at once. */
 	voter_raise_seen(&step->m->roles[r].voter, record->epoch);
 }
 
-/* No operator gives so many commands, but a liar can say that one did. A record after this one
- * needs a new epoch: the owner gives up, and the next one counts from 0. */
+/* No operator gives enough commands to exhaust the counters, but a lying member can report that. A
+ * further record then needs a new epoch: the owner gives up, and the next owner counts from 0. */
 bool record_is_last(const struct record *record)
 {
 	return record->counter == UINT32_MAX || record->in_sync.version == UINT32_MAX;
@@ -74,13 +75,14 @@ void record_write_set(struct step *step, uint8_t r, const struct in_sync_set *se
 	adopt(step, r, record);
 }
 
-/* A write of an earlier owner that never reached a majority may be on some disk. With the new
- * epoch, what this owner's majority knows outranks it for ever. */
+/* Rewrites the record with this owner's epoch. An earlier owner's write that never reached a
+ * majority may be on some disk; the new epoch makes what this owner's majority knows outrank that
+ * write forever. */
 void record_restamp(struct step *step, uint8_t r)
 {
 	struct record record = step->m->roles[r].record;
 	if (record.epoch > step->m->roles[r].claim.epoch)
-		return; /* of a later owner: this one is about to hear of it */
+		return; /* the record is from a later owner, of which this owner is about to hear */
 	const bool is_new = record.epoch < step->m->roles[r].claim.epoch;
 	if (is_new && record.counter == UINT32_MAX)
 		record.counter = 0;
@@ -124,15 +126,16 @@ void record_persisted(struct step *step, uint64_t write_seq)
 }
 
 /*
- * A lease that was long once, by mistake or for a while, does not bind every reboot for ever. Each
- * promise given before `needed_since` was at most as long as the longest is now, so after that time
- * all of them are over; those given since were at most as long as `longest_needed`. All by the
- * clock of this member, as the promises themselves. A restart of the process only restarts the
- * wait, and from the moment of the decision on nothing longer is granted, whatever the disk still
- * says.
+ * Lowers the stored longest promise, so that a lease that was once long, by mistake or for a while,
+ * does not delay every reboot forever. Each promise given before `needed_since` was at most
+ * `longest_promise`, so after that time all of them are over; promises given since were at most
+ * `longest_needed`. These times are on this member's clock, like the promises. A restart of the
+ * process only restarts the wait, and from the moment of the decision nothing longer is granted,
+ * whatever the disk still says.
  *
- * A change of the voters waits for the longest that they declare (handover.c). An owner has had a
- * promise of each of its majority within its lease, so none has forgotten how long that was.
+ * A change of the voters waits for the longest promise that they declare (handover.c). Each voter
+ * of an owner's majority has made a promise within the owner's lease, so none has forgotten how
+ * long that promise was.
  */
 static void forget_lapsed_promises(struct step *step)
 {
@@ -154,7 +157,7 @@ static void forget_lapsed_promises(struct step *step)
 
 /* --- votes that do not expire */
 
-/* A reboot ends what this member runs itself. */
+/* A vote for this member itself is not stored, because a reboot stops what this member runs. */
 struct stored_vote record_vote_of(const struct member *m, const struct role *role)
 {
 	const struct voter *voter = &role->voter;
@@ -164,10 +167,10 @@ struct stored_vote record_vote_of(const struct member *m, const struct role *rol
 }
 
 /*
- * No abstention makes up for a forgotten vote that does not expire. So its holder is on disk before
- * a page shows the vote; renewals, and its end, need not wait. A seeker that gave up before the
- * write was done stays on disk, or on a slow disk none of its attempts would ever succeed. So
- * the epoch on disk may be too low, but not beside a record of that epoch.
+ * No abstention makes up for a forgotten vote that does not expire. So the vote's holder is on disk
+ * before a page shows the vote; renewals and the end of the vote need not wait. A seeker that gave
+ * up before the write was done stays on disk, or on a slow disk none of its attempts would ever
+ * succeed. So the stored epoch may be too low, but never beside a record of that epoch.
  */
 static void store_vote(struct step *step, struct role *role)
 {
@@ -190,7 +193,7 @@ static void store_vote(struct step *step, struct role *role)
 
 /* --- each step */
 
-/* Reserved ahead of need, so that no takeover waits for a disk. */
+/* Reserves epochs before they are needed, so that no takeover waits for a disk. */
 void record_reserve(struct step *step)
 {
 	struct member *m = step->m;
@@ -202,7 +205,8 @@ void record_reserve(struct step *step)
 		if (m->roles[r].voter.seen > used)
 			used = m->roles[r].voter.seen;
 	}
-	/* What a claim of its own would bind its own vote for, also after a raised setting. */
+	/* Store the promise that this member's own claim would need, also after the timing was
+	 * raised. */
 	record_need_promise(step, timing_promise(m->timing));
 	forget_lapsed_promises(step);
 	if (used + EPOCH_BLOCK / 2 <= m->reserved_epoch || m->reserved_epoch == EPOCH_MAX)
@@ -225,7 +229,8 @@ void record_need_promise(struct step *step, struct span promise)
 	m->longest_write_seq = step_persist(step);
 }
 
-/* A lease that is long by mistake binds the reboots of others only once its node claims a role. */
+/* A lease that is long by mistake delays other members' reboots only once its node claims a
+ * role. */
 void record_expect_promise(struct step *step, struct timing timing)
 {
 	if (timing.lease.ns <= span_ms(LONG_LEASE_MS).ns &&

@@ -16,8 +16,8 @@
 #include "proto/state/step.h"
 #include "proto/state/voter_set.h"
 
-/* A member that loses the number of its incarnation again within this time loses it to another
- * machine. */
+/* If a member's incarnation number is outbid twice within this time, another machine is using the
+ * member's identity. */
 enum { OUTBID_MS = 60000 };
 
 static void draw_state_id(struct step *step)
@@ -39,8 +39,8 @@ void recovery_refresh(struct member *m)
 	                voters_have_other_state(&m->voters, m->self_id, m->state_id);
 }
 
-/* What else is stored here is no newer than the number of this incarnation: an old copy was put
- * back, of the disk or of the whole machine. It is as good as lost. */
+/* Treats the stored state as lost. The state is no newer than the outdated incarnation number, so
+ * an old copy of the disk or of the whole machine was restored. */
 static void distrust_state(struct step *step)
 {
 	struct member *m = step->m;
@@ -77,7 +77,7 @@ void recovery_incarnation(struct step *step, uint8_t sender, struct stamp heard)
 	m->outbid_at = step->now;
 	m->incarnation = heard.incarnation + 1;
 	m->incarnation_write_seq = step_persist(step);
-	m->pages_due = false; /* nothing is sent until that is on disk */
+	m->pages_due = false; /* nothing is sent until the new incarnation is on disk */
 	step_changed(step);
 	step_log(step, (struct decision){.kind = DECISION_INCARNATION_TAKEN,
 	                                 .count = m->outbid_count,
@@ -91,7 +91,7 @@ static void use_state_id(struct step *step)
 	struct member *m = step->m;
 	m->state_id = m->next_state_id;
 	recovery_refresh(m);
-	abstention_update(step); /* it may be a voter of a forced generation now */
+	abstention_update(step); /* this member may now be a voter of a forced generation */
 	step_changed(step);
 }
 

@@ -55,7 +55,7 @@ void retract_note_correction(struct member *m, struct instant now, struct span b
 	m->corrected_until = instant_later(m->corrected_until, instant_plus(now, concerned));
 }
 
-/* When the promises end that were made until `last`. */
+/* Returns the end of the promises that were made up to the time `last`. */
 static struct instant promised_until(const struct step *step, const struct role *role,
                                      struct instant last)
 {
@@ -78,10 +78,11 @@ void retract_hear(struct step *step, uint8_t r, uint8_t peer, struct instant ech
 }
 
 /*
- * A promise without an end gets one when its holder is heard in a new incarnation, a whole promise
- * later, because a page that is still to come may renew the claim (voter.c). Once that incarnation
- * has said that it has none, it has nothing up and there is nothing more to wait for. Every renewal
- * stays in force: it may be a clone, and the lease of the original rests on them.
+ * A non-expiring promise gets an end when its holder is heard in a new incarnation. The end is a
+ * whole promise later, because a page that is still to come may renew the claim (voter.c). Once the
+ * new incarnation has said that it has no claim, it has nothing up, and that wait is needless.
+ * Every renewal stays in force: the sender may be a clone, and the original's lease rests on the
+ * renewals.
  */
 void retract_hear_none(struct step *step, uint8_t r, const struct heartbeat *page)
 {
@@ -90,7 +91,7 @@ void retract_hear_none(struct step *step, uint8_t r, const struct heartbeat *pag
 	                                        promised_until(step, role, role->voter.renewed_at));
 }
 
-/* The pages do not show when such a vote comes free, so a heartbeat is sent at that moment. */
+/* The pages do not show when a retracted vote comes free, so a heartbeat is sent at that moment. */
 void retract_update(struct step *step, uint8_t r)
 {
 	struct role *role = &step->m->roles[r];

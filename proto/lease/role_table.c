@@ -18,9 +18,11 @@
 #include "proto/state/step.h"
 
 enum {
-	/* One liar, and one edit of the same size, leave places for more. */
+	/* Each member may fill a third of the entries, so one liar and one edit of the same size
+	 * still leave room. */
 	SHARES = 3,
-	/* A node that was not heard for so many leases, or has another file since. */
+	/* A node no longer has a role after this many silent leases, or once its file has
+	 * changed. */
 	IDLE_LEASES = 10,
 	LOG_INTERVAL_MS = 60000,
 };
@@ -29,13 +31,13 @@ static void clear(struct member *m, uint8_t r, uint64_t id)
 {
 	memset(&m->roles[r], 0, sizeof m->roles[r]);
 	m->roles[r].id = id;
-	/* The epochs of a role that was forgotten are remembered as one number for all. */
+	/* epoch_floor is the one number that remembers the epochs of all forgotten roles. */
 	voter_raise_top(&m->roles[r].voter, m->epoch_floor);
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		m->peers[p].roles[r] = (struct peer_role_report){0};
 }
 
-/* Its own file lets the peer own the role, or did when it last spoke of it. */
+/* Returns whether the peer's own file lets it own the role, as of its last report on the role. */
 static bool has(const struct member *m, uint8_t peer, uint8_t r)
 {
 	return m->peers[peer].roles[r].known && m->peers[peer].roles[r].report.is_candidate;
@@ -49,7 +51,8 @@ static bool another_has(const struct member *m, uint8_t peer, uint8_t r)
 	return false;
 }
 
-/* A vote shows it after a restart too, before any peer has been heard. */
+/* Returns whether only `peer` has the role. After a restart, a vote for the peer shows this before
+ * any peer has been heard. */
 static bool is_only_of(const struct member *m, uint8_t r, uint8_t peer)
 {
 	return !another_has(m, peer, r) &&
@@ -81,7 +84,8 @@ static bool is_idle(const struct member *m, uint8_t r, struct instant now)
 	return true;
 }
 
-/* `of`: only a place that is this peer's alone; NO_MEMBER: any. */
+/* Reuses an idle entry for role `id`. Unless `of` is NO_MEMBER, only an entry that belongs to that
+ * peer alone is reused. */
 static uint8_t reuse(struct step *step, uint64_t id, uint8_t of)
 {
 	struct member *m = step->m;
@@ -115,7 +119,8 @@ static void log_decision(struct step *step, uint8_t sender)
 	                                 .count = share(step->m)});
 }
 
-/* For a role without one. What others only remember is worth a place while there are some left. */
+/* Makes a table entry for a role that has none. A role that other members only remember gets an
+ * entry only while there are free ones. */
 static uint8_t make_place(struct step *step, uint8_t sender, const struct role_report *report)
 {
 	struct member *m = step->m;
@@ -140,7 +145,8 @@ uint8_t role_table_place(struct step *step, uint8_t sender, const struct role_re
 	const uint8_t r = roles_find(m, report->role);
 	if (r >= m->role_count)
 		return make_place(step, sender, report);
-	/* Or it would keep alive what it invented before this member was started again. */
+	/* The share also applies to existing entries. Otherwise a peer could keep alive the roles
+	 * that it invented before this member restarted. */
 	if (r >= m->setup->role_count && report->is_candidate && !is_only_of(m, r, sender) &&
 	    !another_has(m, sender, r) && has_its_share(m, sender))
 		return ROLES_MAX;

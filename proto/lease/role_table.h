@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The table of roles, with those that only other members have.
+ * The table of roles, including roles that only other members define.
  */
 #pragma once
 
@@ -9,6 +9,6 @@
 
 #include "proto/state/step.h"
 
-/* Index of the role that `sender` reports; makes a place for one that is only heard of, if the
- * report says anything that has to be remembered. ROLES_MAX: there is none for it. */
+/* Returns the table index of the role that `sender` reports, or ROLES_MAX if the role gets no
+ * entry. An unknown role gets an entry if the report has anything that must be remembered. */
 uint8_t role_table_place(struct step *step, uint8_t sender, const struct role_report *report);

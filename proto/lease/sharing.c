@@ -70,8 +70,8 @@ static bool is_claimed_by(const struct member *m, uint8_t r, uint8_t p, struct i
 	       heard->report.claim != CLAIM_NONE && instant_before(now, heard->fresh_until);
 }
 
-/* Found once in a step, after the page of that step was heard. When the owner of many roles is
- * lost, each of them asks, in every step. */
+/* Returns the roles that peers claim. The set is computed once per step, after that step's page was
+ * heard, because when the owner of many roles is lost, each role needs the set in every step. */
 static uint64_t claimed_roles(struct step *step)
 {
 	const struct member *m = step->m;
@@ -95,7 +95,8 @@ static bool is_claimed(struct step *step, uint8_t r, const struct identities *wh
 	return false;
 }
 
-/* This member has it up itself, for a role that it is giving up. */
+/* Returns whether this member itself runs a resource of role `r` for a role that it is giving
+ * up. */
 static bool is_retiring(const struct member *m, uint8_t r)
 {
 	for (uint8_t o = 0; o < m->setup->role_count; o++)
@@ -137,7 +138,8 @@ void sharing_resume(struct claim *claim, const struct identities *kept,
 	claim->crowded = !identities_add(&claim->grown, file);
 }
 
-/* A page under way that said more than is left promises no less than before. */
+/* Stops covering the resources that the file has dropped. A page in transit that still lists them
+ * gets a promise that covers no less. */
 static void drop(struct step *step, uint8_t r)
 {
 	struct claim *claim = &step->m->roles[r].claim;
@@ -161,7 +163,7 @@ static void begin_to_grow(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	struct claim *claim = &m->roles[r].claim;
-	/* A node that has it up is heard first, as a rule. */
+	/* Wait a moment, so that a node that has the added resource up is usually heard first. */
 	if (!m->quorum_seen || !step_reached(step, claim->grow_at))
 		return;
 	if (is_claimed(step, r, &claim->grown)) {
@@ -174,14 +176,15 @@ static void begin_to_grow(struct step *step, uint8_t r)
 		return;
 	}
 	claim->grow_seq = m->seq + 1;
-	/* Two heartbeats of a lease that has at least four. */
+	/* The attempt gets two heartbeats; a lease lasts at least four. */
 	claim->grow_at = instant_plus(step->now, span_times(m->timing.heartbeat, 2));
 	step_changed(step);
 }
 
-/* Between two attempts a page that says what was covered before is renewed, and then some, so that
- * no number of them costs the lease. As a rule a voter only had to hear first what another member
- * dropped; a refusal that lasts is for a promise that has to end. */
+/* Returns the pause between two attempts to cover more resources. The pause is more than long
+ * enough to renew a page with the old resources, so that no number of attempts costs the lease.
+ * Usually a voter only had to hear first what another member dropped; a lasting refusal is due to a
+ * promise that has to end. */
 static struct span pause_after(const struct member *m, uint8_t refused)
 {
 	return backoff(span_times(m->timing.heartbeat, PAUSE_HEARTBEATS), timing_promise(m->timing),

@@ -9,19 +9,22 @@
 
 #include "proto/state/step.h"
 
-/* What the claim that this peer was last heard of, or that of this member, covers. */
+/* These return the resources that a claim covers: the peer's claim as last heard, and this member's
+ * claim as declared. */
 const struct identities *sharing_heard(const struct member *m, uint8_t role, uint8_t peer);
 const struct identities *sharing_declared(const struct member *m, uint8_t role);
-/* Another role that this vote is promised for, to another than `claimant`, and that has some of
- * `what`; ROLES_MAX: none. */
+/* Returns another role that shares a resource with `what` and for which this member's vote is
+ * promised to a node other than `claimant`. Returns ROLES_MAX if there is none. */
 uint8_t sharing_promised(const struct member *m, uint8_t role, uint64_t claimant,
                          const struct identities *what, struct instant now);
-/* Whether something of the role may be up elsewhere, or here, under another name. */
+/* Returns whether a resource of the role may be up, on any node, under another role's name. */
 bool sharing_hinders(struct step *step, uint8_t role);
-/* A new claim, and one that was kept. */
+/* These set the resources that a claim covers: for a new claim, and for a claim that was kept
+ * across a restart. */
 void sharing_take(struct claim *claim, const struct identities *file);
 void sharing_resume(struct claim *claim, const struct identities *kept,
                     const struct identities *file, struct instant now);
-/* EVENT_DROPPED, whether or not what the file adds may be started yet. */
+/* Handles EVENT_DROPPED: the claim stops covering the resources that the file dropped, whether or
+ * not the added resources may be started yet. */
 void sharing_dropped(struct step *step, uint8_t role, uint64_t epoch);
 void sharing_update(struct step *step, uint8_t role);

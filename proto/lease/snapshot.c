@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Memory of a member, handed out and taken back: the durable part for the disk, the kept part for a
- * restart of the process on the same boot. Where either is stored is the shell's.
+ * Saves and restores a member's memory: the durable part for the disk, and the kept part for a
+ * restart of the process on the same boot. The shell decides where each part is stored.
  */
 #include "proto/lease/snapshot.h"
 
@@ -21,7 +21,8 @@
 #include "proto/state/step.h"
 #include "proto/state/voter_set.h"
 
-/* The role's slot for stored or kept state of a role that setup may no longer have. */
+/* Returns the table entry for a stored or kept role, adding one if the setup no longer has the
+ * role. Returns NULL if the table is full. */
 static struct role *slot_of(struct member *m, uint64_t id)
 {
 	uint8_t found = roles_find(m, id);
@@ -34,13 +35,14 @@ static struct role *slot_of(struct member *m, uint64_t id)
 	return role;
 }
 
-/* No member can fence a host that has left the file; the operator who removed it answers for it. */
+/* No member can fence a host that is no longer in the file; the operator who removed the host is
+ * responsible for it. */
 static bool can_be_fenced(const struct member *m, uint64_t holder)
 {
 	return member_index(m, holder) != NO_MEMBER;
 }
 
-/* It may have been renewed until this moment. */
+/* Restores a vote from disk, assuming that it may have been renewed until this moment. */
 static void take_stored_vote(struct member *m, struct role *role, struct stored_vote vote)
 {
 	const uint8_t r = (uint8_t)(role - m->roles);
@@ -82,9 +84,9 @@ void snapshot_take_durable(struct member *m, const struct durable *durable)
 	epochs_begin(m, durable->reserved_epoch);
 }
 
-/* The file has other roles, and none of them may take what is promised in this one, for it may be
- * made of the same. Without a place to remember the promise, this member abstains until it is over;
- * one that does not expire binds for the longest promise. */
+/* Abstains until a kept promise is over, because the role table has no room to remember it. The
+ * file's other roles may have the same resources, so none of them may be granted meanwhile. A
+ * non-expiring promise binds for the longest promise. */
 static void abstain_instead(struct member *m, const struct kept_role *kept, struct instant now)
 {
 	struct instant until = kept->endless ? instant_plus(now, m->longest_promise) : kept->until;
@@ -98,7 +100,7 @@ static void resume_lease(struct member *m, uint8_t r, const struct kept_role *ke
 	const struct setup_role *file = &m->setup->roles[r];
 	struct claim *claim = &m->roles[r].claim;
 	lease_restore(claim, kept->lease_end);
-	/* An estimate; after a gap it is confirmed again. */
+	/* confirmed_at is only an estimate; after a gap the lease is confirmed again. */
 	claim->confirmed_at =
 	    instant_earlier(now, instant_minus(kept->lease_end, m->granted.lease));
 	claim->release_limit = kept->release_limit;
@@ -110,8 +112,8 @@ static void resume_lease(struct member *m, uint8_t r, const struct kept_role *ke
 static void resume_claim(struct member *m, struct role *role, const struct kept_role *kept,
                          struct instant now)
 {
-	/* It continues as if it had been slow. To say `none` would free promises under resources
-	 * that are still up; a lease that is over must end in a release. */
+	/* The member continues as if the previous process had been slow. Saying `none` would free
+	 * promises while resources are still up, so an expired lease must end in a release. */
 	struct claim *claim = &role->claim;
 	resume_lease(m, (uint8_t)(role - m->roles), kept, now);
 	bool holds = kept->claim == CLAIM_HOLDING && !kept->releasing &&
@@ -126,7 +128,7 @@ static void resume_claim(struct member *m, struct role *role, const struct kept_
 	claim->policy.is_resumed = true;
 	claim->first_seq = 1;
 	claim->release_due = !holds;
-	/* What was not proven before is no better proven now. */
+	/* A role that the previous process could not prove down may still be running. */
 	claim->may_run = !holds && kept->may_run;
 	role_set_owner(role, m->self_id, claim->epoch);
 }
@@ -144,7 +146,8 @@ static void take_failovers(struct member *m, uint8_t r, const struct kept_role *
 	role_set_owner(role, kept->lost_owner, kept->lost_epoch);
 }
 
-/* The proof lasts as long as the ownership, so that a reload costs no new copy of the data. */
+/* Restores the proof that copies may be rewound. The proof lasts as long as the ownership, so that
+ * a reload costs no new copy of the data. */
 static void take_rewindable(const struct member *m, struct role *role, const struct kept_role *kept)
 {
 	struct rewind_proof *proof = &role->replication.proof;
@@ -175,8 +178,9 @@ static void take_kept_role(struct member *m, const struct kept_role *kept, struc
 	}
 	const uint8_t r = (uint8_t)(role - m->roles);
 	const bool is_up = kept->claim == CLAIM_HOLDING || kept->claim == CLAIM_RELEASING;
-	/* Otherwise it was seeking when the process died, or the setup does not list this member
-	 * for the role, not even as retired: that claim is gone, and nothing is up. */
+	/* A claim is not resumed if it was seeking when the process died, or if the setup does not
+	 * list this member for the role, not even as retired. Such a claim is gone, and nothing is
+	 * up. */
 	const bool resumes = is_up && member_is_candidate(m, r);
 	const struct voter vote = {
 	    .holder = !resumes && kept->holder == m->self_id ? 0 : kept->holder,
@@ -215,15 +219,16 @@ void member_find_remains(struct member *m, uint8_t r, uint64_t epoch, struct ins
 	resume_claim(m, role, &kept, now);
 }
 
-/* Which pages before the newest were heard is not kept: all count as heard. */
+/* The kept state names only the peer's newest page, so all earlier pages count as heard. */
 static void take_heard(struct member *m, uint8_t peer, struct stamp heard)
 {
 	m->heard[peer] = replay_window_up_to(heard);
 	m->peers[peer].heard = m->peers[peer].requests_from = heard;
 }
 
-/* What was used on this boot is kept with each role; what was used before, only if the previous
- * process knew. A role that it did not know of is as after a reboot. */
+/* Epochs used on this boot are kept with each role; epochs used earlier are known only if the
+ * previous process knew them. A role that the previous process did not have is treated as after a
+ * reboot. */
 static void take_kept_epochs(struct member *m, const struct kept *kept)
 {
 	uint64_t reserved = m->epoch_jump;
@@ -238,7 +243,8 @@ static void take_kept_epochs(struct member *m, const struct kept *kept)
 	}
 }
 
-/* A shutdown forgets all this. An edit ends the back-off, because it may have mended the cause. */
+/* Restores the history of contacts and failures, which a shutdown forgets. An edit of the file ends
+ * the back-off, because the edit may have fixed the cause. */
 static void take_history(struct member *m, const struct kept *kept)
 {
 	for (uint8_t i = 0; i < kept->peer_count; i++) {
@@ -260,11 +266,11 @@ static void snapshot_take_kept(struct member *m, const struct kept *kept, struct
 {
 	if (kept->incarnation > m->incarnation)
 		m->incarnation = kept->incarnation;
-	/* The process before had found the disk outdated, and died before it could write that. */
+	/* The previous process found the disk outdated, and died before it could record that. */
 	if (kept->state_id != m->state_id)
 		m->state_id = m->next_state_id = STATE_ID_UNKNOWN;
 	m->abstain_until = kept->abstain_until;
-	/* Until then a lease may rest on the vote that is lost; see membership_is_complete. */
+	/* Abstain for as long as a lease may rest on the lost vote; see membership_is_complete. */
 	if (m->state_id == STATE_ID_UNKNOWN && kept->state_id != STATE_ID_UNKNOWN)
 		m->abstain_until = instant_later(m->abstain_until,
 		                                 instant_plus(now, timing_promise(kept->granted)));
@@ -287,7 +293,7 @@ void snapshot_begin(struct member *m, const struct kept *kept, struct instant no
 	const struct span promise = timing_promise(m->timing);
 	m->granted = m->timing;
 	m->reconfirm_since = m->outbid_at = INSTANT_PAST;
-	/* What this member may have promised before it lost its memory is over by then. */
+	/* Abstain until any promise that this member made before it lost its memory is over. */
 	m->longest_promise = m->longest_promise.ns > promise.ns ? m->longest_promise : promise;
 	m->abstain_until = instant_plus(now, m->longest_promise);
 	m->needed_since = now;
@@ -303,7 +309,8 @@ void snapshot_begin(struct member *m, const struct kept *kept, struct instant no
 	recovery_refresh(m);
 	m->incarnation++;
 	m->reserved_epoch = epoch_block_end(m->reserved_epoch);
-	/* The first snapshot holds all of this; until it is written nothing is sent or granted. */
+	/* The first snapshot holds the new incarnation, reserved epochs and longest promise.
+	 * Nothing is sent or granted until it is written. */
 	m->write_seq = 1;
 	m->incarnation_write_seq = m->reserved_write_seq = m->longest_write_seq = 1;
 }

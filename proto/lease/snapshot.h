@@ -9,6 +9,7 @@
 
 #include "proto/state/step.h"
 
-/* The two halves of member_init; the voters are set between them. Either argument may be NULL. */
+/* These are the two halves of member_init, which sets the voters between them. `durable` and `kept`
+ * may be NULL. */
 void snapshot_take_durable(struct member *m, const struct durable *durable);
 void snapshot_begin(struct member *m, const struct kept *kept, struct instant now);

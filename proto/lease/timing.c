@@ -15,7 +15,7 @@ static bool has_lease(const struct claim *claim, struct instant now)
 	       instant_before(now, claim->lease_end);
 }
 
-/* Of their promises, which grow with this sum. */
+/* Returns whether timing `a` needs a longer promise than `b`; a promise grows with this sum. */
 static bool is_longer(struct timing a, struct timing b)
 {
 	return a.lease.ns + a.release.ns > b.lease.ns + b.release.ns;
@@ -38,7 +38,7 @@ struct timing declared_to_self(const struct member *m)
 	return is_stored || !is_longer(m->timing, m->granted) ? m->timing : m->granted;
 }
 
-/* Whether the lease can only be for pages that declared the timing of today. */
+/* Returns whether the lease can rest only on pages that declared the current timing. */
 static bool rests_on_timing(const struct member *m, const struct claim *claim, struct instant now)
 {
 	struct instant before = instant_plus(now, m->granted.lease);
@@ -74,8 +74,8 @@ void member_prolong(struct member *m, struct span lease)
 bool member_may_be_replaced(const struct member *m, struct instant now)
 {
 	struct instant enough = instant_plus(now, span_divided(m->timing.lease, 2));
-	/* From now on nothing is renewed until that write has ended. The next process would also
-	 * have to wait for its own first write: see member_use_reserve. */
+	/* If the process is replaced during a write, nothing is renewed until the write has ended.
+	 * The next process would also wait for its own first write: see member_use_reserve. */
 	const bool is_writing = m->persisted < m->write_seq;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		const struct role *role = &m->roles[r];

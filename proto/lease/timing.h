@@ -6,8 +6,8 @@
 
 #include "proto/state/step.h"
 
-/* Of a page that is made now. */
+/* Returns the timing that a page declares if it is made now. */
 struct timing declared_timing(const struct member *m, struct instant now);
-/* What this member's own vote for its claims is given for. */
+/* Returns the timing on which this member's vote for its own claims is based. */
 struct timing declared_to_self(const struct member *m);
 void declared_update(struct step *step);

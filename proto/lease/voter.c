@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Why there is no split brain, that is, never two owners: two majorities share a voter. Its promise
- * to the first runs from the receipt of a page, the lease which that page supports from its earlier
- * send; the promise outlasts lease and release even with both clocks off by the drift bound; and it
- * does not grant to a second before the promise is over. Each condition below carries a part of
- * this.
+ * Why there is no split brain, that is, never two owners: two majorities share a voter. That
+ * voter's promise to the first owner runs from the receipt of a page, while the lease that the page
+ * supports runs from its earlier sending. The promise outlasts lease and release even with both
+ * clocks off by the drift bound, and the voter grants nothing to a second node before the promise
+ * is over. Each condition below carries a part of this argument.
  *
- * All of that trusts the first one's host to bring everything down when its lease ends. Where an
- * operator does not trust it so far (`fence = before-takeover`), the promise does not expire: time
- * proves nothing about a silent host. It ends when the claimant says `none` (relay.c passes that
- * on); when it lives on in a new incarnation, which adopts what it finds, with a claim, or brings
- * it down, before it says its first word; or when it was off after this vote was last renewed. Two
- * majorities still share a voter, so no node becomes the owner before one of the three is true of
- * the previous owner.
+ * The argument trusts the first owner's host to bring everything down when its lease ends. Where an
+ * operator does not trust the host so far (`fence = before-takeover`), the promise does not expire:
+ * time proves nothing about a silent host. Such a promise ends when the claimant says `none`
+ * (relay.c passes that on); when the claimant returns in a new incarnation, which before its first
+ * page either adopts what it finds, with a claim, or brings it down; or when the claimant was off
+ * after the vote was last renewed. Two majorities still share a voter, so no node becomes the owner
+ * before one of the three is true of the previous owner.
  */
 #include "proto/lease/voter.h"
 
@@ -23,8 +23,8 @@ bool voter_is_free(const struct voter *voter, struct instant now)
 	return voter->holder == 0 || (!voter->endless && instant_reached(now, voter->until));
 }
 
-/* A grant in force is renewed. A seeker's grant is not revived once it ran out: it has not run the
- * role yet, so it can seek again at a new epoch, and another may be waiting. */
+/* A grant in force is renewed. A seeker's expired grant is not revived: the seeker has not run the
+ * role yet, so it can seek again at a new epoch, and another seeker may be waiting. */
 static bool renews(const struct voter *voter, const struct bid *bid, struct instant now)
 {
 	if (voter->holder != bid->claimant || voter->granted != bid->epoch)
@@ -32,16 +32,17 @@ static bool renews(const struct voter *voter, const struct bid *bid, struct inst
 	return bid->claim != CLAIM_SEEKING || !voter_is_free(voter, now);
 }
 
-/* The disk does not say for which resources it was, nor to whom else those were promised. */
+/* A vote restored from disk does not list the resources that it covered, nor the other members to
+ * which those resources were promised. */
 static bool is_from_disk(const struct voter *voter, const struct voter_terms *terms,
                          struct instant now)
 {
 	return terms->abstaining && instant_reached(now, voter->until);
 }
 
-/* An owner at a later epoch: its majority shares a voter with that of the holder, which was free
- * for a reason; so the claim of the holder, if it ever came to own, has ended, and a promise
- * without an end is one only by time any more. */
+/* Returns whether the bid is from an owner at a later epoch than the holder. That owner's majority
+ * shares a voter with the holder's, and the voter was free for a reason. So the holder's claim, if
+ * it ever owned the role, has ended, and a non-expiring promise may now expire like any other. */
 static bool is_succeeded(const struct voter *voter, const struct bid *bid, struct instant now)
 {
 	return bid->claim == CLAIM_HOLDING && bid->epoch > voter->granted &&
@@ -67,7 +68,7 @@ static bool grants(const struct voter *voter, const struct bid *bid,
 {
 	if (!is_own(voter, bid) && !voter_is_free(voter, now) && !is_succeeded(voter, bid, now))
 		return refuse(reason, REFUSED_PROMISED);
-	/* An owner that gives up may finish, but gains no voter it has not. */
+	/* An owner that is releasing the role keeps its votes, but gains no new ones. */
 	if (bid->claim == CLAIM_RELEASING)
 		return refuse(reason, REFUSED_PROMISED);
 	/* This member does not know what it promised before it lost its memory. */
@@ -82,8 +83,8 @@ static bool grants(const struct voter *voter, const struct bid *bid,
 		return true;
 	if (bid->epoch <= voter->top)
 		return refuse(reason, REFUSED_OLD_EPOCH);
-	/* An acknowledged command is on the disks of a majority, so of one that would have to vote.
-	 */
+	/* An acknowledged command is on the disks of a majority, so at least one voter that the
+	 * seeker needs has it, and refuses an older record. */
 	if (record_newer(&terms->record, &bid->record))
 		return refuse(reason, REFUSED_OLD_RECORD);
 	return true;
@@ -98,13 +99,15 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
 	enum vote vote = VOTE_REFUSED;
 	struct instant until = bid->is_expired ? now : instant_plus(now, bid->promise);
 	if (terms->relearning) {
-		/* The voter is a state that this member no longer has; see recovery.c. */
+		/* The vote belongs to a state that this member has lost; see recovery.c. */
 		*reason = REFUSED_RELEARNING;
 	} else if (bid->promise.ns > terms->longest_promise.ns) {
-		/* After a reboot this member abstains for the longest promise its disk knows of. */
+		/* After a reboot this member abstains only for the longest promise on its disk, so
+		 * it must not promise more. */
 		*reason = REFUSED_NOT_STORED;
 	} else if (renews(voter, bid, now) && !is_from_disk(voter, terms, now)) {
-		/* Not shortened: the holder may have lowered its lease since. */
+		/* A renewal never shortens the promise, although the holder may have lowered its
+		 * lease. */
 		voter->until = instant_later(voter->until, until);
 		voter->by = bid->by;
 		voter->renewed_at = now;
@@ -121,7 +124,8 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
 		vote = VOTE_GRANTED;
 	}
 	/* A seeker that was refused leaves no mark on `top`: it waits, and may be granted the same
-	 * epoch when the promise is over. No other can have been granted it by this voter. */
+	 * epoch when the promise is over. This voter cannot have granted that epoch to another
+	 * node. */
 	if (vote != VOTE_REFUSED || bid->claim != CLAIM_SEEKING)
 		voter_raise_top(voter, bid->epoch);
 	voter_raise_seen(voter, bid->epoch);
@@ -129,11 +133,12 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
 }
 
 /*
- * A promise to an earlier incarnation of the claimant ends by time only. The new incarnation may be
- * a clone, with the key and the address of the host that has the role up and is not heard any more
- * now, because its numbers are lower: that the clone has no claim says nothing about that host. A
- * host that really starts over has lost its kept memory, so it was usually off for longer than the
- * promise. (Nor can the clone seek earlier: it does not know what it promised itself.)
+ * A promise to an earlier incarnation of the claimant ends only by expiring. The new incarnation
+ * may be a clone, with the key and address of the host that runs the role; that host is no longer
+ * heard, because its numbers are lower. That the clone has no claim says nothing about the
+ * original. A host that really starts over has lost its kept memory, so it was usually off for
+ * longer than the promise. (Nor can the clone seek earlier: it does not know what it promised
+ * itself.)
  */
 bool voter_free(struct voter *voter, uint64_t claimant, struct stamp sent)
 {
@@ -162,11 +167,11 @@ bool voter_retract(struct voter *voter, uint64_t claimant, uint64_t epoch, struc
 }
 
 /*
- * What the claimant had when it was heard last is gone: its power was cut after that. The
- * incarnation that was off is the one that said it or a later one; an incarnation after that would
- * have had to be heard, and then `renewed_at` is later. The incarnation alone would not do: a host
- * whose disk was lost begins to count again. The moment alone would; that both must agree costs
- * nothing.
+ * Whatever the claimant ran when it was last heard is gone, because its power was cut after that.
+ * The incarnation that was off is the one that got the vote or a later one; a still later
+ * incarnation would have had to be heard, which makes `renewed_at` later. Comparing incarnations
+ * alone would not do, because a host that lost its disk begins to count again. Comparing times
+ * alone would do, but requiring both costs nothing.
  */
 bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation,
                     struct instant off_after)
@@ -179,8 +184,9 @@ bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation
 	return true;
 }
 
-/* Not free at once: this may be the first of several pages, and a later one may report a claim. A
- * machine that lost its disk may have the same incarnation again, or an earlier one. */
+/* The vote is not freed at once: this may be the first of several pages, and a later page may
+ * report a claim. A machine that lost its disk may have the same incarnation again, or an earlier
+ * one. */
 void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp sent,
                             struct instant until)
 {

@@ -13,16 +13,16 @@
 #include "proto/wire/heartbeat.h"
 
 struct voter {
-	uint64_t holder;      /* member id; 0: free since. See voter_is_free */
+	uint64_t holder;      /* the id of the member that has the vote, or 0; see voter_is_free */
 	uint64_t granted;     /* epoch of the grant to holder */
-	struct stamp by;      /* holder's page that last granted or renewed it */
+	struct stamp by;      /* the holder's page that last granted or renewed the vote */
 	struct instant until; /* end of the promise, on this member's own clock */
-	/* `by` arrived then, or was sent, if it is of this member itself. */
+	/* When the page `by` arrived, or when it was sent if it is this member's own. */
 	struct instant renewed_at;
-	/* The promise does not end by time: see voter.c. */
+	/* The promise does not expire; see voter.c. */
 	bool endless;
-	uint64_t top;  /* highest epoch ever granted, or heard of an owner; never decreases */
-	uint64_t seen; /* highest epoch heard of at all, >= top; what the pages say */
+	uint64_t top;  /* the highest epoch ever granted, or heard from an owner; never decreases */
+	uint64_t seen; /* the highest epoch heard at all, >= top; this member's pages report it */
 };
 
 /* A claim as a voter hears it, on a page that is fresh (or of this member itself). */
@@ -31,9 +31,9 @@ struct bid {
 	enum claim_state claim; /* never CLAIM_NONE: see voter_free */
 	uint64_t epoch;
 	struct stamp by;
-	struct span promise; /* timing_promise of what that page declared */
+	struct span promise; /* timing_promise of the timing that the page `by` declared */
 	bool fences;         /* the next owner has to switch the claimant off first */
-	bool is_expired;     /* its lease has, irrevocably: see retract.c */
+	bool is_expired;     /* the claimant's lease has expired irrevocably; see retract.c */
 	struct record record;
 };
 
@@ -41,9 +41,9 @@ struct bid {
 struct voter_terms {
 	bool abstaining;
 	bool relearning;
-	uint64_t reserved_epoch;     /* on disk */
-	struct span longest_promise; /* on disk */
-	struct record record;        /* of this role, on disk */
+	uint64_t reserved_epoch;     /* the highest epoch that is reserved on disk */
+	struct span longest_promise; /* the longest promise that is recorded on disk */
+	struct record record;        /* the role's record as stored on disk */
 };
 
 enum vote {
@@ -59,7 +59,8 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
                          const struct voter_terms *terms, struct instant now,
                          enum refusal_reason *reason);
 
-/* `claimant` says on the fresh page `sent` that it has no claim. True if that freed this vote. */
+/* Frees the vote if its holder `claimant` says on the fresh page `sent` that it has no claim.
+ * Returns true if the vote was freed. */
 bool voter_free(struct voter *voter, uint64_t claimant, struct stamp sent);
 
 /* `claimant` says on the page `sent` that its lease at `epoch` has expired; the renewals that it
@@ -72,8 +73,8 @@ bool voter_retract(struct voter *voter, uint64_t claimant, uint64_t epoch, struc
 bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation,
                     struct instant off_after);
 
-/* `claimant` said `sent`, until now without a claim: a promise without an end to an earlier
- * incarnation of it ends at `until`. */
+/* Handles the page `sent` from `claimant`, which has shown no claim so far. A non-expiring promise
+ * to an earlier incarnation of the claimant now ends at `until`. */
 void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp sent,
                             struct instant until);
 
@@ -82,14 +83,14 @@ void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp
 bool voter_hear_return(struct voter *voter, uint64_t claimant, struct stamp sent,
                        struct instant needed);
 
-/* Epochs up to here were used by owners; or at least heard of. */
+/* These record that epochs up to `epoch` were used by owners (top), or at least heard of (seen). */
 void voter_raise_top(struct voter *voter, uint64_t epoch);
 void voter_raise_seen(struct voter *voter, uint64_t epoch);
 
 /* A vote that an earlier process of this member gave to itself now belongs to the page `by`. */
 void voter_inherit(struct voter *voter, uint64_t self, struct stamp by);
-/* An operator, or the other node of two, vouches that `claimant` is off, or a node has heard
- * it release the role: the promise ends by time. */
+/* Lets a non-expiring promise to `claimant` expire. Call it when an operator or the other node of a
+ * pair vouches that the claimant is off, or a node has heard the claimant release the role. */
 void voter_expect_off(struct voter *voter, uint64_t claimant);
 /* The clock has gained `by`, so the promise ends that much later. */
 void voter_prolong(struct voter *voter, struct span by);

@@ -33,10 +33,11 @@ static void note_refusal(struct step *step, uint8_t r, const struct bid *bid,
 	struct role *role = &step->m->roles[r];
 	if (role->refused_claimant == bid->claimant && role->refused_epoch == bid->epoch)
 		return;
-	/* `releasing` is not a wish for a vote. */
+	/* A `releasing` claim does not ask for a vote, so its refusal is not logged. */
 	if (bid->claim == CLAIM_RELEASING)
 		return;
-	/* A candidate asks a moment before the vote comes free, and gets it then. */
+	/* Do not log the refusal of a candidate that asks just before the vote comes free, and gets
+	 * the vote then. */
 	const struct instant soon = instant_plus(step->now, step->m->timing.heartbeat);
 	if (bid->claim == CLAIM_SEEKING && !role->voter.endless && role->voter.holder != 0 &&
 	    instant_before(role->voter.until, soon))
@@ -50,9 +51,9 @@ static void note_refusal(struct step *step, uint8_t r, const struct bid *bid,
 	                                         .detail = (uint8_t)reason});
 }
 
-/* A witness has a claim only to a role of which an earlier daemon left something on its host. The
- * nodes wait for that claim only once they hear of it (policy/leftover.h), so the witness must
- * not complete the majority that starts a second copy. It still renews for an owner. */
+/* A witness has a claim only to a role of which an earlier daemon left an orphan on its host. The
+ * nodes wait for that claim only once they hear of it (policy/leftover.h), so the witness must not
+ * complete the majority that starts a second copy. The witness still renews for an owner. */
 static bool has_leftover_of(const struct member *m, uint8_t r, const struct identities *what)
 {
 	if (m->setup->members[m->setup->self].is_node)
@@ -71,7 +72,8 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 	struct voter_terms terms = terms_of(step->m, r);
 	enum refusal_reason reason = REFUSED_PROMISED;
 	const bool is_closed = membership_is_closed(step->m);
-	/* Or this process could not free what the one before it promised to itself. */
+	/* Otherwise this process could not free the vote that the previous process gave to
+	 * itself. */
 	if ((is_closed || terms.relearning) && bid->claimant == step->m->self_id)
 		voter_inherit(&role->voter, bid->claimant, bid->by);
 	if (bid->claim == CLAIM_SEEKING && has_leftover_of(step->m, r, what)) {
@@ -104,7 +106,7 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 		break;
 	case VOTE_GRANTED:
 		role->granted_at_seq = step->m->seq;
-		/* Its vote for itself is no news until it owns the role. */
+		/* This member's vote for itself is not worth a heartbeat until it owns the role. */
 		if (bid->claimant != step->m->self_id)
 			step_changed(step);
 		step_log_limited(step,
@@ -117,7 +119,7 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 	}
 }
 
-/* The claimant may say so, and so may this member's own file: the stricter counts. */
+/* Either the claimant or this member's own file may require fencing; the stricter counts. */
 static bool role_fences(const struct member *m, uint8_t r)
 {
 	return r < m->setup->role_count && m->setup->roles[r].fences;
@@ -215,8 +217,9 @@ bool voting_off(struct step *step, uint8_t r, const struct fence_news *news)
 	return true;
 }
 
-/* An owner that lost this vote comes before any seeker, but gets it only with its next page: its
- * last one may be all that is left of it, and the vote would be promised to a dead node. */
+/* Returns the seekers that wait for this vote. An owner that lost the vote comes before any seeker,
+ * but gets the vote only with its next page: the owner may have died since its last page, and the
+ * vote would be promised to a dead node. */
 static uint16_t waiting(const struct member *m, uint8_t r, struct instant now)
 {
 	uint16_t seekers = 0;

@@ -19,7 +19,8 @@ bool voting_is_new_owner(const struct step *step, uint8_t role, uint8_t peer);
  * ends. */
 uint16_t voting_update(struct step *step, uint8_t role);
 void voting_grant(struct step *step, uint8_t role, uint8_t peer);
-/* True: that has freed the vote. The caller decides whether others hear it at once. */
+/* Handles a page on which `claimant` has no claim. Returns true if that has freed the vote; the
+ * caller decides whether other members are informed at once. */
 bool voting_none(struct step *step, uint8_t role, uint64_t claimant, struct stamp sent);
-/* True if that freed this vote. */
+/* Applies a power-off report to this member's vote. Returns true if the report freed the vote. */
 bool voting_off(struct step *step, uint8_t role, const struct fence_news *news);

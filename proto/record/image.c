@@ -20,8 +20,8 @@
 
 enum {
 	END = SCHEMA_TYPES,
-	DEPTH_MAX = 12,      /* of nested structs */
-	LAYOUT_BYTES = 8192, /* at most; bounds the work for each element that is read */
+	DEPTH_MAX = 12,      /* the deepest nesting of structs */
+	LAYOUT_BYTES = 8192, /* the largest layout; bounds the work for each element that is read */
 	TAG_BYTES = 2,
 };
 
@@ -140,7 +140,7 @@ size_t image_write(const struct member *m, uint8_t *bytes, size_t size)
 struct stored_field {
 	uint16_t tag;
 	uint64_t type, count;
-	struct codec layout; /* at the layout of a struct */
+	struct codec layout; /* for a struct field, a reader positioned at the struct's layout */
 };
 
 static uint64_t read_number(struct codec *in)
@@ -153,7 +153,7 @@ static uint64_t read_number(struct codec *in)
 
 static void skip_layout(struct codec *layout, unsigned depth);
 
-/* False at the end of the struct, or if the layout is invalid. */
+/* Reads the next field of a layout. Returns false at the struct's end or for an invalid layout. */
 static bool next_field(struct codec *layout, struct stored_field *stored, unsigned depth)
 {
 	uint8_t tag[TAG_BYTES];
@@ -179,7 +179,8 @@ static void skip_layout(struct codec *layout, unsigned depth)
 		continue;
 }
 
-/* NULL if this version has no such field. Most are found at `hint`. */
+/* Returns the schema's field for a stored field, or NULL if this version has no such field. The
+ * search begins at `hint`, where most fields are found. */
 static const struct schema_field *find_field(const struct schema *schema,
                                              const struct stored_field *stored, size_t hint)
 {
@@ -208,7 +209,7 @@ static void read_text(struct codec *in, const struct schema_field *field, uint8_
 static void read_values(struct codec *in, struct codec layout, const struct schema *schema,
                         uint8_t *object);
 
-/* Without `field` the element is skipped. */
+/* Reads one element of a field into `at`, or skips the element if `field` is NULL. */
 static void read_element(struct codec *in, const struct stored_field *stored,
                          const struct schema_field *field, uint8_t *at)
 {
@@ -241,7 +242,8 @@ static void read_element(struct codec *in, const struct stored_field *stored,
 		memcpy(at, &value.ns, sizeof value.ns);
 }
 
-/* `layout` has passed skip_layout. Without `schema` the struct is skipped. */
+/* Reads the values of a struct, or skips them if `schema` is NULL. `layout` must have passed
+ * skip_layout. */
 static void read_values(struct codec *in, struct codec layout, const struct schema *schema,
                         uint8_t *object)
 {
@@ -269,7 +271,7 @@ static void read_object(struct codec *in, const struct schema *schema, void *obj
 	read_values(in, layout, schema, object);
 }
 
-/* Checks what involves more than one field. */
+/* Checks the conditions on an image that involve more than one field. */
 static bool is_sound(const struct setup *setup, const struct member *m)
 {
 	if (setup->self >= setup->member_count || m->role_count < setup->role_count)

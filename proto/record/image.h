@@ -14,10 +14,11 @@
 /* Enough for the largest member. */
 enum { IMAGE_BYTES_MAX = 512 * 1024 };
 
-/* Between two steps. Returns the length; 0: `size` is too small. */
+/* Serializes a member between two steps. Returns the length, or 0 if `size` is too small. */
 size_t image_write(const struct member *m, uint8_t *bytes, size_t size);
 
-/* Fills *m, which is all zero, and *setup, which has to outlive it. CODE_INVALID: these bytes are
- * no member; then neither is to be used. The next step finds out whether the state is possible. */
+/* Reads an image into *m, which must be all zero, and *setup, which must outlive *m. Returns
+ * CODE_INVALID if the bytes are not a valid image; neither output may be used then. The next step
+ * checks whether the state is possible. */
 enum code image_read(const uint8_t *bytes, size_t length, struct setup *setup, struct member *m,
                      struct error *error);

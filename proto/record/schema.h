@@ -19,13 +19,13 @@ enum schema_type {
 enum { SCHEMA_TYPES = SCHEMA_STRUCT + 1 };
 
 struct schema_field {
-	uint16_t tag;                /* hash of its name, unique within the struct */
+	uint16_t tag;                /* a hash of the field's name, unique within the struct */
 	uint8_t type;                /* enum schema_type */
-	uint8_t or_no_member;        /* 1: NO_MEMBER is valid as well */
+	uint8_t or_no_member;        /* 1 if NO_MEMBER is also a valid value of the field */
 	uint32_t offset, size;       /* in bytes; `size` is that of one element */
-	uint32_t count;              /* of elements; 1 for a scalar or a text */
-	uint64_t max;                /* of SCHEMA_UNSIGNED */
-	const struct schema *schema; /* of SCHEMA_STRUCT */
+	uint32_t count;              /* the number of elements; 1 for a scalar or a text */
+	uint64_t max;                /* the largest valid value of a SCHEMA_UNSIGNED field */
+	const struct schema *schema; /* the fields of a SCHEMA_STRUCT field */
 };
 
 struct schema {

@@ -14,7 +14,7 @@ enum {
 	WORD = sizeof(uint64_t),
 };
 
-/* Codes for the two special instants; all others follow. */
+/* The codes for INSTANT_PAST and INSTANT_NEVER; the codes of all other instants follow them. */
 enum { CODE_PAST, CODE_NEVER, CODE_OTHERS };
 
 struct codec varint_writer(uint8_t *bytes, size_t size)
@@ -47,7 +47,7 @@ static void copy(struct codec *codec, void *bytes, size_t length)
 static void copy_byte(struct codec *codec, uint8_t *byte)
 {
 	if (codec->has_failed || codec->at == codec->size)
-		copy(codec, byte, 1); /* which fails */
+		copy(codec, byte, 1); /* this call marks the codec as failed */
 	else if (codec->is_reading)
 		*byte = codec->bytes[codec->at++];
 	else
@@ -137,7 +137,7 @@ static uint64_t word_at(const uint8_t *bytes)
 	return word;
 }
 
-/* How many bytes from `at` on are the same. */
+/* Returns how many bytes of `a` and `b` are equal, starting at `at`. */
 static size_t same(const uint8_t *a, const uint8_t *b, size_t at, size_t length)
 {
 	size_t end = at;

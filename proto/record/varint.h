@@ -24,12 +24,12 @@ struct codec {
 struct codec varint_writer(uint8_t *bytes, size_t size);
 struct codec varint_reader(const uint8_t *bytes, size_t size);
 
-/* LEB128: seven bits in each byte, the lowest first. */
+/* Writes or reads a number as LEB128: seven bits in each byte, the lowest first. */
 void varint_u64(struct codec *codec, uint64_t *value);
-/* Zigzag: the same with the sign in the lowest bit. */
+/* Writes or reads a signed number in zigzag form: LEB128 with the sign in the lowest bit. */
 void varint_i64(struct codec *codec, int64_t *value);
 void varint_instant(struct codec *codec, struct instant *value);
 void varint_bytes(struct codec *codec, void *bytes, size_t length);
-/* Only the bytes in which `value` differs from `base`, which has the same length. Reading takes the
- * rest from `base`; the two may be the same buffer. */
+/* Writes or reads only the bytes in which `value` differs from `base`, which has the same length.
+ * Reading takes the rest from `base`; the two may be the same buffer. */
 void varint_delta(struct codec *codec, uint8_t *value, const uint8_t *base, size_t length);

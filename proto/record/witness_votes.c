@@ -8,10 +8,10 @@
 
 #include "proto/base/bytes.h"
 
-/* Beyond what writes and restarts can reach, and far from wrapping around. */
+/* The highest version: beyond what writes and restarts can reach, and far from wrapping around. */
 static const uint64_t VERSION_MAX = UINT64_C(1) << 62;
 
-/* The same limit as in heartbeat_check. */
+/* The longest lease in a stored vote; heartbeat_check has the same limit. */
 static const int64_t LEASE_MAX_NS = INT64_C(600) * 1000000000;
 
 /* Writes `value`, or reads a number of at most `max`; returns it. */

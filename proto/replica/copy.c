@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the local copy is worth. The set names nodes, but its promise is about their data: a copy
- * that was emptied, replaced or restored from a backup is not the one that was put into the set.
- * The id of the data and the floor of the set show that. Such a copy follows nobody until it is out
- * of the set, so it cannot pass the floor while it still lacks acknowledged writes. A backup that
- * is newer than the floor goes unnoticed if the host was rebooted too; rewind.c limits the harm.
+ * Decides whether the local copy is current. The in-sync set names nodes, but its promise is about
+ * their data: a copy that was emptied, replaced or restored from a backup is not the one that was
+ * put into the set. The data id and the floor of the set reveal that. Such a copy follows no
+ * primary until it is out of the set, so it cannot pass the floor while it still lacks acknowledged
+ * writes. A backup that is newer than the floor goes unnoticed if the host was rebooted too;
+ * rewind.c limits the harm.
  */
 #include "proto/replica/copy.h"
 
@@ -42,7 +43,8 @@ const struct role_report *copy_report_of(const struct member *m, uint8_t r, uint
 	return is_there ? &heard->report : NULL;
 }
 
-/* R7: the record of its epoch is on disk here, so no reboot leads back to an earlier primary. */
+/* Rule R7: a primary counts only once the record of its epoch is on disk here, so no reboot leads
+ * back to an earlier primary. */
 uint8_t copy_primary(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct role *role = &m->roles[r];
@@ -111,7 +113,7 @@ static bool is_member(const struct member *m, uint8_t r)
 	       role->replication.status.data == role->record.in_sync.data;
 }
 
-/* One that has diverged from a lost primary has more than was acknowledged, not less. */
+/* A copy that has diverged from a lost primary has more than was acknowledged, not less. */
 static bool can_be_promoted(enum copy_state state)
 {
 	return state == COPY_REPLICA || state == COPY_DIVERGED || state == COPY_STOPPED_PRIMARY;
@@ -184,8 +186,9 @@ static bool another_may_write(const struct member *m, uint8_t r, struct instant 
 	return false;
 }
 
-/* Or it has handed the role over for an operator, and is resumed if that fails. Waiting for any
- * other would trade the loss of max_lag for an outage without end. */
+/* Returns whether peer `p` could take the role over. A paused peer counts if it has handed the role
+ * over for an operator, because it is resumed if that fails. Waiting for any other peer would trade
+ * the loss of max_lag for an endless outage. */
 static bool may_take_over(const struct member *m, uint8_t r, uint8_t p)
 {
 	const struct role_report *report = &m->peers[p].roles[r].report;
@@ -253,7 +256,8 @@ static bool has_owner(const struct member *m, uint8_t r, struct instant now)
 	return m->roles[r].claim.state >= CLAIM_HOLDING;
 }
 
-/* The time runs from when this copy could be promoted, and a majority is there to vote. */
+/* Limits the wait for other copies' positions after a cold start. The time runs from when this copy
+ * could be promoted and a majority is there to vote. */
 static void comparison_update(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
@@ -277,7 +281,7 @@ bool copy_is_unfit(const struct member *m, uint8_t r, struct instant now)
 {
 	if (!copy_is_here(m, r))
 		return false;
-	/* From its start on, the resource itself reports a failure. */
+	/* Once the role has started, the resource itself reports a failure. */
 	if (m->roles[r].claim.state == CLAIM_HOLDING && m->roles[r].phase != PHASE_DOWN)
 		return !set_has(copy_set_members(m, r), m->setup->self) ||
 		       m->roles[r].replication.highest_durable == POSITION_UNREACHABLE;
@@ -286,7 +290,7 @@ bool copy_is_unfit(const struct member *m, uint8_t r, struct instant now)
 	        another_is_ahead(m, r, now) && !copy_status_is_old(m, r));
 }
 
-/* --- what changes it */
+/* --- events that change the copy's state */
 
 uint32_t copy_draw(struct step *step, uint32_t old)
 {
@@ -310,7 +314,8 @@ void copy_hear(struct step *step, uint8_t r, const struct copy_status *status)
 	                    (own->cannot_start || status->verb == VERB_START);
 	if (status->verb == VERB_FOLLOW && !status->has_failed)
 		own->followed_epoch = status->epoch;
-	/* Only here: between two statuses a rebuild or a rewind may be under way. */
+	/* The ticket is dropped only on a status, because between two statuses a rebuild or a
+	 * rewind may be in progress. */
 	if (!needs_ticket(m, r))
 		own->ticket = 0;
 	if (is_member(m, r) && status->durable > own->highest_durable)
@@ -328,7 +333,7 @@ void copy_hear(struct step *step, uint8_t r, const struct copy_status *status)
 	                                 .peer = NO_MEMBER});
 }
 
-/* Or the next owner would take it for a second primary. */
+/* Forgets that the copy is a primary, or the next owner would mistake it for a second primary. */
 void copy_released(struct member *m, uint8_t r)
 {
 	struct copy_status *status = &m->roles[r].replication.status;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The local copy of a replicated role: what it is worth, and whom it follows. `role` is one of the
- * setup.
+ * The local copy of a replicated role: whether it is current, and which primary it follows. `role`
+ * is always an index into setup.roles.
  */
 #pragma once
 
@@ -12,52 +12,59 @@
 
 /* Whether the role has replicated data, and this node a copy of it. */
 bool copy_is_here(const struct member *m, uint8_t role);
-/* The newest known set; 0 if there is none, or a forced quorum may have lost a later one. */
+/* Returns the members of the newest known in-sync set. Returns 0 if there is no set, or if a forced
+ * quorum may have lost a later set. */
 uint16_t copy_set_members(const struct member *m, uint8_t role);
-/* What `peer` last said of the role, if it is reachable; else NULL. Valid until the next step. */
+/* Returns the last report of `peer` on the role, or NULL if the peer is unreachable. The result is
+ * valid until the next step. */
 const struct role_report *copy_report_of(const struct member *m, uint8_t role, uint8_t peer,
                                          struct instant now);
-/* The other node whose copy is the primary at the newest known epoch; NO_MEMBER: none. */
+/* Returns the other node whose copy is the primary at the newest known epoch, or NO_MEMBER. */
 uint8_t copy_primary(const struct member *m, uint8_t role, struct instant now);
-/* What `primary` last said of the local copy; NULL: nothing. Valid until the next step. */
+/* Returns what `primary` last reported about the local copy, or NULL. The result is valid until the
+ * next step. */
 const struct replica_report *copy_seen_by(const struct member *m, uint8_t role, uint8_t primary);
 
-/* What the copies on the other nodes mean for a seed of the local one, as sets of members. */
+/* The other nodes whose copies stand in the way of seeding the local copy, as sets of members. */
 struct seed_obstacles {
-	uint16_t pending; /* their drivers are about to report */
-	uint16_t unseen;  /* they are unreachable, or their drivers cannot tell what they have */
-	uint16_t seeded;  /* they have data with an id */
+	uint16_t pending; /* the nodes whose drivers are about to report */
+	/* the nodes that are unreachable, or whose drivers cannot tell what data they have */
+	uint16_t unseen;
+	uint16_t seeded; /* the nodes that have data with an id */
 };
 struct seed_obstacles copy_seed_obstacles(const struct member *m, uint8_t role, struct instant now);
 
 /* Whether another node reports a maintenance of the role. */
 bool copy_is_in_maintenance(const struct member *m, uint8_t role, struct instant now);
-/* Whether an operator's command needs the copy to be outside the set. */
+/* Returns whether an operator's command needs the local copy to be outside the in-sync set. */
 bool copy_is_withdrawing(const struct member *m, uint8_t role);
 bool copy_is_rolled_back(const struct member *m, uint8_t role);
 bool copy_needs_rebuild(const struct member *m, uint8_t role);
-/* Whether the copy is stopped, and its driver asks for leave to rewind it as it starts. */
+/* Returns whether the copy is stopped, and its driver asks for permission to rewind it at start. */
 bool copy_rewinds_at_start(const struct member *m, uint8_t role);
-/* R1: it is in the set, and is the copy that was put there. */
+/* Returns whether the local copy is in the in-sync set, and is still the copy that was put there
+ * (rule R1 in in_sync.c). */
 bool copy_is_current(const struct member *m, uint8_t role);
-/* It is current, and runs as a replica or is a stopped primary. */
+/* Returns whether the local copy is current, and runs as a replica or is a stopped primary. */
 bool copy_is_promotable(const struct member *m, uint8_t role);
 /* Whether another asynchronous copy has, or may have, writes that this one lacks. */
 bool copy_may_be_behind(const struct member *m, uint8_t role, struct instant now);
-/* Whether its last status is older than the last writes of another primary. */
+/* Returns whether the local copy's last status is older than the last writes of another primary. */
 bool copy_status_is_old(const struct member *m, uint8_t role);
-/* Whether the data keeps this node from owning the role; false for a role without any. */
+/* Returns whether the local copy keeps this node from owning the role. The result is false for a
+ * role without replicated data. */
 bool copy_is_unfit(const struct member *m, uint8_t role, struct instant now);
 
-/* EVENT_COPY. */
+/* Handles EVENT_COPY, the driver's status of the local copy. */
 void copy_hear(struct step *step, uint8_t role, const struct copy_status *status);
-/* The resources of the role are down. */
+/* Records that the role's resources are down, so the copy no longer counts as a primary. */
 void copy_released(struct member *m, uint8_t role);
-/* An operator has taken note of what was kept aside. Returns false if nothing is reported. */
+/* Records that an operator has acknowledged the data that the driver kept aside. Returns false if
+ * no such data is reported. */
 bool copy_clear(struct member *m, uint8_t role);
-/* In every step. */
+/* Updates the state of the local copy. Call it in every step. */
 void copy_update(struct step *step, uint8_t role);
-/* A random number that is neither 0 nor `old`. */
+/* Returns a random number that is neither 0 nor `old`. */
 uint32_t copy_draw(struct step *step, uint32_t old);
-/* All but `replicas`. */
+/* Fills in the report on the local copy, except for `replicas`. */
 void copy_fill_report(const struct member *m, uint8_t role, struct copy_report *report);
