@@ -216,7 +216,7 @@ struct role_view {
 	struct span lease_left;
 	uint8_t holder;       /* to whom this member's vote is promised; NO_MEMBER: it is free */
 	struct span promised; /* the time left of this member's promise to `holder` */
-	/* how long a node would leave the role without an owner if this node failed */
+	/* how long failover_limit would leave the role without an owner if this node failed */
 	struct span flaps_for;
 	enum obstacle obstacle; /* what keeps this member from seeking; none while it claims */
 	bool retrying;          /* this member is waiting for a back-off to end */

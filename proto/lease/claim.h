@@ -16,7 +16,8 @@ void overdue_stop_failed(struct step *step, uint8_t role, uint64_t epoch);
 /* Marks a role under release as possibly still running, as when the process that could prove it
  * down is about to exit. */
 void overdue_give_up(struct step *step, uint8_t role);
-/* Logs when `sender` reports an overdue release. `before` is the sender's previous report. */
+/* Logs when `sender` begins or ceases to report that the role may still run there. `before` is the
+ * sender's previous report. */
 void overdue_hear(struct step *step, uint8_t sender, const struct peer_role_report *before,
                   const struct role_report *report);
 

@@ -18,8 +18,8 @@
 #include "proto/state/step.h"
 
 enum {
-	/* Each member may fill a third of the entries, so one liar and one edit of the same size
-	 * still leave room. */
+	/* A member's share is a third of the spare entries, so one liar and one edit of the same
+	 * size still leave room. */
 	SHARES = 3,
 	/* A node no longer has a role after this many silent leases, or once its file has
 	 * changed. */

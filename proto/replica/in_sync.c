@@ -46,7 +46,7 @@
 #include "proto/replica/rewind.h"
 #include "proto/state/peers.h"
 
-/* Raising the floor is a write on every voter. */
+/* The least time between two raises of the set's floor, as each raise is a write on every voter. */
 enum { FLOOR_INTERVAL_MS = 5000 };
 
 static uint8_t node_count(const struct member *m, uint8_t r)
@@ -55,7 +55,8 @@ static uint8_t node_count(const struct member *m, uint8_t r)
 	return m->setup->roles[r].node_count;
 }
 
-/* NULL: it is no other node of the role. */
+/* Returns the progress of the replica on `member`, or NULL if that is not another node of the
+ * role. */
 static const struct progress *progress_of(const struct member *m, uint8_t r, uint8_t member)
 {
 	for (uint8_t i = 0; i < node_count(m, r) && member != m->setup->self; i++)
@@ -69,7 +70,8 @@ static bool is_holding(const struct member *m, uint8_t r)
 	return m->roles[r].claim.state == CLAIM_HOLDING;
 }
 
-/* Also while it stops: a file system cannot be unmounted while its writes wait for a lost copy. */
+/* Returns whether this owner may write the in-sync set. It may do so even while the role stops,
+ * because a file system cannot be unmounted while its writes wait for a lost copy. */
 static bool may_write(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct role *role = &m->roles[r];
@@ -86,7 +88,8 @@ static bool leads(const struct member *m, uint8_t r, struct instant now)
 
 /* --- committing */
 
-/* R5. Both facts are from one report. */
+/* Returns whether voter `p` has stored the newest set while its vote is with this owner (rule R5).
+ * Both facts come from one report. */
 static bool has_stored(const struct member *m, uint8_t r, uint8_t p)
 {
 	const struct role *role = &m->roles[r];
@@ -185,7 +188,7 @@ bool in_sync_allows_start(const struct member *m, uint8_t r, struct instant now)
 	        copy_is_promotable(m, r) && !copy_may_be_behind(m, r, now));
 }
 
-/* Below min_copies it waits for nodes outside the set; of those, for the connected ones first. */
+/* Below min_copies the primary also waits for nodes outside the set, preferring connected ones. */
 uint16_t in_sync_awaited(const struct member *m, uint8_t r)
 {
 	const struct setup_role *role = &m->setup->roles[r];
@@ -202,8 +205,9 @@ uint16_t in_sync_awaited(const struct member *m, uint8_t r)
 
 /* --- which replicas could join the set */
 
-/* R6: it is not being rebuilt, and it has stored this epoch, so that it takes no permit from an
- * earlier owner. A permit of this one needs a ticket. */
+/* Returns whether the replica on `p` may join the set (rule R6). The replica must not be under
+ * rebuild, and must have stored this epoch, so that it takes no permit from an earlier owner. A
+ * permit from this owner needs a ticket. */
 static bool is_sound(const struct member *m, uint8_t r, uint8_t p, struct instant now)
 {
 	const struct role *role = &m->roles[r];
@@ -221,13 +225,13 @@ static bool is_within(const struct member *m, uint8_t r, uint8_t p, struct span 
 	       progress->has_caught_up && progress_lag(progress, &own->status).ns <= lag.ns;
 }
 
-/* Writes stall while it catches up with the rest. */
+/* Returns whether the replica is close enough to join: writes stall while it catches up. */
 static bool is_close(const struct member *m, uint8_t r, uint8_t p)
 {
 	return is_within(m, r, p, span_divided(m->setup->roles[r].max_lag, 2));
 }
 
-/* The number of `members` that no operator's command is about to stop. */
+/* Returns the number of `members` that no operator's command is about to stop. */
 static unsigned count_staying(const struct member *m, uint8_t r, uint16_t members)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
@@ -236,7 +240,7 @@ static unsigned count_staying(const struct member *m, uint8_t r, uint16_t member
 	return set_size(members);
 }
 
-/* A withdrawing replica stays in the set while another one can take its place first. */
+/* A withdrawing replica stays in the set while another replica can take its place first. */
 static bool awaits_substitute(const struct member *m, uint8_t r, struct instant now)
 {
 	const uint16_t members = copy_set_members(m, r);
@@ -258,7 +262,8 @@ static bool is_damaged(const struct copy_report *copy, uint32_t data)
 	        copy->state == COPY_UNRESPONSIVE || copy->data != data || copy->is_rolled_back);
 }
 
-/* It runs and will connect, or it has handed the role over and is restarting as a replica. */
+/* Returns whether the copy runs and will connect, or has handed the role over and is restarting as
+ * a replica. */
 static bool is_on_its_way(const struct member *m, uint8_t r, const struct role_report *report)
 {
 	return report->copy.state == COPY_REPLICA ||
@@ -282,10 +287,11 @@ static enum stale_reason judge_replica(const struct member *m, uint8_t r, uint8_
 	return STALE_NOT;
 }
 
-/* It has missed two heartbeats of `p`, and no majority has renewed its lease since. If it can send
- * but not receive, the voters would store a set that leaves out the one node that can take over.
- * Waiting costs little: without answers it could not commit that set. A new worker has heard nobody
- * yet, and counts from its start. */
+/* Returns whether this owner may be deaf: it has missed two heartbeats of `p`, and no majority has
+ * renewed its lease since. If the owner can send but not receive, the voters would store a set that
+ * leaves out the one node that can take over. Waiting costs little, because without answers the
+ * owner could not commit that set. A new worker has not heard any peer yet, and counts from its
+ * start. */
 static bool may_be_deaf(const struct member *m, uint8_t r, uint8_t p, struct instant now)
 {
 	const struct peer *peer = &m->peers[p];
@@ -295,8 +301,8 @@ static bool may_be_deaf(const struct member *m, uint8_t r, uint8_t p, struct ins
 	       instant_before(m->roles[r].claim.confirmed_at, silent);
 }
 
-/* Before the promotion only what is of no use is left out: if the promotion fails, the others can
- * still take over. */
+/* Returns why the copy on `p` must leave the set, or STALE_NOT. Before the promotion only useless
+ * copies are dropped, so that the others can still take over if the promotion fails. */
 static enum stale_reason judge(struct step *step, uint8_t r, uint8_t p)
 {
 	const struct member *m = step->m;
@@ -317,7 +323,7 @@ static enum stale_reason judge(struct step *step, uint8_t r, uint8_t p)
 	return m->roles[r].replication.lead.tracks ? judge_replica(m, r, p, report) : STALE_NOT;
 }
 
-/* The members that stay. A move adds its target beyond `copies`. */
+/* Returns the members that stay in the set. A move adds its target beyond `copies`. */
 static uint16_t keepers(struct step *step, uint8_t r, uint16_t members)
 {
 	struct member *m = step->m;
@@ -349,7 +355,7 @@ static bool has_room(const struct member *m, uint8_t r, uint16_t members, uint8_
 	       (is_target || count_staying(m, r, members) < m->setup->roles[r].copies);
 }
 
-/* Returns the replica that is joining; NO_MEMBER: none. */
+/* Returns the replica that is joining the set, or NO_MEMBER. */
 static uint8_t choose_joining(struct step *step, uint8_t r, uint16_t members)
 {
 	struct member *m = step->m;
@@ -407,7 +413,7 @@ static void raise_floor(struct step *step, uint8_t r, uint16_t members)
 	set.floor = least;
 	own->lead.floor_at = step->now;
 	propose(step, r, set, members);
-	/* It has the members of the committed one, so nothing waits for a disk. */
+	/* The new set has the same members as the committed set, so nothing waits for a disk. */
 	own->lead.version = m->roles[r].record.in_sync.version;
 }
 
@@ -420,7 +426,7 @@ bool in_sync_is_changing(const struct member *m, uint8_t r)
 
 /* --- an operator's commands */
 
-/* Begins a new leadership with each claim. */
+/* Returns the owner's leadership state, which begins afresh with each claim. */
 static struct leadership *leadership_of(struct step *step, uint8_t r)
 {
 	struct role *role = &step->m->roles[r];
@@ -442,8 +448,8 @@ void in_sync_seed(struct step *step, uint8_t r)
 	lead->seed_has_failed = false;
 }
 
-/* The copy has its id before any set names it. So a command that is cut short leaves foreign data,
- * which is kept aside, and never a set whose only member could be created again. */
+/* A seeded copy gets its id before any set names it. So an interrupted seed command leaves foreign
+ * data, which is kept aside, and never a set whose only member could be created again. */
 static void seed_update(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
@@ -526,7 +532,8 @@ static void lead_update(struct step *step, uint8_t r)
 		propose(step, r, role->record.in_sync, member_bit(m->setup->self));
 	if (!leads(m, r, step->now))
 		return;
-	/* An owner that is only here for a command, or whose own copy has failed, drops nobody. */
+	/* An owner that holds the role only for a command, or whose own copy has failed, drops no
+	 * replica. */
 	const bool will_promote =
 	    is_holding(m, r) && role->record.wanted == WANTED_STARTED && copy_is_promotable(m, r);
 	if (copy_is_current(m, r) && (lead->tracks || will_promote)) {
@@ -585,7 +592,8 @@ static struct replica_report report_on(const struct member *m, uint8_t r, uint8_
 	};
 	if (set_has(own->status.connected, p))
 		report.behind = confirmed < position ? position - confirmed : 0;
-	if (said != NULL && set_has(own->lead.excluded, p)) /* R6 */
+	/* rule R6: only a copy outside the set gets a permit */
+	if (said != NULL && set_has(own->lead.excluded, p))
 		report.permit = said->copy.ticket;
 	return report;
 }

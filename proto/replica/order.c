@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The next verb for the driver of a copy. It follows from the last status and from what the cluster
- * has decided, never from what was ordered before. So a verb that failed, lied or was killed is
- * simply ordered again, and a new worker has nothing to take over.
+ * Chooses the next verb for the driver of a copy. The verb follows from the last status and from
+ * what the cluster has decided, never from what was ordered before. So a verb that failed, lied or
+ * was killed is simply ordered again, and a new worker has nothing to take over.
  */
 #include <stddef.h>
 
@@ -24,13 +24,13 @@ static void order_seed(const struct replication *own, struct copy_order *order)
 		order->verb = VERB_START;
 }
 
-/* The resources of the role are up here, or on their way up or down. */
+/* Fills in the order for a node on which the role's resources are up, starting or stopping. */
 static void order_owner(const struct member *m, uint8_t r, struct instant now,
                         struct copy_order *order)
 {
 	const struct replication *own = &m->roles[r].replication;
 	order->wait_for = in_sync_awaited(m, r);
-	if (!in_sync_is_committed(m, r, now)) /* R2, R3 */
+	if (!in_sync_is_committed(m, r, now)) /* rules R2 and R3 of in_sync.c */
 		return;
 	order->may_promote = in_sync_allows_start(m, r, now);
 	if (own->status.state == COPY_STOPPED_PRIMARY)
@@ -47,7 +47,8 @@ static void order_owner(const struct member *m, uint8_t r, struct instant now,
 		order->verb = VERB_CHECKPOINT;
 }
 
-/* R6. The ticket is in every report until the rebuild or the rewind is over. */
+/* Returns whether the primary permits a rebuild or rewind of this copy (rule R6 of in_sync.c). The
+ * copy's ticket is in every report until the rebuild or the rewind is over. */
 static bool has_permit(const struct member *m, uint8_t r, uint8_t primary)
 {
 	const struct replica_report *seen = copy_seen_by(m, r, primary);
@@ -75,9 +76,10 @@ static bool hears_all_nodes(const struct member *m, uint8_t r, struct instant no
 	return true;
 }
 
-/* A start without the permit costs a full copy later, so it waits while a permit may come. A copy
- * that could take over waits only in the first heartbeats of its daemon, which has yet to hear who
- * owns the role. One that is outside the set delays no takeover, and waits for up to a lease. */
+/* A start without the permit costs a full copy later, so the start waits while a permit may come. A
+ * copy that could take over waits only during the first heartbeats of its daemon, which has yet to
+ * hear who owns the role. A copy outside the set delays no takeover, and waits for up to a
+ * lease. */
 static bool awaits_permit(const struct member *m, uint8_t r, uint8_t primary, struct instant now)
 {
 	const struct instant limit =
@@ -137,13 +139,15 @@ static enum copy_verb verb_of_replica(const struct member *m, uint8_t r, struct 
 		return VERB_STOP;
 	if (is_ours && status->state == COPY_STOPPED)
 		return awaits_permit(m, r, order->primary, now) ? VERB_STATUS : VERB_START;
-	/* Until then this node may get the role again, and start the copy as a primary. */
+	/* Until the role runs elsewhere, this node may get it again and start the copy as a
+	 * primary. */
 	if (is_ours && status->state == COPY_STOPPED_PRIMARY && runs_elsewhere(m, r, now))
 		return VERB_START;
 	return is_ours && status->state == COPY_REPLICA ? verb_to_follow(m, r, order) : VERB_STATUS;
 }
 
-/* A reload also goes before `follow`, which may keep failing for want of the new settings. */
+/* Adds an operator's command to the order. A reload even goes before `follow`, which may keep
+ * failing without the new settings. */
 static void add_command(enum copy_verb wanted, struct copy_order *order)
 {
 	if (wanted == VERB_RELOAD && (order->verb == VERB_STATUS || order->verb == VERB_FOLLOW))

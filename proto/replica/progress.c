@@ -21,7 +21,8 @@ static void check(struct progress *progress, const struct copy_status *status, u
 		return;
 	progress->caught_up_at = progress->marked_at;
 	progress->has_caught_up = true;
-	/* R4: what was acknowledged without it lies before the mark, and nothing is since. */
+	/* Rule R4 of in_sync.c: if the primary has waited for the replica since the mark, every
+	 * write that was acknowledged without the replica lies before the mark. */
 	progress->has_all = progress->is_mark_awaited;
 	mark(progress, status, member);
 }
@@ -42,7 +43,7 @@ void progress_hear(struct progress *progress, const struct copy_status *status, 
 	check(progress, status, member);
 	if (is_awaited && !progress->is_mark_awaited)
 		mark(progress, status, member);
-	check(progress, status, member); /* it may have reached the new mark, too */
+	check(progress, status, member); /* the replica may have reached the new mark, too */
 }
 
 void progress_doubt(struct progress *progress)

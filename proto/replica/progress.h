@@ -9,12 +9,13 @@
 
 #include "proto/state/copy_state.h"
 
-/* The first status of a primary. `member` is the index of the replica, here and below. */
+/* Begins to track a replica with the first status of a primary. In all these functions, `member` is
+ * the index of the replica. */
 void progress_begin(struct progress *progress, const struct copy_status *status, uint8_t member);
-/* Each status, including the first. */
+/* Updates a replica's progress. Call it with each status of the primary, including the first. */
 void progress_hear(struct progress *progress, const struct copy_status *status, uint8_t member);
-/* What the primary was seen to wait for counts no longer: an order without the replica may be
- * under way. */
+/* Forgets that the primary was seen waiting for the replica, because an order that omits the
+ * replica may be in progress. */
 void progress_doubt(struct progress *progress);
-/* As of the last status. */
+/* Returns the replica's lag as of the primary's last status. */
 struct span progress_lag(const struct progress *progress, const struct copy_status *status);

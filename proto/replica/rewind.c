@@ -98,7 +98,7 @@ static void update_as_owner(struct step *step, uint8_t r)
 	establish(step, r, m->setup->self, nodes);
 }
 
-/* The nodes that the proof of `primary` covers, as it has last reported. */
+/* Returns the nodes that the rewind proof of `primary` covers, according to its last report. */
 static uint16_t proven_by(const struct member *m, uint8_t r, uint8_t primary)
 {
 	const struct copy_report *said = &m->peers[primary].roles[r].report.copy;
@@ -121,7 +121,7 @@ static void update_as_replica(struct step *step, uint8_t r, uint8_t primary)
 	    seen != NULL && seen->behind != REPLICA_DISCONNECTED && own->status.follows == primary;
 	const bool has_caught_up =
 	    receives && (own->status.is_async || own->status.position >= said->position);
-	/* The report may be from before a partition, although its sender is heard again. */
+	/* The primary's report may predate a partition, even though the primary is heard again. */
 	if (instant_reached(step->now, m->peers[primary].roles[r].fresh_until))
 		return;
 	if (receives)

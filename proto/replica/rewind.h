@@ -10,7 +10,7 @@
 
 #include "proto/state/step.h"
 
-/* Collects the evidence, or drops it. Must be called in every step. */
+/* Collects or discards the evidence that a rewind is safe. Must be called in every step. */
 void rewind_update(struct step *step, uint8_t role);
 /* Whether this node, as the primary, can prove that it has all acknowledged writes of `node`. */
 bool rewind_is_proven(const struct member *m, uint8_t role, uint8_t node);

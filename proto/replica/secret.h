@@ -21,25 +21,26 @@ struct secret_holders {
 
 struct replication_secret {
 	uint8_t bytes[REPLICATION_SECRET_BYTES];
-	/* Only these nodes can know the secret. All zero if that is not certain. */
+	/* The only nodes that can know the secret; all zero if that is not certain. */
 	struct secret_holders holders;
 };
 
-/* The owner of the role. Its secret can change only together with one of these values. */
+/* Identifies the owner of the role. The owner's secret can change only together with one of these
+ * values. */
 struct secret_source {
-	uint8_t node; /* may be this node; NO_MEMBER if no primary is known */
+	uint8_t node; /* the owner, which may be this node; NO_MEMBER if no primary is known */
 	uint32_t incarnation;
 	uint64_t epoch;
 };
 
 /* The role as the configuration of this node describes it. */
 struct secret_settings {
-	uint64_t role; /* its id */
+	uint64_t role; /* the role's id */
 	uint16_t nodes;
 	uint8_t self;
 	struct secret_holders holders;
-	struct span retry;                        /* between two requests */
-	void (*random)(void *bytes, size_t size); /* must be fit for keys */
+	struct span retry; /* the interval between two requests for the secret */
+	void (*random)(void *bytes, size_t size); /* must be random enough for keys */
 };
 
 struct secret_exchange {
@@ -47,23 +48,25 @@ struct secret_exchange {
 	struct replication_secret secret;
 	bool is_confirmed; /* an owner has used `secret` since secret_begin */
 	struct secret_source source;
-	struct instant request_at; /* INSTANT_NEVER while no reply is awaited */
+	/* when to request the secret; INSTANT_NEVER while no reply is awaited */
+	struct instant request_at;
 	uint8_t nonce[SECRET_NONCE_BYTES];
 };
 
-/* The order of the keys does not matter; they are sorted in place. */
+/* Returns the digest of the nodes' public keys. Their order does not matter; they are sorted in
+ * place. */
 struct secret_holders secret_holders_of(struct public_key *keys, size_t count);
 
 /* Begins with the stored secret, or with a new one if `stored` is NULL. */
 void secret_begin(struct secret_exchange *exchange, const struct secret_settings *settings,
                   const struct replication_secret *stored);
 
-/* Must be called before the secret is used, and regularly. It may replace the secret. Returns the
- * length of a request that has to be sent to source.node, or 0. */
+/* Advances the exchange, and may replace the secret. Call it before the secret is used, and
+ * regularly. Returns the length of a request that has to be sent to source.node, or 0. */
 size_t secret_update(struct secret_exchange *exchange, struct secret_source source,
                      struct instant now, uint8_t request[MESSAGE_BYTES]);
 
-/* Takes any authentic message of the member `sender`, and ignores those that are not for this
- * exchange. It may replace the secret. Returns the length of a reply for the sender, or 0. */
+/* Takes any authentic message from the member `sender`, and ignores messages that are not for this
+ * exchange. The call may replace the secret. Returns the length of a reply for the sender, or 0. */
 size_t secret_receive(struct secret_exchange *exchange, uint8_t sender, const uint8_t *message,
                       size_t length, uint8_t reply[MESSAGE_BYTES]);

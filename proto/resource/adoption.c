@@ -12,14 +12,16 @@ struct adoption {
 	struct instances *table;
 	struct adopted_record *records;
 	uint16_t count;
-	uint16_t order[INSTANCES_MAX]; /* the records by identity, so that no name breaks a tie */
+	/* the records sorted by identity, so that no name breaks a tie */
+	uint16_t order[INSTANCES_MAX];
 	struct instance_set
-	    recorded; /* the instances of the file that have a record by their name */
-	struct instance_set replaced;   /* those of them whose record is not kept */
+	    recorded; /* the file's instances that have a run record of their name */
+	struct instance_set replaced;   /* the `recorded` instances whose record is not kept */
 	struct instance_set restarting; /* the instances that restart with their dependents */
 };
 
-/* A shared resource stays while any role here lists it, and goes if any defines it differently. */
+/* Finds the record's successor, and returns whether it is defined as recorded. A shared resource
+ * stays while any role here lists it, and stops if any role defines it differently. */
 static bool find_successor(const struct instances *table, struct adopted_record *record)
 {
 	bool is_same = true;
@@ -39,10 +41,10 @@ static bool find_successor(const struct instances *table, struct adopted_record 
 		const bool matches = instance_set_has(&record->matches, i) &&
 		                     instance->is.is_everywhere == record->is.is_everywhere;
 		if (!matches && !instance_is_current(table, instance))
-			continue; /* That definition is from an earlier file. */
+			continue; /* This instance's definition is from an earlier file. */
 		if (record->is.is_everywhere && !instance->is.is_everywhere) {
 			record->successor =
-			    NO_INSTANCE; /* The node drops it, and a role starts it. */
+			    NO_INSTANCE; /* The node drops the resource, and a role starts it. */
 			break;
 		}
 		is_same &= matches;
@@ -64,15 +66,15 @@ static enum fate judge(const struct instances *table, struct adopted_record *rec
 	const struct instance *successor = &table->all[record->successor];
 	if (record->state == RECORD_STOPPING)
 		return FATE_STOPPING;
-	/* The history may know how the start has ended. */
+	/* The instance's history may show how an interrupted start has ended. */
 	return record->state == RECORD_CONTINUES || successor->now.state == INSTANCE_PENDING ||
 	               successor->now.failure == FAILURE_IGNORED
 	           ? FATE_KEPT
 	           : FATE_INTERRUPTED;
 }
 
-/* Whether the dependents of a recorded resource have to stop with it. An optional resource whose
- * start has failed, or is being retried, has let its dependents go on without it. */
+/* Returns whether the dependents of a recorded resource have to stop with it. An optional resource
+ * whose start has failed, or is being retried, has let its dependents continue without it. */
 static bool takes_dependents(const struct instances *table, const struct adopted_record *record)
 {
 	if (record->fate != FATE_STOPPING && record->fate != FATE_INTERRUPTED)
@@ -96,8 +98,8 @@ static void set_fate(struct adoption *adoption, struct adopted_record *record, e
 		}
 }
 
-/* Whether the resource loses something in role `r` that it has relied on so far. A retired role is
- * about to be released, and the file no longer says which roles followed it. */
+/* Returns whether the resource loses a dependency in role `r` that it has relied on so far. A
+ * retired role is about to be released, and the file no longer says which roles followed it. */
 static bool loses_need(const struct adoption *adoption, const struct adopted_record *record,
                        uint8_t r, const struct listing *listing)
 {
@@ -120,7 +122,9 @@ static bool loses_need(const struct adoption *adoption, const struct adopted_rec
 	return instance_sets_meet(&listing->restarts_with, &adoption->restarting);
 }
 
-/* A file system that is put before a running database must not be mounted over its files. */
+/* Returns whether the new file puts a new dependency beneath a running resource. For example, a
+ * file system that is added before a running database must not be mounted over the database's
+ * files. */
 static bool gains_need(const struct adoption *adoption, const struct adopted_record *record,
                        const struct listing *listing)
 {
@@ -133,8 +137,8 @@ static bool gains_need(const struct adoption *adoption, const struct adopted_rec
 	return false;
 }
 
-/* As in a restart in place, a shared resource runs on while one of its roles is undisturbed. A
- * second record of the same name is a part of the resource that cannot be stopped from here. */
+/* As in a restart in place, a shared resource keeps running while one of its roles is undisturbed.
+ * A second record of the same name is a part of the resource that cannot be stopped from here. */
 static bool can_stay(const struct adoption *adoption, const struct adopted_record *record)
 {
 	const struct instances *table = adoption->table;
@@ -195,7 +199,8 @@ static struct instance instance_from(const struct instances *table,
 	return instance;
 }
 
-/* A shared orphan may be the leader's own, whichever role it is recorded for. */
+/* Sets the stop order of an orphan. A shared orphan may belong to the leader, whichever role it is
+ * recorded for. */
 static void order_orphan(struct instances *table, uint16_t index,
                          const struct adopted_record *record, bool by_leaders)
 {
@@ -207,7 +212,7 @@ static void order_orphan(struct instances *table, uint16_t index,
 	instances_order(table, index, &needs, &record->restarts_with);
 }
 
-/* If a kept resource has to stop, too, it does so before the old versions of its needs. */
+/* If a kept resource has to stop too, it stops before the old versions of its dependencies. */
 static void order_kept(struct instances *table, const struct adopted_record *record)
 {
 	struct instance_set orphans = {0};
@@ -218,8 +223,8 @@ static void order_kept(struct instances *table, const struct adopted_record *rec
 	instances_order(table, record->successor, &orphans, &(struct instance_set){0});
 }
 
-/* To its dependents, the replacement of a resource is a restart. That matters to a shared one,
- * which has to stop if its undisturbed role leaves meanwhile. */
+/* To its dependents, the replacement of a resource is a restart. That matters to a shared
+ * dependent, which has to stop if its undisturbed role leaves meanwhile. */
 static void begin_replacement(struct instance_history *successor)
 {
 	if (successor->is_restarting || successor->failure >= FAILURE_RESTARTS)
@@ -230,7 +235,8 @@ static void begin_replacement(struct instance_history *successor)
 	successor->is_restarting = true;
 }
 
-/* Where the records contradict each other, those of shared resources give way. */
+/* Adds the orphans to the table. Where the recorded orders contradict each other, the records of
+ * shared resources give way. */
 static void add_orphans(const struct adoption *adoption, struct instant now)
 {
 	struct instances *table = adoption->table;

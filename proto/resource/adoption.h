@@ -23,24 +23,25 @@ enum record_state {
 	RECORD_STOPPING,
 };
 
-/* What a run record says. The sets have every instance of the names in question. Record number k
- * counts as instance table->count + k in them. */
+/* The contents of a run record. Its instance sets contain every instance with one of the recorded
+ * names. In these sets, record number k counts as instance table->count + k. */
 struct adopted_record {
 	struct instance_definition is;
-	uint8_t role; /* an adopted role, or instances_node for what ran everywhere */
+	uint8_t role; /* an adopted role, or instances_node for a resource that ran everywhere */
 	uint64_t epoch;
 	enum record_state state;
 	bool is_shared;   /* Several roles listed the resource. */
-	bool is_optional; /* None of those roles needed it. */
+	bool is_optional; /* No role that listed the resource needed it. */
 	struct instance_set needs, restarts_with;
 	struct instance_set matches; /* the instances of the file that describe the same thing */
 
-	/* The results. `role` may have changed, too, if the resource is shared. */
+	/* The results of adoption_load, which may also change `role` if the resource is shared. */
 	enum fate fate;
-	uint16_t successor; /* the instance of that name in that role; NO_INSTANCE: there is none */
+	/* the instance with the record's name in the record's role, or NO_INSTANCE */
+	uint16_t successor;
 };
 
 /* Appends one instance for each record to table->all, which must have room for them. The instance
- * of a kept record is down for good, and the record's successor takes its place. */
+ * of a kept record stays down permanently, and the record's successor takes its place. */
 void adoption_load(struct instances *table, struct adopted_record *records, uint16_t count,
                    struct instant now);

@@ -48,8 +48,9 @@ static void order_by_listing(struct instances *table, const struct local_role *r
 	instances_order(table, listing->instance, &needs, &listing->restarts_with);
 }
 
-/* The order of a role counts for a shared instance until the role is down. A stray has
- * the order of all its roles. What a follower shares with its leader has the leader's order. */
+/* Returns whether role `r` determines the instance's order. A role's order counts for a shared
+ * instance until the role is down. A stray has the order of all its roles. An instance that a
+ * follower shares with its leader has the leader's order. */
 static bool sets_order(const struct instances *table, uint8_t r, const struct instance *instance)
 {
 	uint64_t roles = instance->roles & table->present;
@@ -97,7 +98,8 @@ void instances_find_conflicts(struct instances *table, uint16_t index)
 	}
 }
 
-/* A dependent that restarts takes its own dependents along. This is Warshall's algorithm. */
+/* Makes restarts_with transitive, by Warshall's algorithm: a dependent that restarts takes its own
+ * dependents along. */
 static void close_restarts(struct local_role *role)
 {
 	for (uint8_t via = 0; via < role->listing_count; via++)
@@ -213,7 +215,7 @@ uint8_t instance_recent_restarts(const struct instance *instance, struct instant
 	return count;
 }
 
-/* A drained node leaves its strays alone, but not once their role has come. */
+/* A drained node leaves a stray alone, but only until the stray's role comes to the node. */
 bool instance_is_pending_stray(const struct instances *table, const struct instance *instance)
 {
 	if (instance->now.state != INSTANCE_DOWN)

@@ -13,7 +13,7 @@
 #include "proto/base/limits.h"
 #include "proto/resource/instance_set.h"
 
-enum { RESTARTS_MAX = 32 }; /* in one window */
+enum { RESTARTS_MAX = 32 }; /* the most restarts in one window */
 
 /* What a stop command proves when it succeeds. */
 enum stop_proof {
@@ -24,19 +24,21 @@ enum stop_proof {
 
 /* What the file, or for an orphan its run record, says about an instance. */
 struct instance_definition {
-	uint64_t name;     /* The hash of the name is only ever compared for equality. */
+	uint64_t name;     /* a hash of the name, only ever compared for equality */
 	uint32_t identity; /* Resources with one identity are the same thing under any name. */
 	struct span start_timeout, stop_timeout;
-	uint8_t restarts; /* So many restarts in place are allowed within `window`. */
+	uint8_t restarts; /* This many restarts in place are allowed within `window`. */
 	struct span window;
 	enum stop_proof stop_proof;
 	bool is_address;       /* A forced release removes addresses first. */
 	bool is_in_background; /* No dependent waits for the start. */
 	bool is_everywhere;    /* The resource runs on every node of its roles, without a lease. */
-	bool is_following;     /* One of its roles follows another system, which may be slow. */
-	bool is_stateless;     /* Nothing outlives the worker, so there is no run record. */
+	/* A role of the resource follows an outside system, which may be slow. */
+	bool is_following;
+	/* Nothing of the resource outlives the worker, so it has no run record. */
+	bool is_stateless;
 	bool restarts_dependents;
-	bool leaves_strays; /* A stray is only reported. */
+	bool leaves_strays; /* A stray of this resource is only reported, not stopped. */
 };
 
 enum instance_state {
@@ -44,13 +46,14 @@ enum instance_state {
 	INSTANCE_STARTING,
 	INSTANCE_UP,
 	INSTANCE_PENDING, /* The instance has failed or is to restart, and waits for its stop. */
-	INSTANCE_UNKNOWN, /* It is believed to be down, but a release stops it as a precaution. */
+	/* The instance is believed down, but a release stops it as a precaution. */
+	INSTANCE_UNKNOWN,
 	INSTANCE_STOPPING,
 	INSTANCE_KILLING,
 };
 enum { INSTANCE_STATES = INSTANCE_KILLING + 1 };
 
-/* The last failure of an instance. It is forgotten when the instance comes up. */
+/* The last failure of an instance, which is forgotten when the instance comes up. */
 enum failure {
 	FAILURE_NONE,
 	FAILURE_SUSPECTED, /* The resource was last seen down, and its kind is about to report. */
@@ -62,31 +65,35 @@ enum failure {
 enum stop_trouble {
 	STOP_IS_FINE,
 	STOP_HAS_FAILED,  /* The resource may still run, and its kind repeats the stop. */
-	STOP_IS_HOPELESS, /* The stop needs an operator, or has lasted three time-outs. */
+	STOP_IS_HOPELESS, /* The stop needs an operator, or has lasted three timeouts. */
 };
 
 /* The part of an instance that the next worker continues with. */
 struct instance_history {
 	enum instance_state state;
 	enum failure failure;
-	struct instant since; /* The state began then; 0: that is unknown. */
-	/* The operation times out then. An instance that is down does not start earlier. */
+	struct instant since; /* when the current state began; 0 if unknown */
+	/* When the current operation times out. For an instance that is down, the earliest next
+	 * start. */
 	struct instant deadline;
-	struct instant up_at; /* INSTANT_PAST: it has not been up since its role came here. */
-	struct instant maintenance_until; /* INSTANT_PAST: it has no maintenance of its own. */
-	uint64_t refused_for; /* These roles have had no valid lease for the last start. */
+	/* When the instance came up; INSTANT_PAST if it has not been up since its role came
+	 * here. */
+	struct instant up_at;
+	/* the end of the instance's own maintenance, or INSTANT_PAST */
+	struct instant maintenance_until;
+	uint64_t refused_for; /* the roles that had no valid lease for the last start */
 	/* The dependents that restart with the instance stay down until its next start ends. */
 	bool is_restarting;
-	uint8_t retries; /* counts the attempts after the restarts were used up */
+	uint8_t retries; /* counts the start attempts after the restarts were used up */
 	uint8_t recent_count;
-	uint32_t restarts;                   /* since its role came here, or was edited */
+	uint32_t restarts; /* counts restarts since the instance's role came here or was edited */
 	struct instant recent[RESTARTS_MAX]; /* the times of the last restarts, oldest first */
 };
 
 /* A stray is an instance that runs although no role of this node asks for it. */
 enum stray_state {
 	STRAY_NONE,
-	STRAY_FOUND,       /* The first stop is still to come, or under way. */
+	STRAY_FOUND,       /* The stray's first stop is still to come, or is in progress. */
 	STRAY_STOPPED,     /* A stop has succeeded, and the monitor has yet to answer. */
 	STRAY_STOP_FAILED, /* A stop has failed, and the monitor has yet to answer. */
 	STRAY_PERSISTS,    /* The stray still ran after a stop, which is repeated. */
@@ -99,25 +106,26 @@ enum stray_outcome { OUTCOME_ENDED, OUTCOME_STOPPED, OUTCOME_CLEARED, OUTCOME_RE
 /* What is known about an instance while it should be down. */
 struct stray_watch {
 	bool is_on;     /* A monitor reports whether the instance runs. */
-	uint64_t roles; /* These roles do not start before the stray has had a stop. */
+	uint64_t roles; /* the roles that do not start before a stop of the stray was attempted */
 	enum stray_state state;
 	enum stray_outcome outcome; /* how the last stray ended */
 	uint32_t count;             /* how often the instance has become a stray */
 	uint32_t attempts;          /* how many stops the last stray has had */
-	struct instant stop_at;     /* The next stop does not begin earlier. */
-	struct instant seen_at;     /* A stop ended or the monitor answered then. */
-	/* What the instance needs is not stopped until the monitor answers, or until this time.
-	 * INSTANT_PAST: no answer is awaited. */
+	struct instant stop_at;     /* the earliest time for the stray's next stop */
+	struct instant seen_at;     /* when a stop last ended or the monitor last answered */
+	/* The instance's dependencies are not stopped until the monitor answers, or until this
+	 * time. INSTANT_PAST if no answer is awaited. */
 	struct instant confirm_by;
 	/* A release has stopped the script twice, and its status command has never said "down". */
 	bool is_always_up;
 };
 
-/* What adoption decides about a run record. All but the first make its instance an orphan. */
+/* What adoption decides about a run record. Every fate but FATE_KEPT makes the instance an
+ * orphan. */
 enum fate {
 	FATE_KEPT,
-	FATE_DROPPED,     /* Its role does not list the resource any more. */
-	FATE_CHANGED,     /* The file describes another thing under that name. */
+	FATE_DROPPED,     /* The record's role no longer lists the resource. */
+	FATE_CHANGED,     /* The file defines a different resource under the same name. */
 	FATE_STALE,       /* The record is left from another epoch of its role. */
 	FATE_STOPPING,    /* A stop was under way. */
 	FATE_INTERRUPTED, /* A start was under way, and its result cannot be found out. */
@@ -125,35 +133,37 @@ enum fate {
 };
 
 struct instance {
-	struct instance_definition is; /* given */
+	struct instance_definition is; /* given by the caller */
 	uint64_t roles;                /* the roles that list the instance; none for an orphan */
-	uint64_t critical_for;         /* those roles that cannot run without it */
+	uint64_t critical_for;         /* the roles that cannot run without the instance */
 	uint8_t role; /* The instance runs under this role's lease; see instances_node. */
-	/* The instance stops before these others. The relation has no cycle. */
+	/* The instance's dependencies, before which it stops. The relation has no cycle. */
 	struct instance_set needs;
-	struct instance_set restarts_with; /* those of `needs` whose restart stops it */
-	struct instance_set conflicts;     /* other versions, which must not run at the same time */
+	struct instance_set restarts_with; /* the `needs` whose restart stops this instance */
+	/* other versions of the resource, which must not run at the same time */
+	struct instance_set conflicts;
 	enum fate fate;
 	bool was_shared; /* Several roles listed the orphan. */
 
 	struct instance_history now;
-	bool has_history; /* An earlier worker has left `now`. */
+	bool has_history; /* An earlier worker has left the history in `now`. */
 	/* The instance counts as up or starting, but does not run. A maintenance, or the grace
 	 * period of a service that was stopped by hand, defers the reaction. */
 	bool is_seen_down;
 	bool is_unfit; /* The host lacks something that the resource needs. */
 	enum stop_trouble stop_trouble;
-	uint32_t times_stuck; /* counts the reports that the last kill has not ended it */
+	uint32_t times_stuck; /* counts the reports that the instance has survived the last kill */
 	struct stray_watch stray;
 };
 
-/* One entry in a role's list of resources. All fields are given. */
+/* One entry in a role's list of resources. The caller fills in all fields. */
 struct listing {
 	uint16_t instance;
 	bool is_critical;
-	struct instance_set needs; /* in this role, directly or not */
-	/* The needs whose restart stops the instance. instances_link adds the indirect ones, and
-	 * those in the roles that this role follows. */
+	/* the instance's direct and indirect dependencies in this role */
+	struct instance_set needs;
+	/* The dependencies whose restart stops the instance. instances_link adds the indirect ones,
+	 * and those in the roles that this role follows. */
 	struct instance_set restarts_with;
 };
 
@@ -170,12 +180,14 @@ enum local_phase {
 enum before_start { BEFORE_START_DONE, BEFORE_START_DUE, BEFORE_START_RUNS };
 
 struct local_role {
-	/* The first five fields are given. */
+	/* The caller fills in the first five fields. */
 	struct listing *listings; /* borrowed */
 	uint8_t listing_count;
-	uint64_t leaders; /* the role that this one is `with`; instances_link adds that role's */
+	/* the role that this role is `with`; instances_link adds that role's leaders */
+	uint64_t leaders;
 	bool has_hook;
-	bool is_retired; /* The file no longer lets this node own the role, so it starts nothing. */
+	/* The file no longer lets this node own the role, so the role starts nothing. */
+	bool is_retired;
 
 	enum local_phase phase;
 	enum before_start before_start;
@@ -183,13 +195,13 @@ struct local_role {
 	bool is_adopted;   /* An earlier worker has started the role. */
 	bool has_orphans;  /* ACTION_DROPPED is still to come. */
 	bool is_kill_due;  /* A forced release has been requested, and not yet acted on. */
-	struct span limit; /* A forced release leaves this much time for stop commands. */
-	struct instant maintenance_until; /* INSTANT_PAST: there is no maintenance. */
-	struct instance_set awaited;      /* An operator's restart waits until these are up. */
+	struct span limit; /* the time that a forced release leaves for stop commands */
+	struct instant maintenance_until; /* the end of the role's maintenance, or INSTANT_PAST */
+	struct instance_set awaited; /* An operator's restart waits until these instances are up. */
 };
 
 struct instances {
-	/* The first four fields are given. The arrays are borrowed. */
+	/* The caller fills in the first four fields. The arrays are borrowed. */
 	struct instance *all; /* the resources of the file, and after them the run records */
 	uint16_t count;
 	struct local_role *roles; /* has role_count + 1 entries; see instances_node */
@@ -199,15 +211,16 @@ struct instances {
 	uint64_t active;     /* the roles that are starting, up or failed */
 	uint64_t present;    /* the roles that are not down */
 	uint64_t enabled;    /* the roles that list this node and that no operator has stopped */
-	bool is_drained;     /* Strays are left alone. */
+	bool is_drained;     /* The node is drained, so its strays are left alone. */
 	bool is_order_stale; /* The order of the shared instances has to be derived again. */
-	struct instant starts_from; /* Nothing starts earlier. */
+	struct instant starts_from; /* No instance starts before this time. */
 	struct instance_set wanted; /* the instances that should run, as of the last step */
-	struct instant deadline;    /* The next step is due then; INSTANT_NEVER: none is. */
+	struct instant deadline;    /* when the next step is due, or INSTANT_NEVER */
 };
 
-/* The index after the last role stands for the node itself. What runs everywhere runs for it, and
- * a shutdown releases it like a role. It has no listings, and no bit in any set of roles. */
+/* Returns the index after the last role, which stands for the node itself. Resources that run
+ * everywhere run for this pseudo-role, and a shutdown releases it like a role. It has no listings,
+ * and no bit in any set of roles. */
 static inline uint8_t instances_node(const struct instances *table)
 {
 	return table->role_count;
@@ -225,27 +238,30 @@ static inline bool instance_is_current(const struct instances *table,
 	return (instance->roles & ~table->retired) != 0;
 }
 
-/* Completes a table whose given fields are filled in. Every instance and role is then down. */
+/* Completes a table after the caller has filled in its fields. Every instance and role is then
+ * down. */
 void instances_link(struct instances *table);
-/* Sets what the instance stops before, but leaves out any need that would close a cycle. */
+/* Sets the dependencies before which the instance stops, leaving out any that would close a
+ * cycle. */
 void instances_order(struct instances *table, uint16_t index, const struct instance_set *needs,
                      const struct instance_set *restarts_with);
 /* Derives the order of the shared instances from the roles that they run for now. */
 void instances_reorder(struct instances *table);
-/* Makes the instance conflict with every other one that has its name or its identity. */
+/* Makes the instance conflict with every other instance that has its name or its identity. */
 void instances_find_conflicts(struct instances *table, uint16_t index);
 
-/* The roles that ask for the instance on this node, even if a restart keeps it down for now. */
+/* Returns the roles that want the instance on this node, even if a restart keeps it down for
+ * now. */
 uint64_t instance_users(const struct instances *table, const struct instance *instance);
-/* When the last maintenance that covers the instance ends: its own, or that of a role here that
- * lists it. INSTANT_PAST: none covers it. */
+/* Returns when the last maintenance that covers the instance ends: its own, or that of a role here
+ * that lists it. Returns INSTANT_PAST if no maintenance covers it. */
 struct instant instance_maintained_until(const struct instances *table,
                                          const struct instance *instance);
 /* Whether the instance has failed with consequences, and has not been started since. */
 bool instance_has_failed(const struct instance *instance);
 /* Whether the instance has been up since its role came to this node. */
 bool instance_was_up(const struct instance *instance);
-/* How many restarts fall into the window that ends at `at`. */
+/* Returns how many restarts of the instance fall into the window that ends at `at`. */
 uint8_t instance_recent_restarts(const struct instance *instance, struct instant at);
-/* Whether the instance is a stray whose first stop is to come, or any of whose stops runs. */
+/* Returns whether the instance is a stray that awaits its first stop, or is being stopped now. */
 bool instance_is_pending_stray(const struct instances *table, const struct instance *instance);

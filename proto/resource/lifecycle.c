@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The states of one instance: what its reports and time-outs mean, and how often it is restarted.
- * Nothing here looks at dependencies.
+ * The states of one instance: what its reports and timeouts mean, and how often it is restarted.
+ * Nothing here considers dependencies.
  */
 #include "proto/resource/lifecycle.h"
 
@@ -14,14 +14,16 @@ enum {
 	/* The delay of a restart doubles, so that a crash loop does not load the host. */
 	RESTART_FIRST_MS = 200,
 	RESTART_LAST_MS = 5000,
-	/* A resource that runs everywhere has nowhere to fail over to, and is retried for ever. */
+	/* A resource that runs everywhere has nowhere to fail over to, and is retried forever. */
 	RETRY_FIRST_MS = 2000,
 	RETRY_LAST_MS = 60000,
-	/* A first start beside another system may fail only because that is not ready yet. An
-	 * optional resource is then tried again as often as its role would be (policy/retry.c). */
+	/* The first start of a resource that follows an outside system may fail only because that
+	 * system is not ready yet. An optional resource is then retried as often as its role would
+	 * be (policy/retry.c). */
 	FOLLOWING_RETRY_MS = 5000,
 	FOLLOWING_RETRIES = 60,
-	/* Without a valid lease, a renewal or a release comes within a round trip. */
+	/* The delay before a start that had no valid lease is retried. A renewal or a release comes
+	 * within a round trip. */
 	REFUSED_MS = 20,
 	/* An instance that survives a kill is reported this often. */
 	STUCK_MS = 5000,
@@ -73,7 +75,7 @@ void local_role_answer(struct reconciler *step, uint8_t role, enum action_kind k
 	*awaited = (struct instance_set){0};
 }
 
-/* An operator's restart fails with any instance that it waits for, or that its role needs. */
+/* An operator's restart fails if an instance fails that it waits for, or that its role needs. */
 static void abandon_restarts(struct reconciler *step, const struct instance *instance,
                              uint64_t blocked_roles)
 {
@@ -155,8 +157,8 @@ void lifecycle_refused(struct reconciler *step, struct instance *instance)
 		instance->now.refused_for |= UINT64_C(1) << instance->role;
 }
 
-/* A critical resource that has never been up here is no better after a second try, and another
- * node may do. So the restart is spent only if some role can go on waiting for it. */
+/* A critical resource that has never been up here is no better after a second try, and another node
+ * may succeed. So a restart is used only if some role can keep waiting for it. */
 static void count_failure(const struct reconciler *step, struct instance *instance)
 {
 	struct instance_history *now = &instance->now;
@@ -176,7 +178,8 @@ static void count_failure(const struct reconciler *step, struct instance *instan
 	now->restarts++;
 }
 
-/* A maintenance does not hide that a role cannot start at all. The member defers that failure. */
+/* Returns whether a maintenance makes this node ignore the instance's failure. A maintenance does
+ * not hide that a role cannot start at all; the member defers that failure. */
 static bool is_ignored(const struct reconciler *step, const struct instance *instance)
 {
 	return instant_before(step->now, instance_maintained_until(step->table, instance)) &&
@@ -191,7 +194,8 @@ void lifecycle_failed(struct reconciler *step, struct instance *instance)
 		stray_stopped(step, instance, false);
 	if (!is_started(instance))
 		return;
-	/* A dependent often dies with its need. It was to stop anyway, so that is not counted. */
+	/* A dependent often dies with its dependency. It was due to stop anyway, so the failure is
+	 * not counted. */
 	if (!instance_set_has(&step->table->wanted, index_of(step, instance))) {
 		instance->now.is_restarting = true;
 		lifecycle_enter(step, instance, INSTANCE_PENDING);
@@ -204,7 +208,8 @@ void lifecycle_failed(struct reconciler *step, struct instance *instance)
 			abandon_restarts(step, instance, instance->critical_for);
 	} else {
 		count_failure(step, instance);
-		/* Whatever runs beside a failed start has not relied on that start. */
+		/* After a failed start no dependent restarts: whatever is running has not relied on
+		 * that start. */
 		instance->now.is_restarting = was_up;
 		emit_for_instance(step, was_up ? NOTICE_FAILED : NOTICE_START_FAILED, instance);
 		lifecycle_enter(step, instance, INSTANCE_PENDING);
@@ -256,7 +261,7 @@ void lifecycle_down(struct reconciler *step, struct instance *instance)
 	rest(step, instance);
 	instance->stop_trouble = STOP_IS_FINE;
 	instance->stray.seen_at = step->now;
-	/* The recorded order of an orphan must not overrule that of the file any more. */
+	/* Once an orphan is down, its recorded order must no longer overrule the file's order. */
 	if (instance->fate != FATE_KEPT) {
 		instance->needs = instance->restarts_with = (struct instance_set){0};
 		step->table->is_order_stale = true;
@@ -295,7 +300,8 @@ void lifecycle_found(struct reconciler *step, struct instance *instance, enum fo
 	} else if (found == FOUND_STARTING) {
 		lifecycle_enter(step, instance, INSTANCE_STARTING);
 		set_deadline(step, instance, instance->is.start_timeout);
-		/* This worker may have missed a success, so a failure is no verdict on the node. */
+		/* This worker may have missed a successful start, so a failure does not count
+		 * against the node. */
 		now->up_at = step->now;
 	} else {
 		if (now->state != INSTANCE_UP)
@@ -315,9 +321,10 @@ void lifecycle_retry(struct instance *instance)
 
 /* --- time */
 
-/* A script whose stop was killed counts as down only after a second stop, which may use up its
- * time-out as well. A resource that never came up is not escalated: it may be misconfigured, and
- * would take down one host after another. Nor is one that an operator works on. */
+/* Reports an instance that has survived a kill. A script whose stop was killed counts as down only
+ * after a second stop, which may use up its timeout as well. A resource that never came up is not
+ * escalated: it may be misconfigured, and would take down one host after another. Nor is a resource
+ * in maintenance. */
 static void report_stuck(struct reconciler *step, struct instance *instance)
 {
 	const struct local_role *role = &step->table->roles[instance->role];

@@ -7,7 +7,7 @@
 
 #include "proto/resource/reconcile.h"
 
-/* The step under way. */
+/* The context of the reconciler step that is in progress. */
 struct reconciler {
 	struct instances *table;
 	struct instant now;
@@ -31,11 +31,12 @@ static inline bool is_stopping(const struct instance *instance)
 
 /* --- lifecycle.c */
 
-/* These append an action. The second takes the role and the span from the instance. */
+/* These append an action. emit_for_instance takes the role and the span from the instance. */
 void emit_for_role(struct reconciler *step, enum action_kind kind, uint8_t role, uint16_t cause);
 void emit_for_instance(struct reconciler *step, enum action_kind kind,
                        const struct instance *instance);
-/* Whether `at` has come. If not, the next step is due by then. */
+/* Returns whether the time `at` has come. If not, schedules the next step for `at` at the
+ * latest. */
 bool reconciler_reached(struct reconciler *step, struct instant at);
 void local_role_enter(struct reconciler *step, uint8_t role, enum local_phase phase);
 /* Answers the operator's restart of the role, if one is under way. */
@@ -46,7 +47,7 @@ void lifecycle_enter(struct reconciler *step, struct instance *instance, enum in
 void lifecycle_start(struct reconciler *step, struct instance *instance);
 void lifecycle_stop(struct reconciler *step, struct instance *instance);
 void lifecycle_kill(struct reconciler *step, struct instance *instance, struct span limit);
-/* These take the inputs of the same names. */
+/* These handle the reconciler inputs of the same names, such as INPUT_UP. */
 void lifecycle_up(struct reconciler *step, struct instance *instance);
 void lifecycle_failed(struct reconciler *step, struct instance *instance);
 void lifecycle_refused(struct reconciler *step, struct instance *instance);
@@ -56,29 +57,33 @@ void lifecycle_stop_failed(struct reconciler *step, struct instance *instance,
 void lifecycle_found(struct reconciler *step, struct instance *instance, enum found found);
 /* Forgets the last failure, so that the instance starts without a delay. */
 void lifecycle_retry(struct instance *instance);
-/* Acts on time-outs, and on the end of a maintenance. */
+/* Acts on the instance's timeouts, and on the end of a maintenance. */
 void lifecycle_pass_time(struct reconciler *step, struct instance *instance);
 
 /* --- stray.c */
 
 void stray_observe(struct reconciler *step, struct instance *instance,
                    enum monitor_finding finding);
-/* Takes the result of a stray's stop. */
+/* Records the result of a stray's stop. */
 void stray_stopped(struct reconciler *step, struct instance *instance, bool has_succeeded);
-/* Asks the monitors about what the orderly release of the role stopped a while ago. */
+/* Asks the monitors whether the instances that the role's orderly release stopped a while ago are
+ * still down. */
 void stray_doubt_release(struct reconciler *step, uint8_t role);
-/* Leaves a stray to the role that has come or is leaving, and ends the wait for a monitor. */
+/* Hands a stray over to a role that has come or is leaving, and times out the wait for a
+ * monitor. */
 void stray_update(struct reconciler *step, struct instance *instance);
 /* Whether the stray may be stopped once its dependents are down. */
 bool stray_is_due(struct reconciler *step, const struct instance *instance);
-/* Whether the orderly release of the instance's role has to wait, although the state is "down". */
+/* Returns whether the orderly release of the instance's role has to wait, although the instance's
+ * state is "down". */
 bool stray_holds_release(const struct instances *table, const struct instance *instance);
 
 /* --- rules.c */
 
-/* Whether the role has been free to start its resources, and so answers for all of them. */
+/* Returns whether the role has been free to start its resources, and so is responsible for all of
+ * them. */
 bool rules_has_begun(struct reconciler *step, uint8_t role);
-/* Whether another version of the instance may run. */
+/* Returns whether another version of the instance may be running. */
 bool rules_has_conflict(const struct instances *table, const struct instance *instance);
 /* Begins every start and stop that is due, and reports the roles that have changed. */
 void rules_apply(struct reconciler *step);

@@ -26,7 +26,7 @@ static void restart_in_place(struct reconciler *step, struct instance *instance)
 
 /* --- the member's orders */
 
-/* An instance that no role has asked for begins with all its restarts. */
+/* Resets the restart counts of an instance that no role has wanted so far. */
 static void begin_afresh(const struct instances *table, struct instance *instance)
 {
 	if (instance_users(table, instance) != 0)
@@ -45,7 +45,8 @@ static void take_start(struct reconciler *step, const struct reconcile_input *in
 	for (uint8_t l = 0; l < role->listing_count; l++) {
 		struct instance *instance = &step->table->all[role->listings[l].instance];
 		begin_afresh(step->table, instance);
-		/* The role gets a try of its own at what another role has given up. */
+		/* The role gets its own attempt at a critical resource that another role has given
+		 * up. */
 		if (role->listings[l].is_critical &&
 		    (instance->now.failure == FAILURE_FINAL || !instance_was_up(instance)))
 			lifecycle_retry(instance);
@@ -118,7 +119,7 @@ static void take_hook(struct reconciler *step, const struct reconcile_input *inp
 
 /* --- an operator's commands */
 
-/* Gives an instance that was given up all its restarts back. */
+/* Restores the full number of restarts of an instance that was given up. */
 static void forgive(struct instance *instance)
 {
 	if (instance->now.failure == FAILURE_FINAL)
@@ -126,7 +127,7 @@ static void forgive(struct instance *instance)
 	lifecycle_retry(instance);
 }
 
-/* The role itself and its active followers, which restart with it. */
+/* Returns the role `leader` and its active followers, which restart with it. */
 static uint64_t family_of(const struct instances *table, uint8_t leader)
 {
 	uint64_t family = UINT64_C(1) << leader;
@@ -138,8 +139,8 @@ static uint64_t family_of(const struct instances *table, uint8_t leader)
 }
 
 /* The restart of a whole role does not disturb other roles. Any restart includes the critical
- * resources that wait after a failure, or it could never end. It leaves out one that broke during
- * a maintenance, because the operator is working on that. */
+ * resources that wait after a failure, or the restart could never finish. It leaves out a resource
+ * that broke during a maintenance, because the operator is working on that resource. */
 static bool is_to_restart(const struct instances *table, const struct reconcile_input *input,
                           const struct listing *listing)
 {
@@ -155,7 +156,7 @@ static bool is_to_restart(const struct instances *table, const struct reconcile_
 	        (instance_users(table, instance) & ~family_of(table, input->role)) == 0);
 }
 
-/* The answer also waits for the dependents that the restart stops. */
+/* The answer to an operator's restart also waits for the dependents that the restart stops. */
 static void await_dependents(struct instances *table, uint8_t leader)
 {
 	const struct instance_set restarted = table->roles[leader].awaited;
@@ -171,7 +172,8 @@ static void await_dependents(struct instances *table, uint8_t leader)
 		}
 }
 
-/* By the rule in rules.c, an instance stops once none of its roles can do without a restart. */
+/* Returns whether the restarts keep the instance down. As in rules.c, an instance stops once it
+ * depends on a restarting instance in every one of its roles. */
 static bool is_held_down(const struct instances *table, uint16_t index,
                          const struct instance_set *restarting)
 {
@@ -312,8 +314,9 @@ static void take_timeouts(struct reconciler *step, const struct reconcile_input 
 	instance->is.stop_timeout = input->timeouts.stop;
 }
 
-/* An edit may be the repair of a resource that was given up, so that resource gets one more try.
- * The number in the status then tells how the new file fares; the limit still counts all. */
+/* An edit may have repaired a resource that was given up, so the resource gets one more try. The
+ * restart count in the status then shows how the new file fares; the restart limit still counts all
+ * restarts. */
 static void take_history(struct reconciler *step, const struct reconcile_input *input)
 {
 	struct instance *instance = instance_of(step, input);

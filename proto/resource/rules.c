@@ -16,10 +16,11 @@ struct survey {
 	 * until the release, which the member may defer for long. */
 	struct instance_set frozen;
 	struct instance_set restarting; /* The dependents of these instances are not wanted. */
-	struct instance_set seen_down;  /* A failed dependent is not restarted on top of these. */
-	struct instance_set leaving;    /* These instances may run, and have to stop. */
+	/* A failed dependent is not restarted on top of these instances. */
+	struct instance_set seen_down;
+	struct instance_set leaving; /* These instances may be running, and have to stop. */
 	/* Optional orphans whose stop has failed, with the orphans that wait for them. The roles
-	 * go on without waiting for these. */
+	 * continue without waiting for these orphans. */
 	struct instance_set tolerated;
 
 	/* The next four sets have the instances that must not stop yet, because a dependent has to
@@ -36,7 +37,7 @@ struct survey {
 	struct instance_set beneath;
 
 	uint64_t stray_roles;  /* These roles wait for the stop of a stray. */
-	uint64_t orphan_roles; /* These roles wait for an orphan, and not in vain. */
+	uint64_t orphan_roles; /* These roles wait for an orphan whose stop is not stuck. */
 	bool drops_shared; /* A role waits for an orphan that other roles may have listed, too. */
 	/* For each role and for the node, what runs under its lease. */
 	struct {
@@ -60,7 +61,8 @@ static bool stops_dependent(const struct instances *table, uint8_t r, uint16_t i
 	return false;
 }
 
-/* The longer a role will have a use for the instance, the higher is its rank. */
+/* Ranks role `r` as the holder of a shared instance: the longer the role will have a use for the
+ * instance, the higher its rank. */
 static unsigned rank_of(const struct instances *table, uint8_t r, uint16_t index)
 {
 	if (roles_have(table->active, r))
@@ -86,7 +88,8 @@ static uint8_t next_role(const struct instances *table, uint16_t index)
 	return best;
 }
 
-/* An instance follows its dependents. All move at once, whatever their order in the table. */
+/* Assigns each instance to the role under whose lease it runs. An instance follows its dependents.
+ * All instances move at once, whatever their order in the table. */
 static void assign(struct reconciler *step)
 {
 	struct instances *table = step->table;
@@ -110,7 +113,8 @@ static void assign(struct reconciler *step)
 
 /* --- what is wanted, and what has to stop */
 
-/* The resource of a retired role counts until the role's after-stop hook has run, too. */
+/* Returns whether a conflicting instance may still run. The resource of a retired role counts until
+ * the role's after-stop hook has run, too. */
 static bool has_conflict(const struct instances *table, const struct instance *instance,
                          const struct instance_set *ignored)
 {
@@ -238,7 +242,7 @@ static void make_survey(struct instances *table, struct survey *survey)
 {
 	*survey = (struct survey){0};
 	find_tolerated(table, survey);
-	/* The dependents of a resource that cannot restart go on without it. */
+	/* The dependents of a resource that cannot restart continue without it. */
 	for (uint16_t i = 0; i < table->count; i++)
 		if (table->all[i].now.is_restarting && is_omitted(survey, &table->all[i]) &&
 		    (table->all[i].critical_for & table->active) == 0)
@@ -311,8 +315,8 @@ static bool may_stop(struct reconciler *step, const struct survey *survey, uint1
 
 /* --- starting */
 
-/* After an edit, the old resources of a role stop before its new ones start. Run records do not
- * say which role listed an orphan that ran everywhere, so all adopted roles wait for that. */
+/* After an edit, the old resources of a role stop before its new ones start. Run records do not say
+ * which role listed an orphan that ran everywhere, so all adopted roles wait for such an orphan. */
 static bool awaits_orphans(const struct instances *table, const struct survey *survey, uint8_t r)
 {
 	return survey->of[r].awaits_orphans ||
@@ -353,7 +357,9 @@ bool rules_has_begun(struct reconciler *step, uint8_t r)
 {
 	const struct local_role *role = &step->table->roles[r];
 	struct survey survey;
-	bool was_up = true; /* A new worker knows that only from the critical resources. */
+	/* A role that is up has begun. A new worker can tell that only from the critical
+	 * resources. */
+	bool was_up = true;
 	if (role->phase == LOCAL_UP)
 		return true;
 	for (uint8_t l = 0; l < role->listing_count; l++)
@@ -376,8 +382,9 @@ static bool holds_up(const struct instances *table, const struct survey *survey,
 	        instance->stop_trouble != STOP_IS_HOPELESS);
 }
 
-/* Whether the start waits for an orphan that runs under another role, but may have been this
- * role's, too. The restart of a resource that has nothing to do with that role does not. */
+/* Returns whether the start waits for an orphan that runs under another role, but may have belonged
+ * to this role too. The restart of a resource that has nothing to do with the other role does not
+ * wait. */
 static bool awaits_others(const struct local_role *role, const struct survey *survey,
                           const struct instance *instance)
 {
@@ -387,8 +394,8 @@ static bool awaits_others(const struct local_role *role, const struct survey *su
 	return may_replace && !instance_has_failed(instance);
 }
 
-/* A critical resource is tried even if it is unfit: its failure then moves the role. A start
- * that one role had no lease for is tried at once for the next. */
+/* A critical resource is tried even if it is unfit, so that its failure moves the role. A start for
+ * which one role had no lease is tried at once for the next role. */
 static bool may_start(struct reconciler *step, const struct survey *survey, uint8_t r,
                       const struct listing *listing)
 {
@@ -452,10 +459,11 @@ static bool delays_restart(const struct survey *survey, const struct instance *d
 }
 
 /*
- * Whether the role would wait for this stop for ever, and count as up meanwhile. That is so if the
- * stuck instance is critical for the role, keeps a critical dependent down, is the old version of a
- * critical resource that the role shares, is an orphan of the role, or delays the restart of a
- * critical need. A leader does not fail for its follower, without which it could not move anyway.
+ * Returns whether the role would wait forever for the stuck instance's stop, and count as up
+ * meanwhile. That is so if the stuck instance is critical for the role, keeps a critical dependent
+ * down, is the old version of a critical resource that the role shares, is an orphan of the role,
+ * or delays the restart of a critical dependency. A leader does not fail for its follower, without
+ * which it could not move anyway.
  */
 static bool is_blocked_by(const struct instances *table, const struct survey *survey, uint8_t r,
                           uint16_t index)
@@ -602,7 +610,8 @@ void rules_apply(struct reconciler *step)
 	table->deadline = INSTANT_NEVER;
 	while (update(step, &survey))
 		continue;
-	/* Clients must not reach this node any more, however long the other resources take. */
+	/* Addresses go first: clients must no longer reach this node, however long the other
+	 * resources take. */
 	kill_all(step, true);
 	kill_all(step, false);
 	for (uint16_t i = table->count; i-- > 0;)

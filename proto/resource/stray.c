@@ -12,13 +12,13 @@ enum {
 	/* Cancelling the start of a unit would fail the command that asked for it, such as the
 	 * upgrade of a package. */
 	STARTING_MS = 5000,
-	/* A stray's stop waits so long for the monitors of its dependents. A unit is found the
-	 * moment that it starts, and is to be stopped within a second. */
+	/* How long a stray's stop waits for the monitors of its dependents. A stray unit is found
+	 * the moment that it starts, and is to be stopped within a second. */
 	CONFIRM_MS = 60000,
 	CONFIRM_UNIT_MS = 500,
-	/* A release waits so long for a monitor. */
+	/* How long a release waits for a monitor. */
 	CONFIRM_RELEASE_MS = 5000,
-	/* A release relies on a stop for so long, so a quick release asks no monitor. */
+	/* How long a release trusts a successful stop, so that a quick release asks no monitor. */
 	SEEN_DOWN_MS = 100,
 	RETRY_FIRST_MS = 1000,
 	RETRY_LAST_MS = 60000,
@@ -53,7 +53,7 @@ void stray_doubt_release(struct reconciler *step, uint8_t r)
 	}
 }
 
-/* Whoever has started this resource may have started its dependents, too. */
+/* Records a new stray. The user or program that started it may have started its dependents, too. */
 static void open_stray(struct reconciler *step, struct instance *instance)
 {
 	instance->stray.state = STRAY_FOUND;
@@ -73,7 +73,7 @@ static void close_stray(struct instance *instance, enum stray_outcome outcome)
 	instance->stray.outcome = outcome;
 }
 
-/* Takes the first answer after a stop, if that answer is not "down". */
+/* Handles the monitor's first answer after a stray's stop, if that answer is not "down". */
 static void judge_stop(const struct reconciler *step, struct instance *instance,
                        enum monitor_finding finding)
 {
@@ -100,7 +100,8 @@ void stray_observe(struct reconciler *step, struct instance *instance, enum moni
 		return;
 	if (finding == FINDING_DOWN) {
 		stray->is_always_up = false;
-		/* systemd forgets a failed stop when the unit is reset, so a doubt stays. */
+		/* systemd forgets a failed stop when the unit is reset, so a doubtful stray stays
+		 * doubtful. */
 		if (stray->state != STRAY_NONE && !is_doubtful(instance))
 			close_stray(instance,
 			            stray->attempts > 0 ? OUTCOME_STOPPED : OUTCOME_ENDED);
@@ -156,7 +157,8 @@ void stray_update(struct reconciler *step, struct instance *instance)
 	if (stray->state == STRAY_NONE || instance->now.state != INSTANCE_DOWN)
 		return;
 	if (is_left_to_release(step->table, instance) && !is_doubtful(instance)) {
-		/* The release still has the lease, so it insists on this stop as on its first. */
+		/* The release still has the lease, so it insists on this stop as it did on the
+		 * first. */
 		if (!reconciler_reached(step, stray->stop_at))
 			return;
 		stray->is_always_up = instance->is.stop_proof == STOP_IS_BELIEVED;
@@ -164,7 +166,7 @@ void stray_update(struct reconciler *step, struct instance *instance)
 		lifecycle_enter(step, instance, INSTANCE_UNKNOWN);
 	} else if (!is_watched(step->table, instance) &&
 	           !instance_is_pending_stray(step->table, instance)) {
-		close_stray(instance, OUTCOME_ENDED); /* From here on the resource is its role's. */
+		close_stray(instance, OUTCOME_ENDED); /* The resource now belongs to its role. */
 	}
 }
 

@@ -16,12 +16,12 @@
 #include "proto/base/bytes.h"
 #include "proto/state/peers.h"
 
-/* The counter of a member that has not heard of any is 0. */
+/* The counter is 0 on a member that has not heard of any suspension. */
 static bool is_newer(const struct disarm_report *a, const struct disarm_report *than)
 {
 	if (a->counter == 0 || than->counter == 0)
 		return a->counter != 0;
-	if (a->counter == than->counter) /* typed on two members at the same moment */
+	if (a->counter == than->counter) /* commands given on two members at the same moment */
 		return a->by > than->by;
 	return a->counter - than->counter < UINT64_C(1) << 63;
 }
@@ -47,8 +47,8 @@ static void adopt(struct step *step, const struct disarm_report *said)
 		                                 .text = disarm->said.reason});
 }
 
-/* A hybrid logical clock: a command follows all that this member knows of, and by the wall clock
- * those that were given on the other side of a partition. */
+/* A hybrid logical clock: a command is ordered after all commands that this member knows of, and by
+ * the wall clock after those given on the other side of a partition. */
 static uint64_t next_counter(uint64_t last, uint64_t wall_ms)
 {
 	if (wall_ms > last && wall_ms - last < UINT64_C(1) << 63)

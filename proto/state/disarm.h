@@ -9,10 +9,10 @@
 #include "proto/state/step.h"
 
 bool disarm_is_on(const struct member *m, struct instant now);
-/* An operator began or ended it on this member. */
+/* Handles an operator's command on this member to suspend or resume failover. */
 void disarm_requested(struct step *step, const struct event *event);
-/* Adopts what a fresh page reports if it is newer. */
+/* Adopts the suspension of failover that a fresh page reports, if it is newer. */
 void disarm_hear(struct step *step, const struct heartbeat *page);
 void disarm_fill_page(const struct member *m, struct instant now, struct heartbeat *page);
-/* Logs its expiry. */
+/* Logs when the suspension of failover expires. */
 void disarm_update(struct step *step);

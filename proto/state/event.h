@@ -14,20 +14,21 @@
 
 enum event_kind {
 	EVENT_DEADLINE,  /* member_deadline was reached; harmless at any time */
-	EVENT_HEARTBEAT, /* a page admission let in */
-	EVENT_TWIN,      /* a copy of such a page over another path */
-	EVENT_STARTED,   /* all critical resources of role at epoch are up */
-	EVENT_DROPPED,   /* nothing of role at epoch is up that this file does not have in it */
-	EVENT_RELEASED,  /* all resources of role are down; answers EFFECT_RELEASE */
-	EVENT_FAILED, /* role at epoch cannot run here: a start failed, or restarts are used up */
-	EVENT_WORKS,  /* the resources of role at epoch last proved that they work at `at`; from the
-	                  first of these on, the lease needs such proofs */
+	EVENT_HEARTBEAT, /* a page that passed admission */
+	EVENT_TWIN,      /* a duplicate of an admitted page, over another path */
+	EVENT_STARTED,   /* all critical resources of the role are up at the epoch */
+	EVENT_DROPPED,  /* the role runs no resource any more that this file does not list for it */
+	EVENT_RELEASED, /* all resources of the role are down; answers EFFECT_RELEASE */
+	EVENT_FAILED,   /* the role cannot run here: a start failed, or its restarts are used up */
+	/* The role's resources last proved that they work at `at`. From the first such event on,
+	 * the lease needs these proofs. */
+	EVENT_WORKS,
 	EVENT_FITNESS,   /* whether this host has what the role's resources need */
 	EVENT_STRAY,     /* whether this host runs a resource of a role to which it has no claim */
 	EVENT_PERSISTED, /* the snapshot with this write_seq is on disk */
 	EVENT_REQUEST,   /* a command typed on this member */
 	EVENT_LEAVE,     /* shut down: hand over or release every role, then EFFECT_LEFT */
-	EVENT_GIVE_UP,   /* the daemon ends although what it releases may still be up */
+	EVENT_GIVE_UP,   /* the daemon exits although the roles that it releases may still be up */
 	EVENT_FENCED,    /* answers EFFECT_FENCE */
 	EVENT_DISARM,    /* an operator suspends failover in the whole cluster, or resumes it */
 	EVENT_WITNESS,   /* the passive witness answered, or did not; see member_witness_request */
@@ -35,13 +36,14 @@ enum event_kind {
 	EVENT_WATCHDOG,  /* whether a watchdog will reset this host if a release takes too long */
 	EVENT_GATES,     /* which roles the packet gate of this host silences at their lease end */
 	EVENT_FORCE,     /* an operator declares the voters; see member_plan_force */
-	EVENT_MAINTENANCE, /* how much of role at epoch is in maintenance: at each change, and
-	                      first of all after a restart of the daemon */
+	/* How much of the role is in maintenance. It is sent at each change, and first of all after
+	 * a restart of the daemon. */
+	EVENT_MAINTENANCE,
 	EVENT_RESTARTED,   /* answers EFFECT_RESTART */
-	EVENT_STOP_FAILED, /* a stop of the release of role at epoch failed or timed out */
-	EVENT_WRITES,      /* state file or passive witness cannot be written, or the guard died */
-	EVENT_PENALTY,     /* the sum of the weights of the role's probes that fail on this host */
-	EVENT_COPY,        /* what the driver of the role's data says; see member_copy_order */
+	EVENT_STOP_FAILED, /* a stop failed or timed out during the release of the role */
+	EVENT_WRITES,  /* the state file or passive witness cannot be written, or the guard died */
+	EVENT_PENALTY, /* the sum of the weights of the role's probes that fail on this host */
+	EVENT_COPY,    /* the status from the driver of the role's data; see member_copy_order */
 };
 
 enum { PENALTY_WHY_BYTES = 128 };
@@ -51,7 +53,7 @@ enum power {
 	POWER_UNKNOWN,
 	POWER_ON,
 	POWER_OFF,
-	/* Only of a test: the first agent failed, but another says "on" or cannot be asked. */
+	/* Only for a test: the first agent failed, but another says "on" or cannot be asked. */
 	POWER_FALLBACK,
 };
 enum { POWERS = POWER_FALLBACK + 1 };
@@ -59,18 +61,19 @@ enum { POWERS = POWER_FALLBACK + 1 };
 struct event {
 	enum event_kind kind;
 	struct instant now;
-	/* By how much the lease clock has fallen behind the oscillator of the host since some
-	 * moment that stays the same while the daemon lives; read beside `now`. */
+	/* How far the lease clock has fallen behind the host's oscillator since some moment that is
+	 * fixed for the life of the daemon. It is read together with `now`. */
 	struct span behind;
-	uint16_t minute; /* of the day, as people here count it */
+	uint16_t minute; /* the minute of the day, in local time */
 	union {
 		struct {
 			const struct heartbeat *page; /* borrowed for the step */
 			uint8_t sender;
 			uint8_t path;
-			/* Its statement is the one heard before. This only saves work. */
+			/* The page's statement is unchanged from the previous page. This flag only
+			 * saves work. */
 			bool is_renewal;
-			bool is_translated; /* It came from none of the sender's addresses. */
+			bool is_translated; /* The page came from none of the sender's addresses. */
 		} heartbeat;
 		struct {
 			struct stamp stamp;
@@ -80,18 +83,22 @@ struct event {
 		struct {
 			uint8_t role; /* index in setup.roles */
 			uint64_t epoch;
-			struct instant at; /* WORKS; INSTANT_NEVER: no proof is needed any more */
-		} resources;               /* STARTED, RELEASED, FAILED, WORKS */
+			/* for EVENT_WORKS, the time of the proof; INSTANT_NEVER if no more proofs
+			 * are needed */
+			struct instant at;
+		} resources; /* for EVENT_STARTED, EVENT_RELEASED, EVENT_FAILED and EVENT_WORKS */
 		struct {
 			uint8_t role;
 			bool fit;
-			bool follows;     /* not fit, and only for the reason of UNFIT_FOLLOW */
-			bool yields;      /* likewise UNFIT_YIELDS */
-			bool is_checking; /* likewise UNFIT_CHECKING */
+			bool follows; /* the node is unfit, but only because of UNFIT_FOLLOW */
+			bool yields;  /* the node is unfit, but only because of UNFIT_YIELDS */
+			/* the node is unfit, but only because of UNFIT_CHECKING */
+			bool is_checking;
 		} fitness;
 		struct {
 			uint8_t role;
-			uint16_t sum;    /* or PENALTY_UNKNOWN */
+			/* the sum of the failing probes' weights, or PENALTY_UNKNOWN */
+			uint16_t sum;
 			const char *why; /* borrowed until the next step; see PENALTY_WHY_BYTES */
 			struct penalty_waits waits;
 		} penalty;
@@ -102,60 +109,68 @@ struct event {
 		bool is_stray;
 		bool has_watchdog;
 		uint64_t gates;     /* a bit for each index in setup.roles */
-		uint64_t write_seq; /* PERSISTED */
+		uint64_t write_seq; /* for EVENT_PERSISTED: the snapshot that was written */
 		struct {
 			enum request_kind kind;
-			uint8_t role;   /* index in setup.roles; ignored for pause and resume */
-			uint8_t target; /* index of a member; NO_MEMBER for move: choose */
+			uint8_t role; /* index in setup.roles; ignored for pause and resume */
+			/* a member index; for a move, NO_MEMBER lets the cluster choose */
+			uint8_t target;
 			enum move_purpose purpose;
-			uint64_t resource; /* restart, reload, maintenance: as request.target */
-			const char *note; /* of a maintenance; borrowed for the step; may be NULL */
-			uint64_t
-			    handle; /* the shell's own name for it, returned by EFFECT_ANSWER */
-			/* VERDICT_TIMEOUT after this long without an answer. 0 withdraws the
-			 * request with this handle. */
+			/* for restart, reload and maintenance: encoded as request.target */
+			uint64_t resource;
+			/* the reason for a maintenance; borrowed for the step; may be NULL */
+			const char *note;
+			/* The shell's own name for the request, returned by EFFECT_ANSWER. */
+			uint64_t handle;
+			/* The request ends with VERDICT_TIMEOUT after this long without an answer.
+			 * 0 withdraws the request with this handle. */
 			struct span limit;
 		} request;
 		struct {
 			uint8_t member;
-			uint32_t incarnation; /* of the effect */
-			bool is_off;          /* it was off at some moment since; false: unknown */
+			uint32_t incarnation; /* copied from the EFFECT_FENCE */
+			/* the member was off at some moment since the request; false: unknown */
+			bool is_off;
 		} fenced;
 		struct {
 			uint8_t member;
-			uint32_t number;  /* of the effect */
-			enum power power; /* at some moment since then */
+			uint32_t number;  /* copied from the EFFECT_STATUS */
+			enum power power; /* the power state at some moment since the query */
 		} status;
 		struct {
-			struct span limit;  /* at most DISARM_MAX_MS; 0: resumed */
-			const char *reason; /* why; borrowed for the step, what fits is kept */
-			uint64_t wall_ms;   /* since 1970; orders commands across a partition */
+			/* how long to suspend failover, at most DISARM_MAX_MS; 0 resumes it */
+			struct span limit;
+			/* the operator's reason; borrowed for the step, and cut to fit */
+			const char *reason;
+			uint64_t wall_ms; /* Unix time, which orders commands across a partition */
 		} disarm;
 		struct {
-			uint64_t id; /* of the request */
+			uint64_t id; /* the id of the witness request that is answered */
 			enum witness_answer answer;
-			/* VOTES, and UNREADABLE: only the mark; borrowed for the step */
+			/* The votes for WITNESS_VOTES, or only their mark for WITNESS_UNREADABLE;
+			 * borrowed for the step. */
 			const struct witness_votes *votes;
 		} witness;
 		struct {
 			uint16_t voters; /* a bit for each index in setup.members */
 			bool others_are_off;
-			/* Who and why; borrowed for the step, what fits is kept. */
+			/* Who forced the voters and why; borrowed for the step, and cut to fit. */
 			const char *reason;
-			uint64_t wall_ms; /* since 1970; orders it after unknown forces */
+			/* Unix time, which orders this force after unknown earlier ones */
+			uint64_t wall_ms;
 		} force;
 		struct {
 			uint8_t role;
 			uint64_t epoch;
 			enum maintained what;
-			struct instant until; /* of MAINTAINED_ROLE */
+			struct instant until; /* the end of the maintenance, for MAINTAINED_ROLE */
 		} maintenance;
 		struct {
 			uint8_t role;
 			enum verdict verdict;
 		} restarted;
 		struct {
-			/* All false until the first such event. */
+			/* All of these count as false until the first EVENT_WRITES. */
 			bool disk_fails, witness_fails, lacks_guard;
 		} writes;
 	} as;

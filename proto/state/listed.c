@@ -10,9 +10,9 @@ enum {
 };
 
 /*
- * A member that finds no roles on a fresh page must not believe that this member knows nothing of
- * them, and take epochs for free that were used (epochs.c). A page is fresh only for whom it
- * echoes, and until a lease after that one sent what is echoed. So every member counts that was
+ * A member that finds no roles on a fresh page must not conclude that this member knows nothing of
+ * them, and so treat used epochs as free (epochs.c). A page is fresh only for a member that it
+ * echoes, until a lease after that member sent the echoed page. So every member counts that was
  * heard within the longest possible lease, or may have been heard by an earlier incarnation of this
  * process, whose echoes are kept.
  */

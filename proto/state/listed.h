@@ -9,15 +9,16 @@
 
 #include "proto/member.h"
 
-/* Whether every member that counts this one's pages reads brief reports and has its list. */
+/* Returns whether every member that counts this member's pages reads brief reports and has the same
+ * role list. */
 bool listed_by_all(const struct member *m, struct instant now);
-/* Whether the list has the role as the report describes it. */
+/* Returns whether this member's role list has the role as the report describes it. */
 bool listed_is_true(const struct member *m, uint8_t role, const struct role_report *report);
 
-/* Makes of a report of the page what it would be if it had been sent in full. False: it is brief,
- * and this member has another list. It is skipped then, as if its page were lost, and the next ones
- * will not be brief: this member says which list it has. */
+/* Expands the report `said` of a page into a full report. Returns false if the report is brief and
+ * this member has a different role list. The report is then skipped as if its page were lost; the
+ * sender's next reports will be full, because this member's pages say which list it has. */
 bool listed_in_full(const struct member *m, const struct heartbeat *page,
                     const struct role_report *said, struct role_report *full);
-/* Whether no report of the page has to be skipped. */
+/* Returns whether listed_in_full can expand every report of the page. */
 bool listed_are_known(const struct member *m, const struct heartbeat *page);

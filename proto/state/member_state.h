@@ -28,11 +28,11 @@
 
 /* What a peer said last, in the generation that its newest page names. */
 struct membership_peer {
-	bool has_section;   /* its heartbeats have a generation_report */
-	struct stamp since; /* it entered that generation, or settled there, before this page */
-	bool has_parted;    /* from the generation of this member */
+	bool has_section;   /* the peer's heartbeats have a generation_report */
+	struct stamp since; /* the peer entered its generation, or settled, before this page */
+	bool has_parted;    /* the peer and this member have parted into different generations */
 	struct instant parted_at;
-	/* Its last section, while it sends one; stamp 0: none has arrived. */
+	/* The peer's last generation section, while it sends one; stamp 0: none has arrived. */
 	struct stamp stamp;
 	bool is_unsettled, is_contested;
 	uint64_t promised, accepted;
@@ -41,143 +41,144 @@ struct membership_peer {
 };
 
 struct membership {
-	struct succession stored; /* on disk: what the pages say, and the rules go by */
-	/* The same, or what is being written in its place ... */
+	struct succession stored; /* the generation on disk, which the pages and rules use */
+	/* The same as `stored`, or the generation that is being written to replace it. */
 	struct succession next;
 	struct voters next_voters;
-	uint64_t next_write_seq; /* ... by this snapshot; 0: nothing is */
-	uint64_t previous;       /* digest of the generation that this one succeeds; 0: not known */
-	uint64_t successor;      /* digest of the next one, once a peer is in it; else 0 */
+	uint64_t next_write_seq; /* the snapshot that writes `next`; 0: no write is pending */
+	uint64_t previous;       /* the digest of the preceding generation; 0 if unknown */
+	uint64_t successor;      /* the next generation's digest, once a peer is in it; else 0 */
 	struct voters successor_voters;
-	bool speaks;    /* heartbeats have the section */
-	bool page_due;  /* which is still to be made */
-	uint16_t stirs; /* peers that send it, are in another generation or lost their state */
-	/* See handover.c. */
-	struct span longest; /* promise that a peer has declared meanwhile */
+	bool speaks;    /* this member's heartbeats have a generation section */
+	bool page_due;  /* the page with the generation section is still to be made */
+	uint16_t stirs; /* peers with a generation section, another generation or lost state */
+	/* The state of settling into a generation; see handover.c. */
+	struct span longest; /* the longest promise that a peer declared while settling */
 	bool is_informed;
-	struct instant settles_at; /* once it is informed */
-	/* See paxos.c. */
+	struct instant settles_at; /* when this member settles, once it is informed */
+	/* The state of choosing the next generation; see paxos.c. */
 	struct stance stance;
-	struct instant ballot_until; /* its own is given up then, or the next one begun */
+	struct instant ballot_until; /* when this member's ballot ends, or its next begins */
 	struct membership_peer peers[MEMBERS_MAX];
 };
 
-/* See two_node.c. */
+/* The state of one node of a two-node cluster; see two_node.c. */
 struct pair {
 	bool is_current; /* the partner has not continued without this node */
-	bool is_missing; /* the partner is to be fenced, */
-	bool is_due;     /* and the delay is over */
-	bool is_off;     /* it was, and no new process of it has been heard */
-	bool is_logged;  /* that this node may not fence it */
-	bool is_gone; /* it was off or had left when the generation that is being stored was made */
-	bool is_stuck;   /* a write has taken a lease, which was logged */
-	bool has_warned; /* that the partner has lost what it may have done alone */
+	bool is_missing; /* the partner is to be fenced */
+	bool is_due;     /* the delay before fencing the partner is over */
+	bool is_off;     /* the partner was fenced, and no new process of it has been heard */
+	bool is_logged;  /* it was logged that this node may not fence the partner */
+	bool is_gone;    /* the partner was off or had left when the pending generation was made */
+	bool is_stuck;   /* a disk write has taken a whole lease, which was logged */
+	bool has_warned; /* it was logged that the partner lost what it may have done alone */
 	uint64_t trial;  /* the snapshot that shows whether the disk works; 0: none */
 	struct instant stuck_at;
-	struct stamp heard;           /* of the partner, as of the last step */
-	struct instant spared_since;  /* its process or this one is new */
-	struct instant contact_until; /* the partner was reachable; turns count from then */
-	struct instant own_until;     /* what was renewed by its own vote alone is down by then */
+	struct stamp heard;           /* the partner's newest page, as of the last step */
+	struct instant spared_since;  /* when a process of either node was last new */
+	struct instant contact_until; /* the end of contact with the partner; turns start here */
+	struct instant own_until;     /* when roles renewed by this node's vote alone are down */
 };
 
 /* What this member knows of the passive witness, and asks it for; see passive.c. */
 struct passive {
-	struct witness_votes votes; /* the newest that were read */
+	struct witness_votes votes; /* the newest votes that were read from the witness */
 	uint64_t highest;           /* the highest version that was read */
-	bool is_known;              /* they are the newest that there were */
-	/* Else something older is there, or nothing, and was since then; INSTANT_NEVER: it was not
-	 * read yet. */
+	bool is_known;              /* `votes` are the newest that the witness ever had */
+	/* Unless is_known: since when the store has had older votes, or none; INSTANT_NEVER if it
+	 * was not read yet. */
 	struct instant older_since;
 	struct witness_mark older;
 	bool is_foreign;  /* the store holds votes of another cluster, or unreadable ones */
 	bool is_marking;  /* the request writes the cluster id into unused votes */
-	bool is_logged;   /* what is_known was when people last read of it */
-	uint64_t missing; /* roles of which they say nothing that can be meant, as a set ... */
-	struct instant missing_since[ROLES_MAX]; /* ... since then */
-	uint64_t requests;                       /* made so far */
-	bool is_asked;                           /* the last of them is under way */
-	bool is_silent;                          /* the last that ended had no answer */
+	bool is_logged;   /* the value of is_known that was last logged */
+	uint64_t missing; /* the set of roles for which `votes` have no plausible entry */
+	struct instant missing_since[ROLES_MAX]; /* since when each role is in `missing` */
+	uint64_t requests;                       /* counts the requests to the witness */
+	bool is_asked;                           /* the last request is in progress */
+	bool is_silent;                          /* the last finished request got no answer */
 	struct instant asked_at;
 	uint64_t writes; /* roles whose votes the request writes, as a set */
-	bool completes;  /* it declares the record complete */
-	uint64_t needed; /* roles whose lease here rests on its vote */
-	/* The last two writes in this member's name that another process has made count as recent
-	 * until then; the newer one first. */
+	bool completes;  /* the request declares the witness's record complete */
+	uint64_t needed; /* roles whose lease here rests on the witness's vote */
+	/* Until when the last two writes that another process made in this member's name count as
+	 * recent; the newer write first. */
 	struct instant clone_write_until[2];
 };
 
-/* How the lease clock goes beside the oscillator of the host; see clock_correction.c. */
+/* How the lease clock runs against the host's oscillator; see clock_correction.c. */
 struct slew {
 	bool known;
-	struct span least; /* behind by this when it was last put right, or by less since */
-	struct span most;  /* the same of what was gained, or by more since */
+	struct span least; /* the clock's least lag since lost time was last corrected */
+	struct span most;  /* the clock's greatest lag since gained time was last corrected */
 	struct instant marked_at;
-	struct span marked; /* behind by this then */
-	int64_t ppm;        /* over the last window: slow by this; negative: fast */
-	unsigned windows;   /* in a row that contradict `is_logged` */
-	bool is_logged;     /* that it is beyond what promises allow for */
+	struct span marked; /* the clock's lag at `marked_at` */
+	int64_t ppm;        /* how slow the clock ran in the last window; negative: fast */
+	unsigned windows;   /* measuring windows in a row that contradict `is_logged` */
+	bool is_logged;     /* it was logged that the slew exceeds what promises allow for */
 };
 
 /* Why an owner starts the resources. */
 enum start_cause {
-	CAUSE_START,    /* no other node was to have them up */
-	CAUSE_MOVE,     /* another node released them and named a successor */
-	CAUSE_TAKEOVER, /* another node was to have them up, and was lost */
+	CAUSE_START,    /* no other node was supposed to run the role */
+	CAUSE_MOVE,     /* another node released the role and named a successor */
+	CAUSE_TAKEOVER, /* another node was supposed to run the role, and was lost */
 };
 
 /* What policy notes about a claim. Safety does not depend on it. */
 struct claim_policy {
-	struct instant deadline;   /* of seeking */
-	struct instant seek_after; /* back-off */
-	struct instant open_since; /* nothing has kept it from seeking since; INSTANT_NEVER: no */
-	struct span turn_delay;    /* after that */
-	struct instant reserved_since; /* only OBSTACLE_RESERVED holds; INSTANT_NEVER: no */
+	struct instant deadline;       /* when this member stops seeking */
+	struct instant seek_after;     /* the end of the back-off before seeking again */
+	struct instant open_since;     /* since when nothing hinders seeking, or INSTANT_NEVER */
+	struct span turn_delay;        /* how long after `open_since` this node's turn comes */
+	struct instant reserved_since; /* since when only OBSTACLE_RESERVED holds, or never */
 	uint16_t repeated_for;         /* members that have spent an epoch of this attempt */
-	bool was_split;         /* a node that is not heard here had the votes that it needs */
-	uint8_t waits_noted;    /* lines logged about a start that waits for another role */
-	bool placed;            /* an operator moved the role: here, or to the successor */
-	bool ignores_penalties; /* an operator moved it here, and they have not changed since */
+	bool was_split;      /* a node that is not heard here had the votes that the claim needs */
+	uint8_t waits_noted; /* lines logged about a start that waits for another role */
+	bool placed;         /* an operator moved the role: here, or to the successor */
+	bool ignores_penalties; /* an operator moved the role here, and no penalty changed since */
 	enum start_cause cause;
-	uint64_t previous; /* who owned the role before; 0: not known */
-	/* Only while it is holding; see maintenance.c. */
+	uint64_t previous; /* the id of the role's previous owner; 0 if unknown */
+	/* The role's maintenance, valid only while the claim is holding; see maintenance.c. */
 	enum maintained maintained;
-	struct instant maintained_until; /* of MAINTAINED_ROLE; for display */
+	struct instant maintained_until; /* the end of MAINTAINED_ROLE; for display */
 	bool failure_due; /* the resources have failed, and the release is deferred */
 	bool deferral_noted;
-	bool is_resumed; /* from an earlier incarnation, so it is older than `since` says */
+	bool is_resumed; /* the claim is from an earlier incarnation, and older than `since` */
 };
 
 /* This member's claim to one role. Only proto/lease/ writes it, except for `policy`. */
 struct claim {
 	enum claim_state state;
 	struct instant since;        /* when this state began */
-	uint64_t epoch;              /* of this or the last attempt */
-	uint64_t won;                /* of the last attempt that succeeded; 0: none on this boot */
-	uint64_t first_seq;          /* first page that carried it in this incarnation */
+	uint64_t epoch;              /* the epoch of the current or last attempt */
+	uint64_t won;                /* the last epoch that was won; 0: none on this boot */
+	uint64_t first_seq;          /* this incarnation's first page with the claim */
 	struct instant lease_end;    /* only lease.c writes it */
-	struct instant confirmed_at; /* a majority answered a page sent then or later */
+	struct instant confirmed_at; /* a majority answered a page sent at this time or later */
 	struct span release_limit;   /* shortest `release` declared by the pages that count */
-	uint64_t proven_epoch;       /* at this epoch the lease needs proofs that the resources */
-	struct instant proven_until; /* work, and goes no further than that */
+	uint64_t proven_epoch;       /* the epoch whose lease needs proofs that resources work */
+	struct instant proven_until; /* the end of the last proof, which limits the lease */
 	bool is_held;                /* the lease rests on no majority; see hold.c */
-	/* The release. */
+	/* The next six fields describe the release of the claim. */
 	enum release_reason reason;
 	uint64_t successor;
 	bool release_due;         /* EFFECT_RELEASE is still to come; see claim_stop */
-	bool forced;              /* the lease ended before the resources were down, */
-	struct instant forced_at; /* which was noticed then */
+	bool forced;              /* the lease ended before the resources were down */
+	struct instant forced_at; /* when the release became forced */
 	bool may_run;             /* a stop has failed, or has outlasted `release` */
-	/* What may be up under it, and what its file has in addition; see sharing.c. */
+	/* The resources that may be up under the claim, and with those that the file adds; see
+	 * sharing.c. */
 	struct identities covers, grown;
-	bool grows;             /* not covered yet */
-	bool crowded;           /* both together are too many: the claim is given up */
-	bool grow_noted;        /* the wait was logged */
-	uint8_t grow_refused;   /* attempts in a row */
+	bool grows;      /* the file adds resources that are not covered yet */
+	bool crowded;    /* old and new resources are too many together: the claim is given up */
+	bool grow_noted; /* the wait to cover the added resources was logged */
+	uint8_t grow_refused;   /* failed attempts in a row to cover the added resources */
 	uint64_t grow_seq;      /* first page that said `grown`; 0: the pages say `covers` */
-	struct instant grow_at; /* the present attempt ends, or the next begins */
-	/* See gated.c. */
-	bool is_gated;      /* its lease needs votes that were given for pages that said `gated` */
-	uint64_t gated_seq; /* the last such page of this incarnation; 0: none */
+	struct instant grow_at; /* when the attempt to grow ends, or the next begins */
+	/* The claim's use of the packet gate; see gated.c. */
+	bool is_gated;      /* the lease needs votes that were given for pages that said `gated` */
+	uint64_t gated_seq; /* this incarnation's last page that said `gated`; 0: none */
 	struct claim_policy policy;
 };
 
@@ -186,7 +187,7 @@ struct operation {
 	bool active;
 	uint64_t requester, request; /* member id, request id */
 	enum request_kind kind;
-	bool already; /* nothing had to change */
+	bool already; /* the command had nothing to change */
 };
 
 /* Whether a replica applies what it receives within max_lag. */
@@ -198,24 +199,24 @@ struct read_only {
 	bool is_primary;
 	enum replay_lag replay;
 	uint64_t mark;              /* a position that the copy has yet to apply; 0: none */
-	struct instant marked_at;   /* when it had received that position */
+	struct instant marked_at;   /* when the copy had received `mark` */
 	struct instant stays_until; /* a disconnected replica keeps the role until then */
 };
 
 struct role {
 	uint64_t id;
 	struct voter voter;
-	/* The newest page of this member when it gave that vote; 0: of an earlier incarnation of
-	 * it. */
+	/* This member's newest page when it gave its vote; 0 if an earlier incarnation gave the
+	 * vote. */
 	uint64_t granted_at_seq;
-	/* See record.c. */
+	/* The non-expiring vote that is stored on disk; see record.c. */
 	struct stored_vote stored_vote;
-	uint64_t vote_write_seq; /* first snapshot with its holder; 0: the pages show the vote */
-	/* See retract.c. */
-	struct instant firm_until; /* the promise is not shortened to less */
+	uint64_t vote_write_seq; /* the snapshot that the vote waits for; 0: pages show the vote */
+	/* The state for taking back renewals; see retract.c. */
+	struct instant firm_until; /* the promise is never shortened to before this time */
 	struct span last_promise;
-	bool is_retracted; /* it was shortened, and its end is still to be announced */
-	uint64_t refused_claimant, refused_epoch; /* last refusal that was noted */
+	bool is_retracted; /* the promise was shortened, and its end is yet to be announced */
+	uint64_t refused_claimant, refused_epoch; /* the last refusal that was logged */
 
 	/* Only for roles of setup that list this member among their nodes: */
 	struct claim claim;
@@ -231,44 +232,44 @@ struct role {
 	struct peer_failure peer_failure;
 	struct instant retry_at;
 	uint8_t short_reigns;          /* leases in a row that ended soon after they were won */
-	struct instant lease_retry_at; /* not before, after such a one */
+	struct instant lease_retry_at; /* no seeking before this time, after a short reign */
 	struct instant up_since;
-	struct instant better_since; /* a better node is fit since; for failback */
-	struct instant returned_at;  /* given back by failback; INSTANT_PAST: not yet */
-	uint8_t returns;             /* in a row that did not last */
+	struct instant better_since; /* since when a better node is fit; for failback */
+	struct instant returned_at;  /* the last failback from this node, or INSTANT_PAST */
+	uint8_t returns;             /* failbacks in a row that did not last */
 	struct operation operation;
 	uint64_t handed_epoch;          /* last epoch whose `none` named a successor */
-	uint64_t successor;             /* that successor */
-	struct instant successor_until; /* others hold back so long */
-	bool successor_placed;          /* an operator chose it */
+	uint64_t successor;             /* the successor that was named at `handed_epoch` */
+	struct instant successor_until; /* other nodes wait for the successor until then */
+	bool successor_placed;          /* an operator chose the successor */
 	uint64_t noted_owner_epoch;
-	uint64_t last_owner;              /* at that epoch; 0: not known */
-	struct instant owner_heard_at;    /* another member last said that it holds the role, */
-	struct span owner_stored;         /* and its longest promise then; see rejoin.c */
-	uint64_t lost_epoch;              /* the last at which an owner was lost; see flapping.c */
-	struct instant failovers_full_at; /* see rate_limit.h */
-	enum obstacle obstacle;           /* to seeking it, as of the last step without a claim */
-	enum obstacle explained;          /* last one that was noted */
+	uint64_t last_owner;              /* the owner at noted_owner_epoch; 0 if unknown */
+	struct instant owner_heard_at;    /* when another member last said it holds the role */
+	struct span owner_stored;         /* that owner's longest promise; see rejoin.c */
+	uint64_t lost_epoch;              /* the epoch of the last lost owner; see flapping.c */
+	struct instant failovers_full_at; /* failover_limit's bucket; see rate_limit.h */
+	enum obstacle obstacle;  /* what kept this member from seeking when it last had no claim */
+	enum obstacle explained; /* the last obstacle that was logged */
 	struct instant unowned_since;
-	struct instant explain_at; /* not before */
+	struct instant explain_at; /* no obstacle is logged before this time */
 	uint8_t fence_target; /* the node to fence first, as of the last step; NO_MEMBER: none */
-	bool fence_due;       /* and it is this member's turn to see to it */
-	struct instant fence_since; /* a target is there, and this its rank; INSTANT_NEVER: none */
+	bool fence_due;       /* it is this member's turn to fence `fence_target` */
+	struct instant fence_since; /* since when a target and fence_rank apply, or never */
 	uint8_t fence_rank;
-	uint8_t fence_failed_on; /* NO_MEMBER: it did not fail */
+	uint8_t fence_failed_on; /* the node that could not be fenced, or NO_MEMBER */
 	struct instant fence_retry_at;
 
-	struct record stored;      /* on disk: what the pages say */
-	struct record record;      /* newest known */
-	uint64_t record_write_seq; /* snapshot that first contains it */
+	struct record stored;      /* the record on disk, which the pages report */
+	struct record record;      /* the newest known record */
+	uint64_t record_write_seq; /* the first snapshot that contains `record` */
 
-	struct instant unheard_since; /* see client_path.c; INSTANT_NEVER: it is heard */
-	struct instant added_until;   /* left to a preferred node so long; see candidacy.c */
+	struct instant unheard_since; /* see client_path.c; INSTANT_NEVER if the node is heard */
+	struct instant added_until;   /* a new role waits for a preferred node; see candidacy.c */
 
-	struct identities promised; /* what the vote in force is for */
+	struct identities promised; /* the resources that the vote in force covers */
 
 	struct operation restart;     /* the last restart or reload; see restart.c */
-	enum verdict restart_verdict; /* once that is over */
+	enum verdict restart_verdict; /* the result of `restart`, once it is over */
 
 	struct replication replication; /* only proto/replica/ writes it */
 };
@@ -276,7 +277,7 @@ struct role {
 /* A command typed on this member, not answered yet. */
 struct own_request {
 	struct request request;
-	/* What it follows is not known yet, so it is not sent. */
+	/* The request is not sent yet, because its `follows` is still unknown. */
 	bool is_held_back;
 	uint64_t handle;
 	struct instant expires;
@@ -290,11 +291,11 @@ struct owed_answer {
 struct member {
 	const struct setup *setup; /* borrowed */
 	struct timing timing;
-	struct timing granted; /* the last that its leases rested on; see timing.c */
+	struct timing granted; /* the last timing that the leases rested on; see timing.c */
 	bool is_prolonged;     /* see member_prolong */
 	uint64_t gates;        /* as in EVENT_GATES */
 	struct voters voters;
-	uint64_t voters_id; /* digest of voters, in their generation */
+	uint64_t voters_id; /* the digest of `voters` and their generation */
 	bool file_voters_differ;
 	uint64_t roles_id; /* roles_digest of setup */
 	uint64_t self_id;
@@ -303,46 +304,45 @@ struct member {
 	uint32_t incarnation;
 	uint64_t seq;
 
-	struct instant now; /* of the last step */
-	uint16_t minute;    /* likewise */
+	struct instant now; /* the time of the last step */
+	uint16_t minute;    /* the minute of the day at the last step */
 	struct instant wake;
 	struct instant started_at;
-	struct instant
-	    joined_at; /* its state is on disk: from then on it sends; before: not reached */
-	struct instant outbid_at; /* when it last took another incarnation, */
-	uint32_t outbid_count;    /* and how often in a row */
+	struct instant joined_at; /* when the state reached disk and sending began, or never */
+	struct instant outbid_at; /* when this member last had to take a new incarnation */
+	uint32_t outbid_count;    /* how often in a row this member was outbid */
 	struct slew slew;
-	struct span stood;              /* the clock stopped for so long; not logged yet */
-	struct instant stood_at;        /* it was found out */
-	struct instant reconfirm_since; /* a long gap ended then; INSTANT_PAST: none */
-	struct instant heartbeat_at;    /* the last one began */
+	struct span stood;              /* how long the clock stopped; not logged yet */
+	struct instant stood_at;        /* when the stopped clock was noticed */
+	struct instant reconfirm_since; /* when a long pause ended, or INSTANT_PAST */
+	struct instant heartbeat_at;    /* when the last heartbeat began */
 	struct instant next_heartbeat;
-	uint8_t page_count;             /* of the last heartbeat */
-	bool changed;                   /* something the others should know at once */
-	struct instant hurries_full_at; /* heartbeats before their time; see pace.c */
+	uint8_t page_count;             /* the number of pages in the last heartbeat */
+	bool changed;                   /* there is news that the peers should hear at once */
+	struct instant hurries_full_at; /* the rate limit on early heartbeats; see pace.c */
 	bool pages_due;
 	uint8_t next_page_role;
 	uint8_t next_dropouts;        /* the member whose dropouts are reported next */
-	bool fenced_page, first_page; /* still to be made */
+	bool fenced_page, first_page; /* these pages of the heartbeat are still to be made */
 
-	bool has_kept; /* the memory of its previous incarnation */
+	bool has_kept; /* the previous incarnation's memory was found at the start */
 	bool abstaining;
 	struct instant abstain_until;
-	/* See recovery.c. */
-	uint32_t state_id, next_state_id; /* what the pages say, and what is being written ... */
-	uint64_t state_id_write_seq;      /* ... by this snapshot */
-	bool relearning;                  /* it lacks a cluster, or the state that it voted with */
+	/* This member's state id; see recovery.c. */
+	uint32_t state_id, next_state_id; /* the id on the pages, and the id being written */
+	uint64_t state_id_write_seq;      /* the snapshot that writes next_state_id */
+	bool relearning; /* this member lacks a cluster, or the state that it voted with */
 	bool paused;
 	uint32_t pause_counter;
 	bool leaving, left;
-	bool stray;                     /* as page->stray */
-	bool has_watchdog;              /* one works here, required or not; see retract.c */
+	bool stray;        /* the host runs a resource of a role to which it has no claim */
+	bool has_watchdog; /* a watchdog works here, required or not; see retract.c */
 	bool disk_fails, witness_fails; /* as in EVENT_WRITES */
-	bool lacks_guard;               /* likewise */
-	struct instant votes_lacked_at; /* it could not have got a majority; see readiness.c */
+	bool lacks_guard;               /* the guard has died, as EVENT_WRITES reported */
+	struct instant votes_lacked_at; /* when a majority was last out of reach; readiness.c */
 	bool quorum_seen;
-	uint8_t dead_paths;              /* bits: no member is heard on it; see silent_paths.c */
-	struct instant paths_changed_at; /* and is not said yet; INSTANT_NEVER: all is */
+	uint8_t dead_paths; /* the set of paths on which no member is heard; see silent_paths.c */
+	struct instant paths_changed_at; /* when an unlogged change of paths began, or never */
 	struct disarm disarm;
 	struct pair pair;
 	bool is_too_far; /* the voters answer too slowly for the lease */
@@ -352,21 +352,21 @@ struct member {
 	uint64_t persisted;
 	uint64_t reserved_epoch, reserved_on_disk, reserved_write_seq;
 	struct span longest_promise, longest_on_disk;
-	struct span longest_needed;     /* of the promises asked for ... */
-	struct instant needed_since;    /* ... from then on */
+	struct span longest_needed;     /* the longest promise requested since needed_since */
+	struct instant needed_since;    /* when longest_needed was last reset */
 	struct span corrected;          /* sum of recent clock corrections; see retract.c */
-	struct instant corrected_until; /* after this they affect no promise */
+	struct instant corrected_until; /* when the corrections stop affecting any promise */
 	uint64_t incarnation_write_seq, longest_write_seq;
 	uint64_t paused_write_seq;
 	struct operation pausing; /* a pause or resume waiting for the disk */
 
-	uint64_t epoch_followed;   /* highest that another was followed to; see peer_limits.c */
+	uint64_t epoch_followed;   /* the highest epoch believed from a peer; see peer_limits.c */
 	uint64_t epoch_approached; /* last step towards a distant epoch; see peer_limits.c */
-	uint64_t epoch_floor;      /* top of roles that were forgotten */
-	uint64_t epoch_jump;       /* up to here any may have been used; 0: known; see epochs.c */
+	uint64_t epoch_floor;      /* the highest `top` of the roles that were forgotten */
+	uint64_t epoch_jump; /* any epoch up to this may have been used; 0: known (epochs.c) */
 	uint8_t role_count;
-	uint8_t order[ROLES_MAX]; /* in which roles decide; see placement_begin */
-	uint64_t leaders;         /* those that others are with, as a set */
+	uint8_t order[ROLES_MAX]; /* the order in which roles decide; see placement_begin */
+	uint64_t leaders;         /* the set of roles that other roles are `with` */
 	struct replay_window heard[MEMBERS_MAX];
 
 	struct margin margin;
@@ -377,9 +377,10 @@ struct member {
 	uint8_t owed_count;
 	struct owed_answer owed[ANSWERS_MAX];
 
-	/* The large tables come last: of a small cluster, all above shares a page of memory. */
+	/* The large tables come last, so in a small cluster all fields above share a memory
+	 * page. */
 	struct membership membership;
-	struct role roles[ROLES_MAX]; /* those of setup first */
+	struct role roles[ROLES_MAX]; /* the setup's roles come first */
 	struct peer peers[MEMBERS_MAX];
 	struct passive passive;
 	struct sent_log sent;

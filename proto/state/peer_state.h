@@ -14,130 +14,145 @@
 #include "proto/wire/page_set.h"
 #include "proto/wire/path.h"
 
-/* The newest that a peer said about one role. */
+/* A peer's newest report on one role. */
 struct peer_role_report {
 	bool known;
-	bool was_off; /* its claim is `none` because it was off since, not because it said so */
+	/* the claim is `none` because the peer was found off, not because it said so */
+	bool was_off;
 	struct role_report report;
-	struct stamp stamp; /* of the page that said it */
+	struct stamp stamp; /* the stamp of the page that carried the report */
 	struct instant at;
-	struct instant made_after;   /* this member sent then what the page echoes */
-	struct instant fresh_until;  /* INSTANT_PAST: the page was not fresh */
-	struct instant same_since;   /* its grant is by this page of this holder since then */
-	struct span promise;         /* what a grant to its claim binds for */
-	struct instant vote_free_at; /* estimate: when the peer's vote can be had by this member */
-	struct instant failed_at;    /* its count of failures was seen to grow; INSTANT_PAST: no */
-	struct instant penalty_fell_at; /* its penalty was last seen to fall, or first heard */
-	bool is_put_off;                /* see rejoin.c */
+	struct instant made_after; /* when this member sent what the report's page echoes */
+	/* the end of the page's freshness; INSTANT_PAST if it was not fresh */
+	struct instant fresh_until;
+	/* since when the peer's vote has named the same holder and page */
+	struct instant same_since;
+	struct span promise;         /* how long a grant to the peer's claim binds a voter */
+	struct instant vote_free_at; /* an estimate of when this member can get the peer's vote */
+	struct instant failed_at;    /* when the peer's failure count last grew, or INSTANT_PAST */
+	struct instant penalty_fell_at; /* when the peer's penalty last fell, or was first heard */
+	bool is_put_off; /* the report's epochs are not taken over yet; see rejoin.c */
 };
 
 enum link { PEER_SILENT, PEER_ONE_WAY, PEER_UP };
 
-/* What this member does about switching a peer off; see fence.c. */
+/* The state of this member's attempts to fence a peer; see fence.c. */
 struct fencing {
-	bool asked;     /* the shell is at it */
-	bool was_found; /* found off by a status query alone, and reported as such */
+	bool asked; /* the shell is fencing the peer */
+	/* the peer was found off by a status query alone, and is reported as such */
+	bool was_found;
 	struct instant asked_at;
-	uint32_t incarnation;      /* the highest of its incarnations that was heard of then */
-	uint8_t failures;          /* in a row */
-	struct instant not_before; /* the next time */
-	struct instant off_at; /* when it was confirmed; INSTANT_PAST: it lives since, or was not */
-	struct instant reported_until; /* it is reported so long; INSTANT_PAST: nothing to report */
-	struct instant doubted_at;     /* when it was last said to be off and is not */
+	uint32_t incarnation;      /* the peer's highest known incarnation at `asked_at` */
+	uint8_t failures;          /* failed fencing attempts in a row */
+	struct instant not_before; /* the earliest time for the next attempt */
+	/* When the power-off was confirmed; INSTANT_PAST if it was not, or the peer has been heard
+	 * since. */
+	struct instant off_at;
+	struct instant reported_until; /* until when the power-off is reported, or INSTANT_PAST */
+	struct instant doubted_at; /* when a report that the peer is off was last contradicted */
 };
 
-/* What this member asks the fence agent of a peer; see power_status.c. */
+/* The state of this member's power status queries about a peer; see power_status.c. */
 struct status_query {
-	bool is_open;          /* the shell is at it */
-	bool is_test;          /* the peer was heard when it was asked */
-	bool is_disproved;     /* the peer was called off, and was not */
+	bool is_open;          /* the shell is running a query */
+	bool is_test;          /* the query is a test, because the peer was heard when it began */
+	bool is_disproved;     /* the agent reported the peer off when it was not */
 	bool has_fallback;     /* the last test ended with POWER_FALLBACK */
-	uint8_t failures;      /* tests in a row */
-	uint32_t number;       /* of the last question */
-	uint32_t incarnation;  /* of the peer at that time */
-	uint32_t on_in;        /* the incarnation of which the last test said "on"; 0: it did not */
-	uint32_t off_in;       /* the incarnation of which it last said "off"; 0: none */
-	struct instant off_at; /* when that answer came */
+	uint8_t failures;      /* failed tests in a row */
+	uint32_t number;       /* the number of the last query */
+	uint32_t incarnation;  /* the peer's incarnation at the last query */
+	uint32_t on_in;        /* the peer's incarnation if the last test said "on", else 0 */
+	uint32_t off_in;       /* the peer's incarnation when the agent last said "off", or 0 */
+	struct instant off_at; /* when the agent last answered "off" */
 	struct instant asked_at;
-	struct instant tested_at; /* the last test ended; INSTANT_PAST: there was none */
-	struct instant missed_at; /* the last question that was no test; INSTANT_PAST: none */
+	struct instant tested_at; /* when the last test ended, or INSTANT_PAST */
+	/* the time of the last query that was not a test, or INSTANT_PAST */
+	struct instant missed_at;
 };
 
 /* How far the local clock is behind that of a peer, as its pages show; see clock_correction.c. */
 struct lag {
 	uint32_t incarnation;
 	bool has_least;
-	struct span least;        /* of the while before */
-	struct span least_now;    /* of the present one */
-	struct instant since;     /* it began */
-	struct span missed;       /* a notable part of a lease, as its last such page showed ... */
-	struct instant missed_at; /* ... then; INSTANT_PAST: none did */
+	struct span least;     /* the least clock difference in the previous window */
+	struct span least_now; /* the least clock difference in the current window */
+	struct instant since;  /* when the current window began */
+	struct span missed; /* the time that the local clock missed, if a notable part of a lease */
+	struct instant missed_at; /* when a page last showed `missed`, or INSTANT_PAST */
 };
 
 /* What this member has seen of a node since it last counted a dropout; see quarantine.c. */
 enum presence {
-	PRESENCE_UNKNOWN, /* or it is away for a reason that does not count */
+	/* nothing is known, or the node is away for a reason that does not count */
+	PRESENCE_UNKNOWN,
 	PRESENCE_HERE,
-	PRESENCE_UNHEARD, /* by this member, which has a majority without it */
-	PRESENCE_MISSED,  /* by a majority of the voters */
+	PRESENCE_UNHEARD, /* this member does not hear the node, and has a majority without it */
+	PRESENCE_MISSED,  /* a majority of the voters miss the node */
 };
 
 struct dropouts {
-	uint32_t counter; /* as in dropout_report; 0: none are known */
+	uint32_t counter; /* orders the dropout reports on the node; 0 if none are known */
 	uint8_t count;
 	struct instant at; /* when `count` last changed */
 	enum presence presence;
-	uint32_t incarnation;       /* in which it was last here */
-	struct instant log_full_at; /* see rate_limit.h */
+	uint32_t incarnation;       /* the node's incarnation when it was last present */
+	struct instant log_full_at; /* the rate limit for logging dropouts; see rate_limit.h */
 };
 
 struct peer {
-	struct stamp heard;         /* newest */
-	struct stamp requests_from; /* page that last spoke of requests */
+	struct stamp heard;         /* the peer's newest page */
+	struct stamp requests_from; /* the peer's last page with a requests section */
 	struct instant heard_at;
-	struct last_contact earlier;   /* valid while heard_at is INSTANT_PAST */
-	struct instant first_heard_at; /* since the link was last silent */
+	/* an earlier process's last contact; valid while heard_at is INSTANT_PAST */
+	struct last_contact earlier;
+	struct instant first_heard_at; /* when the peer was first heard after its last silence */
 	struct instant fresh_until;
 	enum link link;
 	struct instant link_since;
-	/* Its pages that were fresh and made while it knew its own epochs; of these, those made
-	 * while it was not recovering; of these, those made after this member's abstention. And
-	 * whether a whole heartbeat of each was heard; see epochs.c. */
+	/* `fresh` has the peer's pages that were fresh and made while it knew its own epochs.
+	 * `sure` has those of them made while it was not recovering, and `late` those of `sure`
+	 * made after this member's abstention. The three flags say whether each set has a whole
+	 * heartbeat; see epochs.c. */
 	struct page_set fresh, sure, late;
 	bool is_learned, vouches, vouches_late;
 	bool voters_differ, config_differs;
 	struct timing timing;
 	uint64_t cluster_id, voters, config;
-	uint64_t roles_id; /* as it last said */
+	uint64_t roles_id; /* the digest of the peer's role list, as last reported */
 	bool paused, relearning, abstaining, leaving, stray;
-	bool is_translated; /* Its newest page came across NAT, so only its key identifies it. */
+	/* The peer's newest page came across NAT, so only its key identifies the peer. */
+	bool is_translated;
 	uint32_t state_id;
-	bool disarmed;         /* it reports that failover is suspended */
+	bool disarmed;         /* the peer reports that failover is suspended */
 	uint64_t unsure_epoch; /* as page->unsure_epoch */
-	uint64_t needed_epoch; /* the same as far as it is believed */
-	uint32_t
-	    remembers; /* the latest incarnation of this member, if later than the present one */
-	struct instant credit_full_at, disbelieved_until; /* see peer_limits.c */
-	struct instant records_full_at, lone_word_at;     /* likewise */
+	uint64_t needed_epoch; /* unsure_epoch, as far as it is believed */
+	/* The latest incarnation of this member that the peer remembers, if later than the present
+	 * one. */
+	uint32_t remembers;
+	struct instant credit_full_at, disbelieved_until; /* limits on epochs; see peer_limits.c */
+	struct instant records_full_at, lone_word_at;     /* rate limits; see peer_limits.c */
 	struct instant remembers_since;
-	uint64_t highest_reported; /* of the implausible epochs of its present incarnation */
+	/* the highest implausible epoch from the peer's present incarnation */
+	uint64_t highest_reported;
 	struct instant log_full_at, left_out_until; /* see step_log_limited */
 	bool is_left_out;
-	struct instant crowds_until; /* that it claims too many roles was logged */
+	struct instant crowds_until; /* the peer's excess of roles is not logged again until then */
 	uint32_t pause_counter;
-	struct instant requests_fresh_until; /* of the page that said them */
+	struct instant requests_fresh_until; /* until when the page with `requests` is fresh */
 	uint8_t request_count;
 	struct request requests[REQUESTS_MAX];
-	uint64_t maintained_for; /* id of its last request for a maintenance that was carried out */
+	/* the id of the peer's last maintenance request that was carried out */
+	uint64_t maintained_for;
 	struct path paths[PATHS_MAX];
-	uint8_t silent_paths; /* bits, as last said; see silent_paths.c */
-	uint8_t
-	    hears[MEMBERS_MAX]; /* bits: on which paths it hears each member; see client_path.c */
-	struct readiness_report readiness; /* also of this member itself */
-	uint16_t votes;                    /* the members that are not in readiness.lacks */
+	/* the set of silent paths to the peer, as last logged; see silent_paths.c */
+	uint8_t silent_paths;
+	/* For each member, the set of paths on which the peer hears it; see client_path.c. */
+	uint8_t hears[MEMBERS_MAX];
+	struct readiness_report readiness; /* also kept for this member itself */
+	uint16_t votes; /* the members whose votes the peer can get (not in readiness.lacks) */
 	struct fencing fencing;
 	struct status_query status;
 	struct lag lag;
-	struct dropouts dropouts;                 /* also of this member itself */
-	struct peer_role_report roles[ROLES_MAX]; /* by index of member.roles */
+	struct dropouts dropouts;                 /* also kept for this member itself */
+	struct peer_role_report roles[ROLES_MAX]; /* indexed like member.roles */
 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Which members are reachable, by the newest page of each; receive.c stores those.
+ * Decides which members are reachable from the newest page of each, which receive.c stores.
  */
 #include "proto/state/peers.h"
 
@@ -13,7 +13,7 @@ uint8_t member_index(const struct member *m, uint64_t id)
 	return setup_member_of(m->setup, id);
 }
 
-/* A member that is there is heard within one heartbeat, and hears within another. */
+/* A running peer is heard within one heartbeat, and hears this member within another. */
 enum { EXPECTED_HEARTBEATS = 3 };
 
 struct instant peers_expected_until(const struct member *m)
@@ -75,7 +75,7 @@ bool peer_counts(const struct member *m, uint8_t peer, struct instant now)
 	       voters_contain(&m->voters, m->setup->members[peer].id);
 }
 
-/* The holder gave up: its votes come free everywhere as fast as here. */
+/* The holder gave up the role, so its votes come free on the other voters as fast as here. */
 void peers_votes_come_free(struct step *step, uint8_t r, uint64_t holder, uint32_t incarnation)
 {
 	for (uint8_t p = 0; p < step->m->setup->member_count; p++) {
@@ -121,7 +121,7 @@ static void link_update(struct step *step, uint8_t p)
 	peer->link = link;
 	peer->link_since = step->now;
 	if (peer->leaving)
-		return; /* said already */
+		return; /* the peer's shutdown was already logged */
 	if (link == PEER_SILENT)
 		step->out->hints.silent |= member_bit(p);
 	step->out->hints.has_peer_returned |= link == PEER_UP;

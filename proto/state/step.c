@@ -10,7 +10,8 @@
 #include "proto/state/peers.h"
 
 enum {
-	/* Two takeovers of all roles, each with a vote and an owner. */
+	/* The burst of log lines allows two takeovers of all roles, each with a vote and an
+	 * owner. */
 	LINES_AT_ONCE = 4 * ROLES_MAX,
 	LINE_MS = 1000,
 	LEFT_OUT_MS = 60000,
@@ -32,7 +33,8 @@ static struct effect *add(struct step *step, enum effect_kind kind)
 	return effect;
 }
 
-/* Decisions are the only effects whose number others can drive up; they give way first. */
+/* Decisions are the only effects whose number other members can drive up, so they are dropped
+ * first. */
 void step_log(struct step *step, struct decision decision)
 {
 	if (step->out->count < EFFECTS_MAX - ACTS_MAX)
@@ -49,7 +51,8 @@ void step_log_limited(struct step *step, struct decision decision)
 		return;
 	}
 	step_log(step, decision);
-	/* Only now: with the first of them, the log would not have room for this line. */
+	/* Report dropped lines only now: when the first was dropped, the log had no room for this
+	 * line. */
 	if (peer == NULL || !peer->is_left_out || instant_before(step->now, peer->left_out_until))
 		return;
 	peer->is_left_out = false;

@@ -16,16 +16,17 @@ struct step {
 	struct member *m;
 	struct instant now;
 	struct effects *out;
-	bool has_paid_for_records; /* those of one page are one write; see peer_limits.c */
-	uint64_t started;          /* the roles with an EFFECT_START */
-	bool is_renewal;           /* see candidacy_is_unchanged */
-	uint64_t skipped;          /* the roles for which that was true */
+	/* the records of one page cost only one write; see peer_limits.c */
+	bool has_paid_for_records;
+	uint64_t started; /* the roles with an EFFECT_START */
+	bool is_renewal;  /* the step's page only renews a statement; see candidacy_is_unchanged */
+	uint64_t skipped; /* the roles for which candidacy_is_unchanged was true */
 	bool knows_claimed;
 	uint64_t claimed; /* a bit for each role that a peer claims: see sharing.c */
-	/* See rank.c. */
-	uint64_t ranked;   /* the roles for which the next three are known */
-	uint64_t waiting;  /* as rank_must_wait */
-	uint64_t awaiting; /* as rank_awaits_node */
+	/* A cache of this step's ranks; see rank.c. */
+	uint64_t ranked;   /* the roles for which the next three fields are valid */
+	uint64_t waiting;  /* the roles for which rank_must_wait is true */
+	uint64_t awaiting; /* the roles for which rank_awaits_node is true */
 	uint8_t ranks[ROLES_MAX];
 };
 
@@ -36,12 +37,12 @@ struct fence_news {
 	struct instant off_after;
 };
 
-/* True from `t` on; before that the member is woken at `t`. */
+/* Returns whether the time `t` has come. If not, schedules a wake-up of the member at `t`. */
 bool step_reached(struct step *step, struct instant t);
 
 void step_log(struct step *step, struct decision decision);
-/* The same for one that decision.peer, or a thief of its key, can provoke: a few hundred lines at
- * once, then one a second. */
+/* Logs a decision that decision.peer, or a thief of its key, can provoke. The rate is limited to a
+ * few hundred lines at once, then one a second. */
 void step_log_limited(struct step *step, struct decision decision);
 void step_start(struct step *step, uint8_t role);
 void step_release(struct step *step, uint8_t role);
@@ -50,14 +51,14 @@ void step_maintain(struct step *step, const struct request *request);
 void step_clear(struct step *step, uint8_t role);
 void step_answer(struct step *step, uint64_t handle, struct answer answer);
 void step_left(struct step *step);
-/* EFFECT_FENCE or EFFECT_FENCE_CANCEL. */
+/* Emits a fencing effect; `kind` is EFFECT_FENCE or EFFECT_FENCE_CANCEL. */
 void step_fence(struct step *step, enum effect_kind kind, uint8_t member, uint8_t role);
 void step_status(struct step *step, uint8_t member);
 
-/* Something the others should hear at once. */
+/* Notes a change that the other members should hear at once. */
 void step_changed(struct step *step);
-/* The durable snapshot changed; returns the write_seq that holds the change. */
+/* Notes that the durable snapshot has changed, and returns the write_seq that holds the change. */
 uint64_t step_persist(struct step *step);
 
-/* Pseudo-random span in [0, limit). */
+/* Returns a pseudo-random span in [0, limit). */
 struct span step_jitter(struct step *step, struct span limit);

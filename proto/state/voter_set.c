@@ -57,7 +57,7 @@ bool two_node_may_continue(const struct member *m)
 	        two_node_is_mute(m));
 }
 
-/* No other generation is settled from its beginning. */
+/* Only a generation in which a node continues alone is settled from its beginning. */
 bool two_node_is_mute(const struct member *m)
 {
 	return m->setup->is_pair && !m->membership.next.is_unsettled &&

@@ -6,6 +6,6 @@
 
 #include "proto/base/generation.h"
 
-/* Answers `ballot`, which asks for a promise, or to accept `proposal` if that is a change. True:
- * *own has changed, and must be on disk before it is said. */
+/* Answers `ballot`, which asks for a promise, or for acceptance if `proposal` is a change. Returns
+ * true if *own has changed; it must then be on disk before it is reported. */
 bool acceptor_answer(struct succession *own, uint64_t ballot, struct change proposal);

@@ -32,8 +32,8 @@
 #include "proto/witness/passive.h"
 
 enum {
-	FORCE_ORIGIN_S = 1767225600, /* 2026-01-01 */
-	/* Stands in for a wall clock that is not set. */
+	FORCE_ORIGIN_S = 1767225600, /* forces are numbered from 2026-01-01 */
+	/* The step between force numbers if the wall clock is not set. */
 	FORCE_LEAP = 1000,
 };
 
@@ -53,7 +53,8 @@ static bool blocks_successor(const struct member *m, const struct voters *named,
 	return !change_apply(accepted, &next) || blocks(named, &next);
 }
 
-/* A member that has no state id yet gets its vote later. */
+/* Returns the voters for a force of `members`. A member that has no state id yet gets its vote
+ * later. */
 static struct voters voters_of(const struct member *m, uint16_t members)
 {
 	struct voters voters = {0};
@@ -73,7 +74,7 @@ static uint64_t generations_used(const struct member *m)
 	return generation_epoch(m->membership.next.id) / GENERATION_EPOCHS;
 }
 
-/* --- what it would mean */
+/* --- what a force would mean */
 
 static enum force_risk risk_of(const struct member *m, const struct voters *named, uint8_t p)
 {
@@ -88,8 +89,8 @@ static enum force_risk risk_of(const struct member *m, const struct voters *name
 	return RISK_NONE;
 }
 
-/* Nothing blocks an owner that keeps its role without a majority. Nor is a node of a pair, which
- * may force itself. */
+/* Returns whether some node cannot be blocked by the forced voters: an owner that keeps its role
+ * without a majority, or a node of a pair, which may force itself. */
 static bool may_be_held(const struct member *m)
 {
 	bool holds = m->setup->is_pair;
@@ -98,7 +99,7 @@ static bool may_be_held(const struct member *m)
 	return holds;
 }
 
-/* It is not heard, but it renews a vote of the passive witness. */
+/* Returns whether member `p` is not heard, but renews a vote of the passive witness. */
 static bool is_writing(const struct member *m, uint8_t p, struct instant now)
 {
 	for (uint8_t r = 0; r < m->role_count; r++)
@@ -141,8 +142,9 @@ static bool may_share_store(const struct member *m, uint16_t members)
 	return true;
 }
 
-/* No member is left that could own a role. A voter that the file does not name might, and so might
- * the unknown hosts whose votes are in the store of the passive witness. */
+/* Returns whether the force leaves out no member that could own a role. A voter that the file does
+ * not name might own one, and so might the unknown hosts whose votes are in the passive witness's
+ * store. */
 static bool names_all(const struct member *m, const struct force_plan *plan)
 {
 	return plan->others == 0 && !plan->may_share_store &&
@@ -203,7 +205,7 @@ bool force_is_contested(const struct member *m, const struct generation_report *
 	       !blocks_successor(m, &report->voters, own->change);
 }
 
-/* --- doing it */
+/* --- carrying out a force */
 
 static struct generation_id next_id(struct step *step, uint64_t wall_ms)
 {
@@ -238,14 +240,16 @@ void force_requested(struct step *step, const struct event *event)
 	recovery_need_state_id(step);
 	const struct voters voters = voters_of(m, event->as.force.voters);
 	const struct generation_id id = next_id(step, event->as.force.wall_ms);
-	/* The operator's word replaces the agent's, and the roles here stay up. */
+	/* The operator's assurance that the partner is off replaces the fence agent's, and the
+	 * roles here stay up. */
 	if (are_off && plan.others != 0 && two_node_may_continue(m) && !membership_is_storing(m))
 		membership_continue_alone(step, id, &forcing);
 	else
 		membership_enter(step, founding_cluster_id(step), id, &forcing, &voters);
 }
 
-/* On the word of the operator, or on what a node of a pair knows itself. */
+/* Treats member `p` as off, on the operator's assurance or on what a node of a pair knows
+ * itself. */
 static void take_for_off(struct member *m, uint8_t p)
 {
 	for (uint8_t r = 0; r < m->role_count; r++) {
@@ -286,7 +290,8 @@ void force_entered(struct step *step, bool is_forced)
 		step_log(step, (struct decision){.kind = DECISION_FORCE_CONTESTED, .peer = maker});
 }
 
-/* A restart brings stored votes back, so this is repeated until the generation has settled. */
+/* A restart brings stored votes back, so absent members are treated as off again in every step
+ * until the generation has settled. */
 void force_update(struct step *step)
 {
 	if (step->m->membership.stored.is_unsettled)

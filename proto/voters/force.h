@@ -10,8 +10,10 @@
 #include "proto/state/step.h"
 
 void force_requested(struct step *step, const struct event *event);
-/* Whether this member is named there, and knows what makes it unsafe. */
+/* Returns whether this member is a voter of the forced generation in `report`, and knows something
+ * that makes the force unsafe. */
 bool force_is_contested(const struct member *m, const struct generation_report *report);
-/* This member has entered a generation; `is_forced`: one that descends from another force. */
+/* Call it when this member has entered a generation. `is_forced` says that the generation descends
+ * from a different force than the previous one. */
 void force_entered(struct step *step, bool is_forced);
 void force_update(struct step *step);

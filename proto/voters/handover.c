@@ -33,8 +33,8 @@ void handover_hear(struct member *m, const struct heartbeat *page)
 		m->membership.longest = longest;
 }
 
-/* A closed voter cannot share a promise. It need not where the holder is off by the operator's
- * word, or has won the role in the forced generation. */
+/* A closed voter cannot share a promise. It need not if the operator has declared the holder off,
+ * or if the holder has won the role in the forced generation. */
 static bool is_no_threat(const struct member *m, uint8_t r, uint64_t id)
 {
 	const struct succession *own = &m->membership.stored;
@@ -47,7 +47,8 @@ static bool is_no_threat(const struct member *m, uint8_t r, uint64_t id)
 	        !stamp_newer(m->membership.peers[holder].since, m->peers[holder].roles[r].stamp));
 }
 
-/* No wait ends such a promise. It is handed on by the renewals of its holder. */
+/* Returns whether this member has made every non-expiring promise that peer `p` has. No wait ends
+ * such a promise; the renewals of its holder hand it on. */
 static bool shares_endless_promises(const struct member *m, uint8_t p)
 {
 	for (uint8_t r = 0; r < m->role_count; r++) {
@@ -61,7 +62,7 @@ static bool shares_endless_promises(const struct member *m, uint8_t p)
 }
 
 /* A passive witness gives no vote after a force until a majority of the members has claimed it (see
- * passive.c), and a lost disk may leave them too few for that. */
+ * passive.c), and a lost disk may leave too few members for that. */
 static bool has_nothing_to_tell(const struct member *m, uint8_t witness, struct instant now)
 {
 	return !voters_include(m, witness) ||
@@ -123,8 +124,8 @@ static void inform(struct step *step)
 	membership->settles_at = instant_plus(step->now, wait);
 }
 
-/* The snapshot that says so also holds the records and the epochs. Until then a restart starts
- * over. */
+/* The snapshot that marks the generation as settled also holds the records and the epochs. Until it
+ * is written, a restart begins the handover again. */
 void handover_update(struct step *step)
 {
 	struct member *m = step->m;

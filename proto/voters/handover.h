@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When earlier sets of voters no longer matter.
+ * Decides when earlier sets of voters no longer matter.
  */
 #pragma once
 
@@ -11,7 +11,7 @@
 
 void handover_hear(struct member *m, const struct heartbeat *page);
 void handover_update(struct step *step);
-/* A forced generation that its voters alone cannot open; see force.c. */
+/* Returns whether this is a forced generation that its voters alone cannot open; see force.c. */
 bool handover_is_contested(const struct member *m);
-/* The members that this member has not learned from in its generation, as a set. */
+/* Returns the set of members that this member has not yet learned from in its generation. */
 uint16_t handover_awaited(const struct member *m, struct instant now);

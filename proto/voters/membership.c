@@ -44,8 +44,8 @@ static bool runs_a_role(const struct kept *kept)
 	return false;
 }
 
-/* Until a member has learned the voters of its cluster, those of its file stand in for them. These
- * have STATE_ID_INITIAL, which no member draws, so they give this member no vote. */
+/* Until a member has learned the voters of its cluster, the voters in its file stand in for them.
+ * The stand-ins have STATE_ID_INITIAL, which no member draws, so they give this member no vote. */
 void membership_begin(struct member *m, const struct durable *durable, const struct kept *kept)
 {
 	struct succession *stored = &m->membership.stored;
@@ -102,7 +102,7 @@ static bool is_present(const struct member *m, uint8_t p, struct instant now)
 	if (p == m->setup->self)
 		return !m->relearning && !membership_is_closed(m);
 	if (said->has_section && said->stamp.incarnation == 0 && m->peers[p].abstaining)
-		return false; /* it may be closed */
+		return false; /* the peer may be closed */
 	return peer_is_fresh(m, p, now) && peer_same_voters(m, p) && !m->peers[p].relearning &&
 	       !is_closed(m, p);
 }
@@ -171,7 +171,7 @@ bool membership_is_quorum(const struct member *m, uint16_t members, struct insta
 	return count > 0 && membership_is_complete(m, now) && membership_doubted(m, now) == 0;
 }
 
-/* --- hearing and saying */
+/* --- receiving and reporting generations */
 
 static bool have_drawn_ids(const struct voters *voters)
 {
@@ -182,10 +182,11 @@ static bool have_drawn_ids(const struct voters *voters)
 }
 
 /*
- * A member is only ever in a generation that was decided or forced, so one word is enough to follow
- * it there, over any distance. The order is total, so voter sets of one cluster that hear each
- * other merge. In the first generation, the voters that the founder stored replace those from a
- * file. In a cluster that 0.9.0 founded the two look alike, so only its first voters are believed.
+ * Returns whether the page is from a later generation. A member is only ever in a generation that
+ * was decided or forced, so one report is enough to follow it there, over any distance. The order
+ * is total, so voter sets of one cluster that hear each other merge. In the first generation, the
+ * voters that the founder stored replace those from a file. In a cluster that 0.9.0 founded the two
+ * look alike, so only its first voters are believed.
  */
 static bool is_later(const struct member *m, const struct heartbeat *page)
 {
@@ -216,14 +217,14 @@ static bool is_successor(struct generation_id id, struct generation_id of)
 	return generation_same_force(id, of) && id.number == of.number + 1;
 }
 
-/* What was learned from the peer is of its time before. */
+/* Discards what was learned from the peer before the page `since`. */
 static void restart_learning(struct member *m, uint8_t sender, struct stamp since)
 {
 	epochs_doubt_peer(&m->peers[sender]);
 	m->membership.peers[sender].since = since;
 }
 
-/* The peer or this member is about to be in another generation. */
+/* Records that the peer or this member is about to be in another generation. */
 static void part(struct step *step, uint8_t peer)
 {
 	struct membership_peer *said = &step->m->membership.peers[peer];
@@ -300,9 +301,10 @@ void membership_store(struct step *step)
 }
 
 /*
- * An attempt to own a role ends with the generation that it began in: its epoch may be below what
- * the voters of the new one have learned since they granted it. An owner stays and asks the new
- * majority, unless that was forced: then it may not intersect the old one.
+ * An attempt to own a role ends with the generation that it began in, because its epoch may be
+ * below what the new generation's voters have learned since they granted it. An owner stays and
+ * asks the new majority, unless the generation was forced: a forced majority may not intersect the
+ * old one.
  */
 static void give_way(struct step *step, bool is_forced)
 {
@@ -369,10 +371,11 @@ static void entered(struct step *step, struct generation_id before)
 	const bool has_witness = !is_forced && w != NO_MEMBER && peer_same_voters(m, w);
 	name_voters(m);
 	if (has_witness)
-		m->peers[w].voters = m->voters_id; /* see passive.c */
+		/* the witness's vote stays valid; see passive.c */
+		m->peers[w].voters = m->voters_id;
 	recovery_refresh(m);
 	epochs_doubt(m);
-	/* Only a node of a pair enters one that is open at once; see two_node.c. */
+	/* Only a node of a pair enters a forced generation that is open at once; see two_node.c. */
 	give_way(step, is_forced && membership->stored.is_unsettled);
 	force_entered(step, is_forced);
 	if (generation_is_first(membership->stored.id) && !m->relearning &&

@@ -18,13 +18,16 @@
 #include "proto/voters/two_node.h"
 
 enum {
-	/* A ballot is a round times this, plus the place of its proposer among the voters. */
+	/* A ballot number is the round times this, plus the proposer's position among the
+	 * voters. */
 	ROUND = MEMBERS_MAX,
-	/* Time for two writes on the slowest disk, and the way there and back. */
+	/* A ballot lasts this many promises: time for two writes on the slowest disk and a round
+	 * trip. */
 	BALLOT_PROMISES = 8,
 };
 
-/* What a member says, this one or another; all zero unless it is a reachable acceptor. */
+/* Returns the Paxos state of member `p`, which may be this member. The result is all zero unless
+ * `p` is a reachable acceptor. */
 static struct membership_peer said_by(const struct member *m, uint8_t p)
 {
 	const struct succession *own = &m->membership.stored;
@@ -71,12 +74,12 @@ static void enter(struct step *step, struct change change)
 	membership_enter(step, member_cluster_id(m), id, &forcing, &voters);
 }
 
-/* The acceptors that desire the same as this member. */
+/* The acceptors that desire the same change as this member. */
 struct supporters {
-	uint16_t all, promising; /* as sets; those that have promised the ballot of this member */
-	uint64_t promised;       /* the highest */
-	struct stance leader;    /* with the highest ballot */
-	bool is_first; /* this member has the lowest id: it is the one proposer, as a rule */
+	uint16_t all, promising; /* all supporters, and those that promised this member's ballot */
+	uint64_t promised;       /* the highest ballot that a supporter has promised */
+	struct stance leader;    /* the stance of the supporter with the highest ballot */
+	bool is_first; /* this member has the lowest id, so it is normally the only proposer */
 };
 
 static struct supporters supporters_of(const struct member *m)
@@ -98,7 +101,8 @@ static struct supporters supporters_of(const struct member *m)
 	return found;
 }
 
-/* Above its own promise, which is on disk before anything is proposed: none is used twice. */
+/* The new ballot is above this member's own promise, which is on disk before anything is proposed,
+ * so no ballot is used twice. */
 static void begin_ballot(struct step *step, uint64_t promised)
 {
 	struct member *m = step->m;
@@ -131,7 +135,8 @@ static void propose(struct step *step)
 	step_changed(step);
 }
 
-/* It waits for all supporters, not only for a quorum: none whose disk is full is left behind. */
+/* The proposer waits for all supporters, not only for a quorum, so that no voter with a full disk
+ * is left behind. */
 static void lead(struct step *step)
 {
 	const struct member *m = step->m;

@@ -9,6 +9,6 @@
 #include "proto/state/step.h"
 
 void paxos_update(struct step *step);
-/* The voters that are known to have accepted the highest ballot, as a set, and its change. If there
- * are none, *change is untouched. */
+/* Returns the set of voters known to have accepted the highest ballot, and sets *change to that
+ * ballot's change. If there are none, *change is untouched. */
 uint16_t paxos_accepted(const struct member *m, struct change *change);

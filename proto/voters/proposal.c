@@ -11,7 +11,7 @@
 #include "proto/state/voter_set.h"
 #include "proto/voters/membership.h"
 
-/* A vote is given back after so long, unless `drop_voter_after` is shorter. */
+/* A dropped voter gets its vote back after this time, unless `drop_voter_after` is shorter. */
 enum { BACK_MS = 60000 };
 
 struct scene {
@@ -42,7 +42,8 @@ static bool has_proposal(const struct scene *scene)
 	return scene->desired.change.kind != CHANGE_NONE;
 }
 
-/* A member that has just come from the other side of a force may be promised to the owner there. */
+/* Returns whether member `p` would renew the current leases as a voter. A member that has just come
+ * from the other side of a force may have promised its vote to the owner there. */
 static bool would_renew(const struct member *m, uint8_t p)
 {
 	if (voters_include(m, p))
@@ -53,11 +54,11 @@ static bool would_renew(const struct member *m, uint8_t p)
 		if (holder != 0 && holder != own->holder && !voter_is_free(own, m->now))
 			return false;
 	}
-	/* Its votes may be on a page that is still to come. */
+	/* The member's votes may be on a page that is still to come. */
 	return instant_reached(m->now, instant_plus(m->peers[p].link_since, m->timing.heartbeat));
 }
 
-/* Whether those that are there can renew every lease afterwards. */
+/* Returns whether the members that are present could renew every lease with the new `voters`. */
 static bool leaves_majority(const struct scene *scene, const struct voters *voters)
 {
 	const struct member *m = scene->m;
@@ -87,8 +88,9 @@ static void consider_removal(struct scene *scene, uint64_t id)
 	consider(scene, (struct change){.kind = CHANGE_REMOVE, .member = id});
 }
 
-/* Paxos allows no other change before this one. While all members are there, it is finished even if
- * it leaves no majority, or a voter that lost its state meanwhile could never be replaced. */
+/* Finishes an accepted change, since Paxos allows no other change before it. While all members are
+ * present, the change is finished even if it leaves no majority; otherwise a voter that lost its
+ * state meanwhile could never be replaced. */
 static void finish(struct scene *scene, struct change accepted)
 {
 	struct voters voters = scene->m->voters;
@@ -113,8 +115,9 @@ static bool survivors_know_all(const struct scene *scene)
 	       two_node_may_continue(m);
 }
 
-/* Whether only the silence of the passive witness would make a removal unclean. Waiting costs
- * nothing if the survivors are too few to settle without it afterwards (handover.c). */
+/* Returns whether only the silence of the passive witness would make a removal unclean. Waiting
+ * costs nothing if the survivors are too few to settle without the witness afterwards
+ * (handover.c). */
 static bool awaits_store(const struct scene *scene)
 {
 	const struct member *m = scene->m;
@@ -209,7 +212,8 @@ static void drop_silent(struct scene *scene)
 	}
 }
 
-/* A new machine often has a newer file, and is admitted all the same. */
+/* A new machine often has a newer file, so the member that is being added does not count as a
+ * dissenter. */
 uint8_t proposal_dissenter(const struct member *m, struct instant now)
 {
 	const struct change change = m->membership.stance.desired;

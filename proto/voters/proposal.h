@@ -11,14 +11,15 @@
 #include "proto/state/step.h"
 
 struct proposal {
-	struct change change;     /* none, unless this member is a settled voter */
-	enum hindrance hindrance; /* why there is none, if the file has other voters */
+	struct change change; /* the desired change; none unless this member is a settled voter */
+	enum hindrance hindrance; /* why there is no change although the file has other voters */
 	uint8_t who;
 };
 
-/* How long a member has to be reachable before it gets its vote. */
+/* Returns how long a member has to be reachable before it gets its vote. */
 struct span proposal_probation(const struct setup *setup);
-/* `accepted`: as from paxos_accepted. */
+/* Returns the change that this member would agree to. `accepted` comes from paxos_accepted. */
 struct proposal proposal_of(const struct member *m, struct change accepted, struct instant now);
-/* A member that is there, and is not known to have the same voters in its file; NO_MEMBER: none. */
+/* Returns a reachable member that is not known to have the same voters in its file, or
+ * NO_MEMBER. */
 uint8_t proposal_dissenter(const struct member *m, struct instant now);

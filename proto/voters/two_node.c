@@ -41,7 +41,7 @@ static uint8_t partner_of(const struct member *m)
 	return m->setup->self == 0 ? 1 : 0;
 }
 
-/* The process before this one may have renewed leases by its own vote. */
+/* The previous process may have renewed leases by this node's vote alone. */
 void two_node_begin(struct member *m, const struct kept *kept)
 {
 	const bool was_current = kept != NULL && kept->is_current;
@@ -83,8 +83,8 @@ static void log_if_forgotten(struct step *step)
 /* --- the disk */
 
 /* Rule 3 silences a node for as long as its disk takes no write, and its partner cannot start
- * without an answer. So an ordinary write has to succeed before it fences, and again before it
- * continues alone. Safety does not depend on this. */
+ * without an answer. So an ordinary write has to succeed before the node fences, and again before
+ * it continues alone. Safety does not depend on this. */
 static bool disk_works(struct step *step)
 {
 	struct member *m = step->m;
@@ -111,7 +111,7 @@ static void log_if_stuck(struct step *step)
 
 /* --- fencing */
 
-/* A role that is wanted would stay down if this node won. */
+/* Returns whether a wanted role would stay down without the partner's copy of the data. */
 static bool needs_partner(const struct member *m, struct instant now)
 {
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
@@ -122,10 +122,11 @@ static bool needs_partner(const struct member *m, struct instant now)
 }
 
 /*
- * Two that fence at the same time may both end up off. So they take turns of `fence_delay`, counted
- * from their last contact, the first node of the file first; and an agent is started only early in
- * a turn. Roles, fitness and earlier attempts play no part in whose turn it is: the two may see
- * those differently. But the first node lets its first turn pass if it needs its partner's data.
+ * Returns when this node may next fence. Two nodes that fence at the same time may both end up off.
+ * So they take turns of `fence_delay`, counted from their last contact, beginning with the first
+ * node of the file; and an agent is started only early in a turn. Roles, fitness and earlier
+ * attempts play no part in whose turn it is, because the nodes may see those differently. But the
+ * first node lets its first turn pass if it needs its partner's data.
  */
 static struct instant next_turn(const struct member *m, struct instant now)
 {
@@ -140,7 +141,8 @@ static struct instant next_turn(const struct member *m, struct instant now)
 	return into <= early.ns ? now : instant_plus(now, (struct span){round.ns - into});
 }
 
-/* The longer lease of the two. Until the partner is heard, only the stored promise bounds its. */
+/* Returns the longer lease of the two nodes. Until the partner is heard, only the stored longest
+ * promise bounds the partner's lease. */
 static struct span patience_of(const struct member *m)
 {
 	const struct peer *peer = &m->peers[partner_of(m)];
@@ -149,7 +151,8 @@ static struct span patience_of(const struct member *m)
 	return peer->timing.lease.ns > m->timing.lease.ns ? peer->timing.lease : m->timing.lease;
 }
 
-/* After a start or a pause, here or there, the two have time to find each other. */
+/* After a start or a pause of either node, the two get time to find each other before the partner
+ * counts as lost. */
 static bool is_lost(struct step *step)
 {
 	const struct member *m = step->m;
@@ -170,14 +173,15 @@ static void miss(struct step *step)
 		step_log(step, (struct decision){
 				   .kind = DECISION_FENCE_DELAYED, .peer = p, .span = delay});
 	pair->is_missing = true;
-	/* The trial write runs during the delay. Each request has its own. */
+	/* The trial write runs during the fence delay. Each fencing request has its own trial
+	 * write. */
 	pair->is_due = !fencing->asked && step_reached(step, fencing->not_before) &&
 	               disk_works(step) && step_reached(step, turn);
 	if (pair->is_due)
 		pair->trial = 0;
 }
 
-/* --- going on */
+/* --- continuing alone */
 
 /* A page says `leaving` only when its sender has no claim left. */
 static bool has_left(const struct member *m)
@@ -193,8 +197,9 @@ bool two_node_is_taking_over(const struct member *m)
 	return two_node_may_continue(m) && has_left(m) && !m->pair.is_stuck;
 }
 
-/* The partner runs nothing now, and by rules 1 and 3 no later process of it can acquire a role
- * before the generation is stored. So its last reports do not count then (force.c). */
+/* Continues without the partner. The partner runs nothing now, and by rules 1 and 3 no later
+ * process of it can acquire a role before the generation is stored. So the partner's last reports
+ * do not count then (force.c). */
 static void go_on(struct step *step)
 {
 	struct member *m = step->m;

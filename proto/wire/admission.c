@@ -14,17 +14,20 @@
 static_assert(PATHS_MAX <= 8, "admission_recent.seen_on has a bit for each path");
 
 enum {
-	/* Four pages at 500 heartbeats a second, the most that a file allows. */
+	/* The page rate limit of a peer: four pages at 500 heartbeats a second, the most that a
+	 * file allows. */
 	PAGES_PER_S = 2000,
-	/* The burst. More than a hurrying member sends (pace.c), and checked within a fraction of a
-	 * short lease, while other pages wait. */
+	/* The burst of pages: more than a hurrying member sends (pace.c), yet few enough to verify
+	 * within a fraction of a short lease, while other pages wait. */
 	PAGES_AT_ONCE = 500,
-	/* Longer than a working member is silent or takes to restart. */
+	/* How long a peer's last key is the only one tried: longer than a working member is silent
+	 * or takes to restart. */
 	HEARD_MS = 10000,
 	HEARD_HEARTBEATS = 5,
-	/* A peer that is silent for so long may have restarted, and be unable to say so. */
+	/* A peer that is silent for this many heartbeats may have restarted, and be unable to say
+	 * so. */
 	CONFIRMED_HEARTBEATS = 2,
-	/* So many datagrams may arrive from a new source before it has proved itself. */
+	/* This many datagrams may arrive from a new source before it has proved itself. */
 	UNPROVEN_EXPECTED = 32,
 };
 
@@ -67,7 +70,8 @@ static bool is_named(const struct admission *admission, uint8_t member, uint32_t
 	       admission->peers[member].session.from[0].pseudonyms.sender == pseudonym;
 }
 
-/* The source comes first, in case two members have the same pseudonym. */
+/* The member with the source address is tried first, in case two members have the same
+ * pseudonym. */
 static uint8_t sender_of(const struct admission *admission, uint8_t source, uint32_t pseudonym)
 {
 	if (is_named(admission, source, pseudonym))
@@ -113,7 +117,8 @@ static enum refusal open_heartbeat(struct admission_peer *peer, struct message *
 		message->twin = recent->stamps[i];
 		return REFUSAL_NONE;
 	}
-	/* A renewal that was overtaken by a change, or was meant for the previous process. */
+	/* Refuse a renewal that was overtaken by a change, or was meant for the previous
+	 * process. */
 	if (message->reader.signature == NULL &&
 	    (!is_of(&peer->confirmation, &message->reader) || peer->confirmation.missing != 0))
 		return REFUSAL_REPLAY;
@@ -173,7 +178,7 @@ static struct stamp peek_stamp(const struct admission *admission, struct message
 }
 
 /* Returns whether the source is proven, and challenges it if it is new. A heartbeat is longer than
- * a challenge, so a forged source gains nothing by it. */
+ * a challenge, so a forged source address gains no amplification. */
 static bool hear_source(struct admission *admission, struct message *message)
 {
 	const struct roaming_arrival arrival = roaming_arrival_of(&message->arrival);
@@ -189,8 +194,8 @@ static bool hear_source(struct admission *admission, struct message *message)
 	       admission_rival(admission, message->arrival.source, arrival.at) == NULL;
 }
 
-/* `source` is the member that has the source address. The first datagrams after a change of a
- * mapping are no fault, and are not counted. */
+/* Checks the source address, which belongs to the member `source`. The first datagrams after a NAT
+ * mapping changes are no fault, and are not counted. */
 static enum refusal check_source(struct admission *admission, struct message *message,
                                  uint8_t source)
 {
@@ -237,9 +242,10 @@ enum refusal admission_open(struct admission *admission, const uint8_t *datagram
 	message->is_translated = arrival.source != sender;
 	if (check_source(admission, message, arrival.source) != REFUSAL_NONE)
 		return REFUSAL_SOURCE;
-	if (admission->mismatches[sender].reason != REFUSAL_CLUSTER_ID) /* only a page shows that */
+	/* only a page can clear this */
+	if (admission->mismatches[sender].reason != REFUSAL_CLUSTER_ID)
 		admission->mismatches[sender].reason = REFUSAL_NONE;
-	message->id = head.id | 1; /* no empty place among the recent ones has it */
+	message->id = head.id | 1; /* never 0, which marks an unused entry in admission_recent */
 	message->twin = (struct stamp){0};
 	message->reader.next = message->reader.end = 0;
 	if (!is_heartbeat(message))
@@ -286,7 +292,7 @@ size_t admission_seal(const struct admission_peer *peer, const struct statement 
 	                     length, datagram);
 }
 
-/* --- its pages */
+/* --- the pages of a message */
 
 bool admission_has_page(const struct message *message)
 {
@@ -327,7 +333,7 @@ static enum refusal check_page(struct admission *admission, struct message *mess
 	if (wire_decode(body->bytes, body->length, page, error) != CODE_OK)
 		return REFUSAL_MALFORMED;
 	if (page->cluster != admission->cluster || page->sender != peer->id)
-		return malformed(error, "the statement is of another cluster or member");
+		return malformed(error, "the statement names another cluster or member");
 	return REFUSAL_NONE;
 }
 
@@ -374,7 +380,8 @@ static void remember(struct admission *admission, const struct message *message,
 	peer->confirmation.missing &= ~(UINT64_C(1) << index);
 }
 
-/* Otherwise the sender would get the datagrams for an absent member, and report another cluster. */
+/* Takes the sender's endpoint away from other peers. Otherwise the sender would get the datagrams
+ * for an absent member, and report them as from another cluster. */
 static void take_endpoint(struct admission *admission, const struct arrival *arrival)
 {
 	const struct roaming *taken = &admission->peers[arrival->source].paths[arrival->path];
@@ -447,15 +454,15 @@ const char *refusal_advice(enum refusal refusal)
 	    [REFUSAL_JUNK] = "not a datagram of this protocol",
 	    [REFUSAL_VERSION] = "another major version: upgrade the older member",
 	    [REFUSAL_WRONG_CLUSTER] =
-		"the name in [cluster] differs, or the key of this member: compare both files",
+		"the name in [cluster] or the key of this member differs: compare both files",
 	    [REFUSAL_UNKNOWN_MEMBER] = "the sender is not in this configuration",
 	    [REFUSAL_BAD_TAG] =
 		"the sender's key is not in this configuration: compare the keys in both files",
 	    [REFUSAL_SOURCE] =
 		"the source address is not one of the member's: compare `address`; "
 		"across NAT, the answers may be blocked, or two hosts may use the same key",
-	    [REFUSAL_REPLAY] = "a network delays or duplicates them; if it continues, two hosts "
-			       "may use the same key, or traffic is being replayed",
+	    [REFUSAL_REPLAY] = "the network delays or duplicates datagrams; if it continues, two "
+	                       "hosts may use the same key, or traffic is being replayed",
 	    [REFUSAL_TOO_MANY] = "flood from the sender",
 	    [REFUSAL_BAD_SIGNATURE] =
 		"sealed, but not signed by the sender: the key of this member may be stolen",

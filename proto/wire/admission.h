@@ -19,19 +19,20 @@
 #include "proto/wire/statement.h"
 
 enum refusal {
-	REFUSAL_NONE,          /* let in */
-	REFUSAL_TWIN,          /* an admitted page again, on another path; counts for that path */
-	REFUSAL_JUNK,          /* not a datagram of this protocol */
-	REFUSAL_VERSION,       /* another major version */
-	REFUSAL_WRONG_CLUSTER, /* for another cluster, or another key than this member has */
+	REFUSAL_NONE,    /* the datagram is admitted */
+	REFUSAL_TWIN,    /* an admitted page again, on another path; counts for that path */
+	REFUSAL_JUNK,    /* not a datagram of this protocol */
+	REFUSAL_VERSION, /* another major version */
+	/* for another cluster, or for a key that this member does not have */
+	REFUSAL_WRONG_CLUSTER,
 	REFUSAL_UNKNOWN_MEMBER,
-	REFUSAL_BAD_TAG,  /* not sealed with a key that the member has here */
-	REFUSAL_SOURCE,   /* a member, but from neither its address nor a proven source */
-	REFUSAL_REPLAY,   /* not newer than what was heard */
+	REFUSAL_BAD_TAG,  /* not sealed with a key that the local file lists for the sender */
+	REFUSAL_SOURCE,   /* from a member, but from neither its address nor a proven source */
+	REFUSAL_REPLAY,   /* not newer than the pages already heard */
 	REFUSAL_TOO_MANY, /* over the member's limit of pages or queries */
 	REFUSAL_BAD_SIGNATURE,
-	REFUSAL_MALFORMED,  /* from the member, but not understood */
-	REFUSAL_CLUSTER_ID, /* from the member, which belongs to a cluster with another id */
+	REFUSAL_MALFORMED,  /* from a member, but not understood */
+	REFUSAL_CLUSTER_ID, /* from a member that belongs to a cluster with another id */
 };
 enum { REFUSALS = REFUSAL_CLUSTER_ID + 1 };
 
@@ -39,55 +40,61 @@ enum { REFUSALS = REFUSAL_CLUSTER_ID + 1 };
 struct admission_recent {
 	uint8_t next;
 	uint64_t ids[LOSS_WINDOW];
-	struct stamp stamps[LOSS_WINDOW]; /* of the first page of each */
-	uint8_t seen_on[LOSS_WINDOW];     /* bit per path */
+	struct stamp stamps[LOSS_WINDOW]; /* the stamp of each datagram's first page */
+	uint8_t seen_on[LOSS_WINDOW];     /* for each datagram, a bit for each path it came on */
 };
 
 struct admission_peer {
 	uint64_t id;
 	struct session session;
 	struct confirmation confirmation;
-	struct instant pages_full_at; /* see rate_limit.h */
-	uint64_t refused[REFUSALS];   /* by sender or, until that is proven, by source address */
+	struct instant pages_full_at; /* the rate limit on the peer's pages; see rate_limit.h */
+	/* refusals, counted by sender or, until that is proven, by source address */
+	uint64_t refused[REFUSALS];
 	struct admission_recent recent;
-	struct span heartbeat; /* as its newest page declares */
-	bool roams;            /* a NAT may lie in between, so other sources may prove themselves */
-	uint8_t unproven; /* datagrams from such sources since one was last admitted; clamped */
+	struct span heartbeat; /* the heartbeat interval that the peer's newest page declares */
+	/* a NAT may lie before the peer, so other source addresses may prove themselves */
+	bool roams;
+	/* datagrams from unproven sources since a new source was last admitted; clamped */
+	uint8_t unproven;
 	struct roaming paths[PATHS_MAX];
 };
 
 /* A sealed challenge or response (roaming.h), which goes back to the source of a datagram. */
 struct admission_reply {
-	size_t length; /* 0: there is none */
+	size_t length; /* 0 if there is no reply to send */
 	uint8_t path;
 	struct udp_endpoint to;
 	uint8_t datagram[DATAGRAM_BYTES];
 };
 
-/* The last envelope from the address of a member, if it did not open. Anyone can cause one. */
+/* The last envelope from a member's address, if it could not be opened. Anyone can cause such a
+ * mismatch. */
 struct admission_mismatch {
 	enum refusal reason;
 	struct instant until;
 };
 
-/* Large, but a small cluster touches little of it. */
+/* The state of admission. It is large, but a small cluster touches little of it. */
 struct admission {
 	uint64_t cluster, pseudonym;
 	uint64_t
-	    cluster_id; /* the caller sets this to member_cluster_id before it asks for pages */
+	    cluster_id; /* The caller sets this to member_cluster_id before it asks for pages. */
 	uint8_t member_count;
-	struct symmetric_key challenge_secret; /* random */
-	struct admission_reply reply; /* to the last datagram; the caller sends and clears it */
+	struct symmetric_key challenge_secret; /* a random key for roaming challenges */
+	/* the reply to the last datagram; the caller sends and clears it */
+	struct admission_reply reply;
 	uint64_t refused_strangers[REFUSALS];
 	struct admission_mismatch mismatches[MEMBERS_MAX];
-	struct clone_evidence clones[MEMBERS_MAX]; /* only reported, like the mismatches */
+	struct clone_evidence clones[MEMBERS_MAX]; /* only reported; no vote depends on it */
 	struct admission_peer peers[MEMBERS_MAX];
-	struct page_body held[STATEMENT_PAGES_MAX][MEMBERS_MAX]; /* statements, all verified */
+	/* the peers' verified statements */
+	struct page_body held[STATEMENT_PAGES_MAX][MEMBERS_MAX];
 };
 
 /* Where a datagram came from. */
 struct arrival {
-	uint8_t source; /* member that has the source address; NO_MEMBER: none */
+	uint8_t source; /* the member that has the source address, or NO_MEMBER */
 	uint8_t path;   /* the receiving socket's index */
 	struct instant at;
 	struct udp_endpoint from;
@@ -96,15 +103,16 @@ struct arrival {
 /* An authentic message of the member arrival.source. */
 struct message {
 	struct arrival arrival;
-	uint8_t key;        /* which of that member's */
-	bool is_translated; /* The source is none of that member's addresses. */
+	uint8_t key;        /* which of the sender's keys opened the message */
+	bool is_translated; /* The source is none of the sender's addresses. */
 	uint64_t id;
 	size_t length;
-	uint8_t bytes[MESSAGE_BYTES]; /* the first is an enum message_kind, or of a later version */
-	/* Of a heartbeat: */
+	/* the first byte is an enum message_kind, or a kind of a later version */
+	uint8_t bytes[MESSAGE_BYTES];
+	/* The remaining fields apply only to a heartbeat. */
 	struct statement_reader reader;
-	struct stamp twin;     /* of the next page, if this is a twin; else zero */
-	struct page_body body; /* of the page that was admitted last */
+	struct stamp twin;     /* the stamp of the next page if the message is a twin, else zero */
+	struct page_body body; /* the body of the page that was admitted last */
 };
 
 /* Opens the envelope. Only REFUSAL_NONE sets *message, whose arrival.source is then the sender. Any
@@ -115,14 +123,15 @@ enum refusal admission_open(struct admission *admission, const uint8_t *datagram
 /* Whether pages are left for admission_next_page. A query or a reply has none. */
 bool admission_has_page(const struct message *message);
 
-/* `heard[i]` is what was accepted from member i. REFUSAL_NONE sets *page, and REFUSAL_TWIN its
- * stamp; any other result ends the message. `error` may be NULL; it explains REFUSAL_MALFORMED. */
+/* Admits the next page of a message. `heard[i]` has the pages accepted from member i. REFUSAL_NONE
+ * sets *page, and REFUSAL_TWIN only its stamp; any other result ends the message. `error` may be
+ * NULL; it explains REFUSAL_MALFORMED. */
 enum refusal admission_next_page(struct admission *admission, struct message *message,
                                  const struct replay_window heard[MEMBERS_MAX],
                                  struct heartbeat *page, struct error *error);
 
-/* Writes datagram number `index`, from 0, of the last heartbeat for a peer. Returns its length; 0:
- * there are no more. */
+/* Writes datagram number `index`, from 0, of the last heartbeat for a peer. Returns its length, or
+ * 0 if there are no more. */
 size_t admission_seal(const struct admission_peer *peer, const struct statement *statement,
                       uint8_t index, struct instant now, uint8_t datagram[DATAGRAM_BYTES]);
 
@@ -130,21 +139,23 @@ size_t admission_seal(const struct admission_peer *peer, const struct statement 
 void admission_keep_endpoints(struct admission *admission, const struct admission *before,
                               struct instant now);
 
-/* Where a second machine answers as this member (roaming.h); NULL: nowhere. Meanwhile the member is
- * admitted only from its configured addresses. */
+/* Returns where a second machine answers as `member` (roaming.h), or NULL. While there is such a
+ * rival, the member is admitted only from its configured addresses. */
 const struct udp_endpoint *admission_rival(const struct admission *admission, uint8_t member,
                                            struct instant now);
 
 /* Counts a refusal made elsewhere, for a member or, with NO_MEMBER, for strangers. */
 void admission_count(struct admission *admission, uint8_t member, enum refusal refusal);
 
-/* Why recent envelopes of the member were refused; REFUSAL_NONE: the last one was not, or is old.
- * Only for explanations. */
+/* Returns why recent envelopes of the member were refused, or REFUSAL_NONE if the last envelope was
+ * not refused or is old. The result is only for explanations. */
 enum refusal admission_mismatch(const struct admission *admission, uint8_t member,
                                 struct instant now);
 
-/* "bad-signature" and so on, as in failoverd-protocol(7); never NULL. */
+/* Returns the name of a refusal as in failoverd-protocol(7), such as "bad-signature"; never
+ * NULL. */
 const char *refusal_word(enum refusal refusal);
 
-/* The likely cause, and what to do; NULL for REFUSAL_NONE and REFUSAL_TWIN. */
+/* Returns the likely cause of a refusal and what to do, or NULL for REFUSAL_NONE and
+ * REFUSAL_TWIN. */
 const char *refusal_advice(enum refusal refusal);

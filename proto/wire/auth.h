@@ -12,7 +12,7 @@
 enum {
 	SEAL_PUBLIC_BYTES = 32,
 	SEAL_SECRET_BYTES = 64, /* libsodium's form: seed and public key */
-	SEAL_KEYS_MAX = 2,      /* public keys of one member during rotation */
+	SEAL_KEYS_MAX = 2,      /* the most public keys of one member, during a key rotation */
 	AUTH_KEY_BYTES = 32,
 	AUTH_SIGNATURE_BYTES = 64,
 	AUTH_NONCE_BYTES = 24,
@@ -33,13 +33,15 @@ struct symmetric_key {
 
 struct public_key auth_public_key(const struct secret_key *secret);
 
-/* The keyed hash of `purpose` with its terminator, followed by `bytes`; and its first 8 bytes. */
+/* auth_hash returns the keyed hash of `purpose` with its terminator, followed by `bytes`.
+ * auth_short_hash returns the first 8 bytes of that hash. */
 struct symmetric_key auth_hash(const uint8_t key[AUTH_KEY_BYTES], const char *purpose,
                                const void *bytes, size_t length);
 uint64_t auth_short_hash(const uint8_t key[AUTH_KEY_BYTES], const char *purpose, const void *bytes,
                          size_t length);
 
-/* What only the holders of the two keys can compute. `other` must be a valid point. */
+/* Returns a key that only the holders of the two key pairs can compute. `other` must be a valid
+ * point. */
 struct symmetric_key auth_shared_key(const struct secret_key *secret,
                                      const struct public_key *other, const char *cluster_name);
 
@@ -49,9 +51,11 @@ bool auth_verify(const uint8_t *bytes, size_t length, const struct public_key *k
                  const uint8_t signature[AUTH_SIGNATURE_BYTES]);
 
 /* Encrypts `datagram` from `head` to `length` in place, and appends a tag that also covers the
- * head. The head must end with a nonce that this key has for no other text. Returns the length. */
+ * head. The head must end with a nonce that this key uses for no other text. Returns the new
+ * length. */
 size_t auth_encrypt(uint8_t *datagram, size_t head, size_t length, const struct symmetric_key *key);
-/* The reverse; `length` includes the tag. False if the key is wrong or a byte was changed. */
+/* Reverses auth_encrypt; `length` includes the tag. Returns false if the key is wrong or a byte was
+ * changed. */
 bool auth_decrypt(const uint8_t *datagram, size_t head, size_t length,
                   const struct symmetric_key *key, uint8_t *plain);
 

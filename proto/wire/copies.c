@@ -21,11 +21,12 @@ const char *copy_word(enum copy_state state)
 	return words[state];
 }
 
-/* The first byte has the state, and `rewindable` above it. */
+/* The first byte of a copy report has the state, and `rewindable` in the bits above it. */
 enum { STATE_BITS = 4, STATE_MASK = (1 << STATE_BITS) - 1 };
 static_assert(COPY_STATES <= 1 << STATE_BITS && STATE_BITS + COPIES_MAX - 1 <= 8, "both fit");
 
-/* The byte after the state: four bits, the number of replicas in the next three, and one more. */
+/* The second byte of a copy report: four flags, three bits for the number of replicas, and one more
+ * flag. */
 enum {
 	BIT_ASYNC = 1 << 0,
 	BIT_ROLLED_BACK = 1 << 1,

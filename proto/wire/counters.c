@@ -24,13 +24,14 @@ static uint64_t pack_number(struct codec *codec, uint64_t value, unsigned bits)
 	return value;
 }
 
-/* The statement has the upper bits. */
+/* Packs the low bits of a sequence number; the page's statement has the upper bits. */
 static uint64_t pack_seq(struct codec *codec, uint64_t seq)
 {
 	return seq | pack_fixed(codec, seq, WIRE_SEQ_LOW_BITS / 8);
 }
 
-/* From `most` on, a value is read as UINT32_MAX, which means unknown. */
+/* Packs a value that is clamped to `most`. A clamped value is read as UINT32_MAX, which means
+ * unknown. */
 static uint32_t pack_clamped(struct codec *codec, uint32_t value, uint32_t most, size_t width)
 {
 	value = (uint32_t)pack_fixed(codec, value < most ? value : most, width);
@@ -65,8 +66,8 @@ static struct echo pack_echo(struct codec *codec, struct echo echo)
 	return echo;
 }
 
-/* A writer that only counts gets the most that they can take. Otherwise the roles would shift
- * between the pages, and change their statements. */
+/* A writer that only counts bytes is charged the counters' largest size. Otherwise the roles would
+ * shift between the pages, and change the pages' statements. */
 void wire_put_counters(struct writer *writer, const struct heartbeat *page)
 {
 	uint8_t bytes[WIRE_COUNTERS_BYTES + MEMBERS_MAX * WIRE_ECHO_BYTES];
@@ -98,7 +99,7 @@ enum code wire_get_counters(struct reader *reader, struct heartbeat *page, struc
 	const uint64_t us = pack_fixed(&codec, 0, CLOCK_BYTES);
 	page->has_clock = us != NO_CLOCK;
 	if (page->has_clock && us > (uint64_t)CLOCK_MAX_NS / 1000)
-		return error_set(error, CODE_INVALID, "counters: a clock that no host reaches");
+		return error_set(error, CODE_INVALID, "counters: the clock is out of range");
 	page->clock.ns = page->has_clock ? (int64_t)us * 1000 : 0;
 	page->disarm.left_ms = (uint32_t)pack_number(&codec, 0, 32);
 	for (uint8_t i = 0; i < page->echo_count; i++)

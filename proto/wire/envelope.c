@@ -14,7 +14,7 @@
 
 #include "proto/base/bytes.h"
 
-/* The cipher takes the eight bytes before these as the start of its nonce. */
+/* The cipher's nonce is these 16 bytes, preceded by the eight bytes before them in the envelope. */
 enum { NONCE_BYTES = 16 };
 
 uint64_t envelope_pseudonym(const struct public_key *receiver, const char *name)
@@ -22,7 +22,7 @@ uint64_t envelope_pseudonym(const struct public_key *receiver, const char *name)
 	return auth_short_hash(receiver->bytes, "failoverd pseudonym", name, strlen(name));
 }
 
-/* The public keys in this order give each direction keys of its own. */
+/* Hashing the public keys in the order of `ends` gives each direction its own keys. */
 static struct channel channel_of(const struct symmetric_key *shared, const char *cluster,
                                  const char *sender, const struct public_key ends[2])
 {

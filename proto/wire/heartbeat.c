@@ -19,7 +19,8 @@ bool record_newer(const struct record *a, const struct record *than)
 
 static enum code check_timing(struct timing timing, struct error *error)
 {
-	/* No file may ask for more, and a vote is promised for as long as both. */
+	/* No file may set a longer lease or release, and a vote is promised for as long as both
+	 * together. */
 	const int64_t longest = span_ms(TIMING_MAX_MS).ns;
 
 	if (timing.heartbeat.ns <= 0 || timing.heartbeat.ns > timing.lease.ns)
@@ -36,8 +37,8 @@ static enum code check_timing(struct timing timing, struct error *error)
 	return CODE_OK;
 }
 
-/* An unreachable incarnation would be echoed by all who heard it, on pages that everyone
- * refuses. */
+/* An incarnation beyond the limit would be echoed by every member that heard it, on pages that all
+ * members refuse. */
 static bool is_incarnation(uint32_t incarnation)
 {
 	return incarnation > 0 && incarnation <= INCARNATION_MAX;
@@ -430,7 +431,7 @@ const char *verdict_word(enum verdict verdict)
 	return words[verdict];
 }
 
-/* The fields before and after the role reports. */
+/* The parts of a page before and after its role reports. */
 
 enum {
 	BEFORE = offsetof(struct heartbeat, roles),

@@ -23,21 +23,22 @@ enum { CLAIM_STATES = CLAIM_RELEASING + 1 };
 
 /* Why a node cannot own a role now; the first that applies. */
 enum unfit {
-	UNFIT_NOT,      /* it is fit */
-	UNFIT_UNLISTED, /* not in the role's nodes, or the role is unknown here */
-	UNFIT_LEAVING,  /* shutting down */
+	UNFIT_NOT,      /* the node is fit */
+	UNFIT_UNLISTED, /* the node is not in the role's nodes, or does not know the role */
+	UNFIT_LEAVING,  /* the node is shutting down */
 	UNFIT_PAUSED,   /* an operator paused the node */
 	UNFIT_RESOURCE, /* a resource cannot run here, such as an interface without carrier */
-	UNFIT_FAILED,   /* the role failed here; it may try again after a back-off */
-	/* Another role forbids it; see constraint.h. */
+	UNFIT_FAILED,   /* the role failed on the node, which may try again after a back-off */
+	/* Another role keeps this role off the node; see constraint.h. */
 	UNFIT_CONSTRAINT,
-	UNFIT_FOLLOW,  /* fit, but the system that it follows is active elsewhere */
-	UNFIT_YIELDS,  /* it takes over only if no other node can; see readiness_yields */
-	UNFIT_STALE,   /* its copy of the data is not in sync, or does not run */
-	UNFIT_LEASE,   /* its lease is too short for these voters; sent as UNFIT_FAILED */
-	UNFIT_NETWORK, /* unheard on the network of the role; sent as UNFIT_RESOURCE */
-	UNFIT_MUTE,    /* it may not vote yet; not in role reports */
-	/* Not in role reports either; see readiness_unfit. */
+	/* the node is fit, but the system that the role follows is active elsewhere */
+	UNFIT_FOLLOW,
+	UNFIT_YIELDS,  /* the node takes over only if no other node can; see readiness_yields */
+	UNFIT_STALE,   /* the node's copy of the data is not in sync, or does not run */
+	UNFIT_LEASE,   /* the node's lease is too short for these voters; sent as UNFIT_FAILED */
+	UNFIT_NETWORK, /* the node is not heard on the role's network; sent as UNFIT_RESOURCE */
+	UNFIT_MUTE,    /* the node may not vote yet; never sent in role reports */
+	/* The next two reasons are never sent in role reports; see readiness_unfit. */
 	UNFIT_DISK,
 	UNFIT_QUORUM,
 	UNFIT_CHECKING, /* a `standby` command has not answered yet */
@@ -63,8 +64,8 @@ enum wanted { WANTED_STARTED, WANTED_STOPPED };
  * writes it; the greater (epoch, counter, in_sync.version) replaces the smaller whole, nothing is
  * merged. All zero is the record of a new role. */
 struct record {
-	uint64_t epoch;   /* of the owner that wrote or confirmed it */
-	uint32_t counter; /* decisions so far; a new owner confirms the last without counting */
+	uint64_t epoch;   /* the epoch of the owner that wrote or confirmed the record */
+	uint32_t counter; /* counts the decisions; a new owner confirms the last without counting */
 	enum wanted wanted;
 	struct in_sync_set in_sync;
 };
@@ -79,9 +80,9 @@ enum request_kind {
 	REQUEST_RESUME,
 	REQUEST_CLEAR,
 	REQUEST_RESTART,
-	REQUEST_RELOAD,   /* of one resource: it rereads its own files */
-	REQUEST_SEED,     /* the copy of the target becomes the first of the role's data */
-	REQUEST_RESEED,   /* the same in place of an in-sync set: writes may be lost */
+	REQUEST_RELOAD,   /* one resource rereads its own configuration files */
+	REQUEST_SEED,     /* the target's copy becomes the first copy of the role's data */
+	REQUEST_RESEED,   /* a seed that replaces an existing in-sync set, so writes may be lost */
 	REQUEST_MAINTAIN, /* begins or ends the maintenance of a role or one of its resources */
 	REQUEST_RELOAD_COPY,
 	REQUEST_RESTART_COPY,
@@ -97,25 +98,28 @@ static inline bool request_is_seed(enum request_kind kind)
 
 /* What a move is for. */
 enum move_purpose {
-	MOVE_PLACES,  /* an operator chooses the node, and no failback undoes that */
+	MOVE_PLACES,  /* an operator chooses the node, and no failback undoes the move */
 	MOVE_RETURNS, /* a procedure puts the role back where the scheduler had placed it */
-	MOVE_VACATES, /* it leaves a paused node, even if no other node can take it */
+	MOVE_VACATES, /* the role leaves a paused node, even if no other node can take it */
 };
 enum { MOVE_PURPOSES = MOVE_VACATES + 1 };
 
-/* Whether the target carries it out on its copy of replicated data; see policy/copy_command.c. */
+/* Returns whether the target carries the request out on its copy of replicated data; see
+ * policy/copy_command.c. */
 static inline bool request_is_for_copy(enum request_kind kind)
 {
 	return kind >= REQUEST_RELOAD_COPY && kind <= REQUEST_REBUILD_COPY;
 }
 
-/* Whether the owner's resources carry it out, and the answer waits for them; see restart.c. */
+/* Returns whether the owner's resources carry the request out, and the answer waits for them; see
+ * restart.c. */
 static inline bool request_is_restart(enum request_kind kind)
 {
 	return kind == REQUEST_RESTART || kind == REQUEST_RELOAD;
 }
 
-/* Whether it is meant for the resources on the present owner, and for no later owner or daemon. */
+/* Returns whether the request is meant for the resources on the present owner, and not for a later
+ * owner or daemon. */
 static inline bool request_is_for_resources(enum request_kind kind)
 {
 	return request_is_restart(kind) || kind == REQUEST_MAINTAIN;
@@ -125,10 +129,12 @@ static inline bool request_is_for_resources(enum request_kind kind)
 struct request {
 	uint64_t id; /* unique for its sender, even across restarts; 0: none */
 	enum request_kind kind;
-	enum move_purpose purpose; /* MOVE_PLACES for every other kind */
-	uint64_t role;             /* 0 for pause and resume */
-	/* Member id; 0 for move: the best other node. For restart and reload the name_id of a
-	 * resource; 0: the whole role. For a maintenance see maintenance_target. */
+	/* the purpose of a move; MOVE_PLACES for every other kind of request */
+	enum move_purpose purpose;
+	uint64_t role; /* the role's id; 0 for pause and resume */
+	/* The target's member id; for a move, 0 means the best other node. For restart and reload,
+	 * the name_id of a resource, or 0 for the whole role. For a maintenance see
+	 * maintenance_target. */
 	uint64_t target;
 	/* The state that the command was given in, so that it is not applied twice or after a later
 	 * change: for move the owner's epoch, for stop and start the role's record.counter, for
@@ -140,29 +146,30 @@ struct request {
 };
 
 enum verdict {
-	VERDICT_ACCEPTED,    /* move: the owner has begun; else: done and stored by a majority */
-	VERDICT_ALREADY,     /* it is as asked for already */
+	/* the owner has begun a move; any other request is done and stored by a majority */
+	VERDICT_ACCEPTED,
+	VERDICT_ALREADY,     /* the requested state already holds */
 	VERDICT_UNLISTED,    /* the target is not among the role's nodes */
 	VERDICT_PAUSED,      /* the target is paused */
 	VERDICT_UNREACHABLE, /* the target is not heard by the owner */
-	VERDICT_UNFIT,       /* the target says it cannot own the role; `detail`: its enum unfit */
+	VERDICT_UNFIT,       /* the target cannot own the role; `detail` has its enum unfit */
 	VERDICT_MISMATCH,    /* the target has another definition of the role */
 	VERDICT_NO_TARGET,   /* no other node could take the role now */
 	VERDICT_BUSY,        /* another request for the role is under way */
 	VERDICT_SUPERSEDED,  /* another owner or command came in between */
 	VERDICT_STOPPED,     /* the role is stopped by an operator; start it first */
-	VERDICT_NO_OWNER,    /* move: the role has no owner */
+	VERDICT_NO_OWNER,    /* the role has no owner to move it from */
 	VERDICT_TIMEOUT,     /* no answer in time; set by the requester */
 	VERDICT_TABLE_FULL,  /* too many requests at once, on either side */
-	VERDICT_HELD,        /* the role is held without a majority, which would have to store it */
-	/* Of restart and reload: */
-	VERDICT_FAILED,      /* it was carried out, without success */
+	VERDICT_HELD, /* the role is held without a majority, so the command cannot be stored */
+	/* The next three verdicts answer restart and reload. */
+	VERDICT_FAILED,      /* the restart or reload was carried out, and failed */
 	VERDICT_NOT_UP,      /* the role or the resource is not up on the owner */
-	VERDICT_UNSUPPORTED, /* this resource cannot do that */
-	/* Of seed; `target` is the node that is meant: */
-	VERDICT_DATA_UNSEEN, /* nobody knows what data it has */
-	VERDICT_DATA_EXISTS, /* it has data that was seeded before */
-	/* Of the restart and the rebuild of a copy: */
+	VERDICT_UNSUPPORTED, /* the resource does not support the restart or reload */
+	/* The next two verdicts answer seed; `target` is the node that they refer to. */
+	VERDICT_DATA_UNSEEN, /* it is unknown what data the node has */
+	VERDICT_DATA_EXISTS, /* the node has data that was seeded before */
+	/* The next two verdicts answer the restart or rebuild of a copy. */
 	VERDICT_PRIMARY,     /* the target runs the role */
 	VERDICT_MAINTENANCE, /* the role is in maintenance, so replicas are left alone */
 };
@@ -170,18 +177,21 @@ enum { VERDICTS = VERDICT_MAINTENANCE + 1 };
 
 struct answer {
 	uint64_t requester; /* member id */
-	uint64_t request;   /* its request.id */
+	uint64_t request;   /* the id of the request that is answered */
 	enum verdict verdict;
 	uint8_t detail;
-	uint64_t target; /* move: the node chosen or refused; restart, reload: the owner; else 0 */
+	/* the node that a move chose or refused; the owner for restart and reload; else 0 */
+	uint64_t target;
 };
 
 /* What was heard on one path from the peer of the enclosing echo. */
 struct path_echo {
-	uint32_t seq_behind; /* echo.stamp.seq minus the newest seq heard on this path; over the
-	                        wire UINT32_MAX from 255 on */
-	uint32_t age_us;     /* since that arrived; UINT32_MAX: nothing heard yet, and over the
-	                        wire also from 16.7 s on */
+	/* echo.stamp.seq minus the newest seq heard on this path. Values from 255 up arrive as
+	 * UINT32_MAX. */
+	uint32_t seq_behind;
+	/* The time since the newest page arrived on this path. UINT32_MAX means that nothing was
+	 * heard yet; values from 16.7 s up also arrive as UINT32_MAX. */
+	uint32_t age_us;
 	uint8_t loss_percent;
 };
 
@@ -202,62 +212,68 @@ struct role_report {
 	 * report. */
 	uint8_t number;
 
-	/* The sender as claimant. */
-	bool is_candidate; /* the sender lists itself for the role; the rest of the group counts */
+	/* The next fields describe the sender's claim. */
+	/* the sender lists itself for the role; only then are the claim fields valid */
+	bool is_candidate;
 	enum claim_state claim;
-	uint64_t claim_epoch; /* the last used; kept after `none` for people to read */
+	/* the last epoch that the sender used; kept after `none` for display */
+	uint64_t claim_epoch;
 	enum unfit unfit;
 	enum role_phase phase;
-	uint8_t failures;    /* recent failures of the role here, clamped */
-	uint16_t penalty;    /* of its ranking probes that fail, or PENALTY_UNKNOWN */
-	uint32_t definition; /* as setup_role.definition */
-	uint64_t successor;  /* with CLAIM_NONE after a move: who should seek now; else 0 */
-	bool fences;         /* its claim binds a vote until it frees it, or was switched off */
-	bool may_run;        /* releasing, and nothing proved in time that its resources are down */
-	bool expired;        /* releasing, and it counts no further vote: see retract.c */
-	bool gated;          /* its claim needs no time for a release: see gated.c */
-	bool placed;         /* an operator chose the node: no failback undoes it */
-	bool in_maintenance; /* holding, and the role or one of its resources is */
-	uint32_t maintenance_s; /* left of that of the whole role, rounded up; 0: there is none */
-	/* Why it could not take over if the owner failed; READINESS_LIMIT at most. */
+	uint8_t failures;    /* recent failures of the role on the sender, clamped */
+	uint16_t penalty;    /* the weight of the sender's failing probes, or PENALTY_UNKNOWN */
+	uint32_t definition; /* the sender's digest of the role; see setup_role.definition */
+	/* with CLAIM_NONE after a move, the node that should seek now; else 0 */
+	uint64_t successor;
+	bool fences; /* the claim binds a vote until the sender frees it, or is switched off */
+	/* the sender is releasing, and did not prove in time that its resources are down */
+	bool may_run;
+	bool expired; /* the sender is releasing, and counts no further vote; see retract.c */
+	bool gated;   /* the claim needs no time for a release; see gated.c */
+	bool placed;  /* an operator chose the node, and no failback undoes that */
+	bool in_maintenance; /* the sender holds the role, and it or a resource is in maintenance */
+	/* the time left of the whole role's maintenance, rounded up, or 0 */
+	uint32_t maintenance_s;
+	/* Why the sender could not take over if the owner failed; READINESS_LIMIT at most. */
 	enum readiness readiness;
 	struct copy_report copy;
 
-	/* The sender as voter. */
-	uint64_t holder;  /* who has its vote; 0: it is free */
-	uint64_t granted; /* epoch of that grant */
-	struct stamp by;  /* the holder's page that last granted or renewed it */
-	bool endless;     /* it does not end by time */
+	/* The next fields describe the sender's vote. */
+	uint64_t holder;  /* the member that has the sender's vote; 0 if the vote is free */
+	uint64_t granted; /* the epoch of the grant to `holder` */
+	struct stamp by;  /* the holder's page that last granted or renewed the vote */
+	bool endless;     /* the promise does not expire */
 	uint64_t top;     /* highest epoch ever granted or seen claimed */
 
 	struct record record; /* as stored on the sender's disk */
 
-	/* What its claim covers; empty if not reported. */
+	/* The resources that the sender's claim covers; empty if not reported. */
 	struct identities identities;
 };
 
 struct heartbeat {
-	uint8_t minor;    /* version of the datagrams that the sender speaks */
-	uint64_t cluster; /* the hash of its name */
-	uint64_t
-	    cluster_id; /* drawn at its founding; CLUSTER_ID_NONE: the sender has joined none */
+	uint8_t minor;    /* the minor protocol version that the sender speaks */
+	uint64_t cluster; /* the hash of the cluster's name */
+	/* The id drawn at the cluster's founding; CLUSTER_ID_NONE if the sender has joined no
+	 * cluster. */
+	uint64_t cluster_id;
 	uint64_t sender;
 	struct stamp stamp;
-	struct timing timing; /* declared: what the sender's claims count on */
+	struct timing timing; /* the declared timing, on which the sender's claims rely */
 	/* The longest promise that the sender may have made. A member that has lost its own state
-	 * abstains for the longest that it hears of. */
+	 * abstains for the longest promise that it hears of. */
 	struct span longest_promise;
-	uint64_t voters; /* generation_digest of the set the sender counts with */
+	uint64_t voters; /* generation_digest of the sender's set of voters */
 	uint64_t config; /* setup.config_digest */
 	bool paused;
 	uint32_t pause_counter; /* how often the sender was paused or resumed */
-	bool relearning;        /* it has no state, or not the one that it is a voter with */
+	bool relearning; /* the sender has no state, or not the state with which it is a voter */
 	uint32_t state_id;
-	bool abstaining; /* grants nothing new until the longest promise it may have made ends */
-	bool leaving;    /* shutting down: do not expect more */
-	bool stray;      /* its host runs a resource of a role to which it has no claim */
-	/* It does not know yet which epochs up to this one it used before its host restarted; 0 if
-	 * it knows. */
+	bool abstaining; /* the sender grants nothing new until its longest possible promise ends */
+	bool leaving;    /* the sender is shutting down, so no more pages are expected */
+	bool stray;      /* the sender's host runs a resource of a role to which it has no claim */
+	/* The sender does not yet know which epochs up to this one it used before its host
+	 * restarted; 0 if it knows. */
 	uint64_t unsure_epoch;
 	struct readiness_report readiness;
 
@@ -289,17 +305,18 @@ struct heartbeat {
 	uint8_t released_count;
 	struct released released[RELEASED_MAX];
 
-	/* A selection: a page says nothing about the other resources. */
+	/* Reports on some of the sender's resources; a page says nothing about the others. */
 	uint8_t resource_count;
 	struct resource_report resources[RESOURCES_PER_PAGE];
 
-	/* For people, and for what a node says of its own fitness: no rule reads them. */
+	/* These reports are for display, and for a node's judgment of its own fitness. No protocol
+	 * rule reads them. */
 	struct host_report host;
 	struct fault_report faults;
 	uint8_t match_count;
 	struct match_report matches[MATCHES_PER_PAGE];
 
-	bool has_generation; /* some page of this heartbeat has that section */
+	bool has_generation; /* some page of this heartbeat has a generation section */
 	struct generation_report generation;
 };
 
@@ -308,7 +325,7 @@ struct heartbeat {
  * the field. */
 enum code heartbeat_check(const struct heartbeat *heartbeat, struct error *error);
 
-/* Words for people, logs and JSON; never NULL. */
+/* These return the names of enum values for display, logs and JSON; never NULL. */
 const char *claim_word(enum claim_state state);
 const char *unfit_word(enum unfit unfit);
 const char *phase_word(enum role_phase phase);
@@ -317,9 +334,9 @@ const char *wanted_word(enum wanted wanted);
 const char *request_word(enum request_kind kind);
 const char *verdict_word(enum verdict verdict);
 
-/* Three quarters of a page are room for role reports, and most pages have one or two. These clear
- * or copy only the reports in use, for speed. */
+/* Three quarters of a page are room for role reports, and most pages have one or two. For speed,
+ * heartbeat_clear and heartbeat_copy touch only the reports in use. */
 
-/* After clearing, write every field of a report that you add. */
+/* After heartbeat_clear, the caller must write every field of each role report that it adds. */
 void heartbeat_clear(struct heartbeat *page);
 void heartbeat_copy(struct heartbeat *to, const struct heartbeat *from);

@@ -116,7 +116,7 @@ bool join_reply_matches(const struct join_token *token, const uint8_t hello[JOIN
 	return sodium_memcmp(proof, reply + PROOF_AT, sizeof proof) == 0;
 }
 
-/* Two pronounceable words of 16 bits each. */
+/* Makes the two pronounceable confirmation words, of 16 bits each. */
 static void make_words(const uint8_t bytes[4], char words[JOIN_WORDS_BYTES])
 {
 	static const char consonants[] = "bdfghjklmnprstvz", vowels[] = "aiou";

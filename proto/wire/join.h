@@ -30,27 +30,28 @@
 #include "proto/wire/auth.h"
 
 enum {
-	/* Long enough to walk to the other machines, too short for a token to be found later. */
+	/* How long a join token is valid: long enough to walk to the other machines, too short for
+	 * a token to be found later. */
 	JOIN_MINUTES = 15,
 	JOIN_TOKEN_BYTES = 16,
 	JOIN_TOKEN_TEXT_BYTES = 2 * JOIN_TOKEN_BYTES + 1,
 	JOIN_KEY_BYTES = 32,
-	JOIN_HELLO_BYTES = 8 + 2 * JOIN_KEY_BYTES, /* of a reply, too */
+	JOIN_HELLO_BYTES = 8 + 2 * JOIN_KEY_BYTES, /* a reply has the same size */
 	JOIN_WORDS_BYTES = 12,
 	/* The overhead of a sealed message. */
 	JOIN_HEAD_BYTES = AUTH_NONCE_BYTES + 1,
 	JOIN_SEALED_BYTES = JOIN_HEAD_BYTES + AUTH_TAG_BYTES,
-	JOIN_ADDRESS_BYTES = 17, /* 1 family, 16 as in struct address */
+	JOIN_ADDRESS_BYTES = 17, /* one byte for the family, 16 as in struct address */
 	JOIN_GUEST_BYTES = NAME_BYTES + 2 + PATHS_MAX * JOIN_ADDRESS_BYTES + SEAL_PUBLIC_BYTES,
 	JOIN_GUEST_BYTES_MAX =
-	    JOIN_GUEST_BYTES + PATHS_MAX * JOIN_ADDRESS_BYTES, /* with `listen` */
+	    JOIN_GUEST_BYTES + PATHS_MAX * JOIN_ADDRESS_BYTES, /* with `listen` addresses */
 };
 
 struct join_token {
 	uint8_t bytes[JOIN_TOKEN_BYTES];
 };
 
-/* Parses hexadecimal digits; false if they are not a token. */
+/* Parses a token from hexadecimal digits. Returns false if the text is not a token. */
 bool join_token_read(const char *text, struct join_token *token);
 void join_token_format(const struct join_token *token, char text[JOIN_TOKEN_TEXT_BYTES]);
 
@@ -58,12 +59,12 @@ struct join_pair {
 	uint8_t secret[JOIN_KEY_BYTES], public[JOIN_KEY_BYTES];
 };
 
-/* The key pair of one side for one connection, from random bytes. */
+/* Makes one side's key pair for one connection from random bytes. */
 struct join_pair join_pair_of(const uint8_t random[JOIN_KEY_BYTES]);
 
 void join_hello_write(const struct join_token *token, const struct join_pair *guest,
                       uint8_t hello[JOIN_HELLO_BYTES]);
-/* Whether it was made with this token. */
+/* Returns whether the hello was made with this token. */
 bool join_hello_matches(const struct join_token *token, const uint8_t hello[JOIN_HELLO_BYTES]);
 void join_reply_write(const struct join_token *token, const struct join_pair *host,
                       const uint8_t hello[JOIN_HELLO_BYTES], uint8_t reply[JOIN_HELLO_BYTES]);
@@ -72,35 +73,36 @@ bool join_reply_matches(const struct join_token *token, const uint8_t hello[JOIN
 
 struct join_session {
 	struct symmetric_key to, from;
-	uint64_t sent, received; /* messages */
+	uint64_t sent, received; /* count the sealed messages in each direction */
 	char words[JOIN_WORDS_BYTES];
 };
 
-/* Derives the session after the reply. False if the other side's key is invalid. */
+/* Derives the guest's session after the reply. Returns false if the host's key is invalid. */
 bool join_session_of_guest(const struct join_token *token, const struct join_pair *guest,
                            const uint8_t reply[JOIN_HELLO_BYTES], struct join_session *session);
-/* Also false if the guest's key does not match its hello. */
+/* Derives the host's session. Returns false if the guest's key is invalid or does not match its
+ * hello. */
 bool join_session_of_host(const struct join_token *token, const struct join_pair *host,
                           const uint8_t hello[JOIN_HELLO_BYTES],
                           const uint8_t guest[JOIN_KEY_BYTES], struct join_session *session);
 
 enum join_kind {
-	JOIN_REQUEST = 1,      /* a struct join_guest */
-	JOIN_ACCEPTED = 2,     /* it will be a member: the file follows when it is complete */
-	JOIN_REFUSED = 3,      /* a sentence that says why */
-	JOIN_FILE = 4,         /* the configuration */
-	JOIN_STORED = 5,       /* the guest has written it */
-	JOIN_PRIVATE_FILE = 6, /* as JOIN_FILE, but other users must not read it */
-	JOIN_STEP = 7,         /* to a guest that is a member already: a step of a push */
-	JOIN_RESULT = 8,       /* the guest's result of that step */
+	JOIN_REQUEST = 1,  /* carries a struct join_guest */
+	JOIN_ACCEPTED = 2, /* the guest will be a member; the file follows when it is complete */
+	JOIN_REFUSED = 3,  /* carries a sentence that says why the guest is refused */
+	JOIN_FILE = 4,     /* carries the configuration */
+	JOIN_STORED = 5,   /* the guest has written the configuration */
+	JOIN_PRIVATE_FILE = 6, /* like JOIN_FILE, but other users must not read the file */
+	JOIN_STEP = 7,         /* a step of a push, sent to a guest that is already a member */
+	JOIN_RESULT = 8,       /* the guest's result of a JOIN_STEP */
 };
 
 /* Encrypts `length` bytes, which stand at `message` + JOIN_HEAD_BYTES, in place; returns the length
  * of the whole message, JOIN_SEALED_BYTES more. */
 size_t join_seal(struct join_session *session, enum join_kind kind, uint8_t *message,
                  size_t length);
-/* Decrypts in place, to `message` + JOIN_HEAD_BYTES. False unless it is the other side's next
- * message, unmodified. */
+/* Decrypts a message in place, to `message` + JOIN_HEAD_BYTES. Returns false unless it is the other
+ * side's next message, unmodified. */
 bool join_unseal(struct join_session *session, uint8_t *message, size_t length, uint8_t *kind,
                  size_t *said);
 
@@ -109,7 +111,7 @@ struct join_address {
 	uint8_t bytes[JOIN_ADDRESS_BYTES - 1];
 };
 
-/* What a guest reports about itself. All that is proven is that it has the token. */
+/* What a guest reports about itself. Only its possession of the token is proven. */
 struct join_guest {
 	char name[NAME_BYTES];
 	bool is_witness;
@@ -120,8 +122,9 @@ struct join_guest {
 	struct join_address listen[PATHS_MAX];
 };
 
-/* Returns the length, which is JOIN_GUEST_BYTES unless the guest has `listen` addresses. `bytes`
- * needs room for JOIN_GUEST_BYTES_MAX then. */
+/* Encodes a guest, and returns the length. That is JOIN_GUEST_BYTES unless the guest has `listen`
+ * addresses, in which case `bytes` needs room for JOIN_GUEST_BYTES_MAX. */
 size_t join_guest_write(const struct join_guest *guest, uint8_t *bytes);
-/* False if the layout is wrong. config/ validates the name, addresses and key. */
+/* Decodes a guest, and returns false if the layout is wrong. config/ validates the name, addresses
+ * and key. */
 bool join_guest_read(const uint8_t *bytes, size_t length, struct join_guest *guest);

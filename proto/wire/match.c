@@ -29,7 +29,8 @@ static bool agree(const struct match_node *a, const struct match_node *b, bool d
 	return one == NULL || other == NULL || (one->digest != other->digest) == differ;
 }
 
-/* To differ is not transitive, so a node is compared with each that is in the group already. */
+/* Differing is not transitive, so a node is compared with every node that is already in the
+ * group. */
 static uint16_t group_of(const struct match_node *nodes, uint8_t count, uint8_t first, bool differ)
 {
 	uint16_t group = (uint16_t)(1u << first);

@@ -12,21 +12,23 @@
 
 struct match_node {
 	uint64_t id;
-	const struct match_report *report; /* NULL: no report, not judged */
-	bool is_fit;                       /* it could own the role now, or does */
+	/* NULL if the node has not reported, and is not judged */
+	const struct match_report *report;
+	bool is_fit; /* the node owns the role, or could own it now */
 };
 
-/* Sets of nodes: bit i is node i. */
+/* The result of comparing a [match], as sets of nodes: bit i is node i. */
 struct match_verdict {
-	uint16_t good;       /* the reference, and those that agree with it */
-	uint16_t odd;        /* these disagree with the reference */
-	uint16_t missing;    /* they have nothing there */
-	uint16_t unreadable; /* they cannot say */
+	uint16_t good;       /* the reference node, and the nodes that agree with it */
+	uint16_t odd;        /* the nodes that disagree with the reference */
+	uint16_t missing;    /* the nodes that lack the compared item */
+	uint16_t unreadable; /* the nodes that cannot read the compared item */
 };
 
-/* `nodes` are those of the role, best first; `owner` is an index, or `count`. The owner is the
- * reference if it has the subject at all; without an owner it is the largest group that agrees,
- * with ties going to the better node. With `differ`, equal nodes disagree. */
+/* Compares the reports of a role's `nodes`, which are listed best first. `owner` is an index, or
+ * `count` for none. The owner is the reference if it has the compared item at all; without an owner
+ * the reference is the largest group that agrees, with ties going to the better node. With
+ * `differ`, equal nodes disagree. */
 struct match_verdict match_judge(const struct match_node *nodes, uint8_t count, uint8_t owner,
                                  bool differ);
 

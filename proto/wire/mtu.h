@@ -13,12 +13,12 @@
 #include "proto/wire/admission.h"
 
 enum {
-	MTU_PROBE_MS = 5000,  /* between probes while they are answered */
-	MTU_RETRY_MS = 200,   /* between probes that are not, until the path is reported */
-	MTU_PROBES_LOST = 12, /* so many in a row are not explained by ordinary loss */
+	MTU_PROBE_MS = 5000, /* the interval between probes while they are answered */
+	MTU_RETRY_MS = 200, /* the interval between unanswered probes, until the path is reported */
+	MTU_PROBES_LOST = 12, /* ordinary loss does not explain this many lost probes in a row */
 };
 
-/* The probes on one path to one peer. Initially all zero. */
+/* The state of the MTU probes on one path to one peer. It is initially all zero. */
 struct mtu_path {
 	struct stamp sent; /* names the last probe of this member */
 	struct instant sent_at;
@@ -26,7 +26,7 @@ struct mtu_path {
 	struct stamp echoed; /* names the last probe of the peer that was answered */
 };
 
-/* Whether this member is the one of the two that sends the probes. */
+/* Returns whether this member, rather than `peer`, sends the MTU probes between the two. */
 bool mtu_is_prober(const struct setup *setup, uint8_t peer);
 /* Writes a probe, and returns true, if one is due. `works` says whether heartbeats pass in both
  * directions; while they do not, nothing is sent or reported. */

@@ -7,7 +7,8 @@
 
 #include <assert.h>
 
-/* A heartbeat, the extra pages for generation and fencing, and the next first page. */
+/* The window must hold a heartbeat, its extra pages for generation and fencing, and the next first
+ * page. */
 static_assert(LOSS_WINDOW == 64 && PAGES_MAX + 3 <= LOSS_WINDOW, "a heartbeat fits the window");
 
 void page_set_add(struct page_set *set, struct stamp stamp, bool is_first)

@@ -13,7 +13,7 @@
 struct page_set {
 	struct stamp newest;
 	uint64_t pages;  /* bit i: the page newest.seq - i was heard */
-	uint64_t firsts; /* and was the first of its heartbeat */
+	uint64_t firsts; /* bit i: the page newest.seq - i was the first of its heartbeat */
 };
 
 /* Adds a page; pages may arrive out of order. */

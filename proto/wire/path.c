@@ -4,7 +4,7 @@
  */
 #include "proto/wire/path.h"
 
-/* So many in a row may be slow because a machine was busy. */
+/* This many round trips in a row may be slow only because a machine was busy. */
 enum { SAMPLES = 16 };
 
 static uint8_t bits_of(uint64_t window)
@@ -15,7 +15,7 @@ static uint8_t bits_of(uint64_t window)
 	return bits;
 }
 
-/* A new incarnation of the peer starts its sequence again, and so the window. */
+/* A new incarnation of the peer restarts its sequence numbers, so the window restarts too. */
 static void start_window(struct path *path, struct stamp stamp)
 {
 	path->newest = stamp;
@@ -48,7 +48,7 @@ uint8_t path_loss(const struct path *path, struct stamp newest)
 {
 	if (!path->heard || path->newest.incarnation != newest.incarnation)
 		return 100;
-	/* On another path the peer may be further. */
+	/* A newer page of the peer may have arrived on another path. */
 	uint64_t behind = newest.seq > path->newest.seq ? newest.seq - path->newest.seq : 0;
 	if (behind >= LOSS_WINDOW)
 		return 100;
@@ -74,7 +74,7 @@ static void note_quickest(struct path *path, struct span sample)
 void path_round_trip(struct path *path, struct span sample)
 {
 	if (sample.ns < 0)
-		return; /* the peer rounds the age of its echo */
+		return; /* possible because the peer rounds the age of its echo */
 	if (!path->has_rtt)
 		path->rtt = sample;
 	else

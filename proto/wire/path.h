@@ -15,23 +15,24 @@ struct path {
 	bool heard;
 	struct instant heard_at;
 	struct stamp newest;
-	uint64_t window;  /* bit i: newest.seq - i arrived */
-	uint8_t expected; /* bits of the window that mean something */
+	uint64_t window;  /* bit i: the page newest.seq - i arrived */
+	uint8_t expected; /* the number of valid bits in `window` */
 	bool has_rtt;
-	struct span rtt;                 /* smoothed */
-	struct span least, least_before; /* quickest of the present samples and of those before */
-	uint8_t samples;                 /* present ones */
-	uint8_t loss_out;                /* percent of our pages that the peer missed on it */
+	struct span rtt; /* the smoothed round-trip time */
+	/* the quickest round trip of the current and previous batch */
+	struct span least, least_before;
+	uint8_t samples;  /* the number of round trips in the current batch */
+	uint8_t loss_out; /* percent of our pages that the peer missed on this path */
 };
 
-/* A page with this stamp arrived on the path. */
+/* Records that a page with this stamp arrived on the path. */
 void path_arrival(struct path *path, struct stamp stamp, struct instant now);
 
-/* Percent of the last LOSS_WINDOW pages up to `newest`, the peer's newest on any path, that did not
- * arrive on this one. */
+/* Returns the percentage of the last LOSS_WINDOW pages that did not arrive on this path. `newest`
+ * is the peer's newest page on any path. */
 uint8_t path_loss(const struct path *path, struct stamp newest);
 
 void path_round_trip(struct path *path, struct span sample);
 
-/* The quickest round trip of the last 16 to 32; 0: too few were measured. */
+/* Returns the quickest of the last 16 to 32 round trips, or 0 if too few were measured. */
 struct span path_quickest(const struct path *path);

@@ -22,12 +22,13 @@
 #include "proto/wire/heartbeat.h"
 
 enum {
-	/* What fits into a message after 32 bytes of fields. */
+	/* The size of a piece: what fits into a message after 32 bytes of fields. */
 	REPLY_PIECE_BYTES = MESSAGE_BYTES - 32,
-	/* For one query: 19 KB, which 1 Mbit/s carries in 150 ms. No heartbeat waits longer behind
-	 * them. */
+	/* The most pieces for one query: 19 KB, which 1 Mbit/s carries in 150 ms. No heartbeat
+	 * waits longer behind them. */
 	REPLY_PIECES_MAX = 16,
-	/* More than the configuration or the status of the largest cluster. */
+	/* The largest document: more than the configuration or the status of the largest
+	 * cluster. */
 	REPLY_BYTES_MAX = 512 * 1024,
 };
 
@@ -37,38 +38,39 @@ enum query_subject {
 	QUERY_CONFIG = 3,      /* the lines of the configuration that is in use, without secrets */
 	QUERY_JOURNAL = 4,     /* the last lines of the journal */
 	QUERY_CHECKED = 5,     /* empty; sent once the facts include a recent `check` */
-	QUERY_CONNECTIONS = 6, /* the TCP connections of its addresses with `tickle` */
+	QUERY_CONNECTIONS = 6, /* the TCP connections of the member's addresses with `tickle` */
 };
 enum { QUERY_SUBJECTS = QUERY_CONNECTIONS + 1 };
 
 struct query {
-	struct stamp stamp; /* of the sender, against replays */
-	uint32_t receiver;  /* its incarnation, against replays */
-	uint8_t document;   /* may be unknown to this version */
-	uint64_t edition;   /* of the earlier pieces; 0: none yet */
+	struct stamp stamp; /* the sender's stamp, to prevent replays */
+	uint32_t receiver;  /* the receiver's incarnation, to prevent replays */
+	uint8_t document;   /* an enum query_subject, or one that this version does not know */
+	uint64_t edition;   /* the edition of the pieces received so far; 0 if there are none */
 	uint16_t first;
-	uint16_t wanted; /* bit i: piece first + i */
+	uint16_t wanted; /* bit i requests piece first + i */
 };
 
 struct reply_piece {
-	uint64_t seq; /* of the query */
+	uint64_t seq; /* the seq of the query that is answered */
 	uint8_t document;
 	uint64_t edition;
-	uint32_t length; /* of the whole document; 0: the sender has no such document */
+	/* the length of the whole document; 0 if the sender has no such document */
+	uint32_t length;
 	uint16_t number;
-	uint64_t utc_us;      /* when it was sent, on the sender's clock */
+	uint64_t utc_us;      /* when the piece was sent, on the sender's clock */
 	const uint8_t *bytes; /* borrowed */
 	size_t size;
 };
 
-/* The size of piece `number` of a document, or 0 beyond its end. */
+/* Returns the size of piece `number` of a document, or 0 beyond its end. */
 size_t reply_piece_size(uint32_t length, uint16_t number);
 
-/* Each writes a message and returns its length. */
+/* These write a query or a reply piece as a message, and return its length. */
 size_t query_write(const struct query *query, uint8_t message[MESSAGE_BYTES]);
 size_t reply_write(const struct reply_piece *piece, uint8_t message[MESSAGE_BYTES]);
 
-/* Each reads a message, which a piece borrows. False, with the output undefined, if it is of
- * another kind or a value is invalid. */
+/* These read a query or a reply piece from a message, which the piece borrows. They return false,
+ * with the output undefined, if the message is of another kind or a value is invalid. */
 bool query_read(const uint8_t *message, size_t length, struct query *query);
 bool reply_read(const uint8_t *message, size_t length, struct reply_piece *piece);

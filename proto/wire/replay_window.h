@@ -16,9 +16,9 @@ struct replay_window {
 	uint64_t window; /* bit i: newest.seq - i was heard, or counts as heard */
 };
 
-/* Whether the page is certainly new. */
+/* Returns whether the page with this stamp has certainly not been heard before. */
 bool replay_window_is_news(const struct replay_window *heard, struct stamp stamp);
 /* Adds a new page. */
 void replay_window_add(struct replay_window *heard, struct stamp stamp);
-/* A window in which everything up to `newest` counts as heard. */
+/* Returns a window in which every page up to `newest` counts as heard. */
 struct replay_window replay_window_up_to(struct stamp newest);

@@ -9,8 +9,8 @@
 #include "proto/wire/sections.h"
 
 enum {
-	FIXED_BYTES = 6,       /* state, seconds, length of the text */
-	MAINTENANCE_BYTES = 5, /* seconds, length of the reason */
+	FIXED_BYTES = 6,       /* a resource report's state, seconds and text length */
+	MAINTENANCE_BYTES = 5, /* a maintenance's seconds and reason length */
 };
 
 void wire_put_text(struct writer *writer, const char *text, size_t size)
@@ -83,7 +83,7 @@ enum code wire_get_host(struct reader *reader, struct heartbeat *heartbeat, stru
 	struct host_report host = {.wall_ms = reader_take(reader, 8)};
 	(void)error;
 	wire_get_text(reader, host.version, sizeof host.version);
-	/* Differences of two clocks fit a signed number. */
+	/* The limit keeps the difference of two wall clocks within a signed number. */
 	if (host.wall_ms > 0 && host.wall_ms <= WALL_MAX_MS)
 		heartbeat->host = host;
 	return CODE_OK;
@@ -134,10 +134,10 @@ enum code wire_get_resources(struct reader *reader, struct heartbeat *heartbeat,
 	return CODE_OK;
 }
 
-/* Matches. */
+/* --- the section of matches */
 
 enum {
-	MATCH_FIXED_BYTES = 4, /* state, days, count */
+	MATCH_FIXED_BYTES = 4, /* a match report's state, days and digest count */
 	DIGEST_BYTES = 16,
 };
 static_assert(MATCH_FIXED_BYTES + MATCH_DIGESTS_MAX * DIGEST_BYTES <= UINT8_MAX,

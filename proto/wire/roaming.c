@@ -12,9 +12,9 @@
 #include "proto/wire/envelope.h"
 
 enum {
-	/* A candidate that delivers no new page for so many heartbeats is forgotten. */
+	/* A candidate that delivers no new page for this many heartbeats is forgotten. */
 	CANDIDATE_HEARTBEATS = 10,
-	/* A rival that answers no challenge for so many heartbeats has been stopped. */
+	/* A rival that answers no challenge for this many heartbeats counts as stopped. */
 	RIVAL_HEARTBEATS = 10,
 	/* Known sources are challenged at half the rate at which the peer responds. */
 	ASK_MS = 2 * 1000 / ROAMING_MESSAGES_PER_S,
@@ -259,7 +259,8 @@ static bool answers_in_turn(struct roaming_answers *answers, const struct roamin
 	return has_other_returned && answers->has_last_returned;
 }
 
-/* Takes a valid response to a challenge from the time `sent`. */
+/* Takes a valid response to a challenge from the time `sent`, and returns whether it is from a
+ * rival. */
 static bool is_of_rival(struct roaming *roaming, const struct roaming_arrival *arrival,
                         uint32_t process, struct instant sent)
 {

@@ -42,8 +42,9 @@ enum {
 	ROAMING_DESTINATIONS_MAX = 3,
 	ROAMING_SETTLE_MS = 2000,
 	ROAMING_RESPONSE_MS = 5000, /* how long a challenge is valid */
-	/* Challenges and responses on one path. Datagrams to a host that does not exist wait in the
-	 * socket's buffer, so without a limit a flood of recordings would displace heartbeats. */
+	/* The rate limit for challenges and responses on one path. Datagrams to a host that does
+	 * not exist wait in the socket's buffer, so without a limit a flood of replayed datagrams
+	 * would displace heartbeats. */
 	ROAMING_MESSAGES_PER_S = 20,
 	ROAMING_MESSAGES_AT_ONCE = 8,
 };
@@ -55,22 +56,22 @@ struct udp_endpoint {
 	uint16_t port;
 };
 
-/* The processes that have answered challenges. 0 names none. */
+/* The peer's processes that have answered challenges; 0 stands for no process. */
 struct roaming_answers {
 	uint32_t last, before_last;
 	bool has_last_returned;        /* `last` has also answered before `before_last` */
 	struct instant last_since;     /* when `last` began to answer */
-	struct udp_endpoint last_from; /* where it has answered most recently */
+	struct udp_endpoint last_from; /* the endpoint from which `last` answered most recently */
 	struct instant may_ask_at;     /* when a known source may be challenged again */
 };
 
 struct roaming_rival {
-	uint32_t process; /* 0: there is none */
+	uint32_t process; /* the rival's process; 0 if there is no rival */
 	struct udp_endpoint from;
 	struct instant heard_until;
 };
 
-/* What outlasts a reload. */
+/* The roaming state that outlasts a reload. */
 struct roaming_memory {
 	struct udp_endpoint endpoint;
 	struct roaming_rival rival;
@@ -78,7 +79,7 @@ struct roaming_memory {
 
 struct roaming {
 	struct udp_endpoint configured, current, candidate;
-	struct span heartbeat; /* of the peer */
+	struct span heartbeat; /* the peer's heartbeat interval */
 	/* An endpoint is busy for a heartbeat and a half after it has delivered a new page. */
 	struct instant current_busy_until, candidate_busy_until;
 	struct instant candidate_until; /* when the candidate has to prove itself again */
@@ -86,10 +87,11 @@ struct roaming {
 	struct instant proved_at;       /* the time in the last response that counted */
 	struct roaming_answers answers;
 	struct roaming_rival rival;
-	/* What is older than these may be a recording, and has a rate limit of its own. */
+	/* A page or challenge that is older than these may be a replay, and has its own rate
+	 * limit. */
 	struct stamp newest_page;
 	uint64_t newest_challenge;
-	struct instant new_full_at, old_full_at; /* see rate_limit.h */
+	struct instant new_full_at, old_full_at; /* the rate limits for new and old datagrams */
 };
 
 /* One authentic datagram of the peer. */
@@ -110,10 +112,11 @@ void roaming_resume(struct roaming *roaming, const struct roaming_memory *memory
 /* Whether two machines have answered as the peer, and the rival still does. */
 bool roaming_is_contested(const struct roaming *roaming, struct instant now);
 
-/* Call it for every authentic datagram, also for a replayed one. Returns whether its source is the
- * current endpoint, or a candidate that is in use. */
+/* Notes an authentic datagram; call it for every one, even a replayed one. Returns whether the
+ * datagram's source is the current endpoint, or a candidate that is in use. */
 bool roaming_hear(struct roaming *roaming, const struct roaming_arrival *arrival);
-/* Call it for each page that was admitted, or that arrived on this path for the first time. */
+/* Notes a page; call it for each page that was admitted, or that arrived on this path for the first
+ * time. */
 void roaming_hear_page(struct roaming *roaming, const struct roaming_arrival *arrival,
                        struct span heartbeat);
 
@@ -122,7 +125,8 @@ void roaming_hear_page(struct roaming *roaming, const struct roaming_arrival *ar
 bool roaming_challenge(struct roaming *roaming, const struct symmetric_key *secret,
                        const struct roaming_arrival *arrival, struct stamp stamp,
                        uint8_t challenge[ROAMING_MESSAGE_BYTES]);
-/* Takes any admitted message. Returns true, and has then written the response, for a challenge. */
+/* Takes any admitted message. If the message is a challenge, writes the response and returns
+ * true. */
 bool roaming_respond(struct roaming *roaming, const struct symmetric_key *secret,
                      const uint8_t *message, size_t length, struct instant now,
                      uint8_t response[ROAMING_MESSAGE_BYTES]);
@@ -140,5 +144,5 @@ bool roaming_has_candidate(const struct roaming *roaming, struct instant now);
 /* Writes the endpoints that get a datagram for the peer, each once, and returns their number. */
 size_t roaming_destinations(const struct roaming *roaming, struct instant now,
                             struct udp_endpoint destinations[ROAMING_DESTINATIONS_MAX]);
-/* The endpoint at which the peer is most likely to be. */
+/* Returns the endpoint at which the peer is most likely to be. */
 struct udp_endpoint roaming_endpoint(const struct roaming *roaming, struct instant now);

@@ -17,18 +17,19 @@ enum {
 	BIT_ENDLESS = 1 << 6,
 	BIT_MAY_RUN = 1 << 7,
 };
-/* An optional last byte. */
+/* The flags in the optional last byte of a role report. */
 enum {
 	MORE_PLACED = 1 << 0,
 	MORE_EXPIRED = 1 << 1,
 	MORE_GATED = 1 << 2,
 	MORE_MAINTENANCE = 1 << 3,
-	MORE_READINESS = 1 << 4, /* a number of two bits */
+	MORE_READINESS = 1 << 4, /* the readiness takes two bits, starting with this one */
 	MORE_PENALTY = 1 << 6,
-	MORE_COPIES = 1 << 7, /* the in-sync set, and then the copy if it is known */
+	MORE_COPIES = 1 << 7, /* the in-sync set follows, and then the copy if it is known */
 };
 
-/* An idle role on a witness is ten bytes because of these. */
+/* Returns the flags that say which parts a report has. Thanks to them, an idle role on a witness
+ * takes ten bytes. */
 static unsigned role_bits(const struct role_report *report)
 {
 	const struct record *record = &report->record;
@@ -169,7 +170,8 @@ void wire_put_role(struct writer *writer, const struct role_report *report)
 	writer_patch(writer, length_at, writer->used - length_at - 1, 1);
 }
 
-/* Bytes after the known ones are left unread. False: an impossible value. */
+/* Reads one role report, ignoring bytes after the known ones. Returns false for an impossible
+ * value. */
 static bool get_role(struct reader *reader, struct role_report *report)
 {
 	*report = (struct role_report){.role = reader_take(reader, 8)};
@@ -205,7 +207,8 @@ struct source {
 	struct stamp newest;
 };
 
-/* 0 is the sender, the others are the echoes. Beyond those, `member` is 0. */
+/* Returns source `number` of a page: 0 is the sender, and higher numbers are the echoes. Beyond the
+ * last echo, `member` is 0. */
 static struct source source_at(const struct heartbeat *page, uint64_t number)
 {
 	if (number == 0)
@@ -248,7 +251,7 @@ enum code wire_get_roles(struct reader *reader, struct heartbeat *heartbeat, str
 {
 	while (reader->left > 0) {
 		if (heartbeat->role_count == PAGE_ROLES_MAX)
-			return error_set(error, CODE_INVALID, "more than %d of them",
+			return error_set(error, CODE_INVALID, "more than %d reports",
 			                 PAGE_ROLES_MAX);
 		struct role_report *report = &heartbeat->roles[heartbeat->role_count++];
 		if (!get_role(reader, report))
@@ -288,8 +291,8 @@ enum code wire_get_identities(struct reader *reader, struct heartbeat *heartbeat
 		uint64_t role = reader_take(reader, 8);
 		set.count = (uint8_t)reader_take(reader, 1);
 		if (set.count > IDENTITIES_MAX)
-			return error_set(error, CODE_INVALID, "%u of a role, at most %d", set.count,
-			                 IDENTITIES_MAX);
+			return error_set(error, CODE_INVALID, "%u for one role, at most %d",
+			                 set.count, IDENTITIES_MAX);
 		for (uint8_t i = 0; i < set.count; i++)
 			set.ids[i] = (uint32_t)reader_take(reader, 4);
 		for (uint8_t r = 0; r < heartbeat->role_count; r++)
@@ -313,12 +316,12 @@ enum {
 	BRIEF_FENCES = 1 << 1,
 	BRIEF_MAY_RUN = 1 << 2,
 	BRIEF_PLACED = 1 << 3,
-	BRIEF_FAILURES = 1 << 4, /* or a penalty */
+	BRIEF_FAILURES = 1 << 4, /* failures or a penalty follow */
 	BRIEF_GRANT = 1 << 5,
 	BRIEF_ENDLESS = 1 << 6,
-	BRIEF_OTHER_EPOCHS = 1 << 7, /* of the grant and of the record: not the highest one */
+	BRIEF_OTHER_EPOCHS = 1 << 7, /* the epochs of grant and record differ from the highest */
 
-	/* Far more than a report takes: numbers of ten bytes at most. */
+	/* Far more than a brief report takes, as its numbers have ten bytes at most. */
 	REPORT_BYTES = 96,
 	LIST_BYTES = 8,
 };

@@ -12,7 +12,8 @@
 /* A put function cannot fail: a full writer keeps counting. A get function checks counts before
  * using them, leaves truncation for the caller to see in the reader, and ignores trailing bytes. */
 
-/* Reading completes the stamps of the head and of its echoes. */
+/* These write and read a page's counters. Reading completes the stamps of the head and its
+ * echoes. */
 void wire_put_counters(struct writer *writer, const struct heartbeat *page);
 enum code wire_get_counters(struct reader *reader, struct heartbeat *page, struct error *error);
 
@@ -37,7 +38,7 @@ enum code wire_get_matches(struct reader *reader, struct heartbeat *heartbeat, s
 void wire_put_disarm(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 
-/* For people, in an array of `size` bytes. */
+/* These write and read a display text that is held in an array of `size` bytes. */
 void wire_put_text(struct writer *writer, const char *text, size_t size);
 void wire_get_text(struct reader *reader, char *text, size_t size);
 
@@ -50,6 +51,6 @@ void wire_put_role(struct writer *writer, const struct role_report *report);
 bool wire_is_brief(const struct heartbeat *page, const struct role_report *report);
 void wire_put_brief_role(struct writer *writer, const struct heartbeat *page,
                          const struct role_report *report);
-/* Must follow the roles. */
+/* These write and read the section of brief reports, which must follow the section of roles. */
 void wire_put_brief(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_brief(struct reader *reader, struct heartbeat *heartbeat, struct error *error);

@@ -12,25 +12,26 @@
 #include "proto/base/limits.h"
 
 struct sent {
-	uint64_t seq; /* 0: empty */
+	uint64_t seq; /* the page's sequence number; 0 for an empty entry */
 	struct instant at;
-	struct span lease; /* declared by that page */
+	struct span lease; /* the lease that the page declared */
 	struct span release;
 };
 
 struct sent_log {
-	/* For a witness, which dates no votes; one process may run thousands of them. */
+	/* A witness dates no votes, and keeps a short log, as one process may run thousands of
+	 * witnesses. */
 	bool is_short;
 	struct sent entries[SENT_MAX];
 };
 
-/* How many pages it remembers. */
+/* Returns how many pages the log remembers. */
 unsigned sent_room(const struct sent_log *log);
 
 void sent_add(struct sent_log *log, struct sent sent);
 
-/* Moves all dates back, after the clock was found to have stopped for `missed`. */
+/* Moves all send times back, after the clock was found to have stopped for `missed`. */
 void sent_count_as_earlier(struct sent_log *log, struct span missed);
 
-/* NULL when the page is unknown or forgotten. */
+/* Returns the entry of page `seq`, or NULL if the page is unknown or forgotten. */
 const struct sent *sent_find(const struct sent_log *log, uint64_t seq);

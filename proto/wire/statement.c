@@ -42,7 +42,7 @@ enum code statement_add(struct statement *statement, const struct heartbeat *pag
 	return CODE_OK;
 }
 
-/* A signature is as good as a hash of what it signs. */
+/* The digest hashes the pages' signatures, each of which is as good as a hash of what it signs. */
 static void make_digest(struct statement *statement)
 {
 	for (uint8_t i = 0; i < statement->page_count; i++)
@@ -51,7 +51,8 @@ static void make_digest(struct statement *statement)
 	statement->digest = auth_short_hash(statement->chain.bytes, "digest", "", 0) | 1;
 }
 
-/* The pages of one heartbeat have nearly the same counters. */
+/* The pages of one heartbeat have nearly the same counters, so each is encoded as a delta from the
+ * previous page. */
 static void make_renewal(struct statement *statement)
 {
 	struct codec codec = varint_writer(statement->renewal, sizeof statement->renewal);

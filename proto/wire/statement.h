@@ -17,7 +17,7 @@
 #include "proto/record/varint.h"
 #include "proto/wire/wire.h"
 
-/* With the pages for a generation and for fenced nodes. */
+/* The most pages of a heartbeat, including the pages for a generation and for fenced nodes. */
 enum { STATEMENT_PAGES_MAX = PAGES_MAX + 2 };
 
 struct page_body {
@@ -27,21 +27,21 @@ struct page_body {
 
 /* What this member and one peer know of each other's statement. Initially all zero. */
 struct confirmation {
-	uint64_t ours;             /* the digest that the peer has confirmed, */
-	struct instant ours_until; /* which counts until then */
-	uint64_t theirs;           /* the newest digest of the peer */
-	uint64_t missing;          /* the pages of that which have not arrived, as a set */
+	uint64_t ours; /* the digest of this member's statement that the peer has confirmed */
+	struct instant ours_until; /* until when the confirmation in `ours` counts */
+	uint64_t theirs;           /* the digest of the peer's newest statement */
+	uint64_t missing; /* the set of pages of the peer's statement that have not arrived */
 	uint8_t page_count;
 };
 
 /* The last heartbeat of this member. Initially all zero. */
 struct statement {
-	struct symmetric_key chain; /* hashes every change so far */
+	struct symmetric_key chain; /* a hash chain over every change of the statement so far */
 	uint64_t digest;
 	unsigned turn; /* how many heartbeats were finished */
 	uint8_t page_count, added;
 	bool has_changed;
-	size_t renewal_length; /* 0: it does not fit */
+	size_t renewal_length; /* 0 if the renewal does not fit into a message */
 	uint8_t renewal[MESSAGE_BYTES - WIRE_MESSAGE_HEAD_BYTES];
 	struct signed_page {
 		uint8_t signature[AUTH_SIGNATURE_BYTES];
@@ -53,27 +53,28 @@ struct statement {
  * wire_encode does, or with CODE_TOO_LARGE for one page too many. */
 enum code statement_add(struct statement *statement, const struct heartbeat *page,
                         const struct secret_key *secret, struct error *error);
-/* Ends the heartbeat. False: it has no page, and nothing is to be sent. */
+/* Finishes the heartbeat. Returns false if it has no page, so that nothing is to be sent. */
 bool statement_finish(struct statement *statement);
 
-/* Writes message number `index`, from 0, of that heartbeat for one peer. Returns its length; 0:
- * there are no more. */
+/* Writes message number `index`, from 0, of the finished heartbeat for one peer. Returns its
+ * length, or 0 if there are no more. */
 size_t statement_message(const struct statement *statement, const struct confirmation *peer,
                          uint8_t index, struct instant now, uint8_t message[MESSAGE_BYTES]);
 
-/* A page or a renewal that was received. It borrows the message. */
+/* A reader for a received page or renewal. The reader borrows the message. */
 struct statement_reader {
 	uint64_t digest, confirmed;
 	uint8_t page_count;
 	uint8_t next, end;        /* the pages that are left to read */
-	const uint8_t *signature; /* NULL: a renewal */
+	const uint8_t *signature; /* NULL if the message is a renewal */
 	struct codec codec;
-	uint8_t rest[WIRE_BODY_BYTES]; /* of the page before */
+	uint8_t rest[WIRE_BODY_BYTES]; /* the previous page's body after its statement */
 };
 
-/* False: it is malformed, and has no page. */
+/* Begins to read a message. Returns false if the message is malformed; it then has no page. */
 bool statement_open(struct statement_reader *reader, const uint8_t *message, size_t length);
-/* Reads page `next`, which must be below `end`; a renewal continues `held`. False: malformed. */
+/* Reads page `next`, which must be below `end`; a renewal continues the statement in `held`.
+ * Returns false if the page is malformed. */
 bool statement_read(struct statement_reader *reader, const struct page_body *held,
                     struct page_body *body);
 

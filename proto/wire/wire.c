@@ -12,11 +12,11 @@
 #include "proto/wire/heartbeat.h"
 #include "proto/wire/sections.h"
 
-/* Timing and membership. */
+/* --- timing and membership */
 
 enum { MICROSECOND_NS = 1000 };
 
-/* Rounded up: a declared lease may only make a promise longer than it has to be. */
+/* Times are rounded up, so that a declared lease can only make a promise longer than necessary. */
 static void put_span(struct writer *writer, struct span span)
 {
 	assert(span.ns >= 0 && span.ns <= (int64_t)UINT32_MAX * MICROSECOND_NS);
@@ -64,7 +64,7 @@ enum {
 	BIT_LACKS_GUARD = 1 << 4,
 };
 
-/* Left out where it is all zero. */
+/* A readiness report that is all zero is left out. */
 static void put_readiness(struct writer *writer, const struct readiness_report *report)
 {
 	const unsigned bits = (report->disk_fails ? BIT_DISK_FAILS : 0u) |
@@ -131,9 +131,9 @@ static enum code get_membership(struct reader *reader, struct heartbeat *heartbe
 	return CODE_OK;
 }
 
-/* Requests. */
+/* --- requests */
 
-/* In the byte of the kind. */
+/* The layout of the byte that holds a request's kind. */
 enum { PURPOSE_SHIFT = 5, BITS_KIND = (1 << PURPOSE_SHIFT) - 1, BIT_NOTE = 1 << 7 };
 
 static void put_request(struct writer *writer, const struct request *request)
@@ -205,11 +205,12 @@ static enum code get_requests(struct reader *reader, struct heartbeat *heartbeat
 	uint8_t answers = (uint8_t)reader_take(reader, 1);
 
 	if (requests > REQUESTS_MAX || answers > ANSWERS_MAX)
-		return error_set(error, CODE_INVALID, "%u and %u answers, at most %d and %d",
-		                 requests, answers, REQUESTS_MAX, ANSWERS_MAX);
+		return error_set(error, CODE_INVALID,
+		                 "%u requests and %u answers, at most %d and %d", requests, answers,
+		                 REQUESTS_MAX, ANSWERS_MAX);
 	for (uint8_t i = 0; i < requests; i++) {
 		struct request request = get_request(reader);
-		/* Skip the kinds of a later version. */
+		/* Skip request kinds that only a later version knows. */
 		if ((unsigned)request.kind < REQUEST_KINDS)
 			heartbeat->requests[heartbeat->request_count++] = request;
 	}
@@ -220,7 +221,7 @@ static enum code get_requests(struct reader *reader, struct heartbeat *heartbeat
 	return CODE_OK;
 }
 
-/* Fenced nodes and dropouts. */
+/* --- fenced nodes and dropouts */
 
 static void put_fenced(struct writer *writer, const struct heartbeat *heartbeat)
 {
@@ -238,7 +239,7 @@ static enum code get_fenced(struct reader *reader, struct heartbeat *heartbeat, 
 	uint8_t count = (uint8_t)reader_take(reader, 1);
 
 	if (count > MEMBERS_MAX)
-		return error_set(error, CODE_INVALID, "%u of them, at most %d", count, MEMBERS_MAX);
+		return error_set(error, CODE_INVALID, "%u entries, at most %d", count, MEMBERS_MAX);
 	for (uint8_t i = 0; i < count; i++) {
 		heartbeat->fenced[i].member = reader_take(reader, 8);
 		heartbeat->fenced[i].incarnation = (uint32_t)reader_take(reader, 4);
@@ -264,7 +265,7 @@ static enum code get_released(struct reader *reader, struct heartbeat *heartbeat
 	const uint8_t count = (uint8_t)reader_take(reader, 1);
 
 	if (count > RELEASED_MAX)
-		return error_set(error, CODE_INVALID, "%u of them, at most %d", count,
+		return error_set(error, CODE_INVALID, "%u entries, at most %d", count,
 		                 RELEASED_MAX);
 	for (uint8_t i = 0; i < count; i++) {
 		heartbeat->released[i].member = reader_take(reader, 8);
@@ -291,11 +292,11 @@ static enum code get_dropouts(struct reader *reader, struct heartbeat *heartbeat
 	heartbeat->dropouts.count = (uint8_t)reader_take(reader, 1);
 	heartbeat->dropouts.ago_ms = (uint32_t)reader_take(reader, 4);
 	if (heartbeat->dropouts.member == 0)
-		return error_set(error, CODE_INVALID, "of no member");
+		return error_set(error, CODE_INVALID, "the report names no member");
 	return CODE_OK;
 }
 
-/* The sender's generation, and the choice of the next one. */
+/* --- the sender's generation, and the choice of the next one */
 
 enum {
 	BIT_UNSETTLED = 1 << 0,
@@ -401,12 +402,12 @@ static enum code get_generation(struct reader *reader, struct heartbeat *heartbe
 	forcing->recovery = (bits & BIT_RECOVERED) != 0 ? (uint32_t)reader_take(reader, 4) : 0;
 	wire_get_text(reader, forcing->reason, sizeof forcing->reason);
 	if (!reader->truncated && !generation_report_is_sound(report, heartbeat->voters))
-		return error_set(error, CODE_INVALID, "none that the sender can be in");
+		return error_set(error, CODE_INVALID, "not a generation that the sender can be in");
 	return CODE_OK;
 }
 
 enum {
-	LENGTH_AT = 6, /* of the statement's length in the head */
+	LENGTH_AT = 6, /* the offset of the statement's length in the head */
 	STAMP_AT = 24,
 	CLUSTER_ID_AT = 32,
 
@@ -417,12 +418,13 @@ enum {
 	                 ANSWERS_MAX * WIRE_ANSWER_BYTES,
 	PATHS_BYTES = (MEMBERS_MAX - 1) * PATHS_MAX * WIRE_PATH_BYTES,
 	LARGEST_BYTES = WIRE_ROLE_BYTES + WIRE_IDENTITIES_BYTES,
-	/* For roles, on a later page that names the list of roles and has no paths; see page.c. */
+	/* The room for roles on a later page that names the role list and has no paths; see
+	 * page.c. */
 	ROOM_BYTES = WIRE_BODY_BYTES - FIXED_BYTES + PATHS_BYTES + WIRE_DISARM_COUNTER_BYTES -
 	             2 * WIRE_SECTION_BYTES - 8,
-	/* Two roles with so many identities fit there. A page has only one role if that and the
-	 * next have more, and a role is in two such pairs at most. So is one with replicated data,
-	 * which may not fit beside any other. */
+	/* Two roles with PAIR_IDENTITIES identities together fit into ROOM_BYTES. A page has only
+	 * one role if that role and the next have more, and a role is in at most two such pairs.
+	 * The same goes for a role with replicated data, which may not fit beside any other. */
 	PAIR_IDENTITIES = (ROOM_BYTES - 2 * (LARGEST_BYTES - IDENTITIES_MAX * 4)) / 4,
 	SINGLE_PAGES = 2 * IDENTITIES_TOTAL_MAX / (PAIR_IDENTITIES + 1) + 2 * REPLICATED_ROLES_MAX,
 	FENCED_BYTES = WIRE_SECTION_BYTES + 1 + (MEMBERS_MAX - 1) * WIRE_FENCED_BYTES,
@@ -525,7 +527,8 @@ static const struct section {
 	enum part part;
 	bool required;
 	const char *name;
-	bool (*is_reported)(const struct heartbeat *heartbeat); /* NULL: always */
+	/* NULL if the section is always sent */
+	bool (*is_reported)(const struct heartbeat *heartbeat);
 	void (*put)(struct writer *writer, const struct heartbeat *heartbeat);
 	enum code (*get)(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 } sections[] = {
@@ -547,7 +550,7 @@ static const struct section {
 };
 enum { SECTIONS = sizeof sections / sizeof sections[0] };
 
-/* The part of a stamp that is not among the counters. */
+/* Writes the upper part of a stamp, which is not among the counters. */
 static void put_upper_stamp(struct writer *writer, struct stamp stamp)
 {
 	writer_put(writer, stamp.incarnation, 4);
@@ -589,7 +592,7 @@ static void put_head(struct writer *writer, const struct heartbeat *heartbeat)
 	writer_put(writer, WIRE_MAGIC, 4);
 	writer_put(writer, WIRE_MAJOR, 1);
 	writer_put(writer, heartbeat->minor, 1);
-	writer_put(writer, 0, 2); /* the length, once it is known */
+	writer_put(writer, 0, 2); /* the statement's length, patched in once it is known */
 	writer_put(writer, heartbeat->cluster, 8);
 	writer_put(writer, heartbeat->sender, 8);
 	put_upper_stamp(writer, heartbeat->stamp);
@@ -673,14 +676,14 @@ static enum code get_head(struct reader *reader, struct heartbeat *heartbeat, st
 		return error_set(error, CODE_INVALID, "head: major version %u, this is %d", major,
 		                 WIRE_MAJOR);
 	heartbeat->minor = (uint8_t)reader_take(reader, 1);
-	reader_part(reader, 2); /* the length */
+	reader_part(reader, 2); /* skip the statement's length */
 	heartbeat->cluster = reader_take(reader, 8);
 	heartbeat->sender = reader_take(reader, 8);
 	heartbeat->stamp = get_upper_stamp(reader);
 	heartbeat->cluster_id = reader_take(reader, 8);
 	heartbeat->echo_count = (uint8_t)reader_take(reader, 1);
 	if (heartbeat->echo_count > MEMBERS_MAX)
-		return error_set(error, CODE_INVALID, "echoes: %u of them, at most %d",
+		return error_set(error, CODE_INVALID, "echoes: %u entries, at most %d",
 		                 heartbeat->echo_count, MEMBERS_MAX);
 	for (uint8_t i = 0; i < heartbeat->echo_count; i++) {
 		struct echo *echo = &heartbeat->echoes[i];
@@ -742,7 +745,7 @@ enum code wire_decode(const uint8_t *body, size_t length, struct heartbeat *hear
 		code = get_section(&rest, REPORTS, &seen, heartbeat, error);
 	if (code != CODE_OK)
 		return code;
-	if (heartbeat->disarm.counter == 0) /* nothing was ever typed */
+	if (heartbeat->disarm.counter == 0) /* no operator has ever suspended failover */
 		heartbeat->disarm = (struct disarm_report){0};
 	for (size_t i = 0; i < SECTIONS; i++)
 		if (sections[i].required && (seen & 1u << i) == 0)

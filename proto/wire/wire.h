@@ -17,16 +17,17 @@
 #include "proto/wire/heartbeat.h"
 
 enum {
-	WIRE_MINOR = 0,               /* may differ: unknown sections are skipped */
+	WIRE_MINOR = 0, /* the minor version, which may differ: unknown sections are skipped */
 	WIRE_MESSAGE_HEAD_BYTES = 18, /* see statement.h */
 	WIRE_BODY_BYTES = MESSAGE_BYTES - WIRE_MESSAGE_HEAD_BYTES - 1 - AUTH_SIGNATURE_BYTES,
-	/* Of the 48 bits of a sequence number, these are among the counters. */
+	/* This many low bits of a 48-bit sequence number travel among the counters. */
 	WIRE_SEQ_LOW_BITS = 16,
 
 	WIRE_HEAD_BYTES = 40,
 	WIRE_SECTION_BYTES = 3,
 	WIRE_COUNTERS_BYTES = 14,
-	WIRE_DISARM_COUNTER_BYTES = 4, /* of those; only a page with that section needs them */
+	/* The part of WIRE_COUNTERS_BYTES that only a page with a disarm section needs. */
+	WIRE_DISARM_COUNTER_BYTES = 4,
 	WIRE_ECHO_COUNTERS_BYTES = 7,
 	/* The largest body of each section, without its own head. */
 	WIRE_TIMING_BYTES = 16,
@@ -39,14 +40,14 @@ enum {
 	WIRE_DROPOUTS_BYTES = 17,
 	WIRE_DISARM_BYTES = 17 + DISARM_REASON_BYTES - 1,
 	WIRE_GENERATION_BYTES = 110 + MEMBERS_MAX * 12 + FORCE_REASON_BYTES - 1,
-	WIRE_ROLE_BYTES = 86, /* and these with replicated data: */
+	WIRE_ROLE_BYTES = 86, /* replicated data adds WIRE_COPIES_BYTES */
 	WIRE_COPIES_BYTES = IN_SYNC_SET_BYTES + COPY_REPORT_BYTES,
 	WIRE_IDENTITIES_BYTES = 9 + IDENTITIES_MAX * 4,
 };
 
-/* The length of the statement that a body begins with; 0: it is cut short. */
+/* Returns the length of the statement that a body begins with, or 0 if the body is truncated. */
 size_t wire_statement_bytes(const uint8_t *body, size_t length);
-/* Reads only the stamp of a body. False: it is cut short. */
+/* Reads only the stamp of a body. Returns false if the body is truncated. */
 bool wire_peek(const uint8_t *body, size_t length, struct stamp *stamp);
 /* Reads only the cluster id of a body that wire_peek has accepted. */
 uint64_t wire_peek_cluster_id(const uint8_t *body);
@@ -57,11 +58,13 @@ uint64_t wire_peek_cluster_id(const uint8_t *body);
 enum code wire_encode(const struct heartbeat *heartbeat, uint8_t body[WIRE_BODY_BYTES],
                       size_t *length, struct error *error);
 
-/* The most that wire_encode would write with any counters; and what one more role report
- * would add. The first report with identities adds WIRE_SECTION_BYTES as well. */
+/* wire_bytes returns the most that wire_encode would write with any counters, and wire_role_bytes
+ * what one more role report would add. The first report with identities adds WIRE_SECTION_BYTES as
+ * well. */
 size_t wire_bytes(const struct heartbeat *heartbeat);
 size_t wire_role_bytes(const struct role_report *report);
-/* The same for a brief report on a page that has its echoes; 0 if it cannot be brief. */
+/* Returns the size of a brief report on a page that has its echoes, or 0 if the report cannot be
+ * brief. */
 size_t wire_brief_bytes(const struct heartbeat *page, const struct role_report *report);
 
 /* Reads a body. Every count is bounded before use, unknown sections are skipped, a second section

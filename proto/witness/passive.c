@@ -46,7 +46,7 @@
 #include "proto/wire/sent.h"
 #include "proto/witness/rebuild.h"
 
-/* Reads and renewals in a lease while its vote is needed. */
+/* The number of reads and renewals per lease while the witness's vote is needed. */
 enum { TIMES_PER_LEASE = 3 };
 /* A write of a clone is remembered for this many leases and reads. */
 enum { CLONE_RECENT_LEASES = 3 };
@@ -56,7 +56,7 @@ bool passive_is_missing(const struct member *m, uint8_t r)
 	return (m->passive.missing >> r & 1) != 0;
 }
 
-/* For witness_votes.voters; never 0. */
+/* Returns the value for witness_votes.voters, which names the last force; never 0. */
 static uint64_t force_mark(const struct member *m)
 {
 	const struct generation_id id = m->membership.stored.id;
@@ -69,7 +69,7 @@ void passive_begin(struct member *m, uint64_t version)
 	m->passive.older_since = INSTANT_NEVER;
 	m->passive.asked_at = INSTANT_PAST;
 	m->passive.clone_write_until[0] = m->passive.clone_write_until[1] = INSTANT_PAST;
-	/* Unlike those of an earlier incarnation, if the incarnation was lost with the disk. */
+	/* A random start keeps request ids unique even if the incarnation was lost. */
 	m->passive.requests = m->random >> 1;
 }
 
@@ -87,7 +87,7 @@ uint8_t passive_owner(const struct member *m, uint8_t r, struct instant now)
 
 /* --- which votes to write */
 
-/* As sharing_promised has it for the local vote. */
+/* Applies the rule of sharing_promised to the witness's votes. */
 static bool is_shared(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -117,7 +117,7 @@ static bool is_for_claim(const struct member *m, uint8_t r, const struct role_re
 	       (claim->state != CLAIM_SEEKING || is_of_this_incarnation(m, report->by));
 }
 
-/* The rules of voter.c, for a vote that this member gives to itself. */
+/* Applies the rules of voter.c to a witness's vote that this member gives to itself. */
 static bool may_take(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -149,7 +149,7 @@ static bool is_short_of_members(const struct member *m, uint8_t w, struct instan
 	return count < quorum_of(m->voters.count);
 }
 
-/* The last owner is back from a reboot: it is there, but grants nothing yet. */
+/* Returns whether the last owner is back from a reboot, and grants nothing yet. */
 static bool has_rebooted(const struct member *m, uint8_t r)
 {
 	const uint8_t owner = member_index(m, m->roles[r].last_owner);
@@ -189,8 +189,8 @@ static bool is_renewed(struct step *step, uint8_t w, uint8_t r)
 	                     instant_plus(sent->at, span_divided(sent->lease, TIMES_PER_LEASE)));
 }
 
-/* This member has no claim, so its resources are down; but it finds its own name. A vote of another
- * incarnation may be that of another machine, and ends by time only: see voter.c. */
+/* Returns whether the vote names this member although it has no claim. A vote of another
+ * incarnation may be that of another machine, and ends only by expiring: see voter.c. */
 static bool is_left_over(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -213,10 +213,10 @@ static bool may_start_over(struct step *step, uint8_t w, uint8_t r, struct insta
 }
 
 /*
- * Its vote counts in every generation since the same force: an earlier one has no majority without
- * a member that has left it (handover.c). That does not hold of a node that was off for a force. So
- * a majority of the members claims the witness for their force, and that node no longer gets it.
- * Even an endless vote ends by time then: its holder was off for the force, or the members know it.
+ * The witness's vote counts in every generation since the same force: an earlier generation has no
+ * majority without a member that has left it (handover.c). That does not hold for a node that was
+ * off for a force. So a majority of the members claims the witness for their force, and that node
+ * loses it. Even an endless vote then expires: its holder was off, or the members know the vote.
  */
 static bool may_change_voters(struct step *step, uint8_t w, uint8_t r)
 {
@@ -229,9 +229,9 @@ static bool may_change_voters(struct step *step, uint8_t w, uint8_t r)
 	        step_reached(step, instant_plus(since, heard->promise)));
 }
 
-/* Whatever the witness may have promised for a role that it does not name was over before it was
- * reset, or the role is new. So an owner need not wait. Others do, to hear of what that owner and
- * the operators decide. */
+/* Any promise of the witness for a role that it does not name was over before the reset, or the
+ * role is new. So an owner need not wait. Other nodes wait, to hear what that owner and the
+ * operators decide. */
 static struct instant missing_since(const struct member *m, uint8_t w, uint8_t r)
 {
 	bool is_owned = m->roles[r].claim.state == CLAIM_HOLDING;
@@ -239,7 +239,7 @@ static struct instant missing_since(const struct member *m, uint8_t w, uint8_t r
 	return is_owned && !is_bound ? INSTANT_PAST : m->passive.missing_since[r];
 }
 
-/* The request names the last page before it, which has to say the claim. */
+/* A request names the last page sent before it, so that page must already carry the claim. */
 static bool has_page(const struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -247,8 +247,8 @@ static bool has_page(const struct step *step, uint8_t r)
 	       (sent_find(&m->sent, m->seq) != NULL && m->seq >= m->roles[r].claim.first_seq);
 }
 
-/* The place of the role in the votes, which may be the one after the last; ROLES_MAX: they are
- * full. Those of roles that no file names any more make room. */
+/* Returns the role's index in the votes, which may be one past the last, or ROLES_MAX if they are
+ * full. Entries of roles that no file names any more make room. */
 static uint8_t place(const struct setup *setup, const struct witness_votes *votes, uint64_t role)
 {
 	for (uint8_t i = 0; i < votes->count; i++)
@@ -283,7 +283,7 @@ static bool is_due(struct step *step, uint8_t w, uint8_t r)
 
 /* --- asking */
 
-/* A store may take longer than members do, but seeking is bounded. */
+/* A store may answer more slowly than members do, so seeking gets longer, but stays bounded. */
 static void let_seek_longer(struct step *step, uint8_t r)
 {
 	struct claim *claim = &step->m->roles[r].claim;
@@ -348,7 +348,7 @@ static void note_needed(struct step *step, uint8_t w, uint8_t r)
 		                                 .peer = w});
 }
 
-/* A single read that came late is not worth a line. */
+/* Logs when the witness loses or regains its votes. A single late read is not logged. */
 static void note_votes(struct step *step, uint8_t w)
 {
 	struct passive *passive = &step->m->passive;
@@ -396,9 +396,9 @@ void passive_update(struct step *step)
 	}
 }
 
-/* --- its answer, read as the newest page of a peer */
+/* --- the witness's answer, read as the newest page of a peer */
 
-/* Some hundred new starts of the witness: see WITNESS_VERSION_LEAP. */
+/* The largest plausible jump in versions: some hundred resets; see WITNESS_VERSION_LEAP. */
 static const uint64_t VERSIONS_MAX = UINT64_C(1) << 40;
 
 /* A renewal changes nothing that has to be remembered. */
@@ -443,8 +443,8 @@ static void set_missing(struct step *step, uint8_t r, bool missing)
 	passive->missing_since[r] = step->now;
 }
 
-/* The vote as peers.c keeps that of a page, but that it can be had when it says so: no voter looks
- * at it again. */
+/* Stores the witness's vote like a peer's report. But vote_free_at is binding here, not an
+ * estimate, because no voter checks it again. */
 static void hear_vote(struct step *step, uint8_t w, uint8_t r, const struct witness_vote *vote)
 {
 	struct member *m = step->m;
@@ -483,7 +483,7 @@ static void hear_vote(struct step *step, uint8_t w, uint8_t r, const struct witn
 	};
 }
 
-/* Its vote cannot be counted on, now or soon. `promise`: what may still bind the witness. */
+/* Notes that the witness's vote is unusable for now. `promise` may still bind the witness. */
 static void hear_nothing(struct step *step, uint8_t w, uint8_t r, struct span promise)
 {
 	step->m->peers[w].roles[r] = (struct peer_role_report){
@@ -498,15 +498,15 @@ static void hear_nothing(struct step *step, uint8_t w, uint8_t r, struct span pr
 	};
 }
 
-/* Epochs beyond belief are as good as forgotten ones: see peer_limits.c. */
+/* Implausible epochs are treated like forgotten ones: see peer_limits.c. */
 static bool is_plausible(struct step *step, uint8_t w, const struct witness_vote *vote)
 {
 	struct role_report report = report_of(vote);
 	return peer_limits_role(step, w, &report);
 }
 
-/* A role that only others have in their files may be made of the same as one of this member: see
- * sharing.c. It needs a place here, so that the promise to its owner is waited for. */
+/* A role that only other members' files have may share resources with a local role: see sharing.c.
+ * It needs a table entry here, so that the promise to its owner is waited for. */
 static void place_claimed(struct step *step, uint8_t w)
 {
 	const struct witness_votes *votes = &step->m->passive.votes;
@@ -537,8 +537,8 @@ static void hear_votes(struct step *step, uint8_t w)
 	}
 }
 
-/* It vouches for epochs and commands like a member that was heard whole: see epochs.c. `asked_at`:
- * what it says was true at that moment or later. A role that it has long lacked is new there, or
+/* The witness vouches for epochs and commands like a member that was heard whole (epochs.c). Its
+ * answer was true at `asked_at` or later. A role that the witness has long lacked is new there, or
  * has had no owner since the witness was reset. */
 static void vouch(struct step *step, uint8_t w, struct instant asked_at)
 {
@@ -595,15 +595,15 @@ static void hear_newest(struct step *step, uint8_t w, const struct witness_votes
 		step_persist(step);
 }
 
-/* Further ahead than a long partition explains: a key was stolen. */
+/* A version further ahead than a long partition explains means that a key was stolen. */
 static bool is_too_far(const struct passive *passive, uint64_t version)
 {
 	return passive->highest != 0 && version > passive->highest &&
 	       version - passive->highest > VERSIONS_MAX;
 }
 
-/* As a rule it is a read that came late. What changes is in use, also where this member cannot read
- * it: the file of others names a member that the file here does not. */
+/* Handles older votes, which usually are a late read. A store whose mark changes is in use, even if
+ * this member cannot read it: other members' files may name a member that this file lacks. */
 static void hear_older(struct step *step, const struct witness_mark *mark)
 {
 	struct passive *passive = &step->m->passive;
@@ -615,7 +615,7 @@ static void hear_older(struct step *step, const struct witness_mark *mark)
 	passive->older_since = step->now;
 }
 
-/* As a voter frees its own vote. A page from before the vote says nothing about it. */
+/* Frees the witness's vote as a voter would. A page from before the vote says nothing about it. */
 void passive_hear_none(struct step *step, uint8_t r, const struct heartbeat *page)
 {
 	const uint8_t w = setup_passive(step->m->setup);
@@ -632,7 +632,7 @@ void passive_hear_none(struct step *step, uint8_t r, const struct heartbeat *pag
 		    heard->vote_free_at, instant_plus(heard->same_since, heard->promise));
 }
 
-/* Whatever it wrote was there when it was off, and is void since. */
+/* A vote that the fenced member wrote was in the store before the power-off, and is void since. */
 void passive_hear_off(struct step *step, uint8_t r, const struct fence_news *news)
 {
 	const struct member *m = step->m;

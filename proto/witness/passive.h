@@ -9,19 +9,21 @@
 
 #include "proto/state/step.h"
 
-/* `version`: the highest that an earlier incarnation of this member read, as its disk has it. */
+/* Initializes the witness's state. `version` is the highest version that an earlier incarnation of
+ * this member read, as stored on disk. */
 void passive_begin(struct member *m, uint64_t version);
-/* The unheard node that renews the witness's vote for the role; NO_MEMBER: none. As a rule that is
- * the owner. */
+/* Returns the unheard node that renews the witness's vote for the role, or NO_MEMBER. That node is
+ * usually the owner. */
 uint8_t passive_owner(const struct member *m, uint8_t role, struct instant now);
-/* Whether the newest votes say nothing of the role that can be meant. */
+/* Returns whether the witness's newest votes have no plausible entry for the role. */
 bool passive_is_missing(const struct member *m, uint8_t role);
 /* Whether another machine keeps writing to the store with this member's key. */
 bool passive_suspects_clone(const struct member *m, struct instant now);
-/* EVENT_WITNESS. */
+/* Handles EVENT_WITNESS, the answer of the witness's store. */
 void passive_hear(struct step *step, const struct event *event);
-/* The sender of `page` has no claim to the role, so that nothing of it is up there. */
+/* Notes that the sender of `page` has no claim to the role, and so runs none of its resources. */
 void passive_hear_none(struct step *step, uint8_t role, const struct heartbeat *page);
 void passive_hear_off(struct step *step, uint8_t role, const struct fence_news *news);
-/* Asks the witness when that is due; after heartbeat_update, whose pages a request refers to. */
+/* Asks the witness when a request is due. Call it after heartbeat_update, whose pages a request
+ * refers to. */
 void passive_update(struct step *step);

@@ -22,8 +22,8 @@
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 
-/* A node may have the role up until it is fenced. Its voters know that, and the witness may have
- * been one of them. */
+/* Returns whether some voter has a non-expiring promise in the role. A node may then run the role
+ * until it is fenced; its voters know that, and the witness may have been one of them. */
 static bool is_endless(const struct member *m, uint8_t w, uint8_t r, struct instant now)
 {
 	const struct voter *own = &m->roles[r].voter;
@@ -36,8 +36,9 @@ static bool is_endless(const struct member *m, uint8_t w, uint8_t r, struct inst
 	return is_found;
 }
 
-/* Every majority that granted an epoch, or stored a command, has a member among those that are
- * heard here, and each has said what it knows. Of two voters none decides alone. */
+/* Returns whether enough members are heard to rebuild. Every majority that granted an epoch, or
+ * stored a command, has a member among those heard here, and each has reported what it knows. With
+ * two voters, neither decides alone. */
 static bool hears_majority(const struct member *m, uint8_t w, struct instant now)
 {
 	uint8_t count = 0, needed = m->voters.count == 2 ? 1 : quorum_of(m->voters.count);

@@ -132,17 +132,17 @@ END_TEST
 START_TEST(tables_beyond_their_limits_are_named)
 {
 	owner()->request_count = REQUESTS_MAX + 1;
-	expect("its tables are within their limits");
+	expect("the member's tables are within their limits");
 	owner()->request_count = 0;
 	owner()->voters.count = 0;
-	expect("somebody has a vote");
+	expect("there is at least one voter");
 }
 END_TEST
 
 START_TEST(an_abstention_that_is_forgotten_is_named)
 {
 	owner()->abstain_until = instant_plus(owner()->now, span_ms(1));
-	expect("it abstains until its promises are over");
+	expect("the member abstains until its promises are over");
 }
 END_TEST
 
@@ -150,19 +150,19 @@ START_TEST(a_member_that_wakes_too_early_or_too_late_is_named)
 {
 	struct instant wake = owner()->wake;
 	owner()->wake = owner()->now;
-	expect("it sleeps until something is due");
+	expect("the member sleeps until something is due");
 	owner()->wake = instant_plus(owner()->next_heartbeat, span_ms(1));
-	expect("it wakes for the next heartbeat");
+	expect("the member wakes for the next heartbeat");
 	owner()->wake = wake;
 	owner()->next_heartbeat = owner()->now;
-	expect("it wakes for the next heartbeat");
+	expect("the member wakes for the next heartbeat");
 }
 END_TEST
 
 START_TEST(a_member_that_leaves_with_a_claim_is_named)
 {
 	owner()->left = owner()->leaving = true;
-	expect("it leaves without a claim");
+	expect("the member leaves without a claim");
 }
 END_TEST
 
@@ -173,7 +173,7 @@ START_TEST(memory_that_cannot_be_right_is_named)
 	member_keep(owner(), &kept);
 	ck_assert_ptr_null(kept_check(&kept, now));
 	kept.roles[0].claim = (enum claim_state)CLAIM_STATES;
-	ck_assert_str_eq(kept_check(&kept, now), "its states exist");
+	ck_assert_str_eq(kept_check(&kept, now), "the kept states are valid");
 	kept.roles[0].claim = CLAIM_NONE;
 	ck_assert_str_eq(kept_check(&kept, now), "what is up has an epoch");
 	member_keep(owner(), &kept);
@@ -187,7 +187,7 @@ START_TEST(memory_that_cannot_be_right_is_named)
 	ck_assert_str_eq(kept_check(&kept, now), "every role has a name");
 	member_keep(owner(), &kept);
 	kept.role_count = ROLES_MAX + 1;
-	ck_assert_str_eq(kept_check(&kept, now), "its tables are within their limits");
+	ck_assert_str_eq(kept_check(&kept, now), "the kept tables are within their limits");
 }
 END_TEST
 
