@@ -21,14 +21,18 @@
 #include "proto/wire/heartbeat.h"
 
 /*
- * Starts a member in memory that is all zero; what this cluster has no use for stays untouched.
- * Nothing outside is referenced except `setup`, which must outlive it.
- *   durable  what the state file holds; NULL: none or damaged, the member starts as new
- *   kept     what an earlier incarnation of this daemon on this boot left in memory; NULL: none.
- * Without it the shell has released every leftover before, for the first page says `none`; and with
- * it, every leftover of a role that setup does not list this member for, not even as retired.
- * seed     of the jitter; any value Nothing is sent before the first EVENT_PERSISTED: the new
- * incarnation must be on disk first.
+ * Initializes a member in memory that is all zero; what this cluster has no use for stays
+ * untouched. The member refers to nothing outside except `setup`, which must outlive it.
+ *   durable  the contents of the state file; NULL if it is missing or damaged, and the member
+ *            starts as new
+ *   kept     what an earlier incarnation of this daemon on this boot left in memory, or NULL
+ *   seed     the seed of the jitter; any value
+ *
+ * Without `kept`, the shell must have stopped every orphan beforehand, because the first page says
+ * `none`. With `kept`, it must have stopped the orphans of each role that the setup does not list
+ * this member for, not even as retired.
+ *
+ * Nothing is sent before the first EVENT_PERSISTED: the new incarnation must be on disk first.
  */
 void member_init(struct member *m, const struct setup *setup, const struct durable *durable,
                  const struct kept *kept, uint64_t seed, struct instant now);
@@ -50,9 +54,9 @@ void member_find_remains(struct member *m, uint8_t role, uint64_t epoch, struct 
 void member_step(struct member *m, const struct event *event, struct effects *out);
 
 /*
- * Whether the last step only heard a page. That may have renewed votes, but no other member sees
- * them before the next heartbeat. Unless a lease end has changed, such a step need not be kept: to
- * a process that takes over, it is as if the datagram had been lost.
+ * Returns whether the last step only heard a page. That may have renewed votes, but no other member
+ * sees them before the next heartbeat. Unless a lease end has changed, such a step need not be
+ * kept: to a process that takes over, it is as if the datagram had been lost.
  */
 bool member_only_heard(const struct member *m, enum event_kind kind, const struct effects *out);
 
@@ -168,7 +172,8 @@ struct candidate_view {
 	bool reachable;
 	bool known; /* the candidate has reported on the role */
 	enum unfit unfit;
-	struct constraint constraint; /* with UNFIT_CONSTRAINT, as far as it is known here */
+	/* the constraint behind UNFIT_CONSTRAINT, as far as it is known here */
+	struct constraint constraint;
 	/* whether the candidate could take over if the owner failed now */
 	enum readiness readiness;
 	bool mismatch; /* the candidate's definition of the role differs from ours */
@@ -198,7 +203,7 @@ struct role_view {
 	enum wanted wanted;
 	/* the role that this role runs with, as an index in setup.roles; ROLES_MAX: none */
 	uint8_t leader;
-	uint8_t owner; /* NO_MEMBER: no owner is known */
+	uint8_t owner; /* the owner's member index; NO_MEMBER if no owner is known */
 	enum role_phase owner_phase;
 	bool is_phase_unknown; /* only a vote shows the owner, so owner_phase is not valid */
 	uint8_t shown_by;      /* with is_phase_unknown: the member whose vote shows the owner */
@@ -214,7 +219,7 @@ struct role_view {
 	enum claim_state claim; /* the state of this member's claim to the role */
 	/* the time left of this member's lease while it holds the role, else 0 */
 	struct span lease_left;
-	uint8_t holder;       /* to whom this member's vote is promised; NO_MEMBER: it is free */
+	uint8_t holder; /* the member that has this member's vote; NO_MEMBER if the vote is free */
 	struct span promised; /* the time left of this member's promise to `holder` */
 	/* how long failover_limit would leave the role without an owner if this node failed */
 	struct span flaps_for;

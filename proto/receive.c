@@ -136,8 +136,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	if (r >= m->role_count)
 		return has_epochs;
 	struct peer_role_report *heard = &m->peers[sender].roles[r];
-	/* This page is outdated. The newer page may not have been believed, so check that this
-	 * report has nothing that is still unknown. */
+	/* An outdated page may have news still, if the newer page was not believed. */
 	if (heard->known && !stamp_newer(page->stamp, heard->stamp))
 		return has_epochs && report->top <= m->roles[r].voter.top &&
 		       !record_newer(&report->record, &m->roles[r].record);

@@ -23,7 +23,7 @@ static const uint32_t STATE_ID_INITIAL = 0, STATE_ID_UNKNOWN = UINT32_MAX;
  * member that has neither founded nor joined a cluster has CLUSTER_ID_NONE. */
 static const uint64_t CLUSTER_ID_LEGACY = 0, CLUSTER_ID_NONE = UINT64_MAX;
 
-/* Whether the two ids name two different clusters. */
+/* Returns whether the two ids name two different clusters. */
 static inline bool cluster_ids_conflict(uint64_t a, uint64_t b)
 {
 	return a != b && a != CLUSTER_ID_NONE && b != CLUSTER_ID_NONE;

@@ -95,7 +95,8 @@ struct setup_role {
 	/* The role runs only where an outside system is, so its failures move nothing; see
 	 * retry.c. */
 	bool follows;
-	/* How far apart two nodes may notice the same change; 0: no probe has a weight. */
+	/* How far apart in time two nodes may notice the same change; 0 if no probe has a
+	 * weight. */
 	struct span penalty_wait;
 	/* The role fails over at most `failovers` times within `failover_window`, and more slowly
 	 * after that; 0 means no limit. See flapping.c. */
@@ -140,9 +141,9 @@ struct setup {
 	bool has_watchdog;     /* every owner has a watchdog; see retract.c */
 	bool keeps_step;       /* this member matches the faster heartbeats of others; see pace.c */
 	uint8_t self;          /* index of this member */
-	struct span
-	    drop_voter_after; /* a voter that is silent this long loses its vote; 0: never */
-	uint8_t min_voters;   /* drop_voter_after leaves at least this many voters */
+	/* A voter that is silent for this long loses its vote; 0 means that it never does. */
+	struct span drop_voter_after;
+	uint8_t min_voters; /* drop_voter_after leaves at least this many voters */
 	/* The cluster has only two nodes, which both vote and can fence each other; see
 	 * two_node.c. */
 	bool is_pair;
@@ -186,7 +187,7 @@ static inline uint16_t member_bit(uint8_t member)
  * NO_MEMBER and role_count respectively. */
 uint8_t setup_member_of(const struct setup *setup, uint64_t id);
 uint8_t setup_role_of(const struct setup *setup, uint64_t id);
-/* Whether the member with this index is among the nodes of the role. */
+/* Returns whether the member with this index is among the nodes of the role. */
 bool setup_role_lists(const struct setup_role *role, uint8_t member);
 /* Returns how much of its node's capacity the role takes. */
 static inline unsigned setup_role_load(const struct setup_role *role)

@@ -9,7 +9,7 @@
 
 #include "proto/state/step.h"
 
-/* Whether relay_fill_page has anything to report. */
+/* Returns whether relay_fill_page has anything to report. */
 bool relay_has_news(const struct member *m, struct instant now);
 /* Adds as many release reports to the page as fit. The remaining reports follow once the voters
  * have acted on the first ones. */

@@ -33,7 +33,8 @@ bool claim_start(struct step *step, uint8_t role);
  * the resources are down. The resources stop at claim_stop, or when the lease expires. */
 bool claim_release(struct step *step, uint8_t role, enum release_reason reason, uint64_t successor);
 bool claim_stop(struct step *step, uint8_t role);
-/* Whether the disk has the next epoch, the record and the promise that a claim would state. */
+/* Returns whether the disk has the next epoch, the record and the promise that a claim would
+ * state. */
 bool claim_is_stored(const struct member *m, uint8_t role);
 
 /* --- for member.c and the other trusted files */

@@ -237,7 +237,7 @@ void slew_wake(struct step *step)
  * too, which is harmless. Promises made to this member do not: so every page that it sent counts as
  * sent that much earlier, and every lease, and the freshness of every peer, ends that much earlier.
  * Until enough pages are read, this member believes what was true before its pause; the first page
- * of an owner at a later epoch ends a lease by itself (election.c).
+ * of an owner at a later epoch ends a lease by itself (claim.c).
  */
 
 enum {

@@ -4,7 +4,7 @@
  *
  * Epochs only grow, and each member follows what it hears of them. So one page with an epoch near
  * the end of all numbers, signed with a stolen key, would leave a role without an
- * owner for ever; and epochs that rise with each page would keep every disk busy.
+ * owner forever; and epochs that rise with each page would keep every disk busy.
  *
  * Honest members run ahead of each other by little: a takeover takes one epoch, the restart of a
  * host a block of them. What lies within the block that this member has reserved is believed at

@@ -12,7 +12,7 @@
 /* Removes from a report whatever is not believed of its sender. Implausible numbers are logged,
  * once a minute. Returns false if the report's epochs are not believed. */
 bool peer_limits_role(struct step *step, uint8_t sender, struct role_report *report);
-/* Whether this record may be taken from `sender` now. */
+/* Returns whether this record may be taken from `sender` now. */
 bool peer_limits_record(struct step *step, uint8_t sender, uint8_t role,
                         const struct record *record);
 /* Returns whether to believe `sender`, which remembers a later incarnation of this member. */

@@ -58,7 +58,7 @@ static void distrust_state(struct step *step)
 
 /* Peers remember a later incarnation of this member than it does itself: its stored state was lost
  * or rolled back. Without a claim nothing depends on the old number. Two machines that are the same
- * member outbid each other for ever, so each is given a lease to be heard. */
+ * member outbid each other forever, so each is given a lease to be heard. */
 void recovery_incarnation(struct step *step, uint8_t sender, struct stamp heard)
 {
 	struct member *m = step->m;

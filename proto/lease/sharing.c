@@ -82,7 +82,7 @@ static uint64_t claimed_roles(struct step *step)
 	return step->claimed;
 }
 
-/* Whether a peer claims another role that shares a resource with this one. */
+/* Returns whether a peer claims another role that shares a resource with this one. */
 static bool is_claimed(struct step *step, uint8_t r, const struct identities *what)
 {
 	const struct member *m = step->m;

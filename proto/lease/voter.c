@@ -74,11 +74,12 @@ static bool grants(const struct voter *voter, const struct bid *bid,
 	/* This member does not know what it promised before it lost its memory. */
 	if (terms->abstaining)
 		return refuse(reason, REFUSED_ABSTAINING);
-	/* A reboot starts from the reserved end, so nothing beyond it may be granted. */
+	/* A reboot starts from the end of the reserved epochs, so no higher epoch may be
+	 * granted. */
 	if (bid->epoch > terms->reserved_epoch)
 		return refuse(reason, REFUSED_NOT_STORED);
-	/* An owner whose vote was forgotten gets it back whatever `top` says: an owner whose lease
-	 * ended may only say `releasing`, so this cannot bring an old one back. */
+	/* An owner whose vote was forgotten gets the vote back whatever `top` says. An owner whose
+	 * lease ended may only say `releasing`, so this cannot bring an old owner back. */
 	if (bid->claim == CLAIM_HOLDING)
 		return true;
 	if (bid->epoch <= voter->top)

@@ -63,13 +63,14 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
  * Returns true if the vote was freed. */
 bool voter_free(struct voter *voter, uint64_t claimant, struct stamp sent);
 
-/* `claimant` says on the page `sent` that its lease at `epoch` has expired; the renewals that it
- * has heard of end at `needed`. See retract.c. True if that shortened the promise. */
+/* Shortens the promise when `claimant` says on the page `sent` that its lease at `epoch` has
+ * expired. The renewals that the claimant has heard of end at `needed`; see retract.c. Returns true
+ * if the promise was shortened. */
 bool voter_retract(struct voter *voter, uint64_t claimant, uint64_t epoch, struct stamp sent,
                    struct instant needed);
 
-/* `claimant` was off at some moment after `off_after`, in its incarnation `incarnation` or a later
- * one. True if that freed this vote. */
+/* Handles the news that `claimant` was off at some moment after `off_after`, in `incarnation` or a
+ * later one. Returns true if that freed the vote. */
 bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation,
                     struct instant off_after);
 
@@ -78,8 +79,8 @@ bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation
 void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp sent,
                             struct instant until);
 
-/* `claimant` says on the page `sent` that it has no claim; what was promised to its earlier
- * incarnations ends at `needed`. See retract.c. True if that shortened the promise. */
+/* Handles the page `sent`, on which `claimant` has no claim: a promise to its earlier incarnations
+ * now ends at `needed` (see retract.c). Returns true if the promise was shortened. */
 bool voter_hear_return(struct voter *voter, uint64_t claimant, struct stamp sent,
                        struct instant needed);
 

@@ -11,12 +11,12 @@
 
 void voting_hear(struct step *step, uint8_t role, uint8_t peer);
 void voting_self(struct step *step, uint8_t role);
-/* Whether the newest page of `peer` is fresh, and shows it as the owner at an epoch not seen
- * yet. */
+/* Returns whether the newest page of `peer` is fresh, and shows it as the owner at an epoch not
+ * seen yet. */
 bool voting_is_new_owner(const struct step *step, uint8_t role, uint8_t peer);
-/* In every step. Returns the seekers that wait for this vote if it is free now, as a set. The
- * caller picks one for voting_grant at once, so that a takeover costs one hop after the old promise
- * ends. */
+/* Returns the set of seekers that wait for this vote, if the vote is free now. Call it in every
+ * step, and pick one seeker for voting_grant at once, so that a takeover costs one hop after the
+ * old promise ends. */
 uint16_t voting_update(struct step *step, uint8_t role);
 void voting_grant(struct step *step, uint8_t role, uint8_t peer);
 /* Handles a page on which `claimant` has no claim. Returns true if that has freed the vote; the

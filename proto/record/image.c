@@ -51,7 +51,7 @@ static bool is_valid(const struct schema_field *field, uint64_t value)
 	return value <= field->max || (field->or_no_member && value == NO_MEMBER);
 }
 
-/* Writing. */
+/* --- writing an image */
 
 static void write_number(struct codec *out, uint64_t value)
 {
@@ -134,7 +134,7 @@ size_t image_write(const struct member *m, uint8_t *bytes, size_t size)
 	return out.has_failed ? 0 : out.at;
 }
 
-/* Reading. */
+/* --- reading an image */
 
 /* A field as the image describes it. */
 struct stored_field {

@@ -11,7 +11,7 @@
 #include "proto/base/error.h"
 #include "proto/member.h"
 
-/* Enough for the largest member. */
+/* This size is enough for the image of the largest member. */
 enum { IMAGE_BYTES_MAX = 512 * 1024 };
 
 /* Serializes a member between two steps. Returns the length, or 0 if `size` is too small. */

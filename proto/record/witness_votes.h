@@ -53,7 +53,8 @@ static const uint64_t WITNESS_VERSION_LEAP = UINT64_C(1) << 32;
 
 /* Returns the vote for the role with this id, borrowed from `votes`, or NULL if there is none. */
 const struct witness_vote *witness_votes_find(const struct witness_votes *votes, uint64_t role);
-/* Whether no entry can have been lost, either in a reset or to make room in a full record. */
+/* Returns whether no entry can have been lost, either in a reset or to make room in a full
+ * record. */
 bool witness_votes_are_complete(const struct witness_votes *votes);
 
 /* What a member asks the passive witness for. */
@@ -76,7 +77,7 @@ enum witness_answer {
 	/* No answer, or another store answered. A write may have succeeded. */
 	WITNESS_SILENT,
 	/* The content is damaged, of another version, or signed by an unknown member. Only a mark
-	 * is returned, which differs for every write. */
+	 * is returned, which differs forevery write. */
 	WITNESS_UNREADABLE,
 };
 enum { WITNESS_ANSWERS = WITNESS_UNREADABLE + 1 };

@@ -14,7 +14,8 @@
 
 #include "proto/state/peers.h"
 
-/* As highest_durable, this keeps a copy rolled back until it leaves the set or is seeded again. */
+/* When highest_durable has this value, the copy counts as rolled back until it leaves the in-sync
+ * set or is seeded again. */
 static const uint64_t POSITION_UNREACHABLE = UINT64_MAX;
 
 bool copy_is_here(const struct member *m, uint8_t r)

@@ -10,7 +10,7 @@
 
 #include "proto/state/step.h"
 
-/* Whether the role has replicated data, and this node a copy of it. */
+/* Returns whether the role has replicated data, and this node a copy of it. */
 bool copy_is_here(const struct member *m, uint8_t role);
 /* Returns the members of the newest known in-sync set. Returns 0 if there is no set, or if a forced
  * quorum may have lost a later set. */
@@ -34,7 +34,7 @@ struct seed_obstacles {
 };
 struct seed_obstacles copy_seed_obstacles(const struct member *m, uint8_t role, struct instant now);
 
-/* Whether another node reports a maintenance of the role. */
+/* Returns whether another node reports a maintenance of the role. */
 bool copy_is_in_maintenance(const struct member *m, uint8_t role, struct instant now);
 /* Returns whether an operator's command needs the local copy to be outside the in-sync set. */
 bool copy_is_withdrawing(const struct member *m, uint8_t role);
@@ -47,7 +47,7 @@ bool copy_rewinds_at_start(const struct member *m, uint8_t role);
 bool copy_is_current(const struct member *m, uint8_t role);
 /* Returns whether the local copy is current, and runs as a replica or is a stopped primary. */
 bool copy_is_promotable(const struct member *m, uint8_t role);
-/* Whether another asynchronous copy has, or may have, writes that this one lacks. */
+/* Returns whether another asynchronous copy has, or may have, writes that this one lacks. */
 bool copy_may_be_behind(const struct member *m, uint8_t role, struct instant now);
 /* Returns whether the local copy's last status is older than the last writes of another primary. */
 bool copy_status_is_old(const struct member *m, uint8_t role);

@@ -21,9 +21,9 @@ bool in_sync_cannot_commit(const struct member *m, uint8_t role);
 bool in_sync_allows_start(const struct member *m, uint8_t role, struct instant now);
 /* The other nodes for which the primary has to wait. Valid while in_sync_is_committed. */
 uint16_t in_sync_awaited(const struct member *m, uint8_t role);
-/* Whether a pending move needs nothing but a checkpoint, or nothing at all. */
+/* Returns whether a pending move needs nothing but a checkpoint, or nothing at all. */
 bool in_sync_target_is_ready(const struct member *m, uint8_t role, struct instant now);
-/* Whether the primary expects a replica to connect or catch up in a moment. */
+/* Returns whether the primary expects a replica to connect or catch up in a moment. */
 bool in_sync_is_changing(const struct member *m, uint8_t role);
 
 /* Seeds the role at an operator's command, on the owner: gives the local copy a new id, and then

@@ -30,7 +30,7 @@ static void order_owner(const struct member *m, uint8_t r, struct instant now,
 {
 	const struct replication *own = &m->roles[r].replication;
 	order->wait_for = in_sync_awaited(m, r);
-	if (!in_sync_is_committed(m, r, now)) /* rules R2 and R3 of in_sync.c */
+	if (!in_sync_is_committed(m, r, now)) /* R2, R3 */
 		return;
 	order->may_promote = in_sync_allows_start(m, r, now);
 	if (own->status.state == COPY_STOPPED_PRIMARY)

@@ -37,7 +37,7 @@ static bool owns(const struct role *role)
 	return role->claim.state >= CLAIM_HOLDING && role->claim.epoch == role->record.epoch;
 }
 
-/* Whether the proof was established under this primary, at the newest epoch. */
+/* Returns whether the proof was established under this primary, at the newest epoch. */
 static bool is_under(const struct role *role, uint8_t primary)
 {
 	return role->replication.proof.epoch == role->record.epoch &&

@@ -12,7 +12,8 @@
 
 /* Collects or discards the evidence that a rewind is safe. Must be called in every step. */
 void rewind_update(struct step *step, uint8_t role);
-/* Whether this node, as the primary, can prove that it has all acknowledged writes of `node`. */
+/* Returns whether this node, as the primary, can prove that it has all acknowledged writes of
+ * `node`. */
 bool rewind_is_proven(const struct member *m, uint8_t role, uint8_t node);
-/* Whether the local copy may discard the writes that `primary` lacks. */
+/* Returns whether the local copy may discard the writes that `primary` lacks. */
 bool rewind_is_allowed(const struct member *m, uint8_t role, uint8_t primary);

@@ -14,8 +14,8 @@ struct adoption {
 	uint16_t count;
 	/* the records sorted by identity, so that no name breaks a tie */
 	uint16_t order[INSTANCES_MAX];
-	struct instance_set
-	    recorded; /* the file's instances that have a run record of their name */
+	/* The instances of the configuration file that have a run record of the same name. */
+	struct instance_set recorded;
 	struct instance_set replaced;   /* the `recorded` instances whose record is not kept */
 	struct instance_set restarting; /* the instances that restart with their dependents */
 };

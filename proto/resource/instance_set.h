@@ -45,7 +45,7 @@ static inline void instance_set_subtract(struct instance_set *set, const struct 
 		set->words[w] &= ~other->words[w];
 }
 
-/* Whether the two sets have an instance in common. */
+/* Returns whether the two sets have an instance in common. */
 static inline bool instance_sets_meet(const struct instance_set *a, const struct instance_set *b)
 {
 	uint64_t common = 0;

@@ -231,7 +231,7 @@ static inline bool roles_have(uint64_t roles, uint8_t role)
 	return role < ROLES_MAX && (roles >> role & 1) != 0;
 }
 
-/* Whether the instance is from the worker's own file, and not from an earlier one. */
+/* Returns whether the instance is from the worker's own file, and not from an earlier one. */
 static inline bool instance_is_current(const struct instances *table,
                                        const struct instance *instance)
 {
@@ -257,9 +257,9 @@ uint64_t instance_users(const struct instances *table, const struct instance *in
  * that lists it. Returns INSTANT_PAST if no maintenance covers it. */
 struct instant instance_maintained_until(const struct instances *table,
                                          const struct instance *instance);
-/* Whether the instance has failed with consequences, and has not been started since. */
+/* Returns whether the instance has failed with consequences, and has not been started since. */
 bool instance_has_failed(const struct instance *instance);
-/* Whether the instance has been up since its role came to this node. */
+/* Returns whether the instance has been up since its role came to this node. */
 bool instance_was_up(const struct instance *instance);
 /* Returns how many restarts of the instance fall into the window that ends at `at`. */
 uint8_t instance_recent_restarts(const struct instance *instance, struct instant at);

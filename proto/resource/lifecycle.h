@@ -72,7 +72,7 @@ void stray_doubt_release(struct reconciler *step, uint8_t role);
 /* Hands a stray over to a role that has come or is leaving, and times out the wait for a
  * monitor. */
 void stray_update(struct reconciler *step, struct instance *instance);
-/* Whether the stray may be stopped once its dependents are down. */
+/* Returns whether the stray may be stopped once its dependents are down. */
 bool stray_is_due(struct reconciler *step, const struct instance *instance);
 /* Returns whether the orderly release of the instance's role has to wait, although the instance's
  * state is "down". */

@@ -37,17 +37,18 @@ enum input_kind {
 	/* Time has passed. It is due at the table's deadline, and harmless at any time. */
 	INPUT_TIME,
 
-	/* The member's orders for `role`. */
+	/* The next inputs are the member's orders for `role`. */
 	INPUT_START,   /* Starts the role at `epoch`. The role must be down or finishing. */
 	INPUT_ADOPT,   /* Replaces INPUT_START in a new worker, with `epoch`; see adoption.h. */
 	INPUT_RELEASE, /* Stops the role in order. This input never softens a forced release. */
 	INPUT_FORCE,   /* Kills all resources of the role at once, each time, within `limit`. */
-	/* The results of the hook of `role`. */
+	/* The next inputs are the results of the hook of `role`. */
 	INPUT_PREPARED,
 	INPUT_NOT_PREPARED,
 	INPUT_FINISHED,
 
-	/* An operator's commands. */
+	/* The next inputs are an operator's commands. */
+
 	/* Restarts `instances` of `role`, or with NULL all that no other role holds. */
 	INPUT_RESTART,
 	/* Retries the resources of `role` that were given up, and vouches for doubtful strays. */
@@ -77,6 +78,7 @@ enum input_kind {
 	INPUT_FOUND,
 	/* The reports from the monitor of `instance`. The monitor runs unless this node claims one
 	 * of the instance's roles. */
+
 	/* `is_so` says whether the monitor runs; `roles` is as in struct stray_watch. */
 	INPUT_WATCH,
 	INPUT_FINDING, /* Reports the monitor's `finding`. */
@@ -115,11 +117,11 @@ enum action_kind {
 	ACTION_RECHECK,
 	ACTION_CONFIRM, /* Asks the monitor to answer with INPUT_FINDING as soon as it can. */
 	ACTION_ASSIGN,  /* A shared instance now runs under the lease of `role`. */
-	/* Runs of the hook of `role`. */
+	/* The next two actions run the hook of `role`. */
 	ACTION_BEFORE_START, /* The caller answers with INPUT_PREPARED or INPUT_NOT_PREPARED. */
 	ACTION_AFTER_STOP,   /* The caller answers with INPUT_FINISHED. */
 
-	/* News of `role` for the member. */
+	/* The next actions report news of `role` to the member. */
 	ACTION_STARTED, /* All critical resources are up. */
 	/* The role has failed because of `instance`, or with NO_INSTANCE because of the hook. */
 	ACTION_FAILED,
@@ -136,7 +138,8 @@ enum action_kind {
 	ACTION_RESTART_IDLE, /* The role does not run here. */
 	ACTION_RESTART_HELD, /* Other roles hold all resources of the role. */
 
-	/* News of `instance` for the log. `span` is how long its previous state had lasted. */
+	/* The notices report news of `instance` for the log. `span` is how long the instance's
+	 * previous state had lasted. */
 	NOTICE_UP,
 	NOTICE_DOWN,
 	NOTICE_TIMED_OUT, /* The start took too long. One of the next three notices follows. */

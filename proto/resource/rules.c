@@ -25,7 +25,7 @@ struct survey {
 
 	/* The next four sets have the instances that must not stop yet, because a dependent has to
 	 * stop first. may_stop chooses the set by the reason for the stop. */
-	/* A release waits for every dependent that is leaving or may be a stray. */
+	/* A release waits forevery dependent that is leaving or may be a stray. */
 	struct instance_set needed;
 	/* A stray may be a second copy, so it does not wait for a dependent whose stop has
 	 * failed. */
@@ -169,7 +169,7 @@ static bool wants(const struct instances *table, const struct survey *survey, ui
 	       !instance_sets_meet(&listing->restarts_with, &survey->restarting);
 }
 
-/* Whether the roles that cannot run without the instance have to give up. */
+/* Returns whether the roles that cannot run without the instance have to give up. */
 static bool has_failed_for_good(const struct instance *instance)
 {
 	return instance_has_failed(instance) &&
@@ -323,7 +323,7 @@ static bool awaits_orphans(const struct instances *table, const struct survey *s
 	       (table->roles[r].is_adopted && survey->of[instances_node(table)].awaits_orphans);
 }
 
-/* Whether a role that is not up yet must leave everything as it is. */
+/* Returns whether a role that is not up yet must leave everything as it is. */
 static bool is_held(const struct instances *table, const struct survey *survey, uint8_t r)
 {
 	const struct local_role *role = &table->roles[r];

@@ -44,6 +44,7 @@ struct effect {
 			/* for a forced release: the time to bring everything down */
 			struct span limit;
 			/* The next two fields are passed to the commands of the resources. */
+
 			/* why the role starts or is released; a word from cause.c */
 			const char *cause;
 			uint8_t previous; /* the role's previous owner; NO_MEMBER if unknown */

@@ -154,7 +154,7 @@ struct claim {
 	uint64_t epoch;              /* the epoch of the current or last attempt */
 	uint64_t won;                /* the last epoch that was won; 0: none on this boot */
 	uint64_t first_seq;          /* this incarnation's first page with the claim */
-	struct instant lease_end;    /* only lease.c writes it */
+	struct instant lease_end;    /* the end of the lease; only lease.c writes it */
 	struct instant confirmed_at; /* a majority answered a page sent at this time or later */
 	struct span release_limit;   /* shortest `release` declared by the pages that count */
 	uint64_t proven_epoch;       /* the epoch whose lease needs proofs that resources work */
@@ -185,7 +185,7 @@ struct claim {
 /* A command being carried out by this member as owner. */
 struct operation {
 	bool active;
-	uint64_t requester, request; /* member id, request id */
+	uint64_t requester, request; /* the requester's member id, and the request's id */
 	enum request_kind kind;
 	bool already; /* the command had nothing to change */
 };
@@ -223,7 +223,7 @@ struct role {
 	enum role_phase phase;
 	bool resources_fit;
 	bool follows, yields, is_checking; /* as in EVENT_FITNESS */
-	uint16_t penalty;                  /* as in EVENT_PENALTY */
+	uint16_t penalty;                  /* this node's probe penalty; see EVENT_PENALTY */
 	struct ranking ranking;
 	struct influence influence;
 	struct read_only read_only;
@@ -292,8 +292,8 @@ struct member {
 	const struct setup *setup; /* borrowed */
 	struct timing timing;
 	struct timing granted; /* the last timing that the leases rested on; see timing.c */
-	bool is_prolonged;     /* see member_prolong */
-	uint64_t gates;        /* as in EVENT_GATES */
+	bool is_prolonged;     /* longer leases are requested; see member_prolong */
+	uint64_t gates;        /* the roles behind a packet gate; see EVENT_GATES */
 	struct voters voters;
 	uint64_t voters_id; /* the digest of `voters` and their generation */
 	bool file_voters_differ;
@@ -337,7 +337,7 @@ struct member {
 	bool leaving, left;
 	bool stray;        /* the host runs a resource of a role to which it has no claim */
 	bool has_watchdog; /* a watchdog works here, required or not; see retract.c */
-	bool disk_fails, witness_fails; /* as in EVENT_WRITES */
+	bool disk_fails, witness_fails; /* write failures, as EVENT_WRITES reported them */
 	bool lacks_guard;               /* the guard has died, as EVENT_WRITES reported */
 	struct instant votes_lacked_at; /* when a majority was last out of reach; readiness.c */
 	bool quorum_seen;

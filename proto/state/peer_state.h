@@ -31,7 +31,7 @@ struct peer_role_report {
 	struct instant vote_free_at; /* an estimate of when this member can get the peer's vote */
 	struct instant failed_at;    /* when the peer's failure count last grew, or INSTANT_PAST */
 	struct instant penalty_fell_at; /* when the peer's penalty last fell, or was first heard */
-	bool is_put_off; /* the report's epochs are not taken over yet; see rejoin.c */
+	bool is_put_off; /* the returning peer's request for votes is deferred; see rejoin.c */
 };
 
 enum link { PEER_SILENT, PEER_ONE_WAY, PEER_UP };
@@ -124,7 +124,7 @@ struct peer {
 	bool is_translated;
 	uint32_t state_id;
 	bool disarmed;         /* the peer reports that failover is suspended */
-	uint64_t unsure_epoch; /* as page->unsure_epoch */
+	uint64_t unsure_epoch; /* the unsure_epoch on the peer's newest page */
 	uint64_t needed_epoch; /* unsure_epoch, as far as it is believed */
 	/* The latest incarnation of this member that the peer remembers, if later than the present
 	 * one. */
@@ -134,7 +134,8 @@ struct peer {
 	struct instant remembers_since;
 	/* the highest implausible epoch from the peer's present incarnation */
 	uint64_t highest_reported;
-	struct instant log_full_at, left_out_until; /* see step_log_limited */
+	/* the rate limit for logging about the peer; see step_log_limited */
+	struct instant log_full_at, left_out_until;
 	bool is_left_out;
 	struct instant crowds_until; /* the peer's excess of roles is not logged again until then */
 	uint32_t pause_counter;

@@ -41,9 +41,9 @@ enum {
 	/* a request to the passive witness is abandoned after this many leases */
 	WITNESS_PATIENCE_LEASES = 2,
 };
-/* Whether `peer` is the passive witness, and its vote could be had now. */
+/* Returns whether `peer` is the passive witness, and its vote could be had now. */
 bool passive_answers(const struct member *m, uint8_t peer, struct instant now);
-/* Whether the configuration lists this member for the role. */
+/* Returns whether the configuration lists this member for the role. */
 bool member_is_candidate(const struct member *m, uint8_t role);
 /* Returns whether `member` is among the nodes of the setup's `role`. */
 bool member_is_listed(const struct member *m, uint8_t role, uint8_t member);

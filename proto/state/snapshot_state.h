@@ -79,8 +79,8 @@ struct kept_role {
 	bool releasing;            /* a release was under way */
 	bool may_run;              /* the release could not prove in time that the role is down */
 	bool placed;               /* an operator moved the role to this node */
-	bool ignores_penalties;    /* as in claim_policy */
-	bool is_gated;             /* the lease rests on the packet gate */
+	bool ignores_penalties; /* an operator's move overrides the penalties; see claim_policy */
+	bool is_gated;          /* the lease rests on the packet gate */
 	/* why the role is released; RELEASE_RESTARTED if it was forced */
 	enum release_reason reason;
 	enum role_phase phase; /* the state of the resources, as this member saw it */

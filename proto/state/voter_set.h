@@ -11,7 +11,7 @@ uint8_t voters_among(const struct member *m, uint16_t members, const struct vote
 /* Returns whether this member neither grants nor renews votes, because it is a voter of a forced
  * generation that it has not opened yet. */
 bool membership_is_closed(const struct member *m);
-/* Whether this member has founded or joined a cluster, and has stored that. */
+/* Returns whether this member has founded or joined a cluster, and has stored that. */
 bool membership_has_cluster(const struct member *m);
 /* Returns whether the peer is in this generation, and its generation section has arrived if it
  * sends one. */

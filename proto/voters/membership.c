@@ -410,7 +410,8 @@ static bool has_own_news(const struct member *m)
 	return own->is_unsettled || (own->accepted != 0 && !m->relearning);
 }
 
-/* Whether a peer has to learn of this generation, or which voters this member's file names. */
+/* Returns whether a peer has to learn of this generation, or which voters this member's file
+ * names. */
 static bool is_asked(const struct member *m, struct instant now)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)

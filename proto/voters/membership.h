@@ -48,7 +48,7 @@ bool membership_is_complete(const struct member *m, struct instant now);
 /* Returns the voters that report a lost state from across NAT. They may be clones, so only a
  * majority replaces them. */
 uint16_t membership_doubted(const struct member *m, struct instant now);
-/* Whether these members, which have their state, can choose the next generation. */
+/* Returns whether these members, which have their state, can choose the next generation. */
 bool membership_is_quorum(const struct member *m, uint16_t members, struct instant now);
 /* Sets m->quorum_seen, and logs when it changes. */
 void membership_count_reached(struct step *step);

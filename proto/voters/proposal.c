@@ -102,8 +102,8 @@ static void finish(struct scene *scene, struct change accepted)
 		scene->desired.change = accepted;
 }
 
-/* Whether the voters that still have their state know every committed record. A node of a pair that
- * is current has been part of every majority (two_node.c). */
+/* Returns whether the voters that still have their state know every committed record. A node of a
+ * pair that is current has been part of every majority (two_node.c). */
 static bool survivors_know_all(const struct scene *scene)
 {
 	const struct member *m = scene->m;

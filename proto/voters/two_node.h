@@ -19,6 +19,6 @@ void two_node_update(struct step *step, bool has_use);
 /* Returns whether the partner has shut down, and this node is a write or two from continuing
  * alone. */
 bool two_node_is_taking_over(const struct member *m);
-/* Whether this node may accept the change now. */
+/* Returns whether this node may accept the change now. */
 bool two_node_allows(struct step *step, struct change change);
 enum pair_state two_node_state_of(const struct member *m, struct instant now);

@@ -462,7 +462,7 @@ const char *refusal_advice(enum refusal refusal)
 		"the source address is not one of the member's: compare `address`; "
 		"across NAT, the answers may be blocked, or two hosts may use the same key",
 	    [REFUSAL_REPLAY] = "the network delays or duplicates datagrams; if it continues, two "
-	                       "hosts may use the same key, or traffic is being replayed",
+			       "hosts may use the same key, or traffic is being replayed",
 	    [REFUSAL_TOO_MANY] = "flood from the sender",
 	    [REFUSAL_BAD_SIGNATURE] =
 		"sealed, but not signed by the sender: the key of this member may be stolen",

@@ -78,8 +78,8 @@ struct admission_mismatch {
 /* The state of admission. It is large, but a small cluster touches little of it. */
 struct admission {
 	uint64_t cluster, pseudonym;
-	uint64_t
-	    cluster_id; /* The caller sets this to member_cluster_id before it asks for pages. */
+	/* The cluster's id, which the caller sets to member_cluster_id before it asks for pages. */
+	uint64_t cluster_id;
 	uint8_t member_count;
 	struct symmetric_key challenge_secret; /* a random key for roaming challenges */
 	/* the reply to the last datagram; the caller sends and clears it */
@@ -120,7 +120,7 @@ struct message {
 enum refusal admission_open(struct admission *admission, const uint8_t *datagram, size_t length,
                             struct arrival arrival, struct message *message);
 
-/* Whether pages are left for admission_next_page. A query or a reply has none. */
+/* Returns whether pages are left for admission_next_page. A query or a reply has none. */
 bool admission_has_page(const struct message *message);
 
 /* Admits the next page of a message. `heard[i]` has the pages accepted from member i. REFUSAL_NONE

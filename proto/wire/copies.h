@@ -25,7 +25,7 @@ enum copy_state {
 };
 enum { COPY_STATES = COPY_STOPPED_PRIMARY + 1 };
 
-/* Whether the copy has data, and nothing of it runs. */
+/* Returns whether the copy has data, and nothing of it runs. */
 static inline bool copy_is_stopped(enum copy_state state)
 {
 	return state == COPY_STOPPED || state == COPY_STOPPED_PRIMARY;

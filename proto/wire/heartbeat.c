@@ -297,7 +297,7 @@ enum code heartbeat_check(const struct heartbeat *heartbeat, struct error *error
 		return error_set(error, CODE_INVALID, "incarnation %u",
 		                 heartbeat->stamp.incarnation);
 	if (heartbeat->has_clock && (heartbeat->clock.ns < 0 || heartbeat->clock.ns > CLOCK_MAX_NS))
-		return error_set(error, CODE_INVALID, "a clock that no host reaches");
+		return error_set(error, CODE_INVALID, "the clock is out of range");
 	if (heartbeat->disarm.left_ms > DISARM_MAX_MS)
 		return error_set(error, CODE_INVALID, "disarm: for %u ms, at most %d",
 		                 heartbeat->disarm.left_ms, DISARM_MAX_MS);

@@ -45,7 +45,8 @@ enum unfit {
 };
 enum { UNFIT_REASONS = UNFIT_CHECKING + 1 };
 
-/* Whether the reason ends by itself in a moment, so that it is worth waiting for the node. */
+/* Returns whether the reason ends by itself in a moment, so that it is worth waiting for the
+ * node. */
 static inline bool unfit_is_transient(enum unfit unfit)
 {
 	return unfit == UNFIT_MUTE || unfit == UNFIT_CHECKING;
@@ -129,7 +130,7 @@ static inline bool request_is_for_resources(enum request_kind kind)
 struct request {
 	uint64_t id; /* unique for its sender, even across restarts; 0: none */
 	enum request_kind kind;
-	/* the purpose of a move; MOVE_PLACES for every other kind of request */
+	/* the purpose of a move; MOVE_PLACES forevery other kind of request */
 	enum move_purpose purpose;
 	uint64_t role; /* the role's id; 0 for pause and resume */
 	/* The target's member id; for a move, 0 means the best other node. For restart and reload,
@@ -184,7 +185,7 @@ struct answer {
 	uint64_t target;
 };
 
-/* What was heard on one path from the peer of the enclosing echo. */
+/* What the sender has heard on one path from the peer that the enclosing echo names. */
 struct path_echo {
 	/* echo.stamp.seq minus the newest seq heard on this path. Values from 255 up arrive as
 	 * UINT32_MAX. */
@@ -195,12 +196,12 @@ struct path_echo {
 	uint8_t loss_percent;
 };
 
-/* The newest stamp heard from a peer and how long before this page was made. It measures the round
- * trip and proves freshness. It is not a vote: see role_report.by. */
+/* The newest stamp heard from a peer, and how long before this page it arrived. An echo measures
+ * the round trip and proves freshness. It is not a vote: see role_report.by. */
 struct echo {
 	uint64_t member;
 	struct stamp stamp;
-	uint32_t age_us; /* clamped to UINT32_MAX */
+	uint32_t age_us; /* the time since the echoed page arrived, clamped to UINT32_MAX */
 	uint8_t path_count;
 	struct path_echo paths[PATHS_MAX];
 };
@@ -213,6 +214,7 @@ struct role_report {
 	uint8_t number;
 
 	/* The next fields describe the sender's claim. */
+
 	/* the sender lists itself for the role; only then are the claim fields valid */
 	bool is_candidate;
 	enum claim_state claim;
@@ -245,7 +247,7 @@ struct role_report {
 	bool endless;     /* the promise does not expire */
 	uint64_t top;     /* highest epoch ever granted or seen claimed */
 
-	struct record record; /* as stored on the sender's disk */
+	struct record record; /* the role's record, as stored on the sender's disk */
 
 	/* The resources that the sender's claim covers; empty if not reported. */
 	struct identities identities;
@@ -264,7 +266,7 @@ struct heartbeat {
 	 * abstains for the longest promise that it hears of. */
 	struct span longest_promise;
 	uint64_t voters; /* generation_digest of the sender's set of voters */
-	uint64_t config; /* setup.config_digest */
+	uint64_t config; /* the sender's setup.config_digest */
 	bool paused;
 	uint32_t pause_counter; /* how often the sender was paused or resumed */
 	bool relearning; /* the sender has no state, or not the state with which it is a voter */

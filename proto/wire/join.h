@@ -118,7 +118,7 @@ struct join_guest {
 	uint8_t address_count;
 	struct join_address addresses[PATHS_MAX];
 	struct public_key key;
-	uint8_t listen_count; /* 0, or address_count */
+	uint8_t listen_count; /* the number of `listen` addresses: 0 or address_count */
 	struct join_address listen[PATHS_MAX];
 };
 

@@ -32,8 +32,8 @@ struct match_verdict {
 struct match_verdict match_judge(const struct match_node *nodes, uint8_t count, uint8_t owner,
                                  bool differ);
 
-/* Whether `self` must leave the role to another node: it disagrees, and a good node could own the
- * role. So one candidate always remains. */
+/* Returns whether `self` must leave the role to another node: it disagrees, and a good node could
+ * own the role. So one candidate always remains. */
 bool match_yields(const struct match_verdict *verdict, const struct match_node *nodes,
                   uint8_t count, uint8_t self);
 

@@ -28,7 +28,7 @@ struct mtu_path {
 
 /* Returns whether this member, rather than `peer`, sends the MTU probes between the two. */
 bool mtu_is_prober(const struct setup *setup, uint8_t peer);
-/* Writes a probe, and returns true, if one is due. `works` says whether heartbeats pass in both
+/* If a probe is due, writes it and returns true. `works` says whether heartbeats pass in both
  * directions; while they do not, nothing is sent or reported. */
 bool mtu_probe(struct mtu_path *path, bool works, uint32_t incarnation, struct instant now,
                uint8_t probe[MESSAGE_BYTES]);
@@ -36,5 +36,5 @@ bool mtu_probe(struct mtu_path *path, bool works, uint32_t incarnation, struct i
  * true if the message is a new probe, and has then written the echo. */
 bool mtu_receive(struct mtu_path *path, const struct message *message, uint32_t incarnation,
                  uint8_t echo[MESSAGE_BYTES]);
-/* Whether the path carries heartbeats but drops long datagrams. */
+/* Returns whether the path carries heartbeats but drops long datagrams. */
 bool mtu_is_too_small(const struct mtu_path *path);

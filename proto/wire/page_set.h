@@ -19,5 +19,5 @@ struct page_set {
 /* Adds a page; pages may arrive out of order. */
 void page_set_add(struct page_set *set, struct stamp stamp, bool is_first);
 
-/* Whether some heartbeat among the last LOSS_WINDOW pages is complete. */
+/* Returns whether some heartbeat among the last LOSS_WINDOW pages is complete. */
 bool page_set_is_complete(const struct page_set *set);

@@ -2,7 +2,7 @@
 /*
  * Replay protection: the newest page of a peer, and which of the LOSS_WINDOW before it were heard.
  * Each page counts once. A late page still counts, because pages may overtake each other; but its
- * report on a role counts only if no newer page had one (peers.c), so nothing is ever taken back.
+ * report on a role counts only if no newer page had one (receive.c), so nothing is ever taken back.
  */
 #pragma once
 

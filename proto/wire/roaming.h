@@ -109,10 +109,10 @@ void roaming_begin(struct roaming *roaming, const struct udp_endpoint *configure
 struct roaming_memory roaming_remember(const struct roaming *roaming, struct instant now);
 /* Continues with what roaming_remember returned before a reload. */
 void roaming_resume(struct roaming *roaming, const struct roaming_memory *memory);
-/* Whether two machines have answered as the peer, and the rival still does. */
+/* Returns whether two machines have answered as the peer, and the rival still does. */
 bool roaming_is_contested(const struct roaming *roaming, struct instant now);
 
-/* Notes an authentic datagram; call it for every one, even a replayed one. Returns whether the
+/* Notes an authentic datagram; call it forevery one, even a replayed one. Returns whether the
  * datagram's source is the current endpoint, or a candidate that is in use. */
 bool roaming_hear(struct roaming *roaming, const struct roaming_arrival *arrival);
 /* Notes a page; call it for each page that was admitted, or that arrived on this path for the first
@@ -138,7 +138,8 @@ bool roaming_take_response(struct roaming *roaming, const struct symmetric_key *
 
 /* Forgets a learned endpoint that is silent, if a NAT has given it to the peer of `other`. */
 void roaming_yield(struct roaming *roaming, const struct roaming *other, struct instant now);
-/* Whether the peer is heard at two endpoints, so that its datagrams may well arrive twice. */
+/* Returns whether the peer is heard at two endpoints, so that its datagrams may well arrive
+ * twice. */
 bool roaming_has_candidate(const struct roaming *roaming, struct instant now);
 
 /* Writes the endpoints that get a datagram for the peer, each once, and returns their number. */

@@ -226,8 +226,8 @@ static uint64_t source_of(const struct heartbeat *page, const struct role_report
 	return number;
 }
 
-/* Turns the page of a grant into its distance from the holder's newest page, and back. So a vote
- * that is renewed leaves the statement as it is. */
+/* Turns the page number in a grant into its distance from the holder's newest page, and back. This
+ * way a renewed vote does not change the statement. */
 static void flip_grant(const struct heartbeat *page, struct role_report *report)
 {
 	const struct source source = source_at(page, source_of(page, report));

@@ -47,7 +47,7 @@ enum code wire_get_roles(struct reader *reader, struct heartbeat *heartbeat, str
 
 void wire_put_role(struct writer *writer, const struct role_report *report);
 
-/* Whether the report goes into the brief section instead of the section of roles. */
+/* Returns whether the report goes into the brief section instead of the section of roles. */
 bool wire_is_brief(const struct heartbeat *page, const struct role_report *report);
 void wire_put_brief_role(struct writer *writer, const struct heartbeat *page,
                          const struct role_report *report);

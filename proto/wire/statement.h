@@ -78,5 +78,5 @@ bool statement_open(struct statement_reader *reader, const uint8_t *message, siz
 bool statement_read(struct statement_reader *reader, const struct page_body *held,
                     struct page_body *body);
 
-/* Whether two bodies begin with the same statement. */
+/* Returns whether two bodies begin with the same statement. */
 bool statement_equal(const struct page_body *a, const struct page_body *b);

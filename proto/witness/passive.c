@@ -102,14 +102,14 @@ static bool is_shared(struct step *step, uint8_t w, uint8_t r)
 	return false;
 }
 
-/* Whether this very process gave the vote, and not another machine with the same key. */
+/* Returns whether this very process gave the vote, and not another machine with the same key. */
 static bool is_of_this_incarnation(const struct member *m, struct stamp by)
 {
 	return stamp_continues((struct stamp){m->incarnation, m->seq}, by);
 }
 
-/* Whether the vote is for the claim that this member has now. A lease outlives the process, an
- * attempt to get one does not. */
+/* Returns whether the vote is for the claim that this member has now. A lease outlives the process,
+ * an attempt to get one does not. */
 static bool is_for_claim(const struct member *m, uint8_t r, const struct role_report *report)
 {
 	const struct claim *claim = &m->roles[r].claim;
@@ -140,7 +140,7 @@ static bool may_take(struct step *step, uint8_t w, uint8_t r)
 	       (role->claim.epoch > report->top && !record_newer(&report->record, &role->stored));
 }
 
-/* Whether too few members are there to decide without the witness. */
+/* Returns whether too few members are there to decide without the witness. */
 static bool is_short_of_members(const struct member *m, uint8_t w, struct instant now)
 {
 	uint8_t count = 0;
@@ -200,7 +200,7 @@ static bool is_left_over(struct step *step, uint8_t w, uint8_t r)
 	        step_reached(step, instant_plus(heard->same_since, heard->promise)));
 }
 
-/* Whether this member knows what the witness forgot. */
+/* Returns whether this member knows what the witness forgot. */
 static bool may_start_over(struct step *step, uint8_t w, uint8_t r, struct instant since)
 {
 	const struct claim *claim = &step->m->roles[r].claim;
@@ -646,8 +646,8 @@ void passive_hear_off(struct step *step, uint8_t r, const struct fence_news *new
 		heard->vote_free_at = instant_earlier(heard->vote_free_at, step->now);
 }
 
-/* Another node got the vote at a later epoch, which takes longer than a lease that rests on it: the
- * clock of this machine has stopped, as in claim.c. */
+/* Ends a lease if another node has the witness's vote at a later epoch. That takes longer than a
+ * lease that rests on the vote, so this machine's clock has stopped, as in claim.c. */
 static void end_superseded(struct step *step, uint8_t w)
 {
 	struct member *m = step->m;
@@ -709,9 +709,9 @@ static struct record newer(const struct record *a, const struct record *b)
 	return record_newer(a, b) ? *a : *b;
 }
 
-/* A witness that lost its record, or joins other voters, learns the epochs that were used without
- * it. A former owner that only gives its vote back adds none: the highest that it has seen may be
- * the one for which its successor is about to ask. */
+/* Returns a free vote. A witness that lost its record, or joins other voters, learns the epochs
+ * that were used without it. A former owner that only gives its vote back adds no epoch: the
+ * highest that it has seen may be the one that its successor is about to request. */
 static struct witness_vote free_vote(const struct member *m, uint8_t r,
                                      const struct witness_vote *old)
 {

@@ -17,7 +17,7 @@ void passive_begin(struct member *m, uint64_t version);
 uint8_t passive_owner(const struct member *m, uint8_t role, struct instant now);
 /* Returns whether the witness's newest votes have no plausible entry for the role. */
 bool passive_is_missing(const struct member *m, uint8_t role);
-/* Whether another machine keeps writing to the store with this member's key. */
+/* Returns whether another machine keeps writing to the store with this member's key. */
 bool passive_suspects_clone(const struct member *m, struct instant now);
 /* Handles EVENT_WITNESS, the answer of the witness's store. */
 void passive_hear(struct step *step, const struct event *event);

@@ -76,8 +76,8 @@ static bool has_all_roles(const struct member *m, uint8_t w, struct instant now)
 	return m->role_count < ROLES_MAX;
 }
 
-/* Whether a free entry would say all that the members know of the role. An owner writes the entry
- * of its role itself. */
+/* Returns whether a free entry would say all that the members know of the role. An owner writes the
+ * entry of its role itself. */
 static bool may_enter(const struct member *m, uint8_t w, uint8_t r, struct instant now)
 {
 	return m->roles[r].claim.state == CLAIM_NONE && rebuild_knows_role(m, w, r, now);

@@ -10,11 +10,12 @@
 
 #include "proto/state/member_state.h"
 
-/* Whether this member has stored everything about the role that the witness may have lost. */
+/* Returns whether this member has stored everything about the role that the witness may have
+ * lost. */
 bool rebuild_knows_role(const struct member *m, uint8_t witness, uint8_t role, struct instant now);
 /* Returns whether the witness's record was reset, and is still to be declared complete. */
 bool rebuild_is_pending(const struct member *m);
-/* Whether this member may declare the record complete now. If so, *roles is set to the roles, a bit
- * for each, that need a free entry in the same write. */
+/* Returns whether this member may declare the record complete now. If so, *roles is set to the
+ * roles, a bit for each, that need a free entry in the same write. */
 bool rebuild_can_complete(const struct member *m, uint8_t witness, struct instant now,
                           uint64_t *roles);

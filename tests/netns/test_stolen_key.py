@@ -54,7 +54,7 @@ def flagged(cluster, flag, name):
     [
         ("w1", "claims", "web: w1 claims it, but is not among its nodes", "disbelieved"),
         ("gamma", "claims", "web: gamma claims it, but is not among its nodes", "disbelieved"),
-        ("gamma", "sender", "of another cluster or member", None),
+        ("gamma", "sender", "names another cluster or member", None),
         ("gamma", "signature", "datagrams from gamma refused: bad-signature", None),
         ("gamma", "values", "datagrams from gamma refused: malformed", None),
         ("gamma", "lease", "datagrams from gamma refused: malformed", None),

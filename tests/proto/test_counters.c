@@ -158,7 +158,7 @@ START_TEST(a_clock_arrives_in_whole_microseconds_up_to_its_limit)
 	ck_assert_int_eq(body_decoded(&body).clock.ns, CLOCK_MAX_NS / 1000 * 1000);
 	page.clock.ns += 1000;
 	body = body_of(&page);
-	body_refused(&body, "a clock that no host reaches");
+	body_refused(&body, "the clock is out of range");
 }
 END_TEST
 

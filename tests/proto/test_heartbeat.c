@@ -126,9 +126,9 @@ START_TEST(a_number_that_no_cluster_reaches_is_refused)
 	page.clock.ns = CLOCK_MAX_NS;
 	believed(&page);
 	page.clock.ns++;
-	refused(&page, "a clock that no host reaches");
+	refused(&page, "the clock is out of range");
 	page.clock.ns = -1;
-	refused(&page, "a clock that no host reaches");
+	refused(&page, "the clock is out of range");
 	page = page_plain();
 	page.disarm = (struct disarm_report){.counter = 1, .by = 1, .left_ms = DISARM_MAX_MS};
 	believed(&page);
