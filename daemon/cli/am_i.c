@@ -28,7 +28,7 @@ static void print_answer(const cJSON *role, const char *self)
 	else if (strcmp(owner, self) == 0 && view_missing(role) != NULL)
 		(void)printf("no: %s is not up here\n", view_missing(role));
 	else if (strcmp(owner, self) == 0)
-		(void)printf("no: it is %s here\n", json_string(role, "phase", "not up"));
+		(void)printf("no: the role is %s here\n", json_string(role, "phase", "not up"));
 	else if (json_is(role, "owner_unknown"))
 		(void)printf("no: no quorum here; the owner is unknown\n");
 	else if (owner[0] == '\0')
@@ -38,7 +38,7 @@ static void print_answer(const cJSON *role, const char *self)
 	(void)fflush(stdout);
 }
 
-/* A line for each change, until the daemon or the reader goes away. */
+/* Prints a line for each change of the role, until the daemon or the reader goes away. */
 static enum exit_code watch_role(const struct options *options, const char *self)
 {
 	const struct control_request request = {.action = "follow", .role = options->operands[0]};

@@ -23,26 +23,28 @@
 static const struct cli_option all_option = {.name = "--all",
                                              .help = "all members or roles, not only one"};
 static const struct cli_option file_only_option = {
-    .name = "--file-only", .help = "only the configuration, on any machine"};
+    .name = "--file-only", .help = "check only the configuration; works on any machine"};
 static const struct cli_option html_option = {.name = "--html",
                                               .help = "print a page for a browser"};
 static const struct cli_option timing_option = {
     .name = "--timing",
     .value = "TIME",
-    .help = "measure for this long (60s) how short a lease can be; 0: use what is known",
+    .help = "measure for TIME (60s) how short a lease can be; 0: use the daemon's data",
     .implied = "60s",
     .check = option_check_day};
 
 enum {
 	NAME_WIDTH = 16,
 	TEXT_BYTES = 1024,
-	/* For all three queries, so that the command takes less than three seconds. */
+	/* The time limit for all three queries, so that the command takes less than three
+	 * seconds. */
 	LIMIT_MS = 2800,
-	/* For the first, which refreshes the hosts' checks. The others share the rest. */
+	/* The time limit for the first query, which refreshes the hosts' checks. The other queries
+	 * share the remaining time. */
 	REFRESH_MS = 800,
 };
 
-/* The time for the next of this many queries. */
+/* Returns the time limit for the next query, when `questions` queries remain before `end`. */
 static struct span share_of(struct instant end, int questions)
 {
 	const struct span share = span_divided(instant_since(end, platform_now()), questions);
@@ -50,7 +52,7 @@ static struct span share_of(struct instant end, int questions)
 	return share.ns > span_ms(REFRESH_MS).ns ? share : span_ms(REFRESH_MS);
 }
 
-/* Adds "differences" to each member with another configuration. */
+/* Adds "differences" to each member whose configuration differs from this host's. */
 static void add_differences(const struct options *options, cJSON *found, struct span limit)
 {
 	char names[MEMBERS_MAX * NAME_BYTES] = "";
@@ -150,7 +152,7 @@ static void print_table(const cJSON *found, const struct paint *paint)
 	cJSON_ArrayForEach(member, json_get(found, "members")) print_member(found, member, paint);
 }
 
-/* The table has no room for them in 80 columns. */
+/* Lists the state disks separately, because the 80-column member table has no room for them. */
 static void print_disks(const cJSON *members)
 {
 	const cJSON *member;
@@ -246,7 +248,8 @@ static bool would_refuse_reload(const struct check *check, const cJSON *status,
 	return verdict.objection != EDIT_ACCEPTED;
 }
 
-/* The same document as that of check_host, with a row for each fault of the two files. */
+/* Builds a document like that of check_host, with a row for each problem in the key file or the
+ * configuration file. */
 static cJSON *report_files(struct check *check, const struct host *host)
 {
 	cJSON *result = cJSON_CreateObject();
@@ -273,7 +276,7 @@ static cJSON *report_files(struct check *check, const struct host *host)
 	return result;
 }
 
-/* Deletes `found`. As text, it has been printed already. */
+/* Prints `found` as HTML or JSON and deletes it. The text format was printed as the checks ran. */
 static void print_document(cJSON *found, enum check_format format)
 {
 	if (format == CHECK_HTML)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One connection with a private event loop, which each call runs until it has a result.
+ * A client is one connection to the daemon with a private event loop. Each call runs the loop until
+ * the call has a result.
  */
 #include "daemon/cli/base/client.h"
 
@@ -23,9 +24,10 @@ enum {
 	/* Enough for the status of the largest cluster. */
 	LINE_BYTES_MAX = 4 * 1024 * 1024,
 	LINE_BYTES_FIRST = 16 * 1024,
-	/* The daemon has the same limit; allow time for its reply to say so. */
+	/* Added to the time limit, so that the daemon, which has the same limit, can report the
+	 * timeout itself. */
 	MARGIN_MS = 2000,
-	/* For the greeting, which a daemon that works answers within milliseconds. */
+	/* The time limit for the greeting, which a healthy daemon answers within milliseconds. */
 	GREETING_MS = 2000,
 };
 
@@ -35,10 +37,10 @@ struct client {
 	uv_pipe_t pipe;
 	uv_timer_t limit;
 	uv_write_t write;
-	char *request; /* owned; what is being written */
+	char *request; /* owned; the request that is being written */
 	bool connected, expired, written;
-	uint64_t limit_ms; /* of the timer */
-	int failed;        /* of libuv; 0: none */
+	uint64_t limit_ms; /* the duration of the `limit` timer */
+	int failed;        /* the libuv error code, or 0 */
 	char *bytes;       /* owned */
 	size_t size, have;
 };
@@ -107,8 +109,8 @@ static void close_all(struct client *client)
 	(void)uv_loop_close(&client->loop);
 }
 
-/* On Windows a check takes the lock for a moment, which would refuse a guard that starts, so the
- * lock of a process that has ended is left alone. */
+/* On Windows, testing the lock takes it for a moment, which would make a starting guard fail. So
+ * the lock is not tested if its last holder has exited. */
 int64_t client_lock_holder(const char *run_dir)
 {
 	char path[FILE_PATH_BYTES];
@@ -157,8 +159,8 @@ static void start_limit(struct client *client, uint64_t ms)
 	(void)uv_timer_start(&client->limit, on_limit, ms, 0);
 }
 
-/* A hung daemon would carry out a command much later, when it resumes. So it must answer a harmless
- * request first. */
+/* Sends a harmless request first, to see that the daemon answers. A hung daemon would otherwise
+ * carry out the command much later, when it resumes. */
 static enum code greet(struct client *client, struct error *error)
 {
 	const struct control_request greeting = {.action = "version"};
@@ -189,7 +191,9 @@ static enum code open_socket(struct client **client, const char *run_dir, const 
 	code = file_path(made->path, run_dir, name, error);
 	if (code != CODE_OK || uv_loop_init(&made->loop) != 0) {
 		free(made);
-		return code != CODE_OK ? code : error_set(error, CODE_SYSTEM, "no event loop");
+		return code != CODE_OK
+		           ? code
+		           : error_set(error, CODE_SYSTEM, "cannot create an event loop");
 	}
 	(void)uv_pipe_init(&made->loop, &made->pipe, 0);
 	(void)uv_timer_init(&made->loop, &made->limit);
@@ -287,7 +291,7 @@ enum code client_send(struct client *client, const struct control_request *reque
 	return client->written || client->have > 0 ? CODE_OK : explain(client, error);
 }
 
-/* The peer need not be the daemon, and its text reaches a terminal. */
+/* Makes all strings in a reply safe for a terminal, since the peer may not be the real daemon. */
 static void make_plain(cJSON *json)
 {
 	for (; json != NULL; json = json->next) {
@@ -307,7 +311,7 @@ cJSON *client_parse(const char *text)
 	return json;
 }
 
-/* Takes the first whole line out of what has arrived; false: there is none. */
+/* Removes the first complete line from the input and parses it. Returns false if there is none. */
 static bool take_line(struct client *client, cJSON **answer)
 {
 	char *end = client->have == 0 ? NULL : memchr(client->bytes, '\n', client->have);
@@ -323,8 +327,8 @@ static bool take_line(struct client *client, cJSON **answer)
 	return true;
 }
 
-/* A daemon of the same version knows every request of this program. All versions use these
- * words. */
+/* Rewords an "unknown request" error: a daemon of this version knows every request, so the daemon
+ * must be older. All versions use the words matched here. */
 static void explain_refusal(cJSON *answer)
 {
 	const char *said = json_string(answer, "error", NULL);
@@ -437,7 +441,8 @@ enum exit_code client_status(const struct options *options, cJSON **status)
 	return result;
 }
 
-/* Not by its lock, which the guard drops for a moment when a reload replaces its program. */
+/* Tests the guard's process, not its lock: the guard drops the lock for a moment when a reload
+ * replaces its program. */
 static bool has_guard_exited(const char *run_dir)
 {
 	char path[FILE_PATH_BYTES];
@@ -483,7 +488,7 @@ enum exit_code client_command(const struct options *options, const char *action,
 
 /* --- watching; a daemon that is silent for three seconds counts as hung */
 
-/* False: it is a refusal. */
+/* Returns false and sets `error` if the answer is a refusal instead of a status document. */
 static bool is_status(const cJSON *answer, struct error *error)
 {
 	if (json_get(answer, "schema") != NULL)
@@ -497,7 +502,7 @@ enum code watch_status(const char *run_dir, bool (*take)(void *context, cJSON *s
                        void *context, struct error *error)
 {
 	const struct control_request request = {.action = "watch"};
-	/* The client adds two seconds. */
+	/* client_extend adds a margin of two seconds to this limit. */
 	const struct span limit = span_ms(WATCHERS_REPEAT_MS);
 	struct client *client = NULL;
 	enum code code = client_open(&client, run_dir, limit, error);

@@ -104,7 +104,7 @@ bool view_in_maintenance(const cJSON *role)
 	return json_double(role, "maintenance_ms") > 0;
 }
 
-/* --- the order of roles; each new document is in the order of the configuration again */
+/* --- the order of roles; every new status document arrives in configuration order */
 
 const char *role_order_name(enum role_order order)
 {

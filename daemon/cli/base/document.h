@@ -13,20 +13,21 @@
 
 enum { VIEW_CELL_BYTES = 48 };
 
-/* "35 ms", "12.3 s", "5 min", or "-" for null. */
+/* Formats a number of milliseconds as "35 ms", "12.3 s" or "5 min", and null as "-". */
 void view_ms(const cJSON *item, char out[VIEW_CELL_BYTES]);
-/* The flags of a member that are set, as words with a blank before each. */
+/* Writes the names of the member's flags that are set, with a space before each. */
 void view_flags(const cJSON *member, char *out, unsigned size);
-/* "generation 7", "generation 0, forced"; "" while the voters have never changed. */
+/* Formats the generation of the voter set: "generation 7" or "generation 0, forced". Writes "" if
+ * the voters have never changed. */
 void view_generation(const cJSON *status, char out[VIEW_CELL_BYTES]);
-/* Whether the object of a member is that of a passive witness, which is no host. */
+/* Returns whether the member is a passive witness, that is, a store rather than a host. */
 bool view_is_passive(const cJSON *member);
-/* "answers in 3 ms", or what is wrong with it; of a passive witness. */
+/* Describes the health of a passive witness: "answers in 3 ms", or what is wrong. */
 void view_store(const cJSON *member, char *out, unsigned size);
-/* The name of the first critical resource that is not up on the owner, borrowed from the object of
- * a role or from a line of `follow`; NULL: there is none. */
+/* Returns the name of the first critical resource that is not up on the owner, or NULL. The name is
+ * borrowed from `role`, which is a role's status object or a line of `follow`. */
 const char *view_missing(const cJSON *role);
-/* What the object of a role says of this node; NULL: the role does not list it. */
+/* Returns the member's entry in the role's status object, or NULL if the role does not list it. */
 const cJSON *view_node(const cJSON *role, const char *member);
 /* Whether the role, or one of its resources, is in maintenance. */
 bool view_in_maintenance(const cJSON *role);
@@ -34,19 +35,20 @@ bool view_in_maintenance(const cJSON *role);
 /* --- the order of roles */
 
 enum role_order { ORDER_FILE, ORDER_TROUBLE, ORDER_OWNER, ORDER_PRIORITY };
-enum { ROLE_ORDERS = ORDER_OWNER + 1 }; /* those that the screen offers */
+enum { ROLE_ORDERS = ORDER_OWNER + 1 }; /* the number of orders that the screen offers */
 
-/* For people. */
+/* Returns the name of the sort order, for display. */
 const char *role_order_name(enum role_order order);
-/* Sorts the roles of `status`, which may be NULL. Those that are equal stay as they were. */
+/* Sorts the roles of `status`, which may be NULL. Roles that compare equal keep their order. */
 void role_order_apply(cJSON *status, enum role_order order);
-/* Sets `name` to the role `by` places further on, or to the first if `name` is unknown. */
+/* Replaces `name` with the name of the role `by` places further down the list, or with that of the
+ * first role if `name` is unknown. */
 void role_order_step(const cJSON *status, char name[NAME_BYTES], int by);
-/* The index of the role; the number of roles if it is unknown. */
+/* Returns the index of the role, or the number of roles if the name is unknown. */
 int role_order_place(const cJSON *status, const char *name);
 
-/* The copies of a role of the status; NULL: it has no replicated data. */
+/* Returns the status of the role's data copies, or NULL if the role has no replicated data. */
 const cJSON *copies_of(const cJSON *role);
-const cJSON *copy_on(const cJSON *role, const char *node); /* NULL: there is none */
-/* Also of the primary. */
+const cJSON *copy_on(const cJSON *role, const char *node); /* NULL if the node has no copy */
+/* Returns whether the data copy is in sync. The primary's copy counts as in sync too. */
 bool copy_is_in_sync(const cJSON *copy);

@@ -10,25 +10,26 @@
 #include "proto/base/clock.h"
 
 struct gather_question {
-	const char *action; /* of the command line, for messages */
+	const char *action; /* the command's name, for messages */
 	const char *document;
-	const char *members; /* NULL: all */
+	const char *members; /* the members to ask; NULL means all */
 	struct span limit;
 };
 
-/* As gather does, but the failure is in *error. */
+/* Works like gather(), but returns a failure in *error instead of printing it. */
 enum code gather_quietly(const char *run_dir, const struct gather_question *question, cJSON **found,
                          struct error *error);
 
-/* Makes this member and those in `members` check their hosts, so that their facts are current;
- * blocks for `limit` at most. A member that is too slow keeps its old facts; so do all if the user
- * lacks the right. Fails only if the daemon here cannot be asked at all. */
+/* Makes this member and the listed `members` check their hosts, so that their facts are current.
+ * Blocks for at most `limit`. A member that is too slow keeps its old facts, and all members do if
+ * the user lacks permission. Fails only if the local daemon cannot be asked at all. */
 enum code gather_refresh(const char *run_dir, const char *members, struct span limit,
                          struct error *error);
 
-/* Asks this member and those in `members`, separated by commas, or all if that is NULL, at once;
- * blocks for `limit` at most. EXIT_DONE: *found, which the caller frees, is {"cluster": NAME,
- * "self": NAME, "members": [...]}, with an object for each in the order of the configuration:
- * "name", "ok", and "document" or "error". Else there was a message on stderr. */
+/* Fetches a document in parallel from this member and from the question's `members` (separated by
+ * commas; NULL means all). Blocks for at most the question's `limit`. On EXIT_DONE, *found, which
+ * the caller frees, is {"cluster": NAME, "self": NAME, "members": [...]}. Each member has an
+ * object, in configuration order, with "name", "ok", and "document" or "error". On failure, prints
+ * a message on stderr. */
 enum exit_code gather(const struct options *options, const struct gather_question *question,
                       cJSON **found);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Parses and prints local time with the C library, whose functions for that are not thread-safe.
+ * Parses and prints local time with the C library's time functions, which are not thread-safe.
  */
 #include "daemon/cli/base/moment.h"
 
@@ -49,7 +49,7 @@ static bool parse_date(const char *text, struct tm *time)
 
 static int64_t ms_of(struct tm time)
 {
-	time.tm_isdst = -1; /* let mktime find out */
+	time.tm_isdst = -1; /* let mktime decide on daylight saving time */
 	return (int64_t)mktime(&time) * 1000;
 }
 
@@ -101,7 +101,8 @@ enum code moment_parse_end(const char *text, int64_t now, int64_t since, int64_t
 	time = local_time(ms_of(time));
 	(void)strftime(day, sizeof day, "%Y-%m-%d", &time);
 	return error_set(error, CODE_INVALID,
-	                 "today it is not %s yet; for yesterday, type \"%s %s\"", text, day, text);
+	                 "%s is still in the future today; for yesterday, type \"%s %s\"", text,
+	                 day, text);
 }
 
 void moment_format(int64_t ms, char out[MOMENT_BYTES])

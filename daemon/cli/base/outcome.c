@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Completes and prints the JSON object of a command. The exit codes that judge the cluster are no
- * failure of the command.
+ * Completes and prints the JSON object of a command. An exit code that reports the cluster's health
+ * does not count as a failure of the command.
  */
 #include "daemon/cli/base/outcome.h"
 

@@ -10,6 +10,6 @@
 
 /* Prints and frees `json`, and returns `result`. */
 enum exit_code outcome_print_document(cJSON *json, enum exit_code result);
-/* The same, but sets "ok" and "error" by the result and options->failure, and "changed" to false
- * unless it is there. `json` may be NULL. */
+/* Prints and frees `json`, which may be NULL, and returns `result`. First sets "ok" and "error"
+ * from `result` and options->failure, and sets "changed" to false if it is missing. */
 enum exit_code outcome_print(const struct options *options, cJSON *json, enum exit_code result);

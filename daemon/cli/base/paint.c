@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Widths are bytes: names and sentences are plain ASCII by the time they come here.
+ * Prints cells and sentences. Widths are counted in bytes, since the text is plain ASCII by now.
  */
 #include "daemon/cli/base/paint.h"
 
@@ -76,7 +76,8 @@ void paint_text(const struct paint *paint, const char *format, ...)
 	va_end(words);
 }
 
-/* Reverse video is no colour, and nothing else shows what is chosen. */
+/* PAINT_CHOSEN is shown even with colours off: it is reverse video, and nothing else marks the
+ * selection. */
 static bool is_shown(const struct paint *paint, enum paint_colour colour)
 {
 	return colour == PAINT_CHOSEN ? paint->has_escapes : paint->colour && colour != PAINT_PLAIN;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Text for a person at a terminal or a program behind a pipe: cells of a width, wrapped sentences,
- * colours. A pipe gets neither colours nor line breaks inside a sentence.
+ * Prints text for a terminal or a pipe: fixed-width cells, wrapped sentences and colours. A pipe
+ * gets neither colours nor line breaks inside a sentence.
  */
 #pragma once
 
@@ -12,30 +12,31 @@ struct buffer;
 enum paint_colour { PAINT_PLAIN, PAINT_GOOD, PAINT_WARN, PAINT_BAD, PAINT_HEAD, PAINT_CHOSEN };
 
 struct paint {
-	bool has_escapes; /* the terminal understands those of ECMA-48 */
+	bool has_escapes; /* the terminal understands ECMA-48 escape sequences */
 	bool colour;
-	int columns;         /* 0: nothing is wrapped or cut */
-	int rows;            /* 0: without limit */
-	const char *chosen;  /* a name that stands out; NULL: none */
-	struct buffer *into; /* borrowed; NULL: standard output */
+	int columns;         /* the output width; 0 means that nothing is wrapped or cut */
+	int rows;            /* the output height; 0 means unlimited */
+	const char *chosen;  /* the name to highlight, or NULL */
+	struct buffer *into; /* the borrowed output buffer; NULL means standard output */
 };
 
-/* Looks at standard output. Colours stay off with NO_COLOR (no-color.org) or TERM=dumb set. */
+/* Returns the settings that suit standard output. Colours are off if NO_COLOR (no-color.org) or
+ * TERM=dumb is set. */
 struct paint paint_stdout(void);
 
-/* As printf. */
+/* Prints formatted text, like printf, to the destination of `paint`. */
 void paint_text(const struct paint *paint, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
 
-/* Prints `text` padded to `width` columns and a blank; a longer one is cut, and ends in "~", where
- * columns are limited, and shifts its row where not. */
+/* Prints `text` padded to `width` columns, and a space. If the output width is limited, longer text
+ * is cut and ends in "~"; otherwise it pushes the rest of the row to the right. */
 void paint_cell(const struct paint *paint, enum paint_colour colour, const char *text, int width);
-/* The same for a name, which may be the chosen one. */
+/* Prints a name as a table cell, highlighted if it is paint->chosen. */
 void paint_name(const struct paint *paint, const char *name, int width);
 /* Prints the last cell of a row and ends the line; `used` columns precede it. */
 void paint_rest(const struct paint *paint, enum paint_colour colour, const char *text, int used);
-/* Prints a sentence behind a mark of one character, wrapped under itself between words. */
+/* Prints a one-character mark and a sentence, wrapped between words with a hanging indent. */
 void paint_sentence(const struct paint *paint, enum paint_colour colour, char mark,
                     const char *text);
-/* How many lines that takes. */
+/* Returns how many lines paint_sentence would print for `text`. */
 int paint_lines(const struct paint *paint, const char *text);

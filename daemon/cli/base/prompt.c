@@ -20,7 +20,7 @@ static enum code copy(const char *from, char answer[ANSWER_BYTES], struct error 
 	return CODE_OK;
 }
 
-/* False: there is no more input. */
+/* Returns false at the end of the input. */
 static bool read_line(char answer[ANSWER_BYTES])
 {
 	if (fgets(answer, ANSWER_BYTES, stdin) == NULL)
@@ -108,7 +108,7 @@ enum code answer_is_timing(const char *answer, struct error *error)
 		if (strcmp(answer, preset_word(i)) == 0)
 			return CODE_OK;
 	return error_set(error, CODE_INVALID,
-	                 "'%s' is not a timing; expected lan, fast, ultra or wan",
+	                 "'%s' is not a timing preset; expected lan, fast, ultra or wan",
 	                 excerpt_of(answer).text);
 }
 
@@ -155,7 +155,7 @@ void propose_name(char name[ANSWER_BYTES])
 	name[strcspn(name, ".")] = '\0';
 }
 
-/* Addresses of this host that others can use, IPv4 first, until `wants` takes one. */
+/* Passes this host's externally usable addresses to `wants`, IPv4 first, until it returns true. */
 static void look_at_interfaces(bool (*wants)(void *context, const uv_interface_address_t *at,
                                              const struct address *address),
                                void *context)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Judges by the fields of the status and not by its sentences, which may change in any release.
+ * Decides from the status fields, not from the status sentences, which may change in any release.
  */
 #include "daemon/cli/base/settled.h"
 
@@ -11,7 +11,7 @@ static bool is_reachable(const cJSON *member)
 	return json_equals(member, "state", "self") || json_equals(member, "state", "up");
 }
 
-/* The voters follow the configuration only while all reachable members have the same. */
+/* The voter set follows the configuration only while all reachable members have the same file. */
 static bool do_files_agree(const cJSON *members)
 {
 	const cJSON *member;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Each call runs a private event loop.
+ * Runs transport commands as child processes. Each call runs a private event loop.
  */
 #include "daemon/cli/base/transport.h"
 
@@ -25,7 +25,8 @@ enum {
 /* Replaced by the name of the member in the words of the command. */
 static const char PLACE[] = "%m";
 
-/* Puts the name of the member into the word, wherever it has a place. False: it is too long. */
+/* Copies `word`, replacing each %m with the member's name. Returns false if the result is too
+ * long. */
 static bool fill_in(const char *word, const char *member, char out[WORD_BYTES])
 {
 	const char *place;
@@ -79,7 +80,7 @@ int transport_run(const struct transport *transport, const char *member, const c
 		streams = (struct foreground_pipes){pipes->input, pipes->length, pipes->output,
 		                                    pipes->problems,
 		                                    OUTPUT_BYTES_MAX + pipes->more_bytes};
-	(void)fflush(stdout); /* the command may write there, too */
+	(void)fflush(stdout); /* the command may write to stdout too */
 	if (result == 0)
 		result = foreground_run(argv, pipes != NULL ? &streams : NULL, limit);
 	if (result == UV_ETIMEDOUT)
@@ -123,7 +124,9 @@ int transport_run_self(const struct options *options, const char *config, const 
 	const int failed = uv_exepath(program, &size);
 
 	if (failed != 0) {
-		(void)fprintf(stderr, "failoverd: config: this program: %s\n", uv_strerror(failed));
+		(void)fprintf(stderr,
+		              "failoverd: config: cannot find the failoverd executable: %s\n",
+		              uv_strerror(failed));
 		return -1;
 	}
 	while (words[count] != NULL && count < SELF_WORDS_MAX - OWN_WORDS) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Runs the operator's command for reaching another member, such as `ssh root@%m`: on this host, by
- * argument vector.
+ * Runs the operator's command for reaching another member, such as `ssh root@%m`. The command is
+ * started on this host from an argument vector, without a shell.
  */
 #pragma once
 
@@ -19,21 +19,22 @@ struct transport {
 	int count;
 };
 
-/* Whether any word has a %m: else each member is reached as the same host. */
+/* Returns whether any word contains %m. If none does, the command reaches the same host for every
+ * member. */
 bool transport_names_member(const struct transport *transport);
 
-/* What a call sends and where its output goes. */
+/* The input of a transport command and the buffers for its output. */
 struct transport_pipes {
-	const char *input; /* all of its standard input */
+	const char *input; /* the command's entire standard input */
 	size_t length;
 	struct buffer *output, *problems; /* standard output and error; the caller clears them */
-	size_t more_bytes;                /* that are kept of them, beyond the first MiB */
+	size_t more_bytes;                /* how much output is kept in addition to the first MiB */
 };
 
-/* Runs the command for the member, with the words of `more` behind its own; NULL ends them, and
- * `more` may be NULL. `pipes` NULL: input and output are those of this process. Kills the command
- * after `limit`; 0: never. Blocks until it ends. Returns its exit code, 128 + N after signal N, or
- * -1 after a message if it could not be started or took too long. */
+/* Runs the command for the member and waits for it. `more` is NULL or a NULL-terminated list of
+ * extra arguments. If `pipes` is NULL, the command inherits this process's input and output. The
+ * command is killed after `limit`, unless that is 0. Returns the exit code, or 128 + N after signal
+ * N. Prints a message and returns -1 if the command could not start or timed out. */
 int transport_run(const struct transport *transport, const char *member, const char *const *more,
                   const struct transport_pipes *pipes, struct span limit);
 
@@ -43,7 +44,7 @@ void transport_print(FILE *out, const char *member, const char *text, char leave
 
 /* --- this program as a child, for steps that need a process of their own */
 
-/* Runs `failoverd WORDS` with the key and the directories of `options`, and `config` as its
- * configuration; NULL ends the words. Returns as transport_run. */
+/* Runs `failoverd WORDS` with the key and the directories of `options`, and with `config` as the
+ * configuration. `words` is NULL-terminated. The result is as for transport_run. */
 int transport_run_self(const struct options *options, const char *config, const char *const *words,
                        const struct transport_pipes *pipes, struct span limit);

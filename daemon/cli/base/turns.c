@@ -101,7 +101,8 @@ bool turns_leave_out(struct turns *turns, const cJSON *status, const char *calle
 	}
 	if (found != listed)
 		(void)fprintf(
-		    stderr, "failoverd: %s: --without %s: expected names of members, with commas\n",
+		    stderr,
+		    "failoverd: %s: --without %s: expected member names, separated by commas\n",
 		    caller, list);
 	return found == listed;
 }

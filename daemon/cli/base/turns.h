@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The order in which a command works on the members one at a time: those without a role first, so
- * that a mistake shows where it costs least, this host last.
+ * The order in which a command works on the members one at a time. Members without a role come
+ * first, so that a mistake shows where it costs least, and this host comes last.
  */
 #pragma once
 
@@ -13,7 +13,7 @@
 struct member_turn {
 	char name[NAME_BYTES];
 	bool is_node, is_self, is_up, is_paused, is_left_out;
-	unsigned rank; /* the lowest comes first */
+	unsigned rank; /* the member with the lowest rank comes first */
 };
 
 struct turns {
@@ -21,15 +21,16 @@ struct turns {
 	unsigned count;
 };
 
-/* Puts the member in its place, by the status document of the daemon here. */
+/* Inserts the member into the order, ranked according to the local daemon's status document. */
 void turns_add(struct turns *turns, const cJSON *status, const char *name, bool is_node);
-/* Puts that member before all others, if it is among them. */
+/* Moves the named member to the front, if it is in the list. */
 void turns_put_first(struct turns *turns, const char *name);
-/* Marks the members that --without lists; NULL: none. False, after a message of the command
- * `caller`: it lists something else. A passive witness has no turn, and may be listed. */
+/* Marks the members in `list`, the value of --without, which may be NULL. If the list names
+ * something that is not a member, prints a message for the command `caller` and returns false. A
+ * passive witness has no turn, but may be listed. */
 bool turns_leave_out(struct turns *turns, const cJSON *status, const char *caller,
                      const char *list);
-/* Whether the member is this host or heard by it, as its state in the status document says. */
+/* Returns whether the status document shows the member as this host or as heard by this host. */
 bool turns_is_up(const cJSON *member);
-/* Whether the name is in a list like that of --without. */
+/* Returns whether `name` is in the comma-separated `list`. */
 bool turns_is_listed(const char *list, const char *name);

@@ -12,8 +12,9 @@
 
 enum when { ALWAYS, WITHOUT_DAEMON, WITH_DAEMON };
 
-/* After "user", this process acts as the daemon's user. A running daemon's own mounts show which
- * layers it has; without one, root sees more than that user could from outside the unit. */
+/* After the "user" check, this process acts as the daemon's user. A running daemon's own mounts
+ * show which self-fencing layers it has. Without a daemon, the layers are checked earlier, as root,
+ * who sees more than that user could from outside the unit. */
 static const struct {
 	const char *name;
 	void (*run)(struct check *check);

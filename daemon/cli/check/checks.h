@@ -8,9 +8,10 @@
 
 /* --- host.c */
 
-/* Sets check->guard. */
+/* Searches for the running daemon and sets check->guard. */
 void check_find_daemon(struct check *check);
-/* See check_begin. */
+/* Runs the whole command again in the sandbox of the daemon's unit, if needed. Returns true if it
+ * did so; see check_begin. */
 bool check_in_unit(struct check *check, int *result);
 void check_daemon(struct check *check);
 void check_boot(struct check *check);
@@ -38,7 +39,8 @@ void check_role_route(struct check *check, const struct config_resource *resourc
 
 struct network;
 
-/* `resource` is an address, with the name of its interface filled in. */
+/* Warns if dnsmasq would advertise the address with a short lifetime. `resource` is an address
+ * resource whose interface name is filled in. */
 void check_dnsmasq(struct check *check, struct network *network,
                    const struct config_resource *resource);
 
@@ -49,21 +51,24 @@ void check_cloud(struct check *check);
 /* --- running.c */
 
 void check_status(struct check *check);
-/* Adds what the daemon's own check finds missing, if only the daemon can act as other users. */
+/* Adds the problems that the daemon's own check found, if only the daemon can act as other
+ * users. */
 void check_as_daemon(struct check *check);
 void check_witness(struct check *check);
 /* The running daemon's status, which the caller deletes; NULL if it does not answer. */
 cJSON *check_ask_status(const struct check *check);
-/* Whether no daemon runs, or it has the resource down. False if it does not answer. */
+/* Returns true if no daemon runs or the daemon reports the resource as down. Returns false if the
+ * daemon does not answer. */
 bool check_is_down(const struct check *check, const struct config_resource *resource);
 bool check_is_up(const struct check *check, const struct config_resource *resource);
-/* Whether a daemon runs with the file that is being checked. True if it does not answer. */
+/* Returns whether a daemon runs with the file being checked, and true if the daemon does not
+ * answer. */
 bool check_is_file_in_use(const struct check *check);
 
 /* --- timing.c */
 
 void check_short_lease(struct check *check);
-/* What the round trips that the daemon measures add to a takeover; 0 if no daemon runs. */
+/* Returns the time that the measured round trips add to a takeover, or 0 if no daemon runs. */
 struct span check_distance(const struct check *check);
 void check_print_bound(const struct setup *setup, struct span distance);
 
@@ -71,7 +76,7 @@ void check_print_bound(const struct setup *setup, struct span distance);
 
 void check_layers(struct check *check);
 void check_fences(struct check *check);
-/* Runs fence agents, and may block for their time-outs. */
+/* Runs fence agents, and may block until they time out. */
 void check_unfencing(struct check *check);
 
 /* --- resource.c */
@@ -81,37 +86,38 @@ void check_notify(struct check *check);
 
 /* --- trial.c */
 
-/* Checks the commands of a resource. `key` is the name of its `start`. */
+/* Checks the commands of a resource. `key` is the configuration key of the start command. */
 void check_program(struct check *check, const struct config_resource *resource, const char *key);
 void check_probes(struct check *check, const struct config_resource *resource);
 void check_health_port(struct check *check, const struct config_resource *resource);
 void check_matches(struct check *check);
-/* Runs a command of failoverd as the user of the resource. Its line becomes the row, a warning if
- * it fails. */
+/* Runs a failoverd helper command as the resource's user. The line that the helper prints becomes
+ * the row, which is a warning if the helper fails. */
 void check_by_helper(struct check *check, const char *row, const struct config_resource *resource,
                      const struct command *command);
 
 /* --- names.c */
 
 void check_names(struct check *check);
-/* Whether this node may update the record of a resource of type dns at this server. */
+/* Checks that this node may update the record of a `dns` resource at `server`. */
 void check_update_right(struct check *check, const struct config_resource *resource,
                         const char *server);
 
 /* --- service.c */
 
 void check_service(struct check *check, const struct config_resource *config);
-/* Whether this host has the service that a resource of type `follow` names. */
+/* Checks that this host has the service that a `follow` resource names. */
 void check_followed_service(struct check *check, const struct config_resource *config);
-/* Checks who else starts the services that its `start` names. Returns false if it names none. */
+/* Checks what else starts the services that the resource's `start` command names. Returns false if
+ * the command names no service. */
 bool check_services(struct check *check, const struct config_resource *resource);
-/* The same for one unit that it may start, if this host has it. */
+/* Checks what else starts a unit that the resource may start, if this host has the unit. */
 void check_unit_of(struct check *check, const struct config_resource *resource, const char *unit);
-/* Warns if the program of its `start` is already running. */
+/* Warns if the program in the resource's `start` command is already running. */
 void check_running(struct check *check, const struct config_resource *resource);
 /* Warns if the resource may still run when another node starts it; see config/overlap.h. */
 void check_overlap(struct check *check, const struct config_resource *resource);
-/* Checks that its stop fits into `release`. */
+/* Checks that the resource can stop within the `release` time. */
 void check_stop_time(struct check *check, const struct config_resource *resource);
 /* Checks that the daemon's unit allows for all stops of the role, one after the other. */
 void check_role_stop_time(struct check *check, uint8_t role);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Notices a cloud, whose network delivers an address where the provider has it on record, whatever
- * a host announces. Only the firmware is asked, never a metadata service.
+ * Detects that this host runs in a cloud. A cloud network delivers an address to the host that the
+ * provider has on record, whatever the hosts announce. Only the firmware is asked, never a metadata
+ * service.
  */
 #include <string.h>
 
@@ -15,12 +16,14 @@ static const struct cloud {
 	const char *name;
 	struct sign {
 		enum firmware_field field;
-		const char *text; /* a part of it; NULL: no more */
+		const char *text; /* a substring of the field; NULL ends the list */
 	} signs[SIGNS_MAX];
-	const char *agents[AGENTS_MAX]; /* a part of the name of a program that moves an address */
+	/* substrings of the names of programs that move an address */
+	const char *agents[AGENTS_MAX];
 	const char *remedy;
 } clouds[] = {
-    /* Vendor and product are those of any Hyper-V, where announcements work. */
+    /* Azure is recognised by its asset tag: vendor and product are the same on any Hyper-V, where
+     * announcements work. */
     {"Azure",
      {{FIRMWARE_ASSET_TAG, "7783-7084-3265-9085-8269-3286-77"}},
      {"azure-lb"},
@@ -51,7 +54,7 @@ static const struct cloud {
      {{FIRMWARE_VENDOR, "DigitalOcean"}},
      {"doctl", "digitalocean", "floatip"},
      "add an agent or a script that assigns the reserved IP to the owner"},
-    /* Last, because other clouds are built on it. */
+    /* OpenStack comes last, because other clouds are built on it. */
     {"OpenStack",
      {{FIRMWARE_PRODUCT, "OpenStack"}, {FIRMWARE_ASSET_TAG, "OpenStack"}},
      {"openstack-virtual-ip", "openstack-floating-ip"},
@@ -59,7 +62,7 @@ static const struct cloud {
      "ocf:heartbeat:openstack-virtual-ip"},
 };
 
-/* NULL: none that is known. */
+/* Returns NULL if the firmware matches no known cloud. */
 static const struct cloud *find_cloud(void)
 {
 	char text[FIRMWARE_TEXT_BYTES];
@@ -106,8 +109,8 @@ static void check_role(struct check *check, const struct cloud *cloud, uint8_t i
 		    cloud->name, cloud->remedy);
 }
 
-/* Not for the daemon, whose warning would stay for good where the remedy cannot be seen from
- * here. */
+/* The daemon's periodic check skips this: its warning would stay forever if the remedy cannot be
+ * detected from this host. */
 void check_cloud(struct check *check)
 {
 	const struct setup *setup = &check->config->setup;

@@ -17,7 +17,7 @@
 /* --- the state disk: only the last write is judged, so that a warning ends with its cause */
 
 enum {
-	/* A healthy disk stays far below this, even under load. */
+	/* A healthy disk syncs much faster than this, even under load. */
 	SYNC_WARNS_MS = 1000,
 	/* Room for the two files of the journal, twice. */
 	FREE_WARNS_MIB = 16,
@@ -51,11 +51,11 @@ const char *check_disk_warning(const cJSON *member)
 
 enum {
 	SENTENCE_BYTES = 512,
-	/* Beyond this, times in the logs of two members cannot be compared. */
+	/* With a larger clock offset, the times in two members' logs cannot be compared. */
 	CLOCK_WARNS_US = 1000000,
-	/* Half of what leases allow for. */
+	/* Half of the clock rate error that leases allow for. */
 	RATE_WARNS_PPM = 5000,
-	/* An older check of a host predates this command. */
+	/* A host check older than this was not triggered by this command. */
 	CHECK_WARNS_MS = 10000,
 };
 
@@ -115,8 +115,8 @@ static void judge_sameness(const struct judge *judge, const char *name, const cJ
 
 	if (differs(document, judge, "voters")) {
 		(void)snprintf(text, sizeof text,
-		               "the voter set differs from that of %s: their votes do not count "
-		               "for each other",
+		               "the voter set differs from that of %s: the two do not count each "
+		               "other's votes",
 		               judge->self_name);
 		add(judge->problems, name, text);
 	}
@@ -164,8 +164,8 @@ static void judge_clock(const struct judge *judge, const char *name, const cJSON
 	}
 }
 
-/* Returns how many of the answering members it should hear on this network; *heard is how many it
- * does. */
+/* Returns how many answering members the document's member should hear on this network, and sets
+ * *heard to how many it does hear. */
 static int count_heard(const struct judge *judge, const cJSON *document, int network, int *heard)
 {
 	const cJSON *other;
@@ -221,7 +221,7 @@ static void judge_network(const struct judge *judge, const char *name, const cJS
 	}
 }
 
-/* Whether this member hears the others that answered. */
+/* Reports each answering member that the member `name` does not hear. */
 static void judge_reachability(const struct judge *judge, const char *name, const cJSON *document)
 {
 	const cJSON *other, *path;
@@ -251,7 +251,7 @@ static void judge_check(const struct judge *judge, const char *name, const cJSON
 		    "the host has not been checked yet: run `failoverd check` there");
 	else if (json_double(check, "ago_ms") > CHECK_WARNS_MS)
 		add(judge->warnings, name,
-		    "the host was not checked just now, but earlier: run `failoverd check` there");
+		    "the host's check results are not current: run `failoverd check` there");
 	cJSON_ArrayForEach(item, json_get(check, "missing"))
 	{
 		if (cJSON_IsString(item))
@@ -272,7 +272,7 @@ static void judge_disk(const struct judge *judge, const char *name, const cJSON 
 		add(judge->warnings, name, warning);
 }
 
-/* As bad as a member that does not answer. */
+/* Reports a witness problem as a problem, not a warning: it is as bad as a silent member. */
 static void judge_witness(const struct judge *judge, const char *name, const cJSON *document)
 {
 	const cJSON *item;

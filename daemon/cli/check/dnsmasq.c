@@ -21,7 +21,8 @@ enum { FILE_BYTES = 1 << 20 };
 static const char MAIN_FILE[] = "/etc/dnsmasq.conf", DIRECTORY[] = "/etc/dnsmasq.d";
 static const char KEYWORD[] = "constructor:";
 
-/* The name after the keyword may end with a wildcard. */
+/* Returns whether the line names the interface as a constructor. The name may end with a
+ * wildcard. */
 static bool line_constructs(char *line, const char *interface)
 {
 	line[strcspn(line, "#")] = '\0';
