@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd clear`: lets a role be tried again at once where it has failed: on one node, or on
- * each that the status document shows with failures, in quarantine, with a resource that was
+ * `failoverd clear`: lets a role be retried at once where it has failed. It acts on one node, or on
+ * every node that the status document shows with failures, in quarantine, with a resource that was
  * given up, with a stray, or with data that was kept aside.
  */
 #include <stdio.h>
@@ -27,8 +27,8 @@ static bool has_given_up(const cJSON *role, const char *node)
 	       json_find(json_get(role, "resources"), "state", "failed") != NULL;
 }
 
-/* The role of that name, or else one that has an owner and such a resource: best one in which it
- * has failed. NULL: none. */
+/* Returns the role called `name`, or else a role that runs a resource called `name`, preferably a
+ * role in which that resource has failed. Returns NULL if there is none. */
 static const cJSON *find_role(const cJSON *status, const char *name)
 {
 	const cJSON *found = json_named(json_get(status, "roles"), name), *role;
@@ -45,7 +45,8 @@ static const cJSON *find_role(const cJSON *status, const char *name)
 	return found;
 }
 
-/* A dry run has to assume that the nodes in the list `earlier` were cleared. NULL: none were. */
+/* Clears the role on one node. `earlier` lists the nodes already cleared, which a dry run has to
+ * take into account; it may be NULL. */
 static enum exit_code clear_on(const struct options *options, const char *role, const char *node,
                                const char *earlier)
 {

@@ -2,7 +2,7 @@
 /*
  * Checks of fencing: the self-fencing layers (packet gate, address lifetime, watchdog), fence
  * agents, and unfencing. The watchdog is not opened, since that would arm it. Fabric agents cut a
- * node off from its storage: nothing may take their "off" for a power-off, this node must have
+ * node off from its storage, so nothing may treat their "off" as a power-off, this node must have
  * access, and the disks must be reserved. Agents run only actions that change nothing.
  */
 #include "daemon/cli/check/checks.h"
@@ -93,7 +93,8 @@ static enum code probe_watchdog(const struct config *config, bool daemon_runs, s
 	return CODE_OK;
 }
 
-/* Only a running daemon knows what works on this host. */
+/* Reports the fallback layers from the daemon's status: only a running daemon knows which of them
+ * work on this host. */
 static void check_fallback(struct check *check)
 {
 	cJSON *status = check_ask_status(check);
@@ -151,7 +152,8 @@ void check_layers(struct check *check)
 
 /* --- fence agents */
 
-/* Whether this node may have to fence that member, or query its status. */
+/* Returns whether this node may have to fence the member or, with FENCE_TO_ASK, query its
+ * status. */
 static bool may_need(const struct setup *setup, uint8_t member, enum fence_purpose purpose)
 {
 	for (uint8_t r = 0; r < setup->role_count && member != setup->self; r++) {
@@ -192,9 +194,9 @@ static bool fencing_fails(const struct check *check, uint8_t member)
 	return fails;
 }
 
-/* Checks each agent for a node whose roles this one may take over. An agent that fails is only a
- * warning: MISSING would stop the reload that repairs it. That row is not named "fence NAME",
- * because the status repeats those rows and already reports the failure. */
+/* Checks the fence agents of each node whose roles this node may take over. A failing agent is only
+ * a warning, because MISSING would block the reload that repairs it. The warning's row is not named
+ * "fence NAME", because the status repeats rows of that name and already reports the failure. */
 void check_fences(struct check *check)
 {
 	const struct config *config = check->config;
@@ -215,7 +217,7 @@ void check_fences(struct check *check)
 		else if (fencing_fails(check, fence->member))
 			check_warning(
 			    check, check_name("fencing", fence->name).text,
-			    "its fence agent failed its last test or run; the log has the reason");
+			    "the fence agent failed its last test or run; the log has the reason");
 		else
 			check_ok(check, name.text, "%s", text.text);
 	}
@@ -234,14 +236,15 @@ static const struct reader {
 };
 
 struct reply {
-	struct agent *agent; /* while it runs */
+	struct agent *agent; /* the agent process, while it runs */
 	struct agent_result result;
 	bool is_reserved;
-	char output[OUTPUT_BYTES]; /* its beginning */
+	char output[OUTPUT_BYTES]; /* the beginning of the agent's output */
 	char last_line[LINE_BYTES];
 };
 
-/* The types "registrants only" and "all registrants" keep out exactly those without a key. */
+/* Collects one line of output. The reservation types "registrants only" and "all registrants" keep
+ * out exactly the hosts that have no registered key. */
 static void on_line(void *context, const char *line, uint64_t left_out)
 {
 	struct reply *answer = context;
@@ -262,7 +265,7 @@ static void on_ended(void *context, const struct agent_result *result)
 	agent_close(answer->agent);
 }
 
-/* Blocks for the time-out of the section at most. */
+/* Runs a fence agent and waits for it, at most for the timeout of its fence section. */
 static void run_agent(const struct config_fence *fence, struct agent_order order,
                       struct reply *answer)
 {
@@ -277,7 +280,8 @@ static void run_agent(const struct config_fence *fence, struct agent_order order
 	(void)uv_loop_close(&loop);
 }
 
-/* Runs the reader like the `is_off` of a section, with the user and the time-out of this one. */
+/* Runs the reader program on one device, as if it were the `is_off` command of a fence section. It
+ * gets the user and the timeout of `fence`. */
 static void read_device(const struct config_fence *fence, const struct reader *reader,
                         const char *device, int length, struct reply *answer)
 {
@@ -311,7 +315,7 @@ static bool is_reserved(const struct config_fence *fence, const struct reader *r
 	return answer.is_reserved;
 }
 
-/* Sets `text` in either case. */
+/* Returns whether all devices of the fence section are reserved. Sets `text` in either case. */
 static bool are_disks_reserved(const struct config_fence *fence, struct error *text)
 {
 	const char *const all = option_find(&fence->options, "devices", "");
@@ -331,7 +335,8 @@ static bool are_disks_reserved(const struct config_fence *fence, struct error *t
 	return true;
 }
 
-/* `check` precedes a start or a reload, so it must not demand what only they bring about. */
+/* Checks that this node is unfenced. `check` runs before a start or a reload, so it must not demand
+ * an unfencing that only the start or the reload brings about. */
 static void check_access(struct check *check, const char *row, const struct config_fence *fence)
 {
 	struct reply answer;
@@ -380,7 +385,7 @@ static void check_fabric(struct check *check, const struct config_fence *fence)
 
 	(void)snprintf(row, sizeof row, "fence %s", fence->name);
 	if (config->setup.is_pair)
-		problem = "two nodes without a third vote need an agent that does; add a witness";
+		problem = "two nodes without a third vote need a power fence agent; add a witness";
 	else if (fences_for_status(config, fence->member) == fence)
 		problem = "its status proves nothing; remove early_status";
 	else if (!has_fenced_role(&config->setup, fence->member))
@@ -404,13 +409,14 @@ static long seconds_of(const struct config_fence *fence, const char *option)
 	return seconds < 0 ? 0 : seconds < INT16_MAX ? seconds : INT16_MAX;
 }
 
-/* The time for which the agent only waits. */
+/* Returns the seconds that the agent spends only waiting: delay plus power_wait. */
 static long pauses_of(const struct config_fence *fence)
 {
 	return seconds_of(fence, "delay") + seconds_of(fence, "power_wait");
 }
 
-/* The value in a line "NAME : VALUE" of `sbd dump`, up to the end of the output; "": none. */
+/* Finds the line "NAME : VALUE" in the output of `sbd dump`. Returns a pointer to VALUE, which is
+ * not terminated at the end of the line, or "" if there is no such line. */
 static const char *header_field(const struct reply *header, const char *name)
 {
 	const char *at = strstr(header->output, name);
@@ -424,17 +430,16 @@ static const char *header_field(const struct reply *header, const char *name)
 static enum code check_sbd_times(const struct config_fence *fence, const struct reply *header,
                                  struct error *why)
 {
-	enum { MARGIN_S = 5 }; /* for the agent to start, and to read and write the slot */
+	enum { MARGIN_S = 5 }; /* the time for the agent to start, and to read and write the slot */
 	const long msgwait_s = strtol(header_field(header, "(msgwait)"), NULL, 10);
 	const long watchdog_s = strtol(header_field(header, "(watchdog)"), NULL, 10);
 
 	if (msgwait_s / 2 < watchdog_s)
-		return error_set(
-		    why, CODE_INVALID,
-		    "msgwait is %ld s and the watchdog of sbd has %ld s, so a node may "
-		    "count as off while it runs: create the disk with a msgwait of "
-		    "twice that",
-		    msgwait_s, watchdog_s);
+		return error_set(why, CODE_INVALID,
+		                 "msgwait is %ld s and the sbd watchdog timeout is %ld s, so a "
+		                 "node may count as off while it runs: create the disk with a "
+		                 "msgwait of twice the watchdog timeout",
+		                 msgwait_s, watchdog_s);
 	if (fence->timeout.ns / 1000000000 - MARGIN_S - pauses_of(fence) < msgwait_s ||
 	    (fence_setting(fence, "power_timeout") != NULL &&
 	     seconds_of(fence, "power_timeout") <= msgwait_s))
@@ -446,7 +451,7 @@ static enum code check_sbd_times(const struct config_fence *fence, const struct 
 	return CODE_OK;
 }
 
-/* The number of that name in the lines "NUMBER NAME MESSAGE" of `sbd list`; -1: it has none. */
+/* Returns the slot number of `name` in the lines "NUMBER NAME MESSAGE" of `sbd list`, or -1. */
 static long slot_of(const struct reply *list, const char *name)
 {
 	for (const char *line = list->output; *line != '\0'; line += *line != '\0') {
@@ -462,8 +467,9 @@ static long slot_of(const struct reply *list, const char *name)
 	return -1;
 }
 
-/* The process that reads a slot shows its number and the disk's UUID in its title. A test message
- * would prove more, but it could overwrite the message with which another node fences this one. */
+/* Returns whether an sbd process watches the slot; such a process shows the slot number and the
+ * disk's UUID in its title. A test message would prove more, but it could overwrite the message
+ * with which another node fences this node. */
 static bool is_slot_read(const struct reply *header, long slot)
 {
 	const char *uuid = header_field(header, "UUID");
@@ -524,9 +530,10 @@ static void check_options(struct check *check, const char *row, const struct con
 		    "make timeout longer",
 		    pauses_of(fence));
 	else if (check->config->setup.is_pair && seconds_of(fence, "delay") > 0)
-		check_warning(check, row,
-		              "two nodes alone take turns, and a delay can make both cut the power "
-		              "at once: remove it, and list the node that is to win first");
+		check_warning(
+		    check, row,
+		    "two nodes without a witness already take turns, and a delay can make both cut "
+		    "the power at once: remove the delay, and list the preferred node first");
 	while (option_next(&fence->options, &name, &value))
 		if (strncmp(name, "pcmk_", strlen("pcmk_")) == 0)
 			check_warning(
@@ -555,7 +562,8 @@ static void check_method(struct check *check, const char *row, const struct conf
 		check_options(check, row, fence);
 }
 
-/* On Windows no console can run a program as another user, though the service may. */
+/* Returns whether only the service can run this fence agent. On Windows a console cannot run a
+ * program as another user, though the service may. */
 static bool is_left_to_service(const struct check *check, const struct config_fence *fence)
 {
 	return fence->user[0] != '\0' &&

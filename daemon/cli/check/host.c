@@ -48,7 +48,8 @@ static enum need need_of(const struct config *config, const struct needs *needs,
 	case RIGHT_ADDRESSES:
 		return needs->has_address || needs->has_route ? NEED_REQUIRED : NEED_NONE;
 	case RIGHT_GATE:
-		/* Where no right would give a gate, check_layers says so. */
+		/* Without gate support in the system no right would help; check_layers reports that
+		 * case. */
 		if (!needs->has_address || config->gate == USE_OFF || fallback_exists())
 			return NEED_NONE;
 		return config->gate == USE_REQUIRED ? NEED_REQUIRED : NEED_OPTIONAL;
@@ -90,7 +91,7 @@ static void check_right(struct check *check, enum right right, enum need need)
 		check_ok(check, rows[right].name, "%s", rows[right].fine);
 		return;
 	}
-	/* On Windows no console has that right, whatever the service will have. */
+	/* On Windows a console never has the right to switch users, even if the service will. */
 	if (error.code == CODE_SYSTEM ||
 	    (right == RIGHT_USERS && error.code == CODE_UNSUPPORTED && check->guard == 0)) {
 		check_unknown(check, rows[right].name, "%s", error.text);
@@ -103,8 +104,9 @@ static void check_right(struct check *check, enum right right, enum need need)
 		check_warning(check, rows[right].name, "%s", error.text);
 }
 
-/* Members of the control socket's group may give commands. A unit has more groups than its user, so
- * a refusal counts only where this process has the daemon's groups. */
+/* Checks that the daemon can give its control socket to the configured group, whose members may
+ * give commands. The systemd unit has more groups than its user, so a refusal counts only if this
+ * process has the daemon's groups. */
 void check_operators(struct check *check)
 {
 	const char *name = check->config->group;
@@ -163,7 +165,7 @@ bool check_in_unit(struct check *check, int *result)
 
 	if (check->is_periodic || sandbox_is_here())
 		return false;
-	/* The unit files must describe the running daemon. */
+	/* The sandbox is built from the unit files, so they must describe the running daemon. */
 	if (check->guard != 0 && (!sandbox_has(check->guard) || sandbox_is_outdated()))
 		return false;
 	/* The unit passes its own key. */
@@ -198,8 +200,8 @@ static void check_restart(struct check *check)
 		return;
 	}
 	check_warning(check, "unit",
-	              "changed since the daemon was started, which keeps the old sandbox and "
-	              "capabilities: systemctl restart failoverd, which hands its roles over");
+	              "changed since the daemon started, so the daemon has the old sandbox and "
+	              "capabilities: run systemctl restart failoverd, which hands its roles over");
 }
 
 /* --- the daemon and its files */
@@ -229,7 +231,8 @@ void check_daemon(struct check *check)
 		check_restart(check);
 }
 
-/* Before the first start the service is not expected to be enabled: that start enables it. */
+/* Warns if failoverd would not start at boot. Reports nothing before the first start, because that
+ * start enables the service. */
 void check_boot(struct check *check)
 {
 	const char *state_dir = check->options->state_dir;
@@ -244,7 +247,7 @@ void check_boot(struct check *check)
 		              error.text);
 }
 
-/* Returns 0 if files can be created in it, or a libuv error. */
+/* Returns 0 if files can be created in the directory, or a libuv error. */
 static int directory_error(const char *path)
 {
 	uv_fs_t request = {0};
@@ -261,7 +264,7 @@ static int directory_error(const char *path)
 	return failed;
 }
 
-/* StateDirectory= and RuntimeDirectory= of the unit. */
+/* Returns whether the path is the systemd unit's StateDirectory= or RuntimeDirectory=. */
 static bool is_of_unit(const char *path)
 {
 	const struct platform_places *places = platform_places();
@@ -336,11 +339,13 @@ void check_state(struct check *check)
 	else
 		check_ok(check, "state", "readable");
 	if (origin == STORE_FOUND && voters_digest(&file) != voters_digest(&durable.voters))
-		check_ok(check, "voters",
-		         "not those of the configuration yet: see `failoverd quorum`");
+		check_ok(
+		    check, "voters",
+		    "the voter set does not match the configuration yet: see `failoverd quorum`");
 }
 
-/* Not when standing in for the unit, which gets a control group of its own. */
+/* Checks control group support. Skipped while this process stands in for the systemd unit, because
+ * the unit gets a control group of its own. */
 void check_groups(struct check *check)
 {
 	struct error error;
@@ -380,7 +385,8 @@ void check_user(struct check *check)
 	check->is_in_unit = check->stands_in || sandbox_is_here() || sandbox_has(check->guard);
 }
 
-/* So far root has read them. The running daemon must be able to read them at its next start. */
+/* Checks that the daemon's user can read the configuration and the key, which so far only root has
+ * read. The running daemon needs both at its next start. */
 void check_own_files(struct check *check)
 {
 	const struct platform_places *places = platform_places();
@@ -399,8 +405,9 @@ void check_own_files(struct check *check)
 	}
 }
 
-/* `config add-role` saves the settings of a service in FILE.undo-DIGEST, and removes that file when
- * it ends. The daemon's own check says nothing, because it also runs during that command. */
+/* Warns about an interrupted `config add-role`. That command saves a service's settings in
+ * FILE.undo-DIGEST and removes the file when it finishes. The daemon's periodic check skips this,
+ * because it also runs during that command. */
 void check_unfinished_role(struct check *check)
 {
 	const char *config = check->options->config, *name = config + strlen(config);

@@ -13,7 +13,7 @@
 
 enum { NAMES_BYTES = 1024 };
 
-/* Colour is always accompanied by a word. */
+/* The start of the page, with its style sheet. A colour is always accompanied by a word. */
 static const char HEAD[] =
     "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
     "<meta http-equiv=\"Content-Security-Policy\" "
@@ -47,7 +47,7 @@ static void print_text(const char *text)
 	}
 }
 
-/* <TAG>text</TAG>, and the end of the line. */
+/* Prints <TAG>text</TAG> and a newline. */
 static void print_element(const char *tag, const char *text)
 {
 	(void)printf("<%s>", tag);

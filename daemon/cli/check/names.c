@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Checks the name of a role in Active Directory: its DNS record, the right to update that, and its
- * service principal name (SPN). A role runs without them, so these are warnings. The periodic check
- * leaves them out: logins with an old key could lock the account.
+ * Checks a role's name in Active Directory: the DNS record, the right to update the record, and the
+ * service principal name (SPN). A role runs without them, so problems are warnings. The periodic
+ * check skips them, because logins with an old key could lock the account.
  */
 #include <stdio.h>
 #include <string.h>
@@ -58,17 +58,18 @@ static void judge_record(struct check *check, const char *row, const struct conf
 	for (; found != NULL; found = found->ai_next) {
 		(void)uv_ip_name(found->ai_addr, text, sizeof text);
 		if (!has_address(check->config, role, found->ai_addr)) {
-			check_warning(
-			    check, row,
-			    "%s resolves to %s, which is no address of the role: " DNS_SEE_RECIPE,
-			    host, text);
+			check_warning(check, row,
+			              "%s resolves to %s, which is not an address of the "
+			              "role: " DNS_SEE_RECIPE,
+			              host, text);
 			return;
 		}
 	}
 	check_ok(check, row, "%s resolves to %s", host, text);
 }
 
-/* Asks as a client would. A resource of type dns has its own rows. */
+/* Resolves the host name in the role's SPN as a client would. A name that a `dns` resource manages
+ * is skipped, since that resource has its own rows. */
 static void check_record(struct check *check, const char *row, const struct config_role *role)
 {
 	const struct addrinfo hints = {.ai_flags = AI_CANONNAME, .ai_socktype = SOCK_STREAM};
@@ -96,7 +97,8 @@ static void check_record(struct check *check, const char *row, const struct conf
 
 /* --- the SPN */
 
-/* As "DOMAIN\name", if it is of a domain. */
+/* Finds the account that a service resource runs as; a domain account is given as "DOMAIN
+ * ame". */
 static bool find_account(const struct config_resource *resource, char account[KERBEROS_NAME_BYTES])
 {
 	char given[KERBEROS_NAME_BYTES];
@@ -119,11 +121,12 @@ static void judge_holder(struct check *check, const char *row, const struct conf
 		if (find_account(&check->config->resources[role->resources[i]], account))
 			service = check->config->resources[role->resources[i]].name;
 	if (service == NULL)
-		check_unknown(check, row, "%s belongs to %s; the role's server must run as that",
+		check_unknown(check, row,
+		              "%s belongs to %s; the role's server must run as that account",
 		              role->spn, holder);
 	else if (strcasecmp(account, holder) == 0)
-		check_ok(check, row, "%s belongs to %s, as which %s runs", role->spn, holder,
-		         service);
+		check_ok(check, row, "%s belongs to %s, the account that %s runs as", role->spn,
+		         holder, service);
 	else
 		check_warning(check, row,
 		              "%s belongs to %s, but %s runs as %s; Kerberos needs one domain "

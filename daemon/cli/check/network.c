@@ -26,7 +26,7 @@ struct paths {
 	struct check *check;
 	struct network *network; /* owned */
 	const struct config_member *self;
-	unsigned index[PATHS_MAX]; /* of the interface; 0: not known */
+	unsigned index[PATHS_MAX]; /* the interface index of each network; 0 if unknown */
 	struct network_place place[PATHS_MAX];
 };
 
@@ -128,7 +128,7 @@ static enum place place_in(const struct address *address, const uv_interface_add
 	memcpy(&mask, &own->netmask.netmask4.sin_addr, sizeof mask);
 	const uint32_t hosts = ntohl(~mask), host = ntohl(bits) & hosts;
 	if (hosts == 0)
-		return PLACE_ALONE; /* probably the address of a role */
+		return PLACE_ALONE; /* an address without a network is probably a role's address */
 	if (((bits ^ net) & mask) != 0)
 		return PLACE_ELSEWHERE;
 	return hosts >= ROOM && (host == 0 || host == hosts) ? PLACE_RESERVED : PLACE_AMONG;
@@ -178,7 +178,7 @@ static void check_place(struct check *check, const struct config_resource *resou
 	}
 }
 
-/* In a VLAN the interface's own addresses are irrelevant. */
+/* Reports a VLAN address as fine: the parent interface's own addresses do not matter in a VLAN. */
 static void check_vlan(struct check *check, const struct config_resource *resource)
 {
 	check_ok(check, resource->name, "%s, VLAN %u", resource->interface,
@@ -203,7 +203,8 @@ static void check_link(struct check *check, const struct config_resource *resour
 	              resource->interface);
 }
 
-/* Prints the MAC address, which switch administrators need. */
+/* Checks that the address's subinterface can be created, and prints its virtual MAC address, which
+ * switch administrators need. */
 static void check_subinterface(struct check *check, struct network *network,
                                const struct config_resource *resource)
 {
@@ -223,7 +224,8 @@ static void check_subinterface(struct check *check, struct network *network,
 	         mac[1], mac[2], mac[3], mac[4], mac[5]);
 }
 
-/* An interface can be configured to ignore ARP requests for such addresses. */
+/* Checks that the address can be announced and reached. An interface can be configured to ignore
+ * ARP requests for virtual addresses. */
 static void check_arp(struct check *check, struct network *network,
                       const struct config_resource *resource)
 {
@@ -277,7 +279,8 @@ static void list_interfaces(char out[LIST_BYTES])
 	uv_free_interface_addresses(all, count);
 }
 
-/* The further addresses of a list have the same keys. */
+/* Checks the tracked interfaces. In a list of addresses only the first is checked, because the
+ * others have the same settings. */
 static void check_tracked(struct check *check, struct network *network,
                           const struct config_resource *resource, unsigned index)
 {
@@ -369,7 +372,8 @@ void check_vip(struct check *check, const struct config_resource *configured)
 	network_close(network);
 }
 
-/* The gateway and the interface of a route may come with the role, so neither is looked for. */
+/* Checks a route resource. Its gateway and interface may appear only with the role, so they are not
+ * required to exist. */
 void check_role_route(struct check *check, const struct config_resource *resource)
 {
 	char text[ROUTE_TEXT_BYTES];
@@ -401,7 +405,8 @@ static void check_reach(struct check *check, const struct address *own, uint8_t 
 	}
 }
 
-/* Only a warning: a firewall may pass heartbeats as replies to those of this host. */
+/* Checks that the firewall allows the port. A closed port is only a warning, because a firewall may
+ * pass heartbeats as replies to this host's own. */
 void check_firewall(struct check *check, const char *subject, const char *program, bool is_tcp,
                     uint16_t port)
 {
@@ -416,7 +421,9 @@ void check_firewall(struct check *check, const char *subject, const char *progra
 		check_unknown(check, subject, "%s", error.text);
 }
 
-/* A member runs on the networks that it has, and a running daemon reports the others itself. */
+/* Reports a heartbeat address that this host lacks. That is only a warning if the host has another,
+ * since a member runs on the networks that it has. The periodic check skips this, because the
+ * daemon reports missing networks itself. */
 static void report_missing(struct check *check, const struct config_member *self, const char *why)
 {
 	bool has_another = false;
@@ -456,7 +463,7 @@ void check_port(struct check *check)
 			check_missing(check, "address", "%s", error.text);
 		check_reach(check, &self->addresses[i], i);
 	}
-	/* A running daemon knows which members it hears. */
+	/* The periodic check skips the firewall: a running daemon knows which members it hears. */
 	if (!check->is_periodic && !address_is_loopback(&self->addresses[0])) {
 		check_firewall(check, "firewall", PROGRAM_DAEMON, false, self->port);
 		check_firewall(check, "firewall for joining", PROGRAM_TOOLS, true, self->port);

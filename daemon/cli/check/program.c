@@ -28,7 +28,7 @@ static bool ends_with(const char *text, const char *end)
 	return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
 }
 
-/* "srv-my\\x2ddata.mount" is /srv/my-data. */
+/* Converts a mount unit's name to its mount point: "srv-my\\x2ddata.mount" is /srv/my-data. */
 static void place_of_unit(const char *unit, char place[FILE_PATH_BYTES])
 {
 	const char *end = strrchr(unit, '.');
@@ -69,7 +69,7 @@ static void find_place(const struct config_resource *resource, char place[FILE_P
 		place[strlen(place) - 1] = '\0';
 }
 
-/* 0: not known. */
+/* Returns the number of the device that holds the file, or 0 if it is unknown. */
 static uint64_t device_of(const char *path)
 {
 	uv_stat_t facts;
@@ -87,8 +87,8 @@ static bool is_mounted(const char *place)
 	return device_of(place) != 0 && device_of(place) != device_of(parent);
 }
 
-/* Whether the file is on a file system that a resource mounts, and has not mounted here. Then
- * `why` says so. */
+/* Returns whether the file is on a file system that a resource mounts but has not mounted here. If
+ * so, `why` explains that. */
 static bool check_is_unmounted(const struct check *check, const char *path, struct error *why)
 {
 	for (uint8_t i = 0; i < check->config->resource_count; i++) {
@@ -215,7 +215,7 @@ void subject_refuse(struct check_subject *on, const char *what, const char *path
 	                      !platform_root_is_limited(0);
 
 	if (error->code == CODE_DENIED && (may_gain || !subject_can_act(on)))
-		report(on, what, path, "this check lacks the rights that the command will have",
+		report(on, what, path, "this check lacks the privileges that the command will have",
 		       false);
 	else
 		subject_miss(on, what, path, is_hidden(on, path) ? HIDDEN : error->text);
@@ -229,10 +229,10 @@ bool subject_looks_up(const struct check_subject *on, const char *name)
 
 /* --- set-ID bits and file capabilities (sudo, ping, mail), which have no effect in the sandbox */
 
-/* Each command in a script costs a search of the disk. */
+/* The most commands that are checked in one script; each costs a search of the disk. */
 enum { COMMANDS_MAX = 256 };
 
-/* Each word of `list` has a blank on either side. */
+/* Returns whether `word` is in `list`, in which each word has a space on either side. */
 static bool is_among(const char *list, const char *word)
 {
 	const size_t length = strlen(word);
@@ -243,7 +243,7 @@ static bool is_among(const char *list, const char *word)
 	return false;
 }
 
-/* Returns false if mail is submitted without a privilege. */
+/* Finds the privileged helper that submits mail. Returns false if mail needs no privilege. */
 static bool find_mail_helper(const struct check_subject *on, char path[CONFIG_PATH_BYTES])
 {
 	static const char *const helpers[] = {"postdrop", "nullmailer-queue", "sendmail"};
@@ -257,7 +257,8 @@ static bool find_mail_helper(const struct check_subject *on, char path[CONFIG_PA
 	return false;
 }
 
-/* Returns false if the program is not a mailer. */
+/* Warns if a mail program cannot submit mail in the sandbox. Returns false for any other
+ * program. */
 static bool check_mail(struct check_subject *on, const char *path)
 {
 	const char *slash = strrchr(path, '/');
@@ -351,7 +352,8 @@ static void check_shell_text(struct check_subject *on, const char *text)
 			continue;
 		is_command = false;
 		count++;
-		/* "ping)" is a pattern of `case`. */
+		/* A word directly before ")", as in "ping)", is a `case` pattern and not a
+		 * command. */
 		if (*text != ')')
 			check_program_name(on, word);
 	}
@@ -364,9 +366,10 @@ enum { HEADER_BYTES = 128, TEXT_BYTES = 16 * 1024 };
 /* A file as the resource's user sees it; the daemon's user may be unable to enter its directory. */
 struct file_info {
 	const char *path;
-	unsigned kind; /* S_IFREG and the like; 0: not known */
+	unsigned kind; /* the file type, such as S_IFREG; 0 if unknown */
 	enum privilege privilege;
-	char text[TEXT_BYTES]; /* its start; "" if it is unreadable, which a program may be */
+	/* the start of the file; "" if it is unreadable, as a binary may be */
+	char text[TEXT_BYTES];
 };
 
 static void read_start(struct file_info *file_info)
@@ -401,7 +404,8 @@ static void inspect(const struct check_subject *on, const char *path, struct fil
 		read_info(file_info);
 }
 
-/* "#!/bin/sh -e", "#!/usr/bin/env bash" */
+/* Returns whether the text starts with a shell's #! line, such as "#!/bin/sh -e" or "#!/usr/bin/env
+ * bash". */
 static bool is_for_shell(const char *text)
 {
 	const char *end = text + strcspn(text, "\n");
@@ -455,7 +459,8 @@ static void check_operand(struct check_subject *on, const struct command *comman
 	check_contents(on, path, is_program);
 }
 
-/* A name ending in .log, or a file where logs are kept. "//" is from a URL. */
+/* Returns whether the path looks like a log file: it ends in .log or is under /var/log. A path that
+ * starts with "//" comes from a URL. */
 static bool is_log(const char *path)
 {
 	static const char place[] = "/var/log/", suffix[] = ".log";
@@ -486,7 +491,8 @@ static void check_log(struct check_subject *on, const char *path)
 		subject_refuse(on, "log", path, USE_WRITE, &error);
 }
 
-/* Finds paths inside words too: --log=FILE, -lFILE, or `>>FILE` in shell text. */
+/* Checks the log files that a command names, including paths inside words: --log=FILE, -lFILE, or
+ * `>>FILE` in shell text. */
 static void check_logs(struct check_subject *on, const struct command *command)
 {
 	static const char ends[] = " \t=:,;<>|&()'\"";
@@ -503,7 +509,7 @@ static void check_logs(struct check_subject *on, const struct command *command)
 	}
 }
 
-/* sh -c TEXT, also with combined flags such as -ec. */
+/* Checks the shell text of a command of the form `sh -c TEXT`, also with combined flags (-ec). */
 static void check_inline(struct check_subject *on, const struct command *command)
 {
 	const char *word = command->words;
@@ -575,7 +581,7 @@ static void check_file(struct check_subject *on, const char *what, const char *p
 	struct error error;
 
 	if (platform_may_use(on->user, path, USE_EXECUTE, &error) != CODE_OK) {
-		/* Within quotes, "/bin/app --port 80" is the name of a program. */
+		/* A quoted "/bin/app --port 80" is taken as the name of one program. */
 		if (error.code == CODE_NOT_FOUND && strpbrk(path, " \t") != NULL)
 			(void)error_set(&error, error.code,
 			                "no such file; quotes make one word, so put none around a "
@@ -627,8 +633,8 @@ static void check_not_daemon_user(const struct check_subject *on, const char *us
 	if (on->check->is_in_unit && platform_self(&self, NULL) == CODE_OK &&
 	    strcmp(self.name, user) == 0)
 		check_warning(on->check, on->resource,
-		              "it runs as the user of the daemon, who can read the secret key: set "
-		              "another `%s`",
+		              "the resource runs as the daemon's user, who can read the secret "
+		              "key: set another `%s`",
 		              user_key(on));
 }
 

@@ -13,15 +13,16 @@ enum { REPORTED_BYTES = 4096 };
 struct check_subject {
 	struct check *check;
 	const char *resource;
-	const char *user_key;          /* the key that names the user; NULL: "user" */
-	const struct user *user;       /* NULL: that of the daemon */
-	char reported[REPORTED_BYTES]; /* the facts, each terminated by NUL */
+	const char *user_key;    /* the configuration key that names the user; NULL means "user" */
+	const struct user *user; /* the user who runs the commands; NULL means the daemon's user */
+	char reported[REPORTED_BYTES]; /* the facts already reported, each terminated by NUL */
 	size_t reported_length;
-	bool is_wanting;     /* something that its commands need is missing, or unknown */
-	bool has_privileged; /* one of them runs a program whose privilege the sandbox denies */
+	bool is_wanting;     /* something that the commands need is missing or unknown */
+	bool has_privileged; /* a command runs a program whose privilege the sandbox denies */
 };
 
-/* Reports MISSING, or unknown if the file is on a role's file system that is not mounted here. */
+/* Reports a file as MISSING, or as unknown if it is on a role's file system that is not mounted
+ * here. */
 void subject_miss(struct check_subject *on, const char *what, const char *path, const char *why);
 /* Reports a refusal by platform_may_use: MISSING, unless the commands may have more rights than
  * this process. */
@@ -33,17 +34,19 @@ void subject_place(struct check_subject *on, const char *what, const char *path)
 /* Whether this process can run programs as the user that the daemon would run them as. */
 bool subject_can_act(const struct check_subject *on);
 
-/* `what` is the command's key. A program is reported once, under the first key that runs it. */
+/* Checks one command, whose configuration key is `what`. A program is reported once, under the
+ * first key that runs it. */
 void check_command(struct check_subject *on, const char *what, const struct command *command);
 /* Looks up the commands' user and sets on->user. Reports an unknown user and returns false. */
 bool subject_user(struct check_subject *on, const char *name, struct user *user);
-/* Reports a failure of account_find; unknown if the name service does not answer. */
+/* Reports a failure of account_find, with the verdict unknown if the name service did not
+ * answer. */
 void subject_lacks_user(struct check_subject *on, const char *name, const struct error *error);
 /* Whether a program of this name is on the PATH of the daemon's commands. */
 bool subject_looks_up(const struct check_subject *on, const char *name);
-/* Checks the user, the directory and every command. `key` names `start`; on->user may then point to
- * *user. */
+/* Checks the resource's user, directory and commands. `key` is the configuration key of the start
+ * command. Afterwards on->user may point to *user. */
 void check_commands(struct check_subject *on, const struct config_resource *resource,
                     const char *key, struct user *user);
-/* Checks that the daemon can read each of them. `of` names their section. */
+/* Checks that the daemon can read each secret file. `of` names the section that lists the files. */
 void check_secret_files(struct check *check, const char *of, const struct command *files);

@@ -17,7 +17,7 @@ enum { ROW_BYTES = 2 * NAME_BYTES + 64, CHECK_TEXT_BYTES = 2048 };
 enum check_format { CHECK_TEXT, CHECK_JSON, CHECK_JSON_LINES, CHECK_HTML };
 
 struct check {
-	/* Set by the caller. */
+	/* The caller sets the fields in this first group. */
 	const struct options *options;
 	const char *run_dir;
 	enum check_format format;
@@ -25,18 +25,19 @@ struct check {
 	                            char why[CHECK_TEXT_BYTES]);
 
 	const struct config *config;
-	int64_t guard;         /* process of the running daemon; 0: there is none */
-	struct error lock;     /* its text describes that process */
+	int64_t guard;         /* the process id of the running daemon, or 0 */
+	struct error lock;     /* its text describes the process that holds the daemon's lock */
 	struct span trials;    /* time spent on trial runs of commands */
 	bool is_periodic;      /* the daemon runs this check */
 	bool is_in_unit;       /* commands run in the sandbox of the daemon's unit */
 	bool stands_in;        /* this process has become the unit's user */
-	bool has_asked_daemon; /* the daemon has repeated its own check for this one */
-	struct error unit;     /* CODE_SYSTEM: why the unit cannot be started */
+	bool has_asked_daemon; /* the daemon has repeated its own check at this command's request */
+	struct error unit; /* if the code is CODE_SYSTEM, why the systemd unit cannot be started */
 
-	const char *name;                       /* of the current check */
-	const struct config_resource *resource; /* which cannot start if something is missing now */
-	cJSON *rows;                            /* borrowed from the result */
+	const char *name; /* the name of the current check */
+	/* the resource that a MISSING row would now keep from starting */
+	const struct config_resource *resource;
+	cJSON *rows; /* borrowed from the result */
 	unsigned missing, warnings;
 };
 
@@ -48,16 +49,17 @@ struct check_name check_name(const char *first, const char *second);
 
 void check_ok(struct check *check, const char *subject, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
-/* It will work, but an operator should know. */
+/* Adds a warning row: things will work, but the operator should know about the finding. */
 void check_warning(struct check *check, const char *subject, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
-/* The daemon, or a role on this host, will not work. */
+/* Adds a MISSING row: the daemon, or a role on this host, will not work. */
 void check_missing(struct check *check, const char *subject, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
-/* Reported like check_missing, but the resource would start: something else may start it, too. */
+/* Adds a MISSING row that does not keep the resource from starting. The danger is that something
+ * else may start the resource too. */
 void check_unsafe(struct check *check, const char *subject, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
-/* This process cannot find out. Not counted. */
+/* Adds a row for something that this process cannot find out. The row is not counted. */
 void check_unknown(struct check *check, const char *subject, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
 

@@ -53,10 +53,9 @@ static void check_stop(struct check *check, const struct config_resource *resour
 	(void)snprintf(row, sizeof row, "%s status", resource->name);
 	check_stop_time(check, resource);
 	if (resource->status.word_count == 0)
-		check_warning(
-		    check, row,
-		    "without a status command only a stop that exits with 0 proves that it "
-		    "is down");
+		check_warning(check, row,
+		              "without a status command, only a stop that exits with 0 proves that "
+		              "the resource is down");
 	else if (is_quiet_status(&resource->status))
 		check_warning(
 		    check, row,
@@ -77,13 +76,13 @@ enum { LINE_BYTES = 160 };
 struct agent {
 	struct check *check;
 	const struct config_resource *resource;
-	const struct user *user; /* NULL: that of the daemon */
+	const struct user *user; /* the agent's user; NULL means the daemon's user */
 	char row[ROW_BYTES];
 	struct ocf_answer answer;
 	struct ocf_metadata metadata;
 };
 
-/* Packages of Debian and Ubuntu. */
+/* Returns the Debian and Ubuntu package that provides the OCF agent, or NULL. */
 static const char *package_of(const char *agent)
 {
 	static const struct {
@@ -148,7 +147,8 @@ static void check_time(struct agent *agent, const char *key, struct span is, str
 {
 	if (is.ns == 0 || advised.ns <= is.ns)
 		return;
-	check_warning(agent->check, agent->row, "the agent advises %s = %s; it is %s", key,
+	check_warning(agent->check, agent->row,
+	              "the agent advises %s = %s; the configured value is %s", key,
 	              span_string(advised).text, span_string(is).text);
 }
 
@@ -160,8 +160,9 @@ static void show_times(const struct agent *agent)
 	         span_string(times.status).text, span_string(times.interval).text);
 }
 
-/* Only a warning: meta-data does not say whether an agent needs promotion or merely offers it.
- * Those that are known to need it are refused with the configuration. */
+/* Warns about a promotable agent. This is only a warning, because meta-data does not say whether an
+ * agent needs promotion or merely offers it. Agents that are known to need promotion are refused
+ * when the configuration is read. */
 static void check_promotion(struct agent *agent)
 {
 	static const char *const can_do_without[] = {
@@ -207,7 +208,8 @@ static void ignore_line(void *context, const char *line, uint64_t left_out)
 	(void)left_out;
 }
 
-/* Only a warning: the files that it needs may be present only on the role's owner. */
+/* Runs the agent's validate-all. A failure is only a warning, because the files that the agent
+ * needs may be present only on the role's owner. */
 static void check_validation(struct agent *agent)
 {
 	const struct config_resource *resource = agent->resource;
@@ -216,7 +218,7 @@ static void check_validation(struct agent *agent)
 	struct output_lines lines;
 	struct error error;
 	if (resource->user[0] != '\0' && agent->user == NULL)
-		return; /* already reported */
+		return; /* the unknown user was already reported */
 	if (ocf_ask(resource, "validate-all", agent->user, &agent->answer, &error) != CODE_OK ||
 	    !agent->answer.end.exited)
 		return;
@@ -228,11 +230,10 @@ static void check_validation(struct agent *agent)
 	output_lines_end(&lines, platform_now());
 	if (agent->check->is_periodic)
 		redact_output(&(struct given){.resource = resource}, lines.last);
-	check_warning(
-	    agent->check, agent->row,
-	    "validate-all exited with status %d (%s): %.160s; ignore this if the agent works, "
-	    "or what it lacks is there only with the role",
-	    status, *meaning(status) == '\0' ? "unknown" : meaning(status), lines.last);
+	check_warning(agent->check, agent->row,
+	              "validate-all exited with status %d (%s): %.160s; ignore this if the agent "
+	              "works, or if what it lacks exists only on the role's owner",
+	              status, *meaning(status) == '\0' ? "unknown" : meaning(status), lines.last);
 }
 
 /* Two hosts that both mount a shared disk at boot destroy its data. */
@@ -256,7 +257,8 @@ static void check_fstab(struct agent *agent)
 		(void)fclose(table);
 }
 
-/* Packages enable their services, and the agent mistakes a running one for its own. */
+/* Checks the systemd unit of the service that the agent runs. Packages enable their units, and the
+ * agent would mistake a service that systemd started for its own. */
 static void check_agent_unit(const struct agent *agent)
 {
 	static const struct {
@@ -337,11 +339,12 @@ static void check_server(struct check *check, const struct config_resource *conf
 	} else if (code == CODE_INVALID) {
 		check_missing(check, row, "%s", error.text);
 	} else {
-		check_warning(check, row, "%s", error.text); /* the role runs without it */
+		check_warning(check, row, "%s", error.text); /* the role runs without this server */
 	}
 }
 
-/* Checks their keys too. Returns false if a program is missing. */
+/* Checks that dig and nsupdate are installed, and checks their key files. Returns false if a
+ * program is missing. */
 static bool check_programs(struct check_subject *on, const struct config_resource *config)
 {
 	static const char *const programs[] = {"dig", "nsupdate"};
@@ -372,7 +375,8 @@ static void check_dns(struct check *check, const struct config_resource *config)
 		return;
 	}
 	on.user = config->user[0] != '\0' ? &user : NULL;
-	(void)dns_servers_read(config->server, &name.servers, NULL); /* the file was valid */
+	/* cannot fail: already validated */
+	(void)dns_servers_read(config->server, &name.servers, NULL);
 	for (unsigned i = 0; i < name.servers.count; i++)
 		needs_programs |= dns_needs_programs(&name, &name.servers.at[i]);
 	/* Active Directory leaves no choice, so `status` does not repeat this warning. */
@@ -461,7 +465,8 @@ static void check_replicated(struct check *check, const struct config_resource *
 		return;
 	}
 	check_commands(&on, config, "driver", &user);
-	/* A running daemon asks all the time, and this file may not be the one that it uses. */
+	/* Ask the driver only if no daemon runs: a daemon polls it constantly, and may use another
+	 * configuration file. */
 	if (check->missing == missing && !check->is_periodic && check->guard == 0 &&
 	    subject_can_act(&on))
 		ask_driver(&on, config);
@@ -514,7 +519,7 @@ void check_resources(struct check *check)
 			check_role_stop_time(check, r);
 }
 
-/* The bundled scripts need curl, which the package only suggests. */
+/* Warns if a bundled notify script lacks curl, which the package only suggests. */
 static void check_curl(struct check *check, const char *program)
 {
 	char path[CONFIG_PATH_BYTES];
@@ -547,7 +552,8 @@ void check_notify(struct check *check)
 		         config->roles[r].hook.word_count;
 	if (words == 0)
 		return;
-	/* It has no commands, so this checks only the user, which all of them share. */
+	/* The dummy resource has no commands, so this checks only the user that all notify commands
+	 * and hooks share. */
 	(void)snprintf(as.user, sizeof as.user, "%s", config->notify_user);
 	check_commands(&on, &as, "notify", &user);
 	check_secret_files(check, on.resource, &config->secret_files);

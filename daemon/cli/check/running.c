@@ -24,7 +24,7 @@
 
 enum { ANSWER_MS = 5000 };
 
-/* NULL: the daemon does not answer. */
+/* Sends one request and returns the reply, or NULL if the daemon does not answer. */
 static cJSON *ask_daemon(const struct check *check, const char *action)
 {
 	const struct control_request question = {.action = action};
@@ -109,7 +109,8 @@ static bool is_weaker_than_daemon(const struct check *check)
 	       platform_check_right(check->guard, RIGHT_USERS, NULL) == CODE_OK;
 }
 
-/* The daemon repeats the check itself: this one may have used another file or a newer program. */
+/* The daemon repeats the check itself, because this command may have used another configuration
+ * file or a newer program. */
 void check_update_daemon(const struct check *check)
 {
 	if (check->guard != 0 && !check->is_periodic && !check->has_asked_daemon &&
@@ -117,7 +118,7 @@ void check_update_daemon(const struct check *check)
 		repeat_check_of_daemon(check);
 }
 
-/* A daemon's finding is "SUBJECT: TEXT". */
+/* Adds a daemon's finding, "SUBJECT: TEXT", as a MISSING row unless the subject already has one. */
 static void add_lack_of_daemon(struct check *check, const char *finding)
 {
 	const char *colon = strstr(finding, ": ");
@@ -143,7 +144,8 @@ static bool is_same_file(const char *one, const char *other)
 	       first.st_dev == second.st_dev && first.st_ino == second.st_ino;
 }
 
-/* What the daemon lacks for its own file says nothing about another, which may be the repair. */
+/* The daemon's findings apply only to its own configuration file. They are ignored when another
+ * file is checked, since that file may be the repair. */
 void check_as_daemon(struct check *check)
 {
 	const cJSON *finding;
@@ -200,7 +202,8 @@ static void check_version(struct check *check, const cJSON *status)
 	              versions[self], is_old ? "old" : "new", is_old ? "it" : "the others");
 }
 
-/* The owner probes for conflicts every minute, so an older one is obsolete. */
+/* Warns about recent address conflicts. The owner probes every minute, so older conflicts are
+ * obsolete. */
 static void check_conflicts(struct check *check, const cJSON *status)
 {
 	enum { RECENT_MS = 90 * 1000 };
@@ -239,7 +242,8 @@ static void check_strays(struct check *check, const cJSON *status)
 	}
 }
 
-/* An upgrade of a library restarts nothing that the daemon has started. */
+/* Warns if a resource's process still uses a replaced library. A library upgrade restarts nothing
+ * that the daemon has started. */
 static enum code check_libraries(void *context, const char *name, const struct leftover *record,
                                  struct error *error)
 {
@@ -257,7 +261,7 @@ static enum code check_libraries(void *context, const char *name, const struct l
 	return CODE_OK;
 }
 
-/* Reports nothing without an answer; another row says that no daemon runs. */
+/* Reports nothing if the daemon does not answer; another row says that no daemon runs. */
 void check_status(struct check *check)
 {
 	cJSON *status = check_ask_status(check);
@@ -274,7 +278,7 @@ void check_status(struct check *check)
 
 enum { READS = 10, RACES = 3, SLOW_PART = 4 };
 
-/* What a race has shown, and what it cannot show. */
+/* The text added after a successful write race: what the race proved, and what it cannot prove. */
 static const char promises[] = "; of two concurrent writes, one succeeds; it must never "
 			       "forget a write that it has confirmed";
 
@@ -317,14 +321,14 @@ static bool has_lost_votes(const struct check *check, uint8_t witness, struct er
 
 	cJSON_Delete(status);
 	if (has_lost)
-		(void)error_set(
-		    text, CODE_OK,
-		    "no vote: it has no votes yet, or has lost them; `failoverd status` "
-		    "shows how to restore them");
+		(void)error_set(text, CODE_OK,
+		                "no vote: the witness has no votes yet, or has lost them; "
+		                "`failoverd status` shows how to restore them");
 	return has_lost;
 }
 
-/* What a file server allows the user of this console says nothing about the service. */
+/* Reports whether the service can use the witness share. What a file server allows the console user
+ * says nothing about the service's account. */
 static void check_access_of_service(struct check *check, uint8_t witness)
 {
 	static const char what[] = "witness access";
@@ -360,7 +364,8 @@ static void check_store(struct check *check, uint8_t witness)
 	    races) {
 		check_access_of_service(check, witness);
 		if (code == CODE_DENIED) {
-			check_unknown(check, what, "cannot be tried as you: %s", text.text);
+			check_unknown(check, what, "cannot be tested with your account: %s",
+			              text.text);
 			return;
 		}
 	}
@@ -368,8 +373,8 @@ static void check_store(struct check *check, uint8_t witness)
 		check_missing(check, what, "%s", text.text);
 		return;
 	}
-	/* Only a warning: MISSING would stop the reload that repairs it. The periodic check skips
-	 * this, as the daemon reports it anyway. */
+	/* Refused or lost votes are only a warning, because MISSING would block the reload that
+	 * repairs them. The periodic check skips this, as the daemon reports it anyway. */
 	if (races &&
 	    (is_refused(check, witness, &newest, &text) || has_lost_votes(check, witness, &text))) {
 		check_warning(check, what, "%s", text.text);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Checks of the services that resources start: their dependencies, who else starts them,
- * permissions, time-outs and defects. A service that the host also starts would run on two nodes.
- * Package upgrades often enable one again, so the daemon repeats this check.
+ * Checks of the services that resources start: their dependencies, what else starts them,
+ * permissions, timeouts and defects. A service that the host also starts would run on two nodes.
+ * Package upgrades often enable a service again, so the daemon repeats this check.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -36,7 +36,7 @@ struct report {
 	char row[ROW_BYTES];
 };
 
-/* Returns its position in the role, or -1. */
+/* Returns the resource's position in the role, or -1. */
 static int place_in(const struct config *config, uint8_t role, size_t resource)
 {
 	const struct config_role *of = &config->roles[role];
@@ -52,7 +52,8 @@ static const char *first_role(const struct config *config, uint8_t resource)
 	return "";
 }
 
-/* Whether a role lists both, and may start this one first. */
+/* Returns whether a role lists both the checked resource and `other`, and may start the checked
+ * resource first. */
 static bool is_early(const struct report *report, uint8_t other)
 {
 	const struct config *config = report->check->config;
@@ -109,7 +110,8 @@ static void report_dependency(void *context, const struct dependency *dependency
 	}
 }
 
-/* Two resources of type service cannot get this far: see config/service.c. */
+/* Reports a unit that a resource of another role also starts. config/service.c has already refused
+ * the case in which both resources are of type service. */
 static void check_duplicates(struct report *report, const struct managed *managed)
 {
 	const struct managed_unit *own = managed_find(managed, report->unit);
@@ -139,11 +141,11 @@ static void find_starter(struct dependencies *dependencies, struct service *serv
 		return;
 	(void)snprintf(service->wanted_by, sizeof service->wanted_by, "%s", starter);
 	(void)snprintf(service->remedy, sizeof service->remedy,
-	               "disable that, or remove the dependency");
+	               "disable that unit, or remove the dependency");
 }
 
-/* Also corrects service->wanted_by: the units of roles do not count, and every other dependency
- * does. */
+/* Checks the service's dependencies. Also corrects service->wanted_by: units that belong to roles
+ * do not count as starters, and every other dependency does. */
 static void check_dependencies(struct check *check, const struct config_resource *resource,
                                struct service *service)
 {
@@ -183,10 +185,10 @@ struct service_rows {
 	bool is_guess; /* the service may well be absent */
 };
 
-/* Why nothing of a role should run here. */
+/* Returns the reason why no resource of a role should run here, to follow "runs although". */
 static const char *why_not(const struct check *check)
 {
-	return check->guard == 0 ? "the daemon does not" : "this host does not own its role";
+	return check->guard == 0 ? "the daemon is not running" : "this host does not own its role";
 }
 
 static void check_starter(void *context, const struct service *found)
@@ -245,8 +247,8 @@ static void ask_manager(void *data)
 	service_manager_close(manager);
 }
 
-/* Asks the service manager as the user who will give the orders. CODE_UNSUPPORTED: this process
- * cannot become that user, or the manager does not answer. */
+/* Asks the service manager whether the resource's user may start and stop the unit. Returns
+ * CODE_UNSUPPORTED if this process cannot become that user or the manager does not answer. */
 static enum code ask_permission(const struct config_resource *resource, struct error *error)
 {
 	struct permission permission = {.unit = resource->unit};
@@ -327,7 +329,7 @@ void check_running(struct check *check, const struct config_resource *resource)
 	              why_not(check));
 }
 
-/* --- time-outs: an interrupted start begins again, so a long recovery never ends; an interrupted
+/* --- timeouts: an interrupted start begins again, so a long recovery never ends; an interrupted
  * stop is a kill */
 
 static const char OWN_UNIT[] = "failoverd.service";
@@ -353,7 +355,8 @@ static void write_timeout(struct span timeout, char text[SPAN_TEXT_BYTES])
 		span_text(timeout, text);
 }
 
-/* `allowed` is 0 if it is not set. */
+/* Warns if the unit may need longer than `setting` allows. `allowed` is 0 if the setting is
+ * absent. */
 static void compare_timeouts(struct check *check, const struct config_resource *config,
                              const char *action, struct span needed, const char *setting,
                              struct span allowed, const char *remedy)
@@ -368,7 +371,8 @@ static void compare_timeouts(struct check *check, const struct config_resource *
 	              action, setting, ours, remedy);
 }
 
-/* Asks the service manager, and blocks meanwhile. Says nothing if there is no answer. */
+/* Compares the configured timeouts with the unit's own. Blocks while asking the service manager,
+ * and reports nothing if the manager does not answer. */
 static void check_timeouts(struct check *check, const struct config_resource *config)
 {
 	static const char remove_key[] = "remove it to use the unit's own";
@@ -387,7 +391,7 @@ static void check_timeouts(struct check *check, const struct config_resource *co
 		    "raise it with systemctl edit failoverd, or a shutdown may kill the unit");
 }
 
-/* 0 for what stops at once. */
+/* Returns the longest time that the resource may take to stop, or 0 if it stops at once. */
 static struct span stop_time_of(const struct config_resource *config)
 {
 	struct service_view unit;
@@ -418,7 +422,7 @@ void check_role_stop_time(struct check *check, uint8_t role)
 		if (one->unit[0] != '\0' && time.ns > longest_unit.ns)
 			longest_unit = time;
 	}
-	/* A unit that accounts for all of it has a row already. */
+	/* If a single unit accounts for the whole stop time, that unit already has a warning. */
 	if (own.stop_timeout.ns == 0 || sum.ns <= own.stop_timeout.ns || sum.ns == longest_unit.ns)
 		return;
 	write_timeout(sum, theirs);
@@ -482,7 +486,7 @@ static void check_parameters(const struct unit *unit)
 	    service_manager_open(&manager, unit->title.text, NULL) == CODE_OK &&
 	    !service_set_parameters(manager, first))
 		check_missing(unit->check, unit->row,
-		              "only services of Windows take start_parameters: remove the key");
+		              "only Windows services take start_parameters: remove the key");
 	service_manager_close(manager);
 }
 
@@ -518,12 +522,12 @@ static void judge_unit(void *context, const struct service *service)
 	if (service->is_restarted && !unit->resource->everywhere) {
 		services_remedy(SERVICE_FAULT_RESTARTED, name, remedy);
 		check_warning(unit->check, unit->row,
-		              "the host restarts %s by itself, even where the role has ended: %s",
+		              "the host restarts %s by itself, even after the role has left: %s",
 		              name, remedy);
 	}
 }
 
-/* The stop is never run for this: the daemon measures it. */
+/* Returns the stop time that the daemon has measured. The check never runs a stop itself. */
 static struct stop_time measured_stop_time(const struct check *check,
                                            const struct config_resource *resource)
 {
@@ -542,7 +546,7 @@ void check_stop_time(struct check *check, const struct config_resource *resource
 	char longest[SPAN_TEXT_BYTES], release[SPAN_TEXT_BYTES];
 
 	if (resource->everywhere)
-		return; /* no other node waits for it */
+		return; /* no other node waits for this resource to stop */
 	span_text(timing.release, release);
 	span_text(span_ms(time.longest.ns / 1000000 + 1), longest);
 	if (!time.is_known)
@@ -566,7 +570,7 @@ void check_overlap(struct check *check, const struct config_resource *resource)
 	struct service_view view;
 	struct span unit_stop = {0};
 
-	if (check->is_periodic) /* the status has its own sentence */
+	if (check->is_periodic) /* `status` reports overlaps itself */
 		return;
 	if (resource->unit[0] != '\0' && look_up_unit(resource->unit, &view))
 		unit_stop = service_stop_limit(&view, resource->kill_suffices);
@@ -605,7 +609,7 @@ void check_service(struct check *check, const struct config_resource *config)
 		check_warning(check, unit.row,
 		              "the service manager of this host does not answer: %s", remedy);
 	}
-	/* Measured only for units that cannot be killed. */
+	/* The daemon measures the stop time only for units that cannot be killed. */
 	if (measured_stop_time(check, config).is_known)
 		check_stop_time(check, config);
 }

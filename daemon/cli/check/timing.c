@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether leases would have lasted here, judged by the delays that the daemon measures
- * (proto/state/margin.h). `failoverd check --timing` judges every preset of `timing`, `failoverd
- * check` only the configured lease, if it is short. Heartbeats show only the part of a pause that
- * delays one of them, so while it waits, the command watches for pauses of this host itself.
+ * Judges whether leases would have lasted on this host, from the delays that the daemon measures
+ * (proto/state/margin.h). `failoverd check --timing` judges every `timing` preset; `failoverd
+ * check` judges only the configured lease, and only if it is short. Heartbeats reveal only the part
+ * of a pause that delays a heartbeat, so the command also watches for pauses of this host while it
+ * waits.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -28,12 +29,12 @@ enum {
 	HEARTBEATS_OF_AGE = 2,
 	/* Safety factor for the slowest answer: a short measurement misses rare delays. */
 	SAFETY = 3,
-	/* The ratio in most presets. */
+	/* The ratio of lease to heartbeat interval in most presets. */
 	HEARTBEATS_OF_LEASE = 10,
 	HEARTBEAT_LEAST_MS = 5,
-	/* For the answers of all members. */
+	/* The time limit for all members to report their facts. */
 	FACTS_MS = 1000,
-	/* Between two readings of the clock. */
+	/* The interval between two clock readings while watching for pauses. */
 	WATCH_MS = 1,
 	PAUSES_SHOWN = 3,
 };
@@ -45,11 +46,12 @@ struct sample {
 	uint64_t classes[MARGIN_CLASSES];
 };
 
-/* How late this command woke up, counted like renewals without a heartbeat or a network. */
+/* How late this command woke up from its sleeps. Each delay is counted like a lease renewal with no
+ * heartbeat interval and no network delay. */
 struct pauses {
 	struct sample sample;
-	struct span longest[PAUSES_SHOWN]; /* the longest first */
-	bool is_ordinary;                  /* it lacked the priority of the daemon */
+	struct span longest[PAUSES_SHOWN]; /* the longest pauses, in descending order */
+	bool is_ordinary; /* the command ran without the daemon's real-time priority */
 };
 
 static unsigned class_of(double ms)
@@ -149,7 +151,7 @@ static struct span preset_span(const char *key, enum timing_preset preset)
 	return span;
 }
 
-/* How often such a lease would have ended before it was renewed. */
+/* Returns how often a lease with this timing would have expired before it was renewed. */
 static uint64_t losses(const struct sample *sample, struct span heartbeat, struct span lease)
 {
 	const struct span slower =
@@ -162,8 +164,8 @@ static uint64_t losses(const struct sample *sample, struct span heartbeat, struc
 	return lost;
 }
 
-/* Whether the histogram is too coarse to judge such a lease: the heartbeat's share of each renewal
- * hides the rest. */
+/* Returns whether the histogram is too coarse to judge a lease this short: the heartbeat interval's
+ * share of each renewal hides the other delays. */
 static bool is_too_coarse(const struct sample *sample, struct span lease)
 {
 	const unsigned class =
@@ -177,7 +179,8 @@ static struct span longer(struct span a, struct span b)
 	return a.ns > b.ns ? a : b;
 }
 
-/* Two heartbeats, each a tenth of the lease, and the slowest answers must fit into it. */
+/* Returns the shortest lease that holds two heartbeats, each a tenth of the lease, plus the slowest
+ * answers. */
 static struct span shortest_lease(const struct sample *sample)
 {
 	const int64_t heartbeats = HEARTBEATS_OF_AGE * sample->heartbeat.ns;
@@ -185,7 +188,7 @@ static struct span shortest_lease(const struct sample *sample)
 	const int64_t answer = worst > heartbeats ? (worst - heartbeats) * SAFETY : 0;
 	const struct span lease = {answer * HEARTBEATS_OF_LEASE /
 	                           (HEARTBEATS_OF_LEASE - HEARTBEATS_OF_AGE)};
-	/* There is no shorter heartbeat. */
+	/* The heartbeat interval cannot be shorter than HEARTBEAT_LEAST_MS. */
 	const struct span least = {answer + HEARTBEATS_OF_AGE * span_ms(HEARTBEAT_LEAST_MS).ns};
 
 	return longer(longer(lease, least), preset_span("lease", TIMING_ULTRA));
@@ -196,7 +199,8 @@ static struct span heartbeat_for(struct span lease)
 	return longer(span_divided(lease, HEARTBEATS_OF_LEASE), span_ms(HEARTBEAT_LEAST_MS));
 }
 
-/* A pause delays a renewal, too: the two counts are not added. */
+/* Prints how often the preset's lease would have been lost. A pause also delays a renewal, so the
+ * larger of the two counts is used, not their sum. */
 static void print_preset(const struct sample *sample, const struct pauses *pauses,
                          enum timing_preset preset)
 {
@@ -239,11 +243,12 @@ static void print(const struct sample *sample, const struct pauses *pauses, stru
 	(void)printf("\n  timing   lease    would have been lost\n");
 	for (unsigned i = 0; i < PRESETS; i++)
 		print_preset(sample, pauses, i);
-	(void)printf("\nThe shortest recommended here: lease = %.0fms, heartbeat = %.0fms\n",
+	(void)printf("\n"
+	             "The shortest recommended here: lease = %.0fms, heartbeat = %.0fms\n",
 	             (double)shortest.ns / 1e6, (double)heartbeat_for(shortest).ns / 1e6);
 }
 
-/* A takeover may wait for the disk of any voter. */
+/* Prints every member's state disk timing, because a takeover may wait for any voter's disk. */
 static void print_disks(const struct options *options)
 {
 	const struct gather_question question = {"check", "facts", NULL, span_ms(FACTS_MS)};
@@ -356,7 +361,7 @@ struct span check_distance(const struct check *check)
 	return (struct span){(int64_t)(ms * 1e6)};
 }
 
-/* lease + release, stretched by the allowed clock drift, plus the election. */
+/* The bound is lease + release, stretched by the allowed clock drift, plus the election. */
 void check_print_bound(const struct setup *setup, struct span distance)
 {
 	const struct timing *timing = &setup->timing;

@@ -29,16 +29,17 @@
 enum {
 	OUTPUT_BYTES = 4096,
 	QUOTED_BYTES = 100,
-	/* What the sandbox refuses fails at once. */
+	/* The time limit for one command. It can be short, since what the sandbox refuses fails at
+	 * once. */
 	ONE_MS = 2000,
-	DOMAIN_MS = 8000, /* for a login and several queries */
-	/* Well within the minute that a whole check may take. */
+	DOMAIN_MS = 8000, /* the time limit for a domain login and several queries */
+	/* The time limit for all trial runs, well within the minute that a whole check may take. */
 	ALL_MS = 20000,
 };
 
 enum weight {
-	WEIGHT_CERTAIN,    /* no running resource would change that */
-	WEIGHT_PRIVILEGED, /* likewise, of a program that needs a privilege; else doubtful */
+	WEIGHT_CERTAIN,    /* the command would fail even with the resource up */
+	WEIGHT_PRIVILEGED, /* certain if the program needs a privilege, otherwise doubtful */
 	WEIGHT_DOUBTFUL,
 };
 
@@ -56,7 +57,8 @@ static const struct symptom {
     {"Address family not supported", WEIGHT_DOUBTFUL},
 };
 
-/* Returns NULL if there is none. *line is the line of the symptom, or the first line. */
+/* Returns the first known symptom in the output, or NULL. Sets *line to the symptom's line, or to
+ * the first line if there is no symptom. */
 static const struct symptom *find_symptom(const char *output, const char **line)
 {
 	*line = output;
@@ -92,7 +94,8 @@ static void describe(const struct check_subject *on, const struct given *given,
 	                quote[0] != '\0' ? ": " : "", quote);
 }
 
-/* `is_up`: the resource runs here, so the command should have succeeded. */
+/* Adds the row for a trial run. If `is_up`, the resource runs here and the command should have
+ * succeeded. */
 static void judge(const struct check_subject *on, const char *row, const struct given *given,
                   const struct program_result *result, bool is_up)
 {
@@ -117,7 +120,7 @@ static void judge(const struct check_subject *on, const char *row, const struct 
 		check_warning(on->check, row, "%s", text.text);
 	else
 		check_ok(on->check, row,
-		         "it runs, and fails as it should while the resource is down");
+		         "the command runs, and fails as it should while the resource is down");
 }
 
 static const char *role_of(const struct config *config, const struct config_resource *resource)
@@ -170,8 +173,8 @@ static void subject_try(struct check_subject *on, const struct config_resource *
 		return;
 	(void)snprintf(row, sizeof row, "%s %s trial", resource->name, event);
 	const bool is_up = check_is_up(check, resource);
-	/* A second run might disturb that of the daemon, and a status must not overlap a start or
-	 * a stop. A probe that keeps its resource from coming up is still tried. */
+	/* A second run might disturb the daemon's own, and a status command must not overlap a
+	 * start or a stop. A probe that keeps its resource from coming up is still tried. */
 	const bool is_busy = strcmp(event, "status") == 0 ? !check_is_down(check, resource) : is_up;
 	if (is_busy && (check->is_periodic || check_is_file_in_use(check)))
 		check_ok(on->check, row, "the daemon runs it here");
@@ -188,7 +191,7 @@ void check_program(struct check *check, const struct config_resource *resource, 
 	struct user user;
 
 	check_commands(&on, resource, key, &user);
-	/* The daemon runs it on every node, unless it ignores strays. */
+	/* The daemon runs a script's status command on every node, unless strays are ignored. */
 	if (resource->type == RESOURCE_SCRIPT && resource->stray != STRAY_IGNORE &&
 	    resource->status.word_count > 0)
 		subject_try(&on, resource, "status", &resource->status,
@@ -283,7 +286,7 @@ static void check_probe_user(struct check_subject *on, const struct config_resou
 		name = platform_common_account();
 	if (name[0] == '\0')
 		return;
-	/* The user of the resource has a row already. */
+	/* The resource's own user has already been reported. */
 	if (strcmp(name, resource->user) != 0)
 		(void)subject_user(on, name, user);
 	else if (account_find(name, user, NULL) == CODE_OK)
@@ -307,7 +310,8 @@ static void check_directory(struct check_subject *on, const struct config_resour
 	on->is_wanting = true;
 }
 
-/* Its answer does not depend on the resource, so a failure is always worth a warning. */
+/* Tries a ping probe. Its result does not depend on the resource, so a failure is always worth a
+ * warning. */
 static void try_ping(struct check *check, const struct config_resource *resource,
                      const struct config_probe *probe)
 {
@@ -384,7 +388,7 @@ static void on_ended(void *context, const struct match_content *content)
 	*(struct match_content *)context = *content;
 }
 
-/* Runs the command of the match as the daemon does. False: that cannot be done from here. */
+/* Runs the match's command as the daemon does. Returns false if the command cannot be started. */
 static bool run_once(const struct config_match *match, struct match_content *content)
 {
 	uv_loop_t loop;
@@ -441,7 +445,7 @@ static void check_files(struct check *check, const char *what, const struct conf
 		report(check, what, &look.content);
 }
 
-/* Checks the command like that of a resource. */
+/* Checks a match's command in the same way as a resource's command, and then tries it. */
 static void check_output(struct check *check, const char *what, const struct config_match *match)
 {
 	struct config_resource as = {.type = RESOURCE_PROCESS, .start = match->command};

@@ -69,7 +69,7 @@ static void on_limit(void *context)
 		: "");
 }
 
-/* Asks all, and waits for all. */
+/* Sends each helper its request, and waits for all answers. */
 static enum code take_turn(struct trial *trial)
 {
 	trial->asked_at = platform_now();
@@ -131,7 +131,8 @@ static int by_length(const void *first, const void *second)
 	return (a->ns > b->ns) - (a->ns < b->ns);
 }
 
-/* The first turn also started the processes. */
+/* Returns the median and the longest time, without the first turn, which also started the
+ * helpers. */
 static struct trial_times times_of(struct trial *trial)
 {
 	const unsigned count = trial->turns - 1;
@@ -141,7 +142,8 @@ static struct trial_times times_of(struct trial *trial)
 	                            .longest = trial->took[count]};
 }
 
-/* Puts the answer in the place of the request. `number`: of a trial; 0: the votes. */
+/* Sends one request and replaces it with the answer. `number` selects the value of a trial, or the
+ * votes if it is 0. */
 static enum code ask_once(const struct config *config, uint8_t witness, uint32_t number,
                           struct store_message *message, struct error *error)
 {
@@ -267,7 +269,7 @@ enum code trial_race(const struct config *config, uint8_t witness, unsigned time
 		code = race(trial);
 	if (code == CODE_OK)
 		*took = times_of(trial);
-	/* Also after a race that went wrong, as long as the store answers. */
+	/* Remove the test value even after a failed race, as long as the store answers. */
 	if (trial->turns > 0 && trial->code == CODE_OK && clear(trial) != CODE_OK)
 		code = trial->code;
 	close_trial(trial);

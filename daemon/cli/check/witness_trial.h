@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Tests the store of a passive witness the way the daemon uses it: from a helper process, as the
- * same user. For commands; blocks for a limited time.
+ * same user. The functions are meant for CLI commands, and block for a limited time.
  */
 #pragma once
 
@@ -13,21 +13,23 @@
 struct store_message;
 
 struct trial_times {
-	struct span usual, longest; /* the first is the median */
+	struct span usual, longest; /* the median and the longest response time */
 };
 
-/* Assigns the store to the cluster, or finds it assigned (*is_new false), and sets its id in the
- * configuration. CODE_EXISTS: it belongs to another cluster. */
+/* Assigns the store to the cluster, or finds it already assigned (*is_new is false), and sets the
+ * store's id in the configuration. Returns CODE_EXISTS if the store belongs to another cluster. */
 enum code trial_identify(struct config *config, uint8_t witness, bool *is_new, struct error *error);
-/* Removes the identity that was just assigned. */
+/* Removes the identity that trial_identify has just given the store. */
 void trial_disown(const struct config *config, uint8_t witness);
 /* Writes the first votes of an unused store. */
 enum code trial_begin(const struct config *config, uint8_t witness, struct witness_votes *votes,
                       const struct secret_key *secret, struct error *error);
-/* Reads the votes of this member so many times, the last time into *newest; changes nothing. */
+/* Reads the witness's votes `times` times, and leaves the last result in *newest. Changes
+ * nothing. */
 enum code trial_read(const struct config *config, uint8_t witness, unsigned times,
                      struct trial_times *took, struct store_message *newest, struct error *error);
-/* Lets two processes replace the same value at the same time, `times` times, beside the votes.
- * CODE_INVALID: once, not exactly one succeeded, so two nodes could have the vote at a time. */
+/* Makes two processes race to replace the same test value, `times` times; the votes are not
+ * touched. Returns CODE_INVALID if a race did not have exactly one winner, which means that two
+ * nodes could hold the witness's vote at once. */
 enum code trial_race(const struct config *config, uint8_t witness, unsigned times,
                      struct trial_times *took, struct error *error);
