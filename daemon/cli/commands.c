@@ -13,7 +13,7 @@
 #include "daemon/io/file.h"
 #include "daemon/main/commands.h"
 
-/* Each is defined in the file of its command. */
+/* Each of these commands is defined in its own file. */
 extern const struct subcommand command_status, command_why, command_history, command_move,
     command_start, command_stop, command_restart, command_clear, command_am_i, command_standby,
     command_maintenance, command_roll, command_rehearse, command_check, command_quorum,
@@ -32,7 +32,7 @@ enum { NAME_WIDTH = 14, CONFIG_BYTES_MAX = 256 * 1024 };
 static enum exit_code help(const struct options *options);
 static enum exit_code complete(const struct options *options);
 
-/* The footer of the help names this command and `version`. */
+/* `help` and `version` are hidden from the command list, because the help's footer names them. */
 static const struct subcommand help_command = {
     .name = "help",
     .operands = "[COMMAND]",
@@ -107,7 +107,7 @@ static const struct subcommand *const internal_commands[] = {&command_certificat
                                                              NULL};
 static const struct subcommand internal = {
     .name = "internal",
-    .summary = "what failoverd itself and the shells run",
+    .summary = "commands run by failoverd itself and by shells",
     .is_hidden = true,
     .children = internal_commands,
 };
@@ -136,7 +136,7 @@ static bool is_listed(const struct subcommand *command)
 	return command->name[0] != '\0' && !command->is_hidden;
 }
 
-/* "push" of "config push". */
+/* Returns the last word of the command's name: "push" for "config push". */
 static const char *last_word(const struct subcommand *command)
 {
 	const char *blank = strrchr(command->name, ' ');
@@ -144,7 +144,7 @@ static const char *last_word(const struct subcommand *command)
 	return blank != NULL ? blank + 1 : command->name;
 }
 
-/* NULL: `parent` has no such command. */
+/* Returns the subcommand of `parent` that `word` names, or NULL. */
 static const struct subcommand *find(const struct subcommand *parent, const char *word)
 {
 	if (parent->children == NULL || word[0] == '\0')
@@ -172,7 +172,7 @@ static void print_entry(FILE *out, const struct subcommand *command)
 	const char *before = "";
 
 	if (command->summary == NULL)
-		command = command->children[0]; /* the only one */
+		command = command->children[0]; /* show the only subcommand instead */
 	(void)fprintf(out, "  %-*s%s\n", NAME_WIDTH, command->name, command->summary);
 	if (command->children == NULL || summary_names_children(command))
 		return;
@@ -214,7 +214,7 @@ static void print_help(const struct subcommand *command)
 	}
 }
 
-/* The command that reverses `command`; NULL: there is none. */
+/* Returns the command that reverses `command`, or NULL. */
 static const char *opposite_of(const char *command)
 {
 	static const char *const opposites[][2] = {
@@ -226,7 +226,8 @@ static const char *opposite_of(const char *command)
 	return NULL;
 }
 
-/* The nearest name to "undrain" is the very command that is not meant. */
+/* Returns the command to suggest for an unknown word. For "undrain" that is the opposite of
+ * `drain`, although `drain` is the nearest name. */
 static const char *suggestion(const struct subcommand *parent, const char *word,
                               const char *nearest)
 {
@@ -237,7 +238,8 @@ static const char *suggestion(const struct subcommand *parent, const char *word,
 	return nearest[0] != '\0' ? find(parent, nearest)->name : NULL;
 }
 
-/* Suggests the nearest command. At the top, that may be the one with such a subcommand. */
+/* Reports an unknown command and suggests the nearest one. At the top level, the suggestion may be
+ * a subcommand, such as `config push` for "push". */
 static enum exit_code refuse_unknown(const struct subcommand *parent, const char *word)
 {
 	struct guess guess = guess_of(word);
@@ -290,7 +292,8 @@ static enum exit_code help(const struct options *options)
 
 /* --- completion; names come from the configuration, so it needs no daemon */
 
-/* What operands are called in a row, and the sections that have such names. */
+/* Maps the operand names in a command's usage to the configuration sections that supply
+ * completions. */
 static const struct named {
 	const char *operand, *section, *other_section;
 } named[] = {
@@ -300,7 +303,7 @@ static const struct named {
 
 struct names {
 	const struct named *named;
-	const char *begun; /* the word so far */
+	const char *begun; /* the part of the word typed so far */
 };
 
 static void offer(const char *begun, const char *word, const char *what)
@@ -351,8 +354,8 @@ static void offer_names(const char *path, struct names *names)
 	free(bytes);
 }
 
-/* The operand with this number, as "[ROLE|MEMBER]" or "NODE..." names it; the last may be several.
- * What can be of two kinds is offered of both. */
+/* Offers completions for operand `number`, going by the usage text, such as "[ROLE|MEMBER]" or
+ * "NODE...". The last operand may repeat. An operand of two kinds gets the names of both. */
 static void offer_operands(const struct options *options, const struct subcommand *command,
                            unsigned number, const char *begun)
 {
@@ -439,7 +442,8 @@ int commands_main(int argc, char **argv)
 		command = &command_version;
 	if (command == NULL)
 		return (int)refuse_unknown(&root, word);
-	/* Help and usage errors do not need the other program. */
+	/* Help and usage errors are handled here, without running the command's separate
+	 * program. */
 	if (command->program != NULL &&
 	    options_parse(command, argc - 2, argv + 2, &options, &error) == CODE_OK &&
 	    !options.help)

@@ -16,9 +16,9 @@ enum {
 	NAME_WIDTH = 16,
 	LINE_BYTES = 512,
 	LOOK_EVERY_MS = 100,
-	/* A line about a copy whose state is the same. */
+	/* The interval between progress lines for a copy whose state has not changed. */
 	REPEAT_MS = 2000,
-	/* Without --timeout, for a request whose copy gets on. */
+	/* How long a request waits for a copy that makes progress, unless --timeout is given. */
 	PATIENCE_MS = 10 * 60 * 1000,
 	REBUILD_PATIENCE_MS = 24 * 3600 * 1000,
 };
@@ -40,7 +40,8 @@ int copies_overview_rows(const cJSON *status)
 	return rows > 0 ? rows + 2 : 0;
 }
 
-/* Without the reasons, which are among the sentences above the tables. */
+/* Prints a role's copies in one row. The reasons are left out: the sentences above the tables give
+ * them. */
 static void print_row(const cJSON *role, const struct paint *paint)
 {
 	char line[LINE_BYTES] = "";
@@ -199,7 +200,8 @@ enum code copy_request_receive(struct copy_request *request, struct client *clie
 	}
 }
 
-/* The answer has no text, and may overtake the report that has one. */
+/* Prints the driver's reason for a failure. The answer does not carry the reason, and may arrive
+ * before the status report that does, so this function polls the status. */
 static void print_driver_failure(const struct options *options, const char *role, const char *node)
 {
 	const struct instant end = wait_deadline(span_ms(REPEAT_MS));
@@ -214,7 +216,7 @@ static void print_driver_failure(const struct options *options, const char *role
 		                     "detail", NULL);
 		is_over |= detail != NULL && strstr(detail, " failed: ") != NULL;
 	}
-	(void)command_fail(options, "%s", detail != NULL ? detail : "see the log there");
+	(void)command_fail(options, "%s", detail != NULL ? detail : "see the log on that node");
 	cJSON_Delete(status);
 }
 
@@ -260,7 +262,7 @@ enum exit_code copies_command(const struct options *options, const char *action,
 	return result;
 }
 
-/* --- waiting until they are in sync */
+/* --- waiting until the copies are in sync */
 
 static bool is_complete(const cJSON *role, const char *node)
 {
@@ -271,7 +273,8 @@ static bool is_complete(const cJSON *role, const char *node)
 	       (node == NULL || copy_is_well(copy_on(role, node)));
 }
 
-/* A large copy may take hours. A rebuild that has failed is only waiting for its next attempt. */
+/* Returns whether data is still being copied, which may take hours. A failed rebuild does not
+ * count, because it is only waiting for its next attempt. */
 static bool is_copying(const cJSON *copy)
 {
 	static const char failure[] = "rebuild failed";

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Replicated data in the commands: showing its copies, waiting for them, and replacing them. `role`
- * is the object of a role in the status document, where it is no name.
+ * Helpers for commands that show, wait for and replace the copies of replicated data. A `role` of
+ * type cJSON is the role's object in the status document.
  */
 #pragma once
 
@@ -14,17 +14,18 @@
 /* Whether the copy is the primary, or a replica that keeps up with it. Accepts NULL. */
 bool copy_is_well(const cJSON *copy);
 
-/* A table with a line for each role that has copies, and how many lines that is. */
+/* Prints a table with a line for each role that has data copies. copies_overview_rows returns the
+ * number of lines. */
 void copies_print_overview(const cJSON *status, const struct paint *paint);
 int copies_overview_rows(const cJSON *status);
 void copies_print(const cJSON *role, const struct paint *paint);
-/* Prints the warning of the primary's driver, which says what a move would lose, and a line for
- * each role that runs with a replica of this one. */
+/* Prints the warning of the primary's driver, which says what a move would lose. Also prints a line
+ * for each role that runs with a replica of `role`. */
 void copies_warn_of_move(const struct options *options, const char *role);
 /* Prints a line for each role that cannot run without the copy on `node`. */
 void copies_warn_of_last(const struct options *options, const char *node);
 
-/* What was last printed of a copy. */
+/* The progress line that was last printed for a data copy. */
 struct copy_shown {
 	char state[NAME_BYTES], text[2 * NAME_BYTES];
 	struct instant at;
@@ -34,32 +35,33 @@ struct copy_shown {
 struct copy_request {
 	const struct options *options;
 	struct control_request request;
-	struct instant stuck_at; /* it is given up then, unless the copy of its node gets on */
+	/* when the request is abandoned, unless the node's copy makes progress */
+	struct instant stuck_at;
 	struct copy_shown shown;
 };
 
-/* `node` may be NULL. */
+/* Initializes a request. `node` may be NULL. */
 void copy_request_make(struct copy_request *request, const struct options *options,
                        const char *action, const char *role, const char *node);
-/* As client_receive, after request->request was sent; prints what it is waiting for. CODE_DENIED:
- * it has given up. The daemon withdraws the request when the client closes. */
+/* Receives the answer to request->request, like client_receive, and prints what it is waiting for.
+ * Returns CODE_DENIED if it gives up. The daemon withdraws the request when the client closes. */
 enum code copy_request_receive(struct copy_request *request, struct client *client, cJSON **answer,
                                struct error *error);
-/* Makes a request and waits for its answer, which the caller frees. Any result but EXIT_DONE means
- * that there is no answer, and follows a message. */
+/* Sends a request and waits for the answer, which the caller frees. If there is no answer, prints a
+ * message and returns an exit code other than EXIT_DONE. */
 enum exit_code copies_fetch(const struct options *options, const char *action, const char *role,
                             const char *node, cJSON **answer);
-/* Prints that answer, and the driver's reason for a failure. */
+/* Prints an answer from copies_fetch, and the driver's reason if the request failed. */
 enum exit_code copies_print_answer(const struct options *options, const cJSON *answer,
                                    const char *role, const char *node);
-/* Does both. */
+/* Sends a request about replicated data, waits for the answer and prints it. */
 enum exit_code copies_command(const struct options *options, const char *action, const char *role,
                               const char *node);
 
-/* Waits until the role is up and enough of its copies are in sync, and prints how they get on.
- * `node`, unless NULL, has to follow the primary by then, too. */
+/* Waits until the role is up and enough of its copies are in sync, and prints their progress. If
+ * `node` is not NULL, also waits until that node's copy follows the primary. */
 enum exit_code copies_await(const struct options *options, const char *role, const char *node);
-/* The same for each role that has a copy on `node`. */
+/* Waits, as copies_await does, for each role that has a data copy on `node`. */
 bool copies_await_node(const struct options *options, const char *node);
 
 /* --- seed.c */

@@ -19,14 +19,15 @@
 static const struct cli_option keep_roles_option = {.name = "--keep-roles",
                                                     .help = "only pause the node"};
 static const struct cli_option failback_option = {
-    .name = "--failback", .help = "then move back the roles that list it first"};
+    .name = "--failback", .help = "also move back the roles that list this node first"};
 
 static bool is_leader(const cJSON *role)
 {
 	return json_string(role, "with", NULL) == NULL;
 }
 
-/* Such a role finds its node by itself when the copies change. */
+/* Returns whether the role runs with another role's replica. Such a role moves by itself when the
+ * copies change. */
 static bool is_with_replica(const cJSON *role)
 {
 	return json_string(role, "with_replica", NULL) != NULL;
@@ -34,7 +35,8 @@ static bool is_with_replica(const cJSON *role)
 
 /* --- drain */
 
-/* Whether the node is paused now. EXIT_REFUSED, with a message: it is no node, or is down. */
+/* Sets *is_paused for the node. Prints a message and returns EXIT_REFUSED if the name is not a
+ * node's, or if the node is down. */
 static enum exit_code look_up(const struct options *options, const char *node, bool *is_paused)
 {
 	cJSON *status = NULL;
@@ -83,8 +85,8 @@ static enum exit_code plan_again(struct procedure *procedure, const struct optio
 	return result == EXIT_DONE && !is_possible ? refuse() : result;
 }
 
-/* The role leaves by itself if the drain has just stopped the primary here, and then refuses the
- * move. So only the result counts. */
+/* Moves a role that runs with a replica. If the drain has just stopped the primary on this node,
+ * the role leaves by itself and refuses the move, so only the result counts. */
 static enum exit_code move_with_replica(const struct options *options,
                                         const struct move_order *order)
 {
@@ -105,7 +107,8 @@ static enum exit_code move_with_replica(const struct options *options,
 	return result;
 }
 
-/* The role has no node to go to while this one is paused, and stays down until then. */
+/* Releases a role that has no other node to go to. The role stays down while this node is
+ * paused. */
 static enum exit_code vacate(const struct options *options, const char *role)
 {
 	const struct control_request request = {
@@ -123,7 +126,8 @@ static enum exit_code vacate(const struct options *options, const char *role)
 	return result;
 }
 
-/* *tried: how many roles of the plan have had their turn. */
+/* Moves the node's roles one by one until a move fails. Counts in *tried how many roles of the plan
+ * were handled. */
 static enum exit_code move_all(const struct options *options, const cJSON *roles, int *tried)
 {
 	enum exit_code result = EXIT_DONE;
@@ -146,7 +150,7 @@ static enum exit_code move_all(const struct options *options, const cJSON *roles
 	return result;
 }
 
-/* `before` is the status at the beginning of the drain. */
+/* Moves a role back to the node that it had in `before`, the status at the start of the drain. */
 static void return_role(const struct options *options, const cJSON *role, const cJSON *before)
 {
 	const char *name = json_string(role, "name", "?");
@@ -159,15 +163,15 @@ static void return_role(const struct options *options, const cJSON *role, const 
 		                json_is(json_named(json_get(before, "roles"), name), "placed"));
 }
 
-/* Resumes the node, and returns the roles that have left it, the last one first; then those that
- * had made room for them. */
+/* Undoes a drain: resumes the node and moves back the roles that left it, in reverse order, and
+ * then the roles that had made room for them. */
 static void undo(const struct options *options, const cJSON *roles, int tried, const cJSON *before)
 {
 	const char *node = options->operands[0];
 	const cJSON *role;
 	bool is_paused;
 
-	client_await_worker(options); /* the cause may be a reload here */
+	client_await_worker(options); /* a local reload may have caused the failure */
 	if (look_up(options, node, &is_paused) == EXIT_DONE && !is_paused)
 		return;
 	(void)fputs("failoverd: drain: failed; undoing it\n", stderr);
@@ -253,7 +257,7 @@ static bool is_away_from_home(const cJSON *role, const char *node)
 	       is_leader(role) && !is_with_replica(role) && json_equals(first, "member", node);
 }
 
-/* With that of its followers. */
+/* Returns the role's penalty on the node, including the penalties of the roles that follow it. */
 static double penalty_on(const cJSON *status, const cJSON *role, const char *node)
 {
 	double sum = json_double(view_node(role, node), "penalty");

@@ -31,15 +31,15 @@ static void print_plan(const cJSON *plan, bool are_off)
 	if (others == NULL)
 		(void)printf("Guaranteed: no role has two owners, as there is no other member.\n");
 	else if (risk != NULL || are_off)
-		(void)printf(
-		    "These must be off now, and start again with `failoverd run --join`: %s\n"
-		    "Guaranteed: no role has two owners, if that is so.\n"
-		    "Not guaranteed: anything, while one of them runs that was not started "
-		    "that way.\n",
-		    others);
+		(void)printf("These members must be off now, and start again with `failoverd run "
+		             "--join`: %s\n"
+		             "Guaranteed: no role has two owners, if that is so.\n"
+		             "Not guaranteed: anything, while one of them runs that was not "
+		             "started that way.\n",
+		             others);
 	else
 		(void)printf(
-		    "The others are not a majority without them.\n"
+		    "The others are not a majority without these voters.\n"
 		    "Guaranteed: no role has two owners, and no command is lost.\n"
 		    "Not guaranteed: either, if quorum is forced on another side as well.\n");
 	if (risk != NULL)
@@ -47,7 +47,7 @@ static void print_plan(const cJSON *plan, bool are_off)
 		    "In any case, commands that the new voters do not know of are lost.\n");
 }
 
-/* The daemon reports no event for that. */
+/* Polls the status until the new voter set is in effect; the daemon reports no event for that. */
 static enum exit_code wait_until_open(const struct options *options, double forced_before)
 {
 	const struct instant end = wait_deadline(options->timeout);
@@ -94,7 +94,8 @@ static enum exit_code force(const struct options *options, const cJSON *plan)
 	if (options->dry_run)
 		return EXIT_DONE;
 	if (!json_is(plan, "safe") && !request.others_are_off)
-		return command_fail(options, "refused: switch them off, then add --others-are-off");
+		return command_fail(
+		    options, "refused: switch the other members off, then add --others-are-off");
 	if (!prompt_confirm("Force quorum?"))
 		return EXIT_REFUSED;
 	result = client_fetch(options, &request, &answer);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd history`: prints the journal of this member from its files, which needs no daemon, or
- * with --all the journals of all members that answer, as one. Times are those of this host's clock
- * as it is set now.
+ * `failoverd history`: prints this member's journal from its files, which needs no daemon. With
+ * --all, it merges the journals of all members that answer. Times are shown by this host's clock as
+ * it is set now.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,9 +25,9 @@ static const struct cli_option since_option = {
     .name = "--since", .value = "TIME", .help = "only what happened since then: 10m, 03:12"};
 
 enum {
-	/* A whole journal over a slow link. */
+	/* The time limit for fetching a whole journal over a slow link. */
 	LIMIT_MS = 10000,
-	/* All members have noticed the same thing within this time. */
+	/* Entries of different members within this time report the same event. */
 	ECHO_MS = 15 * 1000,
 	SHOWN_MAX = 64,
 };
@@ -36,12 +36,13 @@ enum {
 
 /* The last entries that were shown. */
 struct summary {
-	size_t count; /* of all so far */
+	size_t count; /* the number of entries shown so far */
 	struct journal_entry entries[SHOWN_MAX];
 };
 
-/* How members come to agree, and the steps of a start or stop that goes well. An event that is not
- * listed is shown, so that a new kind of trouble is not hidden by default. */
+/* The events that the summary hides: how members come to agree, and the steps of a successful start
+ * or stop. An event that is not listed is shown, so that a new kind of trouble is not hidden by
+ * default. */
 static const char *const routine[] = {"acquired",
                                       "candidates",
                                       "failed",
@@ -72,14 +73,14 @@ static const char *const routine[] = {"acquired",
                                       "witness-spare",
                                       NULL};
 
-/* Every member writes these. */
+/* The events that every member writes, and that the summary shows only once. */
 static const char *const echoed[] = {
     "member-lost",    "member-leaving", "member-one-way",   "config-differs",
     "voters-changed", "maintenance",    "maintenance-over", "fenced",
     "found-off",      "quarantined",    "failover-limit",   NULL,
 };
 
-/* Shown only if the fault that they end was shown. */
+/* Recovery events, which are shown only if the fault that they end was shown. */
 static const struct {
 	const char *event, *const *faults;
 } recoveries[] = {
@@ -87,8 +88,8 @@ static const struct {
     {"quorum-back", (const char *const[]){"quorum-lost", NULL}},
 };
 
-/* The last entry shown for the same role and peer that is among `events` or is `other`; NULL: none.
- * `member`: who wrote it; NULL: any. */
+/* Returns the last entry shown for the same role and peer whose event is in `events` or equals
+ * `other`, or NULL. If `member` is not NULL, only entries written by that member count. */
 static const struct journal_entry *find_shown(const struct summary *summary,
                                               const struct journal_entry *entry,
                                               const char *const *events, const char *other,
@@ -130,7 +131,7 @@ static bool is_notable(const struct summary *summary, const struct journal_entry
 		return last == NULL || strcmp(last->reason, entry->reason) != 0 ||
 		       entry_is(find_shown(summary, entry, same, "up", NULL), "up");
 	}
-	/* Another line gives the reason for these. */
+	/* Hide these events when another entry already gives their reason. */
 	if (entry_is(entry, "interrupted"))
 		return strcmp(entry->reason, "release") != 0 &&
 		       strcmp(entry->reason, "failed") != 0;
@@ -147,23 +148,23 @@ static bool is_notable(const struct summary *summary, const struct journal_entry
 
 /* The journal of one member, read up to its next entry. */
 struct cursor {
-	const char *name;  /* of the member; NULL: not printed */
-	const cJSON *line; /* after the entry; NULL: there is none */
-	int64_t ahead_ms;  /* of the clock there */
+	const char *name;  /* the member's name; NULL if it is not printed */
+	const cJSON *line; /* the line after the current entry, or NULL */
+	int64_t ahead_ms;  /* how far the member's clock is ahead */
 	struct dates dates;
-	bool is_known; /* for journal_is_about */
+	bool is_known; /* state kept between calls of journal_is_about */
 	bool has_entry;
 	struct journal_entry entry;
-	const char *text; /* its line */
+	const char *text; /* the current entry's raw line */
 };
 
 struct history {
-	const char *role; /* NULL: all */
-	bool has_role;    /* some journal shows that it exists, or did */
+	const char *role; /* the role to show; NULL means all */
+	bool has_role;    /* some journal shows that the role exists or existed */
 	int64_t since;
 	bool is_summary;
 	struct summary summary;
-	int width; /* of the longest name */
+	int width; /* the length of the longest member name */
 	unsigned count;
 	struct cursor cursors[MEMBERS_MAX];
 };
@@ -191,7 +192,7 @@ static void advance(struct history *history, struct cursor *cursor)
 	}
 }
 
-/* `document`: a journal_reader_document; borrowed. */
+/* Adds a member's journal. `document` comes from journal_reader_document and is borrowed. */
 static void add_journal(struct history *history, const char *name, const cJSON *document,
                         int64_t ahead_ms)
 {
@@ -206,7 +207,7 @@ static void add_journal(struct history *history, const char *name, const cJSON *
 		history->width = (int)strlen(name);
 }
 
-/* The epoch of the ownership that the entry is part of; 0: none. */
+/* Returns the epoch of the ownership to which the entry belongs, or 0. */
 static int64_t ownership_of(const struct journal_entry *entry)
 {
 	static const char *const events[] = {"seeking",    "acquired",  "up",       "vote-granted",
@@ -215,7 +216,8 @@ static int64_t ownership_of(const struct journal_entry *entry)
 	return entry_is_any(entry, events) ? entry->epoch : 0;
 }
 
-/* The epochs of a role grow, whatever the clocks say. */
+/* Orders two entries. Epochs take precedence over times, since a role's epochs grow whatever the
+ * clocks say. */
 static bool comes_before(const struct journal_entry *a, const struct journal_entry *b)
 {
 	const int64_t one = ownership_of(a), other = ownership_of(b);
@@ -227,7 +229,8 @@ static bool comes_before(const struct journal_entry *a, const struct journal_ent
 	return a->time_ms < b->time_ms;
 }
 
-/* The cursor with the earliest entry; NULL: all are at their end. Each journal keeps its order. */
+/* Returns the cursor with the earliest entry, or NULL when all journals are exhausted. Each journal
+ * keeps its own order. */
 static struct cursor *find_next(struct history *history)
 {
 	struct cursor *next = NULL;
@@ -254,7 +257,7 @@ static void print_entry(const struct cursor *cursor, int width, bool is_first)
 	(void)printf(entry->user[0] != '\0' ? "%s (by %s)\n" : "%s%s\n", entry->text, entry->user);
 }
 
-/* A role to which nothing has happened for long is in no journal. */
+/* Asks the daemon whether the role exists: a role that has long been quiet is in no journal. */
 static bool daemon_has_role(const struct options *options, const char *role)
 {
 	const struct control_request request = {.action = "status"};
@@ -333,7 +336,7 @@ static enum exit_code print_members(struct history *history, const struct option
 		const char *name = json_string(member, "name", "?");
 
 		if (!json_is(member, "ok"))
-			(void)command_fail(options, "without %s: %s", name,
+			(void)command_fail(options, "no journal from %s: %s", name,
 			                   json_string(member, "error", "no answer"));
 		else if (history->count < MEMBERS_MAX)
 			add_journal(history, name, json_get(member, "document"),

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Messages are expected in a fixed order. Any that was not made with the token ends the attempt.
+ * The guest expects messages in a fixed order. A message not made with the token ends the attempt.
  */
 #include "daemon/cli/join/guest.h"
 
@@ -17,7 +17,7 @@ enum {
 	LONGEST = JOIN_SEALED_BYTES + CONFIG_FILE_BYTES,
 	BACKLOG = 16,
 	HANDSHAKE_MS = 10000,
-	WAIT_MS = (JOIN_MINUTES + 1) * 60 * 1000, /* for the other guests */
+	WAIT_MS = (JOIN_MINUTES + 1) * 60 * 1000, /* the wait for the other guests */
 };
 
 enum stage { GUEST_GREETS, GUEST_ASKS, GUEST_WAITS, GUEST_IS_OVER };
@@ -27,7 +27,7 @@ struct guest {
 	struct link *link; /* owned */
 	uv_timer_t timer;
 	uv_tcp_t listener; /* in use only with is_reverse */
-	unsigned open;     /* handles */
+	unsigned open;     /* the number of open libuv handles */
 	enum stage stage;
 	uint8_t hello[JOIN_HELLO_BYTES];
 	struct join_pair pair;
@@ -82,7 +82,8 @@ static void ask(struct guest *guest)
 	guest->stage = GUEST_ASKS;
 }
 
-/* Anybody can connect to a guest that listens, and must not end its wait. */
+/* Drops a connection that has not proved the token. Anybody can connect to a listening guest, and
+ * must not be able to end its wait. */
 static void drop_stranger(struct guest *guest)
 {
 	link_close(guest->link);
@@ -98,7 +99,7 @@ static void take_reply(struct guest *guest, const uint8_t *message, size_t lengt
 	else if (guest->settings.is_reverse)
 		drop_stranger(guest);
 	else
-		fail(guest, CODE_DENIED, "the host there does not have this token");
+		fail(guest, CODE_DENIED, "the remote host does not have this token");
 }
 
 static void store(struct guest *guest, const char *text, size_t length, bool is_private)
@@ -161,7 +162,8 @@ static void take_message(struct guest *guest, uint8_t *message, size_t length)
 		plain_make(why);
 		fail(guest, CODE_DENIED, why);
 	} else {
-		fail(guest, CODE_UNSUPPORTED, "it runs a different version of failoverd");
+		fail(guest, CODE_UNSUPPORTED,
+		     "the remote host runs a different version of failoverd");
 	}
 }
 
@@ -186,8 +188,8 @@ static void ended(void *context, const char *why)
 		(void)snprintf(text, sizeof text, "the invitation has ended: %s", why);
 	else if (link_is_connected(guest->link))
 		(void)snprintf(text, sizeof text,
-		               "it does not accept this token: it was mistyped, is for another "
-		               "host, or has expired");
+		               "the remote host does not accept this token: it was mistyped, is "
+		               "for another host, or has expired");
 	else
 		(void)snprintf(
 		    text, sizeof text,
@@ -279,7 +281,7 @@ enum code guest_open(struct guest **guest, const struct guest_settings *settings
 
 static void closed(uv_handle_t *handle)
 {
-	struct guest *guest = handle->data; /* which has the handle, too */
+	struct guest *guest = handle->data; /* every handle points to its guest */
 	if (--guest->open > 0)
 		return;
 	sodium_memzero(guest, sizeof *guest);

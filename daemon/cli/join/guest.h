@@ -14,28 +14,32 @@
 #include "proto/wire/join.h"
 
 struct guest_hooks {
-	void *context; /* borrowed until the end */
-	/* May block, and may call guest_close: then no other hook is called. */
+	void *context; /* borrowed until `ended` is called */
+	/* Called when the inviter has accepted the guest. May block. May call guest_close, after
+	 * which no other hook is called. */
 	void (*accepted)(void *context, const char *words);
 	/* Stores the configuration, which is borrowed for the call. */
 	enum code (*store)(void *context, const char *text, size_t length, bool is_private,
 	                   struct error *error);
-	/* The last call, once. CODE_OK: it is stored, and the other side will know. */
+	/* Called once, as the last hook. CODE_OK means that the configuration is stored and that
+	 * the inviter will learn so. */
 	void (*ended)(void *context, const struct error *error);
 };
 
 struct guest_settings {
 	uv_loop_t *loop;
-	struct address address; /* of the inviter; with `is_reverse`, of this host */
+	struct address address; /* the inviter's address; with `is_reverse`, this host's address */
 	bool is_reverse;        /* the inviter is behind NAT, and opens the connection */
 	uint16_t port;
 	struct join_token token;
-	/* Without addresses, the one from which the connection leaves is taken. With `is_reverse`
-	 * it is `address`, and the one at which the connection arrives is taken for `listen`. */
+	/* This host's introduction. If it has no addresses, the connection's source address is
+	 * used. With `is_reverse`, `address` is used instead, and the local address of the incoming
+	 * connection becomes `listen`. */
 	struct join_guest self;
 	struct guest_hooks hooks;
-	/* If this is set, the guest takes steps, and `store` is never called. It may block. It
-	 * returns the result, which the guest frees, or NULL after it has called guest_close. */
+	/* If this hook is set, the guest carries out the steps of a push and `store` is never
+	 * called. The hook may block. It returns the step's result, which the guest frees, or NULL
+	 * after it has called guest_close. */
 	char *(*take_step)(void *context, const char *step, size_t length);
 };
 
@@ -43,5 +47,5 @@ struct guest;
 
 enum code guest_open(struct guest **guest, const struct guest_settings *settings,
                      struct error *error);
-/* Frees it in the loop, after what was sent has left. Accepts NULL. */
+/* Frees the guest from the event loop, once all queued data has been sent. Accepts NULL. */
 void guest_close(struct guest *guest);

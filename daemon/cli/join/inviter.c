@@ -17,8 +17,8 @@ enum {
 	BACKLOG = 64,
 	LOOK_EVERY_MS = 100,
 	CONNECT_EVERY_MS = 500,
-	HANDSHAKE_MS = 10000, /* from the connection to the request */
-	STORE_MS = 20000,     /* at least, until the last guest has written the file */
+	HANDSHAKE_MS = 10000, /* the time limit from connecting to the request */
+	STORE_MS = 20000,     /* the minimum wait for all guests to store the file */
 	LONGEST = JOIN_KEY_BYTES + JOIN_SEALED_BYTES + JOIN_GUEST_BYTES_MAX,
 };
 
@@ -26,7 +26,7 @@ enum stage { VISITOR_FREE, VISITOR_NEW, VISITOR_REPLIED, VISITOR_ACCEPTED, VISIT
 
 struct visitor {
 	struct inviter *inviter;
-	struct link *link; /* owned; NULL: none any more */
+	struct link *link; /* owned; NULL once the connection is closed */
 	enum stage stage;
 	bool is_outgoing; /* this host has opened the connection */
 	struct instant since;
@@ -42,7 +42,7 @@ struct inviter {
 	struct join_token tokens[MEMBERS_MAX];
 	uv_tcp_t listener;
 	uv_timer_t timer;
-	unsigned open; /* handles */
+	unsigned open; /* the number of open libuv handles */
 	struct instant until;
 	struct instant connect_at;
 	bool is_complete, is_over;
@@ -68,7 +68,7 @@ static struct visitor *guest_with(struct inviter *inviter, uint8_t token)
 	return NULL;
 }
 
-/* With `another`, who is not accepted yet. */
+/* Lists the accepted guests, plus `another`, a visitor that is not accepted yet and may be NULL. */
 static struct inviter_guests collect(struct inviter *inviter, const struct visitor *another)
 {
 	struct inviter_guests guests = {0};
@@ -108,7 +108,8 @@ static void refuse(struct visitor *visitor, const char *why)
 	dismiss(visitor);
 }
 
-/* Stored by all that are still there; those that are not were missed when they left. */
+/* Finishes once every connected guest has stored the file. Guests that left earlier were reported
+ * as missed then. */
 static void look_whether_stored(struct inviter *inviter)
 {
 	size_t stored = 0;
@@ -231,7 +232,7 @@ static void take_answer(struct visitor *visitor, uint8_t *message, size_t length
 	size_t said;
 	if (!visitor->inviter->is_complete ||
 	    !join_unseal(&visitor->session, message, length, &kind, &said))
-		return; /* not from the guest: it cannot end anything */
+		return; /* a forged message must not end anything */
 	if (kind == JOIN_RESULT && settings->answered != NULL) {
 		settings->answered(settings->hooks.context, &visitor->guest,
 		                   (const char *)message + JOIN_HEAD_BYTES, said);
@@ -268,7 +269,7 @@ static void left(void *context, const char *why)
 	const enum stage stage = visitor->stage;
 	(void)why;
 	if (stage == VISITOR_STORED) {
-		link_close(visitor->link); /* it has what it came for */
+		link_close(visitor->link); /* the guest has stored the file */
 		visitor->link = NULL;
 		return;
 	}
@@ -283,7 +284,8 @@ static void left(void *context, const char *why)
 	look_whether_stored(inviter);
 }
 
-/* A free place, or that of the stranger who has been here for longest. NULL: all are guests. */
+/* Returns a free visitor slot, or else drops the oldest stranger and returns that slot. Returns
+ * NULL if all slots hold guests. */
 static struct visitor *find_place(struct inviter *inviter)
 {
 	struct visitor *oldest = NULL;
@@ -312,7 +314,8 @@ static void visited(uv_stream_t *listener, int status)
 		visitor->stage = VISITOR_NEW;
 }
 
-/* Only the direction of the connection differs: the guest still has to prove its token first. */
+/* Connects to a guest that cannot reach this host. Only the direction of the connection differs:
+ * the guest still has to prove its token first. */
 static void connect_to_guest(struct inviter *inviter, struct instant now)
 {
 	const struct inviter_settings *settings = &inviter->settings;

@@ -18,11 +18,12 @@
 #include "proto/wire/join.h"
 
 enum {
-	/* Connections of strangers; the oldest makes room for the next one. */
+	/* The most simultaneous connections. The oldest stranger is dropped to make room for a new
+	 * one. */
 	INVITER_VISITORS_MAX = 64,
 };
 
-/* Those who are accepted, in the order of their tokens. */
+/* The accepted guests, in the order of their tokens. */
 struct inviter_guests {
 	size_t count;
 	struct join_guest items[MEMBERS_MAX];
@@ -31,55 +32,61 @@ struct inviter_guests {
 enum inviter_end {
 	INVITER_DONE,    /* every guest has stored the file */
 	INVITER_PARTLY,  /* the file is complete, but not every guest has said that it stored it */
-	INVITER_EXPIRED, /* not all came; no file was sent */
+	INVITER_EXPIRED, /* not all guests came; no file was sent */
 	INVITER_FAILED,  /* `complete` failed; no file was sent */
 };
 
 struct inviter_hooks {
-	void *context; /* borrowed until the end */
-	/* Whether these can be members together; the last to come hears the error. */
+	void *context; /* borrowed until `ended` is called */
+	/* Checks that the guests can be members together. The guest that came last receives the
+	 * error. */
 	enum code (*fits)(void *context, const struct inviter_guests *guests, struct error *error);
-	/* `from`: where its connection comes from, whatever addresses it claims. */
+	/* Called when a guest is accepted. `from` is the source address of the guest's connection,
+	 * whatever addresses the guest claims. */
 	void (*joined)(void *context, const struct join_guest *guest, const struct address *from,
 	               const char *words);
-	/* Before the file was complete: its token is valid again. */
+	/* Called when a guest leaves before the file is complete. The guest's token is valid
+	 * again. */
 	void (*left)(void *context, const struct join_guest *guest);
-	/* All are here. Returns the configuration, borrowed until the end; NULL: it failed. May
-	 * block. */
+	/* Called when all guests have arrived. Returns the configuration, which stays borrowed
+	 * until `ended`, or NULL on failure. May block. */
 	const char *(*complete)(void *context, const struct inviter_guests *guests, size_t *length);
-	/* Of a guest that did not confirm that it stored the file. */
+	/* Called for each guest that did not confirm that it stored the file. */
 	void (*missed)(void *context, const struct join_guest *guest);
-	void (*ended)(void *context, enum inviter_end end); /* the last call, once */
+	void (*ended)(void *context, enum inviter_end end); /* called once, as the last hook */
 };
 
 struct inviter_settings {
 	uv_loop_t *loop;
 	struct address address;
-	uint16_t port; /* 0: any; see inviter_port */
-	/* A guest that cannot reach this host waits there, at the same port. Family 0: none
-	 * does. */
+	uint16_t port; /* 0 lets the system choose a port; see inviter_port */
+	/* The address of a guest that cannot reach this host and waits for a connection on the same
+	 * port. Family 0 means that there is no such guest. */
 	struct address connect_to;
 	struct span limit;
-	uint8_t count;   /* of tokens and guests, at most MEMBERS_MAX - 1 */
-	bool is_private; /* the guests are to keep the file from other users */
+	uint8_t count;   /* the number of tokens and guests, at most MEMBERS_MAX - 1 */
+	bool is_private; /* the guests must make the file unreadable to other users */
 	struct inviter_hooks hooks;
-	/* If this is set, the guests take steps: `complete` is never called, `ended` is called with
-	 * INVITER_DONE when all are here, and `missed` follows for each guest that leaves later.
-	 * The result of a step is borrowed for the call. */
+	/* If this hook is set, the guests carry out the steps of a push, and the hook receives each
+	 * result, borrowed for the call. `complete` is then never called, `ended` is called with
+	 * INVITER_DONE when all guests have arrived, and `missed` follows for each guest that
+	 * leaves later. */
 	void (*answered)(void *context, const struct join_guest *guest, const char *result,
 	                 size_t length);
 };
 
 struct inviter;
 
-/* Makes the tokens and listens. CODE_EXISTS: the port is taken. CODE_SYSTEM. */
+/* Makes the tokens and listens. Returns CODE_EXISTS if the port is taken, otherwise CODE_SYSTEM on
+ * failure. */
 enum code inviter_open(struct inviter **inviter, const struct inviter_settings *settings,
                        struct error *error);
 const struct join_token *inviter_token(const struct inviter *inviter, uint8_t index);
 uint16_t inviter_port(const struct inviter *inviter);
-/* Sends a step to the guest of that name. False: it is not connected. */
+/* Sends a step to the named guest. Returns false if that guest is not connected. */
 bool inviter_send_step(struct inviter *inviter, const char *name, const char *step);
 /* Ends the connection to the guest of that name, and calls no hook. */
 void inviter_dismiss(struct inviter *inviter, const char *name);
-/* After `ended`, or before it, which then is not called. The rest is freed in the loop. */
+/* Closes the inviter. If `ended` has not been called yet, it never will be. The memory is freed
+ * from the event loop. */
 void inviter_close(struct inviter *inviter);

@@ -11,7 +11,7 @@
 enum {
 	LENGTH_BYTES = 4,
 	READ_BYTES = 4096,
-	LINGER_MS = 5000, /* for what was sent before the end */
+	LINGER_MS = 5000, /* how long a closed link keeps sending queued data */
 };
 
 struct link {
@@ -23,8 +23,8 @@ struct link {
 	size_t longest, have, size;
 	uint8_t *bytes; /* owned */
 	bool is_connected, is_closing;
-	unsigned open;  /* handles */
-	uint8_t *first; /* owned; queued until the connection is up */
+	unsigned open;  /* the number of open libuv handles */
+	uint8_t *first; /* owned; the first message, queued until the connection is up */
 	size_t first_length;
 };
 
@@ -75,13 +75,14 @@ static size_t length_of(const uint8_t *at)
 	return (size_t)at[0] << 24 | (size_t)at[1] << 16 | (size_t)at[2] << 8 | at[3];
 }
 
-/* Hands over each whole message; false: the owner has closed the link, or it has ended. */
+/* Passes each complete message to the owner. Returns false if the owner has closed the link or the
+ * connection has ended. */
 static bool hand_over(struct link *link)
 {
 	while (link->have >= LENGTH_BYTES) {
 		const size_t length = length_of(link->bytes);
 		if (length > link->longest) {
-			end(link, "it sent an unexpected message");
+			end(link, "the remote host sent an unexpected message");
 			return false;
 		}
 		if (link->have < LENGTH_BYTES + length)
@@ -118,7 +119,8 @@ static void arrived(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 	if (link->is_closing)
 		return;
 	if (got < 0) {
-		end(link, got == UV_EOF ? "it closed the connection" : uv_strerror((int)got));
+		end(link, got == UV_EOF ? "the remote host closed the connection"
+		                        : uv_strerror((int)got));
 		return;
 	}
 	link->have += (size_t)got;
@@ -196,13 +198,14 @@ enum code link_accept(struct link **link, uv_stream_t *listener, size_t longest,
 
 static void sent(uv_write_t *request, int status)
 {
-	(void)status; /* the reading side hears of a broken connection */
+	(void)status; /* the read callback reports a broken connection */
 	free(request->data);
 }
 
 void link_send(struct link *link, const uint8_t *message, size_t length)
 {
-	if (!link->is_connected) { /* one message: its answer comes before the next */
+	if (!link->is_connected) {
+		/* Only one message is queued, since its answer comes before the next is sent. */
 		free(link->first);
 		link->first = malloc(length);
 		link->first_length = length;

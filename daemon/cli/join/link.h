@@ -17,36 +17,40 @@ struct link;
 
 struct link_hooks {
 	void *context; /* borrowed until link_close */
-	/* A whole message, which may be changed; borrowed for the call. */
+	/* Called with each complete message. The buffer is borrowed for the call and may be
+	 * modified. */
 	void (*received)(void *context, uint8_t *message, size_t length);
-	/* Once, unless link_close comes first: the connection has failed or the other closed it.
-	 * Still to be closed. */
+	/* Called once when the connection fails or the peer closes it, unless link_close comes
+	 * first. The owner must still call link_close. */
 	void (*ended)(void *context, const char *why);
 };
 
-/* `longest` is for messages that arrive; a longer one ends the connection. CODE_SYSTEM. */
+/* Connects to a peer. An incoming message longer than `longest` ends the connection. Returns
+ * CODE_SYSTEM on failure. */
 enum code link_connect(struct link **link, uv_loop_t *loop, const struct address *to, uint16_t port,
                        size_t longest, const struct link_hooks *hooks, struct error *error);
-/* Takes what has connected to `listener`. */
+/* Accepts a pending connection from `listener`. */
 enum code link_accept(struct link **link, uv_stream_t *listener, size_t longest,
                       const struct link_hooks *hooks, struct error *error);
 
-/* The longest message of a step of a push, or of its result. */
+/* The maximum size of a message that carries a step of a push, or the step's result. */
 enum { LINK_STEP_BYTES = 2 * 1024 * 1024 };
 /* Changes the limit for messages that arrive, once the peer is known. */
 void link_allow(struct link *link, size_t longest);
 
-/* Sends a copy, even after link_close; queued until the connection is up. */
+/* Sends a copy of the message, which is queued until the connection is up. A later link_close does
+ * not discard it. */
 void link_send(struct link *link, const uint8_t *message, size_t length);
 
 bool link_is_connected(const struct link *link);
-/* The local address of the connection. False: not connected. */
+/* Gets the local address of the connection. Returns false if the link is not connected. */
 bool link_own_address(const struct link *link, struct address *address);
 
-/* The same for its other end. */
+/* Gets the peer's address. Returns false if the link is not connected. */
 bool link_peer_address(const struct link *link, struct address *address);
 
-/* No more calls; what was sent leaves first, for some seconds at most. Accepts NULL. */
+/* Closes the link; no more hooks are called. Queued data is still sent, for at most a few seconds.
+ * Accepts NULL. */
 void link_close(struct link *link);
 
 /* Converts to a socket address. */

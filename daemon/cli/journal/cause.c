@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Puts the cause of an outage into words. The journal of the owner says why it lost the role;
- * without it, the other journals show only what it did and whether it was reachable.
+ * Puts the cause of an outage into words. The owner's journal says why the owner lost the role.
+ * Without that journal, the others show only what the owner did and whether it was reachable.
  */
 #include "daemon/cli/journal/outage.h"
 
@@ -10,9 +10,9 @@
 #include <string.h>
 
 enum {
-	/* From a command to its effect. */
+	/* The longest time from a command to its effect. */
 	COMMAND_MS = 30000,
-	/* Clocks are compared to within half a round trip. */
+	/* The tolerance between members' times: clocks are compared to within half a round trip. */
 	COMPARED_MS = 20,
 };
 
@@ -26,7 +26,7 @@ __attribute__((format(__printf__, 2, 3))) static void describe(struct cause *cau
 	va_end(arguments);
 }
 
-/* The last such entry of the owner before `entry`. */
+/* Returns the previous owner's last `event` entry before `entry`, or NULL. */
 static const struct journal_entry *own_last(const struct incident *incident,
                                             const struct journal_entry *entry, const char *event)
 {
@@ -52,7 +52,7 @@ static bool is_later(const struct journal_entry *entry, const struct journal_ent
 	return entry != NULL && (than == NULL || entry > than);
 }
 
-/* What follows "web: " or "resource app: " in a line of the log. */
+/* Returns the part of a log line after its "web: " or "resource app: " prefix. */
 static const char *after_name(const char *text)
 {
 	const char *colon = strstr(text, ": ");
@@ -61,8 +61,9 @@ static const char *after_name(const char *text)
 
 /* --- operators */
 
-/* The last command that can have caused the entry; NULL: none is known. `about`: the role or node
- * that it names, NULL: any; `asked_on`: the member where it was run, "": any. */
+/* Returns the last `action` command that can have caused the entry, or NULL. The command must name
+ * the role or node `about`, unless that is NULL, and must have been run on the member `asked_on`,
+ * unless that is "". */
 static const struct journal_entry *command_before(const struct incident *incident,
                                                   const struct journal_entry *entry,
                                                   const char *action, const char *about,
@@ -82,7 +83,8 @@ static const struct journal_entry *command_before(const struct incident *inciden
 	return NULL;
 }
 
-/* "moved by root, on w1"; `asked`: the entry that the command caused; the rest as above. */
+/* Appends who gave the command, as in "moved by root, on w1". `asked` is the entry that the command
+ * caused; `action` and `about` select the command, as in command_before. */
 static void describe_who(struct cause *cause, const struct incident *incident, const char *did,
                          const struct journal_entry *asked, const char *action, const char *about)
 {
@@ -96,7 +98,7 @@ static void describe_who(struct cause *cause, const struct incident *incident, c
 		describe(cause, ", on %s", cause->asked_on);
 }
 
-/* --- from the journal of its owner */
+/* --- from the owner's journal */
 
 static void describe_move(struct cause *cause, const struct incident *incident,
                           const struct journal_entry *loss)
@@ -120,7 +122,7 @@ static void describe_stop(struct cause *cause, const struct incident *incident,
 	             incident->role);
 }
 
-/* Whether its resource had failed before in the same ownership. */
+/* Returns whether the resource in `failed` had already failed during the same ownership. */
 static bool failed_before(const struct incident *incident, const struct journal_entry *failed)
 {
 	for (const struct journal_entry *entry = incident->entries; entry < failed; entry++)
@@ -175,8 +177,9 @@ static bool names_role(const char *text, const char *role)
 	return false;
 }
 
-/* The penalty that the node of `loss` had for the role at that moment; NULL: none. It may be older
- * than the ownership, but a daemon that starts reports it again. */
+/* Returns the entry with the penalty that the node of `loss` had for the role at that moment, or
+ * NULL. The entry may be older than the ownership, but not older than the daemon, which reports
+ * penalties again when it starts. */
 static const struct journal_entry *penalty_at(const struct incident *incident,
                                               const struct journal_entry *loss, const char *role)
 {
@@ -192,7 +195,8 @@ static const struct journal_entry *penalty_at(const struct incident *incident,
 	return NULL;
 }
 
-/* That of the role, or else of the first follower that left with it and had one. */
+/* Returns the role's penalty entry, or else that of the first follower that left with the role and
+ * had a penalty. */
 static const struct journal_entry *find_penalty(const struct incident *incident,
                                                 const struct journal_entry *loss)
 {
@@ -230,7 +234,7 @@ static void describe_shutdown(struct cause *cause, const struct incident *incide
 	         is_loop ? "kept crashing" : "was shut down");
 }
 
-/* The reason as the log gives it. */
+/* Appends the reason for the loss in the words of the log line. */
 static void describe_reason(struct cause *cause, const struct incident *incident,
                             const struct journal_entry *loss)
 {
@@ -255,7 +259,8 @@ static void describe_start(struct cause *cause, const struct journal_entry *star
 	describe(cause, "%s%s%s", starts[i].before, started->member, starts[i].after);
 }
 
-/* An owner that hears the voters and gets no votes is cut off one way. */
+/* Explains why the owner's lease expired. An owner that hears the voters but gets no votes is cut
+ * off in one direction. */
 static void describe_lease_over(struct cause *cause, const struct incident *incident,
                                 const struct journal_entry *loss)
 {
@@ -318,7 +323,7 @@ static void describe_release(struct cause *cause, const struct incident *inciden
 	cause->successor = releasing->peer;
 }
 
-/* `entry`: the owner's decision to stop the role. */
+/* Explains `entry`, which records the owner's decision to stop the role. */
 static void describe_decision(struct cause *cause, const struct incident *incident,
                               const struct journal_entry *entry)
 {
@@ -336,7 +341,7 @@ static void describe_decision(struct cause *cause, const struct incident *incide
 		describe_reason(cause, incident, entry);
 }
 
-/* The event of the other role that makes `entry` stop this one; NULL: none is known. */
+/* Returns the event of another role that made `entry` stop this role, or NULL if none is known. */
 static const struct journal_entry *find_leader(const struct incident *incident,
                                                const struct journal_entry *entry)
 {
@@ -364,7 +369,7 @@ static const struct journal_entry *find_leader(const struct incident *incident,
 	return NULL;
 }
 
-/* The decision behind the first resource that stopped or failed. */
+/* Returns the entry of the decision that led to the first resource stopping or failing. */
 static const struct journal_entry *find_decision(const struct incident *incident)
 {
 	const struct journal_entry *loss = incident->loss;
@@ -404,7 +409,7 @@ static void explain_by_owner(struct cause *cause, const struct incident *inciden
 
 /* --- from the journals of the others */
 
-/* The last such entry about the owner, up to the first sign of the outage. */
+/* Returns the last `event` entry about the owner, up to the first sign of the outage. */
 static const struct journal_entry *seen_last(const struct incident *incident, const char *event)
 {
 	return incident_last(incident, incident->sign + 1,
@@ -432,8 +437,8 @@ static void describe_silence(struct cause *cause, const struct incident *inciden
 		describe(cause, "; its daemon started again later, so it or its host had failed");
 }
 
-/* Whether a `candidates` entry has this word for the node: "web: nodes: alpha paused, beta
- * ready". */
+/* Returns whether a `candidates` entry, such as "web: nodes: alpha paused, beta ready", describes
+ * the node with `word`. */
 static bool calls_node(const struct journal_entry *candidates, const char *node, const char *word)
 {
 	char said[2 * NAME_BYTES + JOURNAL_WORD_BYTES];
@@ -441,8 +446,8 @@ static bool calls_node(const struct journal_entry *candidates, const char *node,
 	return candidates != NULL && strstr(candidates->text, said) != NULL;
 }
 
-/* The last `stop` of the role in this ownership; NULL: there is none. The first sign of the outage
- * may be the next owner, long after the command. */
+/* Returns the last `stop` command for the role in this ownership, or NULL. The search has no time
+ * limit: the first sign of the outage may be the next owner, long after the command. */
 static const struct journal_entry *find_stop(const struct incident *incident)
 {
 	const struct wanted_entry any = {"command", NULL, NULL};
@@ -460,7 +465,8 @@ static void describe_by_command(struct cause *cause, const struct incident *inci
 	const struct journal_entry *stop = find_stop(incident);
 	const struct journal_entry *move =
 	    command_before(incident, sign, "move", incident->role, "");
-	/* An earlier move has brought the role to that node. */
+	/* A move from before this ownership only brought the role to the owner, and does not
+	 * count. */
 	const bool was_moved = move != NULL && incident_index(incident, move) >= incident->first;
 	cause->is_planned = was_moved || stop != NULL;
 	if (was_moved)
@@ -524,12 +530,14 @@ static void explain_by_others(struct cause *cause, const struct incident *incide
 
 /* --- the cause */
 
-/* Whether `later` shows that the obstacle which `unowned` names is gone, or no longer known. */
+/* Returns whether the entry `later` shows that the obstacle reported in `unowned` is gone, or no
+ * longer known. */
 static bool ends_obstacle(const struct journal_entry *unowned, const struct journal_entry *later)
 {
 	static const struct {
-		const char *obstacle; /* NULL: any */
-		const char *event;    /* in the journal of the same member */
+		const char *obstacle; /* NULL matches any obstacle */
+		/* the event, in the same member's journal, that ends the obstacle */
+		const char *event;
 	} endings[] = {
 	    {NULL, "unowned"},
 	    {NULL, "seeking"},
@@ -565,7 +573,7 @@ static bool is_in_force(const struct incident *incident, const struct journal_en
 	return true;
 }
 
-/* The last report of an obstacle that is still in force; NULL: there is none. */
+/* Returns the last report of an obstacle that is still in force, or NULL. */
 static const struct journal_entry *find_obstacle(const struct incident *incident)
 {
 	const struct wanted_entry report = {"unowned", NULL, NULL};
@@ -575,7 +583,7 @@ static const struct journal_entry *find_obstacle(const struct incident *incident
 	return unowned;
 }
 
-/* What keeps a role down that no node is starting. */
+/* Appends why a role that no node is starting stays down. */
 static void describe_obstacle(struct cause *cause, const struct incident *incident)
 {
 	const struct journal_entry *unowned = find_obstacle(incident);
@@ -601,9 +609,9 @@ static void describe_loss(struct cause *cause, const struct incident *incident)
 	cause->command = first_command;
 }
 
-/* Whether something went wrong during an outage that planned work began. A role that was handed
- * over or started again has to come up without a wait that a node reports. A host that returns may
- * record the failure of an earlier epoch meanwhile. */
+/* Returns whether something went wrong during an outage that began as planned work. A role that was
+ * handed over or started again must come up without any node reporting a wait. Failures of earlier
+ * epochs are ignored, because a returning host may record them meanwhile. */
 static bool has_gone_wrong(const struct incident *incident, const struct cause *cause)
 {
 	static const char *const failures[] = {"failed",  "stop-failed", "may-run",

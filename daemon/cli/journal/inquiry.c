@@ -13,13 +13,14 @@
 #include "daemon/base/wall_clock.h"
 #include "daemon/cli/base/gather.h"
 
-/* For the answers of all members. One that is unreachable is not waited for. */
+/* The time limit for all members to answer. An unreachable member is not waited for. */
 enum { LIMIT_MS = 10000 };
 enum { OUTAGES_MAX = 200 };
 
 /* --- the journals */
 
-/* NULL: no daemon answers, or it is not the one whose journal was read. */
+/* Gathers a document from the members. Returns NULL if no daemon answers, or if the daemon is not
+ * the member whose journal files were read. */
 static cJSON *ask(const struct inquiry *inquiry, const char *document, const char *members,
                   struct error *error)
 {
@@ -40,7 +41,8 @@ void inquiry_begin(struct inquiry *inquiry, int64_t at_ms)
 	inquiry->asked_ms = wall_clock_ms();
 }
 
-/* Adds the journals that the members have sent; of this member, the entries after `written`. */
+/* Adds the journals that the members have sent. From this member's journal, only the entries after
+ * sequence number `written` are added. */
 static enum code take_journals(struct inquiry *inquiry, const cJSON *found, int64_t written,
                                struct error *error)
 {
@@ -64,8 +66,8 @@ static enum code take_journals(struct inquiry *inquiry, const cJSON *found, int6
 	return code;
 }
 
-/* The files of this host reach further back than what members send each other, but lack what could
- * not be written. A user who may not read them gets what the daemon sends. */
+/* This host's journal files reach further back than what members send each other, but lack entries
+ * that could not be written. A user who may not read the files gets only what the daemon sends. */
 enum code inquiry_read(struct inquiry *inquiry, struct error *error)
 {
 	struct entries *entries = &inquiry->entries;
@@ -165,7 +167,7 @@ struct newest {
 	struct incident incidents[OUTAGES_MAX];
 };
 
-/* An outage that lasts is never displaced by one that is over. */
+/* Orders outages by age. An ongoing outage always counts as newer than one that is over. */
 static bool is_older(const struct incident *a, const struct incident *b)
 {
 	return a->is_over != b->is_over ? a->is_over : a->sign < b->sign;
@@ -223,8 +225,8 @@ static int compare_beginnings(const void *one, const void *other)
 	return later != 0 ? (later > 0) - (later < 0) : strcmp(a->role, b->role);
 }
 
-/* The daemon may know of an owner whose journal is missing. A role that it no longer has is not
- * down. */
+/* Explains the newest outages. The daemon's status is consulted, because it may know of an owner
+ * whose journal is missing. A role that the daemon no longer has is not reported as down. */
 static cJSON *explain_all(const struct inquiry *inquiry, struct newest *newest)
 {
 	cJSON *json = cJSON_CreateObject(), *list = cJSON_AddArrayToObject(json, "outages");

@@ -10,28 +10,30 @@
 #include "daemon/cli/journal/merge.h"
 #include "daemon/cli/journal/why.h"
 
-/* The caller sets the directories and zeroes the rest; entries_free follows. */
+/* The state of one inquiry. The caller sets the directories, zeroes the rest, and calls
+ * entries_free on `entries` afterwards. */
 struct inquiry {
-	const char *run_dir;   /* borrowed, as is the next */
-	const char *state_dir; /* NULL: the daemon is asked for its own journal, too */
-	int64_t asked_ms;      /* since 1970 */
-	bool is_stale;         /* a journal was copied before that, */
-	bool is_behind;        /* and before the time in question */
-	char self[NAME_BYTES]; /* a copy, as entries move when they grow */
+	const char *run_dir;   /* borrowed, like state_dir */
+	const char *state_dir; /* if NULL, the local journal is also fetched from the daemon */
+	int64_t asked_ms;      /* when the inquiry began, in ms since 1970 */
+	bool is_stale;         /* a member's journal copy is older than asked_ms */
+	bool is_behind;        /* a journal copy is also older than the time asked about */
+	char self[NAME_BYTES]; /* this member's name; a copy, since `entries` moves when it grows */
 	struct why_query query;
 	struct entries entries; /* owned */
 };
 
-/* `at_ms`: as in why_query. */
+/* Starts an inquiry about the last outage that began no later than `at_ms` (ms since 1970). */
 void inquiry_begin(struct inquiry *inquiry, int64_t at_ms);
-/* Replaces the entries with those that can be had now. */
+/* Fetches the journals again and replaces inquiry->entries. */
 enum code inquiry_read(struct inquiry *inquiry, struct error *error);
-/* The status of a member, which the caller frees; NULL: it does not answer. */
+/* Returns a member's status document, which the caller frees, or NULL if it does not answer. */
 cJSON *inquiry_status(const struct inquiry *inquiry, const char *member);
-/* Tells the query where a role of a status is up; it borrows from `role`, which may be NULL. */
+/* Records in the query where the role is up. `role` is a role's status object, or NULL; the query
+ * borrows from it. */
 void inquiry_note_owner(struct why_query *query, const cJSON *role);
 
-/* The caller frees the result. */
+/* Returns the JSON document of one outage, which the caller frees. */
 cJSON *inquiry_outage_json(const struct why *why);
 /* Reads the journals, and makes the document of the newest outages of all roles that had not ended
  * before `since_ms`. The caller frees *document. */

@@ -116,7 +116,7 @@ static bool is_later(const struct journal_entry *a, const struct journal_entry *
 	                                : strcmp(a->member, b->member) > 0;
 }
 
-/* From the back, in place; each journal keeps its order. */
+/* Merges from the back, in place, so that each journal keeps its order. */
 enum code entries_merge(struct entries *entries, const cJSON *member, int64_t after,
                         struct error *error)
 {

@@ -30,7 +30,8 @@ const char *entry_owner(const struct journal_entry *entry)
 	return entry_is(entry, "owner-seen") ? entry->peer : entry->member;
 }
 
-/* When its writer last heard the member, or had a vote or a successful check. */
+/* Returns when the entry's writer last heard the member, or last had a vote or a successful
+ * check. */
 static int64_t entry_last_heard_ms(const struct journal_entry *entry)
 {
 	return entry->time_ms - journal_number(entry, "silent_ms");
@@ -41,7 +42,7 @@ bool entry_is_failure(const struct journal_entry *entry)
 	return entry_is(entry, "resource-failed") && journal_number(entry, "optional") == 0;
 }
 
-/* Whether it shows that its writer has started without the roles of its previous daemon. */
+/* Returns whether the entry shows that its writer started without the previous daemon's roles. */
 static bool entry_is_fresh_start(const struct journal_entry *entry)
 {
 	if (entry_is(entry, "daemon-started"))
@@ -88,7 +89,8 @@ static bool is_same_failure(const struct journal_entry *a, const struct journal_
 	       journal_number(a, "failure") == journal_number(b, "failure");
 }
 
-/* Only the roles that wait for a start of a shared resource record its failure. */
+/* Returns whether another role's failed start of a shared resource was also an attempt of this
+ * role. Only the roles that wait for a shared resource's start record its failure. */
 static bool is_shared_attempt(const struct incident *incident, size_t index)
 {
 	const struct journal_entry *entry = &incident->entries[index];
@@ -113,7 +115,8 @@ static bool is_shared_attempt(const struct incident *incident, size_t index)
 	return is_used;
 }
 
-/* A grace period or a maintenance delays the entry of the failure that began the outage. */
+/* Returns whether the entry records the failure that began the outage. A grace period or a
+ * maintenance can delay that entry. */
 static bool is_first_failure(const struct incident *incident, size_t index)
 {
 	const struct journal_entry *entry = &incident->entries[index], *loss = incident->loss;
@@ -129,8 +132,8 @@ static bool is_first_failure(const struct incident *incident, size_t index)
 	return true;
 }
 
-/* Where the resource that `failure` names last came up on its writer, since the outage began; NULL:
- * it has not. */
+/* Returns the entry in which the failed resource last came up on the same member since the outage
+ * began, or NULL. */
 static const struct journal_entry *incident_start_of(const struct incident *incident,
                                                      const struct journal_entry *failure)
 {
@@ -147,7 +150,7 @@ bool incident_is_attempt(const struct incident *incident, size_t index)
 	const struct journal_entry *entry = &incident->entries[index];
 	if (index <= incident->sign || index >= incident->end || !entry_is_failure(entry))
 		return false;
-	/* It had been running since before the outage. */
+	/* A resource that had been running since before the outage did not fail to start. */
 	if (strcmp(entry->reason, "running") == 0 && entry->epoch == incident->epoch &&
 	    incident_start_of(incident, entry) == NULL)
 		return false;
@@ -180,7 +183,8 @@ const struct journal_entry *incident_restart(const struct incident *incident)
 	const struct wanted_entry start = {"daemon-started", incident->from, NULL};
 	const struct journal_entry *loss = incident->loss;
 	if (loss != NULL) {
-		/* An earlier start left time to renew the lease. */
+		/* A daemon start before since_ms left enough time to renew the lease, and is not
+		 * the cause. */
 		const struct journal_entry *last =
 		    incident_last(incident, incident_index(incident, loss), start);
 		const int64_t since_ms = loss->time_ms - journal_number(loss, "silent_ms") / 2;
@@ -237,13 +241,14 @@ bool incident_votes_were_late(const struct incident *incident)
 }
 
 enum {
-	/* A program that ends by itself within this time has failed to start. */
+	/* A program that exits by itself within this time has failed to start. */
 	STARTED_MS = 1000,
-	/* Between two entries that one event causes. */
+	/* The longest gap between two entries that one event causes. */
 	SAME_MS = 50,
 	/* The remaining error between two clocks after correction. */
 	SKEW_MS = 1000,
-	/* From the return of a node that has lost its roles to their next owner. */
+	/* The longest time from the return of a node that has lost its roles until they have a new
+	 * owner. */
 	TAKEOVER_MS = 10000,
 };
 
@@ -251,11 +256,10 @@ static const char *const losses[] = {"interrupted", "lease-over", "stalled", "re
 
 struct pass {
 	struct incident now; /* the outage under way, or the one that would come next */
-	const struct journal_entry
-	    *owner; /* the entry that showed the current owner; NULL: none yet */
+	const struct journal_entry *owner; /* the entry that showed the current owner, or NULL */
 	bool is_down;
-	bool is_interrupted; /* according to the owner's last entry */
-	bool has_failure;    /* within this outage */
+	bool is_interrupted; /* the owner's last entry says that the role is interrupted */
+	bool has_failure;    /* a failure was recorded during this outage */
 };
 
 static bool is_of(const struct journal_entry *entry, const char *role,
@@ -265,7 +269,7 @@ static bool is_of(const struct journal_entry *entry, const char *role,
 	       strcmp(entry->member, entry_owner(owner)) == 0;
 }
 
-/* --- when it began and ended */
+/* --- when the outage began and ended */
 
 static struct window window_from(int64_t earliest_ms, const struct journal_entry *entry)
 {
@@ -282,7 +286,8 @@ static void begin_at(struct incident *incident, enum onset onset, const struct j
 	    window_from(is_heard ? entry_last_heard_ms(entry) : entry->time_ms, entry);
 }
 
-/* A release without a preceding `releasing` is forced, and its reason may be written after it. */
+/* Returns the entry in which the owner recorded losing the role. A release without a preceding
+ * `releasing` is forced, and its reason may be written afterwards. */
 static const struct journal_entry *find_loss(const struct incident *incident)
 {
 	const struct journal_entry *forced = NULL;
@@ -304,8 +309,8 @@ static const struct journal_entry *find_loss(const struct incident *incident)
 	return forced;
 }
 
-/* The last heartbeat before `until_ms` after which a member did not hear the owner again until
- * `again_ms`. */
+/* Returns the entry that reports the owner's last heartbeat before `until_ms`, from a member that
+ * did not hear the owner again until `again_ms`. */
 static const struct journal_entry *find_silence(const struct incident *incident, int64_t until_ms,
                                                 int64_t again_ms)
 {
@@ -327,7 +332,8 @@ static const struct journal_entry *find_silence(const struct incident *incident,
 	return found;
 }
 
-/* The owner recorded nothing: its journal is missing, or its host failed. */
+/* Sets the start of an outage that the owner did not record, because its journal is missing or its
+ * host failed. */
 static void begin_unrecorded(struct incident *incident)
 {
 	const struct journal_entry *sign = &incident->entries[incident->sign];
@@ -360,8 +366,8 @@ static void begin_unrecorded(struct incident *incident)
 	}
 }
 
-/* Clients lose a partitioned host at once. A host that only lacks votes or its daemon serves them
- * until the lease expires. */
+/* Sets the start of an outage in which the lease expired. Clients lose a partitioned host at once,
+ * but a host that only lacks votes or its daemon serves them until the lease expires. */
 static void begin_without_lease(struct incident *incident)
 {
 	const struct journal_entry *loss = incident->loss;
@@ -394,7 +400,8 @@ static void begin_without_lease(struct incident *incident)
 	begin_at(incident, ONSET_SILENCE, incident->silence);
 }
 
-/* A host that is cut off may stop a resource for another reason before its lease expires. */
+/* Sets the start of an outage that began with a stop. A host that is cut off may stop a resource
+ * for another reason before its lease expires; the outage then begins with the silence. */
 static void begin_with_stop(struct incident *incident)
 {
 	const struct journal_entry *loss = incident->loss;
@@ -428,13 +435,15 @@ static void find_beginning(struct incident *incident)
 		begin_without_lease(incident);
 	else
 		begin_with_stop(incident);
-	/* Nothing shows that the role was up there, so that may have been one of many attempts. */
+	/* The owner's journal is cut and does not show the role up, so this ownership may have been
+	 * one of many failed attempts. */
 	if (incident->loss != NULL && entry_is(incident->loss, "released") &&
 	    incident_is_cut(incident, incident->from, incident->first))
 		incident->onset = ONSET_UNKNOWN;
 }
 
-/* A probe finds a resource ready some time after it is. */
+/* Sets the end of the outage as a window, since a probe notices a ready resource only after a
+ * delay. */
 static void find_end(struct incident *incident)
 {
 	const struct journal_entry *last = &incident->entries[incident->end - 1];
@@ -452,7 +461,8 @@ static void find_end(struct incident *incident)
 
 /* --- from owner to owner */
 
-/* A journal may begin after the role was acquired. Epochs start over when all state is lost. */
+/* Returns whether the entry shows a new owner. A journal may begin after the role was acquired, and
+ * epochs start over when all state is lost. */
 static bool shows_new_owner(const struct pass *pass, const struct journal_entry *entry)
 {
 	static const char *const events[] = {"acquired",  "owner-seen", "up", "interrupted",
@@ -465,7 +475,8 @@ static bool shows_new_owner(const struct pass *pass, const struct journal_entry 
 	       !(entry_is(pass->owner, "owner-seen") && is_of(entry, entry->role, pass->owner));
 }
 
-/* The owner's own entry of how this ownership began; NULL: its journal lacks that. */
+/* Returns the owner's own entry for the start of this ownership, or NULL if its journal lacks
+ * one. */
 static const struct journal_entry *find_start(const struct incident *incident,
                                               const struct journal_entry *owner)
 {
@@ -482,7 +493,7 @@ static const struct journal_entry *find_start(const struct incident *incident,
 	return NULL;
 }
 
-/* Without the journal of that owner: whether it can have brought the role up. */
+/* Returns whether an owner whose journal is missing can have brought the role up. */
 static bool may_have_served(const struct incident *incident, const struct journal_entry *owner)
 {
 	if (!entry_is(owner, "owner-seen") || strcmp(owner->reason, "not-up") != 0)
@@ -496,8 +507,8 @@ static bool may_have_served(const struct incident *incident, const struct journa
 	return false;
 }
 
-/* A new daemon assumes that what it adopts is up until it has checked. `next`: its first
- * interruption. */
+/* Returns whether an adopted role was in fact still down: a new daemon assumes that what it adopts
+ * is up until it has checked. `next` is the first interruption after `up`. */
 static bool was_still_down(const struct incident *incident, const struct journal_entry *up,
                            const struct journal_entry *next)
 {
@@ -511,8 +522,8 @@ static bool was_still_down(const struct incident *incident, const struct journal
 	       entry_last_heard_ms(next) < up->time_ms + STARTED_MS;
 }
 
-/* Whether what came up here failed before it can have served. SIGKILL comes from outside, so it
- * says nothing about the start, unless the role keeps failing. */
+/* Returns whether the role failed so soon after `up` that it cannot have served clients. SIGKILL
+ * comes from outside, so it says nothing about the start, unless the role keeps failing. */
 static bool is_false_start(const struct pass *pass, const struct journal_entry *up)
 {
 	const struct incident *incident = &pass->now;
@@ -526,7 +537,7 @@ static bool is_false_start(const struct pass *pass, const struct journal_entry *
 	if (strcmp(next->reason, "failed") != 0)
 		return false;
 	const struct journal_entry *start = incident_start_of(incident, next);
-	if (start == NULL && entry_is(up, "restored")) /* it ran all the time */
+	if (start == NULL && entry_is(up, "restored")) /* the resource ran all the time */
 		return false;
 	const int64_t started_ms = (start != NULL && start < up ? start : up)->time_ms;
 	if (journal_number(next, "silent_ms") > 0)
@@ -544,7 +555,8 @@ static void go_down(struct pass *pass, size_t index)
 	pass->now.sign = index;
 }
 
-/* The owner has forgotten the role, or itself reports that it has no owner. */
+/* Returns whether the entry shows that the owner has forgotten or lost the role, or that the owner
+ * itself reports the role as unowned. */
 static bool shows_loss(const struct pass *pass, const struct journal_entry *entry)
 {
 	if (pass->owner == NULL || strcmp(entry->member, entry_owner(pass->owner)) != 0)
@@ -553,7 +565,7 @@ static bool shows_loss(const struct pass *pass, const struct journal_entry *entr
 	       (entry_is_any(entry, losses) && entry->epoch == pass->owner->epoch);
 }
 
-/* True: the outage in pass->now ends with this entry. */
+/* Processes one entry. Returns true if the outage in pass->now ends with this entry. */
 static bool advance(struct pass *pass, size_t index)
 {
 	struct incident *now = &pass->now;
@@ -600,7 +612,8 @@ static bool still_misses(const struct incident *incident, const char *member)
 	return false;
 }
 
-/* Without the owner's journal: every other member misses it, or one that hears it sees no owner. */
+/* Detects an outage without the owner's journal: every other member misses the owner, or a member
+ * that hears it sees no owner. */
 static void detect_absence(struct pass *pass)
 {
 	const struct incident *now = &pass->now;
@@ -654,7 +667,8 @@ void outage_each(const struct journal_entry *entries, size_t count, const char *
 		pass.now.end = i + 1;
 		pass.now.is_over = true;
 		take(context, &pass.now);
-		/* What shows a new owner may also show that it has lost the role. */
+		/* The entry that shows a new owner may also show that this owner has lost the
+		 * role. */
 		pass.is_down = entry_is_any(&entries[i], losses);
 		pass.now = (struct incident){.entries = entries,
 		                             .count = count,
@@ -671,8 +685,8 @@ void outage_each(const struct journal_entry *entries, size_t count, const char *
 		take(context, &pass.now);
 }
 
-/* The last outage that had ended at a time, and the one after it. Their `entries` are NULL if there
- * is none. */
+/* The last outage that had ended by `at_ms`, and the outage after it. A missing outage has NULL
+ * `entries`. */
 struct around {
 	int64_t at_ms;
 	struct incident before, after;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Selects the entries that `why` shows, and writes its sentences. It shows every step of the loss
- * of the role and of its last start, and a few of each attempt in between. outage.c finds the
- * outage and cause.c its cause.
+ * Selects the entries that `failoverd why` shows, and writes its sentences. The command shows every
+ * step of the role's loss and of its last start, and a few steps of each attempt in between.
+ * outage.c finds the outage, and cause.c the cause.
  */
 #include "daemon/cli/journal/why.h"
 
@@ -19,14 +19,15 @@
 enum { LEAD_MS = 30 * 1000 };
 
 enum about {
-	ABOUT_ROLE,   /* that role */
-	ABOUT_DETAIL, /* the same, unless it is a step of an attempt that failed */
-	ABOUT_UNSEEN, /* the same, unless the journal of the member that it names has it */
-	ABOUT_PEER,   /* a node that had the role; once, whichever members say it */
-	ABOUT_WRITER, /* the writer, if that had the role */
+	ABOUT_ROLE,   /* shown if it is about the role */
+	ABOUT_DETAIL, /* shown if it is about the role and not a step of a failed attempt */
+	/* shown if it is about the role and the named member's own journal lacks it */
+	ABOUT_UNSEEN,
+	ABOUT_PEER, /* shown if its peer had the role; only once, however many members report it */
+	ABOUT_WRITER, /* shown if its writer had the role */
 };
 
-/* `history --all --verbose` shows everything else. */
+/* The events that `why` shows. `history --all --verbose` shows all others. */
 static const struct rule {
 	const char *event;
 	enum about about;
@@ -101,8 +102,8 @@ static bool had_role(const struct incident *incident, const char *node)
 	       (acquired != NULL && incident_index(incident, acquired) < incident->end);
 }
 
-/* Whether it adds nothing to the last line of its kind: members report the same thing, and a node
- * repeats why it cannot acquire the role after each attempt. */
+/* Returns whether the entry adds nothing to the last step of its kind: members report the same
+ * thing, and a node repeats why it cannot acquire the role after each attempt. */
 static bool is_repeated(const struct steps *steps, const struct journal_entry *entry)
 {
 	const bool is_unowned = entry_is(entry, "unowned");
@@ -177,7 +178,7 @@ static bool is_shown(const struct incident *incident, const struct steps *steps,
 	return false;
 }
 
-/* If there are too many, the first and the last ones are kept. */
+/* Appends a step. If there are too many steps, the first and the last ones are kept. */
 static void add(struct steps *steps, const struct journal_entry *entry)
 {
 	if (steps->count == STEPS_MAX) {
@@ -189,7 +190,7 @@ static void add(struct steps *steps, const struct journal_entry *entry)
 	steps->entries[steps->count++] = entry;
 }
 
-/* `command`: the one that caused the outage; NULL: none. */
+/* Collects the steps to show. `command` is the command that caused the outage, or NULL. */
 static void find_steps(const struct incident *incident, const struct journal_entry *command,
                        struct steps *steps)
 {
@@ -205,7 +206,7 @@ static void find_steps(const struct incident *incident, const struct journal_ent
 enum {
 	/* A smaller uncertainty in the length of an outage is not mentioned. */
 	DOUBT_MS = 10,
-	/* Pairs of a resource and a node that the summary of the attempts names. */
+	/* The most pairs of a resource and a node that the summary of the attempts names. */
 	PLACES_MAX = 8,
 };
 
@@ -239,8 +240,8 @@ static const char *last_owner(const struct incident *incident)
 	return incident->next != NULL ? entry_owner(incident->next) : incident->from;
 }
 
-/* The status shows the role up where the journals cannot: on a node other than their last owner, or
- * on one whose journal is missing. */
+/* Returns whether the status shows the role up where the journals cannot: on a node other than the
+ * last owner in the journals, or on a node whose journal is missing. */
 static bool is_up_elsewhere(const struct incident *incident, const struct why_query *query)
 {
 	return !incident->is_over && query->owner != NULL &&
@@ -248,14 +249,15 @@ static bool is_up_elsewhere(const struct incident *incident, const struct why_qu
 	        !incident_has_journal(incident, query->owner));
 }
 
-/* The journals show only that its owner is unreachable. */
+/* Returns whether the role is still on its owner, which the journals show only as unreachable. */
 static bool has_stayed(const struct incident *incident, const struct why_query *query)
 {
 	return is_up_elsewhere(incident, query) && incident->next == NULL &&
 	       incident->loss == NULL && strcmp(query->owner, incident->from) == 0;
 }
 
-/* A member that is cut off, or has only just resumed, would not know of another owner. */
+/* Returns whether the role is certainly down. A member that is cut off, or has only just resumed,
+ * would not know of another owner. */
 static bool is_surely_down(const struct incident *incident, const struct why_query *query)
 {
 	const struct journal_entry *last = incident->next != NULL ? incident->next : incident->loss;
@@ -334,7 +336,8 @@ static void write_outage(const struct incident *incident, const struct why_query
 	describe(out, ".");
 }
 
-/* No member can know whether clients were cut off from the owner too. */
+/* Adds how long the clients waited that could still reach a cut-off owner. No member can know
+ * whether clients were cut off too. */
 static void write_partition(const struct incident *incident, char *out)
 {
 	const struct journal_entry *loss = incident->loss;
@@ -347,7 +350,7 @@ static void write_partition(const struct incident *incident, char *out)
 	describe(out, ".");
 }
 
-/* "3 attempts to start it failed: app on beta (2 times), db on alpha." */
+/* Writes a summary such as "3 attempts to start it failed: app on beta (2 times), db on alpha." */
 static void write_attempts(const struct incident *incident, char *out)
 {
 	struct place {
@@ -413,7 +416,8 @@ static void write_more(const struct incident *incident, const struct cause *caus
 		         out[0] != '\0' ? "\n" : "", incident->from);
 }
 
-/* Where only the status shows that the role is up, the outage lasted at least to its last step. */
+/* Returns when the outage ended, or 0. If only the status shows that the role is up, the outage
+ * lasted at least until its last step. */
 static int64_t find_ending(const struct incident *incident, const struct why_query *query,
                            const struct why *why)
 {

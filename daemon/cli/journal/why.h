@@ -15,23 +15,24 @@ enum { STEPS_MAX = 200 };
 struct steps {
 	unsigned count;
 	const struct journal_entry *entries[STEPS_MAX]; /* borrowed */
-	size_t left_out;                                /* between the two halves */
+	size_t left_out; /* the number of steps omitted between the first and the last half */
 };
 
 enum { WHY_SENTENCE_BYTES = 704 };
 
-/* All pointers are borrowed. */
+/* The question that `why` answers. All pointers are borrowed. */
 struct why_query {
 	const char *role;
-	const char *self;      /* the member that was asked */
-	int64_t at_ms, now_ms; /* since 1970; the outage is the last that began until `at_ms` */
-	bool is_running;       /* its daemon has answered, so its journal is up to date */
-	bool is_majority;      /* most members have sent their journals, so none misses an owner */
-	const char *owner;     /* where the status says that the role is up; NULL: it does not */
-	bool is_unheard;       /* only the passive witness shows that owner */
+	const char *self; /* the member that was asked */
+	/* ms since 1970; the outage in question is the last that began by `at_ms` */
+	int64_t at_ms, now_ms;
+	bool is_running;   /* the daemon of `self` has answered, so its journal is up to date */
+	bool is_majority;  /* most members have sent their journals, so no owner is overlooked */
+	const char *owner; /* the node on which the status shows the role up, or NULL */
+	bool is_unheard;   /* only the passive witness shows `owner` as the owner */
 };
 
-/* A sentence that does not apply is "". */
+/* The explanation of an outage. A sentence that does not apply is "". */
 struct why {
 	char cause[WHY_SENTENCE_BYTES];
 	int64_t time_ms; /* when the outage began, since 1970 */
@@ -40,17 +41,18 @@ struct why {
 	char attempts[WHY_SENTENCE_BYTES];   /* which starts failed */
 	char more[WHY_SENTENCE_BYTES];       /* whose journal is missing or too short */
 	bool is_whole;                       /* the journals show the role up again */
-	const char *role, *from, *to, *user; /* borrowed; "": none, or not known */
-	int64_t ended_ms;                    /* since 1970; 0: the role is still down */
+	const char *role, *from, *to, *user; /* borrowed; "" if there is none or it is unknown */
+	int64_t ended_ms; /* when the outage ended, since 1970; 0 while the role is still down */
 	bool is_planned;
-	bool is_doubtful; /* its owner is only unreachable: there may have been no outage */
+	bool is_doubtful; /* the owner is only unreachable, so there may have been no outage */
 };
 
-/* `entries`: of all members, oldest first by one clock; borrowed as long as *why is used. False:
- * the journals have no outage of the role. */
+/* Finds and explains the outage in question. `entries` are those of all members, oldest first by
+ * one clock, and stay borrowed as long as *why is used. Returns false if the journals show no
+ * outage of the role. */
 bool why_explain(const struct journal_entry *entries, size_t count,
                  const struct why_query *question, struct why *why);
-/* The same for a measured outage. Of `query`, the role and the time are not used. */
+/* Explains an outage that outage_measure has measured. The query's role and time are not used. */
 void why_describe(const struct incident *incident, const struct why_query *query, struct why *why);
 /* The text of a step without the name of the role, which every step would repeat. */
 const char *why_step_text(const struct why *why, const struct journal_entry *step);
