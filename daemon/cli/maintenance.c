@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * `failoverd maintenance`: ignores the failures of a role or a resource, or with --cluster disarms
- * failover everywhere. Members learn of the latter from heartbeats, so the command waits until all
- * of them confirm it.
+ * failover everywhere. Members learn of a cluster maintenance from heartbeats, so the command waits
+ * until all of them confirm it.
  */
 #include <stdio.h>
 #include <string.h>
@@ -18,31 +18,35 @@
 #include "daemon/io/wait.h"
 #include "proto/wire/heartbeat.h"
 
-static const struct cli_option cluster_option = {.name = "--cluster", .help = "the whole cluster"};
+static const struct cli_option cluster_option = {.name = "--cluster",
+                                                 .help = "apply to the whole cluster"};
 static const struct cli_option for_option = {.name = "--for",
                                              .value = "TIME",
                                              .help = "for how long",
                                              .fallback = "30m",
                                              .check = option_check_limit};
-static const struct cli_option end_option = {.name = "--end", .help = "end it now"};
+static const struct cli_option end_option = {.name = "--end", .help = "end the maintenance now"};
 
-/* The members confirm with their next heartbeat. The daemon reports no event for that. */
+/* The command polls, because members confirm with their next heartbeat and the daemon reports no
+ * event for that. */
 enum { ASK_AGAIN_MS = 50, PATIENCE_MS = 5000 };
 
-/* Members that have not confirmed yet, ... */
+/* Returns whether a reachable member has not yet confirmed the new maintenance state. */
 static bool is_late(const cJSON *member, bool disarmed)
 {
 	return turns_is_up(member) && json_is(member, "maintenance") != disarmed;
 }
 
-/* ... and those that cannot. Their last report does not count, because it may be outdated. */
+/* Returns whether the member is unreachable and so cannot confirm now. Its last report does not
+ * count, because it may be outdated. */
 static bool learns_later(const cJSON *member, bool disarmed)
 {
 	(void)disarmed;
 	return !turns_is_up(member);
 }
 
-/* Lists the names; returns how many there are. A passive witness learns of nothing. */
+/* Lists the names of the members for which `belongs` is true, and returns their number. A passive
+ * witness is skipped, since it never learns of a maintenance. */
 static unsigned list_members(const cJSON *status, bool (*belongs)(const cJSON *, bool),
                              bool disarmed, char *out, size_t size)
 {

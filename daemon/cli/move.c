@@ -21,14 +21,14 @@
 #include "proto/base/limits.h"
 
 static const struct cli_option home_option = {.name = "--home",
-                                              .help = "to the node that the role lists first"};
+                                              .help = "move to the node that the role lists first"};
 static const struct cli_option loss_option = {
     .name = "--accept-data-loss",
     .help = "use the copy on NODE, although another may have newer data"};
 
 struct where {
-	char owner[NAME_BYTES];     /* "": none */
-	char releasing[NAME_BYTES]; /* "": none */
+	char owner[NAME_BYTES];     /* the role's owner, or "" */
+	char releasing[NAME_BYTES]; /* the node that is releasing the role, or "" */
 	char phase[NAME_BYTES];
 	double epoch;
 };
@@ -39,22 +39,23 @@ struct move {
 	bool is_quiet, is_step;
 	struct procedure procedure;
 	struct copy_request request;
-	uint64_t began; /* uv_hrtime, as are the next three */
+	uint64_t began; /* a uv_hrtime value, as are stopping_at, up_at and ends */
 	uint64_t stopping_at, up_at, ends;
-	bool waits;    /* the target cannot take it yet */
-	bool is_there; /* it was on the target already */
+	bool waits;    /* the target cannot take the role yet */
+	bool is_there; /* the role was already on the target */
 	bool accepted, stopping, released, taken;
 	char target[NAME_BYTES];
-	char giver[NAME_BYTES]; /* the last owner before acceptance; "": none */
-	struct where from; /* when it was accepted: another move may have come before this one */
+	char giver[NAME_BYTES]; /* the last owner before the move was accepted, or "" */
+	/* where the role was when the move was accepted; another move may have come first */
+	struct where from;
 	struct where now;
 };
 
 enum verdict_of_move { MOVE_GOES_ON, MOVE_DONE, MOVE_FAILED, MOVE_LATER };
 
-/* After a refusal that may pass. */
+/* The delay before asking again after a refusal that may be temporary. */
 enum { ASK_AGAIN_MS = 200 };
-/* For a role that takes longer than the default of --timeout. */
+/* The polling interval for a role that takes longer than the default --timeout. */
 enum { LOOK_AGAIN_MS = 5000 };
 
 static enum exit_code fail(const struct options *options, const struct error *error)
@@ -94,7 +95,7 @@ static void print_giver(const struct move *move, const char *phase)
 		print_phase(move, phase, move->giver);
 }
 
-/* The owner may have released the role by the time its answer is here. */
+/* Remembers the current owner, which may have released the role by the time its answer arrives. */
 static void note_giver(struct move *move)
 {
 	const char *name = move->now.owner[0] != '\0' ? move->now.owner : move->now.releasing;
@@ -130,7 +131,7 @@ static enum verdict_of_move compare(struct move *move)
 	}
 	if (move->now.owner[0] == '\0')
 		return MOVE_GOES_ON;
-	/* An earlier owner may still seem to be one: only a new epoch is a failure. */
+	/* An earlier owner may still appear as the owner, so only a new epoch means failure. */
 	if (is_newer && !on_target) {
 		command_complain(move->options, "move",
 		                 "%s did not start on %s; %s owns it now: see the log of %s",
@@ -193,8 +194,8 @@ static void print_expired(const struct move *move)
 	                 move->now.owner[0] == '\0' ? "" : " on ", move->now.owner);
 }
 
-/* Whether the role is being stopped or started, which the time-outs of its resources limit. A stop
- * that has failed has no limit. */
+/* Returns whether the role is being stopped or started, which the timeouts of its resources limit.
+ * A failed stop has no limit, and is reported instead. */
 static bool is_under_way(const struct move *move)
 {
 	cJSON *status = NULL;
@@ -217,7 +218,7 @@ static bool is_under_way(const struct move *move)
 	return is;
 }
 
-/* Only a plan for replicated data has that key. */
+/* Returns whether the role has replicated data; only then does its plan have "writes_wait". */
 static bool has_copies(const struct procedure *procedure)
 {
 	return json_get(json_named(json_get(procedure->plan, "roles"), procedure->role),
@@ -250,7 +251,8 @@ static bool has_lost_target(const struct move *move)
 	return has;
 }
 
-/* The time for the move itself begins when the target has caught up. */
+/* Waits for the target's data copy. The timeout for the move itself starts when the copy has caught
+ * up. */
 static enum code await_copy(struct client *client, struct move *move, cJSON **answer,
                             struct error *error)
 {
@@ -261,8 +263,9 @@ static enum code await_copy(struct client *client, struct move *move, cJSON **an
 	return code;
 }
 
-/* As client_receive. The old owner of a drain is paused and cannot take the role back, so the loss
- * of the target, which changes nothing in the role, has to be looked for: CODE_DENIED. */
+/* Receives the next answer, like client_receive. During a drain the old owner is paused and cannot
+ * take the role back, so losing the target causes no answer. The function therefore polls for that
+ * loss, and returns CODE_DENIED for it. */
 static enum code next_answer(struct client *client, struct move *move, cJSON **answer,
                              struct error *error)
 {
@@ -277,7 +280,7 @@ static enum code next_answer(struct client *client, struct move *move, cJSON **a
 		if (code != CODE_TIMEOUT || uv_hrtime() >= move->ends)
 			return code;
 		if (has_lost_target(move))
-			return error_set(error, CODE_DENIED, "the target is lost");
+			return error_set(error, CODE_DENIED, "the target is unreachable");
 	}
 }
 
@@ -324,7 +327,8 @@ static enum exit_code watch_move(struct client *client, struct move *move)
 	return verdict == MOVE_DONE ? EXIT_DONE : EXIT_REFUSED;
 }
 
-/* A follower is waited for even if the plan was uncertain, but not if it was down before. */
+/* Waits for the other roles that the move affects. A follower is waited for even if the plan was
+ * uncertain, but not if it was down before. */
 static enum exit_code await_others(const struct move *move)
 {
 	const cJSON *roles = json_get(move->procedure.plan, "roles"), *role;
@@ -348,7 +352,8 @@ static enum exit_code await_others(const struct move *move)
 	return result;
 }
 
-/* A move waits for the disks of its target and, with fencing or replicated data, of the voters. */
+/* Reports members with slow disks. A move waits for the target's disk and, with fencing or
+ * replicated data, for the voters' disks. */
 static void name_slow_disks(const struct options *options)
 {
 	enum { ANSWER_MS = 500, SLOW_MS = 200 };
@@ -373,7 +378,7 @@ static void name_slow_disks(const struct options *options)
 	cJSON_Delete(found);
 }
 
-/* Adds the fields of --json to `report`, which may be NULL. `target`: "" if it is not known. */
+/* Adds the fields of --json to `report`, which may be NULL. `target` is "" if it is unknown. */
 static void report_move(cJSON *report, const struct procedure *procedure, const char *target,
                         bool has_changed)
 {
@@ -514,7 +519,7 @@ static enum exit_code begin_reported_move(struct procedure *procedure,
 	return result;
 }
 
-/* `report`: as in move_order. */
+/* Plans or carries out the move. If `report` is not NULL, it receives the fields of --json. */
 static enum exit_code move_to(const struct options *options, const char *role, const char *target,
                               cJSON *report)
 {

@@ -10,24 +10,27 @@
 
 struct move_order {
 	const char *role;
-	const char *target; /* NULL: the best other node */
-	/* Part of a drain, which has printed the plan and must resume the old owner as soon as the
-	 * role fails on the target. */
+	const char *target; /* the target node; NULL means the best other node */
+	/* The move is part of a drain, which has printed the plan and must resume the old owner as
+	 * soon as the role fails on the target. */
 	bool is_step;
 	/* The role returns to a node that no operator had chosen, so it may fail back from
 	 * there. */
 	bool returns;
-	/* NULL: each phase is printed. Otherwise only this is set: from the beginning of the stop
-	 * until the role is up; 0 if it was there already, or did not get there. */
+	/* If this is NULL, each phase is printed. Otherwise nothing is printed, and *outage is set
+	 * to the time from the start of the stop until the role is up; it is 0 if the role was
+	 * already on the target or did not get there. */
 	struct span *outage;
-	/* Not NULL: nothing is printed on stdout, and this object gets the fields of --json. */
+	/* If this is not NULL, nothing is printed on stdout, and the object receives the fields of
+	 * --json. */
 	cJSON *report;
 };
 
-/* Moves the role, and waits until it is up, as well as its followers and the roles that it
- * displaces to other nodes. Says on stderr what went wrong. */
+/* Moves the role, and waits until it is up, together with its followers and the roles that it
+ * displaces to other nodes. Reports failures on stderr. */
 enum exit_code move_and_wait(const struct options *options, const struct move_order *order);
-/* The same for a role that returns to `node`, which may have just been resumed. Refused if another
- * role would be left without a node. With `is_placed` the move counts as an operator's choice. */
+/* Moves a role back to `node`, which may have just been resumed, and waits as move_and_wait does.
+ * Refuses if another role would be left without a node. With `is_placed`, the move counts as an
+ * operator's choice. */
 enum exit_code move_back(const struct options *options, const char *role, const char *node,
                          bool is_placed);

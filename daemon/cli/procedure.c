@@ -15,7 +15,8 @@
 enum {
 	ASK_AGAIN_MS = 200,
 	LOOK_EVERY_MS = 50,
-	/* Between the end of one role's start or stop and the beginning of the next. */
+	/* The longest gap between the end of one role's start or stop and the beginning of the
+	 * next. */
 	GAP_MS = 1000,
 	REPORT_MS = 1000,
 };
@@ -234,8 +235,8 @@ bool procedure_are_all_up(const cJSON *status, const char *except, bool says_why
 
 /* --- waiting */
 
-/* The role may wait for another one. A stop that has failed has no time limit, and does not count.
- */
+/* Returns whether any role is starting or stopping, since the awaited role may wait for another. A
+ * failed stop has no time limit, and does not count. */
 static bool is_any_under_way(const cJSON *status)
 {
 	const cJSON *role, *node;
@@ -268,7 +269,8 @@ bool procedure_is_disarmed(const struct options *options)
 	return is;
 }
 
-/* An unreachable node may be the owner, and in maintenance its role must not move. */
+/* Returns whether all nodes of the role are reachable. An unreachable node may be the owner, and
+ * during maintenance its role must not move. */
 static bool are_all_heard(const cJSON *status, const cJSON *role)
 {
 	const cJSON *node;

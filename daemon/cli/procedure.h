@@ -12,20 +12,21 @@
 #include "daemon/main/options.h"
 #include "proto/base/limits.h"
 
-/* A role moves, or nodes are drained. Begins as zeros; procedure_clear follows. */
+/* A planned move of a role, or a drain of nodes. Zero it before use, and call procedure_clear
+ * afterwards. */
 struct procedure {
-	const char *role;   /* NULL: a drain */
-	const char *target; /* NULL: the best node for each role */
+	const char *role;   /* the role to move; NULL for a drain */
+	const char *target; /* the target node; NULL means the best node for each role */
 	/* The nodes to drain, each resumed before the next; or the nodes that the role visits, in
 	 * place of a target. The plan is that of the last step. */
 	char steps[MEMBERS_MAX * NAME_BYTES];
-	const char *last;  /* within `steps` */
+	const char *last;  /* the last node in `steps`; points into that string */
 	bool is_unsettled; /* a node was just resumed or gave a role up, and may not be ready yet */
-	bool loses_last;   /* the plan is that of the failure of the last member, once drained */
+	bool loses_last;   /* plan for the failure of the last member after it has been drained */
 	cJSON *plan;       /* owned */
 };
 
-/* In increasing severity. */
+/* The verdicts on a plan, in order of increasing severity. */
 enum procedure_verdict {
 	PROCEDURE_HARMLESS,
 	PROCEDURE_GIVES_WAY, /* a role stops because one with a higher priority has its last node */
@@ -41,8 +42,9 @@ void procedure_clear(struct procedure *procedure);
  * `caller`; if that is NULL, it only makes the plan count as refused. */
 enum exit_code procedure_plan(struct procedure *procedure, const struct options *options,
                               const char *caller);
-/* The same, but while the plan is refused or uncertain and a node has just started, or
- * is_unsettled, waits for up to options->timeout. With loses_last, also while a role would stop. */
+/* Fetches the plan, like procedure_plan, and retries for up to options->timeout while the plan is
+ * refused or uncertain and either a node has just started or is_unsettled is set. With loses_last,
+ * it also retries while a role would stop. */
 enum exit_code procedure_plan_patiently(struct procedure *procedure, const struct options *options,
                                         const char *caller);
 enum procedure_verdict procedure_judge(const struct procedure *procedure);
@@ -50,31 +52,32 @@ enum procedure_verdict procedure_judge(const struct procedure *procedure);
 bool procedure_moves(const cJSON *role);
 /* Whether `role`, one of the `roles` of a plan or a status, follows `leader`, even indirectly. */
 bool procedure_follows(const cJSON *roles, const cJSON *role, const char *leader);
-/* A line for each role that moves, starts or stops; of a refused plan, for each that cannot move.
- * Returns how many. `out` NULL: only counts. */
+/* Prints a line for each role that moves, starts or stops; for a refused plan, a line for each role
+ * that cannot move. Returns the number of lines. If `out` is NULL, only counts them. */
 unsigned procedure_print(const struct procedure *procedure, FILE *out);
 
-/* Whether the node is paused or could be: that has to be stored. If not, prints why for
- * `caller`. */
+/* Returns whether the node is paused or can be paused, which requires it to write its state. If
+ * not, prints the reason under the command name `caller`. */
 bool procedure_can_pause(const struct options *options, const char *caller, const char *node);
 
 /* After the owner has refused a move: prints on stderr what the plan knows of the reason. */
 void procedure_explain(const struct procedure *procedure);
 
-/* Whether every member of `status` other than `except` is up. If not, and `says_why` is set, prints
- * the state of the first that is not, as the reason why a roll cannot go on. */
+/* Returns whether every member in `status` other than `except` is up. If not, and `says_why` is
+ * set, prints the state of the first such member as the reason why a roll cannot continue. */
 bool procedure_are_all_up(const cJSON *status, const char *except, bool says_why);
-/* Whether failover is suspended. False, too, if the daemon does not answer. */
+/* Returns whether failover is suspended. Returns false if the daemon does not answer. */
 bool procedure_is_disarmed(const struct options *options);
-/* After a role has failed on the target of a move. In a disarmed cluster no other node would take
- * it, so it is started as by `failoverd start`. Blocks for options->timeout at most. */
+/* Recovers a role that has failed on the target of a move. In a disarmed cluster no other node
+ * would take the role, so it is started as by `failoverd start`. Blocks for at most
+ * options->timeout. */
 void procedure_recover(const struct options *options, const char *role);
 
-/* Waits until the role is up on another node than `from` (NULL: on any). Fails with a message as
- * soon as it has failed on `to` (NULL: never), or after options->timeout; by default that does not
- * run out while a role starts or stops. */
+/* Waits until the role is up on a node other than `from`, or on any node if `from` is NULL. Fails
+ * with a message as soon as the role has failed on `to`, unless that is NULL, or after
+ * options->timeout. The default timeout does not expire while a role is starting or stopping. */
 enum exit_code procedure_await(const struct options *options, const char *role, const char *from,
                                const char *to);
-/* Waits likewise until `node` has released the role. */
+/* Waits until `node` has released the role, with the same timeout rules as procedure_await. */
 enum exit_code procedure_await_release(const struct options *options, const char *role,
                                        const char *node);

@@ -24,16 +24,16 @@ enum {
 	PAIRS_SHOWN = 10,
 };
 
-/* One connection for everything that is asked. */
+/* The state of a forecast, which sends all its requests over one connection. */
 struct survey {
 	struct client *client;
 	struct paint paint;
 	struct error error;
-	enum code code; /* of the first failure */
-	cJSON *report;  /* borrowed; not NULL: it gets the results, and nothing is printed */
+	enum code code; /* the code of the first failure */
+	cJSON *report;  /* borrowed; if not NULL, it receives the results and nothing is printed */
 };
 
-/* NULL: it failed, now or before. */
+/* Sends a request and returns the answer, or NULL if this or an earlier request has failed. */
 static cJSON *ask(struct survey *survey, const struct control_request *request)
 {
 	cJSON *answer = NULL;
@@ -105,7 +105,7 @@ static void report_member(cJSON *report, const cJSON *member, bool survives, con
 	(void)cJSON_AddStringToObject(json, "if_it_fails", text);
 }
 
-/* False: its failure would be an outage. */
+/* Prints the member's row. Returns false if the member's failure would cause an outage. */
 static bool print_member(struct survey *survey, const cJSON *member)
 {
 	const struct paint *paint = &survey->paint;
@@ -136,7 +136,7 @@ static void report_pair(cJSON *report, const char *first, const char *second)
 		                           cJSON_CreateStringArray(pair, 2));
 }
 
-/* Which two failures at once would be an outage. */
+/* Reports which pairs of simultaneous member failures would cause an outage. */
 static void print_pairs(struct survey *survey, const cJSON *members)
 {
 	char fatal[TEXT_BYTES] = "", names[2 * NAME_BYTES], text[TEXT_BYTES];
@@ -256,7 +256,7 @@ static void report_votes(cJSON *report, const cJSON *status)
 	(void)cJSON_AddArrayToObject(report, "fatal_pairs");
 }
 
-/* The table of single failures, after the votes if `with_votes`. */
+/* Prints the table of single failures, preceded by the votes if `with_votes` is set. */
 static enum exit_code print_survey(const struct options *options, bool with_votes)
 {
 	const struct control_request request = {.action = "status"};
@@ -352,7 +352,7 @@ static void print_forecast(const cJSON *forecast)
 	cJSON_ArrayForEach(role, json_get(forecast, "roles")) print_role(role);
 }
 
-/* Frees the answer of the daemon, which may be NULL or a refusal. */
+/* Prints the forecast as JSON and frees the daemon's answer, which may be NULL or a refusal. */
 static enum exit_code report_forecast(const struct options *options, cJSON *answer,
                                       enum exit_code result)
 {

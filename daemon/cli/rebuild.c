@@ -20,7 +20,8 @@ static int count_other_current_copies(const cJSON *role, const char *node)
 	return count;
 }
 
-/* Only the loss of a replica that works has a cost. The daemon refuses all other mistakes. */
+/* Asks for confirmation before a working replica is discarded. Only that has a cost; the daemon
+ * refuses all other mistakes. */
 static enum exit_code confirm(const struct options *options, const cJSON *role, const char *node)
 {
 	const cJSON *copy = copy_on(role, node), *replication = json_get(role, "replication");

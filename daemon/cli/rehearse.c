@@ -24,7 +24,7 @@ static const struct cli_option stay_option = {.name = "--stay",
 static const struct cli_option connect_option = {
     .name = "--connect",
     .value = "ADDRESS:PORT",
-    .help = "measure how long a client could not connect there"};
+    .help = "measure how long a client cannot connect to it"};
 
 /* --- the outage as a TCP client sees it */
 
@@ -42,18 +42,18 @@ struct attempt {
 	struct port_watch *watch;
 	uint64_t began;
 	bool is_closing;
-	unsigned open; /* handles */
+	unsigned open; /* the number of open libuv handles */
 };
 
 struct port_watch {
 	struct sockaddr_storage address;
 	uv_thread_t thread;
-	uv_loop_t loop; /* of the thread, like all handles */
+	uv_loop_t loop; /* belongs to the thread, as do all handles */
 	uv_timer_t timer;
 	uv_async_t end;
-	uv_mutex_t lock; /* for the rest */
+	uv_mutex_t lock; /* protects the fields below */
 	uv_cond_t changed;
-	uint64_t answered; /* when the latest successful connection began; 0: none yet */
+	uint64_t answered; /* when the latest successful connection began; 0 before the first */
 	uint64_t longest;
 };
 
@@ -151,8 +151,8 @@ static enum code read_address(const char *text, struct sockaddr_storage *out, st
 	return CODE_OK;
 }
 
-/* The longest time without a successful connection since the last call. Blocks until one succeeds
- * that begins after the call. CODE_TIMEOUT: none does. */
+/* Gets the longest time without a successful connection since the last call. Blocks until a
+ * connection begun after this call succeeds, and returns CODE_TIMEOUT if none does. */
 static enum code port_watch_longest(struct port_watch *watch, struct span *longest,
                                     struct error *error)
 {
@@ -183,8 +183,8 @@ static void port_watch_close(struct port_watch *watch)
 	free(watch);
 }
 
-/* "ADDRESS:PORT". Blocks until a first connection succeeds. CODE_INVALID; CODE_TIMEOUT: none does.
- */
+/* Starts watching `text`, an "ADDRESS:PORT", and blocks until a first connection succeeds. Returns
+ * CODE_INVALID for a bad address, and CODE_TIMEOUT if no connection succeeds. */
 static enum code port_watch_open(struct port_watch **watch, const char *text, struct error *error)
 {
 	struct port_watch *made = calloc(1, sizeof *made);
@@ -195,7 +195,7 @@ static enum code port_watch_open(struct port_watch **watch, const char *text, st
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	code = read_address(text, &made->address, error);
 	if (code == CODE_OK && uv_loop_init(&made->loop) != 0)
-		code = error_set(error, CODE_SYSTEM, "no event loop");
+		code = error_set(error, CODE_SYSTEM, "cannot create an event loop");
 	if (code != CODE_OK) {
 		free(made);
 		return code;
@@ -220,15 +220,16 @@ static enum code port_watch_open(struct port_watch **watch, const char *text, st
 struct rehearsal {
 	const struct options *options;
 	const char *role;
-	cJSON *status;      /* owned; of the beginning */
-	uint64_t displaced; /* roles that have to give way, by their place in `status` */
+	cJSON *status;      /* owned; the status at the start of the rehearsal */
+	uint64_t displaced; /* a bit for each role that has to give way, by its index in `status` */
 	char home[NAME_BYTES];
-	char nodes[MEMBERS_MAX][NAME_BYTES]; /* the others, in their order */
+	char nodes[MEMBERS_MAX][NAME_BYTES]; /* the role's other nodes, in configuration order */
 	unsigned count;
-	const char *at;           /* `home`, or one of `nodes` */
-	struct port_watch *watch; /* owned; NULL: the cluster measures */
+	const char *at; /* where the role is now: `home` or one of `nodes` */
+	/* owned; NULL if the outage is taken from the cluster's reports */
+	struct port_watch *watch;
 	struct span longest;
-	bool is_disturbed; /* another operator is moving the role, and prevails */
+	bool is_disturbed; /* another operator is moving the role, and takes precedence */
 };
 
 static void refuse(const char *role, const char *why, const char *more)
@@ -283,7 +284,8 @@ static void refuse_step(const struct rehearsal *rehearsal, const struct procedur
 	}
 }
 
-/* Followers go where their leaders go. */
+/* Records the other roles that the plan moves. Followers are left out: they go with their
+ * leaders. */
 static void note_displaced(struct rehearsal *rehearsal, const struct procedure *procedure)
 {
 	const cJSON *role;
@@ -350,7 +352,7 @@ static enum exit_code go(struct rehearsal *rehearsal, const char *to)
 
 	if (result == EXIT_DONE)
 		result = move_and_wait(rehearsal->options, &order);
-	/* The role may be up there although a follower is not. */
+	/* The role may be up on the target although a follower is not. */
 	if (outage.ns > 0)
 		rehearsal->at = to;
 	if (result != EXIT_DONE)
@@ -407,7 +409,7 @@ static enum exit_code tour(struct rehearsal *rehearsal)
 	return result;
 }
 
-/* Records the result for the status of this host. */
+/* Sends the longest outage to the local daemon, which shows it in its status. */
 static enum exit_code keep(const struct rehearsal *rehearsal)
 {
 	const struct span shortest = span_ms(1);

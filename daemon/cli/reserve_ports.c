@@ -19,8 +19,9 @@ struct search {
 	char text[CONFIG_FILE_BYTES];
 };
 
-/* The daemon reports a file that cannot be used. If only the daemon gets the key, as a credential,
- * any member may be this host. */
+/* Records the ports that one configuration file gives this host. An unusable file is skipped, since
+ * the daemon reports it. If only the daemon gets the key, as a credential, any member may be this
+ * host. */
 static void search_file(struct search *search, const char *path)
 {
 	struct host *host = search->host;
@@ -91,5 +92,6 @@ const struct subcommand command_reserve_ports = {
     .options = {FILE_OPTIONS},
     .run = run_reserve_ports,
     .summary = "keep other users from the daemon's UDP ports",
-    .details = "For failoverd-port.service. DIRECTORY has the files of a witness of many clusters.",
+    .details = "For failoverd-port.service. DIRECTORY holds the configuration files of a witness "
+               "that serves many clusters.",
 };

@@ -6,15 +6,16 @@
 #include "daemon/cli/restart_copies.h"
 #include "daemon/cli/submit.h"
 
-static const struct cli_option reload_option = {.name = "--reload",
-                                                .help = "only have the resource reread its files"};
+static const struct cli_option reload_option = {
+    .name = "--reload", .help = "only make the resource reload its configuration"};
 
 static const struct cli_option all_copies_option = {
     .name = "--all-copies", .help = "restart all copies of replicated data, one at a time"};
 static const struct cli_option copy_option = {
     .name = "--copy", .value = "NODE", .help = "act only on the copy of the data on this node"};
 
-/* The time-outs of the resources end a restart, and so does the loss of the owner. */
+/* The default timeout is long, because the resources' own timeouts, or the loss of the owner, end a
+ * restart. */
 static const struct cli_option timeout_option = {.name = "--timeout",
                                                  .value = "TIME",
                                                  .help = "give up after this time",
@@ -26,7 +27,7 @@ static bool names_copies(const struct options *options)
 	return option_is_set(options, &all_copies_option) || option_is_set(options, &copy_option);
 }
 
-/* `role` is NULL unless the command is about the copies of its replicated data. */
+/* Carries out the restart. `role` is NULL unless the command acts on the role's data copies. */
 static enum exit_code restart(const struct options *options, const cJSON *role)
 {
 	const char *node = option_text(options, &copy_option);
@@ -36,7 +37,7 @@ static enum exit_code restart(const struct options *options, const cJSON *role)
 	                                        .reloads = option_is_set(options, &reload_option)};
 
 	if (role == NULL && names_copies(options))
-		return command_fail(options, "%s is no role or resource with replicated data",
+		return command_fail(options, "%s is not a role or resource with replicated data",
 		                    request.role);
 	if (role == NULL)
 		return request.reloads ? client_request(options, &request)

@@ -47,7 +47,8 @@ enum exit_code reload_copies(const struct options *options, const cJSON *role, c
 	return result;
 }
 
-/* A server that runs can still say that it would not start again with its files. */
+/* Reloads the copy first, because a running server can report that it would not start again with
+ * its current files. */
 static enum exit_code check_settings(const struct options *options, const cJSON *role,
                                      const char *node)
 {
@@ -62,7 +63,8 @@ static enum exit_code check_settings(const struct options *options, const cJSON 
 	return result;
 }
 
-/* The long limit of a restart does not suit a replica that fails to connect afterwards. */
+/* Waits for the copy to be in sync, with a short default timeout: the long timeout of a restart
+ * does not suit a replica that fails to connect afterwards. */
 static enum exit_code await_copy(const struct options *options, const cJSON *role, const char *node)
 {
 	enum { CONNECT_MS = 30000 };
@@ -73,7 +75,7 @@ static enum exit_code await_copy(const struct options *options, const cJSON *rol
 	return copies_await(&own, name_of(role), node);
 }
 
-/* Also waits for the replicas that were current before. */
+/* Restarts the primary, and waits for the replicas that were in sync before. */
 static enum exit_code restart_primary(const struct options *options, const cJSON *role)
 {
 	const struct control_request request = {
@@ -92,7 +94,8 @@ static enum exit_code restart_primary(const struct options *options, const cJSON
 	return result;
 }
 
-/* Sets *is_pending if the replica has kept a setting that the primary must change first. */
+/* Restarts one replica. Sets *is_pending if it has kept a setting that the primary must change
+ * first. */
 static enum exit_code restart_replica(const struct options *options, const cJSON *role,
                                       const char *node, bool *is_pending)
 {
@@ -136,7 +139,7 @@ static enum exit_code check_all(const struct options *options, const cJSON *role
 	return result;
 }
 
-/* `is_done` has an entry for each copy of the role. */
+/* Restarts the replicas that are not yet marked in `is_done`, which has an entry for each copy. */
 static enum exit_code restart_replicas(const struct options *options, const cJSON *role,
                                        bool is_done[COPIES_MAX])
 {

@@ -9,8 +9,8 @@
 
 #include "daemon/main/options.h"
 
-/* Finds a role with replicated data by the name of that resource, or by its own name if
- * `may_be_role`. The result is borrowed from `status`, or NULL if there is none. */
+/* Finds a role with replicated data by the name of its replicated resource, or by the role's own
+ * name if `may_be_role`. The result is borrowed from `status`, or is NULL. */
 const cJSON *restart_find_replicated(const cJSON *status, const char *name, bool may_be_role);
 
 /* Reloads the copy on `node`, or all copies if that is NULL. */

@@ -12,7 +12,7 @@
 
 enum { NAME_WIDTH = 16, OWNER_WIDTH = 16, STATE_WIDTH = 11, EPOCH_WIDTH = 7, REST_BYTES = 256 };
 
-/* "up", "starting", "stopped" (on purpose), "down", "unknown". */
+/* Returns the role's state word: "up", "starting", "stopped" (on purpose), "down" or "unknown". */
 static const char *role_state(const cJSON *role)
 {
 	if (json_is(role, "owner_unknown"))
@@ -30,8 +30,8 @@ static enum paint_colour state_colour(const cJSON *role, const char *state)
 	                                                                    : PAINT_WARN;
 }
 
-/* "beta, gamma", "none: beta paused, gamma unreachable", or "unknown": without a quorum no node
- * here can take over, and the owner may be elsewhere. */
+/* Lists the role's standbys: "beta, gamma", or "none: beta paused, gamma unreachable". Without a
+ * quorum it is "unknown": no node here can take over, and the owner may be elsewhere. */
 static void list_standbys(const cJSON *role, char out[REST_BYTES])
 {
 	const char *owner = json_string(role, "owner", ""), *next = json_string(role, "next", "");
@@ -49,7 +49,8 @@ static void list_standbys(const cJSON *role, char out[REST_BYTES])
 
 		if (strcmp(name, owner) == 0)
 			continue;
-		/* The next one need not be ready for a planned move. */
+		/* The node that would take over is a standby even if it is not ready for a planned
+		 * move. */
 		if (is_ready || strcmp(name, next) == 0)
 			text_append_item(out, REST_BYTES, ", ", name);
 		else
@@ -80,7 +81,7 @@ static void list_addresses(const cJSON *role, char *out, size_t size)
 /* The widths in the table of roles. */
 struct role_columns {
 	int name, owner, epoch;
-	int standby; /* 0: it is the last column, and no addresses are shown */
+	int standby; /* 0 if the standbys are the last column and no addresses are shown */
 };
 
 static void widen(int *width, const char *text, int most)
@@ -90,8 +91,8 @@ static void widen(int *width, const char *text, int most)
 	*width = length > *width ? length : *width;
 }
 
-/* The names give up their spare room for the addresses, but the reason why a role has no standby
- * does not. Epochs are long after a forced quorum. */
+/* Computes the column widths. The name columns shrink to make room for the addresses, but the
+ * reason why a role has no standby is not cut. Epochs are long after a forced quorum. */
 static struct role_columns fit_columns(const cJSON *status, const struct paint *paint)
 {
 	enum { ADDRESS_LEAST = sizeof "10.0.0.100/24" - 1 };
@@ -119,7 +120,7 @@ static struct role_columns fit_columns(const cJSON *status, const struct paint *
 	return fit;
 }
 
-/* Ends a row of that table. */
+/* Prints the standbys and the addresses, which end a row of the role table. */
 static void print_last_cells(const struct role_columns *columns, enum paint_colour colour,
                              const char *standbys, const char *addresses, const struct paint *paint)
 {

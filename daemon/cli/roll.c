@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd roll`: a command for each member, one at a time, while the others keep the roles: for
- * upgrades and reboots. Those without a role come first, this host last. The command runs on this
- * host and has to reach the others by itself. After an interruption the same command line continues
- * with the member whose turn it was.
+ * `failoverd roll`: runs a command for each member, one at a time, while the others keep the roles.
+ * It is meant for upgrades and reboots. Members without a role come first, and this host last. The
+ * command runs on this host and has to reach the others by itself. After an interruption, the same
+ * command line continues with the member whose turn it was.
  */
 #include <cjson/cJSON.h>
 #include <sodium.h>
@@ -33,28 +33,30 @@
 
 /* The step of a member's turn. Each is recorded before it starts. */
 enum roll_step {
-	ROLL_DRAIN,   /* its roles are moved away */
-	ROLL_COMMAND, /* the command runs for it */
-	ROLL_SETTLE, /* the command has succeeded; all members are to be well, then it is resumed */
+	ROLL_DRAIN,   /* the member's roles are moved away */
+	ROLL_COMMAND, /* the command runs for the member */
+	/* the command has succeeded; the member is resumed once all members are healthy */
+	ROLL_SETTLE,
 };
 enum { ROLL_STEPS = ROLL_SETTLE + 1, ROLL_DIGEST_BYTES = 65 };
 
 struct roll_progress {
 	char path[FILE_PATH_BYTES];
-	char plan[ROLL_DIGEST_BYTES]; /* of the command and the members, as text */
-	char boot[ROLL_DIGEST_BYTES]; /* of this host when it was recorded, likewise; "": unknown */
+	char plan[ROLL_DIGEST_BYTES]; /* the hex digest of the command and the members */
+	/* the hex digest of this host's boot id at the time of recording; "" if unknown */
+	char boot[ROLL_DIGEST_BYTES];
 	char done[MEMBERS_MAX][NAME_BYTES];
 	unsigned done_count;
-	char turn[NAME_BYTES]; /* the member in progress; "": none */
-	enum roll_step step;   /* of that turn */
-	bool has_rebooted;     /* this host, since that step began */
+	char turn[NAME_BYTES]; /* the member in progress, or "" */
+	enum roll_step step;   /* the step that the member in progress has reached */
+	bool has_rebooted;     /* this host has rebooted since the recorded step began */
 };
 
 enum {
 	FORMAT = 1,
-	/* More than sixteen names take. */
+	/* The size limit of the progress file, which is more than sixteen member names need. */
 	FILE_BYTES = 4096,
-	/* The same command days later is meant for all members again. */
+	/* Older progress is ignored: the same command days later is meant for all members again. */
 	FRESH_S = 24 * 3600,
 };
 
@@ -71,7 +73,7 @@ static void digest_plan(const struct options *options, char members[MEMBERS_MAX]
 	for (int i = 0; i < options->operand_count; i++)
 		(void)crypto_generichash_update(&state, (const uint8_t *)options->operands[i],
 		                                strlen(options->operands[i]) + 1);
-	/* No word of a command is empty and then a name. */
+	/* An empty word separates the command from the member names. */
 	(void)crypto_generichash_update(&state, (const uint8_t *)"", 1);
 	for (unsigned i = 0; i < count; i++)
 		(void)crypto_generichash_update(&state, (const uint8_t *)members[i],
@@ -89,7 +91,8 @@ static void name_boot(char out[ROLL_DIGEST_BYTES])
 		(void)sodium_bin2hex(out, ROLL_DIGEST_BYTES, boot.bytes, sizeof boot.bytes);
 }
 
-/* False: it is damaged, or of another version. */
+/* Loads the progress from JSON. Returns false if the file is damaged or has another format
+ * version. */
 static bool take(struct roll_progress *progress, const cJSON *json)
 {
 	const char *word = json_string(json, "step", "");
@@ -114,7 +117,7 @@ static bool take(struct roll_progress *progress, const cJSON *json)
 	return true;
 }
 
-/* NULL: it can be continued. */
+/* Returns why the recorded roll cannot be continued, or NULL if it can. */
 static const char *why_not(const struct roll_progress *progress, const cJSON *json, bool is_whole)
 {
 	const double age_s = (double)wall_clock_s() - json_double(json, "at");
@@ -123,7 +126,7 @@ static const char *why_not(const struct roll_progress *progress, const cJSON *js
 		return "it is damaged, or from another version";
 	if (!json_equals(json, "plan", progress->plan))
 		return "it had a different command or different members";
-	/* A host without a clock of its own begins in the past. */
+	/* A negative age is accepted: a host without a real-time clock boots in the past. */
 	return age_s < FRESH_S ? NULL : "it is more than 24 hours old";
 }
 
@@ -133,16 +136,16 @@ static void forget(struct roll_progress *progress, const char *why)
 	              "failoverd: roll: starting over instead of continuing the roll in %s: %s\n",
 	              progress->path, why);
 	if (progress->turn[0] != '\0')
-		(void)fprintf(stderr, "failoverd: roll: %s may still be paused since then\n",
+		(void)fprintf(stderr, "failoverd: roll: the earlier roll may have left %s paused\n",
 		              progress->turn);
 	progress->done_count = 0;
 	progress->turn[0] = '\0';
 	progress->step = ROLL_DRAIN;
 }
 
-/* Reads what an earlier roll of this command and these members left, if it is of the last day. If
- * there is something else, prints that this roll starts over, and why. `members` are their names,
- * in any order that stays the same. Fails if the file cannot be read. */
+/* Reads the progress that an earlier roll with the same command and members left within the last
+ * day. If the file holds anything else, prints that this roll starts over, and why. `members` are
+ * the member names, in any stable order. Fails if the file cannot be read. */
 static enum code roll_progress_read(struct roll_progress *progress, const struct options *options,
                                     char members[MEMBERS_MAX][NAME_BYTES], unsigned count,
                                     struct error *error)
@@ -209,7 +212,8 @@ static enum code write_progress(const struct roll_progress *progress, struct err
 	return code;
 }
 
-/* This and the next two return when the file is on disk. */
+/* Records that a step begins. Like the other functions that record progress, it returns once the
+ * file is on disk. */
 static enum code roll_progress_begin(struct roll_progress *progress, const char *member,
                                      enum roll_step step, struct error *error)
 {
@@ -228,7 +232,7 @@ static enum code roll_progress_finish(struct roll_progress *progress, struct err
 	return write_progress(progress, error);
 }
 
-/* Removes the file. */
+/* Removes the progress file. */
 static void roll_progress_end(const struct roll_progress *progress)
 {
 	static const char *const suffixes[] = {"", ".old"};
@@ -264,7 +268,8 @@ enum {
 	ANSWER_MS = 1400,
 	/* A document that is polled faster is rebuilt only every five seconds. */
 	RIVAL_POLL_MS = 1100,
-	/* A roll that begins gives up before a roll that already works on members. */
+	/* A roll that is just beginning gives up sooner than a roll that already works on
+	 * members. */
 	BEGINNER_PATIENCE_MS = ROLL_PATIENCE_MS / 2,
 };
 
@@ -272,9 +277,9 @@ enum monitor_finding { ALONE, UNKNOWN, RIVAL, RIVAL_BEFORE_US };
 
 struct search {
 	const char *absent, *without;
-	/* When the first document of each member was made, as it says; 0: there was none. */
+	/* The creation time in each member's first document, or 0 if none has arrived. */
 	double first_ms[MEMBERS_MAX];
-	char name[NAME_BYTES]; /* whom the finding is about */
+	char name[NAME_BYTES]; /* the member that the finding is about */
 };
 
 /* A witness of many clusters never answers: the operator has to leave it out. */
@@ -361,10 +366,10 @@ static bool roll_is_alone(const struct options *options, const char *absent, boo
 
 enum {
 	ASK_AGAIN_MS = 500,
-	/* All members have to be well for this long. */
+	/* All members have to stay healthy for this long. */
 	SETTLED_MS = 5000,
 	FACTS_MS = 2000,
-	/* A daemon ends the check of its host after a minute. */
+	/* The time limit for a host check, which a daemon aborts after a minute. */
 	CHECK_MS = 65000,
 	LACK_BYTES = 256,
 };
@@ -375,8 +380,8 @@ struct roll {
 	struct roll_progress progress;
 };
 
-/* Whether all members are well, `except` one whose turn was interrupted ("": none): it is to be
- * repaired. If not, and `says_why` is set, prints the first reason. */
+/* Returns whether all members are healthy. `except` names a member whose turn was interrupted and
+ * which is to be repaired, or is "". If `says_why` is set, prints the first problem. */
 static bool is_well(const cJSON *status, const char *except, bool says_why)
 {
 	const cJSON *problem = cJSON_GetArrayItem(json_get(status, "problems"), 0);
@@ -396,8 +401,8 @@ static enum exit_code fail(const struct error *error)
 	(void)fprintf(stderr, "failoverd: roll: %s\n", error->text);
 	if (error->code != CODE_EXISTS)
 		(void)fprintf(stderr,
-		              "failoverd: roll: it records its progress there: %s, with "
-		              "the --state-dir of the daemon\n",
+		              "failoverd: roll: cannot record its progress: %s, with the "
+		              "--state-dir of the daemon\n",
 		              platform_elevation_advice());
 	return EXIT_REFUSED;
 }
@@ -415,7 +420,8 @@ static enum exit_code read_progress(struct roll *roll, const cJSON *status)
 			(void)snprintf(names[count++], NAME_BYTES, "%s",
 			               json_string(member, "name", "?"));
 	}
-	/* Not every user can read it, but all may see the order. */
+	/* A dry run continues without the progress file: not every user can read it, but all may
+	 * see the order. */
 	if (roll_progress_read(&roll->progress, roll->options, names, count, &error) == CODE_OK ||
 	    roll->options->dry_run)
 		return EXIT_DONE;
@@ -463,8 +469,8 @@ static bool run(const struct options *options, const char *member)
 
 /* --- one member */
 
-/* Waits until all members have been well for SETTLED_MS. While `member` is paused, roles may be
- * down that give way to a higher priority. The daemon of this host may restart meanwhile. */
+/* Waits until all members have been healthy for SETTLED_MS. While `member` is paused, roles that
+ * give way to a higher priority may be down. This host's daemon may restart meanwhile. */
 static bool wait_until_well(const struct options *options, const char *member, bool is_paused)
 {
 	const struct instant end = wait_deadline(options->timeout);
@@ -493,7 +499,8 @@ static bool wait_until_well(const struct options *options, const char *member, b
 	return false;
 }
 
-/* The first reason why the member could not run one of its roles, as it finds now; "": none. */
+/* Makes the member check its host, and writes the first reason why it could not run one of its
+ * roles, or "". */
 static void find_lack(const struct options *options, const char *member, char out[LACK_BYTES])
 {
 	const struct gather_question question = {"roll", "facts", member, span_ms(FACTS_MS)};
@@ -518,8 +525,8 @@ static void find_lack(const struct options *options, const char *member, char ou
 	cJSON_Delete(found);
 }
 
-/* A command that breaks a standby's services does not show in the status, and would then break
- * every other node. */
+/* Waits until the member passes its host check. A command that breaks a standby's services does not
+ * show in the status, and would otherwise break every other node too. */
 static bool wait_until_ready(const struct options *options, const char *member)
 {
 	const struct instant end = wait_deadline(options->timeout);
@@ -534,8 +541,8 @@ static bool wait_until_ready(const struct options *options, const char *member)
 	return false;
 }
 
-/* Whether an earlier roll already ran the command for this member. It may have rebooted this host,
- * and the roll ended with it. */
+/* Returns whether an earlier roll already ran the command for this member. The command may have
+ * rebooted this host, which ended that roll. */
 static bool has_run(const struct roll *roll, const struct member_turn *turn)
 {
 	const struct roll_progress *progress = &roll->progress;
@@ -558,14 +565,15 @@ static bool record(struct roll *roll, const struct member_turn *turn, enum roll_
 	return false;
 }
 
-/* One whose turn was interrupted may be down: then it has no role to give away. */
+/* Drains the member. A member whose turn was interrupted may be down, and then has no role to give
+ * away. */
 static bool drain(const struct member_turn *turn, const struct options *one)
 {
 	return !turn->is_node || !turn->is_up || command_drain.run(one) == EXIT_DONE;
 }
 
-/* The command may take this member down, so all others must be present: one may have failed during
- * the drain, or be under maintenance. */
+/* Returns whether all other members are up and not paused, as the command may take this member
+ * down. Another member may have failed during the drain, or be under maintenance. */
 static bool are_others_there(const struct roll *roll, const struct member_turn *turn)
 {
 	cJSON *status = NULL;
@@ -604,7 +612,8 @@ static bool is_harmless(struct procedure *procedure, const struct options *optio
 	return false;
 }
 
-/* A member that answers may still be unable to vote for the owner of a role. */
+/* Returns whether the roles would survive the loss of this member. Another member may answer and
+ * still be unable to vote for a role's owner. */
 static bool may_go_down(const struct roll *roll, const struct member_turn *turn)
 {
 	struct procedure procedure = {0};
@@ -616,7 +625,8 @@ static bool may_go_down(const struct roll *roll, const struct member_turn *turn)
 	return may;
 }
 
-/* Up to the command. If that is not reached, the node is left as it was found. */
+/* Does everything in a member's turn that precedes the command. On failure, the node is left as it
+ * was found. */
 static bool prepare(struct roll *roll, const struct member_turn *turn, const struct options *one)
 {
 	const bool is_continued = strcmp(roll->progress.turn, turn->name) == 0;
@@ -642,7 +652,7 @@ static bool prepare(struct roll *roll, const struct member_turn *turn, const str
 	return false;
 }
 
-/* The roles that had to give way come up again before the next turn. */
+/* Waits until the roles that had to give way are up again, before the next turn. */
 static enum exit_code await_return(const struct options *options, const char *member)
 {
 	cJSON *status = NULL;
@@ -665,7 +675,8 @@ static enum exit_code take_turn(struct roll *roll, const struct member_turn *tur
 	if (turn->is_self)
 		(void)puts("if the command reboots this host, run the same `failoverd roll` again "
 		           "when it is up");
-	(void)fflush(stdout); /* before the command prints, and before this process may be lost */
+	/* flush before the command prints, and before a reboot may kill this process */
+	(void)fflush(stdout);
 	const bool is_ready =
 	    has_run(roll, turn) || (prepare(roll, turn, &one) && run(roll->options, turn->name));
 
@@ -710,8 +721,8 @@ static bool is_due(const struct roll *roll, const struct member_turn *turn)
 	return !turn->is_left_out && !roll_progress_is_done(&roll->progress, turn->name);
 }
 
-/* Plans the drain and the loss of each member, from where the turn before leaves the roles. A role
- * that stops permanently would keep the roll waiting for a healthy cluster. */
+/* Plans the drain and the loss of each member, starting from where the previous turn leaves the
+ * roles. A role that stops permanently would keep the roll waiting for a healthy cluster. */
 static enum exit_code check_turns(const struct roll *roll, bool is_after_turn)
 {
 	struct procedure procedure = {.is_unsettled = is_after_turn};
@@ -746,7 +757,7 @@ static enum exit_code run_roll(const struct options *options)
 	struct roll roll = {.options = options};
 	struct error error;
 
-	/* A dry run needs no lock, but is refused where the real one would be. */
+	/* A dry run needs no lock, but is refused if a real run would be. */
 	if ((!options->dry_run || roll_lock_is_taken(options->state_dir)) &&
 	    roll_lock_take(options->state_dir, &error) != CODE_OK)
 		return fail(&error);

@@ -36,7 +36,9 @@
 #include "daemon/platform/service_manager.h"
 
 static const struct cli_option name_option = {
-    .name = "--role-name", .value = "NAME", .help = "name of the new role (that of the service)"};
+    .name = "--role-name",
+    .value = "NAME",
+    .help = "name of the new role (default: the service's name)"};
 static const struct cli_option nodes_option = {
     .name = "--nodes",
     .value = "NODE,...",
@@ -44,12 +46,15 @@ static const struct cli_option nodes_option = {
 static const struct cli_option dns_name_option = {
     .name = "--dns-name", .value = "NAME", .help = "DNS name that has to resolve to the address"};
 static const struct cli_option dns_server_option = {
-    .name = "--dns-server", .value = "ADDRESS,...", .help = "the role registers that name there"};
+    .name = "--dns-server",
+    .value = "ADDRESS,...",
+    .help = "DNS servers at which the role registers the name"};
 
 enum {
 	FIRST_COMMAND_WORD = 2,
 	POLL_MS = 250,
-	SERVICE_MS = 300 * 1000, /* beyond --timeout, for a service to stop or to start again */
+	/* the time, on top of --timeout, for a service to stop or to start again */
+	SERVICE_MS = 300 * 1000,
 };
 
 struct addition {
@@ -59,12 +64,11 @@ struct addition {
 	struct new_role role;
 	struct version base, after;
 	struct buffer sections;
-	struct turns members;        /* those that get the file */
-	cJSON *surveys[MEMBERS_MAX]; /* owned; in the order of `members` */
-	cJSON *report, *errors,
-	    *nodes;             /* the document of --json, which is owned, and two arrays in it */
-	bool may_have_switched; /* a member may have used the new file */
-	bool is_changed;        /* or would be, in a dry run */
+	struct turns members;           /* the members that get the file */
+	cJSON *surveys[MEMBERS_MAX];    /* owned; in the order of `members` */
+	cJSON *report, *errors, *nodes; /* the owned --json document, and two arrays in it */
+	bool may_have_switched;         /* a member may have used the new file */
+	bool is_changed;                /* something has changed, or would have in a dry run */
 };
 
 /* Prints the sentence, adds it to the report, and returns false. */
@@ -94,7 +98,7 @@ static struct role_node *node_named(struct addition *addition, const char *name)
 
 /* --- steps on the members */
 
-/* An interrupted command has brought the new file to this member already. */
+/* Returns whether an interrupted command has already brought the new file to this member. */
 static bool is_ahead(const struct addition *addition, unsigned index)
 {
 	return json_equals(addition->surveys[index], "file", addition->after.digest);
@@ -108,8 +112,8 @@ static bool is_resumed(const struct addition *addition)
 	return false;
 }
 
-/* Whether this command has found the service running outside the role, on that member or, for NULL,
- * on any. */
+/* Returns whether the survey found the service running outside the role on `member`, or on any
+ * member if that is NULL. */
 static bool has_run(const struct addition *addition, const char *member)
 {
 	for (unsigned i = 0; i < addition->members.count; i++)
@@ -132,7 +136,7 @@ static char *write_question(struct addition *addition, const char *member)
 	json_text(question, "address", address_string(&role->address).text, true);
 	json_text(question, "dns_name", role->dns_name, true);
 	json_bool(question, "registers", role->dns_server[0] != '\0');
-	/* After an interruption, somebody may have started the service on another host. */
+	/* After an interruption, an operator may have started the service on another host. */
 	if (has_run(addition, NULL))
 		json_bool(question, "ran", has_run(addition, member));
 	char *text = cJSON_PrintUnformatted(question);
@@ -140,8 +144,8 @@ static char *write_question(struct addition *addition, const char *member)
 	return text;
 }
 
-/* Returns the answer, which the caller deletes. NULL follows a message that begins with `failure`.
- */
+/* Runs a step on a member and returns the answer, which the caller deletes. On error, prints a
+ * message that begins with `failure` and returns NULL. */
 static cJSON *ask(struct addition *addition, const char *member, const char *step,
                   const char *failure)
 {
@@ -172,7 +176,7 @@ static cJSON *ask(struct addition *addition, const char *member, const char *ste
 	return answer;
 }
 
-/* Takes the step on each node of the role. If `goes_on`, it does so after a failure, too. */
+/* Runs the step on each node of the role. With `goes_on`, continues after a failure. */
 static bool tell_nodes(struct addition *addition, const char *step, const char *failure,
                        bool goes_on)
 {
@@ -187,8 +191,9 @@ static bool tell_nodes(struct addition *addition, const char *step, const char *
 	return is_done;
 }
 
-/* An interrupted command may have had other nodes, so every member is told. This host comes last:
- * while it has saved settings, a repetition knows that others may have some, too. */
+/* Removes the saved settings on every member, since an interrupted command may have had other
+ * nodes. This host comes last: as long as it has saved settings, a repeated command knows that
+ * other members may have some too. */
 static void forget_settings(struct addition *addition)
 {
 	for (unsigned i = 0; i < addition->members.count; i++)
@@ -199,7 +204,8 @@ static void forget_settings(struct addition *addition)
 
 /* --- step 1 */
 
-/* A member that is left out gets the file later, but a node of the role has to be looked at now. */
+/* Lists the members and checks that they are up. A member that is left out gets the file later, but
+ * a node of the role must be surveyed now. */
 static bool find_members(struct addition *addition, const cJSON *status)
 {
 	const struct setup *setup = &addition->host->config.setup;
@@ -245,7 +251,8 @@ static bool can_start_role(struct addition *addition, const cJSON *status)
 	return fail(addition, "every node of the role is drained: run `failoverd resume` for one");
 }
 
-/* The answer comes from another host, so each value is parsed like the operator's own words. */
+/* Takes a node's survey answer. It comes from another host, so each value is validated like
+ * operator input. */
 static bool take_node(struct addition *addition, struct role_node *node, const cJSON *survey)
 {
 	struct new_role *role = &addition->role;
@@ -282,7 +289,7 @@ static bool survey_all(struct addition *addition)
 		if (addition->members.items[i].is_left_out)
 			continue;
 		const cJSON *survey = addition->surveys[i] =
-		    ask(addition, name, "survey", "it cannot be asked");
+		    ask(addition, name, "survey", "cannot be queried");
 		bool is_good = survey != NULL;
 		cJSON_ArrayForEach(problem, json_get(survey, "problems"))
 		{
@@ -294,7 +301,8 @@ static bool survey_all(struct addition *addition)
 	return is_fit;
 }
 
-/* After an interruption, the host that has the address may be the owner of this very role. */
+/* Checks that all members use the same file and that the address is free. After an interruption,
+ * the host that has the address may be the owner of this very role. */
 static bool check_files_and_address(struct addition *addition)
 {
 	bool is_fit = true;
@@ -332,7 +340,8 @@ static bool compose(struct addition *addition)
 
 /* --- step 2 */
 
-/* Also lists in `unfixed` the nodes that would still start the service themselves. */
+/* Prints the planned changes, and lists in `unfixed` the nodes that would still start the service
+ * themselves. */
 static void show(struct addition *addition, char *unfixed, size_t size)
 {
 	const char *heading = "This will change on the nodes, and be undone if the role fails:\n\n";
@@ -367,7 +376,8 @@ static void show(struct addition *addition, char *unfixed, size_t size)
 	(void)fflush(stdout);
 }
 
-/* That may be another instance with the same name, so it is no reason to refuse the role. */
+/* Warns if the service also runs on a member outside the role. That may be another instance with
+ * the same name, so it is no reason to refuse the role. */
 static void warn_of_other_copies(struct addition *addition)
 {
 	for (unsigned i = 0; i < addition->members.count; i++) {
@@ -376,8 +386,8 @@ static void warn_of_other_copies(struct addition *addition)
 		if (node_named(addition, name) == NULL && has_run(addition, name))
 			(void)fprintf(
 			    stderr,
-			    "warning: %s: %s runs there, too, and goes on beside the role: "
-			    "stop and disable it, or make %s a node of the role\n",
+			    "warning: %s: %s also runs there, and will keep running beside the "
+			    "role: stop and disable it, or make %s a node of the role\n",
 			    name, service_title(addition->role.unit).text, name);
 	}
 }
@@ -418,9 +428,9 @@ static bool push(struct addition *addition, bool is_trial, const char *unfixed)
 	return is_done;
 }
 
-/* The other nodes wait for the first one only briefly, and it may be the last to switch. If the
- * move is refused or fails, the role goes on elsewhere, and the last line of the output says where.
- * Waits until the role is up under a later epoch. */
+/* Moves the role to its first node, and waits until it is up under a later epoch. The other nodes
+ * wait only briefly for the first node, which may be the last to switch files. If the move is
+ * refused or fails, the role continues elsewhere, and the last line of the output says where. */
 static void move_to_first_node(const struct addition *addition)
 {
 	const struct options *options = addition->options;
@@ -499,7 +509,7 @@ static bool add(struct addition *addition)
 
 /* --- the result */
 
-/* The role exists. It may still be starting, as after an interruption. */
+/* Waits until the role is up. An existing role may still be starting, as after an interruption. */
 static enum exit_code await_role(struct addition *addition)
 {
 	const struct instant end = wait_deadline(addition->options->timeout);
@@ -526,7 +536,8 @@ static enum exit_code await_role(struct addition *addition)
 	return is_up ? EXIT_DONE : EXIT_UNHEALTHY;
 }
 
-/* A command that was interrupted at its very end has left the saved settings behind. */
+/* Handles a role that already exists, and removes the saved settings that a command interrupted at
+ * its very end has left behind. */
 static enum exit_code confirm_existing(struct addition *addition, const cJSON *status)
 {
 	const struct options *options = addition->options;
@@ -620,12 +631,12 @@ static enum exit_code run(struct addition *addition)
 	enum exit_code result = client_status(options, &status);
 	result = result == EXIT_DONE
 	             ? decide(addition, status)
-	             : refuse(addition, result, "the daemon of this host cannot be asked");
+	             : refuse(addition, result, "cannot query the daemon on this host");
 	cJSON_Delete(status);
 	return result;
 }
 
-/* Closes `out`. Every field is present, whatever has failed. */
+/* Prints the JSON report and closes `out`. Every field is present, whatever has failed. */
 static void print_report(const struct addition *addition, enum exit_code result, FILE *out)
 {
 	static const char *const optional[] = {"role", "owner", "sections"};

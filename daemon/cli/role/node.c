@@ -27,16 +27,16 @@ enum { QUESTION_BYTES = 4096, SAVED_MAX = 64, POLL_MS = 200, PRIVATE = 0600 };
 struct step {
 	const struct options *options;
 	const char *role;
-	const cJSON *ran; /* see node.h; NULL: the saved settings decide */
+	const cJSON *ran; /* whether undo starts the service; if NULL, the saved settings decide */
 	char unit[CONFIG_UNIT_BYTES];
-	char path[FILE_PATH_BYTES]; /* of the saved settings */
+	char path[FILE_PATH_BYTES]; /* the file with the saved settings */
 	size_t count;
 	struct service_saved saved[SAVED_MAX];
 	struct error error;
 };
 
-/* The name of a service may have any length and character, so the file is named by its digest. All
- * spellings and aliases of a service give the same one. */
+/* Builds the path of the file with the saved settings. A service name may have any length and any
+ * character, so the file is named by a digest, which is the same for all spellings and aliases. */
 static enum code name_file(char path[FILE_PATH_BYTES], const char *config, const char *unit,
                            struct error *error)
 {
@@ -86,7 +86,8 @@ static void print_nothing(const char *service, const char *how)
 	(void)service, (void)how;
 }
 
-/* Settings that an interrupted command has saved are the original ones, and so they stay. */
+/* Saves the service's settings and keeps the host from starting it. Settings that an interrupted
+ * command has saved are the original ones, so they are kept. */
 static enum code fix(struct step *step)
 {
 	struct error *error = &step->error;
@@ -145,7 +146,8 @@ static enum code stop(struct step *step)
 
 /* --- undo and keep */
 
-/* A role that the file no longer has is still released here, which would stop the service again. */
+/* Returns false while this node still runs or stops a role that the file no longer has. Releasing
+ * that role would stop the service again. */
 static bool is_released(const struct step *step)
 {
 	cJSON *status = NULL;
@@ -216,7 +218,7 @@ static enum code keep(struct step *step)
 
 static const struct action {
 	const char *name;
-	enum code (*run)(struct step *step); /* NULL: the survey */
+	enum code (*run)(struct step *step); /* NULL for the survey */
 } actions[] = {{"survey", NULL},   {"fix", fix},   {"stop", stop},
                {"disown", disown}, {"undo", undo}, {"keep", keep}};
 
@@ -232,7 +234,7 @@ static enum code prepare(struct step *step, const cJSON *question)
 	           : code;
 }
 
-/* NULL follows a message. */
+/* Runs the step and returns its answer. On failure, prints a message and returns NULL. */
 static cJSON *run_action(const struct options *options, const struct action *action,
                          const cJSON *question)
 {

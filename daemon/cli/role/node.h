@@ -17,8 +17,8 @@
 
 #include <stdbool.h>
 
-/* A step that has succeeded prints this, and then a JSON object, in one line. Output of the remote
- * login may precede it. */
+/* A successful step prints this prefix and a JSON object on one line. Output of the remote login
+ * may precede the line. */
 #define ANSWER_STEP "role-step: "
 
 /* Whether this host has saved settings of the service beside the configuration file `config`, which

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The same words and the same answers of the nodes always give the same text. That is how a
- * repeated command recognizes the members that an interrupted one has switched.
+ * Generates the sections of a new role. The same command line and the same answers from the nodes
+ * always give the same text. That is how a repeated command recognizes the members that an
+ * interrupted command has switched.
  */
 #include "daemon/cli/role/sections.h"
 
@@ -20,7 +21,7 @@ enum { STEM_LENGTH = NAME_BYTES - sizeof ROLE_SERVICE };
 
 /* --- reading */
 
-/* The length of the name without the ending that the configuration adds by itself. */
+/* Returns the length of the unit name without the suffix that the configuration adds by default. */
 static int stem_length(const char *unit)
 {
 	const size_t length = strlen(unit), ending = strlen(UNIT_ENDING);
@@ -47,7 +48,7 @@ enum code new_role_read_unit(const char *text, char unit[CONFIG_UNIT_BYTES], str
 	return unit_parse(text, unit, error);
 }
 
-/* "MSSQL$INST1" gives "mssql-inst1". */
+/* Derives a role name from the service name: "MSSQL$INST1" gives "mssql-inst1". */
 static enum code propose_name(const char *unit, char name[NAME_BYTES], struct error *error)
 {
 	size_t length = 0;
@@ -62,9 +63,10 @@ static enum code propose_name(const char *unit, char name[NAME_BYTES], struct er
 	}
 	length -= length > 0 && name[length - 1] == '-';
 	name[length] = '\0';
-	return length > 0 ? CODE_OK
-	                  : error_set(error, CODE_INVALID,
-	                              "the service gives no name for the role: add --role-name");
+	return length > 0
+	           ? CODE_OK
+	           : error_set(error, CODE_INVALID,
+	                       "cannot derive a role name from the service: add --role-name");
 }
 
 enum code new_role_read(struct new_role *role, const struct role_words *words, struct error *error)
@@ -155,7 +157,7 @@ static bool has_record(const struct config_resource *resource, const struct new_
 	return role->dns_name[0] != '\0' && strcmp(resource->record, role->dns_name) == 0;
 }
 
-/* The order of preference counts, too. */
+/* Returns whether the configured role has the same nodes as the new role, in the same order. */
 static bool has_nodes(const struct setup *setup, uint8_t index, const struct new_role *role)
 {
 	const struct setup_role *found = &setup->roles[index];
@@ -187,7 +189,7 @@ bool new_role_exists(const struct new_role *role, const struct config *config,
 	       (!has_chosen_nodes || has_nodes(&config->setup, index, role));
 }
 
-/* What the resource has that the new role needs for itself; NULL: nothing. */
+/* Describes what the existing resource has that the new role needs, or returns NULL. */
 static const char *find_conflict(const struct config_resource *one, const struct new_role *role)
 {
 	static const char *const endings[] = {ROLE_ADDRESS, ROLE_SERVICE, ROLE_DNS};
@@ -224,7 +226,8 @@ enum code new_role_check_unique(const struct new_role *role, const struct config
 	return CODE_OK;
 }
 
-/* --- printing; the first node gives the value of a key, and one that differs gets its own */
+/* --- printing; the first node's value is the key's default, and a node that differs gets its
+ * own */
 
 static void print_address(const struct new_role *role, struct buffer *out)
 {

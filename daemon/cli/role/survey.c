@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Looks only at what is needed to write the sections, and at what `check` cannot know. All else is
- * found when the members check the new file.
+ * The survey covers only what is needed to write the sections, and what `check` cannot know. Other
+ * problems are found when the members check the new file.
  */
 #include "daemon/cli/role/survey.h"
 
@@ -127,8 +127,9 @@ static bool contains(const uv_interface_address_t *entry, const struct address *
 	return network->prefix > 0;
 }
 
-/* An address with a label has the name "eth0:1". An alias of Windows may have letters that the file
- * does not allow; the file can name such an interface by its network instead. */
+/* Sets the interface name for the file. An address with a label has a name like "eth0:1", whose
+ * label is dropped. A Windows alias may have characters that the file does not allow; such an
+ * interface is named by its network instead. */
 static void name_interface(const char *name, struct network_of_host *network)
 {
 	char bare[2 * CONFIG_INTERFACE_BYTES];
@@ -186,7 +187,7 @@ static void look_at_address(struct survey *survey, const struct address *address
 	}
 	json_text(survey->answer, "interface", network.interface, true);
 	json_number(survey->answer, "prefix", network.prefix);
-	if (address_is_link_local(address)) /* the routes lead to any other */
+	if (address_is_link_local(address)) /* any other address is reached by the routes */
 		memcpy(targets.items[0].interface, network.interface, sizeof network.interface);
 	const enum code code =
 	    is_here ? CODE_OK : platform_ping(&targets, span_ms(PING_MS), &error);
@@ -195,7 +196,8 @@ static void look_at_address(struct survey *survey, const struct address *address
 		              error.text);
 	} else if (code == CODE_OK) {
 		(void)error_set(&error, CODE_EXISTS, "%s is in use: %s; choose a free address",
-		                text.text, is_here ? "this node has it" : "a host answers at it");
+		                text.text,
+		                is_here ? "this node has it" : "another host answers at it");
 		json_text(survey->answer, "taken", error.text, true);
 	}
 }

@@ -31,8 +31,9 @@
 cJSON *survey_member(const struct options *options, const cJSON *question);
 
 struct found_service {
-	char unit[CONFIG_UNIT_BYTES]; /* its real name, where it was named by an alias or a title */
+	/* the service's real name, even if it was given by an alias or a title */
+	char unit[CONFIG_UNIT_BYTES];
 	bool runs;
 };
-/* Asks the service manager of this host. CODE_NOT_FOUND: it has no such service. */
+/* Looks up a service in this host's service manager. Returns CODE_NOT_FOUND if there is none. */
 enum code survey_service(const char *unit, struct found_service *found, struct error *error);
