@@ -19,7 +19,8 @@ static const struct cli_option loss_option = {
     .name = "--accept-data-loss",
     .help = "use the copy on NODE, although another may have newer data"};
 
-/* Only the target could answer. The daemon refuses unknown names. */
+/* Checks that there is a quorum and that the target is reachable, since only the target can answer.
+ * Unknown names are left for the daemon to refuse. */
 static enum exit_code check_target(const struct options *options, const cJSON *status,
                                    const char *node)
 {
@@ -124,7 +125,8 @@ static enum exit_code await_reports(const struct options *options, const char *r
 	return result;
 }
 
-/* It looks like the wrong name if only other nodes have data. */
+/* Prints what happens to each copy, and asks for confirmation if only other nodes have data, which
+ * suggests a wrong node name. */
 static bool confirm_seed(const cJSON *role, const char *node)
 {
 	const cJSON *copy;
@@ -139,7 +141,8 @@ static bool confirm_seed(const cJSON *role, const char *node)
 	       prompt_confirm("Begin without data?");
 }
 
-/* A setup script may repeat the command after a disaster, when the role needs more than that. */
+/* Reports that the role is already seeded. A setup script may repeat the command after a disaster,
+ * when the role needs more than a seed, so any outage is printed too. */
 static void print_seeded(const cJSON *role, const char *name)
 {
 	const char *outage = json_string(json_get(role, "replication"), "outage", NULL);

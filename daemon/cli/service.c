@@ -35,7 +35,8 @@ struct fixing {
 	enum exit_code result;
 };
 
-/* Services of other nodes may be missing here. */
+/* Keeps the host from starting one service. A missing service is no error: it may belong to other
+ * nodes. */
 static void fix_service(void *context, const struct service *service)
 {
 	struct fixing *fixing = context;
@@ -113,7 +114,8 @@ static enum exit_code run_directory(const struct options *options)
 	              "only administrators can change it");
 }
 
-/* Only a daemon that was killed has left one. It stays while it may be silencing an address. */
+/* Removes the address filter that a killed daemon has left. The filter stays if it may still be
+ * silencing an address. */
 static void remove_filter(const char *run_dir)
 {
 	struct shared_memory *memory = NULL;
@@ -176,7 +178,7 @@ const struct subcommand command_service_fix = {
 const struct subcommand command_service_uninstall = {
     .name = "service uninstall",
     .run = run_service_uninstall,
-    .summary = "remove that service",
+    .summary = "remove the daemon's Windows service",
     .details = "Refused while it runs. Configuration, key and state are kept.",
 };
 
@@ -184,14 +186,14 @@ const struct subcommand command_service_start = {
     .name = "service start",
     .options = {&option_timeout},
     .run = run_service_start,
-    .summary = "start that service",
+    .summary = "start the daemon's Windows service",
 };
 
 const struct subcommand command_service_stop = {
     .name = "service stop",
     .options = {&option_timeout},
     .run = run_service_stop,
-    .summary = "stop that service",
+    .summary = "stop the daemon's Windows service",
 };
 
 const struct subcommand command_directory = {

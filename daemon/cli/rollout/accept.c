@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd config accept`: this member's end of a session (session.h). Whoever types it lets the
- * holder of the token change the configuration of this host once, which is as much as a login.
+ * `failoverd config accept`: this member's end of a push session (session.h). Running it lets the
+ * holder of the token change this host's configuration once, which is as powerful as a login.
  */
 #include <stdio.h>
 #include <string.h>
@@ -28,10 +28,11 @@ static const struct step {
 
 struct accepting {
 	const struct options *options;
-	const char *sender; /* the name of the member at the address */
+	const char *sender; /* the name of the member that sends the steps */
 	struct guest *guest;
 	enum exit_code result;
-	bool has_changed_service; /* for a role that is neither complete nor undone */
+	/* a service was changed for a role that is neither complete nor undone */
+	bool has_changed_service;
 };
 
 static void accepted(void *context, const char *words)
@@ -62,7 +63,8 @@ static void ended(void *context, const struct error *error)
 	guest_close(accepting->guest);
 }
 
-/* Fills in the words, which are borrowed from the list. NULL: they are no step of a push. */
+/* Fills in `words`, borrowed from the JSON list, and returns the step that they name. Returns NULL
+ * if they are not a step of a push. */
 static const struct step *read_words(const cJSON *list, const char *words[WORDS_MAX + 1])
 {
 	const cJSON *word;
@@ -83,7 +85,8 @@ static const struct step *read_words(const cJSON *list, const char *words[WORDS_
 	return NULL;
 }
 
-/* Clears the buffer. The text is cut, so that the result always fits into a message. */
+/* Adds the buffer's text to the result and clears the buffer. The text is truncated so that the
+ * result always fits into a message. */
 static void add_text(cJSON *result, const char *name, struct buffer *text)
 {
 	if (text->length > TEXT_BYTES_MAX)
@@ -159,7 +162,7 @@ static char *take_step(void *context, const char *text, size_t length)
 	return answer;
 }
 
-/* NO_MEMBER: no other member has the address. */
+/* Returns the index of the other member that has this address, or NO_MEMBER. */
 static uint8_t member_at(const struct config *config, const struct address *address)
 {
 	for (uint8_t i = 0; i < config->setup.member_count; i++)
@@ -183,7 +186,7 @@ static enum exit_code connect_and_serve(const struct options *options, const str
 		return command_fail(options, "%s is not the address of another member in %s",
 		                    options->operands[0], options->config);
 	if (uv_loop_init(&loop) != 0)
-		return command_fail(options, "no event loop");
+		return command_fail(options, "cannot create an event loop");
 	accepting.sender = config->setup.members[sender].name;
 	settings->loop = &loop;
 	settings->port = config->members[sender].port;
@@ -227,6 +230,6 @@ const struct subcommand command_config_accept = {
     .options = {HOST_OPTIONS},
     .run = run_config_accept,
     .summary = "let another member change this host's configuration, once",
-    .details = "`failoverd config add-role` or `failoverd config push` on that member prints this "
-	       "command. It ends when that one does, and succeeds if that one has.",
+    .details = "`failoverd config add-role` or `failoverd config push` on the other member prints "
+               "this command. Both commands end together, and this one succeeds if the other does.",
 };

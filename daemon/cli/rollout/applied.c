@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The copy can be out of date, since a daemon that may not write it can reload by itself. So it is
- * compared with what the daemon uses.
+ * The applied copy of the configuration can be out of date, since a daemon that may not write the
+ * copy can reload by itself. So the copy is compared with what the daemon uses.
  */
 #include "daemon/cli/rollout/applied.h"
 
@@ -15,7 +15,8 @@
 
 enum { DIGEST_BASE = 16 };
 
-/* What the daemon of this host uses, as a local_digest. CODE_NOT_FOUND: none runs. */
+/* Gets the local_digest of the configuration that this host's daemon uses. Returns CODE_NOT_FOUND
+ * if no daemon runs. */
 static enum code ask_daemon(const struct options *options, uint64_t *meaning, struct error *error)
 {
 	const struct control_request request = {.action = "digest"};
@@ -71,7 +72,7 @@ enum code applied_find(const struct options *options, const struct versions *ver
 		                 "%s is not the configuration in use, and this host has no copy of "
 		                 "that: apply or undo the edit",
 		                 versions->file);
-	/* Earlier versions kept the copy from the daemon's user. */
+	/* Earlier versions made the copy unreadable to the daemon's user. */
 	(void)platform_secret_share(*path, error);
 	if (platform_lesser_writer(options->run_dir, &user, error) == CODE_OK &&
 	    platform_may_use(&user, *path, USE_READ, error) != CODE_OK)
@@ -86,7 +87,8 @@ static enum exit_code run_config_keep(const struct options *options)
 	const uint64_t in_use = applied_digest(options->state_dir);
 	struct error error;
 
-	/* The daemon may have started with the copy. */
+	/* The daemon may have started from the applied copy instead of the file; then the copy
+	 * stays. */
 	if (in_use != 0 && in_use != version_read_meaning(options->config))
 		return EXIT_DONE;
 	if (versions_keep(options->config, &error) != CODE_OK)

@@ -25,7 +25,7 @@ static bool is_head(const cJSON *line)
 	return text_of(line)[0] == '[';
 }
 
-/* The head of this section; NULL: there is no such section. */
+/* Returns the header line of the named section, or NULL if there is no such section. */
 static const cJSON *find_section(const cJSON *document, const char *head)
 {
 	const cJSON *line;
@@ -115,8 +115,8 @@ void config_diff_print(const cJSON *lines, const struct paint *paint)
 		(void)printf("    (in the order of the sections or of the probes)\n");
 }
 
-/* The lines have what each host makes of the file: its own values and default
- * users. So the digests of the files decide. */
+/* Compares the digests of the two files. The lines cannot decide, because they hold each host's own
+ * values and default users. */
 static bool are_same(const cJSON *here, const cJSON *there)
 {
 	const char *ours = json_string(json_get(here, "document"), "digest", NULL);
@@ -124,7 +124,7 @@ static bool are_same(const cJSON *here, const cJSON *there)
 	return json_equals(json_get(there, "document"), "digest", ours);
 }
 
-/* `found` has both members, in any order. */
+/* Prints how the member `name` differs from this host. `found` has both, in any order. */
 static enum exit_code compare(const cJSON *found, const char *name)
 {
 	const cJSON *members = json_get(found, "members");

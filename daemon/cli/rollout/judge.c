@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The facts on the disk come first, and the status replaces those that it has, too.
+ * Collects the facts about an edit: first from the disk, then from the status, which takes
+ * precedence.
  */
 #include "daemon/cli/rollout/judge.h"
 
@@ -70,7 +71,7 @@ enum exit_code host_open_for_daemon(struct host **host, const struct options *op
 {
 	struct options source = *options;
 
-	source.may_lack_key = true; /* systemd shows a credential to the daemon alone. */
+	source.may_lack_key = true; /* systemd shows a credential only to the daemon */
 	source.daemon = client_lock_holder(options->run_dir);
 	return host_open(host, &source);
 }
@@ -92,7 +93,7 @@ struct config *config_for_daemon(const struct options *options, uint8_t self)
 	return config_as_member(load_file(options->config, false), options, self);
 }
 
-/* The id of the member that this field names; 0: it names none. */
+/* Returns the id of the member that the JSON field names, or 0 if it names none. */
 static uint64_t id_in(const cJSON *object, const char *field)
 {
 	const char *name = json_string(object, field, NULL);
@@ -141,7 +142,8 @@ static void observe_members(struct edit *edit, const cJSON *members)
 	for (uint8_t i = 0; i < after->member_count; i++) {
 		const cJSON *member = json_named(members, after->members[i].name);
 
-		/* A member that only the new file names can have no other. */
+		/* A member that only the new file names cannot have any other file, so it counts as
+		 * switched. */
 		if (member == NULL || json_is(member, "config_differs"))
 			edit->switched |= member_bit(i);
 	}
@@ -167,7 +169,8 @@ static void observe(struct edit *edit, const cJSON *status)
 		                               before->resources[i].name);
 }
 
-/* Only new programs are looked for, so that a file system that hangs holds up no other edit. */
+/* Notes which start programs are missing. Only new programs are checked, so that a hung file system
+ * does not hold up unrelated edits. */
 static void find_programs(struct edit *edit)
 {
 	for (uint8_t i = 0; i < edit->after->resource_count; i++) {

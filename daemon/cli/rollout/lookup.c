@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Linear searches; a configuration is small.
+ * Looks up roles and resources by linear search, since a configuration is small.
  */
 #include "daemon/cli/rollout/lookup.h"
 

@@ -9,9 +9,9 @@
 
 #include "config/config.h"
 
-/* False: the configuration has no such role. */
+/* Finds the index of a role. Returns false if the configuration has no such role. */
 bool lookup_role(const struct config *config, const char *name, uint8_t *index);
-/* The digest_program of the resource. 0: the configuration has no such resource. */
+/* Returns the resource's digest_program, or 0 if the configuration has no such resource. */
 uint64_t lookup_program(const struct config *config, const char *name);
 /* Whether a critical resource of the role runs on all of its nodes. */
 bool lookup_runs_everywhere(const struct config *config, uint8_t role);

@@ -49,7 +49,8 @@ enum code config_keys_check(const struct options *options, const char *text, siz
 	return code;
 }
 
-/* After a return from `undone`, which may be NULL, to `version`. Prints a warning if it fails. */
+/* Undoes the key retirements of the configuration `undone`, which may be NULL, after a return to
+ * `version`. Prints a warning on failure. */
 static void config_keys_undo(const struct options *options, const struct config *undone,
                              const struct version *version)
 {
@@ -69,7 +70,8 @@ static enum exit_code fail(const struct error *error)
 	return EXIT_REFUSED;
 }
 
-/* The host that pushes ends a step after --timeout, and must hear before then who has the lock. */
+/* Waits for the lock for only half of --timeout: the pushing host aborts a step after --timeout,
+ * and must learn before then who holds the lock. */
 static enum code lock_files(const struct options *options, struct versions *versions,
                             struct error *error)
 {
@@ -87,8 +89,8 @@ static enum code begin(const struct options *options, struct versions *versions,
 	return lock_files(options, versions, error);
 }
 
-/* With --replaces, the file has to be that one or `digest`, so that no other edit is lost. The
- * files must be locked. Overwrites *scratch. */
+/* With --replaces, checks that the current file has that digest or `digest`, so that no other edit
+ * is lost. The files must be locked. Overwrites *scratch. */
 static enum code check_replaced(const struct options *options, const struct versions *versions,
                                 const char *digest, struct version *scratch, struct error *error)
 {
@@ -128,8 +130,8 @@ static bool begins_with(const char *text, const char *start)
 	return strncmp(text, start, strlen(start)) == 0;
 }
 
-/* The rest of a line of `check` after its verdict and the name of the new service. NULL: the line
- * is about something else. */
+/* Returns the rest of a `check` output line after the verdict and the new service's name, or NULL
+ * if the line is about something else. */
 static const char *about_new_service(const struct options *options, const char *line)
 {
 	const char *resource = option_text(options, &new_service_option);
@@ -143,12 +145,13 @@ static const char *about_new_service(const struct options *options, const char *
 
 struct check_lines {
 	struct buffer missing;
-	struct buffer *warnings; /* borrowed; only those about the new service */
-	unsigned excused;        /* lines that --unfixed accepts */
+	struct buffer *warnings; /* borrowed; receives only the warnings about the new service */
+	unsigned excused;        /* the number of MISSING lines that --unfixed accepts */
 };
 
-/* The row "service" says who else starts the service, and whether it runs. The command that adds
- * the service has shown that already. */
+/* Sorts the lines of `check` into missing, excused and warnings. Warnings in the "service" row,
+ * which says who else starts the service and whether it runs, are dropped: `config add-role` has
+ * already shown them. */
 static void sort_lines(const struct options *options, const char *line, struct check_lines *lines)
 {
 	while (line != NULL && *line != '\0') {
@@ -192,7 +195,7 @@ static enum exit_code check(const struct options *options, const char *staged,
 	return has_passed ? EXIT_DONE : EXIT_REFUSED;
 }
 
-/* `check` has already printed the warnings. */
+/* Loads the staged file without printing warnings, which `check` has already printed. */
 static enum exit_code open_staged(struct host **host, const struct options *options,
                                   const char *staged)
 {
@@ -227,7 +230,8 @@ static enum exit_code preview(const struct options *options, const char *staged,
 	return error.code == CODE_OK ? EXIT_DONE : fail(&error);
 }
 
-/* A file that becomes private is shared only with the usual group of the daemon. */
+/* Checks that the daemon's user can read a file that becomes private. Such a file is shared only
+ * with the daemon's usual group. */
 static enum code check_readable(const struct options *options, const struct versions *versions,
                                 struct error *error)
 {
@@ -312,8 +316,9 @@ static enum exit_code run_config_discard(const struct options *options)
 
 /* --- switch */
 
-/* Finds the staged file, or that it is in use already: a command was killed after it had switched,
- * or the operator edited the file in its place. */
+/* Finds the staged file with this digest, or sets *is_in_use if it is already the current file.
+ * That happens if a command was killed after switching, or if the operator edited the file in
+ * place. */
 static enum code find_staged(const struct versions *versions, const char *digest,
                              struct version *version, bool *is_in_use, struct error *error)
 {
@@ -331,7 +336,7 @@ static enum code find_staged(const struct versions *versions, const char *digest
 	                 versions->staged);
 }
 
-/* Switches the files once the daemon may follow, and back if it still refuses. */
+/* Switches the files once the daemon may follow, and switches back if the daemon still refuses. */
 static enum exit_code take_over(const struct options *options, const struct versions *versions,
                                 bool is_in_use, const char **answer)
 {
@@ -360,7 +365,8 @@ static enum exit_code take_over(const struct options *options, const struct vers
 	else if (result == EXIT_DONE) {
 		if (code == CODE_OK && (!plan.is_current || reload_was_refused(options)))
 			result = reload_run(options, EDIT_UNSAFE | EDIT_TOO_EARLY);
-		/* EXIT_NOT_RUNNING: the daemon has accepted it, and does not answer yet. */
+		/* EXIT_NOT_RUNNING means that the daemon has accepted the file but does not answer
+		 * yet. */
 		const bool is_kept = result == EXIT_DONE || result == EXIT_NOT_RUNNING;
 		if (is_kept && !needs_old_copy)
 			applied_keep(versions->file);

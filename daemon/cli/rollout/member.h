@@ -8,19 +8,20 @@
 #include "config/config.h"
 #include "daemon/main/options.h"
 
-/* CODE_DENIED: the text lists a retired key. One that is no valid configuration passes. */
+/* Returns CODE_DENIED if the configuration text lists a retired key. Text that is not a valid
+ * configuration passes. */
 enum code config_keys_check(const struct options *options, const char *text, size_t length,
                             struct error *error);
 
-/* The same as a rollback, on this host alone. */
+/* Rolls the configuration back on this host only. */
 enum exit_code config_rollback_here(const struct options *options);
 
-#define RECEIVE_PRIVATE "private" /* see file_is_private */
-#define SWITCH_BACK     "back"    /* the switch undoes the last one, and so retires no key */
+#define RECEIVE_PRIVATE "private" /* the file is private; see file_is_private */
+#define SWITCH_BACK     "back"    /* the switch undoes the previous switch, and so retires no key */
 
-/* The prefixes of their reply lines; a digest follows. Output of the remote login may precede
- * them. */
-#define ANSWER_STAGED    "staged "    /* of receive */
-#define ANSWER_SWITCHED  "switched "  /* of switch: the daemon uses it */
-#define ANSWER_INSTALLED "installed " /* of switch: no daemon runs */
-#define ANSWER_WAITS     "waits: "    /* of switch: why another member has to be first */
+/* The prefixes of the reply lines of `internal receive` and `internal switch`; a digest follows.
+ * Output of the remote login may precede a reply. */
+#define ANSWER_STAGED    "staged "    /* receive has staged the file */
+#define ANSWER_SWITCHED  "switched "  /* the daemon now uses the file */
+#define ANSWER_INSTALLED "installed " /* the file is in place, but no daemon runs */
+#define ANSWER_WAITS     "waits: "    /* followed by why another member has to switch first */

@@ -32,10 +32,10 @@ struct plan {
 	const char *self;
 	struct reload_schedule placed;
 	struct buffer *lines;
-	/* "restarts db", for each role of `after` that stays here; the last is for what runs
-	 * everywhere */
+	/* What happens, such as "restarts db", to each role of `after` that stays on this node. The
+	 * last buffer is for the resources that run everywhere. */
 	struct buffer acts[ROLES_MAX + 1];
-	bool is_any;     /* change */
+	bool is_any;     /* some change has been listed */
 	bool is_rekeyed; /* digest_key changes, and with it all digests of values */
 };
 
@@ -63,7 +63,7 @@ static bool is_here(const struct plan *plan, const cJSON *role)
 	return json_equals(role, "owner", plan->self);
 }
 
-/* The resources of the roles that stay. */
+/* Previews what the reload does to the resources of the roles that stay on this node. */
 static void preview(struct plan *plan, const char *run_dir)
 {
 	uint64_t epochs[ROLES_MAX] = {0}, stopped = 0;
@@ -87,7 +87,7 @@ static void preview(struct plan *plan, const char *run_dir)
 			stopped |= UINT64_C(1) << setup_role_of(&plan->after->setup, id);
 		if (!is_here(plan, role))
 			continue;
-		/* A role that leaves may share resources with one that stays. */
+		/* A role that leaves may share resources with a role that stays. */
 		retire_preview(config, run_dir, id);
 		const uint8_t index = setup_role_of(&config->setup, id);
 
@@ -107,9 +107,9 @@ static void add_change(struct plan *plan, const char *what, const char *name, co
 	plan->is_any = true;
 }
 
-/* Of a role that its owner will stop. That may be another node, since a role that leaves this one
- * can displace a role there. The next node is not named: it depends on which members have the new
- * file by then. */
+/* Adds the line for a role that its owner will stop. The owner may be another node, since a role
+ * that leaves this node can displace a role there. The next node is not named, because it depends
+ * on which members have the new file by then. */
 static void add_departure(struct plan *plan, const cJSON *role, uint8_t index)
 {
 	const struct setup *setup = &plan->after->setup;
@@ -136,7 +136,7 @@ static void add_departure(struct plan *plan, const cJSON *role, uint8_t index)
 	plan->is_any = true;
 }
 
-/* Returns whether the new file makes it wait for its first copy. */
+/* Adds a line, and returns true, if the new file makes the role wait for its first data copy. */
 static bool add_seeding(struct plan *plan, uint8_t index)
 {
 	const cJSON *seen =
@@ -178,7 +178,8 @@ static enum code add_copy(void *context, const char *name, const struct leftover
 	return CODE_OK;
 }
 
-/* Of a role that the new file has at `index`, or lacks. */
+/* Adds the lines about a role's replicated data. `index` is the role's index in the new file, or
+ * the role count if the file lacks it. */
 static void add_data(struct plan *plan, const cJSON *role, uint8_t index)
 {
 	const cJSON *data = json_get(role, "replication"), *copy;
@@ -244,7 +245,7 @@ static void add_roles(struct plan *plan)
 
 /* --- settings */
 
-/* "- key = value": the length of the key. */
+/* Returns the length of the key in a diff line such as "- key = value". */
 static size_t key_length(const char *line)
 {
 	const char *end = strstr(line + 2, " = ");
@@ -252,7 +253,8 @@ static size_t key_length(const char *line)
 	return end == NULL ? strlen(line + 2) : (size_t)(end - line - 2);
 }
 
-/* The line with the same key and the other sign in the section that begins behind `head`. */
+/* Returns the diff line with the same key and the opposite sign in the section after `head`, or
+ * NULL. */
 static const char *counterpart(const cJSON *head, const char *line)
 {
 	const size_t length = key_length(line);
@@ -302,7 +304,7 @@ static void add_setting(struct plan *plan, const cJSON *head, const char *line)
 	const bool is_new = line[0] == '+';
 
 	if (is_new && other != NULL)
-		return; /* printed with the old value */
+		return; /* was printed with the old value */
 	if (plan->is_rekeyed && other != NULL && !is_digest_key(line) &&
 	    look_alike(value_of(line), value_of(other)))
 		return;
@@ -377,7 +379,8 @@ static void add_rest(struct plan *plan, const cJSON *facts, bool is_same)
 		    "time once every member has it, see `failoverd quorum`\n");
 }
 
-/* The document of the daemon here, which the caller frees with *found. */
+/* Fetches a document from the local daemon into *answer, which the caller frees by deleting
+ * *found. */
 static enum exit_code ask_self(const struct options *options, const char *document,
                                const char *self, cJSON **found, const cJSON **answer)
 {
@@ -392,7 +395,8 @@ static enum exit_code ask_self(const struct options *options, const char *docume
 	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
 }
 
-/* systemd shows the key to the daemon alone; that one knows who it is. */
+/* Sets this member from the name that the daemon reports: systemd shows the key only to the
+ * daemon. */
 static void find_self(struct config *config, const char *self)
 {
 	if (config->setup.self != NO_MEMBER)
@@ -426,7 +430,7 @@ static void fill(struct reload_plan *made, const struct options *options,
 	cJSON_Delete(facts);
 }
 
-/* Why no new worker could follow this one; NULL: one can. */
+/* Returns why no new worker could replace the current one, or NULL. */
 static const char *find_obstacle(const cJSON *status)
 {
 	const cJSON *self =

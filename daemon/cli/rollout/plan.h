@@ -16,15 +16,15 @@
 
 struct reload_plan {
 	bool is_current;      /* the daemon has this configuration already */
-	const char *obstacle; /* why no new worker could follow this one; NULL: one can */
+	const char *obstacle; /* why no new worker could replace the current one, or NULL */
 	struct edit_verdict verdict;
-	struct buffer changes; /* a line each, or "nothing changes" */
+	struct buffer changes; /* a line for each change, or "nothing changes" */
 };
 
-/* From the daemon that runs here to `after`, whose setup.self is set if the key did not give it.
- * `objections` as for edit_judge. CODE_NOT_FOUND: no daemon runs, and only the verdict is set.
- * CODE_TIMEOUT, CODE_DENIED. Blocks for options->timeout at most.
- * reload_plan_clear follows in either case. */
+/* Plans the reload from the running daemon to `after`, whose setup.self is set if the key did not
+ * determine it. `objections` is as for edit_judge. Returns CODE_NOT_FOUND, with only the verdict
+ * set, if no daemon runs; other errors are CODE_TIMEOUT and CODE_DENIED. Blocks for at most
+ * options->timeout. Call reload_plan_clear afterwards, even on failure. */
 enum code reload_plan_make(struct reload_plan *plan, const struct options *options,
                            struct config *after, unsigned objections, struct error *error);
 void reload_plan_clear(struct reload_plan *plan);

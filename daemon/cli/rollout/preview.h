@@ -20,10 +20,11 @@ struct preview_listener {
 };
 
 /*
- * Reports the resources of every role that `asked` has an epoch for and that may stay on this node,
- * first those of the configuration, in its order. `asked->config` is the configuration to come, and
- * an operator has stopped its roles in `stopped`. Blocks on the disk, and changes nothing.
- * CODE_SYSTEM, CODE_DENIED: the run directory cannot be read.
+ * Reports the resources of every role that has an epoch in `asked` and may stay on this node.
+ * Resources in the configuration come first, in its order. `asked->config` is the new
+ * configuration, and `stopped` has a bit for each of its roles that an operator has stopped. Blocks
+ * on the disk, and changes nothing. Returns CODE_SYSTEM or CODE_DENIED if the run directory cannot
+ * be read.
  */
 enum code reload_preview(const struct cleanup_options *asked, uint64_t stopped,
                          struct preview_listener listener, struct error *error);

@@ -39,15 +39,15 @@ static const struct cli_option from_option = {
 struct push {
 	struct target_site site;
 	const char *action;           /* "push" or "rollback" */
-	const char *invited;          /* a member that has the file already; NULL: none */
-	const struct push_edit *edit; /* NULL: the version is a file of this host */
+	const char *invited;          /* a member that already has the file, or NULL */
+	const struct push_edit *edit; /* NULL if the pushed version is a file on this host */
 	bool is_new; /* the daemon of this host used another version at the start */
 	struct verification *verification; /* borrowed, while the members switch forward */
 	struct target targets[MEMBERS_MAX];
 	unsigned count;
 };
 
-/* --- who gets it */
+/* --- which members get the file */
 
 static void add_target(struct push *push, const struct member_turn *turn, const cJSON *status)
 {
@@ -81,7 +81,7 @@ static void print_dropped(const struct setup *setup, const cJSON *status)
 		const char *name = json_string(member, "name", "");
 
 		if (!has_member(setup, name) && !view_is_passive(member))
-			(void)printf("%s: not in the file, and gets none: stop its daemon when "
+			(void)printf("%s: not in the file, so it is skipped: stop its daemon when "
 			             "the others have switched\n",
 			             name);
 	}
@@ -110,7 +110,7 @@ static enum exit_code find_targets(struct push *push, const struct setup *setup)
 
 /* --- the final report */
 
-/* Quoted for a shell. */
+/* Prints a space and the word, quoted for a shell. */
 static void print_word(const char *word, FILE *out)
 {
 	const bool is_plain = strpbrk(word, " \t\"'$\\&|;<>()*?`#~!") == NULL;
@@ -125,7 +125,8 @@ static void print_word(const char *word, FILE *out)
 		(void)fputc('\'', out);
 }
 
-/* The command line with another subcommand. `without`: members to leave out, or NULL. */
+/* Prints this command line with the subcommand `action`. `without` lists members to leave out, or
+ * is NULL. */
 static void print_command(const struct push *push, const char *action, const char *without,
                           FILE *out)
 {
@@ -133,7 +134,7 @@ static void print_command(const struct push *push, const char *action, const cha
 	const char *from = option_text(push->site.options, &from_option);
 	const bool is_forward = strcmp(action, "push") == 0 && !push->site.is_back;
 
-	/* The file of this host is still the previous one. */
+	/* This host's file is still the previous version, so a push is what goes back. */
 	if (from != NULL &&
 	    version_read_meaning(from) != version_read_meaning(push->site.options->config))
 		action = "push";
@@ -220,7 +221,7 @@ static enum exit_code stage_all(struct push *push)
 	if (is_accepted && !push->site.options->dry_run)
 		return EXIT_DONE;
 	discard_all(push);
-	if (push->edit != NULL) /* its command reports the result */
+	if (push->edit != NULL) /* the calling command reports the result */
 		return is_accepted ? EXIT_DONE : EXIT_REFUSED;
 	if (is_accepted)
 		(void)printf("every member accepts it; nothing was changed\n");
@@ -231,7 +232,8 @@ static enum exit_code stage_all(struct push *push)
 	return is_accepted ? EXIT_DONE : EXIT_REFUSED;
 }
 
-/* One round over those that have not switched yet. Sets *waits to the first that has to wait. */
+/* Tries once to switch each member that has not switched yet. Sets *waits to the first member that
+ * has to wait. */
 static enum exit_code switch_some(struct push *push, const struct target **waits, bool *is_any)
 {
 	*waits = NULL;
@@ -258,7 +260,8 @@ static enum exit_code switch_some(struct push *push, const struct target **waits
 	return EXIT_DONE;
 }
 
-/* A waiting member learns that the other has switched a heartbeat later. */
+/* Switches all members, retrying those that wait: a waiting member learns a heartbeat later that
+ * the other has switched. */
 static enum exit_code switch_all(struct push *push)
 {
 	struct instant end = wait_deadline(push->site.options->timeout);
@@ -280,7 +283,8 @@ static enum exit_code switch_all(struct push *push)
 
 /* --- the roles */
 
-/* Members that only the new version has cannot use the old one, and keep theirs. */
+/* Stages the previous version for a rollback. Members that only the new version lists cannot use
+ * the previous one, and keep their file. */
 static bool stage_again(struct push *push)
 {
 	bool is_accepted = true;
@@ -303,7 +307,7 @@ static bool stage_again(struct push *push)
 	return is_accepted;
 }
 
-/* `before` NULL: this host does not have it. */
+/* Returns all members to the version `before`, which is NULL if this host does not have it. */
 static void go_back(struct push *push, const struct version *before,
                     struct verification *verification)
 {
@@ -344,7 +348,8 @@ static void go_back(struct push *push, const struct version *before,
 	(void)fputc('\n', stderr);
 }
 
-/* So that a file with which the standbys fail stops nothing on the owner. */
+/* Moves the owners to the end, so that a file that breaks the standbys stops nothing on an
+ * owner. */
 static void put_owners_last(struct push *push, const struct verification *verification)
 {
 	for (unsigned i = push->count, end = push->count; i-- > 0;) {
@@ -393,7 +398,7 @@ static bool is_used_here(const struct push *push, const struct version *version)
 	return in_use != 0 && in_use == version_local_meaning(version);
 }
 
-/* By a member that differs from this host. */
+/* Returns whether a member whose configuration differs from this host's uses `version`. */
 static bool is_used_elsewhere(const struct push *push, const struct version *version)
 {
 	for (unsigned i = 0; i < push->count; i++) {
@@ -426,7 +431,7 @@ static bool find_replaced(const struct push *push, struct version *version)
 	return false;
 }
 
-/* All members have staged the file. */
+/* Switches all members, once they have all staged the file, and verifies the roles. */
 static enum exit_code commit(struct push *push)
 {
 	struct version *before = calloc(1, sizeof *before);
@@ -463,7 +468,7 @@ static enum exit_code check_roles(const struct push *push, const struct config *
 	return EXIT_REFUSED;
 }
 
-/* `config`: of the site's version. */
+/* Runs the push. `config` is the loaded form of the version being pushed. */
 static enum exit_code run(struct push *push, struct config *config)
 {
 	enum exit_code result = find_targets(push, &config->setup);
@@ -471,7 +476,7 @@ static enum exit_code run(struct push *push, struct config *config)
 	if (result != EXIT_DONE)
 		return result;
 	push->is_new = !is_used_here(push, push->site.version);
-	/* Else it is the configuration in use that returns. */
+	/* A rollback to the configuration that is already in use needs no check. */
 	if (push->is_new || !push->site.is_back)
 		result = check_roles(push, config);
 	if (result == EXIT_DONE)
@@ -485,7 +490,7 @@ static enum exit_code run(struct push *push, struct config *config)
 	return result;
 }
 
-/* `path`: the version that all are to have. */
+/* Brings the file at `path` to all members. */
 static enum exit_code bring(const struct options *options, const char *action, const char *path,
                             const char *invited)
 {
@@ -499,7 +504,7 @@ static enum exit_code bring(const struct options *options, const char *action, c
 
 	source.config = path;
 	if (push == NULL || version == NULL)
-		(void)fputs("failoverd: config: no memory\n", stderr);
+		(void)fputs("failoverd: config: out of memory\n", stderr);
 	else if (version_read(path, version, &error) != CODE_OK)
 		(void)fprintf(stderr, "failoverd: config: %s\n", error.text);
 	else if ((result = host_open_for_daemon(&host, &source)) == EXIT_DONE &&
@@ -531,7 +536,7 @@ enum exit_code config_push_edit(const struct options *options, const struct push
 	enum exit_code result = EXIT_REFUSED;
 
 	if (push == NULL || config == NULL) {
-		(void)fputs("failoverd: config: no memory\n", stderr);
+		(void)fputs("failoverd: config: out of memory\n", stderr);
 	} else {
 		push->action = "push";
 		push->edit = edit;
@@ -640,5 +645,5 @@ const struct subcommand command_config_rollback = {
     .options = {&option_dry_run, &option_force, &option_without, HOST_OPTIONS, &option_timeout},
     .run = run_config_rollback,
     .summary = "return to the previous configuration",
-    .details = "Works like `config push`. Without COMMAND, only this host returns.",
+    .details = "Works like `config push`. Without COMMAND, only this host rolls back.",
 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Chooses the way to each member.
+ * Chooses how to reach each member: as a child process, by the operator's command or in a session.
  */
 #include "daemon/cli/rollout/reach.h"
 

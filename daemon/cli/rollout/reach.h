@@ -23,22 +23,23 @@ struct reach {
 	struct transport transport; /* set by the caller; it may have no words */
 	const struct options *options;
 	char self[NAME_BYTES];
-	struct push_session *session; /* owned; NULL: the transport is used */
+	struct push_session *session; /* owned; NULL if the transport is used */
 };
 
-/* False, after a message: the transport has words, but would reach the same host each time. */
+/* Prints a message and returns false if the transport command would reach the same host for every
+ * member. */
 bool reach_is_possible(const struct transport *transport);
 
-/* Prepares to reach the members of `config`, except those of --without. With a session, blocks
- * until all have connected. Any result but EXIT_DONE follows a message. reach_close has to follow
- * in either case; `options` is borrowed until then. */
+/* Prepares to reach the members of `config`, except those listed in --without. With a session,
+ * blocks until all have connected. Prints a message on failure. Call reach_close afterwards, even
+ * on failure; `options` is borrowed until then. */
 enum exit_code reach_open(struct reach *reach, const struct options *options,
                           const struct config *config);
 
-/* Runs `words`, which begin with "failoverd" and end with NULL. Blocks and returns as
- * transport_run. */
+/* Runs `words`, which begin with "failoverd" and end with NULL, on the member. Blocks and returns
+ * as transport_run does. */
 int reach_run(struct reach *reach, const char *member, const char *const *words,
               const struct transport_pipes *pipes, struct span limit);
 
-/* The members of a session learn the result of the whole command, and exit with it. */
+/* Closes the connections. The members of a session learn `result`, and exit with it. */
 void reach_close(struct reach *reach, enum exit_code result);

@@ -35,8 +35,8 @@ static enum code ask(const struct options *options, const char *action, cJSON **
 }
 
 struct worker {
-	double pid;       /* 0: none answers */
-	bool is_starting; /* it has not heard the other members yet */
+	double pid;       /* 0 if no worker answers */
+	bool is_starting; /* the worker has not heard the other members yet */
 	bool reports_refusal;
 };
 
@@ -61,7 +61,8 @@ bool reload_was_refused(const struct options *options)
 	return ask_worker(options, &(struct error){0}).reports_refusal;
 }
 
-/* The next command, or the reload of the next member, must find this one back in the cluster. */
+/* Waits until a new worker has replaced the process `before` and has heard the other members. The
+ * next command, or the next member's reload, must find this member back in the cluster. */
 static enum exit_code wait_for_another(const struct options *options, double before, int64_t guard)
 {
 	const struct instant until = wait_deadline(options->timeout);
@@ -98,8 +99,7 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 {
 	struct error error;
 	cJSON *answer = NULL;
-	const int64_t guard =
-	    client_lock_holder(options->run_dir); /* a reload keeps its process id */
+	const int64_t guard = client_lock_holder(options->run_dir); /* unchanged by a reload */
 	const double before = ask_worker(options, &error).pid;
 
 	if (before == 0)
@@ -123,15 +123,15 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 	if (client_local_digest(options->run_dir, options->timeout, accepted.digest) !=
 	    accepted.digest)
 		return command_fail(options,
-		                    "the daemon has read another file than %s; see its log",
+		                    "the daemon has read a file other than %s; see its log",
 		                    options->config);
 	if (!option_is_set(options, &keep_config_option))
 		applied_keep(options->config);
 	return EXIT_DONE;
 }
 
-/* Only the status of 0.9.0 has a generation without a cluster id. Its successor would neither adopt
- * the roles nor understand the other members, so a pair would fence it. */
+/* Detects a 0.9.0 daemon: only its status has a generation without a cluster id. Its successor
+ * would neither adopt the roles nor understand the other members, so a pair would fence it. */
 static bool speaks_first_protocol(const struct options *options)
 {
 	struct error error;
@@ -145,7 +145,8 @@ static bool speaks_first_protocol(const struct options *options)
 	return is_old;
 }
 
-/* A plan that cannot be made is no obstacle: the daemons prevent a second owner in any order. */
+/* Prints the plan and reloads. If no plan can be made the reload still proceeds, since the daemons
+ * prevent a second owner in any order. */
 static enum exit_code plan_and_replace(const struct options *options, struct config *after,
                                        unsigned objections)
 {

@@ -6,7 +6,8 @@
 
 #include "daemon/main/options.h"
 
-/* `objections` as for edit_judge. Prints the changes, or why it refuses. */
+/* Reloads the daemon. Prints the changes, or why the reload is refused. `objections` is as for
+ * edit_judge. */
 enum exit_code reload_run(const struct options *options, unsigned objections);
 /* Whether the daemon reports a refused file, which it does until the next reload. */
 bool reload_was_refused(const struct options *options);

@@ -13,27 +13,31 @@
 enum { MONITOR_MS = 65000 };
 
 const cJSON *report_role(const cJSON *status, const char *name);
-/* What a member reports of itself as a node of the role; NULL: it is none, or did not answer. */
+/* Returns what a member reports about itself as a node of the role, or NULL if it is not one of the
+ * role's nodes or did not answer. */
 const cJSON *report_own(const cJSON *status, const char *role);
 /* Makes the span at least as long as a number of milliseconds from a document. */
 void report_raise_to(struct span *span, double ms);
-/* Whether the last failure in such a report is that recent. A node still counts the failures of a
- * role that was removed and is added again. */
+/* Returns whether the last failure in a node's report happened after `since`. A node still counts
+ * the failures of a role that was removed and is added again. */
 bool report_has_failed_since(const cJSON *report, struct instant since);
 bool report_is_critical(const cJSON *resource, const char *role);
-/* The first critical resource that is not up; NULL: there is none. */
+/* Returns the role's first critical resource that is not up, or NULL. */
 const cJSON *report_missing(const cJSON *role);
-/* The first critical resource whose status or probes have yet to succeed; NULL: there is none. */
+/* Returns the role's first critical resource whose status or probes have yet to succeed, or
+ * NULL. */
 const cJSON *report_unverified(const cJSON *status, const char *role);
-/* *worst: the critical resource with the most of them. */
+/* Counts the restarts of the role's critical resources, and sets *worst to the resource with the
+ * most. */
 double report_restarts(const cJSON *status, const char *role, const cJSON **worst);
-/* Among the critical resources of the role that run everywhere, the first that the member of this
- * document reports in that state on itself; NULL: there is none. */
+/* Returns the first critical resource of the role that runs everywhere and is in `state` on the
+ * member that wrote `status`, or NULL. */
 const cJSON *report_instance(const cJSON *status, const char *role, const char *state);
 bool report_is_left_down(const cJSON *resource);
-/* Its start has ended on its owner, whatever has become of its resources since. */
+/* Returns whether the role has finished starting on its owner, whatever its resources have done
+ * since. */
 bool report_has_come_up(const cJSON *role);
-/* Whether a role starts or stops anywhere; another one may be waiting for that. */
+/* Returns whether any role is starting or stopping; another role may be waiting for that. */
 bool report_has_transition(const cJSON *status);
 /* Whether a copy of replicated data is the primary, or receives from it. */
 bool report_is_connected(const cJSON *copy);

@@ -16,7 +16,7 @@ static bool reports(const cJSON *report, enum unfit unfit)
 	return json_equals(report, "reason", unfit_word(unfit));
 }
 
-/* What keeps the role off the node under any configuration; NULL: nothing. */
+/* Returns what keeps the role off the node under any configuration, or NULL. */
 static const char *obstacle_of(const cJSON *member, const cJSON *report)
 {
 	if (!turns_is_up(member))
@@ -26,7 +26,8 @@ static const char *obstacle_of(const cJSON *member, const cJSON *report)
 	return reports(report, UNFIT_DISK) ? unfit_word(UNFIT_DISK) : NULL;
 }
 
-/* Why the node cannot run the role now, unless the new file affects that; NULL: it can. */
+/* Returns why the node cannot run the role now, or NULL if it can or if the new file affects the
+ * reason. */
 static const char *doubt_of(const cJSON *report)
 {
 	if (reports(report, UNFIT_CONSTRAINT) || reports(report, UNFIT_UNLISTED) ||
@@ -36,7 +37,8 @@ static const char *doubt_of(const cJSON *report)
 	return json_string(report, "reason", NULL);
 }
 
-/* `member` NULL: only the new file has it. `report` NULL: only that lists it for the role. */
+/* Adds a node to the role's candidates. `member` is NULL if only the new file has the node, and
+ * `report` is NULL if only the new file lists the node for the role. */
 static void observe_node(struct candidates *candidates, uint8_t node, const cJSON *member,
                          const cJSON *report)
 {
@@ -109,7 +111,8 @@ bool reload_schedule_stops(const struct reload_schedule *made, uint8_t r)
 
 	if (owner == NULL || (s->wanted & role_bit(r)) == 0)
 		return false;
-	/* A follower stops while its leader is away, even if that then comes to the same node. */
+	/* A follower stops while its leader is away, even if the leader then comes to the same
+	 * node. */
 	return s->nodes[r] == NO_MEMBER || s->constraints[r].kind != CONSTRAINT_NONE ||
 	       strcmp(s->setup->members[s->nodes[r]].name, owner) != 0;
 }

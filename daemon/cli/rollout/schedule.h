@@ -20,13 +20,13 @@ struct reload_schedule {
 void reload_schedule_make(struct reload_schedule *out, const struct setup *after,
                           const cJSON *status);
 
-/* The roles that no node could start, a bit each. */
+/* Returns a bit mask of the roles that no node could start. */
 uint64_t reload_schedule_unplaced(const struct reload_schedule *made);
-/* Of a role that gets no node, appends why: "no node can take it; beta: paused". */
+/* Appends why a role gets no node, as in "no node can take it; beta: paused". */
 void reload_schedule_explain(const struct reload_schedule *made, uint8_t role, struct buffer *out);
 /* Whether the role has an owner, and will be stopped there. */
 bool reload_schedule_stops(const struct reload_schedule *made, uint8_t role);
 /* Whether the role has replicated data, and no in-sync set. */
 bool reload_schedule_awaits_seed(const struct reload_schedule *made, uint8_t role);
-/* Of a role that gets a node, appends a clause if that is not ready with the present file. */
+/* Appends a warning clause if the node that the role gets is not ready under the current file. */
 void reload_schedule_warn(const struct reload_schedule *made, uint8_t role, struct buffer *out);

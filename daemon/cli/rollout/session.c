@@ -21,8 +21,9 @@
 
 enum {
 	PERSON_MS = JOIN_MINUTES * 60 * 1000,
-	TRAVEL_MS = 10000, /* a member ends a late step itself, and then its result has to arrive */
-	LINGER_MS = 5000,  /* for the remote shells to end */
+	/* extra time for the result of a step that the member has timed out itself */
+	TRAVEL_MS = 10000,
+	LINGER_MS = 5000, /* how long to wait for the remote shells to exit */
 	STREAMS = 3,
 };
 
@@ -32,22 +33,23 @@ struct peer {
 	struct config_member member;
 	char token[JOIN_TOKEN_TEXT_BYTES];
 	uv_process_t shell;
-	bool has_shell; /* it runs */
+	bool has_shell; /* the remote shell is running */
 	bool is_connected;
 };
 
 struct push_session {
 	uv_loop_t loop;
 	uv_timer_t timer;
-	struct inviter *inviter;               /* owned */
-	struct address address, local_address; /* see config_local_address */
+	struct inviter *inviter; /* owned */
+	/* the address that members connect to, and the one that is bound */
+	struct address address, local_address;
 	struct peer peers[MEMBERS_MAX];
 	uint8_t count;
-	bool is_over, is_complete; /* of the wait for the members */
-	bool has_printed_token;    /* so a person has to compare the words */
+	bool is_over, is_complete; /* the wait for the members has ended; all of them came */
+	bool has_printed_token; /* a token was printed, so the operator has to compare the words */
 	bool is_late;
 	const struct peer *asked;
-	cJSON *result; /* owned; from `asked` */
+	cJSON *result; /* owned; the answer of the peer `asked` */
 };
 
 static struct peer *find_peer(struct push_session *session, const char *name)
@@ -159,7 +161,8 @@ static void on_shell_exit(uv_process_t *shell, int64_t code, int number)
 	print_command(peer);
 }
 
-/* The shell prints its own errors. What the member prints repeats what this host does. */
+/* Starts `config accept` on the peer through the remote shell. The shell prints its own errors; the
+ * member's output is discarded, since it repeats this host's. */
 static bool start_shell(struct peer *peer, char *program)
 {
 	char host[NAME_BYTES + 4], name[] = "failoverd", family[] = "config", verb[] = "accept";
@@ -218,7 +221,7 @@ static uint8_t count_heard_at(const struct push_session *session, const cJSON *s
 	return count;
 }
 
-/* One network may be down, so this takes the path on which most of them are heard. */
+/* Returns the network on which most peers are heard, since one network may be down. */
 static uint8_t best_path(const struct push_session *session, const cJSON *status,
                          const struct config_member *self)
 {
@@ -247,7 +250,8 @@ static void list_peers(struct push_session *session, const struct config *config
 	}
 }
 
-/* Sends the step, deletes it, and waits for session->result. False follows a message. */
+/* Sends the step, deletes it, and waits for session->result. On failure, prints a message and
+ * returns false. */
 static bool exchange(struct push_session *session, struct peer *peer, cJSON *step, int64_t limit_ms)
 {
 	char *text = cJSON_PrintUnformatted(step);

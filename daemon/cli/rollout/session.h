@@ -22,15 +22,15 @@
 
 struct push_session;
 
-/* Invites the members of `config`, except this one and those of --without. `status` is that of the
- * daemon here. Unless `is_by_hand`, the system's remote shell is tried first. Blocks until all have
- * connected, at most for --timeout if that was given and else for JOIN_MINUTES. False follows a
- * message. push_session_close has to follow in either case. */
+/* Invites the members of `config`, except this one and those listed in --without. `status` comes
+ * from the local daemon. Unless `is_by_hand`, the system's remote shell is tried first. Blocks
+ * until all have connected, at most for --timeout if given, otherwise for JOIN_MINUTES. On failure,
+ * prints a message and returns false. Call push_session_close afterwards, even on failure. */
 bool push_session_open(struct push_session **session, const struct options *options,
                        const struct config *config, const cJSON *status, bool is_by_hand);
 
-/* Has the member run `failoverd WORDS`; NULL ends the words. Blocks and returns as transport_run.
- */
+/* Makes the member run `failoverd WORDS`; `words` is NULL-terminated. Blocks and returns as
+ * transport_run does. */
 int push_session_run(struct push_session *session, const char *member, const char *const *words,
                      const struct transport_pipes *pipes, struct span limit);
 

@@ -58,7 +58,8 @@ static void add_words(const struct target_site *site, const struct target *targe
 		*more = "--unfixed";
 }
 
-/* `digest` NULL: the action has no operands. `limits`: how many times --timeout it may take. */
+/* Runs `failoverd internal ACTION` on the member. `digest` is NULL if the action has no operands.
+ * The step may take `limits` times --timeout. */
 static void ask(const struct target_site *site, const struct target *target, const char *action,
                 const char *digest, int limits, struct talk *talk)
 {
@@ -78,7 +79,7 @@ static void ask(const struct target_site *site, const struct target *target, con
 	talk->code = reach_run(site->reach, target->name, words, &pipes, limit);
 }
 
-/* The rest of the line that starts with `word`; NULL: there is no such line. */
+/* Returns the rest of the output line that starts with `word`, or NULL. */
 static const char *find_answer(const struct talk *talk, const char *word)
 {
 	const char *line = talk->output.text;
@@ -168,7 +169,8 @@ bool target_uses(const struct target_site *site, const struct target *target, ui
 	return is_used;
 }
 
-/* Over the network of the cluster: the others hear it, and it them. */
+/* Waits until the member reports the new configuration over the cluster network, which also proves
+ * that it and this host hear each other. */
 static bool wait_until_used(const struct target_site *site, const struct target *target)
 {
 	const struct instant end = wait_deadline(site->options->timeout);
@@ -178,7 +180,7 @@ static bool wait_until_used(const struct target_site *site, const struct target 
 			return true;
 	} while (wait_again(end, ASK_AGAIN_MS));
 	(void)fprintf(stderr,
-	              "%s: switched, but the daemon here does not hear that from it; see "
+	              "%s: switched, but has not confirmed that to the local daemon; see "
 	              "`failoverd status %s`\n",
 	              target->name, target->name);
 	return false;
@@ -214,8 +216,8 @@ enum target_answer target_switch(const struct target_site *site, struct target *
 {
 	struct talk talk;
 
-	/* The member asks its daemon and waits for the next one, up to --timeout for each. To
-	 * interrupt it would leave its state unknown. */
+	/* The member queries its daemon and waits for the new daemon, up to --timeout for each.
+	 * Interrupting the member would leave its state unknown. */
 	ask(site, target, "switch", site->version->digest, 3, &talk);
 	enum target_answer answer = read_answer(site, target, &talk);
 	if (answer == TARGET_DONE && target->state == TARGET_SWITCHED && target->is_known &&

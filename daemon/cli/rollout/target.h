@@ -24,25 +24,26 @@ enum target_state {
 struct target {
 	char name[NAME_BYTES];
 	bool is_self;
-	bool is_known; /* to the daemon of this host, which can ask it */
-	bool differs;  /* it was up with another configuration than this host */
+	bool is_known; /* the local daemon knows the member and can query it */
+	bool differs;  /* the member was up with a different configuration from this host's */
 	enum target_state state;
-	char why[ERROR_TEXT_BYTES]; /* another member has to be first */
+	char why[ERROR_TEXT_BYTES]; /* why another member has to switch first */
 };
 
-/* What all of them have in common. Borrowed. */
+/* The settings that all targets of a push share. All pointers are borrowed. */
 struct target_site {
 	const struct options *options;
 	struct reach *reach;
 	const struct version *version;
-	uint64_t config_digest; /* of what it means, as daemons compare it */
-	bool is_back;           /* the members return to it */
-	bool is_private;        /* it is private, even if the file of this host is not */
-	bool is_forced;         /* it may list retired keys */
-	/* The digest of the only other file that a member may have; NULL: any file is replaced. */
+	uint64_t config_digest; /* the digest of the version's meaning, as daemons compare it */
+	bool is_back;           /* the members are rolling back to this version */
+	bool is_private;        /* the version is private, even if this host's file is not */
+	bool is_forced;         /* the version may list retired keys */
+	/* The digest of the only other file that a member may have. If NULL, any file is
+	 * replaced. */
 	const char *replaces;
 	const char *new_service; /* a resource whose warnings the members print; may be NULL */
-	const char *unfixed;     /* members on which the host still starts that service, or NULL */
+	const char *unfixed;     /* members whose hosts still start the new service, or NULL */
 	bool is_quiet;           /* what changes on the members has been printed before */
 	struct buffer *problems; /* gets a copy of each refusal of a member; may be NULL */
 };
@@ -50,14 +51,14 @@ struct target_site {
 /* Has the member check the file and stage it; prints what it would change there, or why the member
  * refused. */
 bool target_stage(const struct target_site *site, struct target *target);
-/* Removes what it has staged. */
+/* Removes the file that the member has staged. */
 void target_discard(const struct target_site *site, struct target *target);
 
 enum target_answer { TARGET_DONE, TARGET_WAITS, TARGET_FAILED };
-/* Has the member switch to the staged file, and waits until its daemon says that it uses it.
- * TARGET_WAITS: nothing has changed, and another member has to be first. */
+/* Makes the member switch to the staged file, and waits until its daemon reports using the file.
+ * TARGET_WAITS means that nothing has changed and another member has to switch first. */
 enum target_answer target_switch(const struct target_site *site, struct target *target);
 
-/* Whether the daemon of the member uses the configuration with this digest (config/digest.h), by
- * what it answers to the daemon here. */
+/* Returns whether the member's daemon uses the configuration with this digest (config/digest.h),
+ * according to its answer to the local daemon. */
 bool target_uses(const struct target_site *site, const struct target *target, uint64_t digest);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Polls the status documents of all members. Only a node itself knows why a role failed on it, and
- * only the owner knows of restarts in place. The daemons enforce the time-outs of the resources, so
- * most waits end with a failure that they report, long before the limits here.
+ * only the owner knows of restarts in place. The daemons enforce the resources' timeouts, so most
+ * waits end with a failure that a daemon reports, long before the limits here.
  */
 #include "daemon/cli/rollout/verify.h"
 
@@ -26,40 +26,47 @@
 #include "proto/wire/heartbeat.h"
 
 enum {
-	/* A daemon that is asked more often keeps an old document, see remote.c. */
+	/* The polling interval. A daemon that is polled faster serves a cached document; see
+	 * remote.c. */
 	POLL_MS = 600,
 	ANSWER_MS = 5000,
-	/* A process is up as soon as it runs; one with a wrong argument exits a moment later. */
+	/* How long a role must stay up. A process counts as up once it runs, but with a wrong
+	 * argument it exits a moment later. */
 	SETTLE_MS = 5000,
-	/* Of each node in a rollback: a start that the reload interrupts may fail once more. */
+	/* How often a rollback clears each node: a start that the reload interrupts may fail once
+	 * more. */
 	CLEARS_MAX = 2,
 };
 
 struct node {
 	char name[NAME_BYTES];
-	double failures; /* more than these are new */
+	double failures; /* the known failure count; any more are new */
 	unsigned clears;
-	double incarnation; /* of its daemon, before the change */
-	bool keeps_copy;    /* the new version lists it for the role */
-	bool had_replica;   /* running, before the change */
-	bool was_connected; /* its copy was the primary or received from it, before the change */
-	bool was_broken;    /* it lacked a resource before the change */
+	double incarnation; /* the daemon's incarnation before the change */
+	bool keeps_copy;    /* the new version lists the node for the role */
+	bool had_replica;   /* a replica ran on the node before the change */
+	/* before the change, the node's copy was the primary or received from it */
+	bool was_connected;
+	bool was_broken; /* the node lacked a resource before the change */
 };
 
 struct watched {
 	char name[NAME_BYTES];
 	bool was_up, is_changed, is_removed;
-	bool is_added;    /* the new version adds it, with resources that were up in another role */
-	bool is_expected; /* see verification_expect */
-	bool restarts_copies;   /* the new version does, of its replicated data */
-	bool changes_instances; /* it has critical resources that run everywhere, and changes */
-	struct span takeover, limit; /* without an owner; from the stop to the end of the start */
+	/* the new version adds the role, with resources that were up in another role */
+	bool is_added;
+	bool is_expected;     /* verification_expect has announced the role */
+	bool restarts_copies; /* the new version restarts the role's data copies */
+	/* the role changes, and has critical resources that run everywhere */
+	bool changes_instances;
+	/* the longest time without an owner, and from stop to end of start */
+	struct span takeover, limit;
 	unsigned node_count;
 	struct node nodes[MEMBERS_MAX];
 	char owner[NAME_BYTES];
-	double restarts;         /* on that owner; more than these are new */
-	struct instant up_since; /* INSTANT_NEVER: it is not up */
-	double incarnation;      /* of that owner, as last seen */
+	double restarts;         /* the known restart count on `owner`; any more are new */
+	struct instant up_since; /* INSTANT_NEVER while the role is not up */
+	double incarnation;      /* the incarnation of the owner's daemon, as last seen */
 	bool is_switched;        /* the owner or its daemon has been replaced */
 	/* Unchanged resources that a maintenance had left down before, by name_id. */
 	uint64_t excused[CONFIG_ROLE_RESOURCES_MAX];
@@ -68,16 +75,16 @@ struct watched {
 
 struct verification {
 	const struct options *options;
-	struct buffer *problems; /* see verification_expect */
+	struct buffer *problems; /* gets a line for each failure of a role */
 	struct instant began;
 	bool is_restoring;
-	bool has_failed; /* verification_wait_member has */
+	bool has_failed; /* verification_wait_member has found a failure */
 	unsigned count;
-	struct watched roles[2 * ROLES_MAX]; /* of both versions */
-	cJSON *found; /* owned: the last answers; NULL: the daemon here gave none */
+	struct watched roles[2 * ROLES_MAX]; /* the roles of both versions */
+	cJSON *found; /* owned; the members' last answers, or NULL if the local daemon gave none */
 };
 
-/* In increasing severity. */
+/* The state of a watched role, in order of increasing severity. */
 enum outcome { OUTCOME_UP, OUTCOME_PENDING, OUTCOME_FAILED };
 
 /* --- the documents */
@@ -107,7 +114,7 @@ static const cJSON *status_here(const struct verification *verification)
 	return status_of(verification, json_string(verification->found, "self", ""));
 }
 
-/* The document of the owner, else that of this member. */
+/* Returns the status document of the role's owner, or else this member's. */
 static const cJSON *best_status(const struct verification *verification, const char *role)
 {
 	const cJSON *here = status_here(verification);
@@ -125,8 +132,8 @@ static bool is_excused(const struct watched *role, const cJSON *resource)
 	return false;
 }
 
-/* The first critical resource that has failed with the new file and is not being restarted, as in a
- * maintenance; NULL: there is none. */
+/* Returns the first critical resource that has failed with the new file and is not being restarted,
+ * as during a maintenance, or NULL. */
 static const cJSON *find_left_down(const cJSON *status, const struct watched *role)
 {
 	const cJSON *resource;
@@ -168,16 +175,18 @@ static struct node *find_node(struct watched *role, const char *name)
 	return node;
 }
 
-/* Ends the back-off of the node. If that is refused, the role comes up later. */
+/* Clears the role's failures on the node, which ends its back-off. If that is refused, the role
+ * just comes up later. */
 static void clear(const struct verification *verification, const struct watched *role,
                   struct node *node, double failures)
 {
 	(void)client_command(verification->options, "clear", role->name, node->name);
 	node->clears++;
-	node->failures = failures; /* until a newer document has none */
+	node->failures = failures; /* until a newer document shows them cleared */
 }
 
-/* The failures that the role had with another definition are cleared, and so do not count. */
+/* Returns whether the role has newly failed on the node. Failures under the role's previous
+ * definition are cleared, and do not count. */
 static bool has_failed_on(const struct verification *verification, struct watched *role,
                           const cJSON *report)
 {
@@ -211,7 +220,7 @@ static bool has_restarted(const struct verification *verification, struct watche
 
 	if (!json_equals(status, "self", owner) || status == NULL)
 		return false;
-	/* Each daemon counts from 0. */
+	/* A new daemon counts restarts from 0. */
 	if (strcmp(owner, role->owner) != 0 ||
 	    json_double(status, "incarnation") != role->incarnation) {
 		role->incarnation = json_double(status, "incarnation");
@@ -233,7 +242,8 @@ static bool has_restarted(const struct verification *verification, struct watche
 	return true;
 }
 
-/* As report_instance, on any standby where the new file may be the cause. */
+/* Returns a resource that runs everywhere and is in `state` on a standby where the new file may be
+ * the cause, or NULL. */
 static const cJSON *find_on_standby(const struct verification *verification, struct watched *role,
                                     const char *state)
 {
@@ -256,7 +266,8 @@ static const cJSON *find_on_standby(const struct verification *verification, str
 	return NULL;
 }
 
-/* A restart in place is too quick to be seen as a state. Each daemon counts from 0. */
+/* Detects a restart on a standby by its counter, which each new daemon starts at 0. A restart in
+ * place is too quick to be seen as a state. */
 static bool has_restarted_on_standby(const struct verification *verification, struct watched *role)
 {
 	if (!role->changes_instances || verification->is_restoring)
@@ -311,7 +322,8 @@ static bool is_wanted(const struct verification *verification, const struct watc
 	                    "stopped");
 }
 
-/* What a maintenance leaves down is not waited for, unless the new file may be the cause. */
+/* Returns whether a critical resource is still awaited. A resource that a maintenance leaves down
+ * is not awaited, unless the new file may be the cause. */
 static bool awaits_resource(const struct watched *role, const cJSON *seen)
 {
 	const cJSON *resource;
@@ -330,7 +342,7 @@ static enum outcome judge(const struct verification *verification, struct watche
                           struct instant now)
 {
 	if (role->is_expected && !verification->is_restoring && !is_wanted(verification, role)) {
-		/* The stop is that of an earlier role with the same name. */
+		/* The role is stopped only because an earlier role with the same name was. */
 		(void)client_command(verification->options, "start", role->name, NULL);
 		return OUTCOME_PENDING;
 	}
@@ -358,7 +370,8 @@ static enum outcome judge(const struct verification *verification, struct watche
 	                                                                : OUTCOME_PENDING;
 }
 
-/* The longest on any member, with either version: agents and units bring their own time-outs. */
+/* Raises each role's time limits to the longest on any member, with either version: agents and
+ * units bring their own timeouts. */
 static void read_limits(struct verification *verification)
 {
 	cJSON *found = ask_all(verification, "facts");
@@ -379,7 +392,7 @@ static void read_limits(struct verification *verification)
 	cJSON_Delete(found);
 }
 
-/* Roles may start one after the other. */
+/* Returns the sum of the roles' time limits, since roles may start one after the other. */
 static struct span total_limit(const struct verification *verification)
 {
 	struct span limit = span_plus(verification->options->timeout, span_ms(MONITOR_MS));
@@ -390,7 +403,7 @@ static struct span total_limit(const struct verification *verification)
 	return limit;
 }
 
-/* `busy_at`: when a role last started or stopped. */
+/* Returns the worst outcome of all roles. `busy_at` is when any role last started or stopped. */
 static enum outcome judge_all(struct verification *verification, struct instant busy_at,
                               bool is_late)
 {
@@ -414,7 +427,7 @@ static enum outcome judge_all(struct verification *verification, struct instant 
 	return worst;
 }
 
-/* Remarks that do not affect the exit code. */
+/* Prints remarks about the roles that do not affect the exit code. */
 static void print_rest(const struct verification *verification)
 {
 	const cJSON *role;
@@ -427,7 +440,8 @@ static void print_rest(const struct verification *verification)
 	}
 }
 
-/* A unit's time-outs are known only once it starts, and it may extend them. */
+/* Reads the limits again before giving up: a unit's timeouts are known only once it starts, and it
+ * may extend them. */
 static bool is_overdue(struct verification *verification, struct instant began)
 {
 	if (!instant_reached(platform_now(), instant_plus(began, total_limit(verification))))
@@ -436,8 +450,8 @@ static bool is_overdue(struct verification *verification, struct instant began)
 	return instant_reached(platform_now(), instant_plus(began, total_limit(verification)));
 }
 
-/* A copy that was connected before the change and is not now; NULL: there is none. A rebuild may
- * take hours, and no replica is started during a maintenance, so neither is waited for. */
+/* Returns a copy that was connected before the change and is not now, or NULL. A rebuild may take
+ * hours, and no replica is started during a maintenance, so neither is waited for. */
 static const cJSON *find_disconnected(const struct verification *verification,
                                       const struct watched *role)
 {
@@ -549,7 +563,8 @@ void verification_note_ahead(struct verification *verification, const char *memb
 	}
 }
 
-/* It need not follow: the primary may still have another port or password. */
+/* Judges whether the member's replica runs. It need not follow the primary yet, which may still
+ * have another port or password. */
 static enum outcome judge_replica(const struct verification *verification,
                                   const struct watched *role, const char *member, bool is_late)
 {
@@ -568,7 +583,8 @@ static enum outcome judge_replica(const struct verification *verification,
 	return OUTCOME_FAILED;
 }
 
-/* One that takes too long is left to verification_wait. */
+/* Judges the member's resources that run everywhere. A resource that takes too long is left to
+ * verification_wait. */
 static enum outcome judge_instances(const struct verification *verification, struct watched *role,
                                     const char *member, bool is_late)
 {
@@ -613,7 +629,7 @@ bool verification_wait_member(struct verification *verification, const char *mem
 
 /* --- before the change */
 
-/* A role that is on its first way up, as in a move, counts as up. */
+/* Starts watching a role. A role that is on its first way up, as in a move, counts as up. */
 static void add_role(struct verification *verification, const cJSON *seen, bool is_changed)
 {
 	struct watched *role = &verification->roles[verification->count++];
@@ -648,13 +664,14 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 	role->up_since = INSTANT_NEVER;
 }
 
-/* Too large for the stack. */
+/* Both configurations, allocated on the heap because they are too large for the stack. */
 struct loaded {
 	struct config before, after;
 	struct findings findings;
 };
 
-/* `loaded` NULL: what changes is not known. */
+/* Excuses the unchanged resources that a maintenance has left down. `loaded` is NULL if the changes
+ * are unknown. */
 static void excuse(struct watched *role, const cJSON *status, const struct loaded *loaded)
 {
 	const cJSON *resource;
@@ -671,7 +688,8 @@ static void excuse(struct watched *role, const cJSON *status, const struct loade
 	}
 }
 
-/* `is`: its index in the new version. A node that leaves the role only stops its copy. */
+/* Notes whether the new version restarts the role's data copies. `is` is the role's index in the
+ * new version. A node that leaves the role only stops its copy. */
 static void find_restarts(struct watched *role, const struct loaded *loaded, uint8_t is)
 {
 	const struct setup *setup = &loaded->after.setup;
@@ -767,7 +785,7 @@ struct verification *verification_open(const struct options *options, const stru
 	const cJSON *role;
 
 	if (verification == NULL || loaded == NULL)
-		(void)fputs("failoverd: config: no memory\n", stderr);
+		(void)fputs("failoverd: config: out of memory\n", stderr);
 	if (verification == NULL || loaded == NULL ||
 	    client_status(options, &status) != EXIT_DONE) {
 		free(verification);

@@ -12,15 +12,16 @@
 
 struct verification;
 
-/* Records which roles are up; call it before the first member switches. `before` NULL: the version
- * in use is not known, and `is_changed` applies to every role. `options` is borrowed until
- * verification_close. Blocks for options->timeout at most. NULL: there was a message. */
+/* Records which roles are up; call it before the first member switches. If `before` is NULL, the
+ * version in use is unknown and `is_changed` applies to every role. `options` is borrowed until
+ * verification_close. Blocks for at most options->timeout. On failure, prints a message and returns
+ * NULL. */
 struct verification *verification_open(const struct options *options, const struct version *before,
                                        const struct version *after, bool is_changed);
 void verification_close(struct verification *verification); /* accepts NULL */
 
-/* The new version adds this role, and verification_wait is to wait for it as for a changed one.
- * `problems` is borrowed, and gets a line for each failure of a role. */
+/* Declares that the new version adds `role`, so that verification_wait waits for it as for a
+ * changed role. `problems` is borrowed, and gets a line for each failure of a role. */
 void verification_expect(struct verification *verification, const char *role,
                          struct buffer *problems);
 
@@ -28,24 +29,26 @@ void verification_expect(struct verification *verification, const char *role,
  * on resources that run everywhere. */
 bool verification_goes_last(const struct verification *verification, const char *member);
 
-/* The member has the new version already, as after an interrupted push: what does not run there is
- * not excused as having failed before. */
+/* Notes that the member already has the new version, as after an interrupted push. What does not
+ * run there is then not excused as having failed before. */
 void verification_note_ahead(struct verification *verification, const char *member);
 
-/* Waits until those that the new version has restarted on this member run again. Blocks for
- * the time-outs of their roles at most. False, after a message: one does not, and its role counts
- * as failed. */
+/* Waits until the replicas and resources that the new version has restarted on this member run
+ * again. Blocks for at most their roles' timeouts. If one does not run, prints a message, counts
+ * its role as failed and returns false. */
 bool verification_wait_member(struct verification *verification, const char *member);
 
-/* Whether one of these roles has failed since. Does not wait; prints role, resource and error. */
+/* Returns whether a watched role has failed since verification_open, and prints the role, resource
+ * and error. Does not wait. */
 bool verification_has_failed(struct verification *verification);
 
-/* Waits until these roles are up, but for those that the new version removes or an operator has
- * stopped. A role whose definition has changed must also stay up for some seconds, and pass its
- * probes and its first status. Blocks for the time-outs of the roles at most. False, after a
- * message: one has failed, or is not up in time. */
+/* Waits until the watched roles are up, except those that the new version removes or an operator
+ * has stopped. A role whose definition has changed must also stay up for a few seconds, and pass
+ * its probes and its first status check. Blocks for at most the roles' timeouts. Prints a message
+ * and returns false if a role fails or is not up in time. */
 bool verification_wait(struct verification *verification);
 
-/* The same after the members have returned to the version of before, with the roles that the new
- * one had removed. Clears the failures that keep a role down. */
+/* Waits until the roles are up again after the members have returned to the previous version,
+ * including the roles that the new version had removed. Clears the failures that keep a role
+ * down. */
 bool verification_wait_restored(struct verification *verification);

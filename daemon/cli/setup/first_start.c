@@ -24,21 +24,23 @@
 #include "daemon/state/versions.h"
 
 const struct cli_option start_option = {.name = "--start",
-                                        .help = "then check this host and start the daemon"};
+                                        .help = "afterwards, check this host and start the daemon"};
 const struct cli_option no_wait_option = {.name = "--no-wait",
                                           .help = "with --start: do not wait for the cluster"};
 const struct cli_option name_option = {
-    .name = "--name", .value = "NAME", .help = "name of this host in the cluster (its host name)"};
+    .name = "--name",
+    .value = "NAME",
+    .help = "name of this host in the cluster (default: its host name)"};
 const struct cli_option address_option = {
     .name = "--address", .value = "ADDRESS,...", .help = "where the other members reach this host"};
 const struct cli_option listen_option = {.name = "--listen-on",
                                          .value = "ADDRESS,...",
-                                         .help = "own addresses to which a NAT maps --address"};
+                                         .help = "local addresses to which a NAT maps --address"};
 
 enum {
 	POLL_MS = 250,
 	LIMIT_MS = 60000,
-	STARTUP_MS = 15000, /* for the other hosts to check themselves and start */
+	STARTUP_MS = 15000, /* the time for the other hosts to check themselves and start */
 	ANSWER_MS = 2000,
 };
 
@@ -85,7 +87,7 @@ static bool hears_all(const cJSON *status)
 	return true;
 }
 
-/* Whether a member that answers, this one included, hears it and is heard by it. */
+/* Returns whether any answering member, this one included, has two-way contact with `name`. */
 static bool is_up_anywhere(const cJSON *answers, const char *name)
 {
 	const cJSON *answer;
@@ -171,7 +173,8 @@ static bool is_complete(const cJSON *status)
 	return status_is_settled(status) && !json_is(status, "degraded") && hears_all(status);
 }
 
-/* Leaves the last status in `wait`. */
+/* Polls the status until the cluster is complete or time runs out, and leaves the last status in
+ * `wait`. */
 static enum exit_code poll_status(struct wait *wait)
 {
 	const struct options *options = wait->options;

@@ -21,7 +21,7 @@ static const struct cli_option preset_option = {
 static const struct cli_option virtual_address_option = {
     .name = "--virtual-address", .value = "ADDRESS/PREFIX", .help = "address of the first role"};
 static const struct cli_option interface_option = {
-    .name = "--interface", .value = "NAME", .help = "network interface of that address"};
+    .name = "--interface", .value = "NAME", .help = "network interface of the virtual address"};
 static const struct cli_option role_option = {
     .name = "--role-name", .value = "NAME", .help = "name of the new role (web)"};
 
@@ -142,7 +142,7 @@ static enum exit_code run_init(const struct options *options)
 	    .nodes_vote = true,
 	    .context = &file,
 	    .compose = compose,
-	    .is_private = true, /* for the digest_key */
+	    .is_private = true, /* the file holds the digest_key */
 	    .write = config_file_create_private,
 	};
 	invitation_place(&invitation, &self);
