@@ -10,18 +10,19 @@
 
 static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON *node);
 
-/* A follower can go where its leader goes, if it fits there. */
+/* Returns why this host could not take over a follower, or NULL. A follower can go where its leader
+ * goes, if it fits there. */
 static const char *obstacle_of_follower(const cJSON *status, const cJSON *role, const char *self)
 {
 	const cJSON *leader = json_named(json_get(status, "roles"), json_string(role, "with", ""));
 	const char *why = obstacle(status, leader, view_node(leader, self));
 
 	if (why == NULL && json_equals(leader, "next", self) && !json_equals(role, "next", self))
-		return "it could not run here beside the role that it is with";
+		return "it could not run here together with the role that it follows";
 	return why;
 }
 
-/* Why this host could not take the role over; NULL: it could. */
+/* Returns why this host could not take the role over, or NULL if it could. */
 static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON *node)
 {
 	const char *reason = json_string(node, "reason", "not ready");
@@ -45,8 +46,8 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 	           : NULL;
 }
 
-/* Why the role would stay down on a node that acquires it; NULL: it would start. The text belongs
- * to *forecast, which the caller deletes. */
+/* Returns why the role would stay down on a node that acquires it, or NULL if it would start. The
+ * text belongs to *forecast, which the caller deletes. */
 static const char *delay(const struct options *options, const cJSON *status, const cJSON *role,
                          cJSON **forecast)
 {
@@ -62,7 +63,8 @@ static const char *delay(const struct options *options, const cJSON *status, con
 	                                        : NULL;
 }
 
-/* Of the role `name`; NULL: of those that list this host. */
+/* Prints and returns whether this host is ready for the role `name` or, if that is NULL, for every
+ * role that lists this host. */
 static bool print_readiness(const struct options *options, const cJSON *status, const char *name)
 {
 	const cJSON *role;

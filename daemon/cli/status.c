@@ -27,7 +27,7 @@ static const struct cli_option accept_degraded_option = {
 
 enum { NAME_WIDTH = 24, STATE_WIDTH = 11, REST_BYTES = 400 };
 
-/* Whether the status is that of such a witness. */
+/* Returns whether the status comes from a witness that serves many clusters. */
 static bool status_clusters_is(const cJSON *status)
 {
 	return json_get(status, "clusters") != NULL || json_get(status, "reason") != NULL;
@@ -183,7 +183,8 @@ static bool is_awaited(const struct options *options, const cJSON *status)
 	       (!json_is(status, "degraded") || option_is_set(options, &accept_degraded_option));
 }
 
-/* A daemon that is absent or silent may be starting. Waiting corrects no other error. */
+/* Returns whether waiting may help. A daemon that is absent or silent may be starting; waiting
+ * corrects no other error. */
 static bool is_worth_waiting(const struct options *options, enum code code, const cJSON *status)
 {
 	if (code != CODE_OK)
@@ -229,7 +230,7 @@ static enum exit_code wait_and_show(const struct options *options)
 struct watching {
 	const struct options *options;
 	bool repaints;
-	char failure[ERROR_TEXT_BYTES]; /* that was printed last; "": there was a status since */
+	char failure[ERROR_TEXT_BYTES]; /* the last failure printed; "" after a status */
 };
 
 static bool show_next(void *context, cJSON *status)
@@ -273,7 +274,8 @@ static enum exit_code watch_on_screen(const struct options *options)
 	return result;
 }
 
-/* Without a daemon the names cannot be checked, and a watch waits for one. */
+/* Checks the names on the command line before a watch. Without a daemon they cannot be checked, and
+ * the watch waits for a daemon. */
 static bool can_watch(const struct options *options)
 {
 	const struct control_request request = {.action = "status"};

@@ -18,11 +18,11 @@
 #include "daemon/io/wait.h"
 #include "daemon/platform/loop.h"
 
-#define ENTER "\033[?1049h\033[?25l\033[?7l" /* another screen, no cursor, lines are cut */
+#define ENTER "\033[?1049h\033[?25l\033[?7l" /* alternate screen, no cursor, no line wrapping */
 #define LEAVE "\033[?7h\033[?25h\033[?1049l"
 #define TOP   "\033[H"
 #define REST  "\033[J"
-/* Before a line, not after it: a full line leaves the cursor on its last character. */
+/* Printed before a line, not after it: a full line leaves the cursor on its last character. */
 #define ERASE_LINE "\033[K"
 
 enum { KEY_BYTES = 64 };
@@ -35,15 +35,15 @@ struct screen {
 	uv_async_t news;
 	char typed[KEY_BYTES];
 
-	uv_mutex_t lock;    /* of the next two, which the other thread writes */
-	cJSON *next;        /* owned; NULL: none since the last look */
-	struct error error; /* CODE_OK: the daemon answers */
+	uv_mutex_t lock;    /* protects `next` and `error`, which the other thread writes */
+	cJSON *next;        /* owned; a status not yet shown, or NULL */
+	struct error error; /* CODE_OK while the daemon answers */
 
-	cJSON *status; /* owned; NULL: none yet */
+	cJSON *status; /* owned; the status shown, or NULL before the first */
 	enum role_order order;
-	char chosen[NAME_BYTES]; /* a role */
-	bool is_open;            /* its details are shown */
-	int top;                 /* the first line of them that is */
+	char chosen[NAME_BYTES]; /* the selected role */
+	bool is_open;            /* the selected role's details are shown */
+	int top;                 /* the first visible line of the details */
 	bool is_over;
 };
 
@@ -79,7 +79,7 @@ static void wait_for_daemon(void *context)
 
 /* --- drawing */
 
-/* Returns how many of its last lines are roles to choose from. */
+/* Writes the overview or the details. Returns how many of the last lines are selectable roles. */
 static int write_status(struct screen *screen, const struct error *error, const struct paint *paint)
 {
 	if (error->code != CODE_OK) {
@@ -93,7 +93,7 @@ static int write_status(struct screen *screen, const struct error *error, const 
 	return 0;
 }
 
-/* As many lines from `top` on as there is room for. */
+/* Copies at most `rows` lines of the text, starting at line `top`. */
 static void copy_lines(struct buffer *out, const char *text, int top, int rows)
 {
 	for (int line = 0; *text != '\0' && line < top + rows; line++) {
@@ -131,7 +131,7 @@ static void draw(struct screen *screen)
 {
 	struct buffer text = {0}, out = {0};
 	struct paint paint = paint_stdout();
-	const int rows = paint.rows - 1; /* the last one is for the keys */
+	const int rows = paint.rows - 1; /* the last row lists the keys */
 	struct error error;
 	int most, roles;
 
@@ -210,7 +210,7 @@ static void leave(struct screen *screen)
 	uv_stop(&screen->loop);
 }
 
-/* One key at the start of `typed`; returns how many bytes it has. */
+/* Handles the first key in `typed`, and returns its length in bytes. */
 static size_t take_key(struct screen *screen, const char *typed)
 {
 	static const struct {
@@ -264,7 +264,7 @@ static void on_typed(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer
 		draw(screen);
 }
 
-/* --- the whole */
+/* --- running the screen */
 
 static void on_request(void *context, enum host_request request)
 {
@@ -296,7 +296,7 @@ static bool open_screen(struct screen *screen)
 
 cJSON *status_screen_run(const struct options *options)
 {
-	/* The other thread uses it until the process ends. */
+	/* The screen is never freed, because the other thread uses it until the process exits. */
 	struct screen *screen = calloc(1, sizeof *screen);
 
 	if (screen == NULL)

@@ -10,7 +10,8 @@
 
 #include "daemon/main/options.h"
 
-/* Whether the terminal is interactive and supports it. */
+/* Returns whether the terminal is interactive and supports the full-screen view. */
 bool status_screen_is_possible(void);
-/* Until `q` or a signal. Returns the last status, which the caller frees; NULL: there was none. */
+/* Shows the screen until `q` or a signal. Returns the last status, which the caller frees, or NULL
+ * if none arrived. */
 cJSON *status_screen_run(const struct options *options);

@@ -72,7 +72,7 @@ static int member_rows(const cJSON *members)
 {
 	const int count = cJSON_GetArraySize(members);
 	const cJSON *member;
-	int rows = 1; /* which counts the others */
+	int rows = 1; /* the row that counts the hidden members */
 
 	if (count <= MEMBERS_SHOWN)
 		return count;
@@ -80,7 +80,7 @@ static int member_rows(const cJSON *members)
 	return rows;
 }
 
-/* How many lines of sentences leave every row of the tables on the screen. */
+/* Returns how many lines the sentences may take without pushing a table row off the screen. */
 static int sentence_room(const cJSON *status, const struct paint *paint)
 {
 	const int room = paint->rows - FIXED_ROWS - member_rows(json_get(status, "members")) -
@@ -92,7 +92,7 @@ static int sentence_room(const cJSON *status, const struct paint *paint)
 	return room > SENTENCE_ROWS_LEAST ? room : SENTENCE_ROWS_LEAST;
 }
 
-/* The worst first. */
+/* The lists of sentences in the status document, the most severe first. */
 static const struct {
 	const char *name;
 	enum paint_colour colour;
@@ -121,8 +121,8 @@ static bool is_about(const char *text, const cJSON *subject)
 	return begins_with_name(text, json_string(subject, "name", "?"));
 }
 
-/* What is wrong with a role or member, or soon could be. The exit code is that of the whole
- * cluster, so its reasons follow if they lie elsewhere. */
+/* Prints what is wrong with a role or member, or soon could be. The exit code covers the whole
+ * cluster, so the reasons for it are printed too if they lie elsewhere. */
 static void view_sentences_about(const cJSON *status, const cJSON *subject,
                                  const struct paint *paint)
 {
@@ -148,7 +148,7 @@ static void view_sentences_about(const cJSON *status, const cJSON *subject,
 	    paint, lists[worst].colour, lists[worst].mark, cJSON_GetStringValue(item));
 }
 
-/* As many as there is room for, and how many are left out. */
+/* Prints as many sentences as there is room for, and then how many are left out. */
 static void print_sentences(const cJSON *status, const struct paint *paint)
 {
 	int room = sentence_room(status, paint), left = 0;
@@ -244,8 +244,8 @@ enum {
 
 /* --- a role */
 
-/* What follows "ready": the node's place in the daemon's ranking. `is_later`: the role lists it
- * after the next owner. */
+/* Returns the text after "ready", which gives the node's place in the daemon's ranking. `is_later`
+ * means that the role lists the node after the next owner. */
 static const char *rank_of(const cJSON *role, const cJSON *node, bool is_later, bool is_quarantined)
 {
 	if (json_equals(role, "next", json_string(node, "member", NULL)))
@@ -336,7 +336,8 @@ static void print_kernel(const cJSON *kernel, const struct paint *paint)
 	           json_is(kernel, "lifetime") ? "expire" : "do not expire");
 }
 
-/* Names of addresses often differ only at their ends, so none is cut. */
+/* Returns a column width that fits every resource name. Names of addresses often differ only at
+ * their ends, so none is cut. */
 static int name_width(const cJSON *resources)
 {
 	const cJSON *resource;
@@ -410,7 +411,8 @@ static void print_resources(const cJSON *status, const char *role, const struct 
 	}
 }
 
-/* Resources as other members report them. `key` is the field under the heading `head`. */
+/* Prints a table of resources as other members report them. `key` is the JSON field for the column
+ * headed `head`. */
 static void print_reported(const cJSON *list, const char *head, const char *key,
                            const struct paint *paint)
 {
@@ -452,7 +454,8 @@ static void print_owner(const cJSON *role, const struct paint *paint)
 		                                          : "no owner");
 }
 
-/* Another member has nothing of the role, and no address to silence. */
+/* Returns whether the role lists this member. Any other member runs nothing of the role, and has no
+ * address to silence. */
 static bool may_own(const cJSON *status, const cJSON *role)
 {
 	return view_node(role, json_string(status, "self", "")) != NULL;
@@ -585,7 +588,7 @@ static void print_watchdog(const cJSON *watchdog, const struct paint *paint)
 	paint_text(paint, "%s%s\n", armed ? fed : "", armed ? " ago" : "");
 }
 
-/* What a member knows only about itself. */
+/* Prints what a member knows only about itself: watchdog, escalation and pauses. */
 static void print_self(const cJSON *status, const struct paint *paint)
 {
 	const cJSON *escalation = json_get(status, "escalation"),

@@ -10,7 +10,7 @@
 
 #include "daemon/cli/base/paint.h"
 
-/* What is wrong first, then a line for each member and each role. To stdout. */
+/* Prints the overview: first what is wrong, then a line for each member and each role. */
 void view_overview(const cJSON *status, const struct paint *paint);
-/* Everything about the role or the member of this name; false: there is neither. */
+/* Prints everything about the role or member called `name`. Returns false if there is neither. */
 bool view_detail(const cJSON *status, const char *name, const struct paint *paint);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The phases of a command are the differences between status documents, which are fetched on
- * connections of their own: the journal takes the next line on that of a command for its answer.
+ * Derives the phases of a command from the differences between status documents. These are fetched
+ * on separate connections, because the journal takes the next line on the command's connection as
+ * the command's answer.
  */
 #include "daemon/cli/submit.h"
 
@@ -18,7 +19,8 @@
 enum {
 	LOOK_EVERY_MS = 50,
 	STATUS_MS = 1000,
-	/* Between the end of one role's start or stop and the beginning of the next. */
+	/* The longest gap between the end of one role's start or stop and the beginning of the
+	 * next. */
 	GAP_MS = 1000,
 };
 
@@ -53,10 +55,10 @@ enum exit_code submit_request(const struct options *options, const struct contro
 
 struct phases {
 	const struct options *options;
-	const char *name; /* of a role or a resource */
-	uint64_t began;   /* uv_hrtime */
-	cJSON *status;    /* owned; the last one */
-	bool has_failed;  /* the role has, on some node, since the command was sent */
+	const char *name; /* the role or resource that the command names */
+	uint64_t began;   /* the uv_hrtime when the command began */
+	cJSON *status;    /* owned; the last status document */
+	bool has_failed;  /* the role has failed on some node since the command was sent */
 };
 
 static bool is_named(const cJSON *roles, const cJSON *role, const char *name)
@@ -121,7 +123,8 @@ static void compare_role(struct phases *phases, const cJSON *before, const cJSON
 	}
 }
 
-/* A status that does not come is skipped, because the command itself reports a lost daemon. */
+/* Fetches the status and prints the new phases. A failed fetch is ignored, because the command
+ * itself reports a lost daemon. */
 static void look(struct phases *phases)
 {
 	const struct control_request request = {.action = "status"};
@@ -223,8 +226,9 @@ static bool has_no_node_left(const struct phases *phases)
 	return phases->has_failed && json_string(role, "owner", NULL) == NULL;
 }
 
-/* A follower that does not start is no failure of the command, so it is awaited only while
- * something happens. Without --timeout, the resources' own time-outs limit their work. */
+/* Waits for the goal. A follower that does not start is no failure of the command, so it is awaited
+ * only while something happens. Without --timeout, only the resources' own timeouts limit their
+ * work. */
 static enum exit_code await_goal(struct phases *phases, enum submit_goal goal)
 {
 	const struct options *options = phases->options;

@@ -7,13 +7,14 @@
 #include "daemon/base/control_request.h"
 #include "daemon/main/options.h"
 
-/* As client_request. With --dry-run it prints what the command would do instead. */
+/* Sends the request and prints the reply, like client_request. With --dry-run, prints what the
+ * command would do instead. */
 enum exit_code submit_request(const struct options *options, const struct control_request *request);
 
 /* What a command waits for after the daemon has accepted it. */
 enum submit_goal { GOAL_NONE, GOAL_UP, GOAL_DOWN };
 
-/* Likewise, but prints each phase of the role or resource of the request, and of the roles that
- * follow it, until the goal is reached. */
+/* Sends the request, and prints each phase of its role or resource, and of the roles that follow
+ * it, until the goal is reached. With --dry-run, prints what the command would do instead. */
 enum exit_code submit_and_watch(const struct options *options,
                                 const struct control_request *request, enum submit_goal goal);

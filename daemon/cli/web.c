@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The row of `failoverd web`, which runs in the program failoverd-web.
+ * The command table entry for `failoverd web`, which runs in the program failoverd-web.
  */
 #include "daemon/cli/web.h"
 
@@ -10,7 +10,7 @@
 
 const struct cli_option web_listen = {.name = "--listen",
                                       .value = "ADDRESS:PORT",
-                                      .help = "where to serve",
+                                      .help = "address and port to listen on",
                                       .fallback = "127.0.0.1:7361"};
 
 static enum code check_hosts(const char *value, struct error *error)
@@ -33,7 +33,7 @@ static enum code check_hosts(const char *value, struct error *error)
 
 const struct cli_option web_hosts = {.name = "--hosts",
                                      .value = "NAME,...",
-                                     .help = "further host names to answer under",
+                                     .help = "additional host names to accept in requests",
                                      .check = check_hosts};
 
 const struct cli_option web_console = {.name = "--console",

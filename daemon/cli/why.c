@@ -18,7 +18,7 @@
 #include "daemon/cli/journal/inquiry.h"
 
 static const struct cli_option at_option = {
-    .name = "--at", .value = "TIME", .help = "the last one before this time: 10m, 03:12"};
+    .name = "--at", .value = "TIME", .help = "the last outage before this time: 10m, 03:12"};
 static const struct cli_option all_option = {.name = "--all",
                                              .help = "all members or roles, not only one"};
 static const struct cli_option since_option = {
@@ -26,8 +26,8 @@ static const struct cli_option since_option = {
 
 /* --- one role */
 
-/* Why the leader does not move for the role; "": no matter. Only the node of the family knows of
- * its back-off, so its answer is preferred. */
+/* Writes why the leader does not move for the role's sake, or "" if that does not apply. Only the
+ * node that runs the family knows of its back-off, so that node's answer is preferred. */
 static void ask_why_family_stays(const struct inquiry *inquiry, const cJSON *stay,
                                  char out[WHY_SENTENCE_BYTES])
 {
@@ -86,7 +86,8 @@ static void print_why(const struct why *why, const char *stay)
 	}
 }
 
-/* The daemon may know of an owner whose journal is missing or behind. */
+/* Prints the last outage. The status is consulted, because the daemon may know of an owner whose
+ * journal is missing or behind. */
 static void print_last(const struct options *options, struct inquiry *inquiry, struct why *why)
 {
 	cJSON *status = why->is_whole ? NULL : inquiry_status(inquiry, inquiry->self);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A file is checked with each guest that comes, as `check` would, so that the guest hears at once
- * what is wrong with its name or address.
+ * The configuration is validated, as `check` would, each time a guest arrives, so that the guest
+ * learns at once what is wrong with its name or address.
  */
 #include "daemon/cli/setup/invitation.h"
 
@@ -114,7 +114,7 @@ struct waiting {
 	const struct invitation *invitation;
 	uv_loop_t loop;
 	struct inviter *inviter;
-	struct buffer text; /* the file, when it is complete */
+	struct buffer text; /* the configuration text, once it is complete */
 	enum inviter_end end;
 };
 
@@ -285,10 +285,10 @@ void invitation_place(struct invitation *invitation, const struct config_member 
 	invitation->local_address = *config_local_address(self, path);
 }
 
-const struct cli_option connect_option = {.name = "--connect-to",
-                                          .value = "ADDRESS",
-                                          .help =
-                                              "of a host that cannot reach this one across NAT"};
+const struct cli_option connect_option = {
+    .name = "--connect-to",
+    .value = "ADDRESS",
+    .help = "address of a host that cannot reach this one across NAT"};
 
 enum code invitation_connect_to(const struct options *options, struct address *address,
                                 struct error *error)
@@ -323,7 +323,8 @@ enum code ensure_own_key(const char *path, struct public_key *public, struct err
 	if (sodium_init() < 0)
 		return error_set(error, CODE_SYSTEM, "libsodium cannot be initialized");
 	platform_no_core_dumps();
-	(void)sodium_mlock(&secret, sizeof secret); /* where allowed */
+	/* lock the key in memory where that is allowed */
+	(void)sodium_mlock(&secret, sizeof secret);
 	enum code code = key_read(path, &secret, public, error);
 	if (code == CODE_NOT_FOUND) {
 		key_make(&secret, public);
@@ -331,7 +332,7 @@ enum code ensure_own_key(const char *path, struct public_key *public, struct err
 		if (code == CODE_OK)
 			code = platform_secret_share(path, error);
 	}
-	(void)sodium_munlock(&secret, sizeof secret); /* wipes it, too */
+	(void)sodium_munlock(&secret, sizeof secret); /* also wipes the key */
 	sodium_memzero(&secret, sizeof secret);
 	return code;
 }

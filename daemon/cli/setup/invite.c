@@ -21,7 +21,7 @@ struct work {
 	const struct setup *setup;
 	uint8_t bytes[CONFIG_FILE_BYTES];
 	size_t length;
-	struct join_guest guest; /* the last one added */
+	struct join_guest guest; /* the guest that was added last */
 };
 
 static enum code compose(void *context, const struct inviter_guests *guests, struct buffer *text,
@@ -95,7 +95,7 @@ static enum exit_code invite(const struct options *options, struct host *host,
 	    .write = config_file_replace,
 	};
 	if (work == NULL)
-		(void)fprintf(stderr, "failoverd: %s: no memory\n", command);
+		(void)fprintf(stderr, "failoverd: %s: out of memory\n", command);
 	else if (file_read(options->config, work->bytes, sizeof work->bytes, &work->length,
 	                   &error) != CODE_OK)
 		(void)fprintf(stderr, "failoverd: %s: %s\n", command, error.text);

@@ -25,8 +25,8 @@ struct joining {
 	enum exit_code result;
 };
 
-/* The configuration names programs that will run here. While the question blocks the loop, none
- * is read. */
+/* Asks the operator to confirm the words, since the configuration names programs that will run
+ * here. The question blocks the loop, so no configuration is read before the answer. */
 static void accepted(void *context, const char *words)
 {
 	struct joining *joining = context;
@@ -42,7 +42,7 @@ static void accepted(void *context, const char *words)
 	(void)fflush(stdout);
 }
 
-/* What this program cannot use is not stored. */
+/* Stores the received configuration, unless this program cannot use it. */
 static enum code store(void *context, const char *text, size_t length, bool is_private,
                        struct error *error)
 {
@@ -109,7 +109,7 @@ static enum exit_code run_join(const struct options *options)
 	enum code code = prepare(options, &settings, &error);
 	joining.key = settings.self.key;
 	if (code == CODE_OK && uv_loop_init(&loop) != 0)
-		code = error_set(&error, CODE_SYSTEM, "no event loop");
+		code = error_set(&error, CODE_SYSTEM, "cannot create an event loop");
 	if (code == CODE_OK) {
 		if (settings.self.is_witness && !option_is_set(options, &witness_option))
 			(void)puts("This host is installed as a witness, and joins as one");

@@ -35,9 +35,10 @@ enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES, STEPS = 3 };
 struct rotation {
 	const struct options *options;
 	struct host *host;
-	char fresh[FILE_PATH_BYTES], old[FILE_PATH_BYTES]; /* paths of secret keys */
-	struct public_key own;                             /* of the secret key in use */
-	char own_key[KEY_TEXT_BYTES];                      /* the same in text */
+	/* the paths of the new and the old secret key */
+	char fresh[FILE_PATH_BYTES], old[FILE_PATH_BYTES];
+	struct public_key own;        /* the public half of the secret key in use */
+	char own_key[KEY_TEXT_BYTES]; /* the public key in use, as text */
 };
 
 static enum exit_code fail(const struct error *error)
@@ -63,8 +64,8 @@ static bool lists(const cJSON *document, const char *key)
 	return false;
 }
 
-/* This member, and those whose heartbeats do not confirm that they have its configuration. A
- * witness of many clusters confirms that, but answers no question. */
+/* Lists the members to ask: this member, and those whose heartbeats do not confirm that they have
+ * its configuration. A witness of many clusters confirms that, but answers no queries. */
 static enum exit_code list_unknown(const struct options *options, char out[NAMES_BYTES])
 {
 	cJSON *status = NULL;
@@ -81,8 +82,8 @@ static enum exit_code list_unknown(const struct options *options, char out[NAMES
 	return result;
 }
 
-/* Whether the daemon of every member has read a configuration with this key, or without it. Names
- * those that have not. */
+/* Checks that every member's daemon has read a configuration that lists `key` (if `is_wanted`) or
+ * no longer lists it. Names the members that have not. */
 static enum exit_code ask_all(const struct options *options, const char *key, bool is_wanted)
 {
 	char names[NAMES_BYTES];
@@ -115,7 +116,8 @@ static enum exit_code ask_all(const struct options *options, const char *key, bo
 	return result;
 }
 
-/* Replaces `from`, which the file has once, and writes the file if it can be used then. */
+/* Replaces the text `from`, which must occur once in the configuration, with `to`. Writes the file
+ * only if the result is valid. */
 static enum code edit(const struct rotation *rotation, const char *from, const char *to,
                       struct error *error)
 {
@@ -184,7 +186,8 @@ static enum exit_code begin(const struct rotation *rotation)
 	return EXIT_DONE;
 }
 
-/* At every moment there is a secret key at its place. */
+/* Replaces the key file `to` with `from`, and keeps the old key as `kept`. A secret key exists at
+ * `to` at every moment. */
 static enum code put(const char *from, const char *to, const char *kept, struct error *error)
 {
 	const enum code code = file_link(to, kept, error);
@@ -208,7 +211,7 @@ static enum exit_code settle(const struct rotation *rotation, const char *old)
 	return EXIT_DONE;
 }
 
-/* The public key of a secret one. */
+/* Reads a secret key file and returns its public key, also as text. */
 static enum code read_public(const char *path, struct public_key *public, char text[KEY_TEXT_BYTES],
                              struct error *error)
 {
@@ -240,7 +243,7 @@ static enum exit_code change(struct rotation *rotation)
 	if (read_public(rotation->fresh, &public, fresh, &error) != CODE_OK)
 		return fail(&error);
 	if (!is_listed(&rotation->host->config, fresh))
-		return begin(rotation); /* it was interrupted, or the file was put back */
+		return begin(rotation); /* step 1 was interrupted, or the file was restored */
 	const enum exit_code result = ensure_known(rotation, fresh, true);
 	if (result != EXIT_DONE)
 		return result;
@@ -260,7 +263,7 @@ static enum exit_code end(const struct rotation *rotation)
 	if (read_public(rotation->old, &public, old, &error) != CODE_OK)
 		return fail(&error);
 	if (is_listed(&rotation->host->config, old))
-		return settle(rotation, old); /* it was interrupted */
+		return settle(rotation, old); /* step 2 was interrupted */
 	const enum exit_code result = ensure_known(rotation, old, false);
 	if (result != EXIT_DONE)
 		return result;
@@ -272,7 +275,7 @@ static enum exit_code end(const struct rotation *rotation)
 	return EXIT_DONE;
 }
 
-/* Whether put() was interrupted after it gave the key in use its second name. */
+/* Returns whether put() was interrupted after it had linked the key in use to the .old name. */
 static bool is_half_put(const struct rotation *rotation)
 {
 	struct public_key public;
@@ -283,7 +286,8 @@ static bool is_half_put(const struct rotation *rotation)
 	       strcmp(old, rotation->own_key) == 0;
 }
 
-/* *is_under_way: a rotation has begun, and has not ended with this step. */
+/* Takes the next step. Sets *is_under_way if a rotation has begun and this step has not finished
+ * it. */
 static enum exit_code take_step(const struct options *options, bool *is_under_way)
 {
 	struct rotation rotation = {.options = options};

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd keygen`: a new key pair. The secret goes to a file and nowhere else; the public key to
- * standard output, so that a script can pick it up.
+ * `failoverd keygen`: generates a key pair. The secret key goes to a file and nowhere else. The
+ * public key goes to standard output, so that a script can pick it up.
  */
 #include <sodium.h>
 #include <stdio.h>
@@ -29,12 +29,13 @@ static enum exit_code run_keygen(const struct options *options)
 	if (sodium_init() < 0)
 		return command_fail(options, "libsodium cannot be initialized: no random numbers?");
 	platform_no_core_dumps();
-	(void)sodium_mlock(&secret, sizeof secret); /* where allowed */
+	/* lock the key in memory where that is allowed */
+	(void)sodium_mlock(&secret, sizeof secret);
 	key_make(&secret, &public);
 	code = key_write(path, &secret, &error);
 	if (code == CODE_OK)
 		code = platform_secret_share(path, &error);
-	(void)sodium_munlock(&secret, sizeof secret); /* wipes it, too */
+	(void)sodium_munlock(&secret, sizeof secret); /* also wipes the key */
 	sodium_memzero(&secret, sizeof secret);
 	if (code != CODE_OK)
 		return command_fail(options, "%s", error.text);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd config polkit`: the rule by which polkit(8) lets resources of type `service` be
- * started and stopped by a user other than root: these users, these units, nothing else. systemd
- * tells polkit the real name of a unit, whatever it was called.
+ * `failoverd config polkit`: prints the polkit(8) rule that lets users other than root start and
+ * stop resources of type `service`. The rule allows only the configured users and units. systemd
+ * gives polkit a unit's real name, even if an alias was used.
  */
 #include <stdio.h>
 #include <string.h>
@@ -25,7 +25,8 @@ static bool needs_rule(const struct config_resource *resource)
 	return resource->unit[0] != '\0' && strcmp(resource->user, "root") != 0;
 }
 
-/* A string of JavaScript. Of what names of units and users are made of, only this is special. */
+/* Prints text for a JavaScript string. Of the characters in unit and user names, only the backslash
+ * needs escaping. */
 static void print_escaped(const char *text)
 {
 	for (; *text != '\0'; text++)

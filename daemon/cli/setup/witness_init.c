@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd witness init`: makes a directory on a share, or what the configuration names, the
- * store of a passive witness, and finds out whether it can be one.
+ * `failoverd witness init`: sets up a directory on a share, or the store that the configuration
+ * names, as the store of a passive witness, and tests whether it is suitable.
  */
 #include <sodium.h>
 #include <stdio.h>
@@ -23,7 +23,7 @@ static const struct cli_option user_option = {
 static const struct cli_option login_option = {
     .name = "--login", .value = "NAME", .help = "Windows: user of the file server"};
 static const struct cli_option password_option = {
-    .name = "--password-file", .value = "FILE", .help = "file with the password of that user"};
+    .name = "--password-file", .value = "FILE", .help = "file with the password for --login"};
 
 enum { RACES = 20, LEASE_ANSWERS = 4 };
 
@@ -43,9 +43,9 @@ static uint8_t find_named(const struct setup *setup, const char *name)
 
 /* The store, and what the configuration of this host says. */
 struct plan {
-	struct config config; /* with the one member that is tried */
-	struct host *host;    /* owned; NULL: not needed */
-	const char *name;     /* of the witness there; NULL: it is not there yet */
+	struct config config; /* holds only the witness that is being tested */
+	struct host *host;    /* owned; NULL if this host's configuration is not needed */
+	const char *name;     /* the witness's name in the configuration; NULL if not listed yet */
 };
 
 static enum exit_code take_login(const struct options *options, struct plan *plan)
@@ -179,9 +179,9 @@ static bool has_state(const struct options *options, const struct setup *setup)
 	       origin != STORE_NONE;
 }
 
-/* Missing votes may have been lost, so the members would wait until any such promise has expired.
- * Only in a new cluster is it certain that there is no promise, epoch or command that a voter must
- * know. */
+/* Writes the store's first votes, but only for a new cluster: only then is it certain that no
+ * promise, epoch or command exists that a voter must know. Without first votes, the members assume
+ * that the votes were lost, and wait until any promise has expired. */
 static enum exit_code give_first_votes(const struct options *options, const struct plan *plan)
 {
 	const struct setup *setup = plan->host == NULL ? NULL : &plan->host->config.setup;
@@ -206,7 +206,8 @@ static enum exit_code give_first_votes(const struct options *options, const stru
 	           : fail(error.text);
 }
 
-/* False: this process has to try the store itself. */
+/* Runs this command again as the service, where share access depends on the account. Returns false
+ * if this process has to test the store itself. */
 static bool leave_to_service(const struct config_store *store, enum exit_code *result)
 {
 	struct error error;
@@ -219,8 +220,8 @@ static bool leave_to_service(const struct config_store *store, enum exit_code *r
 		return true;
 	}
 	(void)fprintf(stderr,
-	              "failoverd: witness init: warning: %s, so the share is tried as you; "
-	              "`failoverd status` will show whether the service can use it\n",
+	              "failoverd: witness init: warning: %s, so the share is tested with your "
+	              "account; `failoverd status` will show whether the service can use it\n",
 	              error.text);
 	return false;
 }
@@ -264,7 +265,8 @@ static enum exit_code prepare(const struct options *options, struct plan *plan)
 	}
 	if (result == EXIT_DONE && is_new)
 		result = give_first_votes(options, plan);
-	/* Else the next try would find it used, and give no first votes. */
+	/* Remove a new identity after a failure, or the next attempt would find the store used and
+	 * write no first votes. */
 	if (result != EXIT_DONE && is_new)
 		trial_disown(config, 0);
 	if (result == EXIT_DONE)
@@ -278,7 +280,7 @@ static int initialize(const void *options)
 	enum exit_code result;
 
 	if (plan == NULL || sodium_init() < 0)
-		result = fail("no memory, or no random numbers");
+		result = fail("out of memory, or libsodium cannot be initialized");
 	else
 		result = prepare(options, plan);
 	if (plan != NULL)
