@@ -216,7 +216,7 @@ static void print_driver_failure(const struct options *options, const char *role
 		                     "detail", NULL);
 		is_over |= detail != NULL && strstr(detail, " failed: ") != NULL;
 	}
-	(void)command_fail(options, "%s", detail != NULL ? detail : "see the log on that node");
+	(void)command_fail(options, "%s", detail != NULL ? detail : "see the log there");
 	cJSON_Delete(status);
 }
 

@@ -257,10 +257,10 @@ static enum code roll_progress_abandon(struct roll_progress *progress, struct er
 
 /*
  * --- one roll at a time in the cluster
- * Each roll takes the lock of its host, which the daemon there reports, and then asks all members.
- * Of two that start together, at least one finds the other; the one on the member listed first
- * waits, and the other ends. The lock ends with its process or host. A daemon rebuilds its report
- * at most once a second, so the first one may predate our lock, and only the next one counts.
+ * Each roll takes its host's lock, which the daemon there reports, and then asks all members. Of
+ * two rolls that start together, at least one finds the other; the roll on the member listed first
+ * waits, and the other exits. The lock goes with its process or host. A daemon rebuilds its report
+ * at most once a second, so its first report may predate our lock, and only the next counts.
  */
 
 enum {

@@ -166,7 +166,10 @@ def test_a_message_that_is_in_the_slot_already_does_not_shorten_the_wait(sbd, ke
         ({"timeout": "1m", "agent": "script"}, "sbd waits for 120 s (msgwait)"),
         ({"timeout": "130s", "delay": 15}, "sbd waits for 120 s (msgwait)"),
         ({"timeout": "3m", "power_timeout": 0}, "sbd waits for 120 s (msgwait)"),
-        ({"timeout": "3m", "watchdog": 120}, "msgwait is 120 s and the watchdog of sbd has 120 s"),
+        (
+            {"timeout": "3m", "watchdog": 120},
+            "msgwait is 120 s and the sbd watchdog timeout is 120 s",
+        ),
         ({"timeout": "3m", "agent": "link", "early_status": "yes"}, "the status of sbd proves"),
     ],
     ids=str,
@@ -277,7 +280,7 @@ def test_a_heuristic_in_front_of_the_real_agent_is_no_fencing(make, tmp_path):
     "keys, words",
     [
         ({"delay": 60}, "MISSING  fence alpha: delay and power_wait take 60 s"),
-        ({"delay": 5}, "warning  fence alpha: two nodes alone take turns"),
+        ({"delay": 5}, "warning  fence alpha: two nodes without a witness already take turns"),
         ({"pcmk_delay_max": 10}, "warning  fence alpha: pcmk_delay_max has no effect"),
     ],
     ids=str,

@@ -142,7 +142,7 @@ def test_another_command_starts_over(roll):
 
     assert code == 1
     assert "it had a different command or different members" in text
-    assert "beta may still be paused" in text and "exit code 3" in text
+    assert "may have left beta paused" in text and "exit code 3" in text
     roll.file.write_text("{")
     code, text = roll.finish()
     assert code == 0 and "it is damaged" in text, text

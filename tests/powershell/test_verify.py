@@ -156,7 +156,7 @@ POINTS = {
     "share as the service": (
         "Fake Get-Acl @{ Owner = 'HOST$' }; Fake Get-ToolResult (Ran 0 '20 of 20.')",
         "HOST$>admin",
-        ".>, tried as you",
+        ".>, tested with your account",
     ),
     "login of a share": (
         r"""Fake Get-Acl @{ Owner = 'HOST\failoverd-verify' }

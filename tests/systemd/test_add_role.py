@@ -435,7 +435,7 @@ def test_a_repetition_finishes_a_command_that_was_killed_at_its_end(cluster):
 
 def test_a_copy_on_a_member_outside_the_role_is_pointed_out(cluster):
     report = add(cluster, "outside", FREE, "--nodes", "beta", "--dry-run")
-    assert "alpha: outside.service runs there, too" in report["screen"], report
+    assert "alpha: outside.service also runs there" in report["screen"], report
 
 
 def test_a_static_record_is_checked_and_noted(cluster):

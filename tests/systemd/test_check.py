@@ -64,7 +64,7 @@ def test_check_finds_a_service_that_the_host_starts_at_boot(other, resource):
 )
 def test_check_finds_a_service_that_runs_already(other, resource):
     told = (
-        "warning  other service: other.service runs although the daemon does not: "
+        "warning  other service: other.service runs although the daemon is not running: "
         "systemctl stop other.service"
     )
     assert told not in rows(other, resource, "stop")
@@ -249,7 +249,7 @@ def test_check_finds_a_process_that_runs_already(other):
         pid = shell.must("pgrep", "-f", DAEMON).strip()
         assert (
             f"warning  other process: process {pid} runs the same command although the daemon "
-            "does not"
+            "is not running"
         ) in rows(other, AS_PROCESS, "stop")
     finally:
         shell.must("pkill", "-f", DAEMON)
@@ -320,8 +320,7 @@ def test_check_asks_in_the_sandbox_of_the_unit_also_while_it_is_stopped(other):
 def test_check_says_that_a_drop_in_needs_a_restart(web):
     def told():
         return (
-            "\nwarning  unit: changed since the daemon was started, "
-            in web.command("beta", "check")[1]
+            "\nwarning  unit: changed since the daemon started, " in web.command("beta", "check")[1]
         )
 
     assert not told()
@@ -531,8 +530,8 @@ def unit(other):
 
 def test_check_finds_a_unit_that_systemd_restarts_by_itself(unit):
     told = (
-        "warning  other unit: the host restarts other.service by itself, even where the "
-        "role has ended: set Restart=no with systemctl edit other.service"
+        "warning  other unit: the host restarts other.service by itself, even after the "
+        "role has left: set Restart=no with systemctl edit other.service"
     )
     assert told not in rows(unit, AS_SERVICE)
     edit_unit(unit, "Restart=on-failure")

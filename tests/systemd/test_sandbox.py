@@ -94,7 +94,7 @@ class Hosts(UnitCluster):
 
         def look():
             out = self.command("alpha", "check", "--all")[1]
-            return "checked yet" not in out and "checked just now" not in out and out
+            return "checked yet" not in out and "are not current" not in out and out
 
         return self.wait_for(look, "each daemon has checked its host", PATIENCE)
 

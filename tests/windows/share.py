@@ -35,7 +35,7 @@ def in_console(program, *words, expected=0):
 def it_is_tried_as_the_service(program):
     """Only a service can log NetworkService on. Returns the section."""
     said = in_console(program, "witness", "init", r"\\nas\absent", expected=REFUSED)
-    assert "cannot be entered" in said and "tried as you" not in said, said
+    assert "cannot be entered" in said and "tested with your account" not in said, said
     said = in_console(
         program,
         "witness",
@@ -46,7 +46,7 @@ def it_is_tried_as_the_service(program):
         "--password-file",
         r"C:\pair\password",
     )
-    assert "tried as you" not in said and PASSWORD not in said, said
+    assert "tested with your account" not in said and PASSWORD not in said, said
     assert {line.split()[1] for line in lines(LAB / "logons")} == {"NetworkService"}
     # The files of the trial keep a name until the scanner has closed them.
     kept = ["failoverd-witness", f"votes.{1:016}", "votes.newest"]

@@ -5,8 +5,8 @@
  *
  *   survey   answers the question of survey.h
  *   fix      saves the settings of "unit", and keeps the host from starting it
- *   stop     stops it
- *   disown   confirms that the daemon of this node has no role with it, and "role" has ended here
+ *   stop     stops the unit
+ *   disown   confirms that no role of this node has the unit, and that "role" has stopped here
  *   undo     restores what `fix` has saved; "ran", if present, says whether to start the service
  *   keep     forgets what `fix` has saved
  *

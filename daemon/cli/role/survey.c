@@ -196,8 +196,7 @@ static void look_at_address(struct survey *survey, const struct address *address
 		              error.text);
 	} else if (code == CODE_OK) {
 		(void)error_set(&error, CODE_EXISTS, "%s is in use: %s; choose a free address",
-		                text.text,
-		                is_here ? "this node has it" : "another host answers at it");
+		                text.text, is_here ? "this node has it" : "a host answers at it");
 		json_text(survey->answer, "taken", error.text, true);
 	}
 }

@@ -11,11 +11,12 @@
 #include "daemon/main/options.h"
 
 /*
- * The question has "is_node", "unit", "address", "dns_name" ("": none) and "registers" (a resource
- * will create that name). The answer, which the caller deletes, has:
+ * Surveys this member for a new role. The question has "is_node", "unit", "address", "dns_name"
+ * ("" for none) and "registers" (a resource will create the DNS name).
+ * The answer, which the caller deletes, has:
  *
  *   "file"        the digest of this member's file
- *   "is_in_use"   its daemon uses that file
+ *   "is_in_use"   this member's daemon uses the file
  *   "problems"    sentences; each one prevents the role
  *   "runs"        the service runs on this member
  *

@@ -26,15 +26,12 @@
 #include "proto/wire/heartbeat.h"
 
 enum {
-	/* The polling interval. A daemon that is polled faster serves a cached document; see
-	 * remote.c. */
+	/* A daemon that is polled faster than this serves a cached document; see remote.c. */
 	POLL_MS = 600,
 	ANSWER_MS = 5000,
-	/* How long a role must stay up. A process counts as up once it runs, but with a wrong
-	 * argument it exits a moment later. */
+	/* The time a role must stay up: a process with a wrong argument exits after a moment. */
 	SETTLE_MS = 5000,
-	/* How often a rollback clears each node: a start that the reload interrupts may fail once
-	 * more. */
+	/* Clears per node in a rollback: a start that the reload interrupts may fail once more. */
 	CLEARS_MAX = 2,
 };
 
@@ -45,7 +42,7 @@ struct node {
 	double incarnation; /* the daemon's incarnation before the change */
 	bool keeps_copy;    /* the new version lists the node for the role */
 	bool had_replica;   /* a replica ran on the node before the change */
-	/* before the change, the node's copy was the primary or received from it */
+	/* the node's copy was the primary or received from it */
 	bool was_connected;
 	bool was_broken; /* the node lacked a resource before the change */
 };
@@ -53,13 +50,13 @@ struct node {
 struct watched {
 	char name[NAME_BYTES];
 	bool was_up, is_changed, is_removed;
-	/* the new version adds the role, with resources that were up in another role */
+	/* the role is new, with resources that were up in another role */
 	bool is_added;
 	bool is_expected;     /* verification_expect has announced the role */
 	bool restarts_copies; /* the new version restarts the role's data copies */
-	/* the role changes, and has critical resources that run everywhere */
+	/* the role changes, and has critical resources on all nodes */
 	bool changes_instances;
-	/* the longest time without an owner, and from stop to end of start */
+	/* the longest takeover, and the longest stop to start */
 	struct span takeover, limit;
 	unsigned node_count;
 	struct node nodes[MEMBERS_MAX];
@@ -68,7 +65,7 @@ struct watched {
 	struct instant up_since; /* INSTANT_NEVER while the role is not up */
 	double incarnation;      /* the incarnation of the owner's daemon, as last seen */
 	bool is_switched;        /* the owner or its daemon has been replaced */
-	/* Unchanged resources that a maintenance had left down before, by name_id. */
+	/* The name_id of each unchanged resource that a maintenance had left down before. */
 	uint64_t excused[CONFIG_ROLE_RESOURCES_MAX];
 	unsigned excused_count;
 };
@@ -81,7 +78,7 @@ struct verification {
 	bool has_failed; /* verification_wait_member has found a failure */
 	unsigned count;
 	struct watched roles[2 * ROLES_MAX]; /* the roles of both versions */
-	cJSON *found; /* owned; the members' last answers, or NULL if the local daemon gave none */
+	cJSON *found; /* owned; the last answers; NULL if the local daemon gave none */
 };
 
 /* The state of a watched role, in order of increasing severity. */
@@ -132,8 +129,7 @@ static bool is_excused(const struct watched *role, const cJSON *resource)
 	return false;
 }
 
-/* Returns the first critical resource that has failed with the new file and is not being restarted,
- * as during a maintenance, or NULL. */
+/* Returns a critical resource that failed with the new file and is not being restarted, or NULL. */
 static const cJSON *find_left_down(const cJSON *status, const struct watched *role)
 {
 	const cJSON *resource;
@@ -175,8 +171,7 @@ static struct node *find_node(struct watched *role, const char *name)
 	return node;
 }
 
-/* Clears the role's failures on the node, which ends its back-off. If that is refused, the role
- * just comes up later. */
+/* Ends the role's back-off on the node. If that is refused, the role just comes up later. */
 static void clear(const struct verification *verification, const struct watched *role,
                   struct node *node, double failures)
 {
@@ -185,8 +180,7 @@ static void clear(const struct verification *verification, const struct watched 
 	node->failures = failures; /* until a newer document shows them cleared */
 }
 
-/* Returns whether the role has newly failed on the node. Failures under the role's previous
- * definition are cleared, and do not count. */
+/* Whether the role has newly failed on the node. Failures of another definition are cleared. */
 static bool has_failed_on(const struct verification *verification, struct watched *role,
                           const cJSON *report)
 {
@@ -242,8 +236,7 @@ static bool has_restarted(const struct verification *verification, struct watche
 	return true;
 }
 
-/* Returns a resource that runs everywhere and is in `state` on a standby where the new file may be
- * the cause, or NULL. */
+/* Like report_instance, but searches every standby on which the new file may be the cause. */
 static const cJSON *find_on_standby(const struct verification *verification, struct watched *role,
                                     const char *state)
 {
@@ -266,8 +259,7 @@ static const cJSON *find_on_standby(const struct verification *verification, str
 	return NULL;
 }
 
-/* Detects a restart on a standby by its counter, which each new daemon starts at 0. A restart in
- * place is too quick to be seen as a state. */
+/* Detects restarts in place, too quick to see as a state, by a counter that starts at 0. */
 static bool has_restarted_on_standby(const struct verification *verification, struct watched *role)
 {
 	if (!role->changes_instances || verification->is_restoring)
@@ -322,8 +314,8 @@ static bool is_wanted(const struct verification *verification, const struct watc
 	                    "stopped");
 }
 
-/* Returns whether a critical resource is still awaited. A resource that a maintenance leaves down
- * is not awaited, unless the new file may be the cause. */
+/* A resource that a maintenance leaves down is not awaited, unless the new file may be the
+ * cause. */
 static bool awaits_resource(const struct watched *role, const cJSON *seen)
 {
 	const cJSON *resource;
@@ -370,8 +362,7 @@ static enum outcome judge(const struct verification *verification, struct watche
 	                                                                : OUTCOME_PENDING;
 }
 
-/* Raises each role's time limits to the longest on any member, with either version: agents and
- * units bring their own timeouts. */
+/* Takes the longest limits of any member and version: agents and units have their own timeouts. */
 static void read_limits(struct verification *verification)
 {
 	cJSON *found = ask_all(verification, "facts");
@@ -440,8 +431,7 @@ static void print_rest(const struct verification *verification)
 	}
 }
 
-/* Reads the limits again before giving up: a unit's timeouts are known only once it starts, and it
- * may extend them. */
+/* Rereads the limits: a unit's timeouts are known only once it starts, and it may extend them. */
 static bool is_overdue(struct verification *verification, struct instant began)
 {
 	if (!instant_reached(platform_now(), instant_plus(began, total_limit(verification))))
@@ -450,8 +440,8 @@ static bool is_overdue(struct verification *verification, struct instant began)
 	return instant_reached(platform_now(), instant_plus(began, total_limit(verification)));
 }
 
-/* Returns a copy that was connected before the change and is not now, or NULL. A rebuild may take
- * hours, and no replica is started during a maintenance, so neither is waited for. */
+/* Returns a copy that the change has disconnected, or NULL. A rebuild may take hours, and no
+ * replica is started during a maintenance, so neither is waited for. */
 static const cJSON *find_disconnected(const struct verification *verification,
                                       const struct watched *role)
 {
@@ -563,8 +553,7 @@ void verification_note_ahead(struct verification *verification, const char *memb
 	}
 }
 
-/* Judges whether the member's replica runs. It need not follow the primary yet, which may still
- * have another port or password. */
+/* The replica need not follow the primary yet, which may still have another port or password. */
 static enum outcome judge_replica(const struct verification *verification,
                                   const struct watched *role, const char *member, bool is_late)
 {
@@ -583,8 +572,7 @@ static enum outcome judge_replica(const struct verification *verification,
 	return OUTCOME_FAILED;
 }
 
-/* Judges the member's resources that run everywhere. A resource that takes too long is left to
- * verification_wait. */
+/* A resource that runs everywhere and takes too long to start is left to verification_wait. */
 static enum outcome judge_instances(const struct verification *verification, struct watched *role,
                                     const char *member, bool is_late)
 {
@@ -670,8 +658,7 @@ struct loaded {
 	struct findings findings;
 };
 
-/* Excuses the unchanged resources that a maintenance has left down. `loaded` is NULL if the changes
- * are unknown. */
+/* Excuses unchanged resources that a maintenance left down; all of them if `loaded` is NULL. */
 static void excuse(struct watched *role, const cJSON *status, const struct loaded *loaded)
 {
 	const cJSON *resource;
@@ -688,8 +675,7 @@ static void excuse(struct watched *role, const cJSON *status, const struct loade
 	}
 }
 
-/* Notes whether the new version restarts the role's data copies. `is` is the role's index in the
- * new version. A node that leaves the role only stops its copy. */
+/* `is` indexes the role in the new version. A node that leaves the role only stops its copy. */
 static void find_restarts(struct watched *role, const struct loaded *loaded, uint8_t is)
 {
 	const struct setup *setup = &loaded->after.setup;

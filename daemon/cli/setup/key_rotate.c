@@ -8,9 +8,9 @@
  *                                only that
  *   node.key.old is there        once no member lists the old key any more, remove it
  *
- * Members accept both keys between the first step and the last, so none is ever unheard. With the
- * operator's command all steps follow each other, with a `config push` between two; without it,
- * one is taken. Only the configuration is sent, never a secret key.
+ * Members accept both keys between the first step and the last, so none is ever unheard. If the
+ * operator gives a command that reaches the members, all steps run in turn, with a `config push`
+ * between them; otherwise one step is taken. Only the configuration is sent, never a secret key.
  */
 #include <sodium.h>
 #include <stdio.h>

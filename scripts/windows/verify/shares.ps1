@@ -22,7 +22,7 @@ function Use-Share {
 
 function Test-ShareAsService {
     Use-Share
-    Assert-Failoverd $WitnessInit 0 '(?s)^(?!.*tried as you).*20 of 20'
+    Assert-Failoverd $WitnessInit 0 '(?s)^(?!.*tested with your account).*20 of 20'
     $owner = (Get-Acl "$Shared\failoverd-witness").Owner
     Assert-That ($owner -eq (Get-AccountName 'S-1-5-20') -or $owner -like '*$') "written as $owner"
     Wait-Until 'the service of the trial is deleted' { -not (Get-Service 'failoverd-trial-*') }

@@ -187,7 +187,10 @@ def test_check_cannot_tell_what_is_on_a_file_system_that_comes_with_the_role(hos
     "script, row",
     [
         ("test $FAILOVERD_RESOURCE = app", "ok       app probe trial: it succeeds"),
-        ("echo refused; exit 7", "ok       app probe trial: it runs, and fails as it should"),
+        (
+            "echo refused; exit 7",
+            "ok       app probe trial: the command runs, and fails as it should",
+        ),
         ("echo x: Permission denied; exit 1", "warning  app probe trial: /bin/sh "),
         ("kill -SEGV $$", "warning  app probe trial: /bin/sh "),
         (

@@ -65,7 +65,9 @@ def test_parameters_that_are_unknown_or_missing_are_named(host):
 
 def test_longer_time_outs_of_the_agent_are_advised(host):
     result = check(host, "ocf:heartbeat:Filesystem", "start_timeout = 10s")
-    assert "app agent: the agent advises start_timeout = 1m; it is 10s" in result.out
+    assert (
+        "app agent: the agent advises start_timeout = 1m; the configured value is 10s" in result.out
+    )
 
 
 def test_what_the_agent_finds_wrong_is_quoted(host):

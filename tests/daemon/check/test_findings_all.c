@@ -98,7 +98,7 @@ START_TEST(a_host_without_a_recent_check_is_named)
 {
 	finds(CHECKED "2000}}", CHECKED "null}}", "",
 	      "gamma the host has not been checked yet: run `fail|");
-	finds(CHECKED "60000}}", FINE, "", "beta the host was not checked just now, but earli|");
+	finds(CHECKED "60000}}", FINE, "", "beta the host's check results are not current: ru|");
 }
 END_TEST
 

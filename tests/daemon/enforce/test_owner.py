@@ -216,7 +216,7 @@ def test_a_resource_that_runs_as_the_daemon_is_warned_about(alpha):
     config.write_text(config.read_text() + "user = failoverd\n")
     result = check_beside_a_unit(alpha)
     assert (
-        "warning  app: it runs as the user of the daemon, who can read the secret key: set "
+        "warning  app: the resource runs as the daemon's user, who can read the secret key: set "
         "another `user`"
     ) in result.stdout, result.stdout
 

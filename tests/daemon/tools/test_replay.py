@@ -119,7 +119,8 @@ def test_an_end_that_is_still_to_come_is_not_taken_for_that_of_yesterday():
     zone, _, yesterday = at_noon()
     result = failoverd("replay", "--until", "23:00", *RECORDINGS, env=zone)
     assert result.code == USAGE
-    assert f'today it is not 23:00 yet; for yesterday, type "{yesterday} 23:00"' in result.err
+    advice = f'23:00 is still in the future today; for yesterday, type "{yesterday} 23:00"'
+    assert advice in result.err
     assert failoverd("replay", "--until", "11:00", *RECORDINGS, env=zone).code == DONE
 
 

@@ -152,7 +152,7 @@ def test_a_static_record_is_compared_with_the_address(domain):
         domain.administer(f"samba-tool dns add dc1 example.org {record} -U Administrator")
     for name, says in (
         ("right", f"ok: .* {VIP}"),
-        ("stale", "warning: .*10.77.0.9, which is no"),
+        ("stale", "warning: .*10.77.0.9, which is not an address"),
         ("alias", "warning: .*is an alias"),
         ("none", "warning: .*not resolve"),
     ):
