@@ -33,7 +33,7 @@ enum exit_code submit_request(const struct options *options, const struct contro
 	if (!options->dry_run)
 		return client_request(options, request);
 	trial.is_dry_run = true;
-	/* This waits until a daemon that has just started has heard the others. */
+	/* client_status waits until a daemon that has just started has heard the other members. */
 	enum exit_code result = client_status(options, &answer);
 
 	cJSON_Delete(answer);

@@ -10,7 +10,7 @@ enum preview_change {
 	PREVIEW_KEPT,
 	PREVIEW_RESTARTED,
 	PREVIEW_STARTED, /* The resource is not up now. */
-	PREVIEW_STOPPED, /* Its role does not list the resource any more. */
+	PREVIEW_STOPPED, /* The role no longer lists the resource. */
 };
 
 struct preview_listener {

@@ -314,8 +314,7 @@ static bool is_wanted(const struct verification *verification, const struct watc
 	                    "stopped");
 }
 
-/* A resource that a maintenance leaves down is not awaited, unless the new file may be the
- * cause. */
+/* Resources that a maintenance leaves down are awaited only if the new file may be the cause. */
 static bool awaits_resource(const struct watched *role, const cJSON *seen)
 {
 	const cJSON *resource;
