@@ -10,7 +10,7 @@
 
 enum { FIRST_BYTES = 4096 };
 
-/* Makes room for `length` more and the zero. */
+/* Makes room for `length` more bytes and the terminating zero. */
 static bool grow(struct buffer *buffer, size_t length)
 {
 	size_t size = buffer->size > 0 ? buffer->size : FIRST_BYTES;

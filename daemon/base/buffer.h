@@ -15,13 +15,13 @@ struct buffer {
 	bool has_failed;
 };
 
-/* As printf. */
+/* Appends text to the buffer, formatted as by printf. */
 void buffer_add(struct buffer *buffer, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
-/* As vprintf. */
+/* Appends text to the buffer, formatted as by vprintf. */
 void buffer_add_list(struct buffer *buffer, const char *format, va_list words)
     __attribute__((format(__printf__, 2, 0)));
-/* Any bytes, also zeros. */
+/* Appends arbitrary bytes to the buffer, including zero bytes. */
 void buffer_add_bytes(struct buffer *buffer, const void *bytes, size_t length);
 /* Frees the text and makes the buffer empty. */
 void buffer_clear(struct buffer *buffer);

@@ -57,7 +57,7 @@ static bool is_valid(const struct field *field, const cJSON *item)
 	return text != NULL && text[0] != '\0' && strlen(text) < field->bytes;
 }
 
-/* Sets items[i] to the value of fields[i]; of repeated keys the last counts. */
+/* Sets items[i] to the value of fields[i]. If a key is repeated, its last value counts. */
 static enum code check_items(const cJSON *json, const cJSON *items[FIELDS], struct error *error)
 {
 	for (const cJSON *item = json->child; item != NULL; item = item->next) {
@@ -126,8 +126,7 @@ enum code request_parse(const char *line, size_t length, struct control_request 
 	if (!cJSON_IsObject(json))
 		code = error_set(error, CODE_INVALID, "not a line of JSON; expected an object");
 	else if (!is_blank(end, line + length))
-		code =
-		    error_set(error, CODE_INVALID, "the JSON object is followed by something else");
+		code = error_set(error, CODE_INVALID, "there is extra text after the JSON object");
 	else
 		code = check_items(json, items, error);
 	if (code == CODE_OK)

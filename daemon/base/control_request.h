@@ -23,20 +23,20 @@ enum {
 /* A client leaves absent fields zero. After request_parse an absent text is "", and the others
  * point into `storage`, so the struct must not be copied. */
 struct control_request {
-	const char *action; /* the only required field */
+	const char *action; /* the verb of the request, which is the only required field */
 	const char *role, *node;
-	const char *members;   /* separated by commas */
+	const char *members;   /* member names, separated by commas */
 	struct span limit;     /* how long the client waits, or a maintenance lasts */
-	const char *reason;    /* --reason */
-	const char *document;  /* of ask and status */
-	const char *cluster;   /* on a witness of many clusters */
+	const char *reason;    /* the text of the --reason option */
+	const char *document;  /* the name of the document that an ask or status request wants */
+	const char *cluster;   /* selects a cluster on a witness that serves many */
 	bool keeps_roles;      /* drain --keep-roles; only for the journal */
 	bool returns, vacates; /* the purpose of a move; see enum move_purpose */
 	/* In the dry run of a resume, `returns` stands for --failback. */
 	bool reloads;        /* restart --reload */
 	bool ends;           /* maintenance --end */
 	bool others_are_off; /* force-quorum --others-are-off */
-	bool is_dry_run;     /* see daemon/control/dry_run.h */
+	bool is_dry_run;     /* only report what would happen; see daemon/control/dry_run.h */
 	char storage[REQUEST_STORAGE_BYTES];
 };
 
@@ -44,5 +44,6 @@ struct control_request {
  * *request unchanged. */
 enum code request_parse(const char *line, size_t length, struct control_request *request,
                         struct error *error);
-/* The line, without its end; the caller frees it with cJSON_free. NULL: out of memory. */
+/* Returns the request as a line without a newline, or NULL if memory runs out. The caller frees the
+ * line with cJSON_free. */
 char *request_format(const struct control_request *request);

@@ -22,7 +22,7 @@ void endpoint_to_socket(struct sockaddr_storage *out, const struct udp_endpoint 
 struct endpoint_string {
 	char text[ADDRESS_TEXT_BYTES + sizeof "[]:65535"];
 };
-/* Such as "192.0.2.1:7360" or "[2001:db8::1]:7360". */
+/* Formats the endpoint, for example as "192.0.2.1:7360" or "[2001:db8::1]:7360". */
 struct endpoint_string endpoint_string(const struct udp_endpoint *endpoint);
 
 /* Whether `from` is this address, at any port. */

@@ -16,7 +16,8 @@ static inline uint32_t internet_sum(const uint8_t *bytes, size_t length)
 	return sum;
 }
 
-/* Fills in a checksum field. `sum` is that of all parts, taken while the field was zero. */
+/* Fills in a checksum field. `sum` is the total of internet_sum over all parts of the packet, taken
+ * while the field was zero. */
 static inline void internet_checksum_put(uint8_t field[2], uint32_t sum)
 {
 	while (sum > UINT16_MAX)

@@ -57,7 +57,8 @@ void json_null(cJSON *to, const char *name)
 	(void)cJSON_AddNullToObject(to, name);
 }
 
-/* Text from scripts, operators and the system goes to terminals and JSON parsers. */
+/* Text from scripts, operators and the system is sanitized, because it goes to terminals and JSON
+ * parsers. */
 void json_text(cJSON *to, const char *name, const char *text, bool says)
 {
 	char printable[SENTENCE_BYTES];
@@ -97,7 +98,7 @@ cJSON *json_append(cJSON *list)
 	return object;
 }
 
-/* {"bad-tag": 3}: only what was refused at all. */
+/* Adds an object such as {"bad-tag": 3}, leaving out the counts that are zero. */
 void json_refused(cJSON *to, const uint64_t counts[REFUSALS])
 {
 	cJSON *refused = cJSON_AddObjectToObject(to, "refused");

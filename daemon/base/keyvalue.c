@@ -11,7 +11,7 @@
 static const char LAST_LINE[] = "end";
 static const char DIGITS[] = "0123456789abcdef";
 
-/* All members start at the same address, whatever the byte order. */
+/* All members of the union start at the same address, whatever the byte order. */
 union number {
 	uint8_t u8;
 	uint16_t u16;
@@ -28,10 +28,11 @@ static void put(struct output *text, const char *bytes, size_t length)
 {
 	if (text->length + length < text->size)
 		memcpy(text->bytes + text->length, bytes, length);
-	text->length += length; /* the caller detects an overflow by it */
+	/* grows even without room, so that the caller detects an overflow */
+	text->length += length;
 }
 
-/* Avoids printf, which would take longer than the kernel takes to add an address. */
+/* Escapes by hand, because printf would take longer than the kernel takes to add an IP address. */
 static void put_escaped(struct output *text, const uint8_t *bytes, size_t length)
 {
 	for (size_t i = 0; i < length; i++) {
@@ -61,7 +62,7 @@ static uint64_t get_number(const void *place, size_t size)
 	return size == 1 ? n.u8 : size == 2 ? n.u16 : size == 4 ? n.u32 : n.u64;
 }
 
-/* Zeroes at the end of bytes are not written. */
+/* Returns the length without trailing zero bytes, which are not written to the file. */
 static size_t used_bytes(const uint8_t *bytes, size_t size)
 {
 	while (size > 0 && bytes[size - 1] == 0)
@@ -99,7 +100,7 @@ static int hex_value(char c)
 	return found == NULL ? -1 : (int)(found - DIGITS);
 }
 
-/* Writes at most `size` bytes, zeroes behind. */
+/* Decodes %xx escapes into at most `size` bytes, and fills the rest of `out` with zeros. */
 static bool read_escaped(const char *text, uint8_t *out, size_t size)
 {
 	size_t length = 0;
@@ -156,7 +157,7 @@ static bool read_field(const struct keyvalue_field *field, const char *value, vo
 	return true;
 }
 
-/* The next line without its end; NULL: there is none. */
+/* Returns the next line without its newline, or NULL if no line is left. */
 static char *cut_line(char **rest)
 {
 	char *line = *rest, *end = line == NULL ? NULL : strchr(line, '\n');

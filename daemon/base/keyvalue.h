@@ -35,7 +35,7 @@ struct keyvalue_format {
  * only a part. */
 size_t keyvalue_write(const struct keyvalue_format *format, const void *object, char *out,
                       size_t size);
-/* Parses the string at *text, destroying it, and advances *text to what follows, or to NULL.
- * Members without a line are left alone. False: the text is invalid, and `object` may be partly
- * filled. */
+/* Parses the string at *text, destroying it, and advances *text to what follows, or to NULL. Struct
+ * members without a line are left alone. Returns false if the text is invalid; `object` may then be
+ * partly filled. */
 bool keyvalue_read(const struct keyvalue_format *format, char **text, void *object);

@@ -38,8 +38,8 @@ struct timer *timer_open(uv_loop_t *loop, void (*ring)(void *context), void *con
 
 void timer_set(struct timer *alarm, struct span delay)
 {
-	/* Rounded up: waking before the time would only mean to sleep again. The loop's idea of now
-	 * may be as old as its turn. */
+	/* The delay is rounded up, since waking early would only mean sleeping again. The loop's
+	 * cached time is updated because it dates from the start of the iteration. */
 	int64_t ms = (delay.ns + 999999) / 1000000;
 	uv_update_time(alarm->timer.loop);
 	int failed = uv_timer_start(&alarm->timer, on_ring, ms < 0 ? 0 : (uint64_t)ms, 0);

@@ -12,11 +12,11 @@
 
 struct timer;
 
-/* NULL: out of memory. */
+/* Creates a timer. Returns NULL if memory runs out. */
 struct timer *timer_open(uv_loop_t *loop, void (*ring)(void *context), void *context);
-/* Rings once after `delay`; replaces what was set before. */
+/* Makes the timer fire once after `delay`, replacing any earlier setting. */
 void timer_set(struct timer *alarm, struct span delay);
-/* The timer no longer keeps the loop running. */
+/* Stops the timer from keeping the event loop alive. */
 void timer_unref(struct timer *alarm);
 void timer_stop(struct timer *alarm);
 void timer_close(struct timer *alarm); /* accepts NULL */

@@ -8,10 +8,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* "2026-12-20T14:35:02.123Z" and its zero. */
+/* Room for "2026-12-20T14:35:02.123Z" and the terminating zero. */
 enum { UTC_BYTES = 25 };
 
-/* `ms` since 1970; times before that and after the year 9999 become the nearest one between. */
+/* Formats `ms`, the milliseconds since 1970. Times are clamped to the years 1970 to 9999. */
 void utc_format(int64_t ms, char out[UTC_BYTES]);
-/* False: the text is no such time. */
+/* Parses a time as utc_format writes it. Returns false if the text is not such a time. */
 bool utc_parse(const char *text, int64_t *ms);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The version of this program, in a file of its own: a test links the same daemon with another.
+ * The version of this program. It has its own file so that a test can link the same daemon with a
+ * different version.
  */
 #pragma once
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A command is journaled before it runs, so that its consequences follow it in the journal. But
- * while no more refusals may be written, a command waits until it has turned out not to be one.
+ * while the rate limit on refusals is exhausted, a command is journaled only once it is known not
+ * to have been refused.
  */
 #include "daemon/control/command_log.h"
 
@@ -17,10 +18,11 @@
 #include "daemon/platform/platform.h"
 #include "proto/base/rate_limit.h"
 
-/* So many refusals at once, then one an hour: they need months to fill one file of the journal. */
+/* The burst sizes for journaled refusals. After a burst one refusal an hour is journaled, so
+ * refusals need months to fill one journal file. */
 enum { ADMINS_REFUSALS = 200, OTHERS_REFUSALS = 10, REFUSAL_EVERY_MS = 3600 * 1000 };
 
-/* The command that an operator types for a request. */
+/* Returns the command that an operator types for a request verb. */
 static const char *command_of(const char *action)
 {
 	static const struct {
@@ -40,7 +42,7 @@ static const char *command_of(const char *action)
 	return action;
 }
 
-/* The request as the journal shows it: "move web beta". */
+/* Formats the request as the journal shows it, such as "move web beta". */
 static void describe(const struct control_request *request, char *text, size_t size)
 {
 	const char *const words[] = {request->role,
@@ -58,7 +60,8 @@ static void describe(const struct control_request *request, char *text, size_t s
 		text_append(text, size, ": %s", request->reason);
 }
 
-/* The slot of this client, which has one command at a time; of NULL, a free slot. */
+/* Returns the slot of the client, which has one command at a time. For NULL, returns a free
+ * slot. */
 static struct logged_command *find_place(struct command_log *commands,
                                          const struct control_client *client)
 {
@@ -68,7 +71,8 @@ static struct logged_command *find_place(struct command_log *commands,
 	return NULL;
 }
 
-/* Whether a refusal of this client may be written; if `counts`, it is. */
+/* Returns whether the rate limit allows journaling a refusal for this client. If `counts`, the
+ * refusal is charged to the limit. */
 static bool has_room(struct command_log *commands, const struct control_client *client, bool counts)
 {
 	const bool is_admin = control_is_admin(client);
@@ -83,7 +87,7 @@ bool command_log_admit_refusal(struct command_log *commands, bool is_given_here)
 	if (rate_limit_take(&commands->requests_full_at, platform_now(), span_ms(REFUSAL_EVERY_MS),
 	                    ADMINS_REFUSALS))
 		return true;
-	commands->omitted += !is_given_here; /* else it is counted with its answer */
+	commands->omitted += !is_given_here; /* a local command is counted with its reply */
 	return false;
 }
 
@@ -98,7 +102,7 @@ static void write_omitted(struct command_log *commands)
 	journal_write(commands->journal, &entry);
 }
 
-/* Once. Accepts NULL. */
+/* Journals the command unless it is journaled already. Accepts NULL. */
 static void write_command(struct command_log *commands, struct logged_command *typed)
 {
 	if (typed == NULL || typed->is_written)
@@ -142,7 +146,8 @@ static void take_line(void *context, struct control_client *client, const char *
 {
 	struct command_log *commands = context;
 	struct control_request request;
-	/* The answer to this line could be taken for that of a command that is under way. */
+	/* Journal the client's pending command first: the reply to this line could be mistaken for
+	 * the reply to that command. */
 	write_command(commands, find_place(commands, client));
 	if (request_parse(line, length, &request, NULL) == CODE_OK &&
 	    dispatcher_is_command(request.action) && !request.is_dry_run)

@@ -10,25 +10,28 @@
 #include "daemon/observe/journal/journal.h"
 
 struct logged_command {
-	struct control_client *client; /* borrowed until `gone`; NULL: this place is free */
-	struct journal_entry entry;    /* as it was typed */
+	/* borrowed until the `gone` hook; NULL if the slot is free */
+	struct control_client *client;
+	struct journal_entry entry; /* the journal entry for the command as it was typed */
 	bool is_written;
 };
 
 struct command_log {
-	struct journal *journal;                              /* borrowed, may be NULL */
-	struct control_hooks next;                            /* what answers */
-	struct logged_command typed[CONTROL_CLIENTS_MAX + 1]; /* a reader is refused at once */
+	struct journal *journal;   /* borrowed, may be NULL */
+	struct control_hooks next; /* the wrapped hooks, which answer the requests */
+	/* One slot for each admin socket client, plus one for a read-only client, which is refused
+	 * at once. */
+	struct logged_command typed[CONTROL_CLIENTS_MAX + 1];
 	struct instant admins_full_at, others_full_at,
-	    requests_full_at; /* of the limits on refusals */
-	int64_t omitted;      /* refusals, since the last command that was written */
+	    requests_full_at; /* the states of the rate limits on journaled refusals */
+	int64_t omitted; /* the number of refusals not journaled since the last journaled command */
 };
 
-/* The result is to be given to control_open in place of *next. */
+/* Returns hooks that wrap *next. Pass them to control_open in place of *next. */
 struct control_hooks command_log_open(struct command_log *commands, struct journal *journal,
                                       const struct control_hooks *next);
-/* This member has refused a request, given here or on another member. False: that is only counted,
- * and must not be journaled. */
+/* Notes that this member has refused a request, given here or on another member. Returns false if
+ * the rate limit is exceeded: the refusal is then only counted, and must not be journaled. */
 bool command_log_admit_refusal(struct command_log *commands, bool is_given_here);
-/* Writes what was held back. Call it before the journal ends. */
+/* Journals whatever the command log has held back. Call this before closing the journal. */
 void command_log_flush(struct command_log *commands);

@@ -15,14 +15,16 @@
 enum {
 	TICK_MS = 1000,
 	NS_PER_MS = 1000000,
-	/* The time that clients take is paid for with a pause as long, or by readers with one so
-	 * many times as long. */
+	/* After serving clients, the socket pauses for as long as they took. The read-only socket
+	 * pauses this many times as long. */
 	READERS_PAUSE_FACTOR = 9,
-	/* They may owe this much: less than the shortest heartbeat. */
+	/* Clients may owe this much pause before it is enforced. It is less than the shortest
+	 * heartbeat. */
 	CREDIT_NS = 2 * NS_PER_MS,
-	/* A line that seems to take longer was interrupted by a pause of the host. */
+	/* The most that one request is charged. A request that seems to take longer was interrupted
+	 * by a pause of the host. */
 	CHARGED_MAX_NS = 20 * NS_PER_MS,
-	/* Estimates for the system calls that libuv makes. */
+	/* The estimated costs of the system calls that libuv makes. */
 	CONNECTION_NS = 100000,
 	READ_NS = 10000,
 	BUSY_PAUSE_MS = 20,
@@ -32,13 +34,14 @@ struct control_client {
 	struct control *control; /* the owner */
 	uv_pipe_t pipe;
 	uv_shutdown_t shutdown;
-	bool ending;        /* no more lines are read; closes when what waits is sent */
-	bool is_held;       /* nothing is read while its lines wait, or a pause is owed */
+	/* no more lines are read; the connection closes once the queued output is sent */
+	bool ending;
+	bool is_held; /* reading is suspended while the client's lines wait, or a pause is owed */
 	bool is_unreadable; /* see platform_access_screen */
 	bool admin;
 	unsigned kept;
-	uint64_t heard;    /* loop time */
-	size_t have;       /* bytes of `line` */
+	uint64_t heard;    /* the loop time when the client was last heard from */
+	size_t have;       /* the number of bytes in `line` */
 	bool expects_many; /* see control_expect_many */
 	char line[CONTROL_LINE_BYTES];
 };
@@ -50,14 +53,15 @@ struct control {
 	uv_pipe_t listener;
 	uv_timer_t tick;
 	uv_timer_t pause;
-	uint64_t paid_ns; /* of uv_hrtime: when the clients owe no more pause */
-	unsigned served;  /* place of the client whose line came last */
-	unsigned waiting; /* connections that libuv has announced; it takes no more meanwhile */
-	unsigned handles; /* open ones: listener, timers, clients */
+	uint64_t paid_ns; /* the uv_hrtime at which the clients owe no more pause */
+	unsigned served;  /* the index of the client that was served last */
+	/* connections announced but not yet accepted; libuv takes no more meanwhile */
+	unsigned waiting;
+	unsigned handles; /* the number of open handles: listener, timers, clients */
 	unsigned client_count;
-	int logged_error; /* of libuv: the last one that cost a client its connection */
+	int logged_error; /* the last libuv error that cost a client its connection */
 	struct control_client *clients[CONTROL_CLIENTS_MAX];
-	void (*closed)(void *context); /* not NULL: closing */
+	void (*closed)(void *context); /* set once the socket is closing */
 	void *closed_context;          /* borrowed */
 };
 
@@ -90,7 +94,7 @@ static void close_client(struct control_client *client)
 	uv_close((uv_handle_t *)&client->pipe, client_closed);
 }
 
-/* Forgets the client at once; its memory goes with the close callback. */
+/* Forgets the client at once. The close callback frees its memory. */
 void control_drop(struct control_client *client)
 {
 	struct control *control = client->control;
@@ -140,7 +144,8 @@ struct reply {
 	char text[];
 };
 
-/* A client that has left is not worth a line, and an error that lasts is worth only one. */
+/* Drops the client. A plain disconnect is not logged, and a persistent error is logged only
+ * once. */
 static void drop_for_error(struct control_client *client, int error)
 {
 	struct control *control = client->control;
@@ -150,7 +155,7 @@ static void drop_for_error(struct control_client *client, int error)
 	if (!has_left && error != control->logged_error) {
 		control->logged_error = error;
 		log_write(control->hooks.log, LEVEL_WARNING,
-		          "the connection to a command has failed: %s", uv_strerror(error));
+		          "a connection on the control socket failed: %s", uv_strerror(error));
 	}
 	control_drop(client);
 }
@@ -241,19 +246,19 @@ void control_user(const struct control_client *client, char *user, size_t size)
 
 static void end_pause(uv_timer_t *pause);
 
-/* For work that has just ended. */
+/* Charges the clients for work that has just ended, by extending the pause that they owe. */
 static void charge(struct control *control, uint64_t took_ns)
 {
 	const uint64_t now_ns = uv_hrtime();
 	const uint64_t factor = control->hooks.is_for_readers ? READERS_PAUSE_FACTOR : 1;
 
-	control->paid_ns += took_ns; /* that time was no pause */
+	control->paid_ns += took_ns; /* time spent working does not count as pause */
 	if (control->paid_ns < now_ns)
 		control->paid_ns = now_ns;
 	control->paid_ns += factor * (took_ns < CHARGED_MAX_NS ? took_ns : CHARGED_MAX_NS);
 }
 
-/* True: clients have to wait for end_pause. */
+/* Starts a pause if one is owed. Returns true if clients must now wait for end_pause. */
 static bool pause_if_owed(struct control *control)
 {
 	const uint64_t now_ns = uv_hrtime();
@@ -283,7 +288,7 @@ static bool has_line(const struct control_client *client)
 	return is_open(client) && memchr(client->line, '\n', client->have) != NULL;
 }
 
-/* Hands over the first line. */
+/* Passes the client's first buffered line to the `line` hook. */
 static void take_line(struct control_client *client)
 {
 	struct control *control = client->control;
@@ -297,7 +302,7 @@ static void take_line(struct control_client *client)
 	memmove(client->line, stop + 1, client->have);
 }
 
-/* The place of the next client in turn that has a line; client_count: none has. */
+/* Returns the index of the next client, round robin, that has a complete line, or client_count. */
 static unsigned find_next(const struct control *control)
 {
 	for (unsigned i = 1; i <= control->client_count; i++) {
@@ -309,7 +314,7 @@ static unsigned find_next(const struct control *control)
 	return control->client_count;
 }
 
-/* A line of each client in turn, for as long as their share of the time lasts. */
+/* Serves one line from each client in turn, until the clients' share of the time is used up. */
 static void serve(struct control *control)
 {
 	unsigned place;
@@ -372,7 +377,7 @@ static void drop_idle(uv_timer_t *tick)
 	}
 }
 
-/* False: out of memory. */
+/* Accepts a waiting connection. Returns false if memory runs out. */
 static bool accept_client(struct control *control)
 {
 	static const char full[] = "{\"ok\":false,\"error\":\"too many clients at once\"}\n";
@@ -487,7 +492,8 @@ void control_close(struct control *control, void (*closed)(void *context), void 
 	control->closed_context = context;
 	while (control->client_count > 0)
 		control_drop(control->clients[0]);
-	/* libuv would close them unscreened. */
+	/* Accept the waiting connections, because libuv would close them without
+	 * platform_access_screen. */
 	while (control->waiting > 0 && accept_client(control))
 		;
 	platform_access_discard(control->access, &control->listener);

@@ -17,9 +17,10 @@
 enum {
 	CONTROL_CLIENTS_MAX = 16,
 	CONTROL_LINE_BYTES = 4096, /* four times the longest request */
-	/* Answers that a client has not read yet; more, and it is dropped. */
+	/* A client is dropped if it has more bytes of unread replies than this. */
 	CONTROL_WAITING_BYTES = 512 * 1024,
-	/* The limit for all clients together if one expects many: twice 16 journals. */
+	/* The limit on the unread replies of all clients together, which applies after
+	 * control_expect_many. It is twice the size of 16 journals. */
 	CONTROL_SHARED_BYTES = 6 * 1024 * 1024,
 	CONTROL_IDLE_MS = 10000,
 };
@@ -32,19 +33,20 @@ struct log;
 
 struct control_hooks {
 	void *context; /* borrowed until control_close's `closed` */
-	/* One line without its end. Answer with control_reply, now or later. */
+	/* Delivers a request line without its newline. Answer with control_reply, now or later. */
 	void (*line)(void *context, struct control_client *client, const char *line, size_t length);
-	/* The client is not to be used any more after this. */
+	/* Reports that the client has disconnected. The client must not be used afterwards. */
 	void (*gone)(void *context, struct control_client *client);
-	/* An answer that is on its way to the client. May be NULL. */
+	/* Reports each reply that is sent to the client. This hook may be NULL. */
 	void (*replied)(void *context, struct control_client *client, const char *text);
-	/* No client may change anything. */
+	/* The socket is read-only: no client may change anything. */
 	bool is_for_readers;
-	struct log *log; /* borrowed, and may be NULL; it gets the failures of the system */
+	struct log *log; /* the log for system errors; borrowed, and may be NULL */
 };
 
-/* Listens at `path` for those who have access, which is owned from now on, also after a failure;
- * what has that name is removed: the caller has the lock. */
+/* Listens at `path` for the users that `access` admits. Takes ownership of `access`, even on
+ * failure. An existing file at `path` is removed, which is safe because the caller holds the
+ * lock. */
 enum code control_open(struct control **control, uv_loop_t *loop, const char *path,
                        struct access *access, const struct control_hooks *hooks,
                        struct error *error);
@@ -60,15 +62,15 @@ void control_reply_json(struct control_client *client, struct cJSON *json);
 void control_done(struct control_client *client, const char *sentence);
 /* Answers {"ok":false,"error":...} and closes the connection when that is sent. */
 void control_refuse(struct control_client *client, const char *sentence);
-/* A kept client is waiting for us, and so is not dropped when idle. Calls nest. */
+/* Marks the client as waiting for the daemon, so that it is not dropped when idle. Calls nest. */
 void control_keep(struct control_client *client, bool keep);
-/* Whether it has not yet read everything that was sent. */
+/* Returns whether the client has yet to read some of the output sent to it. */
 bool control_is_behind(const struct control_client *client);
-/* Closes the connection at once; what waits is lost. */
+/* Closes the connection at once. Queued output is lost. */
 void control_drop(struct control_client *client);
-/* May change things: see platform_access_open. */
+/* Returns whether the client may change things; see platform_access_open. */
 bool control_is_admin(const struct control_client *client);
-/* The client's user; see platform_access_user. */
+/* Writes the name of the client's user to `user`; see platform_access_user. */
 void control_user(const struct control_client *client, char *user, size_t size);
 
 void control_close(struct control *control, void (*closed)(void *context), void *context);

@@ -24,7 +24,8 @@
 
 /* --- restart and clear; a verdict has no text, so causes come from the owner's resource reports */
 
-/* Its name as the configuration has it, if the role has such a resource; else NULL. */
+/* Returns the configuration's copy of `name` if the role has such a resource, and otherwise
+ * NULL. */
 static const char *find_in(const struct config *config, uint8_t role, const char *name)
 {
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
@@ -36,7 +37,8 @@ static const char *find_in(const struct config *config, uint8_t role, const char
 	return NULL;
 }
 
-/* A shared resource runs on the owner of each of its roles; this node goes first. */
+/* Finds the role through which a resource is addressed. A shared resource runs on the owner of each
+ * of its roles; a role that this node owns is preferred. */
 static enum code resolve_resource(const struct status_sources *from, const char *name,
                                   struct answer_about *about, struct error *error)
 {
@@ -71,8 +73,8 @@ static enum code resolve_resource(const struct status_sources *from, const char 
 	return CODE_OK;
 }
 
-/* Fills in kind, role and resource of `about` from the name in request->role. CODE_INVALID with a
- * sentence for the client: the name is unknown, or ambiguous here. */
+/* Fills in kind, role and resource of `about` from the name in request->role. Returns CODE_INVALID,
+ * with a message for the client, if the name is unknown or ambiguous here. */
 static enum code restart_resolve(const struct status_sources *from,
                                  const struct control_request *request, struct answer_about *about,
                                  struct error *error)
@@ -94,7 +96,8 @@ static enum code restart_resolve(const struct status_sources *from,
 	return resolve_resource(from, request->role, about, error);
 }
 
-/* What `owner` last reported as the cause of a failed restart or reload; "" for nothing. */
+/* Writes the cause that `owner` last reported for a failed restart or reload, or "" if it reported
+ * none. */
 static void restart_cause(const struct status_sources *from, const struct answer_about *about,
                           uint8_t owner, char out[ANSWER_TEXT_BYTES])
 {
@@ -117,7 +120,8 @@ static void restart_cause(const struct status_sources *from, const struct answer
 	}
 }
 
-/* The name of a resource of the role that `node` runs and has given up; NULL: none is known. */
+/* Returns the name of a resource of the role that `node` runs and has given up on, or NULL if none
+ * is known. */
 static const char *restart_given_up(const struct status_sources *from, uint8_t role, uint8_t node)
 {
 	const struct config_role *config = &from->config->roles[role];
@@ -140,7 +144,8 @@ static const char *restart_given_up(const struct status_sources *from, uint8_t r
 
 /* --- commands */
 
-/* `about` borrows `text` afterwards. */
+/* Adds the state of the role's copies to the explanation of a move. `about` borrows `text`
+ * afterwards. */
 static void explain_by_copies(const struct status_sources *from, uint8_t target,
                               struct answer_about *about, char text[COPIES_TEXT_BYTES])
 {
@@ -157,7 +162,8 @@ static void explain_by_copies(const struct status_sources *from, uint8_t target,
 	}
 }
 
-/* What keeps the node from running the role, as `failoverd status ROLE` shows it; "": not known. */
+/* Returns what keeps the node from running the role, as `failoverd status ROLE` shows it, or "" if
+ * that is not known. */
 static const char *lack_of(const struct status_sources *sources, uint8_t role, uint8_t node)
 {
 	if (node == sources->config->setup.self)
@@ -209,7 +215,8 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 		(void)cJSON_AddBoolToObject(json, "pending_restart", answer->detail != 0);
 	if (verdict_passes(answer))
 		(void)cJSON_AddBoolToObject(json, "passes", true);
-	/* The starting point of the move, so that the client ignores earlier changes. */
+	/* The reply includes the starting point of the move, so that the client ignores earlier
+	 * changes. */
 	if (about->kind == REQUEST_MOVE && done) {
 		const struct where from = role_locate(dispatcher->settings.member, about->role);
 
@@ -265,7 +272,7 @@ static void submit_or_try(struct dispatcher *dispatcher, const struct call *call
 		reply_answer(dispatcher, call->client, about, &answer);
 }
 
-/* A role that the file does not have, but that another member has reported. */
+/* Looks up a role that the configuration file lacks, but that another member has reported. */
 static bool find_removed(const struct dispatcher *dispatcher, const char *name,
                          struct answer_about *about)
 {
@@ -278,7 +285,8 @@ static bool find_removed(const struct dispatcher *dispatcher, const char *name,
 	return true;
 }
 
-/* No member would answer these. */
+/* Refuses a request for a copy that does not exist, since no member would answer it. Returns false
+ * if the request was refused. */
 static bool has_copy(const struct call *call, const struct answer_about *about)
 {
 	const struct setup_role *role = &call->setup->roles[about->role];
@@ -342,8 +350,8 @@ static void submit_restart(struct dispatcher *dispatcher, const struct call *cal
 		control_refuse(call->client, error.text);
 }
 
-/* The limit of this request is the length of the maintenance. An owner that is heard answers well
- * within two leases. */
+/* In a maintenance request, `limit` is the length of the maintenance. The timeout is derived from
+ * the lease instead: a reachable owner answers well within two leases. */
 static void submit_maintenance(struct dispatcher *dispatcher, const struct call *call)
 {
 	struct answer_about about = {
@@ -404,11 +412,12 @@ static void note_refused_reload(struct dispatcher *dispatcher, const struct call
 /* --- the table */
 
 enum { NEEDS_ADMIN = 1, NEEDS_ROLE = 2, NEEDS_NODE = 4 };
-/* Any other request with "dry_run" is refused, as it would be carried out and not journaled. */
+/* A request with "dry_run" is refused unless its route has this flag, as it would be carried out
+ * without being journaled. */
 enum { HAS_DRY_RUN = 8 };
 enum { NEEDS_COPY = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE };
 
-/* Each has one of `handle` and `keep`, or else is a command of the given kind. */
+/* A route has either `handle` or `keep`, or else it is a cluster command of the given `kind`. */
 static const struct route {
 	const char *name;
 	unsigned needs;
@@ -502,8 +511,8 @@ static void take_line(void *context, struct control_client *client, const char *
 		submit_command(dispatcher, &call, route->kind);
 }
 
-/* A move may wait for minutes for a copy, and must not happen long after its command was
- * interrupted. */
+/* Withdraws the moves and seeds whose client has gone. A move may wait minutes for a copy, and must
+ * not happen long after its command was interrupted. */
 static void withdraw_abandoned(void *context)
 {
 	struct dispatcher *dispatcher = context;
@@ -533,7 +542,7 @@ static void forget_client(void *context, struct control_client *client)
 		if (dispatcher->pending[i].client != client)
 			continue;
 		dispatcher->pending[i].client = NULL;
-		/* Not at once: the client may have gone during a step. */
+		/* The withdrawal is deferred, because the client may have gone during a step. */
 		if (dispatcher->withdrawal != NULL)
 			timer_set(dispatcher->withdrawal, (struct span){0});
 	}

@@ -11,14 +11,15 @@
 #include "daemon/control/watch.h"
 
 enum {
-	/* More than the member accepts at once, so that it reports a full table itself. */
+	/* This is more than the member accepts at once, so that the member itself reports a full
+	 * table. */
 	PENDING_COMMANDS_MAX = 2 * REQUESTS_MAX,
 };
 
 /* A command on its way through the cluster. */
 struct pending_command {
-	uint64_t handle;               /* 0: this place is free */
-	struct control_client *client; /* borrowed until `gone`; NULL: it is gone */
+	uint64_t handle;               /* identifies the request; 0 if the slot is free */
+	struct control_client *client; /* borrowed; NULL once the client has disconnected */
 	struct answer_about about;
 };
 
@@ -26,8 +27,9 @@ struct dispatcher {
 	struct dispatcher_settings settings;
 	uint64_t last_handle;
 	struct pending_command pending[PENDING_COMMANDS_MAX];
-	struct timer *withdrawal;   /* owned; may be NULL */
-	struct followers followers; /* updated after each step */
+	/* withdraws the commands of disconnected clients; owned, may be NULL */
+	struct timer *withdrawal;
+	struct followers followers; /* the clients of `follow`, which are updated after each step */
 	struct watchers watchers;
 	bool is_reload_refused; /* a SIGHUP has failed to replace this worker */
 };
@@ -36,10 +38,11 @@ struct dispatcher {
 struct control_hooks dispatcher_open(struct dispatcher *dispatcher,
                                      const struct dispatcher_settings *settings);
 
-/* Whether the request changes something, and so needs an administrator. */
+/* Returns whether the request changes something, and so needs an administrator. */
 bool dispatcher_is_command(const char *action);
-/* EFFECT_ANSWER. */
+/* Carries out EFFECT_ANSWER: sends the answer to the client that gave the command. */
 void dispatcher_answer(struct dispatcher *dispatcher, uint64_t handle, const struct answer *answer);
 
-/* After the last client has gone. The memory is needed until the loop has ended. */
+/* Call this after the last client has gone. The dispatcher's memory must remain valid until the
+ * loop has ended. */
 void dispatcher_close(struct dispatcher *dispatcher);

@@ -97,7 +97,7 @@ static void say_place(const struct dry_run *run, const struct forecast *after, u
 }
 
 struct comparison {
-	struct forecast before, after; /* without the command, and with it */
+	struct forecast before, after; /* the forecasts without the command and with it */
 };
 
 static void compare_begin(const struct dry_run *run, struct comparison *both)
@@ -106,8 +106,8 @@ static void compare_begin(const struct dry_run *run, struct comparison *both)
 	both->after = both->before;
 }
 
-/* Ends both forecasts, and names each role that the command puts elsewhere. Those of `always` are
- * named in any case, and those of `never` are left to the caller. */
+/* Completes both forecasts, and reports each role that the command would place differently. The
+ * roles in `always` are reported in any case, and the roles in `never` are left to the caller. */
 static void say_differences(const struct dry_run *run, struct comparison *both, uint64_t always,
                             uint64_t never)
 {
@@ -170,7 +170,7 @@ static void say_stop(const struct dry_run *run, uint8_t role)
 
 /* --- resume */
 
-/* With that of its followers. */
+/* Returns the penalty of the role on the node, plus the penalties of the role's followers. */
 static unsigned penalty_on(const struct forecast *forecast, uint8_t role, uint8_t node)
 {
 	const struct schedule *s = &forecast->schedule;
@@ -183,8 +183,8 @@ static unsigned penalty_on(const struct forecast *forecast, uint8_t role, uint8_
 	return sum;
 }
 
-/* `resume --failback` leaves out a move that would stop another role, or whose result is open.
- * Returns the role that is to blame, or ROLES_MAX. */
+/* `resume --failback` skips a move that would stop another role, or whose result is uncertain.
+ * Returns the role that would be harmed, or ROLES_MAX. */
 static uint8_t find_harm(const struct forecast *forecast, uint8_t moved)
 {
 	for (uint8_t r = 0; r < forecast->schedule.setup->role_count; r++) {
@@ -198,7 +198,8 @@ static uint8_t find_harm(const struct forecast *forecast, uint8_t moved)
 	return ROLES_MAX;
 }
 
-/* Advances the forecast if the role would move. */
+/* Reports whether the role would fail back to the node, and if so applies the move to the
+ * forecast. */
 static void say_failback(const struct dry_run *run, struct forecast *forecast, uint8_t role,
                          uint8_t node)
 {
@@ -273,10 +274,10 @@ static void say_forgotten(const struct dry_run *run, uint8_t role, uint8_t node)
 
 	if (standing.failures > 0)
 		json_sentence(run->lines,
-		              "%s would forget %u failure%s of %s, and not wait to retry.", where,
+		              "%s would forget %u failure%s of %s, and retry without delay.", where,
 		              standing.failures, standing.failures == 1 ? "" : "s", name);
 	else if (standing.unfit == UNFIT_FAILED || standing.unfit == UNFIT_LEASE)
-		json_sentence(run->lines, "%s would not wait to retry %s.", where, name);
+		json_sentence(run->lines, "%s would retry %s without delay.", where, name);
 	if (quarantine_left(run->member, node, run->now).ns > 0)
 		json_sentence(run->lines, "The quarantine of %s would end, for all roles.", where);
 	if (member_view_copies(run->member, role, run->now, &copies) &&
@@ -374,7 +375,8 @@ static enum verdict try_command(const struct dry_run *run, const struct answer_a
 	return verdict;
 }
 
-/* The real command would wait in vain for an answer. */
+/* Refuses the dry run if no node that could answer is reachable, since the real command would wait
+ * in vain. */
 static bool refuse_unreachable(const struct dry_run *run, const struct answer_about *about)
 {
 	if (about->kind == REQUEST_RESUME || about->kind == REQUEST_CLEAR) {
@@ -450,7 +452,7 @@ void dry_run_maintenance(const struct call *call)
 		if ((scopes.is_role || scopes.slots != 0) && view_of(&run, r).owner != NO_MEMBER)
 			named |= role_bit(r);
 	}
-	/* Of a resource that runs on several nodes, the command means the one here. */
+	/* If a resource runs on several nodes, the command means the instance on this node. */
 	if ((named & dry_run_roles_on(&run, run.setup->self)) != 0)
 		named &= dry_run_roles_on(&run, run.setup->self);
 	for (; named != 0; named &= named - 1) {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a command would do to the resources on a node, by that node's last reports. A restart is
- * tried on a table of the reconciler that is made for the purpose, so the rules exist only there.
+ * What a command would do to the resources on a node, judging by that node's last reports. A
+ * restart is simulated on a scratch reconciler table, so that the rules exist only in the
+ * reconciler.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -60,7 +61,7 @@ static void add_name(struct buffer *list, const char *name)
 	buffer_add(list, "%s%s", list->length > 0 ? ", " : "", name);
 }
 
-/* Says nothing if the list is empty, and clears it. */
+/* Adds a sentence that lists the resources, unless the list is empty, and clears the list. */
 static void say_list(const struct dry_run *run, const char *verb, const char *where,
                      struct buffer *list)
 {
@@ -112,7 +113,7 @@ void dry_run_stopped_resources(const struct dry_run *run, uint8_t role, uint8_t 
 
 /* --- restart */
 
-/* Makes the new table look like that of the owner. */
+/* Fills the scratch table so that it matches the owner's table. */
 static void fill_table(const struct dry_run *run, struct table *table, uint8_t owner)
 {
 	struct instances *instances = &table->instances;
