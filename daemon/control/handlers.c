@@ -75,7 +75,8 @@ uint8_t call_node(const struct call *call)
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		if (strcmp(setup->members[i].name, name) != 0)
 			continue;
-		/* A witness can have a leftover from its time as a node. */
+		/* `clear` also accepts a witness, which can have an orphan from its time as a
+		 * node. */
 		if (setup->members[i].is_node ||
 		    (!setup->members[i].is_passive && strcmp(call->request->action, "clear") == 0))
 			return i;
@@ -125,8 +126,8 @@ uint16_t call_members(const struct call *call)
 
 /* --- forecasts */
 
-/* A copy that its driver calls unready is still promoted if no other can be, and that may work.
- * Returns the node of such a copy, or NO_MEMBER. */
+/* A copy that its driver reports as unready is still promoted if no other copy can be, and the
+ * promotion may work. Returns the node of such a copy, or NO_MEMBER. */
 static uint8_t find_unready_copy(const struct forecast *forecast, uint8_t r)
 {
 	struct copies_view view;
@@ -243,14 +244,15 @@ void handle_forecast(const struct call *call)
 
 enum { USER_BYTES = 64, USER_SHOWN = 12, UTC_MINUTE_BYTES = 16 };
 
-/* Each follows the name of the member that it is about, if there is one. */
+/* The reasons for refusing to force a quorum. If a reason concerns a member, it is printed after
+ * the member's name. */
 static const char *const refusals[FORCE_VERDICTS] = {
     [FORCE_EXHAUSTED] = "the generations are used up: see A STOLEN KEY in failoverd-protocol(7)",
     [FORCE_NOT_NODE] = "run it on a node that has a vote in the configuration",
     [FORCE_WITHOUT_SELF] = "run it on one of the new voters",
     [FORCE_HAS_QUORUM] = "there is a quorum: change `votes` in the configuration instead",
     [FORCE_PASSIVE] = "is a passive witness, which cannot be forced; it gets its vote back later",
-    [FORCE_UNREACHABLE] = "is not reachable: name only members that are",
+    [FORCE_UNREACHABLE] = "is not reachable: name only reachable members",
 };
 
 static const char *const risks[FORCE_RISKS] = {
@@ -281,9 +283,10 @@ static void refuse_living(const struct setup *setup, struct control_client *clie
 	buffer_clear(&text);
 }
 
-/* "user 0 at 2026-12-20T14:35Z: reason", which a member logs whenever it learns of the change. The
- * user comes from the socket, not the client, and is numeric because a name service may hang. Of a
- * long identifier, the end is the distinctive part. False: the client was refused. */
+/* Builds the text "user 0 at 2026-12-20T14:35Z: reason", which a member logs whenever it learns of
+ * the change. The user comes from the socket, not the client, and is numeric because a name service
+ * may hang. A long user ID is cut to its end, which is the distinctive part. Returns false after
+ * refusing the client. */
 static bool make_reason(struct control_client *client, const char *given,
                         char reason[FORCE_REASON_BYTES])
 {
@@ -305,7 +308,7 @@ static bool make_reason(struct control_client *client, const char *given,
 	return false;
 }
 
-/* Returns the voters; 0: the client was refused. */
+/* Plans the forced quorum. Returns the new voters, or 0 after refusing the client. */
 static uint16_t make_plan(const struct call *call, struct force_plan *plan)
 {
 	const struct setup *setup = call->setup;
@@ -334,7 +337,8 @@ static void add_list(cJSON *to, const char *key, struct buffer *text)
 	buffer_clear(text);
 }
 
-/* The list also has the hosts that this member knows of and its file lacks. */
+/* Lists the other hosts of the plan, including voters that this member knows of but its
+ * configuration lacks. */
 static void list_others(const struct member *local, const struct force_plan *plan,
                         struct buffer *text)
 {
@@ -405,8 +409,9 @@ void handle_force_quorum(const struct call *call)
 
 /* --- queries to other members */
 
-/* The names that clients use. The configuration reveals more than the status does, and a check
- * starts a program. Readers get the journal, from which the dashboard explains outages. */
+/* The documents, by the names that clients use. The configuration reveals more than the status
+ * does, and a check starts a program, so both need an administrator. Readers get the journal, from
+ * which the dashboard explains outages. */
 static const struct {
 	const char *word;
 	bool needs_admin;
@@ -416,7 +421,7 @@ static const struct {
     [QUERY_CHECKED] = {"checked", true},
 };
 
-/* 0: there is none of this name. */
+/* Returns the document with this name, or 0 if the name is unknown. */
 static enum query_subject find_document(const char *word)
 {
 	unsigned i = QUERY_SUBJECTS - 1;
@@ -540,7 +545,7 @@ void handle_status(const struct call *call)
 	control_reply_json(call->client, status_json(&sources, platform_now()));
 }
 
-/* Not journaled as a command: it only refreshes the status. */
+/* A `recheck` is not journaled as a command, because it only refreshes the status. */
 void handle_check(const struct call *call)
 {
 	struct self_check *check = call->daemon->self_check;
@@ -576,7 +581,7 @@ void handle_reload(const struct call *call)
 
 	if (refusal == NULL)
 		control_done(call->client,
-		             "the daemon switches to the installed binary and configuration");
+		             "the daemon is switching to the installed binary and configuration");
 	else
 		control_refuse(call->client, refusal);
 }
@@ -611,15 +616,16 @@ struct scopes scopes_of(const struct config *config, uint8_t role, const char *n
 	return scopes;
 }
 
-/* What a request has found in the roles that its name stands for. */
+/* What a maintenance request has found in the roles that the requested name refers to. */
 struct maintenance_survey {
-	bool is_known;       /* there is such a role or resource */
-	bool is_here;        /* it is up on this node */
-	bool was_on;         /* it was in maintenance */
-	const char *remains; /* its role, or a resource of it, that is in maintenance; or NULL */
-	uint16_t owners;     /* the other nodes that own one of these roles */
-	uint8_t role;        /* a role that one of them owns */
-	const char *why_not; /* why it is up nowhere */
+	bool is_known; /* there is such a role or resource */
+	bool is_here;  /* the role or resource is up on this node */
+	bool was_on;   /* the role or resource was in maintenance */
+	/* the resource's role, or a resource of the role, that stays in maintenance; or NULL */
+	const char *remains;
+	uint16_t owners;     /* the other nodes that own one of the matching roles */
+	uint8_t role;        /* a matching role that another node owns */
+	const char *why_not; /* why the role or resource is not up on any node */
 };
 
 static bool is_in_maintenance(const struct call *call, uint8_t role, uint8_t scope)
@@ -634,7 +640,7 @@ static void maintain_here(const struct call *call, uint8_t r, struct scopes scop
 	const struct control_request *request = call->request;
 	const struct config *config = call->daemon->config;
 	const bool is_role = scopes.is_role;
-	/* Each maintenance replaces the previous one, so the shortest ends it. */
+	/* Each maintenance replaces the previous one, so --end sets a maintenance of 1 ms. */
 	struct maintenance maintenance = {
 	    .until = instant_plus(platform_now(), request->ends ? span_ms(1) : request->limit)};
 
@@ -684,7 +690,7 @@ static void reply_maintenance(const struct call *call, const struct maintenance_
 		               remains ? "has no maintenance of its own" : "is not in maintenance");
 	if (remains)
 		text_append(text, sizeof text,
-		            "; that of %s lasts until `failoverd maintenance %s --end`",
+		            "; the maintenance of %s lasts until `failoverd maintenance %s --end`",
 		            found->remains, found->remains);
 	if (remains && !found->was_on)
 		control_refuse(call->client, text);
@@ -692,7 +698,7 @@ static void reply_maintenance(const struct call *call, const struct maintenance_
 		control_done(call->client, text);
 }
 
-/* Applies the request to the roles that are up here. It does not use the client. */
+/* Applies the maintenance request to the roles that are up here. Does not use the client. */
 static struct maintenance_survey maintain_all(const struct call *call)
 {
 	const char *name = call->request->role;
@@ -705,7 +711,7 @@ static struct maintenance_survey maintain_all(const struct call *call)
 		if (!scopes.is_role && scopes.slots == 0)
 			continue;
 		member_view_role(call->daemon->member, r, platform_now(), &view);
-		/* Until its resources start, the runner has no epoch for the maintenance. */
+		/* Until the role's resources start, the runner has no epoch for the maintenance. */
 		if (view.owner == call->setup->self && view.owner_phase != PHASE_DOWN) {
 			maintain_here(call, r, scopes, &found);
 		} else if (view.owner != call->setup->self && view.owner != NO_MEMBER) {
@@ -719,7 +725,7 @@ static struct maintenance_survey maintain_all(const struct call *call)
 	return found;
 }
 
-/* `id` is as in struct maintenance_order. NULL: there is no such resource. */
+/* Returns the name of the resource with this `id` (see struct maintenance_order), or NULL. */
 static const char *resource_named(const struct config *config, uint32_t id)
 {
 	for (uint8_t i = 0; i < config->resource_count; i++)

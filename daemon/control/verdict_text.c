@@ -59,7 +59,8 @@ static const char *const timed_out[REQUEST_KINDS] = {
     [REQUEST_MAINTAIN] = restart_timeout,
 };
 
-/* The same for every command; NULL: see the tables above. */
+/* The refusals that are the same for every command. Verdicts without an entry are in the tables
+ * above. */
 static const char *const refused[VERDICTS] = {
     [VERDICT_UNLISTED] = "{target} is not among the nodes of {role}",
     [VERDICT_PAUSED] =
@@ -77,23 +78,23 @@ static const char *const refused[VERDICTS] = {
     [VERDICT_NO_OWNER] =
 	"no owner of {role} is known here, so it cannot be moved; `failoverd status` shows why",
     [VERDICT_TABLE_FULL] = "too many commands are in progress; retry in a moment",
-    [VERDICT_HELD] = "{target} keeps {role} without a majority of the voters, and they would have "
-		     "to store this; bring them back, or shut down the daemon of {target} to stop "
-		     "{role}",
+    [VERDICT_HELD] =
+	"{target} keeps {role} without a majority of the voters, which is needed to store this "
+        "change; bring the voters back, or shut down the daemon of {target} to stop {role}",
     [VERDICT_FAILED] = "{name} did not come up again on {target}: {why}",
     [VERDICT_NOT_UP] = "{name} is not up on {target}; see `failoverd status {role}`",
     [VERDICT_UNSUPPORTED] = "{name} does not support this on {target}",
     [VERDICT_DATA_UNSEEN] = "nothing was changed: {target} may have data of {role}, but it is "
-			    "unreachable, has another configuration, or its copy is broken. Mend "
-			    "that, or overrule its data with --accept-data-loss",
+                            "unreachable, has a different configuration, or its copy is broken. "
+                            "Fix that, or overrule its data with --accept-data-loss",
     [VERDICT_DATA_EXISTS] = "nothing was changed: {target} has data of {role} from an earlier "
 			    "seed; `failoverd status` says how to continue from it",
     [VERDICT_PRIMARY] = "{target} has the primary of {role}; move the role first",
     [VERDICT_MAINTENANCE] =
-	"{role} is in maintenance, so its replicas are left alone; end it first",
+	"{role} is in maintenance, so its replicas are left alone; end the maintenance first",
 };
 
-/* Restart and reload differ from the above in these. */
+/* The sentences that replace the general ones for restart and reload. */
 static const char *const not_restarted[VERDICTS] = {
     [VERDICT_ALREADY] = "nothing was done for {name}",
     [VERDICT_BUSY] = "another restart or reload in {role} is in progress; retry when it is done",
@@ -112,8 +113,8 @@ static const char *const not_reloaded[VERDICTS] = {
 static const char *const not_seeded[VERDICTS] = {
     [VERDICT_FAILED] = "the driver on {target} cannot make its copy the data of {role}",
     [VERDICT_MISMATCH] = "{role} has no replicated data in the configuration of {target}",
-    [VERDICT_SUPERSEDED] = "nothing was changed: {role} has got an owner or a current copy in the "
-			   "meantime; see `failoverd status {role}`",
+    [VERDICT_SUPERSEDED] = "nothing was changed: {role} has gained an owner or a current copy in "
+                           "the meantime; see `failoverd status {role}`",
     [VERDICT_TIMEOUT] = "no result from {target} within {limit}; its driver may still be at work: "
 			"see `failoverd status {role}`",
 };
@@ -153,7 +154,7 @@ static const char *const unfit_sentences[UNFIT_REASONS] = {
     [UNFIT_CHECKING] = "its standby command has not answered yet",
     [UNFIT_DISK] = "it cannot write its state to disk: see `failoverd status` there",
     [UNFIT_QUORUM] = "it does not reach a majority of the voters: see `failoverd status` there",
-    /* The name of the other role is used instead if it is known. */
+    /* If the other role is known, a sentence that names it is used instead. */
     [UNFIT_CONSTRAINT] = "another role does not allow it there: see `failoverd status`",
 };
 
@@ -194,8 +195,8 @@ static const char *template_of_copies(const struct answer *answer, const struct 
 	return NULL;
 }
 
-/* The detail of the answer says how much of the role was in maintenance before. NULL: the sentence
- * is the same as for a restart. */
+/* Returns the template for a maintenance command, or NULL if the one for a restart applies. The
+ * answer's detail says how much of the role was in maintenance before. */
 static const char *template_of_maintenance(const struct answer *answer,
                                            const struct answer_about *about)
 {
@@ -209,11 +210,11 @@ static const char *template_of_maintenance(const struct answer *answer,
 	if (answer->detail == MAINTAINED_NOTHING)
 		return "{name} is not in maintenance";
 	if (about->resource == NULL && answer->detail == MAINTAINED_RESOURCES)
-		return "{name} has no maintenance of its own; `failoverd status {role}` shows that "
-		       "of its resources";
+		return "{name} has no maintenance of its own; `failoverd status {role}` shows "
+		       "which of its resources are in maintenance";
 	if (about->resource != NULL && answer->detail == MAINTAINED_ROLE)
 		return "{name} has no maintenance of its own now; `failoverd status {role}` shows "
-		       "whether that of {role} lasts";
+		       "whether {role} is still in maintenance";
 	return about->resource == NULL ? "the maintenance of {name} ends now"
 	                               : "{name} is not in maintenance now";
 }
@@ -251,7 +252,8 @@ static const char *template_of(enum verdict verdict, const struct answer_about *
 	return refused[verdict];
 }
 
-/* The value of the placeholder at `at`, of *length bytes; NULL: there is none. */
+/* Returns the value of the placeholder at `at`, and sets *length to the placeholder's length.
+ * Returns NULL if no placeholder is there. */
 static const char *word_at(const char *at, const struct words *words, size_t *length)
 {
 	const struct {

@@ -12,7 +12,7 @@
 #include "proto/base/setup.h"
 #include "proto/wire/heartbeat.h"
 
-/* What was asked, to explain what was answered. */
+/* The command that was given, and the facts needed to explain its verdict. */
 struct answer_about {
 	enum request_kind kind;
 	enum move_purpose purpose;
@@ -20,18 +20,20 @@ struct answer_about {
 	uint8_t target;           /* index of a member; NO_MEMBER: none was named */
 	char removed[NAME_BYTES]; /* the name of `role` if the setup lacks it; else "" */
 	struct span limit;
-	struct span duration;          /* of a maintenance; 0: it ends */
+	struct span duration;          /* the length of a maintenance; 0 ends the maintenance */
 	char note[REQUEST_NOTE_BYTES]; /* the reason for a maintenance */
 	struct constraint constraint;  /* what is known to keep the role from the target */
-	bool lacks_quorum;             /* this member does */
+	bool lacks_quorum;             /* this member has no quorum */
 	bool is_unowned;               /* the role has no owner */
 	const char *lack; /* what the target lacks, as far as is known here; NULL: not known */
 	/* The resource to restart or reload, or one that a clear retries; borrowed from the
 	 * configuration. NULL: the role as a whole. */
 	const char *resource;
-	const char *first; /* of a role to restart, its first resource; borrowed like that */
-	const char *cause; /* of VERDICT_FAILED; NULL or "": not known */
-	/* Of replicated data, as from status_copies_behind and status_copies_outage; or NULL. */
+	/* the first resource of a role to restart; borrowed from the configuration */
+	const char *first;
+	const char *cause; /* the cause of VERDICT_FAILED; NULL or "" if unknown */
+	/* For replicated data, the texts from status_copies_behind and status_copies_outage; or
+	 * NULL. */
 	const char *behind, *outage;
 	bool is_seeded;
 };

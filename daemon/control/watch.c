@@ -62,7 +62,7 @@ static void notify_follower(const struct followers *followers, const struct foll
 	control_reply_json(follower->client, json);
 }
 
-/* Brings what the follower knows up to date; true when that changed something. */
+/* Updates the follower's record of the role. Returns true if anything changed. */
 static bool look_again(const struct followers *followers, const struct runner *runner,
                        struct follower *follower)
 {
@@ -132,7 +132,7 @@ static uint64_t look(const struct watchers *watchers, struct instant now)
 	return status_digest(&sources, now);
 }
 
-/* At most half a lease: else an owner would look as if it had not renewed it. */
+/* Limits an interval to half a lease, or else an owner would seem not to have renewed its lease. */
 static struct span shorten(const struct watchers *watchers, int64_t ms)
 {
 	const struct span half = span_divided(watchers->settings.setup->timing.lease, 2);
@@ -140,7 +140,7 @@ static struct span shorten(const struct watchers *watchers, int64_t ms)
 	return half.ns < span_ms(ms).ns ? half : span_ms(ms);
 }
 
-/* Whether it is time for a document without a change, or nearer to that than the next look. */
+/* Returns whether the unchanged status is due to be repeated, rounding to the nearest poll. */
 static bool is_due(const struct watchers *watchers, struct instant now)
 {
 	const struct span look = shorten(watchers, WATCHERS_LOOK_MS);
@@ -180,7 +180,7 @@ static void on_look(uv_timer_t *timer)
 	if (digest == watchers->seen && !is_due(watchers, now))
 		return;
 	text = make_document(watchers, now);
-	if (text == NULL) /* the next look tries again */
+	if (text == NULL) /* the next poll tries again */
 		return;
 	watchers->seen = digest;
 	watchers->sent = now;
@@ -207,7 +207,7 @@ static struct watcher *find_watcher(struct watchers *watchers, const struct cont
 	return NULL;
 }
 
-/* False: there is no place. */
+/* Gives the client a watcher slot. Returns false if none is free. */
 static bool take_place(struct watchers *watchers, struct control_client *client)
 {
 	const uint64_t look_ms = (uint64_t)(shorten(watchers, WATCHERS_LOOK_MS).ns / span_ms(1).ns);

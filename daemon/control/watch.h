@@ -19,7 +19,7 @@
 
 struct where {
 	uint8_t owner;     /* NO_MEMBER: none */
-	uint8_t releasing; /* still releasing it; NO_MEMBER: none */
+	uint8_t releasing; /* the member that is still releasing the role, or NO_MEMBER */
 	enum role_phase phase;
 	uint64_t epoch;
 };
@@ -34,24 +34,26 @@ struct runner;
 struct setup;
 
 struct follower {
-	struct control_client *client; /* borrowed until followers_forget; NULL: a free place */
+	/* borrowed until followers_forget; NULL if the slot is free */
+	struct control_client *client;
 	uint8_t role;
-	struct where reported; /* last */
-	const char *missing;   /* likewise, while the role is up here: see runner_missing */
+	struct where reported; /* the location that was last sent to the client */
+	const char *missing;   /* the last result of runner_missing, while the role is up here */
 };
 
 struct followers {
-	const struct setup *setup; /* borrowed, as is the next */
+	const struct setup *setup; /* `setup` and `member` are borrowed */
 	const struct member *member;
 	struct follower followers[CONTROL_CLIENTS_MAX];
 };
 
-/* Answers the client, or refuses it if it follows a role already or there are too many. */
+/* Subscribes the client to the role and replies. Refuses if the client already follows a role or
+ * there are too many followers. */
 void followers_add(struct followers *followers, const struct runner *runner,
                    struct control_client *client, uint8_t role);
-/* Reports what has changed. `runner` may be NULL. */
+/* Notifies the followers whose role has changed. `runner` may be NULL. */
 void followers_after_step(struct followers *followers, const struct runner *runner);
-/* The client is not used any more. */
+/* Removes the client's subscription, so that the client is no longer used. */
 void followers_forget(struct followers *followers, const struct control_client *client);
 
 struct member;
@@ -59,18 +61,19 @@ struct setup;
 struct status_sources;
 
 enum {
-	/* The others are left to commands. */
+	/* Watchers may take half of the client slots; the rest are left for commands. */
 	WATCHERS_MAX = CONTROL_CLIENTS_MAX / 2,
-	/* Changes that are nearer to each other are sent together. */
+	/* The polling interval. Changes within one interval are sent together. */
 	WATCHERS_LOOK_MS = 100,
-	/* Without a change. Readers take a daemon that is silent for three of them for dead. */
+	/* The status is sent this often even without a change. Readers consider the daemon dead
+	 * after three such intervals of silence. */
 	WATCHERS_REPEAT_MS = 1000,
 	/* A client that has read nothing for so long is dropped. */
 	WATCHERS_PATIENCE_MS = 5000,
 };
 
 struct watchers_settings {
-	uv_loop_t *loop; /* borrowed, as is what follows */
+	uv_loop_t *loop; /* all pointers in this struct are borrowed */
 	const struct setup *setup;
 	const struct member *member;
 	void *context;
@@ -79,8 +82,8 @@ struct watchers_settings {
 
 struct watcher {
 	struct control_client
-	    *client;         /* borrowed until watchers_forget; NULL: this place is free */
-	struct instant sent; /* the last document */
+	    *client;         /* borrowed until watchers_forget; NULL if the slot is free */
+	struct instant sent; /* when the last document was sent to this client */
 };
 
 struct watchers {
@@ -93,9 +96,11 @@ struct watchers {
 };
 
 void watchers_open(struct watchers *watchers, const struct watchers_settings *settings);
-/* Answers `client`, which may watch already, or refuses when there are too many. */
+/* Subscribes `client`, which may be a watcher already, and sends it the status. Refuses if there
+ * are too many watchers. */
 void watchers_add(struct watchers *watchers, struct control_client *client);
-/* The client is not used any more. */
+/* Removes the client's subscription, so that the client is no longer used. */
 void watchers_forget(struct watchers *watchers, const struct control_client *client);
-/* After the last client has gone. The memory is needed until the loop has ended. */
+/* Call this after the last client has gone. The memory of `watchers` must remain valid until the
+ * loop has ended. */
 void watchers_close(struct watchers *watchers);

@@ -14,11 +14,11 @@
 #include "daemon/io/file.h"
 #include "daemon/platform/x509.h"
 
-/* Either kind of file may hold a secret, so it is wiped after use. */
+/* A certificate or key file in memory. Both kinds may hold a secret, so it is wiped after use. */
 struct pem {
 	char text[CERTIFICATE_BYTES + 1];
 	size_t length;
-	struct der der; /* in `text` */
+	struct der der; /* points into `text` */
 };
 
 static enum code pem_read(struct pem *pem, const char *path, struct error *error)
@@ -60,7 +60,8 @@ struct digests {
 	uint8_t of[CERTIFICATE_PARTS][CERTIFICATE_DIGEST_BYTES];
 };
 
-/* Alternative names are combined by XOR: authorities change their order. */
+/* Digests one part of a certificate. Alternative names are combined by XOR, because certificate
+ * authorities change their order. */
 static void digest_part(void *context, enum certificate_part part, struct der der)
 {
 	static const enum match_part selected_by[CERTIFICATE_PARTS] = {

@@ -11,18 +11,19 @@
 #include "proto/base/error.h"
 
 enum {
-	CERTIFICATE_BYTES = 64 * 1024, /* of a file; a chain of a dozen fits */
+	CERTIFICATE_BYTES = 64 * 1024, /* the size limit for a file; a chain of a dozen fits */
 	CERTIFICATE_DIGEST_BYTES = 32,
-	CERTIFICATE_EXIT_MISSING = 3, /* of `failoverd internal certificate` */
+	CERTIFICATE_EXIT_MISSING = 3, /* an exit code of `failoverd internal certificate` */
 };
 
 struct certificate {
 	uint8_t digest[CERTIFICATE_DIGEST_BYTES]; /* the same on every system */
-	int64_t ends_ms;                          /* since 1970 */
+	int64_t ends_ms;                          /* the expiry time, in milliseconds since 1970 */
 };
 
-/* `compare` has a bit for each enum match_part that is digested; 0 means the fingerprint.
- * CODE_INVALID: the file holds no certificate. CODE_UNSUPPORTED: the library is missing. */
+/* Reads the digest and expiry of a certificate. `compare` has a bit for each enum match_part that
+ * is digested; 0 means the fingerprint. Returns CODE_INVALID if the file holds no certificate, and
+ * CODE_UNSUPPORTED if the library is missing. */
 enum code certificate_read(const char *path, uint8_t compare, struct certificate *certificate,
                            struct error *error);
 /* Checks that the private key belongs to the certificate. Both may be in the same file. */

@@ -19,7 +19,8 @@ enum { STANDARD_INPUT = 0, OTHERS_READ = 0004 };
 enum code file_path(char path[FILE_PATH_BYTES], const char *directory, const char *name,
                     struct error *error)
 {
-	/* A second separator after the name of a share may lead nowhere. */
+	/* Avoid a double separator, which may make the path invalid after the name of a network
+	 * share. */
 	const size_t end = strlen(directory);
 	const bool has_separator =
 	    end > 0 && strchr(PLATFORM_SEPARATORS, directory[end - 1]) != NULL;
@@ -48,7 +49,7 @@ static int open_file(const char *path, int flags, int mode)
 
 int file_open_named(const char *path)
 {
-	/* What a shell hands over in place of a file, as in <(command). */
+	/* The prefix of the paths that a shell passes in place of a file, as in <(command). */
 	static const char handed[] = "/dev/fd/";
 	uv_stat_t facts;
 	int failed = file_stat(path, &facts);
@@ -58,7 +59,7 @@ int file_open_named(const char *path)
 	if (strncmp(path, handed, sizeof handed - 1) == 0)
 		return open_file(path, O_RDONLY, 0);
 	if (!S_ISREG(facts.st_mode))
-		return UV_EFTYPE; /* to open a device may do something */
+		return UV_EFTYPE; /* opening a device may have side effects */
 	return file_keep_regular(open_file(path, O_RDONLY | UV_FS_O_NONBLOCK | UV_FS_O_NOCTTY, 0));
 }
 
@@ -143,7 +144,7 @@ enum code file_read_input(uint8_t *bytes, size_t size, size_t *length, struct er
 	return read_all(STANDARD_INPUT, "standard input", bytes, size, length, error);
 }
 
-/* Writes and syncs; the file is open. */
+/* Writes all bytes to the open file at `offset`, and syncs it. */
 static int write_all(int fd, size_t offset, const uint8_t *bytes, size_t length)
 {
 	while (length > 0) {
@@ -209,7 +210,7 @@ int file_open_to_append(const char *path, int mode)
 	return file_open_or_make(path, O_WRONLY | O_APPEND, mode);
 }
 
-/* Where a system has no modes, the test for secrets decides. */
+/* On a system without file modes, platform_check_secret decides. */
 bool file_is_private(const char *path)
 {
 	struct error error;
@@ -265,7 +266,7 @@ enum code file_take_rights(const char *path, const char *from, int otherwise, st
 	if (failed == 0)
 		failed = uv_fs_chmod(NULL, &request, path, mode, NULL);
 	uv_fs_req_cleanup(&request);
-	return failed == 0 ? CODE_OK : file_failure(error, path, "give it the rights", failed);
+	return failed == 0 ? CODE_OK : file_failure(error, path, "set its owner and mode", failed);
 }
 
 enum code file_set_aside(const char *path, const char *suffix, struct error *error)
@@ -324,7 +325,8 @@ enum code file_replace_reusing(const char *path, const uint8_t *bytes, size_t le
 	/* After a crash in keep_old, path.old may be a second name of the current file. */
 	if (file_stat(old, &facts) != 0 || facts.st_nlink != 1)
 		return file_replace(path, bytes, length, error);
-	/* This syncs the directory, so no power cut can make that file the current one again. */
+	/* file_rename syncs the directory, so no power cut can make the reused file the current one
+	 * again. */
 	enum code code = file_rename(old, fresh, error);
 
 	if (code == CODE_OK)

@@ -32,7 +32,7 @@ enum {
 
 struct entry {
 	struct entry *next; /* owned */
-	size_t length;      /* of the value */
+	size_t length;      /* the length of the value */
 	uint8_t section, key_length;
 	bool is_used;    /* this worker has read or written the entry */
 	uint8_t bytes[]; /* the key, then the value */
@@ -160,8 +160,8 @@ void handover_put(struct handover *record, enum handover_section section, const 
 		entry->is_used = true;
 	else
 		log_write(record->log, LEVEL_WARNING,
-		          "the hand-over record is full: a reload forgets '%s' of section %d", key,
-		          (int)section);
+		          "the hand-over record is full: a reload will forget '%s' of section %d",
+		          key, (int)section);
 	schedule_write(record);
 }
 
@@ -258,7 +258,8 @@ static void on_write_due(void *context)
 	handover_flush(context);
 }
 
-/* False: the file is damaged or of another version. A file of another boot adds no entry. */
+/* Parses the file into entries. Returns false if the file is damaged or of another version. A file
+ * from another boot adds no entry. */
 static bool decode(struct handover *record, const uint8_t *bytes, size_t length)
 {
 	if (length < HEAD_BYTES + CHECKSUM_BYTES || memcmp(bytes, MAGIC, sizeof MAGIC) != 0)
@@ -288,8 +289,8 @@ static void read_file(struct handover *record)
 	uv_stat_t facts;
 	if (file_path(path, record->run_dir, NAME, NULL) != CODE_OK || file_stat(path, &facts) != 0)
 		return;
-	/* The memory of a worker may be locked, so it takes no more than the file needs. A command
-	 * allows for a file that is replaced by a longer one meanwhile. */
+	/* The memory of a worker may be locked, so a worker allocates no more than the file needs.
+	 * A command allocates the maximum, in case a longer file replaces this one meanwhile. */
 	size_t length = HEAD_BYTES + HANDOVER_BYTES_MAX + CHECKSUM_BYTES;
 	if (record->timer != NULL && facts.st_size < length)
 		length = (size_t)facts.st_size + 1;
@@ -297,11 +298,10 @@ static void read_file(struct handover *record)
 	if (bytes == NULL || file_read_own(path, bytes, length, &length, NULL) != CODE_OK ||
 	    !decode(record, bytes, length)) {
 		drop_unused(record);
-		log_write(
-		    record->log, LEVEL_WARNING,
-		    "%s is damaged or of another version, and is ignored: counters begin at 0, "
-		    "and a maintenance of a role has to be begun again",
-		    path);
+		log_write(record->log, LEVEL_WARNING,
+		          "%s is damaged or of another version, and is ignored: counters restart "
+		          "at 0, and any role maintenance must be started again",
+		          path);
 		schedule_write(record);
 	}
 	free(bytes);

@@ -20,7 +20,8 @@
 #include "daemon/base/keyvalue.h"
 #include "proto/base/error.h"
 
-/* The numbers are in the file. A section gets a new number if its values change their meaning. */
+/* These numbers are stored in the file. A section gets a new number if its values change their
+ * meaning. */
 enum handover_section {
 	HANDOVER_RESOURCES = 1,
 	HANDOVER_MAINTENANCE = 2,
@@ -31,25 +32,28 @@ enum handover_section {
 	HANDOVER_NOTIFY_STATE = 7,
 	HANDOVER_CONNECTIONS = 8,
 	HANDOVER_READINESS = 9,
-	HANDOVER_OBSERVATIONS = 10,   /* see handover_carry */
-	HANDOVER_RUNNING_STRAYS = 20, /* by name, for a start that judges an edit */
+	HANDOVER_OBSERVATIONS = 10, /* see handover_carry */
+	/* keyed by name, for a start that judges a configuration edit */
+	HANDOVER_RUNNING_STRAYS = 20,
 };
 
 enum {
 	HANDOVER_KEY_BYTES = 128,    /* with the terminating zero */
-	HANDOVER_TEXT_BYTES = 12288, /* of a struct as text */
+	HANDOVER_TEXT_BYTES = 12288, /* the limit for a struct stored as text */
 	HANDOVER_ENTRIES_MAX = 2048,
-	HANDOVER_BYTES_MAX = 2 * 1024 * 1024, /* of all entries; connections may take half */
-	/* Changes within this time share one write, which thus follows a takeover or a move. */
+	/* the limit for all entries; connections may take half */
+	HANDOVER_BYTES_MAX = 2 * 1024 * 1024,
+	/* Changes within this time share one write, so the write comes after a takeover or a
+	 * move. */
 	HANDOVER_DELAY_MS = 20,
 };
 
 struct handover;
 struct log;
 
-/* Reads the record; blocks on a file system in memory. Borrows the arguments until closed. A
- * command passes NULL for `loop` and `log`, and its changes are never saved. Returns NULL if memory
- * or the ID of this boot is lacking. */
+/* Reads the record, blocking only on an in-memory file system. Borrows the arguments until closed.
+ * A command passes NULL for `loop` and `log`, and its changes are never saved. Returns NULL if
+ * memory runs out or the boot ID is unavailable. */
 struct handover *handover_open(const char *run_dir, uv_loop_t *loop, struct log *log);
 /* Saves the last changes and frees the record. The loop has to run once more afterwards. */
 void handover_close(struct handover *record);
@@ -58,7 +62,8 @@ void handover_close(struct handover *record);
  * the next change of the record. */
 const void *handover_find(struct handover *record, enum handover_section section, const char *key,
                           size_t *length);
-/* Copies a value of exactly `size` bytes. False: there is none, and `value` is unchanged. */
+/* Copies a value of exactly `size` bytes. Returns false, and leaves `value` unchanged, if there is
+ * no such value. */
 bool handover_get(struct handover *record, enum handover_section section, const char *key,
                   void *value, size_t size);
 /* Stores a copy of the value, without I/O; an unchanged value causes no write. A full record first
@@ -68,8 +73,9 @@ void handover_put(struct handover *record, enum handover_section section, const 
                   const void *value, size_t length);
 void handover_remove(struct handover *record, enum handover_section section, const char *key);
 
-/* The same for a struct as text, which other versions can read and whose strings
- * and flags are valid when loaded. False: no valid value, and `object` may be partly filled. */
+/* These load and save a struct as text, which other versions can read and whose strings and flags
+ * are valid when loaded. Loading returns false if there is no valid value; `object` may then be
+ * partly filled. */
 bool handover_load(struct handover *record, enum handover_section section, const char *key,
                    const struct keyvalue_format *format, void *object);
 void handover_save(struct handover *record, enum handover_section section, const char *key,

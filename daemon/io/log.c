@@ -19,18 +19,21 @@
 #include "daemon/platform/process.h"
 
 enum {
-	/* A decision with its evidence fits; an error text with its prefix, too. */
+	/* A line has room for a decision with its evidence, or for an error text with its
+	 * prefix. */
 	LINE_BYTES = 640,
-	/* Ten lines of the usual length for each role: all of them may be taken over at once. */
+	/* The queue holds ten lines of the usual length for each role, because all roles may be
+	 * taken over at once. */
 	QUEUE_BYTES = ROLES_MAX * 10 * 140,
-	/* printf and write need little; the default would be the stack limit of the process. */
+	/* The thread's stack is small, as printf and write need little. The default would be the
+	 * stack limit of the process. */
 	STACK_BYTES = 64 * 1024,
 	CLOSE_SECONDS = 1,
 	RETRY_MS = 10,
 };
 
 struct line {
-	char resource[NAME_BYTES]; /* that printed it; "": the daemon did */
+	char resource[NAME_BYTES]; /* the resource that printed the line; "" for the daemon */
 	char text[LINE_BYTES];
 };
 
@@ -39,22 +42,21 @@ struct log {
 	bool journal;
 	enum log_level threshold;
 	uv_thread_t thread;
-	bool is_deferred; /* the loop's */
+	bool is_deferred; /* used by the loop thread only */
 	bool is_of_guard;
 
-	uv_mutex_t mutex; /* of all below */
+	uv_mutex_t mutex; /* protects all fields below */
 	uv_cond_t changed;
 	bool closing;
 	bool ended;
-	bool is_writing;      /* a line that has left the queue */
-	size_t first, length; /* of what is in `queue` */
+	bool is_writing;      /* the thread is writing a line that has left the queue */
+	size_t first, length; /* the start and length of the data in `queue` */
 	uint64_t dropped;
-	uint64_t logged;         /* of `dropped`, already written */
-	char queue[QUEUE_BYTES]; /* a ring of strings: of each line the resource and the text */
+	uint64_t logged;         /* how many of the dropped lines have been reported */
+	char queue[QUEUE_BYTES]; /* a ring of strings: for each line, the resource and the text */
 };
 
-/* Syslog priorities, which the journal takes from the start of a line, and words for everyone else.
- */
+/* The line prefixes: syslog priorities for the systemd journal, and words for any other reader. */
 static const char *const journal_prefix[] = {
     [LEVEL_ERROR] = "<3>",
     [LEVEL_WARNING] = "<4>",
@@ -86,7 +88,7 @@ static bool is_journal(int fd)
 	return same;
 }
 
-/* Writes the head of a line; returns its length. */
+/* Writes the prefix of a log line, and returns its length. */
 static size_t write_head(bool journal, enum log_level level, char *out, size_t size)
 {
 	char date[UTC_BYTES];
@@ -97,7 +99,7 @@ static size_t write_head(bool journal, enum log_level level, char *out, size_t s
 	return (size_t)snprintf(out, size, "%s %s ", date, level_word[level]);
 }
 
-/* Writes all of it, or as much as the reader takes before it goes away. May block. */
+/* Writes the whole text, or as much as the reader takes before it goes away. May block. */
 static void write_out(int fd, const char *text, size_t length)
 {
 	while (length > 0) {
@@ -119,7 +121,7 @@ static void write_out(int fd, const char *text, size_t length)
 	}
 }
 
-/* May block. Overwrites the end of the text. */
+/* Writes a line to the log's destination. May block. Overwrites the text's terminating zero. */
 static void write_line(const struct log *log, struct line *line)
 {
 	const size_t length = strlen(line->text);
@@ -143,7 +145,8 @@ static void dequeue(struct log *log, char *text)
 {
 	do {
 		*text = log->queue[log->first];
-		/* A log that keeps up touches no more than its first page. */
+		/* An empty queue restarts at 0, so a log that keeps up touches only its first
+		 * memory page. */
 		log->first = --log->length == 0 ? 0 : (log->first + 1) % QUEUE_BYTES;
 	} while (*text++ != '\0');
 }
@@ -153,7 +156,8 @@ static void write_lines(void *context)
 	struct log *log = context;
 	struct line line;
 
-	/* The guard's threads do not inherit its priority, and it may wait for this one's mutex. */
+	/* The guard's threads do not inherit its priority. Raise this thread's, since the guard may
+	 * wait for the mutex. */
 	if (log->is_of_guard)
 		(void)platform_hold_processor(HOLD_GUARD, NULL);
 	uv_mutex_lock(&log->mutex);
@@ -259,7 +263,8 @@ void log_close(struct log *log)
 		(void)uv_cond_timedwait(&log->changed, &log->mutex, until - now);
 	ended = log->ended;
 	uv_mutex_unlock(&log->mutex);
-	/* A thread that still hangs in a write needs the queue: both then end with the process. */
+	/* A thread that still hangs in a write needs the queue, so both are left until the process
+	 * exits. */
 	if (!ended)
 		return;
 	(void)uv_thread_join(&log->thread);
@@ -286,7 +291,7 @@ static void put(struct log *log, const char *resource, enum event_id id, enum lo
 		return;
 	if (head + (size_t)body >= sizeof line.text)
 		memcpy(line.text + sizeof line.text - 4, "...", 4);
-	/* Text of others (of a script, say) must not make two lines out of one. */
+	/* Foreign text, such as a script's output, must not split a log line in two. */
 	plain_make(line.text + head);
 	host_log_write(id, level, line.text + head);
 	(void)snprintf(line.resource, sizeof line.resource, "%s", resource);
@@ -343,6 +348,6 @@ void log_output(struct log *log, const char *resource, enum log_level level, con
 
 uint64_t log_dropped(const struct log *log)
 {
-	/* Written by the loop thread only, which is the one that asks. */
+	/* No lock is needed: only the loop thread writes the counter, and it is also the caller. */
 	return log->dropped;
 }

@@ -18,25 +18,27 @@
 
 struct log;
 
-/* Takes `fd` (not closed by log_close) and starts the thread. */
+/* Opens a log that writes to `fd`, and starts its thread. log_close does not close `fd`. */
 enum code log_open(struct log **log, int fd, enum log_level threshold, struct error *error);
-/* The same for standard error and every level. Its thread has the priority of the guard. */
+/* Opens a log on standard error for every level. Its thread runs at the guard's priority. */
 enum code log_open_for_guard(struct log **log, struct error *error);
-/* Waits at most `limit` until every line is written, and returns whether it is. Accepts NULL. */
+/* Waits at most `limit` for all lines to be written, and returns whether they were. Accepts
+ * NULL. */
 bool log_flush(struct log *log, struct span limit);
 /* Waits at most a second for the queue to drain. Accepts NULL. */
 void log_close(struct log *log);
-/* Never blocks, callable from the loop thread only. A line longer than the limit ends in "...".
- * Accepts NULL for the log. */
+/* Queues a log line without blocking. Call it from the loop thread only. A line longer than the
+ * limit ends in "...". Accepts NULL for the log. */
 void log_write(struct log *log, enum log_level level, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
-/* The same, of an event that has a number of its own. */
+/* Like log_write, for an event that has its own event ID. */
 void log_event(struct log *log, enum event_id id, enum log_level level, const char *format, ...)
     __attribute__((format(__printf__, 4, 5)));
-/* The same, of what a resource printed: in the journal it has an identifier of its own. */
+/* Like log_write, for the output of a resource, which gets its own identifier in the system
+ * journal. */
 void log_output(struct log *log, const char *resource, enum log_level level, const char *format,
                 ...) __attribute__((format(__printf__, 4, 5)));
-/* While true, lines only wait in the queue: no thread is woken for them, because something else is
- * urgent. For a moment, from the loop thread. */
+/* While logging is deferred, lines are queued without waking the writer thread, so that urgent work
+ * goes first. Defer only briefly, and only from the loop thread. */
 void log_defer(struct log *log, bool is_deferred);
 uint64_t log_dropped(const struct log *log);

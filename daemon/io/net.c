@@ -29,13 +29,13 @@ struct net_path {
 	const struct net_hooks *hooks; /* borrowed */
 	uint8_t index;
 	struct udp_socket *socket;           /* owned */
-	struct address sources[MEMBERS_MAX]; /* of its queues */
+	struct address sources[MEMBERS_MAX]; /* the peer address of each receive queue */
 };
 
 struct net_peer {
 	uint8_t path_count;
 	uint64_t errors[PATHS_MAX];
-	int last_error[PATHS_MAX]; /* of libuv; 0: none */
+	int last_error[PATHS_MAX]; /* the last libuv error on each path, or 0 */
 };
 
 struct net {
@@ -104,8 +104,8 @@ void net_read_now(struct net *net, const struct net_hooks *hooks)
 	}
 }
 
-/* The addresses of the others on this path. Members behind one address share the first queue that
- * has this address. */
+/* Collects the addresses of the other members on this path. Members behind one address share the
+ * first queue that has this address. */
 static size_t sources_of(const struct net *net, uint8_t path, struct address sources[MEMBERS_MAX])
 {
 	const struct config *config = net->config;
@@ -197,7 +197,8 @@ static void do_nothing(void *context)
 static enum code open_once(struct net **net, uv_loop_t *loop, const struct config *config,
                            const struct net_hooks *hooks, struct error *error)
 {
-	/* Most of it is the batch, which must stay untouched: no memset over it. */
+	/* Most of the struct is the batch buffer, whose pages must stay untouched, so it is not
+	 * zeroed. */
 	struct net *made = malloc(sizeof *made);
 	enum code code;
 
@@ -216,8 +217,8 @@ static enum code open_once(struct net **net, uv_loop_t *loop, const struct confi
 	return CODE_OK;
 }
 
-/* The port of the previous worker can outlast it for a moment: a child that it has just made holds
- * its sockets until that child runs another program. */
+/* Retries while the port is taken. The previous worker's port can stay bound for a moment, because
+ * a child that it has just forked holds its sockets until the child runs another program. */
 enum code net_open(struct net **net, uv_loop_t *loop, const struct config *config,
                    const struct net_hooks *hooks, struct error *error)
 {
@@ -231,7 +232,7 @@ enum code net_open(struct net **net, uv_loop_t *loop, const struct config *confi
 	return code;
 }
 
-/* Returns 0 if the datagram has left for any endpoint of the member, or else an error of libuv. */
+/* Returns 0 if the datagram was sent to any endpoint of the member, or else a libuv error. */
 static int send_on_path(struct net *net, uint8_t member, uint8_t path, const uint8_t *datagram,
                         size_t length)
 {
@@ -324,7 +325,7 @@ void net_close(struct net *net, void (*closed)(void *context), void *context)
 {
 	net->closed = closed;
 	net->closed_context = context;
-	/* A socket may be closed at once, so this function counts as one more. */
+	/* A socket may finish closing at once, so count one more until this function is done. */
 	net->closing_count = (uint8_t)(net->path_count + 1);
 	for (uint8_t i = 0; i < net->path_count; i++)
 		udp_socket_close(net->paths[i].socket, one_closed, net);

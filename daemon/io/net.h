@@ -18,11 +18,12 @@ struct log;
 
 struct net_hooks {
 	void *context; /* borrowed until net_close's `closed` */
-	/* `bytes` is borrowed for the call. */
+	/* Delivers a received datagram. `bytes` is borrowed for the call. */
 	void (*received)(void *context, struct arrival arrival, const uint8_t *bytes,
 	                 size_t length);
-	/* Knows where the peers are, and has the replies to what `received` gave it. Borrowed; if
-	 * it is NULL, datagrams are only received. net_read_now ignores this field. */
+	/* The admission state, which knows where the peers are and holds the replies to received
+	 * datagrams. Borrowed; if it is NULL, datagrams are only received. net_read_now ignores
+	 * this field. */
 	struct admission *admission;
 	struct guard_channel *guard; /* keeps the ports bound; borrowed, may be NULL */
 	struct log *log; /* Changes of a path's state are logged here. Borrowed; may be NULL. */
@@ -30,7 +31,8 @@ struct net_hooks {
 
 struct net;
 
-/* `config` is borrowed until closed. CODE_EXISTS: the port is taken; blocks 200 ms then. */
+/* Opens the sockets. `config` is borrowed until net_close. If the port is taken, retries for 200
+ * ms, blocking, and then returns CODE_EXISTS. */
 enum code net_open(struct net **net, uv_loop_t *loop, const struct config *config,
                    const struct net_hooks *hooks, struct error *error);
 
@@ -38,8 +40,8 @@ enum code net_open(struct net **net, uv_loop_t *loop, const struct config *confi
 void net_send(struct net *net, const struct statement *statement,
               const struct admission *admission);
 
-/* Sends a whole datagram to one member over one path. Lost when the socket is full: the
- * sender asks again. Never blocks. */
+/* Sends a whole datagram to one member over one path. If the socket buffer is full the datagram is
+ * lost, and the requester has to ask again. Never blocks. */
 void net_send_one(struct net *net, uint8_t member, uint8_t path, const uint8_t *datagram,
                   size_t length);
 
@@ -47,18 +49,20 @@ void net_send_one(struct net *net, uint8_t member, uint8_t path, const uint8_t *
  * the loop is inside its own `received`. Never blocks. */
 void net_read_now(struct net *net, const struct net_hooks *hooks);
 
-/* Why this member cannot use its own end of the path; NULL: it can. Valid until the next send. */
+/* Returns why this member cannot use its own end of the path, or NULL if it can. The text is valid
+ * until the next send. */
 const char *net_why_down(const struct net *net, uint8_t path);
 
-/* Where the member is on this path. Across NAT, that is not its configured address and port. */
+/* Returns the member's current endpoint on this path. Across NAT, this differs from the configured
+ * address and port. */
 struct udp_endpoint net_endpoint(const struct net *net, uint8_t member, uint8_t path);
 
 struct net_errors {
 	uint64_t count;
-	const char *last; /* "" when there was none; valid until closed */
+	const char *last; /* the last error, or "" if there was none; valid until net_close */
 };
 
-/* What went wrong sending to this member over this path. */
+/* Returns the errors in sending to this member over this path. */
 struct net_errors net_path_errors(const struct net *net, uint8_t member, uint8_t path);
 
 void net_close(struct net *net, void (*closed)(void *context), void *context);

@@ -12,10 +12,11 @@
 #include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 
-static const char BESIDE[] = "new-left"; /* a file that is being written */
+static const char BESIDE[] = "new-left"; /* the name of a file while it is being written */
 static const char DRAFT[] = "draft-";    /* prefix of the name of a draft */
 
-/* Exclusive, so no link is followed. Not platform_file_make, which may look up accounts. */
+/* Creates the file exclusively, so that no link is followed. Avoids platform_file_make, which may
+ * look up accounts. */
 static int create(const char *path)
 {
 	uv_fs_t request;
@@ -25,13 +26,14 @@ static int create(const char *path)
 	return fd;
 }
 
-/* Returns the file, still open, or an error of libuv. Synchronous calls of a file system in
- * memory. */
+/* Writes a new file and returns it, still open, or a libuv error. The calls are synchronous, as the
+ * file system is in memory. */
 static int write_new(const char *path, const char *bytes, size_t length)
 {
 	uv_fs_t request;
 	int fd = create(path);
-	/* The name is usually free, and a takeover may be waiting: remove only on failure. */
+	/* Remove an old file only after a failure: the name is usually free, and a takeover may be
+	 * waiting. */
 	if (fd < 0) {
 		file_remove(path);
 		fd = create(path);
@@ -66,7 +68,7 @@ static enum code replace(const char *run_dir, const char *name, const char *byte
 		return CODE_OK;
 	return error_set(error, CODE_SYSTEM, "cannot record what runs in %s: %s; %s", path,
 	                 uv_strerror(failed),
-	                 failed == UV_EBUSY ? "end the program that has the file open"
+	                 failed == UV_EBUSY ? "stop the program that has the file open"
 	                                    : "make room, or set --run-dir");
 }
 

@@ -25,19 +25,19 @@ static const struct datagram_match match_magic = {
 /* What has happened since the socket was last examined. */
 struct traffic {
 	bool has_received, has_sent, has_failed_to_send;
-	int read_error; /* of libuv, if it has stopped reading for it */
+	int read_error; /* the libuv error that made libuv stop reading, if any */
 };
 
 struct udp_socket {
 	struct udp_settings settings;
-	/* The first is the general queue; there is none while the socket is unbound. Each is freed
-	 * when libuv has closed it. */
+	/* The receive queues. The first is the general queue; there is none while the socket is
+	 * unbound. Each is freed when libuv has closed it. */
 	uv_udp_t *queues[MEMBERS_MAX];
 	size_t queue_count;
-	unsigned handle_count; /* includes those that are closing */
+	unsigned handle_count; /* includes the handles that are closing */
 	struct traffic traffic;
 	struct instant examine_at;
-	struct error down; /* CODE_OK: the socket is up */
+	struct error down; /* why the socket is down; CODE_OK if it is up */
 	bool is_closing;
 	void (*closed)(void *context);
 	void *closed_context; /* borrowed */
@@ -58,7 +58,8 @@ static void on_datagram(uv_udp_t *udp, ssize_t length, const uv_buf_t *buffer,
 
 	if (length < 0 && !uv_is_active((uv_handle_t *)udp))
 		socket->traffic.read_error = (int)length;
-	/* Other errors belong to something sent earlier; cut datagrams are longer than ours. */
+	/* Ignore other errors, which concern earlier sends, and truncated datagrams, which are too
+	 * long for this protocol. */
 	if (length <= 0 || from == NULL || (flags & UV_UDP_PARTIAL) != 0 || socket->is_closing)
 		return;
 	socket->traffic.has_received = true;
@@ -95,7 +96,7 @@ static enum code refuse(int failed, struct error *error)
 	return error_set(error, CODE_SYSTEM, "listen for datagrams: %s", uv_strerror(failed));
 }
 
-/* Adds a handle that has no socket yet. NULL: it failed. */
+/* Adds a queue handle that has no socket yet. Returns NULL on failure. */
 static uv_udp_t *add_queue(struct udp_socket *socket, struct error *error)
 {
 	uv_udp_t *udp = malloc(sizeof *udp);
@@ -117,7 +118,7 @@ static uv_udp_t *add_queue(struct udp_socket *socket, struct error *error)
 
 static enum code begin_reading(uv_udp_t *udp, struct error *error)
 {
-	/* Only an optimization; admission refuses the same datagrams. */
+	/* The filter is only an optimization; admission refuses the same datagrams. */
 	(void)platform_udp_filter(udp, &match_magic, 1, DATAGRAM_BYTES, NULL);
 	const int failed = uv_udp_recv_start(udp, lend_batch, on_datagram);
 
@@ -139,15 +140,17 @@ static enum code bind_socket(struct udp_socket *socket, struct error *error)
 	return code;
 }
 
-/* `down` has the code CODE_OK if the socket is up. */
+/* Records and logs a change of the socket's state. `down` has the code CODE_OK if the socket is
+ * up. */
 static void set_state(struct udp_socket *socket, const struct error *down)
 {
 	const struct udp_settings *settings = &socket->settings;
 
 	if (down->code != CODE_OK && down->code != socket->down.code)
-		log_write(settings->log, LEVEL_WARNING,
-		          "%s; this member sends and receives no heartbeats there until that ends",
-		          down->text);
+		log_write(
+		    settings->log, LEVEL_WARNING,
+		    "%s; this member sends and receives no heartbeats there until this is resolved",
+		    down->text);
 	else if (down->code == CODE_OK && socket->down.code != CODE_OK)
 		log_write(settings->log, LEVEL_INFO, "%s is in use for heartbeats now",
 		          address_string(&settings->address).text);
@@ -203,7 +206,8 @@ void udp_socket_sort(struct udp_socket *socket, const struct address *sources, s
 		(void)platform_udp_sort(socket->queues[0], sources, count, NULL);
 }
 
-/* If the address has gone and come again between two examinations, only the sends show that. */
+/* Checks a socket that has received nothing. If its address has gone and returned between two
+ * checks, only failed sends reveal that. */
 static void examine_silent(struct udp_socket *socket, struct error *down)
 {
 	const bool cannot_send = socket->traffic.has_failed_to_send && !socket->traffic.has_sent;

@@ -30,22 +30,22 @@ struct udp_settings {
 	uint8_t dscp;
 	uv_buf_t batch; /* room for the datagrams of one read */
 	void *context;
-	/* `from` and `bytes` are borrowed for the call. */
+	/* Delivers a received datagram. `from` and `bytes` are borrowed for the call. */
 	void (*received)(void *context, const struct sockaddr *from, const uint8_t *bytes,
 	                 size_t length);
 };
 
 struct udp_socket;
 
-/* CODE_EXISTS: another process has the port. CODE_DENIED, CODE_SYSTEM: it cannot be bound for
- * another reason than a missing address. */
+/* Opens the socket. Returns CODE_EXISTS if another process has the port, and CODE_DENIED or
+ * CODE_SYSTEM if binding fails for any other reason than a missing address. */
 enum code udp_socket_open(struct udp_socket **socket, const struct udp_settings *settings,
                           struct error *error);
-/* Gives each of these sources, which are fewer than MEMBERS_MAX, a receive queue of its own, if the
- * system can do that. Call it at most once. CODE_SYSTEM: the socket must be closed. */
+/* Gives each of these sources, which are fewer than MEMBERS_MAX, its own receive queue, if the
+ * system can do that. Call it at most once. After CODE_SYSTEM the socket must be closed. */
 enum code udp_socket_separate(struct udp_socket *socket, const struct address *sources,
                               size_t count, struct error *error);
-/* Assigns the queues of udp_socket_separate to as many other sources. */
+/* Reassigns the queues made by udp_socket_separate to the same number of new sources. */
 void udp_socket_sort(struct udp_socket *socket, const struct address *sources, size_t count);
 
 /* Finds out whether the address has gone or come, and binds or resumes reading as needed. Call it
@@ -54,7 +54,8 @@ void udp_socket_check(struct udp_socket *socket, struct instant now);
 /* Returns why the socket is down, or NULL. The text is valid until the next check. */
 const char *udp_socket_why_down(const struct udp_socket *socket);
 
-/* Returns 0 or an error of libuv. A datagram that cannot be sent at once is lost. */
+/* Sends a datagram, and returns 0 or a libuv error. A datagram that cannot be sent at once is
+ * lost. */
 int udp_socket_send(struct udp_socket *socket, const struct sockaddr *to, const uint8_t *bytes,
                     size_t length);
 /* Passes a bounded number of waiting datagrams to `received`, without the loop. */

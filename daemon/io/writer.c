@@ -18,12 +18,12 @@ struct writer {
 	struct writer_settings settings;
 	char path[FILE_PATH_BYTES];
 	bool is_behind;      /* the data has changed since the write in progress began */
-	bool is_closed;      /* freed when the thread is done */
-	struct buffer final; /* encoded by writer_close if is_behind */
+	bool is_closed;      /* the writer is freed when the thread is done */
+	struct buffer final; /* the last content, encoded by writer_close if is_behind */
 	struct error logged; /* the last write's failure, so that repeats are not logged */
 
 	uv_work_t work;
-	bool is_writing; /* the thread owns the next two */
+	bool is_writing; /* while this is set, the thread owns `content` and `error` */
 	struct buffer content;
 	struct error error;
 };
@@ -94,7 +94,7 @@ static void on_written(uv_work_t *work, int status)
 {
 	struct writer *writer = work->data;
 	const bool has_failed = writer->error.code != CODE_OK;
-	(void)status; /* it is never cancelled */
+	(void)status; /* the work is never cancelled */
 	buffer_clear(&writer->content);
 	if (has_failed && strcmp(writer->error.text, writer->logged.text) != 0)
 		warn(writer, writer->error.text, writer->settings.consequence);

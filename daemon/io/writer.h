@@ -15,28 +15,30 @@
 #include "proto/base/error.h"
 
 struct writer_settings {
-	uv_loop_t *loop; /* borrowed until the loop ends, as are the log and the next two */
-	struct log *log; /* both may be NULL if nothing is ever saved */
-	/* A failure is logged as "TOPIC: ERROR; CONSEQUENCE". The latter may be NULL. */
+	/* `loop`, `log`, `topic` and `consequence` are borrowed until the loop ends */
+	uv_loop_t *loop;
+	struct log *log; /* `loop` and `log` may be NULL if nothing is ever saved */
+	/* A failure is logged as "TOPIC: ERROR; CONSEQUENCE". `consequence` may be NULL. */
 	const char *topic, *consequence;
 	void *context; /* borrowed until writer_close */
-	/* Adds the present content. Called when a write begins, perhaps from inside writer_save or
-	 * writer_close. */
+	/* Appends the file's current content to the buffer. Called when a write begins, perhaps
+	 * from inside writer_save or writer_close. */
 	void (*encode)(void *context, struct buffer *content);
-	/* From the loop, after each write and before the next `encode`. May be NULL. */
+	/* Called from the loop after each write, before the next `encode`. May be NULL. */
 	void (*written)(void *context, bool has_failed);
 };
 
 struct writer;
 
-/* Touches no file. CODE_TOO_LARGE: the path is too long. CODE_SYSTEM: out of memory. */
+/* Creates the writer without touching any file. Returns CODE_TOO_LARGE if the path is too long, and
+ * CODE_SYSTEM if memory runs out. */
 enum code writer_open(struct writer **writer, const char *directory, const char *name,
                       const struct writer_settings *settings, struct error *error);
-/* Reads the file, with a zero behind it; blocks. One that is missing, unreadable or longer than
- * `limit` reads as empty. The caller frees the result. NULL: out of memory. `length` may be
- * NULL. */
+/* Reads the file and appends a terminating zero; blocks. A file that is missing, unreadable or
+ * longer than `limit` reads as empty. The caller frees the result, which is NULL if memory runs
+ * out. `length` may be NULL. */
 char *writer_load(struct writer *writer, size_t limit, size_t *length);
-/* The data has changed. Does not block. */
+/* Schedules a write because the data has changed. Does not block. */
 void writer_save(struct writer *writer);
 /* Stops the callbacks. The last change is still written before the loop ends. Accepts NULL. */
 void writer_close(struct writer *writer);

@@ -6,7 +6,7 @@
 
 #include "daemon/state/versions.h"
 
-/* NULL: there is no usable copy with this digest. */
+/* Loads the copy of the applied configuration. Returns NULL if no usable copy has this digest. */
 static struct host *open_applied(const struct options *options, uint64_t digest)
 {
 	struct versions versions;
@@ -23,7 +23,8 @@ static struct host *open_applied(const struct options *options, uint64_t digest)
 	return NULL;
 }
 
-/* `file` NULL: it cannot be used. */
+/* Judges the change from the applied configuration to the file. `file` is NULL if the file is
+ * unusable. */
 static struct edit_verdict judge(const struct options *options, const struct host *applied,
                                  const struct host *file)
 {
@@ -51,18 +52,20 @@ enum exit_code choice_open(struct host **host, const struct options *options, bo
 	}
 	if (*host == NULL || (*host)->key_error.code != CODE_OK)
 		return result;
-	/* An upgrade accepts the applied configuration itself. Any other record that a start finds
-	 * is about a file with which the worker has failed, and which was corrected since. */
+	/* An upgrade records the applied configuration itself as accepted. Any other acceptance
+	 * record that a start finds is for a file with which the worker failed, and which was
+	 * corrected since. */
 	struct host *applied = open_applied(options, is_start ? accepted.kept : accepted.digest);
 	const bool may_apply = is_start && applied == NULL;
 	const uint64_t in_use = applied_digest(options->state_dir);
 
-	/* A file that is missing or open to all users is no edit, and prevents a start. */
+	/* A file that is missing or writable by all users does not count as an edit, and prevents a
+	 * start. */
 	if (applied == NULL && file != in_use &&
 	    !(is_start && (*host)->config_error.code != CODE_OK))
 		applied = open_applied(options, in_use);
 	if (applied == NULL) {
-		/* The worker must not follow the outdated record either. */
+		/* The worker must not follow the outdated acceptance record either. */
 		if (is_start && accepted.digest != 0)
 			choice->accepted.digest = file;
 		return result;

@@ -12,11 +12,12 @@
 
 struct choice {
 	bool is_file;
-	struct accepted accepted; /* all 0, unless it is about the chosen configuration */
+	/* the acceptance record; zeroed unless it is for the chosen configuration */
+	struct accepted accepted;
 	struct error refusal; /* why the file cannot be applied; CODE_OK: there is no objection */
 };
 
-/* As host_open, with the chosen configuration. If `is_start`, the caller passes choice->accepted on
- * to the worker. Changes no file. Blocks on the disk. */
+/* Like host_open, but loads the chosen configuration. If `is_start`, the caller passes
+ * choice->accepted on to the worker. Changes no file. Blocks on the disk. */
 enum exit_code choice_open(struct host **host, const struct options *options, bool is_start,
                            struct choice *choice);

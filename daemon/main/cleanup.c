@@ -29,16 +29,18 @@
 
 enum {
 	PAUSE_MS = 5,
-	FORCE_MS = 5000,  /* for the guard: longer than the other nodes wait with common timings */
-	LIMIT_MS = 10000, /* for one step to succeed */
+	/* the limit for the guard's cleanup: longer than the other nodes wait with common
+	 * timings */
+	FORCE_MS = 5000,
+	LIMIT_MS = 10000, /* the time allowed for one step to succeed */
 };
 
 struct cleanup {
 	const struct options *options;
 	struct shared_memory *memory; /* owned; NULL: missing or not trustworthy */
-	unsigned done;                /* things ended */
+	unsigned done;                /* the number of things that were stopped */
 	struct host *host;            /* owned; NULL: no configuration was read */
-	struct error doubt; /* about an expired entry that was left alone; CODE_OK: none */
+	struct error doubt;           /* why an expired entry was left alone; CODE_OK if none was */
 };
 
 static void print_line(void *context, const char *line)
@@ -48,8 +50,9 @@ static void print_line(void *context, const char *line)
 	(void)printf("%s\n", line);
 }
 
-/* An edit that was never applied may name an address of the host. But finding the applied
- * configuration reads the state directory, for which an expired lease cannot wait. */
+/* Loads the applied configuration, because an edit that was never applied may name one of the
+ * host's own addresses. If `is_urgent`, loads the file instead: finding the applied configuration
+ * reads the state directory, for which an expired lease cannot wait. */
 static void read_config(struct cleanup *cleanup, bool is_urgent)
 {
 	struct options quiet = *cleanup->options;
@@ -81,7 +84,7 @@ static bool may_end(void *context, const struct ledger_entry *entry)
 	                       &entry->child, &cleanup->doubt) == CODE_OK;
 }
 
-/* Finds something that may be up of a role whose lease was over at `now`. */
+/* Finds a ledger entry that may still be up although its role's lease had expired at `now`. */
 static bool find_overdue(struct cleanup *cleanup, struct instant now, struct ledger_entry *entry)
 {
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
@@ -91,7 +94,8 @@ static bool find_overdue(struct cleanup *cleanup, struct instant now, struct led
 	return false;
 }
 
-/* Only their `stop` ends them, which may take longer than the caller waits. */
+/* Reports the scripts whose lease has expired. Only their stop command stops them, which may take
+ * longer than the caller waits. */
 static void name_scripts(struct cleanup *cleanup, struct instant now)
 {
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++) {
@@ -107,8 +111,8 @@ static void name_scripts(struct cleanup *cleanup, struct instant now)
 	}
 }
 
-/* Does the work of the missing guard. Safe beside a running daemon, whose guard would do the same
- * at the same moment. */
+/* Enforces expired leases in place of the missing guard. This is safe beside a running daemon,
+ * whose guard would do the same at the same moment. */
 static enum code end_expired(struct cleanup *cleanup, struct error *error)
 {
 	const struct enforce_filter filter = {may_end, cleanup, &(struct instant){0}};
@@ -160,7 +164,7 @@ static enum code end_worker(struct cleanup *cleanup, struct error *error)
 	log_close(log);
 	if (guard_host_end_orphan(&worker, NULL))
 		return CODE_OK;
-	struct error cause = {.text = "it does not end"};
+	struct error cause = {.text = "it does not exit"};
 	while (!guard_host_end_orphan(&worker, &cause))
 		if (!wait_again(end, PAUSE_MS))
 			return error_set(error, CODE_TIMEOUT,
@@ -184,7 +188,8 @@ static enum code take_gates_down(struct cleanup *cleanup, struct error *error)
 		              "failoverd: cleanup: the packet gate could not be removed, if there "
 		              "is one: %s\n",
 		              error->text);
-	/* A build without gate support has created none, nor has a user who may not see it. */
+	/* These errors are harmless: neither a build without gate support nor a user who may not
+	 * see the gate has created one. */
 	return code == CODE_UNSUPPORTED || code == CODE_DENIED ? CODE_OK : code;
 }
 
@@ -198,7 +203,8 @@ static enum code take_filter_down(struct cleanup *cleanup, struct error *error)
 	return code == CODE_NOT_FOUND || code == CODE_DENIED ? CODE_OK : code;
 }
 
-/* The records are the worker's, so they are followed with no more than its rights. */
+/* Drops privileges. The worker wrote the run records, so they are acted on with no more than the
+ * worker's rights. */
 static enum code separate(const struct cleanup *cleanup, struct error *error)
 {
 	if (!permits_are_protected())
@@ -208,7 +214,8 @@ static enum code separate(const struct cleanup *cleanup, struct error *error)
 	return code == CODE_OK ? confine_finish(error) : code;
 }
 
-/* Without a configuration, the records name everything that was ever up. */
+/* Stops the resources. This works without a configuration, as the run records name everything that
+ * was ever up. */
 static enum code end_resources(struct cleanup *cleanup, struct span force_for, struct error *error)
 {
 	read_config(cleanup, force_for.ns > 0);
@@ -237,7 +244,7 @@ static enum code end_all(struct cleanup *cleanup, struct error *error)
 		code = end_resources(cleanup, (struct span){0}, error);
 	if (code == CODE_OK && cleanup->memory != NULL)
 		shared_memory_release(cleanup->memory);
-	/* The gate goes last: until then it silences what could not be stopped. */
+	/* The gate is removed last: until then it silences whatever could not be stopped. */
 	if (code == CODE_OK)
 		code = take_gates_down(cleanup, error);
 	if (code == CODE_OK)
@@ -247,7 +254,8 @@ static enum code end_all(struct cleanup *cleanup, struct error *error)
 	return code;
 }
 
-/* No daemon may start meanwhile, so the lock stays with this process. */
+/* Takes the daemon's lock and keeps it until this process exits, so that no daemon starts during
+ * the cleanup. */
 static enum code lock_out(const struct options *options, struct error *error)
 {
 	char path[FILE_PATH_BYTES];
@@ -257,7 +265,8 @@ static enum code lock_out(const struct options *options, struct error *error)
 	return code == CODE_EXISTS ? error_wrap(error, "stop the daemon first") : code;
 }
 
-/* A directory that cannot be examined may have records, so that is an error. */
+/* Checks whether the directory exists. One that cannot be examined may hold run records, so that is
+ * an error. */
 static enum code find_directory(const char *path, bool *is_there, struct error *error)
 {
 	uv_stat_t facts;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The rows of `run`, `cleanup` and `version`, and the way from one program to another.
+ * Defines the commands `run`, `cleanup` and `version`, and passes a command line on to another
+ * program.
  */
 #include "daemon/main/commands.h"
 
@@ -14,7 +15,7 @@
 const struct cli_option clusters_option = {
     .name = "--clusters",
     .value = "DIR",
-    .help = "be a witness of each cluster that has a file there"};
+    .help = "act as witness for each cluster with a file in DIR"};
 const struct cli_option join_option = {
     .name = "--join", .help = "treat the stored state as lost, as after a restore"};
 
@@ -24,7 +25,7 @@ const struct subcommand command_run = {
     .program = PROGRAM_DAEMON,
     .summary = "run the daemon in the foreground",
     .details = "Logs to standard error. SIGTERM or SIGINT hands over or releases every role and "
-	       "ends the daemon; a second signal forces the release.",
+               "stops the daemon; a second signal forces the release.",
 };
 
 const struct cli_option expired_option = {

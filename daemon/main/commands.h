@@ -7,13 +7,14 @@
 
 #include "daemon/main/options.h"
 
-/* These two rows have no function, so that failoverd-tools does not contain the daemon. */
+/* These two commands have no `run` function, so that failoverd-tools does not link in the
+ * daemon. */
 extern const struct subcommand command_run, command_cleanup;
 extern const struct cli_option clusters_option, join_option, expired_option;
 enum exit_code run_daemon(const struct options *options);
 enum exit_code run_cleanup(const struct options *options);
 
-/* `cleanup` within a daemon, which holds the lock and has no other worker. Keeps the packet
+/* Runs `cleanup` inside a daemon that holds the lock and has no other worker. Keeps the packet
  * gate. */
 enum exit_code cleanup_for_guard(const struct options *options);
 
@@ -21,10 +22,10 @@ enum exit_code cleanup_for_guard(const struct options *options);
 extern const struct subcommand command_version, command_certificate, command_unit, command_dns,
     command_spn, command_probe, command_health_port, command_witness_store;
 
-/* The first call of a program. Opens the standard streams that are closed, or exits. Returns the
+/* Must be a program's first call. Opens any standard stream that is closed, or exits. Returns the
  * command line in UTF-8. */
 char **command_begin(int *argc, char **argv);
 
-/* Leaves the command line `argv` of this process to another program of this installation. Returns
- * only on failure, after a message. */
+/* Passes this process's command line `argv` on to another program of this installation. Returns
+ * only on failure, after printing a message. */
 enum exit_code command_pass_on(const char *program, char **argv);

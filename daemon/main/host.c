@@ -37,7 +37,8 @@ static void print_findings(const struct findings *findings, const char *file)
 		(void)fprintf(stderr, "%s: and %u more\n", file, findings->count - kept);
 }
 
-/* The daemon advises the administrator; a command advises the user who typed it. */
+/* Explains an unreadable file. The daemon says which permissions to set; a command tells its user
+ * how to gain privileges. */
 static void explain_denied(const char *path, const char *owner, const char *mode,
                            struct error *error)
 {
@@ -52,7 +53,7 @@ static void explain_denied(const char *path, const char *owner, const char *mode
 		                path, owner, path, mode, path);
 }
 
-/* This second look only chooses the advice: the file is refused either way. */
+/* Checking the key file again only selects the advice: the file is refused either way. */
 static void explain_key_denied(const char *path, struct error *error)
 {
 	if (platform_check_secret(path, error) == CODE_OK)
@@ -78,7 +79,7 @@ static enum code read_key(struct host *host, const char *path)
 	return code;
 }
 
-/* Anyone who can write the file decides what is executed here. */
+/* Checks who can write the configuration file, since they decide what is executed on this host. */
 static enum code check_access(const char *path, const char *place, struct error *error)
 {
 	const char *advice = NULL;
@@ -135,7 +136,8 @@ static enum code read_config(struct host *host, const struct options *options,
 		code = (options->may_lack_id ? config_load_without_id : config_load_into_zeroes)(
 		    (const char *)text, length, viewpoint == AS_MEMBER ? &host->public : NULL,
 		    &host->config, &host->findings);
-		/* Not a rule of config_load, which also reads copies with local values. */
+		/* This check is not part of config_load, which also reads copies with local
+		 * values. */
 		if (code == CODE_OK &&
 		    (code = digest_check_identities(&host->config, &error)) != CODE_OK)
 			findings_error(&host->findings, 0, "%s", error.text);

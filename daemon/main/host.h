@@ -11,18 +11,19 @@
 struct host {
 	struct config config;
 	struct findings findings;
-	struct error key_error, config_error; /* why a file was not read; CODE_OK: it was */
+	/* why the file was not read; CODE_OK if it was read */
+	struct error key_error, config_error;
 	struct public_key public;
 	struct secret_key *secret; /* owned, in locked memory; NULL: not read */
 };
 
-/* Starts libsodium, reads both files, prints findings and failures to stderr. EXIT_DONE: all of
- * *host is set; EXIT_CONFIG: not so, and `config` must not be used. Call host_close in either case.
- */
+/* Initializes libsodium, reads the key and the configuration, and prints findings and failures to
+ * stderr. After EXIT_DONE all of *host is set. After EXIT_CONFIG it is not, and `config` must not
+ * be used. Call host_close in either case. */
 enum exit_code host_open(struct host **host, const struct options *options);
-/* The same with the key alone. */
+/* Like host_open, but reads only the key. */
 enum exit_code host_open_key(struct host **host, const struct options *options);
-/* The same with the configuration alone, on any machine. It does not matter who may change the
- * file, so nothing that it names may be run. */
+/* Like host_open, but reads only the configuration, and works on any machine. The file's
+ * permissions are not checked, so nothing that it names may be run. */
 enum exit_code host_open_config(struct host **host, const struct options *options);
 void host_close(struct host *host); /* wipes the secret; accepts NULL */

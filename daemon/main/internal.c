@@ -31,7 +31,7 @@ static const struct cli_option ttl_option = {.name = "--ttl",
 static const struct cli_option tsig_key_option = {
     .name = "--tsig-key", .value = "FILE", .help = "the key that signs updates"};
 static const struct cli_option keytab_option = {
-    .name = "--keytab", .value = "FILE", .help = "the same with Kerberos"};
+    .name = "--keytab", .value = "FILE", .help = "the Kerberos keytab that signs updates"};
 
 /* --- unit */
 
@@ -192,7 +192,7 @@ static enum exit_code run_certificate(const struct options *options)
 	struct certificate certificate;
 	struct error error;
 
-	platform_no_core_dumps(); /* the private key may be in the same file */
+	platform_no_core_dumps(); /* the private key may be in the certificate's file */
 	if (certificate_read(options->operands[0], compare, &certificate, &error) != CODE_OK) {
 		(void)printf("%s\n", error.text);
 		return error.code == CODE_NOT_FOUND ? (enum exit_code)CERTIFICATE_EXIT_MISSING
@@ -252,7 +252,7 @@ const struct subcommand command_spn = {
     .least = 2,
     .most = 2,
     .run = run_spn,
-    .summary = "try a service principal name",
+    .summary = "test a service principal name",
     .details = "Gets a Kerberos ticket for NAME. Exit code 0: KEYTAB decrypts it; 1: it does not, "
 	       "or there is none.",
 };

@@ -8,7 +8,7 @@
 #include "daemon/main/commands.h"
 #include "daemon/platform/process.h"
 
-/* The number of arguments that spell the name of the command; 0: they name another command. */
+/* Returns how many arguments spell the command's name, or 0 if they name another command. */
 static int count_name_words(const struct subcommand *command, char *const *arguments)
 {
 	const char *name = command->name;

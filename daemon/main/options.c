@@ -22,7 +22,7 @@ static const char *const levels[] = {[LEVEL_ERROR] = "error",
                                      [LEVEL_DEBUG] = "debug"};
 enum { LEVEL_WORDS = sizeof levels / sizeof levels[0] };
 
-/* LEVEL_WORDS: unknown. */
+/* Returns the log level with this name, or LEVEL_WORDS if the name is unknown. */
 static unsigned find_level(const char *word)
 {
 	unsigned i = 0;
@@ -112,7 +112,7 @@ const struct cli_option option_without = {
 const struct cli_option option_cluster_name = {
     .name = "--cluster-name", .value = "NAME", .help = "name of the cluster"};
 const struct cli_option option_reason = {
-    .name = "--reason", .value = "TEXT", .help = "why, for other operators"};
+    .name = "--reason", .value = "TEXT", .help = "the reason, shown to other operators"};
 const struct cli_option option_json = {.name = "--json",
                                        .help = "print JSON; see failoverd-status(5)"};
 const struct cli_option option_dry_run = {.name = "--dry-run",
@@ -179,7 +179,8 @@ static bool is_option(const char *word)
 	return word[0] == '-' && word[1] != '\0';
 }
 
-/* The index of the option that `word` names up to its '=' or end; -1: unknown. */
+/* Returns the index of the option that `word` names up to its '=' or end, or -1 if it is
+ * unknown. */
 static int find_option(const struct subcommand *command, const char *word)
 {
 	const size_t length = strcspn(word, "=");
@@ -209,7 +210,7 @@ static enum code refuse_option(const struct subcommand *command, const char *wor
 
 		guess_offer(&guess, name);
 		if (strncmp(name, word, strcspn(word, "=")) == 0)
-			meant = name; /* only its beginning was typed */
+			meant = name; /* the user typed a prefix of this option */
 	}
 	if (meant[0] == '\0')
 		return error_set(error, CODE_INVALID, "unknown option %s", word);
@@ -245,7 +246,8 @@ static void fill_shared(struct options *options)
 {
 	options->config = option_text(options, &option_config);
 	options->key = option_text(options, &option_key);
-	/* A key that the service manager hands over is the daemon's alone, and so comes first. */
+	/* A key that the service manager passes in is private to the daemon, and so is preferred to
+	 * the default path. */
 	if (!option_is_set(options, &option_key) &&
 	    platform_secret_handed("node.key", options->handed_key, sizeof options->handed_key))
 		options->key = options->handed_key;

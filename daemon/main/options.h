@@ -15,10 +15,10 @@
 #include "proto/base/limits.h"
 #include "proto/explain/decision.h"
 
-/* Documented in failoverd(8), for all commands alike. */
+/* The exit codes, which all commands share. They are documented in failoverd(8). */
 enum exit_code {
 	EXIT_DONE = 0,        /* done; status: a quorum is seen and every wanted role is active */
-	EXIT_REFUSED = 1,     /* it failed or was refused; the text says why */
+	EXIT_REFUSED = 1,     /* the command failed or was refused; the message says why */
 	EXIT_USAGE = 2,       /* the command line is wrong */
 	EXIT_UNHEALTHY = 3,   /* status: no quorum, or a wanted role is not active */
 	EXIT_NOT_RUNNING = 4, /* the daemon of this host does not answer */
@@ -30,28 +30,31 @@ enum { OPTIONS_MAX = 16, OPERANDS_MAX = 2 * MEMBERS_MAX };
 
 /* An option is identified by its address. */
 struct cli_option {
-	const char *name;  /* "--role" */
-	const char *value; /* as help shows it; NULL: a flag */
+	const char *name;  /* the name with its dashes, such as "--role" */
+	const char *value; /* the value's placeholder in the help; NULL for a flag */
 	const char *help;
 	const char *fallback;       /* the default, as it would be typed; may be NULL */
-	const char *(*place)(void); /* instead, a default that depends on the system */
-	const char *implied;        /* the value if none follows; NULL: one is required */
-	enum code (*check)(const char *value, struct error *error); /* NULL: any text */
+	const char *(*place)(void); /* returns a system-dependent default, instead of `fallback` */
+	/* the value used if none follows the option; NULL if a value is required */
+	const char *implied;
+	enum code (*check)(const char *value, struct error *error); /* NULL accepts any value */
 };
 
 struct options;
 
 struct subcommand {
-	const char *name;     /* in full: "config push" */
-	const char *operands; /* as usage shows them; NULL: none */
-	int least, most;      /* number of operands */
+	const char *name; /* the full name, such as "config push" */
+	/* the operands as the usage line shows them; NULL if there are none */
+	const char *operands;
+	int least, most; /* the minimum and maximum number of operands */
 	const struct cli_option *options[OPTIONS_MAX];
 	enum exit_code (*run)(const struct options *options);
 	const char *program; /* instead of `run`: the program that has the command */
 	const char *summary; /* up to 62 characters */
 	const char *details; /* paragraphs, separated by "\n"; may be NULL */
-	bool is_hidden;      /* operators do not need it */
-	const struct subcommand *const *children; /* instead of `run`; ends with NULL */
+	bool is_hidden; /* left out of the command list, as operators do not need the command */
+	/* the subcommands, ending with NULL; used instead of `run` */
+	const struct subcommand *const *children;
 };
 
 /* A parsed command line. All texts are borrowed from argv, or static. */
@@ -64,9 +67,10 @@ struct options {
 
 	/* The shared options, with their defaults. A command may change them in a copy. */
 	const char *config, *key, *state_dir, *run_dir;
-	char handed_key[FILE_PATH_BYTES]; /* to which `key` may point */
+	/* the path of a key from the service manager; `key` may point here */
+	char handed_key[FILE_PATH_BYTES];
 	struct span timeout;
-	bool has_timeout; /* it is not the default */
+	bool has_timeout; /* --timeout was given explicitly */
 	bool json, dry_run, force;
 	const char *without; /* members to leave out, separated by commas; NULL: none */
 
@@ -77,7 +81,8 @@ struct options {
 	bool may_lack_key; /* only the daemon needs to read the key; then no member is `self` */
 	bool may_lack_id;  /* a passive witness may lack its id, which the command will assign */
 	bool only_errors;  /* the warnings were printed a moment ago */
-	int64_t daemon;    /* this process will run the configuration; see account_fill */
+	/* the ID of the process that will run the configuration; see account_fill */
+	int64_t daemon;
 };
 
 extern const struct cli_option option_config, option_key, option_state_dir, option_run_dir,
@@ -91,31 +96,32 @@ extern const struct cli_option option_config, option_key, option_state_dir, opti
 /* --- reading options; one that the command does not take counts as not given */
 
 bool option_is_set(const struct options *options, const struct cli_option *option);
-/* The value, else the default, else NULL. */
+/* Returns the option's value, or else its default, or else NULL. */
 const char *option_text(const struct options *options, const struct cli_option *option);
-/* The same as a duration, for an option that is checked as one; 0 without a default. */
+/* Returns the value or default of an option that is checked as a duration, or 0 if it has
+ * neither. */
 struct span option_span(const struct options *options, const struct cli_option *option);
 enum log_level options_log_level(const struct options *options);
 
 /* For cli_option.place: the default path of the secret key. */
 const char *options_key_place(void);
-/* For cli_option.check: any duration; one of 0 to 24h; one of 1ms to 24h. */
+/* For cli_option.check. These accept, in order: any duration, 0 to 24h, and 1ms to 24h. */
 enum code option_check_span(const char *value, struct error *error);
 enum code option_check_day(const char *value, struct error *error);
 enum code option_check_limit(const char *value, struct error *error);
 
 /* --- parsing and help */
 
-/* `argv`: the words after the name of the command. Accepts --help, too; without it, checks the
- * number of operands. CODE_INVALID with a message. */
+/* Parses `argv`, the words after the command's name. Also accepts --help; without it, checks the
+ * number of operands. Fails with CODE_INVALID and a message. */
 enum code options_parse(const struct subcommand *command, int argc, char **argv,
                         struct options *options, struct error *error);
-/* The index in argv of what would be the command's first operand; argc: there is none. */
+/* Returns the index in argv of the command's first operand, or argc if there is none. */
 int options_first_operand(const struct subcommand *command, int argc, char **argv);
-/* One entry for each option of the command, to stdout. */
+/* Prints the help for each option of the command to stdout. */
 void options_print(const struct subcommand *command);
 
-/* Parses argv as above, then prints the help or runs the command. */
+/* Parses argv with options_parse, then prints the help or runs the command. */
 enum exit_code subcommand_run(const struct subcommand *command, int argc, char **argv);
 void subcommand_print_help(const struct subcommand *command);
 
@@ -124,8 +130,10 @@ void subcommand_print_help(const struct subcommand *command);
 enum exit_code command_fail(const struct options *options, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
 enum exit_code command_misused(const struct options *options, const char *message);
-/* Prints the same line for a step that has another command's name, such as the move in a drain. */
+/* Prints an error like command_fail, but under `name`, for a step that has another command's name,
+ * such as the move in a drain. */
 void command_complain(const struct options *options, const char *name, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
-/* Keeps the message in options->failure, if it is the first. The three above do that, too. */
+/* Stores the message in options->failure unless one is there already. command_fail, command_misused
+ * and command_complain do so too. */
 void command_note_failure(const struct options *options, const char *message);

@@ -25,9 +25,9 @@
 
 enum { WORDS = 12 };
 
-/* How many state files are written at a time. One is enough for one member, and each costs memory.
- * Those of many clusters are written side by side: a file system puts what is synced at the same
- * time on disk at once. */
+/* How many state files are written at a time. One writer is enough for one member, and each costs
+ * memory. The files of many clusters are written in parallel, because a file system commits
+ * concurrent syncs together. */
 static const char *const WRITERS_OF_ONE = "1", *const WRITERS_OF_MANY = "32";
 
 /* The arguments of the worker, and of a guard that replaces this one. */
@@ -52,7 +52,7 @@ static char *const *add_files(const struct options *options, struct words *words
 	add_words(words, "--key", options->key);
 	add_words(words, "--state-dir", options->state_dir);
 	add_words(words, "--run-dir", options->run_dir);
-	return (char *const *)(uintptr_t)words->items; /* never written to */
+	return (char *const *)(uintptr_t)words->items; /* the arguments are never written to */
 }
 
 static enum exit_code fail(const struct error *error)
@@ -62,7 +62,8 @@ static enum exit_code fail(const struct error *error)
 	return EXIT_REFUSED;
 }
 
-/* Takes the guard's channel, which is in `settings`, and the secret. */
+/* Runs the witness of many clusters. Takes ownership of the secret key and of the guard's channel
+ * in `settings`. */
 static enum exit_code run_witness(struct host *host, const struct options *options,
                                   const struct daemon_settings *settings)
 {
@@ -134,10 +135,10 @@ static enum exit_code run_worker(struct host *host, const struct options *option
 	                                             ? WRITERS_OF_MANY
 	                                             : WRITERS_OF_ONE);
 	if (code == CODE_OK && fresh)
-		code = error_set(
-		    &error, CODE_DAMAGED,
-		    "%s: the guard has a different one: was it removed? Restart the daemon",
-		    options->run_dir);
+		code = error_set(&error, CODE_DAMAGED,
+		                 "%s: the guard uses a different run directory; was it removed? "
+		                 "Restart the daemon",
+		                 options->run_dir);
 	if (code != CODE_OK) {
 		host_close(host);
 		guard_channel_close(settings->guard);
@@ -150,7 +151,8 @@ static enum exit_code run_worker(struct host *host, const struct options *option
 	return result;
 }
 
-/* A guard that has leases to enforce must not wait for the disk. */
+/* Records the accepted configuration and keeps a copy of the file. The copy is skipped if the guard
+ * has leases to enforce, since it must not wait for the disk then. */
 static void keep_configuration(const struct options *options, const struct choice *choice)
 {
 	struct shared_memory *memory = NULL;
@@ -164,7 +166,8 @@ static void keep_configuration(const struct options *options, const struct choic
 	shared_memory_close(memory);
 }
 
-/* What a worker would refuse, the guard refuses before there is one. */
+/* Runs the guard. A configuration that a worker would refuse is refused before any worker
+ * starts. */
 static enum exit_code run_guard(struct host *host, const struct options *options,
                                 const struct choice *choice, char *const argv[])
 {
@@ -183,7 +186,8 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 
 	if (code == CODE_OK)
 		code = file_path(path, options->run_dir, "lock", &error);
-	/* One guard for each run directory; the lock goes with this process. */
+	/* The lock allows one guard for each run directory, and is released when this process
+	 * exits. */
 	if (code == CODE_OK && (code = platform_lock(path, &error)) == CODE_EXISTS)
 		(void)error_wrap(&error, "failoverd is already running");
 	if (code == CODE_OK && choice->is_file)
@@ -211,7 +215,8 @@ static bool is_to_clean_up(const struct options *options)
 	return is_so;
 }
 
-/* Whether this guard only replaces one that has died. */
+/* Returns whether a worker is still alive, which means that this guard replaces one that has
+ * died. */
 static bool has_live_worker(const struct options *options)
 {
 	struct shared_memory *memory = NULL;
@@ -259,7 +264,8 @@ static enum exit_code run(const struct options *options)
 			               "configuration or key refused; nothing was started: "
 			               "`failoverd check` says why");
 		}
-		/* Also after a guard became this program, which cannot go back. */
+		/* Clean up even if a running guard has re-executed itself as this program, since it
+		 * cannot go back. */
 		if (!is_worker && guard_release(options->run_dir))
 			(void)cleanup_for_guard(options);
 		guard_channel_close(settings.guard);

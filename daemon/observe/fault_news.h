@@ -11,14 +11,16 @@
 
 #include "proto/wire/heartbeat.h"
 
-/* Initially all zero. */
+/* The fault reports of this member and the others. Initialize the struct to zero. */
 struct fault_news {
 	struct fault_report own;
 	struct instant changed_at, send_at;
-	char finding[FAULT_TEXT_BYTES]; /* the first of this member's status; "": it has none */
-	struct instant finding_since;   /* since when it has had some, or none; 0: not known yet */
+	char finding[FAULT_TEXT_BYTES]; /* the first finding of this member's status, or "" */
+	/* when the status last changed between having findings and having none; 0 if not known
+	 * yet */
+	struct instant finding_since;
 	struct faults_heard {
-		struct stamp stamp; /* of the page that had the report */
+		struct stamp stamp; /* the stamp of the page that carried the report */
 		struct instant until;
 		struct fault_report report;
 	} heard[MEMBERS_MAX];
@@ -28,13 +30,14 @@ enum { FAULT_NEWS_FINDING_MS = 1000 };
 
 /* Sets the first finding of this member's status, or "". Call it every FAULT_NEWS_FINDING_MS. */
 void fault_news_set_finding(struct fault_news *news, const char *finding, struct instant now);
-/* Call this instead while the status is not evaluated. */
+/* Call this instead of fault_news_set_finding while the status is not evaluated. */
 void fault_news_forget_finding(struct fault_news *news);
 /* Sets the report of this member. */
 void fault_news_set(struct fault_news *news, const struct fault_report *own, struct instant now);
-/* Adds that report to the page if it is due. The text is cut to the room that the page has. */
+/* Adds this member's report to the page if it is due. The text is cut to the room that the page
+ * has. */
 void fault_news_fill_page(struct fault_news *news, struct heartbeat *page, struct instant now);
-/* Takes the report, if there is one, from an admitted page of that member. */
+/* Takes the fault report, if there is one, from an admitted page sent by `member`. */
 void fault_news_hear(struct fault_news *news, const struct heartbeat *page, uint8_t member,
                      struct instant now);
 /* Returns the recent report of another member, which is borrowed, or NULL if it has no faults. */

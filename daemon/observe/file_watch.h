@@ -14,12 +14,13 @@
 
 struct file_watch;
 
-/* `paths` has `length` bytes of paths, each with its terminating zero, and is copied. Fails with
- * CODE_SYSTEM. */
+/* Starts watching. `paths` has `length` bytes of paths, each with its terminating zero, and is
+ * copied. Fails with CODE_SYSTEM. */
 enum code file_watch_open(struct file_watch **watch, const char *paths, size_t length,
                           struct error *error);
 /* Whether the files have changed since the last call, and have then stayed as they are for a
  * second. A file that cannot be found at the beginning counts as a change. */
 bool file_watch_take_change(struct file_watch *watch);
-/* A thread that hangs is left behind with its memory. Accepts NULL. */
+/* Stops watching. If the thread hangs, it is abandoned and its memory is not freed. Accepts
+ * NULL. */
 void file_watch_close(struct file_watch *watch);
