@@ -20,19 +20,19 @@ enum { POLL_NS = 1000 * 1000 * 1000, STACK_BYTES = 64 * 1024 };
 
 struct file_watch {
 	uv_thread_t thread;
-	uv_mutex_t mutex; /* protects the next four */
+	uv_mutex_t mutex; /* protects `wake` and the three flags that follow */
 	uv_cond_t wake;
 	bool is_sleeping, is_closed;
-	bool is_abandoned; /* the thread frees the watch, because nobody waits for its end */
+	bool is_abandoned; /* the thread frees the watch, because nobody will join the thread */
 	atomic_bool has_changed;
-	struct buffer interpreters; /* paths, as below; only the thread uses them */
+	struct buffer interpreters; /* zero-terminated paths; only the thread uses them */
 	size_t length;
 	char paths[];
 };
 
-/* A file in a directory that this process may not enter is represented by that directory, whose
- * time changes when an entry is added or removed. The entries of other directories do not
- * matter. */
+/* Mixes a file's metadata into the hash. A file in a directory that this process may not enter is
+ * represented by that directory, whose time changes when an entry is added or removed. The entries
+ * of other directories do not matter. */
 static uint64_t hash_file(uint64_t hash, const char *path, bool *is_any_missing)
 {
 	char ancestor[FILE_PATH_BYTES], *slash;
@@ -79,7 +79,7 @@ static void add_interpreters(struct buffer *paths, const char *script)
 
 	if (file_stat(script, &metadata) != 0 || (metadata.st_mode & ANY_EXECUTES) == 0)
 		return;
-	/* A longer file is an error, but its beginning has been read. */
+	/* file_read fails for a file longer than the buffer, but has then read the beginning. */
 	(void)file_read(script, (uint8_t *)line, sizeof line - 1, &(size_t){0}, NULL);
 	line[strcspn(line, "\n")] = '\0';
 	const int words = sscanf(line, "#!%255s %255s", program, operand);
@@ -91,7 +91,8 @@ static void add_interpreters(struct buffer *paths, const char *script)
 		buffer_add_bytes(paths, found, strlen(found) + 1);
 }
 
-/* Scripts are read only after a change, because an open file keeps its file system busy. */
+/* Rebuilds the list of interpreters. Scripts are read only after a change, because an open file
+ * keeps its file system busy. */
 static void find_interpreters(struct file_watch *watch)
 {
 	buffer_clear(&watch->interpreters);
@@ -162,7 +163,8 @@ enum code file_watch_open(struct file_watch **watch, const char *paths, size_t l
 
 	if (failed != 0) {
 		free_watch(made);
-		return error_set(error, CODE_SYSTEM, "start the thread that watches files: %s",
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot start the thread that watches files: %s",
 		                 uv_strerror(failed));
 	}
 	*watch = made;

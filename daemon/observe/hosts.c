@@ -20,7 +20,7 @@
 
 enum {
 	STRIKES = 3,
-	/* With two clocks, either could be the wrong one. */
+	/* A clock is judged wrong only among this many: with two, either could be the wrong one. */
 	MAJORITY_CLOCKS = 3,
 };
 static const struct span STALE = {10 * 1000000000LL};
@@ -35,14 +35,15 @@ static bool is_beyond(int64_t off_ms, struct span limit)
 	return llabs(off_ms) > limit.ns / 1000000;
 }
 
-/* Relative to the lease clock, which cannot be set: if the wall clock here jumps, only the origin
- * of this host changes. */
+/* Returns the wall clock time at which the lease clock was 0. The lease clock cannot be set, so if
+ * this host's wall clock jumps, only this host's origin changes. */
 static int64_t origin_of(int64_t time_ms, struct instant now)
 {
 	return time_ms - now.ns / 1000000;
 }
 
-/* Then no clock is missing, and no page has waited for longer than a lease. */
+/* Returns whether all members are reachable. If so, no clock is missing from the comparison, and no
+ * page has waited for longer than a lease. */
 static bool are_all_reachable(const struct hosts *hosts, struct instant now)
 {
 	const struct setup *setup = &hosts->settings.config->setup;
@@ -91,8 +92,8 @@ static void compare_versions(struct hosts *hosts)
 	const char *versions[MEMBERS_MAX] = {NULL};
 	enum version_standing standings[MEMBERS_MAX];
 
-	/* Including lost members: others own their roles while they are down, and their return
-	 * should not make a role move. */
+	/* Lost members are compared too: others own their roles while they are down, and their
+	 * return should not make a role move. */
 	for (uint8_t i = 0; i < hosts->settings.config->setup.member_count; i++)
 		versions[i] = hosts->heard[i].report.version;
 	version_judge(versions, standings);
@@ -178,7 +179,8 @@ static void refuse_for_clock(struct hosts *hosts, struct instant now)
 	}
 }
 
-/* An owner hands its role over, too: another node can take it. */
+/* Makes this host yield its roles if its version is too old or too new. Even an owner hands its
+ * role over, since another node can take it. */
 static void yield_for_version(struct hosts *hosts, struct instant now)
 {
 	const struct setup *setup = &hosts->settings.config->setup;
@@ -207,7 +209,8 @@ static void yield_for_version(struct hosts *hosts, struct instant now)
 	}
 }
 
-/* A little less than a heartbeat, or a turn that comes slightly early would be skipped. */
+/* Returns the time of the next comparison. The interval is a little less than a heartbeat, or a
+ * loop turn that comes slightly early would be skipped. */
 static struct instant next_after(const struct hosts *hosts, struct instant now)
 {
 	const struct span heartbeat = hosts->settings.config->setup.timing.heartbeat;

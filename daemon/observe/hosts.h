@@ -19,24 +19,26 @@
 enum { HOSTS_SENTENCE_BYTES = 192 };
 
 struct hosts_settings {
-	const struct config *config; /* this and the others: borrowed until closed */
+	const struct config *config; /* all pointers are borrowed until closed */
 	const struct member *member;
 	struct log *log;
 	void *context;
-	/* Whether this host may own the role, as far as its clock or version is concerned; `why`
-	 * NULL: yes. Called from the loop only. */
+	/* Reports whether this host's clock or version keeps it from owning the role. `why` is NULL
+	 * if it does not. Called from the loop only. */
 	void (*fitness)(void *context, uint8_t role, enum fitness_source source, const char *why);
 };
 
 struct host_heard {
-	struct instant at; /* INSTANT_PAST: never */
-	int64_t origin_ms; /* its wall clock when the lease clock here was 0 */
+	struct instant at; /* when the member was last heard; INSTANT_PAST if never */
+	int64_t origin_ms; /* the member's wall clock time when this host's lease clock was 0 */
 	struct host_report report;
-	int64_t off_ms;  /* from the median, at the last comparison */
-	uint8_t strikes; /* comparisons in a row that found it off by more than is allowed */
+	int64_t off_ms; /* the clock's offset from the median, at the last comparison */
+	/* consecutive comparisons that found the clock off by more than is allowed */
+	uint8_t strikes;
 	bool is_logged;
-	enum version_standing standing; /* at the last comparison, ... */
-	uint8_t apart;                  /* and so many in a row found it apart */
+	/* how the member's version compared with the others at the last comparison */
+	enum version_standing standing;
+	uint8_t apart; /* consecutive comparisons that found the version too old or too new */
 	bool is_apart_logged;
 };
 
@@ -44,9 +46,9 @@ struct hosts {
 	struct hosts_settings settings;
 	struct instant compare_at;
 	struct host_heard heard[MEMBERS_MAX]; /* including this host */
-	uint8_t clocks;                       /* that were compared last */
-	bool is_refused[ROLES_MAX];           /* to this host, because of its clock */
-	bool is_yielded[ROLES_MAX];           /* by this host, because of its version */
+	uint8_t clocks;                       /* the number of clocks in the last comparison */
+	bool is_refused[ROLES_MAX]; /* this host may not acquire the role, because of its clock */
+	bool is_yielded[ROLES_MAX]; /* this host yields the role, because of its version */
 };
 
 void hosts_open(struct hosts *hosts, const struct hosts_settings *settings);
@@ -55,21 +57,24 @@ void hosts_open(struct hosts *hosts, const struct hosts_settings *settings);
 void hosts_turn(struct hosts *hosts, struct instant now);
 /* Adds the clock and version of this host to a page that has room. */
 void hosts_fill_page(const struct hosts *hosts, struct heartbeat *page);
-/* The same where no hosts are compared; `own` has the version of this program. */
+/* Like hosts_fill_page, for a caller that compares no hosts. `own` has the version of this
+ * program. */
 void host_fill_page(const struct host_report *own, struct heartbeat *page);
-/* Takes them from an admitted page of that member. */
+/* Takes the clock and version from an admitted page sent by `member`. */
 void hosts_receive(struct hosts *hosts, const struct heartbeat *page, uint8_t member,
                    struct instant now);
 
-/* The last report of the member; NULL: there is no recent one. */
+/* Returns the member's last report, or NULL if there is no recent one. */
 const struct host_heard *hosts_find(const struct hosts *hosts, uint8_t member, struct instant now);
-/* "the clock of beta is 90s ahead of the others"; false: it is not. */
+/* Writes a sentence such as "the clock of beta is 90s ahead of the others". Returns false if the
+ * member's clock is not off. */
 bool hosts_clock_sentence(const struct hosts *hosts, uint8_t member,
                           char out[HOSTS_SENTENCE_BYTES]);
-/* "beta runs failoverd 0.3.0, which is too new for most members: ..."; false: it is not. */
+/* Writes a sentence such as "beta runs failoverd 0.3.0, too new for most members: ...". Returns
+ * false if the member's version is close enough to the others. */
 bool hosts_apart_sentence(const struct hosts *hosts, uint8_t member,
                           char out[HOSTS_SENTENCE_BYTES]);
-/* "beta still runs failoverd 0.1.0, and alpha 0.2.0: upgrade beta"; false: no member has a later
- * version. */
+/* Writes a sentence such as "beta still runs failoverd 0.1.0, and alpha 0.2.0: upgrade beta".
+ * Returns false if no member has a later version. */
 bool hosts_version_sentence(const struct hosts *hosts, uint8_t member, struct instant now,
                             char out[HOSTS_SENTENCE_BYTES]);

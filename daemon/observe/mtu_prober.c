@@ -4,7 +4,7 @@
  */
 #include "daemon/observe/mtu_prober.h"
 
-/* On a path that loses more heartbeats than this, lost probes say nothing about their length. */
+/* On a path that loses more heartbeats than this, a lost probe says nothing about the MTU. */
 enum { LOSS_PERCENT_MAX = 25 };
 
 static void send_sealed(const struct mtu_prober *prober, uint8_t peer, uint8_t path,

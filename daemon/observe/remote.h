@@ -22,10 +22,10 @@
 
 struct timer;
 
-/* Kept while other members fetch it piece by piece. */
+/* A document of this member, which is kept while other members fetch it piece by piece. */
 struct document {
 	char *bytes;      /* owned; may be NULL */
-	uint32_t length;  /* 0: there is none */
+	uint32_t length;  /* 0 if there is no document */
 	uint64_t edition; /* changes with the bytes; 0: not made yet */
 	struct instant made_at, continued_at;
 };
@@ -34,18 +34,18 @@ struct document {
 struct answers_way {
 	uint8_t member;
 	uint8_t path;
-	uint8_t key; /* number of the other's public key */
+	uint8_t key; /* the number of the asking member's public key */
 };
 
 struct answers_waiting {
-	struct stamp newest; /* of the accepted queries */
+	struct stamp newest; /* the stamp of the newest accepted query */
 	struct query question;
 	uint16_t wanted; /* the pieces that have not been sent yet */
 	struct answers_way way;
 };
 
 struct answers {
-	uint64_t editions; /* made so far */
+	uint64_t editions; /* the number of editions made so far */
 	struct document documents[QUERY_SUBJECTS];
 	struct answers_waiting waiting[MEMBERS_MAX];
 	uint8_t last;           /* the member that was served last */
@@ -56,7 +56,7 @@ struct answers {
 /* --- the client side: one document at a time from each member */
 
 enum {
-	/* Two commands at once may ask every member. */
+	/* The limit on concurrent fetches allows two commands to ask every member at once. */
 	FETCHES_MAX = 2 * MEMBERS_MAX,
 	FETCH_PIECES_MAX = REPLY_BYTES_MAX / REPLY_PIECE_BYTES + 1,
 };
@@ -65,35 +65,36 @@ enum {
 struct fetch_result {
 	uint8_t member;
 	enum query_subject document;
-	const char *text; /* with a NUL, borrowed for the call; NULL: see `why` */
+	const char *text; /* the document with a NUL, borrowed for the call; if NULL, see `why` */
 	size_t length;
 	uint64_t edition;
 	const char *why;
-	struct span round_trip; /* the shortest; 0: not measured */
-	int64_t ahead_us;       /* how far its clock is ahead, to within half of that */
+	struct span round_trip; /* the shortest round trip; 0 if not measured */
+	int64_t ahead_us; /* how far the member's clock is ahead, to within half the round trip */
 };
 
 struct fetch {
 	void *asker; /* borrowed; NULL: this slot is free */
 	uint8_t member, document;
-	bool is_asking; /* false: another document of the same member comes first */
+	bool is_asking; /* false while another document from the same member comes first */
 	struct instant until;
-	uint64_t known; /* see remote_poll */
+	uint64_t known; /* the edition that the asker already has; see remote_poll */
 
 	char *bytes; /* owned */
 	uint32_t length;
 	uint64_t edition;
-	uint64_t edition_seq; /* of the query that brought its first piece */
-	size_t missing;       /* pieces */
+	/* the sequence number of the query that brought the edition's first piece */
+	uint64_t edition_seq;
+	size_t missing; /* the number of pieces still missing */
 	bool has[FETCH_PIECES_MAX];
 
-	uint64_t first_seq; /* of the queries for this document */
-	struct query asked; /* last */
-	bool is_answered;   /* by a piece */
+	uint64_t first_seq; /* the sequence number of the first query for this document */
+	struct query asked; /* the last query sent */
+	bool is_answered;   /* a piece has come in reply to the last query */
 	struct instant asked_at;
 	struct instant moved_at; /* when the last query was sent, or a piece came */
 	struct span patience;
-	unsigned turn; /* selects the path; the next one after a query that brought nothing */
+	unsigned turn; /* selects the path; advances after a query that brought nothing */
 	struct span round_trip;
 	int64_t ahead_us;
 };
@@ -103,27 +104,28 @@ struct fetch {
 /* What must be known of a member to query it. */
 struct remote_peer {
 	bool is_heard;
-	bool is_leaving;   /* it has announced its shutdown */
-	bool is_reachable; /* heard, and it hears this member */
-	bool is_expected;  /* not reachable, but it is too early to know: queries wait */
+	bool is_leaving;   /* the member has announced its shutdown */
+	bool is_reachable; /* the member is heard, and hears this member */
+	/* the member is not reachable, but it is too early to know, so queries wait */
+	bool is_expected;
 	uint32_t incarnation;
 };
 
 struct remote_hooks {
 	void *context; /* borrowed until closed */
-	/* Of any member, also this one. */
+	/* Returns what is known of a member, which may be this one. */
 	struct remote_peer (*peer)(void *context, uint8_t member);
 	void (*send)(void *context, uint8_t member, uint8_t path, const uint8_t *datagram,
 	             size_t length);
-	/* Appends a document to the empty `out`; nothing if this member has none. False: not
-	 * yet. */
+	/* Appends a document to the empty `out`, or nothing if this member has none. Returns false
+	 * if the document is not ready yet. */
 	bool (*make)(void *context, enum query_subject document, struct buffer *out);
 	/* Called once for each fetch that was begun and not forgotten. */
 	void (*done)(void *context, void *asker, const struct fetch_result *result);
 };
 
 struct remote_settings {
-	const struct config *config; /* this and the next: borrowed until closed */
+	const struct config *config; /* `config` and `admission` are borrowed until closed */
 	struct admission *admission; /* for its keys, and to count what is refused */
 	uv_loop_t *loop;
 	struct remote_hooks hooks;
@@ -131,8 +133,9 @@ struct remote_settings {
 
 struct remote {
 	struct remote_settings settings;
-	struct instant full_at[MEMBERS_MAX]; /* see rate_limit.h */
-	uint64_t seq;                        /* of the last query sent */
+	/* the state of each member's rate limit; see rate_limit.h */
+	struct instant full_at[MEMBERS_MAX];
+	uint64_t seq; /* the sequence number of the last query sent */
 	struct answers answers;
 	struct fetch fetches[FETCHES_MAX];
 	struct timer *fetch_timer; /* owned */
@@ -149,12 +152,12 @@ void remote_receive(struct remote *remote, const struct message *message);
  * *error says why the member cannot be asked. */
 enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
                      enum query_subject document, struct span limit, struct error *error);
-/* The same for a document that the asker has in the edition `known`, or 0. If that is still the
- * newest, the fetch fails after one piece. */
+/* Like remote_ask, for a document that the asker has in the edition `known`, or 0. If that edition
+ * is still the newest, the fetch fails after one piece. */
 enum code remote_poll(struct remote *remote, void *asker, uint8_t member,
                       enum query_subject document, uint64_t known, struct span limit,
                       struct error *error);
-/* `asker` is gone, and gets no more results. */
+/* Cancels the fetches of `asker`, which is gone and gets no more results. */
 void remote_forget(struct remote *remote, const void *asker);
 
-void remote_close(struct remote *remote); /* accepts one that is not open */
+void remote_close(struct remote *remote); /* accepts a remote that is not open */

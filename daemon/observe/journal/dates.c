@@ -10,10 +10,10 @@
 #include "daemon/base/wall_clock.h"
 #include "daemon/platform/platform.h"
 
-/* The two clocks of an entry are not read at the same instant. */
+/* A tolerance, because the two clocks of an entry are not read at the same instant. */
 enum { SAME_MS = 100 };
 
-/* A JSON number holds 53 bits exactly. */
+/* The boot ID is cut to the 53 bits that a JSON number holds exactly. */
 static const int64_t BOOT_MASK = (INT64_C(1) << 53) - 1;
 
 int64_t dates_boot(void)
@@ -34,7 +34,8 @@ void dates_stamp(struct journal_entry *entry, int64_t boot)
 	entry->boot = boot;
 }
 
-/* Where the boot is not known, each incarnation of the daemon counts as one. */
+/* Returns whether the entry belongs to this boot. Where the boot ID is unknown, each incarnation of
+ * the daemon counts as a boot. */
 static bool is_same_boot(const struct dates_boot *boot, const struct journal_entry *entry)
 {
 	return entry->clock_ms >= boot->clock_ms && entry->boot == boot->boot &&

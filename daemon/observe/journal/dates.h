@@ -10,23 +10,23 @@
 
 #include "daemon/observe/journal/entry.h"
 
-/* Entries of older boots keep their recorded time. */
+/* The number of boots that are tracked. Entries of older boots keep their recorded time. */
 enum { DATES_BOOTS_MAX = 64 };
 
 /* The entries of one boot, and both clocks at the last of them. */
 struct dates_boot {
 	int64_t boot, incarnation;
-	int64_t first, last; /* sequence numbers */
+	int64_t first, last; /* the sequence numbers of the boot's first and last entry */
 	int64_t time_ms, clock_ms;
 };
 
-/* Starts zeroed. */
+/* The boots seen in one journal. Initialize the struct to zero. */
 struct dates {
 	unsigned count;
 	struct dates_boot boots[DATES_BOOTS_MAX];
 };
 
-/* Identifies the current boot of this host; 0: the system cannot. */
+/* Returns an ID for the current boot of this host, or 0 if the system has none. */
 int64_t dates_boot(void);
 /* Sets the times and the boot of an entry that is made now. */
 void dates_stamp(struct journal_entry *entry, int64_t boot);
@@ -34,7 +34,7 @@ void dates_stamp(struct journal_entry *entry, int64_t boot);
 /* Call this for each entry of a journal, oldest first. If an entry was stamped just now, pass it
  * last. */
 void dates_add(struct dates *dates, const struct journal_entry *entry);
-/* The same for the present moment of this host. */
+/* Like dates_add, for an entry that would be written on this host now. */
 void dates_add_now(struct dates *dates);
-/* When the entry was written, in milliseconds since 1970. */
+/* Returns the corrected time at which the entry was written, in milliseconds since 1970. */
 int64_t dates_find(const struct dates *dates, const struct journal_entry *entry);

@@ -15,7 +15,7 @@
 #include "daemon/base/json.h"
 #include "daemon/base/utc.h"
 
-/* Every line ends like this. */
+/* The pattern for the end of every line, which holds the checksum. */
 static const char SUM[] = ",\"sum\":\"0123456789abcdef\"}";
 enum { SUM_BYTES = sizeof SUM - 1, SUM_DIGITS_AT = 8, SUM_DIGITS = 16 };
 
@@ -30,11 +30,11 @@ static const char *const level_words[] = {
 };
 enum { LEVELS = sizeof level_words / sizeof level_words[0] };
 
-/* In the order of a line. */
+/* The fields of an entry, in the order in which they appear in a line. */
 static const struct field {
 	const char *name;
-	size_t at;   /* in struct journal_entry */
-	size_t size; /* of a text; 0: it is a number */
+	size_t at;   /* the offset in struct journal_entry */
+	size_t size; /* the size of a text field; 0 for a number */
 } fields[] = {
     {"clock_ms", offsetof(struct journal_entry, clock_ms), 0},
     {"boot", offsetof(struct journal_entry, boot), 0},
@@ -89,7 +89,7 @@ bool journal_is_about(const struct journal_entry *entry, const char *role, bool 
 	       (role == NULL || entry->role[0] == '\0' || strcmp(entry->role, role) == 0);
 }
 
-/* Detects damage, not forgery: the key is not secret. */
+/* Computes a line's checksum. It detects damage but not forgery, as the key is not secret. */
 static void checksum(const char *line, size_t length, char digits[SUM_DIGITS + 1])
 {
 	static const uint8_t key[crypto_shorthash_KEYBYTES] = {0};
@@ -136,7 +136,7 @@ size_t journal_encode(const struct journal_entry *entry, char line[JOURNAL_LINE_
 	cJSON_Delete(json);
 	if (!fits)
 		return 0;
-	const size_t length = strlen(line) - 1; /* without its brace */
+	const size_t length = strlen(line) - 1; /* without the closing brace */
 	checksum(line, length, digits);
 	memcpy(line + length, SUM, SUM_BYTES);
 	memcpy(line + length + SUM_DIGITS_AT, digits, SUM_DIGITS);

@@ -15,7 +15,8 @@
 enum {
 	/* Raised when a reader of this version would misread a line; new keys do not raise it. */
 	JOURNAL_VERSION = 1,
-	/* Including the newline: every field at its longest, with each character escaped. */
+	/* The longest line, including the newline: every field at its longest, with each character
+	 * escaped. */
 	JOURNAL_LINE_BYTES = 2048,
 	JOURNAL_WORD_BYTES = 24,
 	JOURNAL_USER_BYTES = 64,
@@ -30,32 +31,32 @@ struct journal_number {
 
 /* A field that an entry lacks is 0 or "". */
 struct journal_entry {
-	int64_t sequence; /* from 1; the next line has the next number */
-	int64_t time_ms;  /* since 1970, UTC: for people */
+	int64_t sequence; /* starts at 1, and grows by one with each line */
+	int64_t time_ms;  /* the wall clock time since 1970, UTC, for display */
 	int64_t clock_ms; /* the lease clock of the host, for differences within one boot */
-	int64_t boot;     /* identifies that boot */
+	int64_t boot;     /* identifies the boot to which clock_ms belongs */
 	int64_t incarnation;
-	int64_t epoch; /* of the role */
+	int64_t epoch; /* the role's epoch */
 	int64_t wsfc;  /* ID of the equivalent event of a Windows failover cluster */
 	enum log_level level;
-	char member[NAME_BYTES]; /* that wrote the line */
+	char member[NAME_BYTES]; /* the member that wrote the line */
 	char event[JOURNAL_WORD_BYTES];
 	char role[NAME_BYTES];
 	char resource[NAME_BYTES];
-	char peer[NAME_BYTES]; /* the member that it is about */
+	char peer[NAME_BYTES]; /* the member that the entry is about */
 	char reason[JOURNAL_WORD_BYTES];
 	char asked_on[NAME_BYTES];     /* member on which an operator ran the command */
-	char user[JOURNAL_USER_BYTES]; /* who ran it here */
-	char text[JOURNAL_TEXT_BYTES]; /* as in the log */
+	char user[JOURNAL_USER_BYTES]; /* the user who ran the command on this host */
+	char text[JOURNAL_TEXT_BYTES]; /* the same message as in the log */
 	uint8_t number_count;
 	struct journal_number numbers[JOURNAL_NUMBERS_MAX];
 };
 
 const char *journal_level_word(enum log_level level);
-/* Copies what fits, and makes it printable. */
+/* Copies as much of `value` as fits into the field, and makes it printable. */
 void journal_set(char *field, size_t size, const char *value);
 void journal_add_number(struct journal_entry *entry, const char *name, int64_t value);
-/* 0: the entry does not have it. */
+/* Returns the entry's number with this name, or 0 if the entry has none. */
 int64_t journal_number(const struct journal_entry *entry, const char *name);
 
 /* Whether the entry concerns `role` (NULL: all do): it names the role, or it names none and follows
@@ -65,5 +66,5 @@ bool journal_is_about(const struct journal_entry *entry, const char *role, bool 
 
 /* Writes the line, a newline and a NUL; returns its length, or 0 without memory. */
 size_t journal_encode(const struct journal_entry *entry, char line[JOURNAL_LINE_BYTES]);
-/* Parses a line without its newline. False: it is damaged, or of a later version. */
+/* Parses a line without its newline. Returns false if the line is damaged or of a later version. */
 bool journal_decode(const char *line, size_t length, struct journal_entry *entry);

@@ -36,7 +36,7 @@ __attribute__((format(__printf__, 2, 3))) static void add_item(struct journal_en
 	va_end(arguments);
 }
 
-/* Which nodes could own the role, and why the others cannot. */
+/* Lists in the entry which nodes could own the role, and why the others cannot. */
 static void list_candidates(struct journal_entry *entry, const struct member *member, uint8_t role)
 {
 	const struct setup *setup = member->setup;
@@ -61,7 +61,8 @@ static void list_candidates(struct journal_entry *entry, const struct member *me
 	}
 }
 
-/* With a single path, the decision itself says when the last heartbeat came. */
+/* Lists the peer's last heartbeat on each path. With a single path this is skipped, as the decision
+ * itself says when the last heartbeat came. */
 static void list_paths(struct journal_entry *entry, const struct member *member, uint8_t peer)
 {
 	const char *name = member->setup->members[peer].name;
@@ -82,8 +83,9 @@ static void list_paths(struct journal_entry *entry, const struct member *member,
 	}
 }
 
-/* A partition stops the votes about one lease before the lease expires. If a majority still voted
- * in its second half, the votes did not stop: they took too long. */
+/* Lists each voter's last vote. A partition stops the votes about one lease before the lease
+ * expires. If a majority still voted in the second half of the lease, the votes did not stop: they
+ * took too long. */
 static void list_votes(struct journal_entry *entry, const struct member *member, uint8_t role)
 {
 	const struct setup *setup = member->setup;
@@ -110,7 +112,8 @@ static void list_votes(struct journal_entry *entry, const struct member *member,
 		journal_set(entry->reason, sizeof entry->reason, "late");
 }
 
-/* `role`: role_count of the setup if the decision has none. */
+/* Journals the context of a decision. `role` is the setup's role_count if the decision has no
+ * role. */
 static void write_context(struct journal *journal, const struct member *member,
                           const struct decision *decision, uint8_t role)
 {
@@ -173,13 +176,14 @@ enum wsfc {
 	WSFC_ROLE_DOWN = 1204,
 };
 
-/* NULL: the decision has no such number, or no reason. */
+/* The journal's names for the numbers of each kind of decision. A field is NULL if the decision has
+ * no such number, or no reason. */
 static const struct evidence {
 	const char *count, *total, *span;
 	const char *(*reason)(const struct decision *decision);
 	enum wsfc wsfc;
-	bool is_asked;       /* its peer is where an operator ran the command */
-	bool is_incarnation; /* its epoch is an incarnation */
+	bool is_asked; /* the decision's peer is the member where an operator ran the command */
+	bool is_incarnation; /* the decision's epoch field holds an incarnation */
 } evidence[DECISIONS] = {
     [DECISION_JOINED] = {.span = "abstains_ms", .is_incarnation = true},
     [DECISION_PEER_HEARD] = {.is_incarnation = true},
@@ -287,7 +291,7 @@ void journal_decision(struct journal *journal, const struct member *member,
 	journal_set(entry.event, sizeof entry.event, decision_word(decision->kind));
 	if (role < setup->role_count)
 		journal_set(entry.role, sizeof entry.role, setup->roles[role].name);
-	else if (decision->role != 0) /* as in the log */
+	else if (decision->role != 0) /* an unknown role is named as in the log */
 		(void)snprintf(entry.role, sizeof entry.role, "role-%016" PRIx64, decision->role);
 	if (known->is_asked)
 		journal_set(entry.asked_on, sizeof entry.asked_on,
@@ -456,8 +460,9 @@ void journal_begin(struct journal *journal, const struct config *config, bool is
 	    [ENDED_KILLED] = {"killed", "; the previous daemon was killed or crashed"},
 	    [ENDED_POWER] = {"power-lost", "; the host had lost power, crashed or been reset"},
 	    [ENDED_WATCHDOG] = {"watchdog", "; the watchdog had reset the host"},
-	    [ENDED_OFTEN] = {"crash-loop",
-	                     "; the previous daemons kept crashing: it hands its roles over"},
+	    [ENDED_OFTEN] =
+		{"crash-loop",
+	         "; the previous daemons kept crashing, so this one hands its roles over"},
 	};
 	const enum ending ending =
 	    is_crash_loop ? ENDED_OFTEN

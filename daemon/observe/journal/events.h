@@ -10,25 +10,27 @@
 #include "daemon/resource/callbacks.h"
 #include "proto/member.h"
 
-/* The daemon starts. `is_crash_loop`: only to hand its roles over. */
+/* Journals the daemon's start. `is_crash_loop` means that it starts only to hand its roles over. */
 void journal_begin(struct journal *journal, const struct config *config, bool is_crash_loop);
-/* The daemon ends in order; `reason` is one word. */
+/* Journals an orderly exit of the daemon; `reason` is one word. */
 void journal_end(struct journal *journal, const char *reason, const char *text);
 
-/* A decision of the member; `text` is its line of the log. */
+/* Journals a decision of the member; `text` is the decision's log line. */
 void journal_decision(struct journal *journal, const struct member *member,
                       const struct decision *decision, const char *text);
-/* A heartbeat of a later incarnation of `peer` has arrived; call this before the member sees it. */
+/* Journals a restart of `peer`. Call this when a heartbeat of a later incarnation has arrived,
+ * before the member sees it. */
 void journal_restart(struct journal *journal, const struct member *member, uint8_t peer,
                      bool has_lost_memory);
 /* The roles that `peer` last reported up, one bit each. */
 uint64_t journal_roles_up(const struct member *member, uint8_t peer);
-/* The member has processed a heartbeat of `peer`. `before`: journal_roles_up until then;
- * `interrupted`: those of them that lacked a critical resource. */
+/* Journals role changes after the member has processed a heartbeat of `peer`. `before` is the
+ * result of journal_roles_up before that heartbeat, and `interrupted` has those of its roles that
+ * lacked a critical resource. */
 void journal_heartbeat(struct journal *journal, const struct member *member, uint8_t peer,
                        uint64_t before, uint64_t interrupted);
 void journal_resource(struct journal *journal, const struct config *config,
                       const struct resource_change *change);
-/* A role cannot run on this host; `why` is a part of a sentence. */
+/* Journals that a role cannot run on this host; `why` is a part of a sentence. */
 void journal_unable(struct journal *journal, const struct config *config, uint8_t role,
                     const char *why);

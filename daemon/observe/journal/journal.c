@@ -20,7 +20,7 @@
 #include "daemon/platform/process.h"
 #include "daemon/platform/sockets.h"
 
-/* About ten takeovers. */
+/* The number of entries kept after a failed write: about ten takeovers. */
 enum { KEPT_MAX = JOURNAL_WAITING_MAX / 2 };
 enum { RETRY_MS = 1000 };
 
@@ -39,27 +39,28 @@ struct journal {
 	struct journal_settings settings;
 	struct journal_entry before;
 	int64_t sequence;
-	int64_t boot; /* of this host */
+	int64_t boot; /* the boot ID of this host */
 	struct recent recent;
 	const struct setup *setup; /* borrowed */
 	uint64_t planned;          /* see journal_set_planned */
-	struct list *waiting;      /* owned, as is `writing` */
-	unsigned kept;             /* so many of the waiting entries have failed to be written */
-	int64_t lost;              /* since the last entry that reports a loss */
-	bool is_failing;           /* the last write failed; that is logged */
+	struct list *waiting;      /* `waiting` and `writing` are owned */
+	unsigned kept;   /* how many of the waiting entries are left from a failed write */
+	int64_t lost;    /* the entries dropped since the last entry that reported a loss */
+	bool is_failing; /* the last write failed, and the failure has been logged */
 	bool is_deferred;
 	bool is_ended;  /* the last entry was added */
-	bool is_closed; /* freed when the thread is done */
+	bool is_closed; /* the journal is freed when the thread is done */
 	uv_timer_t retry;
 
 	uv_work_t work;
 	bool is_writing;      /* the thread owns the fields below */
-	struct list *writing; /* read only */
-	unsigned done;        /* of these */
+	struct list *writing; /* the entries being written; the thread only reads them */
+	unsigned done;        /* how many entries of `writing` have been written */
 	char path[FILE_PATH_BYTES];
 	bool is_torn; /* the file does not end with a newline */
 	struct error error;
-	unsigned named_count; /* of this write; `named` keeps the last ones */
+	/* the user names looked up in this write; `named` keeps the last ones */
+	unsigned named_count;
 	struct named named[RECENT_MAX];
 };
 
@@ -86,11 +87,11 @@ static int write_line(int file, const char *line, size_t length)
 	uv_fs_t request;
 	const int on_written = uv_fs_write(NULL, &request, file, &buffer, 1, -1, NULL);
 	uv_fs_req_cleanup(&request);
-	/* A disk that is nearly full takes a part. */
+	/* A nearly full disk may accept only part of the line. */
 	return on_written < 0 ? on_written : (size_t)on_written == length ? 0 : UV_ENOSPC;
 }
 
-/* journal_encode with the name of the user; may block to look that up. */
+/* Like journal_encode, but first looks up the user's name, which may block. */
 static size_t encode_named(struct journal_entry *entry, char line[JOURNAL_LINE_BYTES])
 {
 	if (entry->user[0] != '\0')
@@ -136,7 +137,8 @@ static void write_in_thread(uv_work_t *work)
 	journal->error.code = CODE_OK;
 	if (!file_has_room(journal->settings.state_dir)) {
 		(void)error_set(&journal->error, CODE_SYSTEM,
-		                "%s: the disk is nearly full: what is left is for the state file",
+		                "%s: the disk is nearly full; the remaining space is reserved for "
+		                "the state file",
 		                journal->path);
 		return;
 	}
@@ -234,7 +236,7 @@ static void on_written(uv_work_t *work, int status)
 {
 	struct journal *journal = work->data;
 	const bool has_failed = journal->error.code != CODE_OK;
-	(void)status; /* it is never cancelled */
+	(void)status; /* the work is never cancelled */
 	journal->is_writing = false;
 	for (unsigned i = 0; i < journal->named_count && i < RECENT_MAX; i++)
 		recent_name_user(&journal->recent, journal->named[i].sequence,
@@ -388,7 +390,8 @@ void journal_close(struct journal *journal)
 
 /* --- the tail */
 
-/* The member that asked may be gone by the time the lines are read. */
+/* A tail older than this is discarded, as the member that asked may be gone by the time the lines
+ * are read. */
 enum { FRESH_MS = 2000 };
 
 struct journal_tail {
@@ -396,13 +399,14 @@ struct journal_tail {
 	char state_dir[FILE_PATH_BYTES];
 	uv_work_t work;
 	bool is_reading, is_closed;
-	struct journal_entry *unwritten; /* owned, while it reads */
+	struct journal_entry *unwritten; /* owned while the thread reads */
 	size_t unwritten_count;
 	char *text; /* owned; read but not taken yet */
 	struct instant read_at;
 };
 
-/* Adds those that have not reached the file meanwhile. The oldest lines make room for them. */
+/* Appends the queued entries that have not reached the file meanwhile. The oldest lines are dropped
+ * to make room. */
 static void add_unwritten(cJSON *lines, const struct journal_tail *tail, int64_t last)
 {
 	char line[JOURNAL_LINE_BYTES];
@@ -486,7 +490,8 @@ char *journal_tail_take(struct journal_tail *tail, const struct journal *journal
 	if (text != NULL)
 		return text;
 	tail->unwritten = copy_unwritten(journal, &tail->unwritten_count);
-	/* Or each thread that has ever read it would keep several times its size. */
+	/* Without this, each thread that has ever read the tail would retain several times the
+	 * tail's size in memory. */
 	platform_pages_for_tables(true);
 	tail->is_reading = uv_queue_work(tail->loop, &tail->work, read_in_thread, on_read) == 0;
 	if (!tail->is_reading)

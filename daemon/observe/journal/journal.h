@@ -16,41 +16,43 @@
 #include "proto/base/setup.h"
 
 enum {
-	/* Of each of the two files. A takeover takes about 3 KiB: months of a quiet cluster, and a
-	 * day of one that fails all the time. `history` reads both in a fifth of a second. */
+	/* The size limit of each of the two files. A takeover takes about 3 KiB, so this is months
+	 * of a quiet cluster, and a day of one that fails all the time. `history` reads both files
+	 * in a fifth of a second. */
 	JOURNAL_FILE_BYTES = 4 * 1024 * 1024,
-	/* Twice what a step yields in which every role has something to report. */
+	/* The limit on queued entries: twice what one step yields if every role has something to
+	 * report. */
 	JOURNAL_WAITING_MAX = 256,
 };
 
 struct journal;
 
 struct journal_settings {
-	uv_loop_t *loop; /* borrowed until closed, as are the next two */
-	struct log *log; /* for failures to write */
+	uv_loop_t *loop; /* `loop`, `log` and `state_dir` are borrowed until closed */
+	struct log *log; /* receives write failures */
 	const char *state_dir;
-	const char *member; /* name of this one */
+	const char *member; /* the name of this member */
 	uint32_t incarnation;
 };
 
-/* Continues after the last line of the file. Blocks to read a few lines. */
+/* Opens the journal, to continue after the last line of the file. Blocks to read a few lines. */
 enum code journal_open(struct journal **journal, const struct journal_settings *settings,
                        struct error *error);
-/* The last entry of an earlier daemon; NULL: there is none. */
+/* Returns the last entry that an earlier daemon wrote, or NULL if there is none. */
 const struct journal_entry *journal_previous(const struct journal *journal);
 /* The latest changes that this daemon has recorded. */
 const struct recent *journal_recent(const struct journal *journal);
 /* Names the roles, one bit each, on which planned work is under way. `setup` is borrowed. Accepts
  * NULL. */
 void journal_set_planned(struct journal *journal, const struct setup *setup, uint64_t roles);
-/* Whether the last write has failed. It is retried every second. */
+/* Returns whether the last write failed. A failed write is retried every second. */
 bool journal_is_failing(const struct journal *journal);
 void journal_set_incarnation(struct journal *journal, uint32_t incarnation);
-/* Copies *entry and sets its number, times, member and incarnation. `user`: as
- * platform_access_user has it; its name is looked up before it is written. Does not block. Accepts
- * NULL. */
+/* Queues a copy of *entry, and sets the copy's sequence number, times, member and incarnation.
+ * entry->user is in the form of platform_access_user; the name is looked up before the line is
+ * written. Does not block. Accepts NULL. */
 void journal_write(struct journal *journal, const struct journal_entry *entry);
-/* The same for the last entry: later ones are dropped. */
+/* Like journal_write, for the final entry. Later entries are dropped. */
 void journal_write_last(struct journal *journal, const struct journal_entry *entry);
 /* While true, entries are queued without waking the thread, because something else is urgent; at
  * most until the queue is half full. Accepts NULL. */
@@ -61,18 +63,18 @@ void journal_close(struct journal *journal);
 /* --- the last lines, for other members; a thread reads them, because the disk may hang */
 
 enum {
-	/* About forty takeovers. The text doubles on its way through the control socket, which
-	 * buffers half a megabyte for a client. */
+	/* The size of the journal's tail: about forty takeovers. The text doubles on its way
+	 * through the control socket, which buffers half a megabyte for a client. */
 	JOURNAL_TAIL_BYTES = 128 * 1024,
 };
 
 struct journal_tail;
 
-/* NULL: no memory. */
+/* Creates a reader of the journal's last lines. Returns NULL if memory runs out. */
 struct journal_tail *journal_tail_open(uv_loop_t *loop, const char *state_dir);
 /* Returns the text of a journal_reader_document that includes the entries of `journal` that are not
- * in the file yet; the caller frees it with cJSON_free. NULL: the lines are being read, call again
- * later. */
+ * in the file yet; the caller frees it with cJSON_free. Returns NULL while the lines are being
+ * read; call again later. */
 char *journal_tail_take(struct journal_tail *tail, const struct journal *journal);
-/* Frees it once nothing is being read. Accepts NULL. */
+/* Frees the tail once no read is in progress. Accepts NULL. */
 void journal_tail_close(struct journal_tail *tail);

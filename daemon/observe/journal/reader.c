@@ -15,7 +15,7 @@
 
 enum {
 	BUFFER_BYTES = 32 * 1024,
-	/* journal_read_last tries these first. */
+	/* journal_read_last first tries this many bytes at the end of the file. */
 	TAIL_BYTES = 4 * JOURNAL_LINE_BYTES,
 	FILES = 2,
 	CLOSED = -1,
@@ -24,10 +24,10 @@ enum {
 const char JOURNAL_FILE[] = "journal.jsonl";
 
 struct journal_reader {
-	int files[FILES]; /* the older one first; CLOSED: done, or missing */
+	int files[FILES]; /* the older file first; CLOSED if finished or missing */
 	int64_t offsets[FILES];
 	size_t from, have; /* the unread part of the buffer */
-	bool skips;        /* the rest of an overlong line */
+	bool skips;        /* the rest of an overlong line is being skipped */
 	bool is_torn;      /* the newer file does not end with a newline */
 	unsigned damaged;
 	const char *line;
@@ -107,7 +107,7 @@ void journal_reader_keep_last(struct journal_reader *reader, uint64_t bytes)
 	}
 }
 
-/* Moves the unread bytes to the front and reads more; false: there are no more. */
+/* Moves the unread bytes to the front and reads more. Returns false at the end of both files. */
 static bool fill(struct journal_reader *reader)
 {
 	memmove(reader->buffer, reader->buffer + reader->from, reader->have);
@@ -169,7 +169,7 @@ bool journal_reader_next(struct journal_reader *reader, struct journal_entry *en
 			reader->line = line;
 			return true;
 		}
-		reader->damaged += length > 0; /* an empty line ends a torn one */
+		reader->damaged += length > 0; /* the empty line after a torn line does not count */
 	}
 	return false;
 }

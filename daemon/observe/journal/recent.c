@@ -17,7 +17,8 @@ static const char *const commands[] = {
 static const char *const steps_of_work[] = {
     "releasing",   "interrupted", "resource-down", "released", "acquired", "owner-seen", "waiting",
     "resource-up", "up",          "up-seen",       "restored", NULL};
-/* Of `releasing` and `interrupted`, which can also report a failure during planned work. */
+/* The reasons for `releasing` and `interrupted` that are no failure. These two events can also
+ * report a failure during planned work. */
 static const char *const harmless_reasons[] = {"move",    "stop",    "failback", "constraint",
                                                "release", "restart", "leader",   NULL};
 

@@ -27,7 +27,7 @@
 
 enum {
 	PIECE_BYTES = 64 * 1024,
-	SETTLED_S = 2, /* no file system counts times in larger steps */
+	SETTLED_S = 2, /* no file system has coarser timestamps */
 };
 
 static_assert(CONTENT_BYTES == crypto_generichash_BYTES, "a digest has room");
@@ -36,7 +36,7 @@ static_assert(CONTENT_BYTES == crypto_generichash_BYTES, "a digest has room");
 struct round {
 	struct match_look *look;
 	uint8_t mark[CONTENT_BYTES];
-	int64_t newest_s; /* when one of them last changed */
+	int64_t newest_s; /* when the most recently changed file changed */
 	unsigned files;
 	uint64_t bytes;
 	uint8_t digest[CONTENT_BYTES];
@@ -73,7 +73,7 @@ static enum code explain(int failed, const char *path, struct error *error)
 	return error_set(error, code, "%s: %s", path, uv_strerror(failed));
 }
 
-/* Adds its size and times to the mark. */
+/* Adds the file's size and times to the round's mark. */
 static enum code mark_file(struct round *round, const char *path, struct error *error)
 {
 	uv_stat_t stat;
@@ -113,7 +113,7 @@ static enum code read_pieces(uv_file file, const char *path, crypto_generichash_
 		(void)crypto_generichash_update(state, (const uint8_t *)piece, (size_t)length);
 	}
 	if (piece != NULL)
-		sodium_memzero(piece, PIECE_BYTES); /* it may be a secret */
+		sodium_memzero(piece, PIECE_BYTES); /* the content may be a secret */
 	free(piece);
 	if (length < 0)
 		return explain((int)length, path, error);
@@ -121,7 +121,7 @@ static enum code read_pieces(uv_file file, const char *path, crypto_generichash_
 	                   : error_set(error, CODE_TOO_LARGE, "%s: the file keeps growing", path);
 }
 
-/* Includes the file's name without its directory. */
+/* Adds the file to the round's digest, including the file's name without its directory. */
 static enum code digest_file(struct round *round, const char *path, struct error *error)
 {
 	const char *name = strrchr(path, '/');
@@ -161,7 +161,8 @@ bool match_name_fits(const char *pattern, const char *name)
 	return pattern[strspn(pattern, "*")] == '\0';
 }
 
-/* As in shells, hidden files match only a pattern that begins with a dot. */
+/* Calls `act` for each file that matches the glob. As in shells, hidden files match only a pattern
+ * that begins with a dot. */
 static enum code each_of_glob(struct round *round, const char *glob,
                               enum code (*act)(struct round *round, const char *path,
                                                struct error *error),
@@ -219,7 +220,8 @@ static void add_entry(void *sum, const uint8_t *bytes, size_t length)
 	add_up(sum, digest);
 }
 
-/* The outline helps to find a difference, and holds none of the data. */
+/* Digests a whole registry key, and writes an outline that helps to find a difference but holds
+ * none of the data. */
 static void look_at_key(const char *path, struct match_content *content)
 {
 	struct registry_walk walk = {.found = add_entry, .context = content->digest};
@@ -239,7 +241,8 @@ static void look_at_key(const char *path, struct match_content *content)
 	plain_make(content->outline);
 }
 
-/* Cheap enough to read each time, and there is no time of the last change. */
+/* Digests a registry value or a service account. These are read every time: that is cheap, and they
+ * have no modification time. */
 static void look_at_windows(struct match_look *look)
 {
 	const struct config_match *match = look->match;
@@ -258,7 +261,7 @@ static void look_at_windows(struct match_look *look)
 	conclude(content, code, &error);
 	match_digest_of(bytes, length, content->digest);
 	if (bytes != NULL)
-		sodium_memzero(bytes, PIECE_BYTES); /* it may be a secret */
+		sodium_memzero(bytes, PIECE_BYTES); /* the value may be a secret */
 	free(bytes);
 	/* A final backslash names the default value. */
 	if (code == CODE_NOT_FOUND && match->registry[0] != '\0' &&
@@ -314,7 +317,7 @@ void match_look_at(struct match_look *look)
 
 enum { PATH_VARIABLE_BYTES = 96 };
 
-/* Ample for a command that only reads. */
+/* The time limit of a match's command, which is ample for a command that only reads. */
 static const struct span TIME_LIMIT = {20 * 1000000000LL};
 
 static void on_output(void *context, const char *bytes, size_t length)
@@ -331,7 +334,7 @@ static void describe(const struct match_run *run, const struct program_end *end,
 	char *out = content->problem, how[PROGRAM_TEXT_BYTES];
 	const size_t size = sizeof content->problem;
 	const bool has_exited = end->child.exited && !end->is_late;
-	program_describe(end, &(struct given){0}, how, sizeof how); /* no line was kept */
+	program_describe(end, &(struct given){0}, how, sizeof how); /* no output line was kept */
 	if (end->problem[0] != '\0')
 		text_append(out, size, "%s", end->problem);
 	else if (has_exited && end->child.status != 0 && run->said[0] != '\0')

@@ -18,8 +18,8 @@
 
 enum {
 	CONTENT_BYTES = 32,
-	GLOB_FILES_MAX = 1000, /* more would be a growing directory, not configuration */
-	/* Of all files of a match: a second of reading, or two. */
+	GLOB_FILES_MAX = 1000, /* more files would be a growing directory, not configuration */
+	/* The size limit for all files of a match together, which takes a second or two to read. */
 	LOOK_BYTES_MAX = 512 * 1024 * 1024,
 };
 
@@ -27,24 +27,28 @@ enum {
 struct match_content {
 	enum match_state state;
 	uint8_t digest[CONTENT_BYTES]; /* never leaves this host */
-	int64_t ends_ms;               /* expiry of a certificate, since 1970; else INT64_MAX */
+	int64_t ends_ms; /* a certificate's expiry time since 1970; otherwise INT64_MAX */
 	union {
 		char problem[ERROR_TEXT_BYTES]; /* why there is nothing to compare */
-		char outline[ERROR_TEXT_BYTES]; /* with MATCH_READ: of a registry key, else "" */
+		/* with MATCH_READ: a summary of a registry key, or "" */
+		char outline[ERROR_TEXT_BYTES];
 	};
 };
 
 struct match_look {
-	const struct config_match *match; /* borrowed; not of a command or a certificate store */
+	/* borrowed; never a match on a command or a certificate store */
+	const struct config_match *match;
 	/* A digest of names, sizes and times: unchanged files are not read again. */
 	uint8_t mark[CONTENT_BYTES];
-	bool is_settled; /* they had not changed for a while when they were read */
+	bool is_settled; /* the files had not changed for a while when they were read */
 	struct match_content content;
 };
 
-/* The path of `file`, `glob`, `file_version` or `certificate`; NULL: it is of another kind. */
+/* Returns the path of `file`, `glob`, `file_version` or `certificate`, or NULL for other kinds of
+ * match. */
 const char *match_path(const struct config_match *match);
-/* `*` matches any characters, `?` one. */
+/* Returns whether the name fits the pattern, in which `*` matches any characters and `?` any one
+ * character. */
 bool match_name_fits(const char *pattern, const char *name);
 
 /* Updates look->content. Blocks as long as the disk does, so the daemon calls it in the scanner's
@@ -56,21 +60,24 @@ void match_look_at(struct match_look *look);
 struct match_run {
 	uv_loop_t *loop; /* borrowed, as is `context` */
 	void *context;
-	/* Called from the loop; may start the next. */
+	/* Called from the loop when the command has ended. It may start the next command. */
 	void (*ended)(void *context, const struct match_content *content);
 
-	struct program *program; /* NULL: none runs; else the owner of this struct closes it */
+	/* the running command, which this struct's owner closes; or NULL */
+	struct program *program;
 	crypto_generichash_state hash;
 	bool reads_certificate;
-	bool is_own; /* this program runs, and says in a line what is wrong */
+	bool is_own; /* the command is failoverd itself, which prints any problem in one line */
 	char said[ERROR_TEXT_BYTES];
 };
 
-/* What match_run_start runs; no words if the match needs no command. *command is zero before. */
+/* Builds the command that match_run_start runs. It has no words if the match needs no command.
+ * *command must be zeroed first. */
 void match_command(const struct config_match *match, bool reads_certificate,
                    struct command *command);
-/* With `reads_certificate`, digests the certificate of the match: its library must not be loaded
- * into the daemon. Otherwise runs its command, its program with --version, or a check of its
- * private key. `user` NULL: as this process. */
+/* Starts a child process for the match. With `reads_certificate` the child digests the certificate,
+ * because the certificate library must not be loaded into the daemon. Otherwise it runs the match's
+ * command, its program with --version, or a check of its private key. If `user` is NULL, the child
+ * runs as this process's user. */
 enum code match_run_start(struct match_run *run, const struct config_match *match,
                           bool reads_certificate, const struct user *user, struct error *error);

@@ -23,18 +23,19 @@ enum { BINDING_WHY_BYTES = 160 };
 
 struct matcher {
 	struct matcher_settings settings;
-	struct timer *rounds; /* owned, as is the next; fires every `pause` */
-	struct timer *judges; /* fires when a report has changed */
+	struct timer *rounds; /* owned; fires every `pause` */
+	struct timer *judges; /* owned; fires when a report has changed */
 	struct match_run run;
 	uint8_t running; /* the item whose command runs */
 
 	struct scanner *scanner; /* owned; NULL: there are no files */
 	struct instant opened_at;
-	struct span pause; /* usually a heartbeat */
+	struct span pause; /* the interval between rounds, usually a heartbeat */
 
-	uint8_t next;                           /* the item to send next */
-	char why[ROLES_MAX][BINDING_WHY_BYTES]; /* this host cannot own the role; "": it can */
-	uint64_t outranked;                     /* roles for which it is not even the last resort */
+	uint8_t next; /* the item to send next */
+	/* why this host cannot own each role; "" if it can */
+	char why[ROLES_MAX][BINDING_WHY_BYTES];
+	uint64_t outranked; /* the roles for which this host is not even the last resort */
 	uint8_t count;
 	struct match_item items[]; /* one for each match of the configuration */
 };
@@ -104,7 +105,8 @@ static void make_report(struct matcher *matcher, struct match_item *item, struct
 	const uint16_t days = days_until(item->content.ends_ms);
 	const bool is_read = item->content.state == MATCH_READ;
 
-	/* Also for each repetition: a recipient may have changed its key. */
+	/* The report is also rebuilt for each repetition, since a recipient may have changed its
+	 * key. */
 	if (!item->is_ours || !item->is_known ||
 	    (!item->is_changed && item->report.days == days &&
 	     instant_since(now, item->sent_at).ns < REPEAT.ns &&
@@ -117,7 +119,7 @@ static void make_report(struct matcher *matcher, struct match_item *item, struct
 	item->sent_at = INSTANT_PAST;
 }
 
-/* False: it is due and does not fit. */
+/* Adds the item's report to the page if it is due. Returns false if it is due and does not fit. */
 static bool add_report(struct match_item *item, struct heartbeat *page, struct instant now)
 {
 	if (!item->is_ours || !item->is_known || instant_since(now, item->sent_at).ns < REPEAT.ns)
@@ -180,13 +182,14 @@ const struct match_report *matcher_report(const struct matcher *matcher, uint8_t
 /* A certificate that is about to expire is logged once a day. */
 static const struct span REMIND = {24 * 3600 * 1000000000LL};
 
-/* Long enough for a takeover or a cold start. Not forever: a node may never get its vote, and one
- * that has forgotten the owner compares differently, so two could yield to each other. */
+/* How long the matcher waits for a takeover or a cold start, in promise periods. Not forever: a
+ * node may never get its vote, and one that has forgotten the owner compares differently, so two
+ * could yield to each other. */
 enum { PATIENCE_PROMISES = 4 };
 
 struct census {
 	struct match_node nodes[MEMBERS_MAX];
-	uint8_t count, owner, self; /* `count`: none of them */
+	uint8_t count, owner, self; /* `owner` and `self` are indexes, or `count` for none */
 	bool claims;                /* this host owns the role, or is about to */
 };
 
@@ -202,8 +205,9 @@ static struct span patience_of(const struct matcher *matcher)
 	                  PATIENCE_PROMISES);
 }
 
-/* A reachable owner keeps the role, however unfit it is as a candidate. A node that yields stops
- * doing so once the others agree with it. At a cold start, all are about to vote. */
+/* Returns whether a node counts as able to own the role. A reachable owner keeps the role, however
+ * unfit it is as a candidate. A node that yields stops doing so once the others agree with it. At a
+ * cold start, all are about to vote. */
 static bool is_fit(const struct matcher *matcher, const struct candidate_view *candidate,
                    const struct role_view *view, struct instant now)
 {
@@ -262,7 +266,7 @@ static void survey(const struct matcher *matcher, uint8_t match, struct instant 
 	}
 }
 
-/* Names with commas between them; "" for none. */
+/* Writes the nodes' names, separated by commas, and returns `out`. */
 static const char *list(const struct matcher *matcher, uint8_t match, uint16_t nodes, char *out,
                         size_t size)
 {
@@ -437,7 +441,8 @@ static void note_troubles(struct matcher *matcher, uint8_t match, const struct c
 		          "match %s: the reachable nodes agree again", item->match->name);
 }
 
-/* The first reason of the role counts. */
+/* Writes to `why` the reason that this match keeps this host from the role, unless the role has a
+ * reason already. */
 static void find_reason(const struct matcher *matcher, uint8_t match, const struct census *census,
                         char why[BINDING_WHY_BYTES])
 {
@@ -565,12 +570,13 @@ static void take(struct matcher *matcher, struct match_item *item,
 		return;
 	item->content = *content;
 	item->is_known = true;
-	item->recipients = 0; /* the digests have changed */
+	item->recipients = 0; /* the digests have changed, so no recipient has them */
 	item->is_changed = true;
 	timer_set(matcher->judges, (struct span){0});
 }
 
-/* A certificate whose private key cannot be used is of no use. */
+/* Takes the content found for a file. A certificate counts as unreadable if its private key cannot
+ * be used. */
 static void take_file(struct matcher *matcher, struct match_item *item,
                       const struct match_content *found)
 {
@@ -661,7 +667,7 @@ static void run_next(struct matcher *matcher, struct instant now)
 {
 	const unsigned last = matcher->running;
 
-	/* In turn, so that short intervals do not starve the later matches. */
+	/* The matches take turns, so that short intervals do not starve the later ones. */
 	for (unsigned i = 1; i <= matcher->count && matcher->run.program == NULL; i++) {
 		struct match_item *item = &matcher->items[(last + i) % matcher->count];
 

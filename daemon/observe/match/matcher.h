@@ -27,7 +27,7 @@ enum match_trouble { TROUBLE_ODD, TROUBLE_MISSING, TROUBLE_UNREADABLE, TROUBLE_E
 enum { MATCH_TROUBLES = TROUBLE_EXPIRES + 1, MATCH_SENTENCE_BYTES = 512 };
 
 struct match_heard {
-	struct instant at; /* INSTANT_PAST: never */
+	struct instant at; /* when the report arrived; INSTANT_PAST if never */
 	struct match_report report;
 };
 
@@ -35,46 +35,49 @@ struct match_heard {
 struct match_item {
 	const struct config_match *match;
 	uint64_t id;
-	bool is_ours; /* this host is one of the nodes */
+	bool is_ours; /* this host is one of the role's nodes */
 
-	/* Of this host. */
+	/* The following fields describe what this host has. */
 	bool is_known;
 	struct match_content content;
-	char key_problem[ERROR_TEXT_BYTES]; /* of the private key; "": none */
-	struct instant due;                 /* the next run of a command */
-	struct account account;             /* that runs it */
+	char key_problem[ERROR_TEXT_BYTES]; /* what is wrong with the private key, or "" */
+	struct instant due;                 /* when the match's command runs next */
+	struct account account;             /* the account that runs the command */
 	/* The scanner only notices that the file of a certificate changed; a child reads it. */
 	struct {
 		struct match_content file, content;
 		bool has_content;
-		struct instant due; /* of the next reading, while there is a file */
+		struct instant due; /* when the certificate is read next, while its file exists */
 	} certificate;
 	struct match_report report;
 	uint16_t recipients;    /* members that the report has a digest for */
-	bool is_changed;        /* since it was last sent */
-	struct instant sent_at; /* INSTANT_PAST: never */
+	bool is_changed;        /* the report has changed since it was last sent */
+	struct instant sent_at; /* when the report was last sent; INSTANT_PAST if never */
 
 	struct match_heard heard[MEMBERS_MAX];
 
-	/* As of the last comparison; sets of indexes into the nodes of the role. */
+	/* The result of the last comparison. Its sets hold indexes into the role's node list. */
 	struct match_verdict verdict;
-	uint16_t agreed; /* with the last owner; valid before `agreed_until` */
+	/* the nodes that agreed with the last owner; valid before `agreed_until` */
+	uint16_t agreed;
 	struct instant agreed_until;
 	struct {
 		uint16_t nodes;
 		struct instant since, logged;
-	} troubles[MATCH_TROUBLES], earlier[MATCH_TROUBLES]; /* `earlier`: before the reload */
+		/* `earlier` has the troubles from before the reload */
+	} troubles[MATCH_TROUBLES], earlier[MATCH_TROUBLES];
 };
 
 struct matcher_settings {
-	const struct config *config; /* this and the others: borrowed until closed */
+	const struct config *config; /* all pointers are borrowed until closed */
 	const struct member *member;
 	const struct admission *admission;
 	struct log *log;
 	uv_loop_t *loop;
 	void *context;
-	/* Whether this host may own the role; `why` NULL: yes. `is_last_resort`: it would if the
-	 * nodes that agree with the owner were lost. Called from the loop only. */
+	/* Reports whether this host may own the role; `why` is NULL if it may. `is_last_resort`
+	 * means that it would be allowed to if the nodes that agree with the owner were lost.
+	 * Called from the loop only. */
 	void (*fitness)(void *context, uint8_t role, const char *why, bool is_last_resort);
 };
 
@@ -83,23 +86,26 @@ struct matcher;
 /* *matcher is NULL if there are no matches; the other functions accept that. */
 enum code matcher_open(struct matcher **matcher, const struct matcher_settings *settings,
                        struct error *error);
-/* Takes the reports of an admitted page of that member. */
+/* Takes the match reports from an admitted page sent by `member`. */
 void matcher_receive(struct matcher *matcher, const struct heartbeat *page, uint8_t member,
                      struct instant now);
 /* Adds the reports that are due to a page, as far as there is room. */
 void matcher_fill_page(struct matcher *matcher, struct heartbeat *page, struct instant now);
-/* Kills a running command. */
+/* Closes the matcher, and kills any running command. */
 void matcher_close(struct matcher *matcher);
 
-/* For the status: one for each match of the configuration. Borrowed until the next call. */
+/* Returns the state of one of the configuration's matches, for the status. The item is borrowed
+ * until the next call. */
 const struct match_item *matcher_item(const struct matcher *matcher, uint8_t match);
-/* The report of a node, which may be this one; NULL: there is no recent one. */
+/* Returns the report of a node, which may be this one, or NULL if there is no recent report. */
 const struct match_report *matcher_report(const struct matcher *matcher, uint8_t match,
                                           uint8_t member, struct instant now);
-/* "match certs: beta differs from alpha"; false: there is no such trouble. */
+/* Writes a sentence such as "match certs: beta differs from alpha". Returns false if the match does
+ * not have this trouble. */
 bool matcher_sentence(const struct matcher *matcher, uint8_t match, enum match_trouble trouble,
                       char out[MATCH_SENTENCE_BYTES]);
 
-/* Hands over since when each trouble has lasted. Accepts NULL. */
+/* Saves or loads the time at which each trouble began, so that it survives a reload. Accepts
+ * NULL. */
 void matcher_carry(struct matcher *matcher, struct handover *record,
                    enum handover_direction direction);

@@ -17,7 +17,7 @@
 #include "daemon/platform/process.h"
 
 enum {
-	STACK_BYTES = 256 * 1024, /* all of it is locked in memory */
+	STACK_BYTES = 256 * 1024, /* small, because the whole stack is locked in memory */
 	/* Scans take at most a fiftieth of a processor, however many files there are. */
 	REST_TIMES = 50,
 	/* A file that is being written is read when nothing was added for so long. */
@@ -29,21 +29,21 @@ struct scanner {
 	uv_loop_t loop;
 	uv_async_t closing;
 	uv_timer_t timer;
-	uint64_t rested, planned; /* ms of `loop`: earliest and latest time of the next scan */
+	uint64_t rested, planned; /* earliest and latest time of the next scan, in ms of `loop` */
 	uint64_t pause_ms;
 	uint32_t which;
 	struct watch {
 		uv_fs_event_t handle;
 		struct scanner *scanner;
-		const char *pattern; /* of names in the directory */
+		const char *pattern; /* the file names in the directory that matter */
 	} watches[CONFIG_MATCHES_MAX];
 	struct match_look looks[CONFIG_MATCHES_MAX];
 
-	atomic_bool is_locked; /* the next two */
+	atomic_bool is_locked; /* protects `is_new` and `contents` */
 	bool is_new;
 	struct match_content contents[CONFIG_MATCHES_MAX];
 
-	struct config_match matches[]; /* copies: this may outlive the configuration */
+	struct config_match matches[]; /* copies, as the scanner may outlive the configuration */
 };
 
 static_assert(CONFIG_MATCHES_MAX <= 32, "a set of them fits `which`");
@@ -137,7 +137,7 @@ static void work(void *context)
 	free(scanner);
 }
 
-/* Cleans up if the thread does not start. */
+/* Starts the scanner's loop and thread, and cleans up if the thread does not start. */
 static int start(struct scanner *scanner)
 {
 	const uv_thread_options_t options = {.flags = UV_THREAD_HAS_STACK_SIZE,

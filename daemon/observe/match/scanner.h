@@ -14,12 +14,14 @@
 
 struct scanner;
 
-/* For the matches whose bit is set in `which`; there is at least one. Scans now, when the system
- * reports a change, and `pause` after the last scan, as not every change is reported. */
+/* Starts scanning the matches whose bit is set in `which`; there must be at least one. Scans now,
+ * when the system reports a change, and `pause` after the last scan, as not every change is
+ * reported. */
 enum code scanner_open(struct scanner **scanner, const struct config *config, uint32_t which,
                        struct span pause, struct error *error);
-/* Calls `take` for each of these matches if there was a scan since the last call. Never waits. */
+/* Calls `take` for each scanned match if there was a scan since the last call. Never waits. */
 void scanner_take(struct scanner *scanner, void *context,
                   void (*take)(void *context, uint8_t match, const struct match_content *content));
-/* Does not wait for the thread, which ends after its scan or with the process. Accepts NULL. */
+/* Closes the scanner without waiting for its thread, which exits after its scan or with the
+ * process. Accepts NULL. */
 void scanner_close(struct scanner *scanner);

@@ -16,10 +16,10 @@ static const char ROLE[] = "FAILOVERD_ROLE=";
 enum subject { SUBJECT_NONE, SUBJECT_QUORUM, SUBJECT_MEMBER };
 
 static const struct event {
-	enum event_id id; /* 0: no notice */
+	enum event_id id; /* 0 if the decision causes no notice */
 	enum subject subject;
 	bool is_back;
-	bool has_reason; /* it is about the start or the stop of a role here */
+	bool has_reason; /* the event is about the start or stop of a role on this node */
 } events[DECISIONS] = {
     [DECISION_UP] = {.id = EVENT_ID_UP, .has_reason = true},
     [DECISION_RELEASED] = {.id = EVENT_ID_RELEASED, .has_reason = true},
@@ -171,7 +171,8 @@ void notice_words(const struct notice *notice, struct notice *scratch,
 	words[count] = NULL;
 }
 
-/* Not by strstr, which may measure all of the text each time: that can be megabytes. */
+/* Finds the next empty line. Avoids strstr, which may measure the whole text on each call, and the
+ * text can be megabytes long. */
 static const char *empty_line(const char *text)
 {
 	for (; *text != '\0'; text++)

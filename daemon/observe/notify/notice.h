@@ -25,15 +25,16 @@ struct notice_past {
 	/* The losses that were reported. Only these are reported as recovered. */
 	bool quorum;
 	bool members[MEMBERS_MAX];
-	/* Of the last start or release of each role here; borrowed. NULL: there was none. */
+	/* The reason and previous owner of each role's last start or release here. They are
+	 * borrowed, and NULL if there was none. */
 	const char *reasons[ROLES_MAX], *previous_owners[ROLES_MAX];
 };
 
 /* The event's ID in the host's log; EVENT_ID_OTHER if it has none. */
 enum event_id notice_id(enum decision_kind kind);
 
-/* Fills in *notice; false: the decision needs none. `text` is the log line, `time` in seconds
- * since 1970. */
+/* Fills in *notice. Returns false if the decision needs no notice. `text` is the log line, and
+ * `time` is in seconds since 1970. */
 bool notice_make(const struct config *config, struct notice_past *past,
                  const struct decision *decision, const char *text, int64_t time,
                  struct notice *notice);
@@ -41,14 +42,14 @@ bool notice_make(const struct config *config, struct notice_past *past,
 /* A resource was found on this host without a claim to its role, or is gone again. */
 struct stray_notice {
 	uint8_t role;
-	const char *resource; /* its name */
+	const char *resource; /* the resource's name */
 	bool runs;
 	const char *text; /* the line of the log */
 };
 void notice_make_stray(const struct config *config, const struct stray_notice *stray, int64_t time,
                        struct notice *notice);
 
-/* The command to run: that of the role, else that of the cluster. NULL: none is set. */
+/* Returns the notify command of the role, or else of the cluster, or NULL if none is set. */
 const struct command *notice_command(const struct config *config, const struct notice *notice);
 /* Copies the notice to *scratch and points `words` at its lines, with NULL after the last. */
 void notice_words(const struct notice *notice, struct notice *scratch,

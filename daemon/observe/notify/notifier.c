@@ -21,27 +21,27 @@ enum {
 	WHY_BYTES = 200,
 	REASON_LENGTH = 130,
 	PATH_VARIABLE_BYTES = 96,
-	/* Starting a process takes a millisecond, which would delay the role that the notice is
-	 * about. */
+	/* The command is deferred by this long: starting a process takes a millisecond, which would
+	 * delay the role that the notice is about. */
 	RUN_AFTER_MS = 50,
 };
 
 static const struct span RETRY_FIRST = {1000000000LL}, RETRY_MAX = {300 * 1000000000LL};
 
 struct notifier {
-	struct given given; /* to the command that runs */
+	struct given given; /* what was given to the running command */
 	struct notifier_settings settings;
 	struct notice_past past;
 	struct spool *spool;        /* owned */
-	struct notice_queue *queue; /* borrowed from it */
-	bool is_first_started;      /* its command runs or has run */
-	unsigned lost;              /* since the queue was last empty */
+	struct notice_queue *queue; /* borrowed from the spool */
+	bool is_first_started;      /* the command for the oldest notice is running or has run */
+	unsigned lost;              /* the notices dropped since the queue was last empty */
 
 	struct account account, retired_account;
-	struct program *program; /* owned; NULL: none runs */
+	struct program *program; /* the running command, or NULL; owned */
 	struct timer *retry;     /* owned */
-	struct span delay;       /* before the next try */
-	char why[WHY_BYTES];     /* of the last failure; "": the last try succeeded */
+	struct span delay;       /* the wait before the next attempt */
+	char why[WHY_BYTES];     /* why the last attempt failed; "" if it succeeded */
 };
 
 static struct log *log_of(const struct notifier *notifier)

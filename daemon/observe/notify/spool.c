@@ -11,7 +11,8 @@
 
 struct queued_notice {
 	struct queued_notice *next;
-	size_t bytes; /* with the NUL, which becomes the empty line in the file */
+	/* the size of `lines` with the NUL, which becomes the empty line in the file */
+	size_t bytes;
 	char lines[];
 };
 
@@ -58,7 +59,7 @@ struct spool {
 	struct writer *writer; /* owned */
 };
 
-/* The text for notice_read: an empty line follows each notice. */
+/* Writes the queue in the format of notice_read: an empty line follows each notice. */
 static void encode(void *context, struct buffer *content)
 {
 	const struct spool *spool = context;
@@ -73,7 +74,7 @@ void spool_save(struct spool *spool)
 	writer_save(spool->writer);
 }
 
-/* False: out of memory. */
+/* Loads the queue from its file. Returns false if memory runs out. */
 static bool read_file(struct spool *spool)
 {
 	char *text = writer_load(spool->writer, NOTICE_QUEUE_BYTES, NULL);

@@ -17,7 +17,8 @@
 
 enum {
 	WAITING_MAX = 32,
-	/* Starting a process takes a millisecond, which would delay a role and the leases. */
+	/* Commands are deferred by this long: starting a process takes a millisecond, which would
+	 * delay a role and the leases. */
 	RUN_AFTER_MS = 20,
 	FAILURE_BYTES = PROGRAM_TEXT_BYTES + 32,
 	VARIABLES = 7,
@@ -36,14 +37,15 @@ struct entry {
 struct lane {
 	struct states *states;
 	uint8_t role;
-	enum state newest;    /* that was queued, or delivered by an earlier worker */
-	enum state delivered; /* unknown while a command runs, which may be interrupted */
+	enum state newest; /* the last state that was queued, or delivered by an earlier worker */
+	/* the last state delivered; unknown while a command runs, as it may be interrupted */
+	enum state delivered;
 	unsigned count;
 	struct entry waiting[WAITING_MAX];
 	enum state running;
-	struct program *program; /* owned; NULL: none runs */
+	struct program *program; /* the running command, or NULL; owned */
 	struct given given;
-	char failure[FAILURE_BYTES]; /* of the last command that has ended; "": it succeeded */
+	char failure[FAILURE_BYTES]; /* how the last finished command failed; "" if it succeeded */
 };
 
 struct states {
@@ -148,8 +150,8 @@ static bool is_pending(const struct lane *lane)
 	return lane->count > 0 || lane->program != NULL;
 }
 
-/* A role that the file has dropped may have been renamed: its "standby" must not undo the "owner"
- * of the new name. */
+/* Returns whether the lane must wait for the commands of a role that the configuration has dropped.
+ * That role may have been renamed: its "standby" must not undo the "owner" of the new name. */
 static bool waits_for_dropped(const struct lane *lane)
 {
 	const struct states *states = lane->states;
@@ -159,7 +161,7 @@ static bool waits_for_dropped(const struct lane *lane)
 	return false;
 }
 
-/* One process in each turn. */
+/* Starts the next waiting command, at most one process in each turn of the loop. */
 static void on_turn(void *context)
 {
 	struct states *states = context;
@@ -181,8 +183,8 @@ static void on_turn(void *context)
 
 /* --- changes */
 
-/* While the role starts, stops or is adopted, and until the probes of the node have a result, it
- * stays in the state that it had. */
+/* Returns this node's state in the role. While the role starts, stops or is adopted, and until the
+ * node's probes have a result, the previous state remains. */
 static enum state state_of(const struct host_role *role, enum state before, bool is_leaving)
 {
 	if (role->active)

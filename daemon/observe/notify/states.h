@@ -18,21 +18,24 @@ struct states;
 
 struct states_settings {
 	uv_loop_t *loop;
-	const struct config *config; /* this and the others: borrowed until closed */
+	const struct config *config; /* all pointers are borrowed until closed */
 	const struct host_role *roles;
 	struct log *log;
 	struct handover *handover;
 };
 
-/* Blocks to look up the user. Leaves *states alone if no role of this node has the command. */
+/* Prepares the notify_state commands, and blocks to look up their user. Leaves *states alone if no
+ * role of this node has such a command. */
 enum code states_open(struct states **states, const struct states_settings *settings,
                       struct error *error);
-/* Looks at the roles. Starts no process and does not block. Accepts NULL. */
+/* Checks the roles for changes of state and queues them. Starts no process and does not block.
+ * Accepts NULL. */
 void states_update(struct states *states, bool is_leaving);
 /* How the last command of the role failed, or "" if it succeeded. The text is redacted, and
  * borrowed until the loop turns. Accepts NULL. */
 const char *states_failure(const struct states *states, uint8_t role);
-/* If that command failed, the next states_update reports the present state again. Accepts NULL. */
+/* If the role's last command failed, makes the next states_update report the present state again.
+ * Accepts NULL. */
 void states_retry(struct states *states, uint8_t role);
 /* Whether a command runs or waits. Accepts NULL. */
 bool states_are_pending(const struct states *states);

@@ -18,7 +18,7 @@ enum { MAGIC_BYTES = 8, CHECKED_FROM = MAGIC_BYTES, SUM_AT = 16 };
 
 static const uint8_t MAGIC[MAGIC_BYTES] = {'F', 'O', 'V', 'D', 'R', 'E', 'C', 1};
 
-/* Detects damage, not forgery: there is no secret key. */
+/* Computes a chunk's checksum. It detects damage but not forgery, as there is no secret key. */
 static void checksum(const uint8_t *chunk, size_t length, uint8_t sum[crypto_generichash_BYTES_MIN])
 {
 	crypto_generichash_state state;
@@ -88,7 +88,7 @@ static void pack_flag(struct codec *codec, bool *value)
 	*value = byte != 0;
 }
 
-/* Reading refuses an index that its table does not have. */
+/* Packs a table index. When reading, an index of `count` or more fails the codec. */
 static void pack_index(struct codec *codec, uint8_t *index, unsigned count)
 {
 	pack_byte(codec, index);
@@ -114,7 +114,8 @@ static void pack_difference(struct codec *codec, int64_t *value, int64_t *before
 static void pack_heartbeat(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	struct entry_body *before;
-	/* One number holds both, so that recordings from before NAT stay readable. */
+	/* One number holds both the path and the NAT flag, so that recordings from before NAT
+	 * support stay readable. */
 	uint8_t way = (uint8_t)(entry->event.as.heartbeat.path +
 	                        (entry->event.as.heartbeat.is_translated ? PATHS_MAX : 0));
 
@@ -211,7 +212,7 @@ static void pack_reason(struct codec *codec, struct entry_history *history, cons
 
 static void pack_request(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
-	enum { KINDS = 32 }; /* the purpose of a move shares the byte */
+	enum { KINDS = 32 }; /* the request kind shares a byte with the move purpose */
 	uint8_t both =
 	    (uint8_t)(entry->event.as.request.kind + KINDS * entry->event.as.request.purpose);
 
@@ -341,7 +342,7 @@ static_assert((int)PENALTY_WHY_BYTES <= (int)ENTRY_REASON_BYTES, "it is recorded
 
 static void pack_penalty(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
-	enum { HAS_WAITS = UINT16_MAX + 1 }; /* earlier recordings have none */
+	enum { HAS_WAITS = UINT16_MAX + 1 }; /* a flag that older recordings never set */
 	struct penalty_waits *waits = &entry->event.as.penalty.waits;
 	uint64_t sum = entry->event.as.penalty.sum | (waits->longest.ns != 0 ? HAS_WAITS : 0u);
 
@@ -511,7 +512,7 @@ void entry_pack(struct codec *codec, struct entry_history *history, struct entry
 
 /* --- digests of the outcome of a step: enough to detect a replay that decides differently */
 
-/* FNV-1a, one byte of it. */
+/* Mixes a value into an FNV-1a digest. */
 static uint64_t mix(uint64_t digest, uint64_t value)
 {
 	for (unsigned i = 0; i < sizeof value; i++)
@@ -542,7 +543,8 @@ static uint64_t mix_text(uint64_t digest, const char *text)
 	return digest;
 }
 
-/* By its word, which does not change when a kind of decision is added. */
+/* Mixes a decision into the digest. Its kind is digested as a word, which does not change when a
+ * kind is added. */
 static uint64_t mix_decision(uint64_t digest, const struct decision *decision)
 {
 	const uint64_t values[] = {decision->role,
@@ -578,7 +580,8 @@ static uint64_t mix_answer(uint64_t digest, uint64_t handle, const struct answer
 	return mix_all(digest, values, sizeof values / sizeof *values);
 }
 
-/* Field by field: the rest of the union is left over from earlier steps. */
+/* Mixes an effect into the digest field by field, because the rest of the union is left over from
+ * earlier steps. */
 static uint64_t mix_effect(uint64_t digest, const struct effect *effect)
 {
 	digest = mix(digest, effect->kind);

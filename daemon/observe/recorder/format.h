@@ -20,33 +20,34 @@
 
 enum {
 	CHUNK_HEAD_BYTES = 24,
-	/* Room for the largest image and some entries. */
+	/* A chunk has room for the largest image and some entries. */
 	CHUNK_BYTES_MAX = 640 * 1024,
 	/* A recording has two files of this length. With three members that is about a day of
 	 * `lan`, and three hours of `fast`. */
 	RECORDING_BYTES_MAX = 32 * 1024 * 1024,
-	/* One more chunk may follow what has reached the limit. */
+	/* The largest file: one more chunk may be appended after a file has reached
+	 * RECORDING_BYTES_MAX. */
 	RECORDING_FILE_BYTES = RECORDING_BYTES_MAX + CHUNK_BYTES_MAX,
 };
 
-/* Writes the head before the `length` bytes that follow it. */
+/* Writes the header at the start of `chunk`, for the `length` bytes of body that follow it. */
 void chunk_seal(uint8_t *chunk, size_t length, bool has_image);
 
 struct chunk {
-	const uint8_t *bytes; /* borrowed; without the head */
+	const uint8_t *bytes; /* the chunk's body, without the header; borrowed */
 	size_t length;
-	bool has_image; /* begins with one */
-	bool is_orphan; /* something before it was damaged */
+	bool has_image; /* the chunk begins with an image */
+	bool is_orphan; /* data before this chunk was damaged */
 };
 
-/* Takes the next whole chunk from *at on; false: there is none. */
+/* Finds the next intact chunk from *at on. Returns false if there is none. */
 bool chunk_next(const uint8_t *bytes, size_t length, size_t *at, struct chunk *chunk);
 
 /* --- entries */
 
 enum entry_kind {
 	ENTRY_IMAGE,   /* the whole member; resets the history */
-	ENTRY_PAGE,    /* it was asked for its next page */
+	ENTRY_PAGE,    /* the member was asked for its next page */
 	ENTRY_TIMING,  /* member_set_timing */
 	ENTRY_PROLONG, /* member_prolong */
 	ENTRY_STEP,    /* member_step */
@@ -56,25 +57,26 @@ enum { ENTRY_REASON_BYTES = 128, ENTRY_VERSION_BYTES = 32 };
 
 struct entry {
 	enum entry_kind kind;
-	/* With IMAGE: nanoseconds since 1970 at `now`, which program recorded it, and the bytes of
-	 * image.h. */
-	struct instant now; /* IMAGE, PAGE */
+	/* An ENTRY_IMAGE has the wall clock at `now` in nanoseconds since 1970, the version that
+	 * recorded it, and the bytes described in image.h. */
+	struct instant now; /* for ENTRY_IMAGE and ENTRY_PAGE */
 	uint64_t utc_ns;
 	char version[ENTRY_VERSION_BYTES];
 	const uint8_t *image;
 	uint64_t image_length;
 
-	struct timing timing; /* TIMING */
-	struct span lease;    /* PROLONG */
+	struct timing timing; /* for ENTRY_TIMING */
+	struct span lease;    /* for ENTRY_PROLONG */
 
-	/* STEP: of a heartbeat also the body of its datagram, instead of the page. */
+	/* An ENTRY_STEP has the event. For a heartbeat, it has the datagram's body instead of the
+	 * page. */
 	struct event event;
 	const uint8_t *body;
 	uint64_t body_length;
 
 	/* PAGE and STEP: a digest of the result, to detect a replay that decides differently. */
 	uint8_t outcome;
-	/* STEP: a digest of its effects, if it has any. */
+	/* For ENTRY_STEP: a digest of the step's effects, if it has any. */
 	bool has_effects;
 	uint64_t effects;
 };
@@ -83,13 +85,14 @@ struct entry_body {
 	uint8_t bytes[WIRE_BODY_BYTES];
 };
 
-/* What differences refer to; zeroed before the first entry, which is an image. */
+/* The previous values, against which entries store differences. Zero the struct before the first
+ * entry, which is an image. */
 struct entry_history {
 	struct instant now;
 	struct span behind;
 	uint16_t minute;
 	struct stamp twins[MEMBERS_MAX];
-	struct entry_body bodies[MEMBERS_MAX]; /* the last of each member */
+	struct entry_body bodies[MEMBERS_MAX]; /* the last heartbeat body from each member */
 	char reason[ENTRY_REASON_BYTES];
 	struct copy_status copy;
 	struct witness_votes votes;
@@ -101,5 +104,6 @@ void entry_pack(struct codec *codec, struct entry_history *history, struct entry
 
 uint8_t entry_step_outcome(struct instant deadline, const struct effects *effects);
 uint64_t entry_effects_digest(const struct effects *effects);
-/* NULL: there was no more page. */
+/* Returns the digest of a page for entry.outcome. `page` is NULL if the member had no further
+ * page. */
 uint8_t entry_page_outcome(const struct heartbeat *page);

@@ -23,7 +23,7 @@
 #include "proto/record/image.h"
 
 enum {
-	/* More than this is written at once. */
+	/* A buffer that holds more than this is written at once. */
 	FLUSH_BYTES = 64 * 1024,
 	/* Decisions reach the disk soon. Heartbeats alone may wait: a write costs as much as
 	 * recording several hundred of them. */
@@ -36,7 +36,7 @@ enum {
 
 /* An entry that is not packed yet. The body of a heartbeat follows it. */
 struct copy {
-	struct event event; /* of a page, only `now` */
+	struct event event; /* for a page entry, only `now` is set */
 	enum entry_kind kind;
 	uint16_t body_length;
 	uint8_t outcome;
@@ -50,25 +50,25 @@ struct chunk_buffer {
 
 struct recorder {
 	struct recorder_settings settings;
-	struct chunk_buffer *filling; /* owned, as is the next */
+	struct chunk_buffer *filling; /* `filling` and `writing` are owned */
 	struct chunk_buffer *writing;
 	struct instant flushed_at;
-	bool has_decision; /* since then */
+	bool has_decision; /* a decision was recorded since the last flush */
 	bool has_gap;      /* an image is due before the next entry */
 	bool is_new_file;
 	uint64_t file_bytes;
-	const uint8_t *body; /* borrowed for the next step */
+	const uint8_t *body; /* the heartbeat's datagram body, borrowed for the next step */
 	size_t body_length;
 	size_t copied;
 	uint8_t copies[COPIES_BYTES];
 	struct entry_history history;
 
 	uv_work_t work;
-	bool is_writing; /* the thread owns `writing` and the next three */
+	bool is_writing; /* the thread owns `writing`, `is_written`, `path` and `error` */
 	atomic_bool is_written;
 	char path[FILE_PATH_BYTES];
 	struct error error;
-	bool is_in_trouble; /* that is logged */
+	bool is_in_trouble; /* a write failure has been logged */
 	bool is_closed;
 };
 
@@ -141,7 +141,7 @@ static void put(struct recorder *recorder, struct entry *entry)
 	}
 }
 
-/* False: there is no room. */
+/* Stores an entry to be packed later. Returns false if there is no room. */
 static bool keep_copy(struct recorder *recorder, const struct copy *copy)
 {
 	uint8_t *at = recorder->copies + recorder->copied;
@@ -155,7 +155,8 @@ static bool keep_copy(struct recorder *recorder, const struct copy *copy)
 	return true;
 }
 
-/* Before any other entry, and before the buffer is written. */
+/* Packs the stored copies. This must happen before any other entry is packed, and before the buffer
+ * is written. */
 static void put_copies(struct recorder *recorder)
 {
 	struct copy copy;
@@ -178,7 +179,8 @@ static void put_in_order(struct recorder *recorder, struct entry *entry)
 	put(recorder, entry);
 }
 
-/* The member as it is now; only at the beginning of a buffer. */
+/* Records an image of the member as it is now. This is allowed only at the beginning of a
+ * buffer. */
 static void put_image(struct recorder *recorder)
 {
 	struct chunk_buffer *buffer = recorder->filling;
@@ -237,7 +239,7 @@ static void written(uv_work_t *work, int status)
 {
 	struct recorder *recorder = work->data;
 
-	(void)status; /* it is never cancelled */
+	(void)status; /* the work is never cancelled */
 	recorder->is_writing = false;
 	if (recorder->is_closed) {
 		recorder_finish(recorder);
@@ -253,7 +255,8 @@ static void written(uv_work_t *work, int status)
 	recorder->has_gap = true;
 	if (!recorder->is_in_trouble)
 		log_write(recorder->settings.log, LEVEL_WARNING,
-		          "recording: %s; it continues once that works", recorder->error.text);
+		          "recording: %s; recording resumes once the file can be written",
+		          recorder->error.text);
 	recorder->is_in_trouble = true;
 }
 
@@ -264,7 +267,7 @@ static bool is_due(const struct recorder *recorder, struct instant now)
 	return instant_since(now, recorder->flushed_at).ns >= span_ms(patience_ms).ns;
 }
 
-/* Between two steps, with no copies left. */
+/* Writes the buffer if that is due. Call it only between steps, with no unpacked copies left. */
 static void flush_if_due(struct recorder *recorder, struct instant now)
 {
 	if (is_due(recorder, now) || recorder->filling->codec.at >= FLUSH_BYTES) {
@@ -320,7 +323,7 @@ void recorder_step(struct recorder *recorder, const struct event *event,
                    const struct effects *effects)
 {
 	const bool is_heard = event->kind == EVENT_HEARTBEAT;
-	/* Some other events point to memory that is reused. */
+	/* Only these events can be packed later; some others point to memory that is reused. */
 	const bool is_quiet = effects->count == 0 && (is_heard || event->kind == EVENT_TWIN ||
 	                                              event->kind == EVENT_DEADLINE);
 

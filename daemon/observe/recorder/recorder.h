@@ -24,8 +24,8 @@
 struct recorder;
 
 struct recorder_settings {
-	uv_loop_t *loop;             /* borrowed until closed, as is the next */
-	const struct member *member; /* as member_init has left it */
+	uv_loop_t *loop;             /* `loop` and `member` are borrowed until closed */
+	const struct member *member; /* in the state in which member_init has left it */
 	struct log *log;
 	const char *state_dir;
 };
@@ -33,16 +33,16 @@ struct recorder_settings {
 enum code recorder_open(struct recorder **recorder, const struct recorder_settings *settings,
                         struct error *error);
 
-/* All others accept NULL. */
+/* The functions below accept NULL for the recorder. */
 
-/* The body of the datagram that the next heartbeat came in. */
+/* Gives the recorder the datagram body of the heartbeat that is about to be stepped. */
 void recorder_hear(struct recorder *recorder, const uint8_t *body, size_t length);
-/* After a step, before its effects. */
+/* Records a step. Call it after the step, before its effects are carried out. */
 void recorder_step(struct recorder *recorder, const struct event *event,
                    const struct effects *effects);
-/* After member_next_page at `now`; NULL: there was none. */
+/* Records a call of member_next_page at `now`. `page` is NULL if there was no page. */
 void recorder_page(struct recorder *recorder, struct instant now, const struct heartbeat *page);
-/* After member_set_timing and member_prolong. */
+/* These record calls of member_set_timing and member_prolong. Call them afterwards. */
 void recorder_timing(struct recorder *recorder, struct timing timing);
 void recorder_prolong(struct recorder *recorder, struct span lease);
 
