@@ -22,28 +22,31 @@
 #include "proto/base/rate_limit.h"
 
 enum {
-	/* However often it is asked for, a document is made at most once in this time. */
+	/* However often a document is asked for, it is rebuilt at most once in this time. */
 	AGAIN_MS = 1000,
-	AGAIN_CONNECTIONS_MS = 50, /* that one is only copied */
-	/* A new edition would make a member start over that asked for a piece this recently, */
+	AGAIN_CONNECTIONS_MS = 50, /* shorter, as the list of connections is only copied */
+	/* No new edition is made while a member has asked for a piece this recently, since that
+	 * member would have to start over. */
 	CONTINUES_MS = 500,
-	/* but no member keeps the others from a new edition for longer than this. */
+	/* An edition older than this is replaced even while a member is fetching it. */
 	OLDEST_MS = 5000,
 	/* Documents that are not asked for in this time are freed. */
 	KEPT_MS = 10000,
 	/* At most 1,000 pieces a second for all members together: a twentieth of a slow core. */
 	TURN_MS = 4,
 	TURN_PIECES = 4,
-	/* For each member; more than the pieces that it can send. */
+	/* The limit on messages from each member, which is more than the pieces that it can
+	 * send. */
 	MESSAGES_PER_S = 2000,
 };
 
 enum {
 	TICK_MS = 20,
-	/* For the first answer: longer than a round trip in one site. Doubled with each query that
-	 * brought nothing. */
+	/* The wait for the first answer: longer than a round trip within one site. It doubles with
+	 * each query that brought nothing. */
 	PATIENCE_MS = 100,
-	/* For each further piece: longer than TURN_MS, plus so many round trips. */
+	/* The wait for each further piece: PAUSE_MS, which is longer than TURN_MS, plus
+	 * PATIENT_TRIPS round trips. */
 	PAUSE_MS = 20,
 	PATIENT_TRIPS = 4,
 	PATIENCE_MAX_MS = 800,
@@ -74,8 +77,8 @@ static uint8_t path_count(const struct config *config, uint8_t member)
 	return ours < theirs ? ours : theirs;
 }
 
-/* Takes an authentic query for this incarnation; it replaces an earlier one of the same member.
- * False: it is a replay. */
+/* Takes an authentic query for this incarnation, replacing any earlier query from the same member.
+ * Returns false for a replay. */
 static bool take_query(struct answers *answers, const struct answers_way *way,
                        const struct query *question)
 {
@@ -112,8 +115,8 @@ static void send_question(struct remote *remote, uint8_t member, unsigned turn,
 		(void)take_query(&remote->answers, &here, question);
 		return;
 	}
-	/* Neither its incarnation nor its key is known yet, so it would count this as an attack.
-	 * The query is repeated like a lost one. */
+	/* The peer's incarnation and key are not known yet, so it would count the query as an
+	 * attack. The query is repeated later like a lost one. */
 	if (peer_of(remote, member).is_expected)
 		return;
 	send_sealed(remote, &way, message, query_write(question, message));
@@ -213,7 +216,8 @@ static void free_slot(struct remote *remote, struct fetch *fetch)
 	begin_next(remote, member);
 }
 
-/* The slot is freed before the callback, which may ask again at once or forget the asker. */
+/* Completes a fetch. The slot is freed before the callback, which may ask again at once or forget
+ * the asker. */
 static void end(struct remote *remote, struct fetch *fetch, const char *why)
 {
 	const struct fetch_result result = {
@@ -249,7 +253,8 @@ static bool begin_edition(struct fetch *fetch, const struct reply_piece *piece)
 	fetch->edition_seq = piece->seq;
 	fetch->missing = pieces_of(piece->length);
 	memset(fetch->has, 0, sizeof fetch->has);
-	/* What was asked for belongs to the edition before: this one comes from its start. */
+	/* The last query was for the previous edition; the server sends the new edition from its
+	 * start. */
 	if (fetch->asked.edition != 0) {
 		fetch->asked.first = 0;
 		fetch->asked.wanted = UINT16_MAX;
@@ -307,7 +312,7 @@ static void take_piece(struct remote *remote, uint8_t member, const struct reply
 		    piece->length == 0 ? "it has no such document" : "it is unchanged");
 		return;
 	}
-	/* What is left of an earlier edition may be overtaken by the next one. */
+	/* Ignore a late piece of an earlier edition, which the next edition has overtaken. */
 	if (piece->edition != fetch->edition && piece->seq < fetch->edition_seq)
 		return;
 	if (piece->edition != fetch->edition && !begin_edition(fetch, piece)) {
@@ -418,7 +423,7 @@ static bool is_too_old(const struct document *document, uint8_t number, struct i
 	       instant_since(now, document->continued_at).ns >= span_ms(CONTINUES_MS).ns;
 }
 
-/* False: not yet. */
+/* Builds or refreshes a document. Returns false if it is not ready yet. */
 static bool make(struct remote *remote, uint8_t number, struct instant now)
 {
 	struct document *document = &remote->answers.documents[number];
@@ -430,7 +435,7 @@ static bool make(struct remote *remote, uint8_t number, struct instant now)
 		return false;
 	if (made.has_failed || made.length > REPLY_BYTES_MAX)
 		buffer_clear(&made);
-	/* With the incarnation, so that no later process uses the same number. */
+	/* The edition includes the incarnation, so that no later process uses the same number. */
 	if (made.length != document->length ||
 	    (made.length > 0 && memcmp(made.text, document->bytes, made.length) != 0))
 		document->edition = ((uint64_t)peer_of(remote, self).incarnation << 32) +
@@ -440,13 +445,14 @@ static bool make(struct remote *remote, uint8_t number, struct instant now)
 	document->length = (uint32_t)made.length;
 	document->made_at = now;
 	document->continued_at = INSTANT_PAST;
-	/* Facts from before the check lack its findings. */
+	/* Expire the facts, since those built before the check lack its findings. */
 	if (number == QUERY_CHECKED)
 		remote->answers.documents[QUERY_FACTS].made_at = INSTANT_PAST;
 	return true;
 }
 
-/* The document for a query about `edition`. NULL: there is none, or with *is_later not yet. */
+/* Returns the document for a query about `edition`. Returns NULL if there is none, or, with
+ * *is_later set, if it is not ready yet. */
 static const struct document *find_document(struct remote *remote, uint8_t number, uint64_t edition,
                                             struct instant now, bool *is_later)
 {
@@ -471,7 +477,7 @@ static void free_documents(struct remote *remote)
 	}
 }
 
-/* Round robin: the next member that waits for a piece; NULL: none does. */
+/* Returns the next member, round robin, that waits for a piece, or NULL. */
 static struct answers_waiting *find_next(struct answers *answers)
 {
 	for (unsigned i = 1; i <= MEMBERS_MAX; i++) {
@@ -485,7 +491,7 @@ static struct answers_waiting *find_next(struct answers *answers)
 	return NULL;
 }
 
-/* The member knows another edition: it gets this one from the start. */
+/* Sends the current edition from its start to a member that asked for another edition. */
 static void restart_edition(struct answers_waiting *waiting, uint64_t edition)
 {
 	waiting->question.edition = edition;
@@ -535,7 +541,7 @@ static void send_one(struct remote *remote, struct answers_waiting *waiting, str
 	piece.number = (uint16_t)(question->first + bit);
 	piece.size = reply_piece_size(piece.length, piece.number);
 	if (piece.size == 0) {
-		waiting->wanted = 0; /* nor does it have those after it */
+		waiting->wanted = 0; /* the document has no later pieces either */
 		return;
 	}
 	piece.bytes = (const uint8_t *)document->bytes + (size_t)piece.number * REPLY_PIECE_BYTES;
@@ -550,7 +556,7 @@ static void take_turn(void *context)
 
 	if (waiting == NULL) {
 		free_documents(remote);
-		platform_pages_for_tables(false); /* returns them to the system */
+		platform_pages_for_tables(false); /* returns the freed pages to the system */
 		return;
 	}
 	for (int i = 0; i < TURN_PIECES && waiting != NULL; i++) {

@@ -13,7 +13,7 @@
 enum {
 	LOOKS = 16, /* resources examined for one page, to bound the time */
 };
-/* A page that was lost is made up for by the next. */
+/* Reports are repeated at this interval, which makes up for lost pages. */
 static const struct span REPEAT = {1000000000LL};
 static const struct span STALE = {10 * 1000000000LL};
 
@@ -80,7 +80,8 @@ static bool is_of_node(enum resource_state state)
 	return state == RESOURCE_UNFIT || state == RESOURCE_PENALTY || state == RESOURCE_COPY;
 }
 
-/* False: it is due and does not fit. */
+/* Adds the resource's report to the page if it is due. Returns false if it is due and does not
+ * fit. */
 static bool add_report(struct resource_news *news, uint8_t resource,
                        const struct resource_view *view, struct heartbeat *page, struct instant now)
 {
@@ -135,7 +136,7 @@ void resource_news_fill_page(struct resource_news *news, struct resource_source 
 	}
 }
 
-/* Its end is said once; if that page is lost, the last report goes stale. */
+/* The end of a fault is reported once; if that page is lost, the last report goes stale. */
 void resource_news_add_faults(struct resource_news *news, uint8_t role, struct owner_faults faults,
                               struct heartbeat *page, struct instant now)
 {
@@ -162,7 +163,7 @@ struct owner_faults resource_news_faults(const struct resource_news *news, uint8
 static void add_of_node(struct resource_news *news, uint8_t role, enum resource_state state,
                         const char *why, struct heartbeat *page, struct instant now)
 {
-	/* The end of a line about a copy is said once. */
+	/* When the text about a copy becomes empty, that is reported once. */
 	const bool has_ended = state == RESOURCE_COPY && news->copy_sent[role].detail[0] != '\0';
 	if ((why[0] == '\0' && !has_ended) || page->fenced_count != 0 ||
 	    page->resource_count == RESOURCES_PER_PAGE)
@@ -230,7 +231,8 @@ static bool is_fresh(const struct resource_heard *heard, struct instant now)
 	return heard->is_known && instant_since(now, heard->at).ns < STALE.ns;
 }
 
-/* Its own entry, else a free one, else that of one that is gone. NULL: there is no room. */
+/* Returns the slot for a stray: its own, else a free one, else that of a stray that is gone.
+ * Returns NULL if there is no room. */
 static struct resource_heard *place_of(struct resource_heard *strays,
                                        const struct resource_heard *heard)
 {

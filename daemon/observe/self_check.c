@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A process of its own, as systemd and other services may take seconds to answer. It has the user,
- * the capabilities and the sandbox of the daemon, so it can become the user of each resource.
+ * The check runs in its own process, as systemd and other services may take seconds to answer. That
+ * process has the user, the capabilities and the sandbox of the daemon, so it can become the user
+ * of each resource.
  */
 #include "daemon/observe/self_check.h"
 
@@ -25,13 +26,15 @@
 enum {
 	FIRST_AFTER_MS = 10 * 1000,
 	EVERY_MS = 10 * 60 * 1000,
-	/* While the status shows a lack, or a warning: an operator may be waiting for it to go. */
+	/* The shorter intervals while the status shows a lack or a warning: an operator may be
+	 * waiting for it to disappear. */
 	LACK_EVERY_MS = 2 * 1000,
 	WARNING_EVERY_MS = 60 * 1000,
-	/* Those runs take at most a tenth of the time. */
+	/* Runs at the shorter intervals take at most a tenth of the time. */
 	REST_TIMES = 10,
 	TIME_LIMIT_MS = 60 * 1000,
-	/* Longer than a member waits between two questions, see remote.c. */
+	/* How long a result counts as recent: longer than a member waits between two queries; see
+	 * remote.c. */
 	RECENT_MS = 2000,
 	/* The exit status of `check` if it cannot use the configuration or the key. */
 	STATUS_UNUSABLE = 5,
@@ -54,7 +57,8 @@ static bool begins_with(const char *text, const char *start)
 	return strncmp(text, start, strlen(start)) == 0;
 }
 
-/* The daemon tries the passive witness all the time, and has newer results than the check. */
+/* Returns whether a finding goes into the status. Findings about the passive witness do not: the
+ * daemon tries the witness all the time, and has newer results than the check. */
 static bool is_for_status(const struct config *config, bool is_lack, const char *text)
 {
 	return find_resource(config, text) < config->resource_count ||
@@ -70,7 +74,7 @@ static bool is_in(const struct self_check_list *list, const char *text)
 	return false;
 }
 
-/* In a full list, what is missing takes the place of a warning. NULL: there is no place. */
+/* Returns a slot for a finding, or NULL. In a full list, a lack replaces a warning. */
 static struct self_check_finding *find_place(struct self_check_list *list, bool is_lack)
 {
 	if (list->count < SELF_CHECK_FINDINGS)
@@ -123,7 +127,8 @@ static void take_line(struct self_check *check)
 	cJSON_Delete(row);
 }
 
-/* output_lines.h leaves lines out when there are many, which would lose findings. */
+/* Splits the check's output into lines. output_lines.h is not used, because it leaves lines out
+ * when there are many, which would lose findings. */
 static void on_output(void *context, const char *bytes, size_t length)
 {
 	struct self_check *check = context;
@@ -231,7 +236,8 @@ static void judge_roles(struct self_check *check, bool is_complete)
 			judge_role(check, r, !is_complete || (active >> r & 1) != 0);
 }
 
-/* No other process may inspect the worker, so the command cannot find this out. */
+/* Warns if a library of the worker was replaced. The check command cannot find this out, because no
+ * other process may inspect the worker. */
 static void check_own_libraries(struct self_check *check)
 {
 	char file[LIBRARY_PATH_BYTES], text[SELF_CHECK_TEXT_BYTES];
@@ -366,7 +372,8 @@ bool self_check_refresh(struct self_check *check)
 	    check->tried_at.ns != 0 &&
 	    instant_since(platform_now(), check->tried_at).ns < span_ms(RECENT_MS).ns;
 
-	/* A lack may have been repaired since a run that began before the question. */
+	/* Report a lack only from a run that began after the request, as it may have been repaired
+	 * since an earlier one. */
 	if (check->timer == NULL ||
 	    (is_recent && (!shows(check, true) || (check->is_asked && check->program == NULL))))
 		return true;
@@ -383,7 +390,8 @@ void self_check_repeat(struct self_check *check)
 		run(check, false);
 }
 
-/* During a run the change stays with the watch, because that run may have looked too early. */
+/* During a run, a file change stays pending in the watch, because that run may have checked too
+ * early. */
 void self_check_turn(struct self_check *check, struct instant now)
 {
 	if (check->files != NULL && check->program == NULL &&
@@ -505,8 +513,9 @@ enum code self_check_open(struct self_check *check, const struct self_check_sett
 	if (settings->argv == NULL)
 		return CODE_OK;
 	if (!self_check_command(&check->command, settings->argv)) {
-		log_write(settings->log, LEVEL_WARNING,
-		          "check: not repeated by the daemon: the paths of its files are too long");
+		log_write(
+		    settings->log, LEVEL_WARNING,
+		    "check: periodic checks are disabled: the daemon's file paths are too long");
 		return CODE_OK;
 	}
 	check->timer = timer_open(settings->loop, on_timer, check);

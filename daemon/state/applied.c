@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Both records are a struct accepted in the byte order of this host.
+ * The applied record and the acceptance record are each a struct accepted, stored in the byte order
+ * of this host.
  */
 #include "daemon/state/applied.h"
 
@@ -24,11 +25,12 @@ static struct accepted read_record(const char *directory, const char *name)
 	    file_path(path, directory, name, NULL) == CODE_OK &&
 	    file_read_own(path, (uint8_t *)&record, sizeof record, &length, NULL) == CODE_OK;
 
-	/* Earlier versions wrote no `kept`. */
+	/* Accept a shorter record, because earlier versions did not write the field `kept`. */
 	return is_read && length >= offsetof(struct accepted, kept) ? record : (struct accepted){0};
 }
 
-/* A draft has its own name, so a command can write one while the worker replaces other files. */
+/* Writes a draft of a record. A draft has its own file name, so a command can write one while the
+ * worker replaces other files. */
 static bool draft_record(const char *directory, const char *name, struct accepted record)
 {
 	return run_file_draft(directory, name, (const char *)&record, sizeof record);
@@ -44,7 +46,8 @@ void applied_record(const char *state_dir, uint64_t digest)
 	if (applied_digest(state_dir) == digest)
 		return;
 	file_remove_in(state_dir, APPLIED);
-	/* The leases of a new worker are running, so it cannot wait long for a reader. */
+	/* Commit without waiting for a reader of the file, because the leases of a new worker are
+	 * already running. */
 	if (draft_record(state_dir, APPLIED, (struct accepted){.digest = digest}))
 		(void)run_file_commit(state_dir, APPLIED);
 }
@@ -65,7 +68,7 @@ void accepted_remove(const char *run_dir)
 	file_remove_in(run_dir, ACCEPTED);
 }
 
-/* The index of the role with this id, or role_count. */
+/* Returns the index of the stored role with this ID, or role_count if there is none. */
 static uint8_t find_stored(const struct durable *durable, uint64_t role)
 {
 	uint8_t i = 0;
@@ -75,7 +78,8 @@ static uint8_t find_stored(const struct durable *durable, uint64_t role)
 	return i;
 }
 
-/* No record is older than this one, so it never replaces what an owner has written. */
+/* The added record has epoch 1, the oldest possible, so it never replaces a record that an owner
+ * has written. */
 void accepted_stop_roles(struct accepted accepted, const struct setup *setup,
                          struct durable *durable)
 {

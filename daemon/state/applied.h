@@ -12,26 +12,30 @@
 #include "config/edit.h"
 #include "proto/state/snapshot_state.h"
 
-/* The configuration that the last worker has used, even before a reboot; 0: unknown. */
+/* Returns the digest of the configuration that the last worker used, even before a reboot, or 0 if
+ * it is unknown. */
 uint64_t applied_digest(const char *state_dir);
-/* After a failure the digest is unknown. Does not sync. */
+/* Records the digest of the applied configuration, without syncing. If the write fails, the applied
+ * digest becomes unknown. */
 void applied_record(const char *state_dir, uint64_t digest);
 
 /* A configuration that has been judged, and that the next worker is to use. */
 struct accepted {
-	uint64_t digest;  /* 0: there is none */
-	uint64_t stopped; /* as in struct edit_verdict */
+	uint64_t digest;  /* the configuration's local_digest; 0 if none was accepted */
+	uint64_t stopped; /* the roles to be stored as stopped; see struct edit_verdict */
 	uint64_t kept;    /* equal to `digest` if an edit of the file is to be ignored, else 0 */
 };
 
 struct accepted accepted_read(const char *run_dir);
-/* False: the run directory cannot be written. */
+/* Writes the acceptance record. Returns false if the run directory cannot be written. */
 bool accepted_write(const char *run_dir, struct accepted accepted);
 void accepted_remove(const char *run_dir);
-/* Gives the roles in accepted.stopped a record that says so, unless they have one. No I/O. */
+/* Adds a "stopped" record to *durable for each role in accepted.stopped that has no record yet.
+ * Does no I/O. */
 void accepted_stop_roles(struct accepted accepted, const struct setup *setup,
                          struct durable *durable);
 
-/* Adds the facts that need no running daemon: records, stored votes, strays and retired keys.
- * edit->before and edit->after must be set. What cannot be read stays unknown. */
+/* Adds to *edit the facts that need no running daemon: role records, stored votes, strays and
+ * retired keys. edit->before and edit->after must be set. Facts that cannot be read stay
+ * unknown. */
 void edit_read_facts(struct edit *edit, const char *state_dir, const char *run_dir);

@@ -19,7 +19,8 @@ static bool counts(const struct host_role *role, unsigned source)
 	return role->unfit[source][0] != '\0' && (role->stands_back || !is_prediction(source));
 }
 
-/* The runner and the matcher also report when only the kind of their reason has changed. */
+/* FIT_RESOURCES and FIT_MATCH always count as changed, because the runner and the matcher also
+ * report when only the kind of their reason has changed. */
 bool host_role_set(struct host_role *role, enum fitness_source source, const char *why)
 {
 	const char *text = why != NULL ? why : "";
@@ -63,10 +64,11 @@ bool host_role_is_doubted(const struct host_role *role)
 }
 
 /*
- * A prediction may be wrong, so it must never cause an outage. It does not count on a node that has
- * a claim, and so stops nothing. It begins to count only while another node owns the role;
- * otherwise two nodes that lack the same thing could give way to each other for ever. Without an
- * owner it counts only as long as another node can take over, so the last node always tries.
+ * A predicted failure may be wrong, so it must never cause an outage. The prediction does not count
+ * on a node that has a claim, and so stops nothing. It begins to count only while another node owns
+ * the role; otherwise two nodes that lack the same thing could give way to each other forever.
+ * Without an owner it counts only as long as another node can take over, so the last node always
+ * tries.
  */
 bool host_role_must_stand_back(const struct host_role *role, const struct role_view *view)
 {

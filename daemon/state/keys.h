@@ -12,28 +12,31 @@
 
 /* --- the key pair; its file is one line, the 32-byte Ed25519 seed in base64 */
 
-/* Generates a pair. The caller wipes the secret. */
+/* Generates a key pair. The caller must wipe the secret key. */
 void key_make(struct secret_key *secret, struct public_key *public);
 
-/* Writes the secret to a file that does not exist yet, mode 0600, and makes it durable. CODE_EXISTS
- * when anything has that name. */
+/* Writes the secret key to a new file with mode 0600, and makes it durable. Returns CODE_EXISTS if
+ * the name is taken. */
 enum code key_write(const char *path, const struct secret_key *secret, struct error *error);
 
-/* Reads the secret, checking owner and mode on the open file. CODE_NOT_FOUND. CODE_DENIED: it
- * cannot be opened, or other users can read or replace it. CODE_INVALID: not a key. */
+/* Reads the secret key, checking owner and mode on the open file. Returns CODE_NOT_FOUND if the
+ * file is missing, CODE_DENIED if it cannot be opened or other users can read or replace it, and
+ * CODE_INVALID if it is not a key. */
 enum code key_read(const char *path, struct secret_key *secret, struct public_key *public,
                    struct error *error);
 
-/* The file known-keys in the state directory lists every public key accepted so far; one that the
- * current configuration lacks is retired. This adds the keys of `config`. It writes only if one is
- * new, and does not sync. After about a thousand keys the oldest are dropped. */
+/* Adds the keys of `config` to the file known-keys in the state directory, which lists every public
+ * key accepted so far. A listed key that the current configuration lacks is retired. Writes only if
+ * a key is new, and does not sync. After about a thousand keys the oldest are dropped. */
 enum code known_keys_add(const char *state_dir, const struct config *config, struct error *error);
 
-/* CODE_DENIED, naming member and key: `after` lists a key that is retired under `in_use`. */
+/* Returns CODE_DENIED, naming the member and the key, if `after` lists a key that is retired under
+ * `in_use`. */
 enum code known_keys_check(const char *state_dir, const struct config *in_use,
                            const struct config *after, struct error *error);
 
-/* Removes the keys that only `undone` lists, so that a rollback does not retire them. */
+/* Removes from known-keys the keys that only `undone` lists, so that a rollback does not retire
+ * them. */
 enum code known_keys_forget(const char *state_dir, const struct config *undone,
                             const struct config *restored, struct error *error);
 

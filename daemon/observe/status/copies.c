@@ -16,7 +16,7 @@
 
 enum { DAY_S = 24 * 3600 };
 
-/* One role. */
+/* The replicated data of one role, and what is needed to describe it. */
 struct dataset {
 	const struct status_sources *from;
 	const struct setup *setup;
@@ -26,7 +26,7 @@ struct dataset {
 	struct copies_view view;
 };
 
-/* False: the role has no replicated data. */
+/* Fills in *s for the role. Returns false if the role has no replicated data. */
 static bool look_at(struct dataset *s, const struct status_sources *from, uint8_t role,
                     struct instant now)
 {
@@ -59,7 +59,8 @@ static bool has_left_set(const struct dataset *s, const struct copy_view *copy)
 	       copy->condition != CONDITION_UNKNOWN;
 }
 
-/* The set has only the time of its last loss, which among more nodes may be that of another. */
+/* Appends since when a copy is stale. The in-sync set records only when it last shrank, which with
+ * more than two nodes may concern another copy. */
 static void append_since(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 {
 	char when[UTC_BYTES];
@@ -96,7 +97,8 @@ static void append_lag(const struct dataset *s, const struct copy_view *copy, co
 	text_append(out, COPIES_TEXT_BYTES, " behind");
 }
 
-/* Appends what follows "beta is": "stale since 03:12 UTC". */
+/* Appends the copy's condition in the form that follows "beta is", such as "stale since 03:12
+ * UTC". */
 static void append_condition(const struct dataset *s, const struct copy_view *copy,
                              char out[COPIES_TEXT_BYTES])
 {
@@ -125,7 +127,7 @@ static void append_condition(const struct dataset *s, const struct copy_view *co
 		            health_seconds((struct span){s->role->max_lag.ns - 1}).text);
 }
 
-/* The same with the reason. */
+/* Appends the copy's condition and the reason for it. */
 static void append_copy(const struct dataset *s, const struct copy_view *copy,
                         char out[COPIES_TEXT_BYTES])
 {
@@ -166,7 +168,8 @@ static void add_copy(cJSON *list, const struct dataset *s, const struct copy_vie
 
 /* --- sentences about all copies */
 
-/* "beta is stale since 03:12 UTC; gamma is broken", of those that are not among `except`. */
+/* Appends a text such as "beta is stale since 03:12 UTC; gamma is broken" for the copies that are
+ * not in `except`. */
 static void append_others(const struct dataset *s, uint16_t except, const char *before,
                           char out[COPIES_TEXT_BYTES])
 {
@@ -192,7 +195,8 @@ static void append_names(const struct dataset *s, uint16_t members, const char *
 	}
 }
 
-/* "; alpha is empty; beta is at position 4096", for an operator who has to choose a copy. */
+/* Appends a text such as "; alpha is empty; beta is at position 4096", for an operator who has to
+ * choose a copy. */
 static void append_positions(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 {
 	for (uint8_t i = 0; i < s->view.count; i++) {
@@ -209,7 +213,7 @@ static void append_positions(const struct dataset *s, char out[COPIES_TEXT_BYTES
 	}
 }
 
-/* The members of the set that only have to come back. */
+/* Returns the members of the in-sync set that are merely unreachable. */
 static uint16_t find_absent(const struct dataset *s)
 {
 	uint16_t absent = 0;
@@ -220,7 +224,7 @@ static uint16_t find_absent(const struct dataset *s)
 	return absent;
 }
 
-/* The members of the set that the role no longer lists. */
+/* Returns the members of the last in-sync set that the role no longer lists. */
 static uint16_t find_unlisted(const struct dataset *s)
 {
 	uint16_t unlisted = s->view.last_set;
@@ -268,7 +272,8 @@ static void write_seed_advice(const struct dataset *s, char out[COPIES_TEXT_BYTE
 	}
 }
 
-/* What follows the name of a role that is down for want of a current copy; else "". */
+/* Writes why the role is down for lack of a current copy, in the form that follows the role's name.
+ * Otherwise writes "". */
 static void write_outage(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 {
 	const uint16_t absent = find_absent(s);

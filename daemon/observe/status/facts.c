@@ -97,7 +97,8 @@ static void add_check(cJSON *json, const struct self_check *check, struct instan
 		              check->reported.items[i].text);
 }
 
-/* The daemon learns such a time-out only when it starts the unit, which may extend it. */
+/* Returns whether the role has a unit without a configured start timeout. The daemon learns that
+ * timeout only when it starts the unit, which may extend it. */
 static bool has_unit_timeout(const struct config *config, const struct config_role *role)
 {
 	for (uint8_t i = 0; i < role->resource_count; i++) {
@@ -114,7 +115,7 @@ static void add_roles(cJSON *json, const struct status_sources *from)
 {
 	const struct config *config = from->config;
 	const struct setup *setup = &config->setup;
-	/* As in `check`: with the order of candidates and two round trips. */
+	/* As in `check`, the election includes the ordering of candidates and two round trips. */
 	const struct span election =
 	    span_plus(setup->timing.heartbeat, pace_distance(from->member, from->member->now));
 	const struct span usual = span_plus(timing_promise(setup->timing), election);
@@ -146,8 +147,8 @@ static void add_roles(cJSON *json, const struct status_sources *from)
 	}
 }
 
-/* The roles that this host cannot run, even if it is paused. Differences from other members are
- * left out: in an upgrade, one has to go first. */
+/* Adds the roles that this host cannot run, whether or not it is paused. Differences from other
+ * members are left out: in an upgrade, one member has to go first. */
 static void add_unfit(cJSON *json, const struct status_sources *from)
 {
 	const struct setup *setup = &from->config->setup;

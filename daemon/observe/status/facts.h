@@ -12,7 +12,7 @@
 
 struct status_sources;
 
-/* The caller frees them. */
+/* Builds this member's facts. The caller frees the result. */
 cJSON *facts_json(const struct status_sources *from, struct instant now);
-/* {"lines": [...]}: the configuration in use, without private values. */
+/* Returns the configuration in use, without private values, as {"lines": [...]}. */
 cJSON *facts_config(const struct config *config);

@@ -53,7 +53,8 @@ static void add_role(cJSON *risks, const struct status_sources *from, uint8_t r)
 		json_sentence(risks, "%s: %s", name, role->unfit[FIT_DRIVER]);
 }
 
-/* One removal is an accident; more mean that it will happen again. */
+/* Reports an address that keeps being removed. One removal is an accident; more mean that it will
+ * happen again. */
 static void add_repairs(cJSON *risks, const struct config_resource *config,
                         const struct repairs *repairs, struct instant now)
 {
@@ -164,7 +165,8 @@ static void add_peer(const struct status_health *health, const struct status_sou
 			              path + 1u, name, DATAGRAM_BYTES);
 }
 
-/* The nodes cannot know that they are across NAT, so they learn from this why they wait. */
+/* Reports voters whose loss of state is in doubt. The nodes cannot know that they are across NAT,
+ * so this tells them why they wait. */
 static void add_doubted(cJSON *problems, const struct member *member, struct instant now)
 {
 	if (membership_doubted(member, now) != 0 && !membership_has_quorum(member, now))
@@ -212,7 +214,8 @@ static void add_unit_overlaps(cJSON *risks, const struct status_sources *from)
 	}
 }
 
-/* Uses only the lists `problems`, `risks` and `warnings`. */
+/* Adds the faults that this member observes. Uses only the lists `problems`, `risks` and
+ * `warnings`. */
 static void add_own(const struct status_health *health, const struct status_sources *from,
                     struct instant now)
 {

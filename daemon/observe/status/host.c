@@ -42,7 +42,7 @@ static void add_nodes(cJSON *json, const struct status_sources *from, uint8_t ma
 	}
 }
 
-/* "since_ms" is the age of the oldest trouble. */
+/* Adds the troubles of a match. The key "since_ms" is the age of the oldest trouble. */
 static void add_troubles(cJSON *json, cJSON *risks, const struct match_item *item,
                          const struct status_sources *from, uint8_t match, struct instant now)
 {
@@ -102,7 +102,7 @@ static void add_matches(cJSON *json, const struct status_health *health,
 
 /* --- the journal */
 
-/* The latest first, from memory. */
+/* Adds the recent journal entries from memory, the latest first. */
 static void add_journal(cJSON *json, const struct recent *recent)
 {
 	cJSON *list = cJSON_AddArrayToObject(json, "journal");
@@ -111,7 +111,8 @@ static void add_journal(cJSON *json, const struct recent *recent)
 
 	while (recent_get(recent, count) != NULL)
 		count++;
-	/* The clock of this host may have been set since. */
+	/* Correct the times, because this host's clock may have been set since the entries were
+	 * made. */
 	for (unsigned back = count; back > 0; back--)
 		dates_add(&dates, &recent_get(recent, back - 1)->entry);
 	dates_add_now(&dates);

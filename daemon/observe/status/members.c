@@ -49,7 +49,8 @@ static void add_fencing(cJSON *member, cJSON *warnings, const struct status_sour
 
 /* --- a passive witness */
 
-/* Only the roles owned here: other nodes report their own. */
+/* Adds the roles that need the witness. Only roles owned here are listed: other nodes report their
+ * own. */
 static void add_roles(cJSON *json, const struct status_sources *from)
 {
 	const struct setup *setup = &from->config->setup;
@@ -144,7 +145,7 @@ static void add_witness(cJSON *member, cJSON *causes, const struct status_source
 	add_roles(json, from);
 	add_holders(json, from, index);
 	json_number(json, "room_for_roles", room_for_new_roles(&from->member->passive));
-	if (!voters_include(from->member, index)) /* then it is not read */
+	if (!voters_include(from->member, index)) /* a witness that is not a voter is not read */
 		return;
 	status_witness_no_vote(causes, from, now);
 	warn_of_lost_entries(causes, from->member, name);
@@ -231,7 +232,7 @@ static void add_strays(cJSON *to, const struct status_health *health,
 			json_sentence(names, "%s", resource->name);
 		is_named = is_named || runs;
 	}
-	/* Nothing stops or reports it once the daemon there is gone. */
+	/* Once the member's daemon is gone, nothing stops or reports its stray. */
 	if (!view.heard && view.stray)
 		json_sentence(
 		    health->risks,
@@ -246,7 +247,8 @@ static void add_strays(cJSON *to, const struct status_health *health,
 
 /* --- members and networks */
 
-/* The endpoint is named only if it differs from the configured one. */
+/* Adds the NAT details of a path. The endpoint is named only if it differs from the configured
+ * one. */
 static void add_translation(cJSON *json, const struct status_sources *from, uint8_t member,
                             uint8_t path)
 {

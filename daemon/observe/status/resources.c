@@ -161,7 +161,8 @@ bool status_resource_report(const struct status_sources *from, uint8_t resource,
 	return true;
 }
 
-/* A restart that is over within a second raises no alarm. */
+/* Returns whether a resource counts as missing. A restart that is over within a second raises no
+ * alarm. */
 static bool is_missing(const struct resource_report *report)
 {
 	if (report->state == RESOURCE_FAILED || report->state == RESOURCE_STOPPED)
@@ -195,7 +196,8 @@ const char *status_phase(const struct status_sources *from, const struct role_vi
 	return word;
 }
 
-/* A resource that restarts after a failure has that as its detail. */
+/* Returns whether the report shows a failure. A resource that restarts after a failure has the
+ * failure as its detail. */
 static bool has_failure(const struct resource_report *report)
 {
 	return report->state == RESOURCE_FAILED || report->state == RESOURCE_STOPPED ||
@@ -251,7 +253,8 @@ static void warn_of_owner(cJSON *problems, const struct status_sources *from, ui
 		    faults.unstopped, node, name, node);
 }
 
-/* The owner has a longer text than fits into a report. */
+/* Writes a resource's detail. On the owner this is the full text, which may be longer than fits
+ * into a report. */
 static void whole_detail(const struct status_sources *from, uint8_t resource, uint8_t owner,
                          const struct resource_report *report, char out[DETAIL_TEXT_BYTES])
 {
@@ -412,7 +415,7 @@ void status_instances(cJSON *to, const struct status_sources *from, const struct
 	}
 }
 
-/* A critical one makes its node unfit, which is reported as such. */
+/* Critical resources are skipped: a missing one makes its node unfit, which is reported as such. */
 void status_missing_instances(cJSON *risks, const struct status_sources *from,
                               const struct role_view *view, struct instant now)
 {
@@ -455,7 +458,7 @@ static void warn(cJSON *risks, const char *name, struct span left, const char *r
 	json_sentence(risks, "%s is in maintenance for another %s: failures are ignored%s%s", name,
 	              health_seconds((struct span){left.ns - 1}).text,
 	              reason[0] != '\0' ? ": " : "", reason);
-	/* Each role of a shared resource reports it. */
+	/* Drop a duplicate, since each role of a shared resource reports the maintenance. */
 	cJSON *last = cJSON_GetArrayItem(risks, cJSON_GetArraySize(risks) - 1);
 	for (const cJSON *risk = last != NULL ? risks->child : NULL; risk != last;
 	     risk = risk->next)
@@ -500,7 +503,8 @@ static const char *reason_of_role(const struct status_sources *from, const struc
 	return "";
 }
 
-/* Outside maintenance, its own or that of a follower, such a role would not count as up. */
+/* Reports the failed critical resources of a role that stays in place. Without a maintenance of its
+ * own or of a follower, such a role would not count as up. */
 static void report_failures(cJSON *problems, const struct status_sources *from,
                             const struct role_view *view, struct instant now)
 {

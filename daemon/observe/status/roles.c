@@ -93,9 +93,10 @@ static void add_nodes(cJSON *to, const struct status_sources *from, const struct
 	}
 }
 
-/* A standby that lacks something matters even while another is ready: a replica, for example, may
- * need its peers to take over. An owner that does gives the role up, unless a maintenance defers
- * that. A followed system is normally absent from the standbys, so only the owner counts. */
+/* Reports the nodes that lack something for the role. A standby matters even while another is
+ * ready: a replica, for example, may need its peers to take over. An owner that lacks something
+ * gives the role up, unless a maintenance defers that. A followed system is normally absent from
+ * the standbys, so only the owner counts. */
 static void warn_of_unfit(cJSON *list, const struct status_sources *from,
                           const struct role_view *view, bool is_disarmed, struct instant now)
 {
@@ -148,7 +149,8 @@ static uint16_t penalty_on(const struct role_view *view, uint8_t member)
 	return PENALTY_UNKNOWN;
 }
 
-/* The owner may wait for half an hour before it hands over, or for good after a move. */
+/* Suggests a move to a node with a lower penalty. The owner may wait for half an hour before it
+ * hands over, or forever after a manual move. */
 static void advise_on_penalty(cJSON *warnings, const struct setup *setup,
                               const struct role_view *view, uint8_t next)
 {
@@ -181,7 +183,8 @@ static void warn_of_copy(const struct status_health *health, const struct member
 
 /* --- why a role is down */
 
-/* Two copies may run now. Nothing is worse, whatever state an operator has asked for. */
+/* Reports the nodes where the role may still run, so that two copies may be running. Nothing is
+ * worse, whatever state an operator has asked for. */
 static void warn_of_second(cJSON *problems, const struct status_sources *from, const char *name,
                            const struct role_view *view)
 {
@@ -204,8 +207,8 @@ static bool is_candidate(const struct role_view *view, uint8_t member)
 	return false;
 }
 
-/* The same for a node that the configuration no longer lists for the role, or for a role that it
- * has dropped. Only that node still knows the name of such a role. */
+/* Reports a role that may still run on a node that the configuration no longer lists for it, or
+ * that the configuration has dropped. Only that node still knows the name of a dropped role. */
 static void warn_of_retired(cJSON *problems, const struct status_sources *from, uint8_t role,
                             const struct role_view *view, struct instant now)
 {
@@ -228,8 +231,8 @@ static void warn_of_retired(cJSON *problems, const struct status_sources *from, 
 	}
 }
 
-/* The node that is stopping the role, where it may be up until that is done; NO_MEMBER: none is
- * known. warn_of_second reports a release that is overdue. */
+/* Returns the node that is stopping the role, where it may still be up, or NO_MEMBER.
+ * warn_of_second reports a release that is overdue. */
 static uint8_t stopping_on(const struct status_sources *from, const struct role_view *view)
 {
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
@@ -241,7 +244,7 @@ static uint8_t stopping_on(const struct status_sources *from, const struct role_
 	return NO_MEMBER;
 }
 
-/* The node that keeps the lease because its stop has failed; NO_MEMBER: there is none. */
+/* Returns the node that keeps the lease because its stop has failed, or NO_MEMBER. */
 static uint8_t stuck_on(const struct role_view *view)
 {
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
@@ -272,7 +275,8 @@ static bool is_followed_nowhere(const struct role_view *view)
 	return follows;
 }
 
-/* A stopped role that it is with, directly or through others; NULL: there is none. */
+/* Returns the name of a stopped role that this role follows, directly or through others, or
+ * NULL. */
 static const char *stopped_leader(const struct status_sources *from, const struct role_view *view)
 {
 	struct role_view other = *view;
@@ -372,7 +376,7 @@ static bool is_about_votes(enum obstacle obstacle)
 	       obstacle == OBSTACLE_PROMISED || obstacle == OBSTACLE_ABSTAINING;
 }
 
-/* What ends the wait of a role that has a quorum and no owner. */
+/* Advises how to give an owner to a role that has a quorum but no owner. */
 static void advise(cJSON *warnings, const struct status_sources *from, const char *name,
                    const struct role_view *view)
 {
@@ -480,7 +484,8 @@ static void warn_of_shared_cause(cJSON *warnings, const char *name, const struct
 	              name);
 }
 
-/* What failed where, how long ago, and the command that ends the wait. */
+/* Reports on which nodes the role failed, how long ago, and the command that ends the wait for a
+ * retry. */
 static void warn_of_failures(const struct status_health *health, const struct status_sources *from,
                              const char *name, const struct role_view *view)
 {
@@ -678,7 +683,7 @@ static void judge_role(const struct status_health *health, const struct status_s
 		health_plan(health, health->outages, first);
 }
 
-/* Why the family of a follower that is down does not move to another node. */
+/* Reports why the family of a follower that is down does not move to another node. */
 static void add_stay(cJSON *to, cJSON *warnings, const struct status_sources *from,
                      const struct role_view *view, bool quorum, struct instant now)
 {

@@ -18,8 +18,9 @@ struct status_sources;
 
 /* Arrays of sentences, by severity. Sections may add to them in any order. */
 struct status_health {
-	/* A member that is away or holds back. Not a fault of the cluster by itself: it is shown
-	 * above its consequences, or else above the outages, or else as a warning. */
+	/* Sentences about a member that is away or holds back, which is not a fault of the cluster
+	 * by itself. They are shown above their consequences, or else above the outages, or else as
+	 * warnings. */
 	cJSON *causes;
 	cJSON *consequences; /* not healthy: there is no quorum, or a role lacks an owner */
 	cJSON *giving_way;   /* not healthy: a role gives way to one with a higher priority */
@@ -27,7 +28,7 @@ struct status_health {
 	cJSON *outages;      /* degraded: one more failure would be an outage */
 	cJSON *risks;        /* degraded for another reason */
 	cJSON *warnings;     /* everything else that an operator should know */
-	cJSON *planned;      /* copies of those sentences that only planned work causes */
+	cJSON *planned;      /* copies of the sentences that are caused only by planned work */
 };
 
 /* Adds the keys of the summary to `document`. The lists are valid until health_close, which must
@@ -35,8 +36,8 @@ struct status_health {
 struct status_health health_open(cJSON *document);
 /* Sorts the sentences into the document and sets the summary. */
 void health_close(const struct status_health *health, cJSON *document);
-/* The list for a fault that degrades the cluster and may also be why a role is down. Call it only
- * after the consequences have been added. */
+/* Returns the list for a fault that degrades the cluster and may also be why a role is down. Call
+ * it only after the consequences have been added. */
 cJSON *health_faults(const struct status_health *health);
 
 /* Marks the sentences of one of the lists as planned, from the one at index `first` on. */
@@ -45,7 +46,7 @@ void health_plan(const struct status_health *health, const cJSON *list, int firs
 struct health_span {
 	char text[SPAN_TEXT_BYTES];
 };
-/* The next whole second above `span`, for a sentence: never "0s". */
+/* Formats the next whole second above `span`, so that a sentence never says "0s". */
 struct health_span health_seconds(struct span span);
 
 /* --- voters.c: adds "generation" */
@@ -55,7 +56,7 @@ void status_voters(cJSON *to, const struct status_health *health, const struct m
 
 /* --- members.c */
 
-/* Adds "members". */
+/* Adds "members" to the status document. */
 void status_members(cJSON *to, const struct status_health *health,
                     const struct status_sources *from, struct instant now);
 /* Reports members with a failing disk, witness or guard. Call it after status_roles. */
@@ -80,16 +81,18 @@ void status_own_detail(cJSON *to, const struct status_sources *from, uint8_t rol
 /* Adds "resources" to the object of a role: those of its owner, as far as they are known here. */
 void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, uint8_t owner,
                   struct instant now);
-/* Adds "instances" to it, if it has resources that run everywhere: one for each on each node. */
+/* Adds "instances" to the object of a role that has resources which run everywhere, with an entry
+ * for each such resource on each node. */
 void status_instances(cJSON *to, const struct status_sources *from, const struct role_view *view,
                       struct instant now);
-/* Those that are not up on a standby, or do not stop. The role is in the configuration. */
+/* Reports the resources that run everywhere but are not up on a standby, or do not stop. The role
+ * must be in the configuration. */
 void status_missing_instances(cJSON *risks, const struct status_sources *from,
                               const struct role_view *view, struct instant now);
-/* The phase of a role on its owner: "up" only while its critical resources run. */
+/* Returns the phase of a role on its owner, which is "up" only while its critical resources run. */
 const char *status_phase(const struct status_sources *from, const struct role_view *view,
                          struct instant now);
-/* The planned work that alone keeps the role from being up, or from being down. */
+/* Returns the planned work that is the only reason why the role is not yet up, or not yet down. */
 enum planned_work status_planned(const struct status_sources *from, const struct role_view *view,
                                  struct instant now);
 /* Adds "addresses" and "names" to the object of a role. */
@@ -107,10 +110,12 @@ void status_maintenance(cJSON *to, const struct status_health *health,
 
 /* Adds "replication" to the object of a role. */
 void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, struct instant now);
-/* Writes that wait are a problem, and too few copies in sync a risk. */
+/* Judges a role's replicated data: writes that wait are a problem, and too few copies in sync are a
+ * risk. */
 void status_judge_copies(const struct status_health *health, const struct status_sources *from,
                          const struct role_view *role, struct instant now);
-/* In place of the word for UNFIT_STALE, which covers every copy that cannot be promoted now. */
+/* Returns the word for a node's copy. It is shown in place of the word for UNFIT_STALE, which
+ * covers every copy that cannot be promoted now. */
 const char *status_copy_word(const struct status_sources *from, uint8_t role, uint8_t node,
                              struct instant now);
 

@@ -122,7 +122,8 @@ static void add_self(cJSON *json, const struct status_health *health,
 	status_voters(json, health, from->member, now);
 }
 
-/* Adds everything but the faults of faults.c. The caller has to close the result. */
+/* Adds all sections except the faults of faults.c. The caller must pass the result to
+ * health_close. */
 static struct status_health add_sections(cJSON *json, const struct status_sources *from,
                                          struct instant now)
 {

@@ -40,12 +40,13 @@
 #include "proto/member.h"
 #include "proto/wire/admission.h"
 
-/* All of these are only read, and borrowed while one document is made. */
+/* The sources of the status document. They are only read, and are borrowed while one document is
+ * built. */
 struct status_sources {
 	const struct config *config;
 	const struct member *member;
 	const struct admission *admission;
-	const struct host_role *roles; /* by index of the configuration */
+	const struct host_role *roles; /* indexed like the configuration's roles */
 	struct log *log;
 	const struct journal *journal;
 	const struct net *net;
@@ -60,7 +61,7 @@ struct status_sources {
 	const struct hosts *hosts;
 	const struct fencer *fencer;
 	struct unfencer *const *unfencer;
-	const struct passive_witness *witness; /* NULL: there is no passive one */
+	const struct passive_witness *witness; /* NULL if there is no passive witness */
 	const struct notifier *notifier;       /* may be NULL */
 	const struct states *states;           /* may be NULL */
 	const struct fault_news *fault_news;
@@ -74,15 +75,15 @@ struct status_sources {
 	struct instant started;
 	const char *refusal;    /* why this worker does not use the configuration file, or NULL */
 	bool is_reload_refused; /* a SIGHUP has failed to replace this worker */
-	/* Only what the overview of `failoverd status` shows; a node that is ready for a role is
-	 * just its name. In a large cluster the rest takes longer to print and parse than to
+	/* Build only what the overview of `failoverd status` shows; a node that is ready for a role
+	 * is just its name. In a large cluster the rest takes longer to print and parse than to
 	 * compute. */
 	bool is_overview;
 };
 
 enum { STATUS_SCHEMA = 1 };
 
-/* The caller frees it; NULL without memory. */
+/* Builds the status document, which the caller frees. Returns NULL if memory runs out. */
 cJSON *status_json(const struct status_sources *from, struct instant now);
 
 /* Summarizes the faults that only this member can observe, for its heartbeats. */
@@ -93,8 +94,8 @@ struct fault_report status_fault_report(const struct status_sources *from, struc
 void status_first_finding(const struct status_sources *from, struct instant now,
                           char out[FAULT_TEXT_BYTES]);
 
-/* Changes when the document does, apart from times, counters and the findings about this host. It
- * is far cheaper than the document. */
+/* Returns a digest that changes when the status document does, apart from times, counters and the
+ * findings about this host. It is far cheaper than the document. */
 uint64_t status_digest(const struct status_sources *from, struct instant now);
 
 /* The "document" of a request that sets status_sources.is_overview. */
@@ -102,33 +103,34 @@ uint64_t status_digest(const struct status_sources *from, struct instant now);
 
 /* --- parts of it that answers to commands also use */
 
-/* A resource as its owner last reported it, or as it is now if this node is the owner (then without
- * the reason). False: not known. */
+/* Fills in *seen with a resource as its owner last reported it, or as it is now if this node is the
+ * owner (then without the reason). Returns false if nothing is known. */
 bool status_resource_report(const struct status_sources *from, uint8_t resource, uint8_t owner,
                             struct instant now, struct resource_heard *seen);
 /* If a passive witness has no vote, adds a sentence that says how to restore it. */
 void status_witness_no_vote(cJSON *list, const struct status_sources *from, struct instant now);
 
 enum { COPIES_TEXT_BYTES = 400, FORECAST_TEXT_BYTES = 256 };
-/* Why the role would find no node, or would have to wait; "": no reason is known. */
+/* Writes why the role would find no node or would have to wait, or "" if no reason is known. */
 void status_forecast_reason(const struct setup *setup, const struct forecast_role *role,
                             char out[FORECAST_TEXT_BYTES]);
 
-/* For a role with replicated data, adds to its object in a forecast what becomes of the writes, and
- * fills in an empty `reason` if that lies in the copies. */
+/* For a role with replicated data, adds to its object in a forecast what becomes of the writes.
+ * Fills in an empty `reason` if the copies are the cause. */
 void status_copies_forecast(cJSON *to, const struct status_sources *from,
                             const struct forecast *forecast, uint8_t role,
                             char reason[FORECAST_TEXT_BYTES]);
-/* Whether the role is down for want of a current copy. `out` then follows its name: "waits for
- * alpha, which has the newest data; beta is stale since 03:12 UTC". */
+/* Returns whether the role is down for lack of a current copy. `out` then has the text that follows
+ * the role's name: "waits for alpha, which has the newest data; beta is stale since 03:12 UTC". */
 bool status_copies_outage(const struct status_sources *from, uint8_t role, struct instant now,
                           char out[COPIES_TEXT_BYTES]);
-/* What follows "the copy on NODE is"; for NO_MEMBER, a clause for each copy that is not in sync.
- * "": there is none. */
+/* Writes the text that follows "the copy on NODE is". For NO_MEMBER, writes a clause for each copy
+ * that is not in sync, or "" if there is none. */
 void status_copies_behind(const struct status_sources *from, uint8_t role, uint8_t node,
                           struct instant now, char out[COPIES_TEXT_BYTES]);
 
 /* Appends "alpha, beta" for a set of members. */
 void names_list(const struct setup *setup, uint16_t members, struct buffer *out);
-/* A voter that was removed from the configuration has only its id, which is written to `spare`. */
+/* Returns the name of the member with this ID. A voter that was removed from the configuration has
+ * only its ID, which is written to `spare`. */
 const char *names_of_id(const struct setup *setup, uint64_t id, char spare[NAME_BYTES]);

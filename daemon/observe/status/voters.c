@@ -11,7 +11,8 @@
 #include "proto/explain/voters_view.h"
 #include "proto/state/peers.h"
 
-/* The text follows the name of the member that it is about, if there is one. */
+/* The word and text for each hindrance. If the text concerns a member, it is printed after the
+ * member's name. */
 static const struct {
 	const char *word, *text;
 } hindrances[HINDRANCES] = {
@@ -28,7 +29,8 @@ static const struct {
                                           "force-quorum` on the node that knows most"},
 };
 
-/* The text is a risk; NULL: there is none, or another sentence reports it. */
+/* The word and text for each state of a pair. The text is reported as a risk; it is NULL if there
+ * is no risk, or another sentence reports it. */
 static const struct {
 	const char *word, *text;
 } pair_states[PAIR_STATES] = {
@@ -53,7 +55,8 @@ static void add_name(cJSON *to, const char *key, const struct setup *setup, uint
 	json_text(to, key, names_of_id(setup, id, spare), id != 0);
 }
 
-/* In the order of the configuration, then those that it lacks. */
+/* Adds the voters in the order of the configuration, followed by the voters that the configuration
+ * lacks. */
 static void add_voters(cJSON *to, const struct setup *setup, const struct voters *voters)
 {
 	cJSON *list = cJSON_AddArrayToObject(to, "voters");
@@ -115,7 +118,7 @@ static void describe_wait(const struct setup *setup, const struct membership_vie
 	if (view->awaited == 0)
 		buffer_add(out, "earlier promises to expire");
 	else if (!is_routine)
-		buffer_add(out, "; if that is in vain, see `failoverd help force-quorum`");
+		buffer_add(out, "; if the wait does not end, see `failoverd help force-quorum`");
 }
 
 static void describe_founding(const struct setup *setup, const struct membership_view *view,
@@ -143,7 +146,7 @@ static bool has_unlisted_voter(const struct setup *setup, const struct voters *v
 	return false;
 }
 
-/* Adds nothing while no change is pending. */
+/* Describes the pending change of the voters. Adds nothing if no change is pending. */
 static void describe_state(const struct setup *setup, const struct membership_view *view,
                            struct buffer *out)
 {
@@ -193,7 +196,8 @@ static void add_change(cJSON *to, const struct setup *setup, const struct member
 	json_number(json, "needed", view->needed);
 }
 
-/* Not at a first start, when the others simply have not been started yet. */
+/* Advises how to regain quorum, except at a first start, when the other members simply have not
+ * been started yet. */
 static void advise(cJSON *warnings, const struct member *member, const struct membership_view *view,
                    struct instant now)
 {
