@@ -19,7 +19,7 @@
 enum {
 	SEED_BYTES = crypto_sign_SEEDBYTES,
 	SEED_TEXT_BYTES = sodium_base64_ENCODED_LEN(SEED_BYTES, sodium_base64_VARIANT_ORIGINAL),
-	/* The line, either kind of line ending, and a spare byte. */
+	/* The key file's size limit: the line, either kind of line ending, and a spare byte. */
 	KEY_FILE_BYTES = SEED_TEXT_BYTES + 2,
 };
 
@@ -27,7 +27,8 @@ void key_make(struct secret_key *secret, struct public_key *public)
 {
 	uint8_t seed[SEED_BYTES];
 
-	/* A seed that is also a valid public key could not be detected in a shared file. */
+	/* Reject a seed that is also a valid public key: if such a secret were pasted into a shared
+	 * file, it could not be detected. */
 	do
 		randombytes_buf(seed, sizeof seed);
 	while (crypto_core_ed25519_is_valid_point(seed) == 1);
@@ -116,7 +117,8 @@ struct list {
 	char text[LIST_BYTES + CONFIG_KEYS_BYTES + 1];
 };
 
-/* The caller frees *list in either case. A missing file is an empty list. */
+/* Reads the list of known keys. A missing file is an empty list. The caller frees *list, even after
+ * a failure. */
 static enum code read_list(struct list **list, const char *state_dir, struct error *error)
 {
 	struct list *made = *list = calloc(1, sizeof *made);
@@ -190,7 +192,8 @@ enum code known_keys_add(const char *state_dir, const struct config *config, str
 	return code;
 }
 
-/* Finds in the list a key that `config` has and `other` lacks, and its member; NULL: none. */
+/* Finds in the list a key that `config` has and `other` lacks, and sets *member to the key's
+ * member. Returns NULL if there is no such key. */
 static char *find_unlisted(struct list *list, const struct config *config,
                            const struct config *other, uint8_t *member, char text[KEY_TEXT_BYTES])
 {
@@ -245,7 +248,8 @@ enum code known_keys_forget(const char *state_dir, const struct config *undone,
 
 /* --- admission */
 
-/* Nodes share a network, unless one of them says with `listen` that its address is translated. */
+/* Returns whether the member may be behind NAT. Nodes are assumed to share a network, unless a node
+ * says with `listen` that its address is translated. */
 static bool may_be_across_nat(const struct config *config, uint8_t member)
 {
 	return !config->setup.members[member].is_node || config->members[member].listen_count > 0;

@@ -66,8 +66,8 @@ static struct serials find_serials(const char *directory)
 	return found;
 }
 
-/* The digest ignores the order of the bytes, which an upgrade of the firmware can change (DMTF
- * DSP0134, section 7.2.1). */
+/* Returns a digest of the system UUID, or 0. The digest ignores the order of the bytes, which a
+ * firmware upgrade can change (DMTF DSP0134, section 7.2.1). */
 static uint64_t system_uuid_digest(void)
 {
 	uint8_t uuid[FIRMWARE_UUID_BYTES];

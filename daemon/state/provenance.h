@@ -20,12 +20,13 @@
 
 #include "daemon/platform/files.h"
 
-/* Digests of what the firmware says. A value of 0 is unknown. */
+/* Digests of the IDs that the firmware reports for this machine. A value of 0 means unknown. */
 struct machine_identity {
 	uint64_t vm_generation, system_uuid;
 };
 
-/* A value of 0 is unknown. */
+/* The facts about the host that are stored with each write of the state. A value of 0 means
+ * unknown. */
 struct provenance {
 	uint64_t serial;
 	struct file_identity state_file, serial_file;
@@ -38,9 +39,11 @@ struct machine_identity provenance_machine(void);
 /* Returns the present facts of the state file at `path`, with `machine` as given. Blocks. */
 struct provenance provenance_read(const char *path, struct machine_identity machine);
 
-/* Returns a static sentence that says what shows a restore, or NULL if nothing does. */
+/* Compares the stored facts with the present ones. Returns a static sentence that names the sign of
+ * a restore, or NULL if there is none. */
 const char *provenance_mismatch(const struct provenance *noted, const struct provenance *present);
 
-/* Leaves one serial file beside `path`, with this number. The state of that number must be on disk.
- * Blocks. Failures are ignored: a serial file that is missing or behind raises no alarm. */
+/* Leaves exactly one serial file beside `path`, with this number. The state with that number must
+ * already be on disk. Blocks. Failures are ignored: a serial file that is missing or behind raises
+ * no alarm. */
 void provenance_set_serial(const char *path, uint64_t serial);

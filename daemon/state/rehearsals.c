@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One line for each role: its name, when, and the outage in milliseconds. A role that the
- * configuration does not have any more is forgotten with the next write.
+ * The rehearsals file has one line for each role: its name, the time of the rehearsal, and the
+ * outage in milliseconds. A role that the configuration no longer has is dropped with the next
+ * write.
  */
 #include "daemon/state/rehearsals.h"
 
@@ -54,7 +55,7 @@ enum code rehearsals_open(struct rehearsals *rehearsals, const struct setup *set
 	*rehearsals = (struct rehearsals){.setup = setup};
 	const enum code code =
 	    writer_open(&rehearsals->writer, state_dir, "rehearsals", &file, error);
-	/* The cluster does not need the file, whatever is wrong with it. */
+	/* A missing or damaged file is ignored, because the cluster does not need it. */
 	char *text = code == CODE_OK ? writer_load(rehearsals->writer, FILE_BYTES, NULL) : NULL;
 	for (const char *line = text; line != NULL && *line != '\0'; line += *line == '\n') {
 		take_line(rehearsals, line);

@@ -14,7 +14,7 @@
 #include "proto/base/setup.h"
 
 struct rehearsal_record {
-	int64_t at; /* seconds since 1970; 0: never */
+	int64_t at; /* when the role was rehearsed, in seconds since 1970; 0 if never */
 	struct span longest;
 };
 
@@ -24,10 +24,11 @@ struct rehearsals {
 	struct writer *writer;                    /* owned */
 };
 
-/* Reads the file if it exists. Blocks. CODE_TOO_LARGE: the path is too long. */
+/* Reads the rehearsals file if it exists. Blocks. Returns CODE_TOO_LARGE if the path is too
+ * long. */
 enum code rehearsals_open(struct rehearsals *rehearsals, const struct setup *setup, uv_loop_t *loop,
                           struct log *log, const char *state_dir, struct error *error);
-/* The role was rehearsed just now. Another thread writes the file. */
+/* Records that the role was rehearsed just now. Another thread writes the file. */
 void rehearsals_note(struct rehearsals *rehearsals, uint8_t role, struct span longest);
-/* Accepts one that is all zero. */
+/* Closes the rehearsals file. Accepts a zeroed struct. */
 void rehearsals_close(struct rehearsals *rehearsals);

@@ -22,7 +22,8 @@
 #include "daemon/state/provenance.h"
 
 enum {
-	/* A multiple of the block size, so that a torn write reaches only one slot. */
+	/* A slot's size is a multiple of the block size, so that a torn write reaches only one
+	 * slot. */
 	SLOT_BYTES = 16384,
 	SLOT_HEAD_BYTES = 58,
 	SLOT_SUM_BYTES = 32,
@@ -35,9 +36,10 @@ struct slot {
 	size_t length;        /* at most SLOT_STATE_BYTES */
 };
 
-/* Returns how many bytes are in use, and leaves the others untouched. */
+/* Encodes the slot into `bytes`. Returns the number of bytes used, and leaves the rest
+ * untouched. */
 size_t slot_encode(const struct slot *slot, uint8_t bytes[SLOT_BYTES]);
 
-/* Reads at most `length` bytes, into which slot->state then points. Returns false and leaves *slot
- * untouched if the slot is damaged. */
+/* Decodes a slot from at most `length` bytes, into which slot->state then points. Returns false and
+ * leaves *slot untouched if the slot is damaged. */
 bool slot_decode(const uint8_t *bytes, size_t length, struct slot *slot);

@@ -32,7 +32,8 @@ struct slot_choice slot_file_choose(const uint8_t *bytes, size_t length)
 	return choice;
 }
 
-/* The slot `newest` may be the only intact one, so it is written last. `bytes` is scratch space. */
+/* Writes the state to both slots. The slot `newest` may be the only intact one, so it is written
+ * last. `bytes` is scratch space. */
 static enum code overwrite(const char *path, const struct slot *slot, unsigned newest,
                            uint8_t bytes[SLOT_BYTES], struct error *error)
 {
@@ -45,7 +46,8 @@ static enum code overwrite(const char *path, const struct slot *slot, unsigned n
 	return code;
 }
 
-/* Makes a file with all its space, or leaves none. `bytes` is scratch space. */
+/* Creates a file with all its space allocated, and leaves no file on failure. `bytes` is scratch
+ * space. */
 static enum code allocate(const char *path, uint8_t bytes[SLOT_FILE_BYTES], struct error *error)
 {
 	file_remove(path);
@@ -64,8 +66,9 @@ static enum code allocate(const char *path, uint8_t bytes[SLOT_FILE_BYTES], stru
 	return code;
 }
 
-/* The file gets its name only when it is complete, so that a crash leaves what was there before,
- * such as a state of version 1. The previous copy that version 1 kept is outdated afterwards. */
+/* Creates the state file. It gets its name only when it is complete, so that a crash leaves what
+ * was there before, such as a version 1 state. The ".old" copy that version 1 kept is then
+ * outdated, and is removed. */
 static enum code create(const char *path, struct slot slot, uint8_t bytes[SLOT_FILE_BYTES],
                         struct error *error)
 {
@@ -77,7 +80,8 @@ static enum code create(const char *path, struct slot slot, uint8_t bytes[SLOT_F
 
 	if (code != CODE_OK)
 		return code;
-	if (slot.provenance.serial == 1) { /* so that even the first state notes a serial file */
+	if (slot.provenance.serial == 1) {
+		/* so that even the first state refers to a serial file */
 		provenance_set_serial(path, 0);
 		slot.provenance.serial_file =
 		    provenance_read(path, (struct machine_identity){0}).serial_file;
@@ -90,7 +94,8 @@ static enum code create(const char *path, struct slot slot, uint8_t bytes[SLOT_F
 	return code;
 }
 
-/* A file that cannot be read has no intact slot and the length 0. */
+/* Reads the file and chooses its newest intact slot. An unreadable file has no intact slot and the
+ * length 0. */
 static struct slot_choice read_slots(const char *path, uint8_t bytes[SLOT_FILE_BYTES],
                                      size_t *length)
 {
@@ -109,8 +114,9 @@ static enum code sync_name(const char *path, struct error *error)
 	return failed == 0 ? CODE_OK : file_failure(error, path, "sync its directory", failed);
 }
 
-/* A file of version 1 stays without slots while the disk has no room for them. slot_file_holds is
- * false for it, so the store keeps trying to convert it. `bytes` is scratch space. */
+/* Writes the state without slots, for a version 1 file on a disk that has no room for them.
+ * slot_file_holds is false for such a file, so the store keeps trying to convert it. `bytes` is
+ * scratch space. */
 static enum code write_without_slots(const char *path, const struct slot *slot,
                                      uint8_t bytes[SLOT_FILE_BYTES], struct error *error)
 {
@@ -130,7 +136,8 @@ enum code slot_file_write(const char *path, const uint8_t *state, size_t length,
 	const struct slot_choice before = read_slots(path, bytes, &size);
 	const struct provenance *noted = &before.slot.provenance;
 	struct slot slot = {provenance_read(path, machine), state, length};
-	/* Otherwise the file was put here by a restore, or by a write that did not finish. */
+	/* The file's name is known to be synced only if its provenance matches. Otherwise the file
+	 * was put here by a restore, or by a write that did not finish. */
 	const bool is_name_synced = slot.provenance.serial == noted->serial &&
 	                            provenance_mismatch(noted, &slot.provenance) == NULL;
 	enum code code;
@@ -138,7 +145,8 @@ enum code slot_file_write(const char *path, const uint8_t *state, size_t length,
 	if (slot.provenance.serial < noted->serial)
 		slot.provenance.serial = noted->serial;
 	slot.provenance.serial++;
-	/* Beside a higher serial, a file without slots would count as restored. */
+	/* A file may stay without slots only before the first serial number. Beside a higher one,
+	 * it would count as restored. */
 	if (size != SLOT_FILE_BYTES && size > 0 && slot.provenance.serial == 1) {
 		code = create(path, slot, bytes, &(struct error){0});
 		if (code != CODE_OK)
@@ -160,7 +168,7 @@ enum code slot_file_try(const char *path, struct error *error)
 	const uint8_t byte = PADDING;
 	uv_stat_t facts;
 
-	/* A file without slots has no block for trials, and would be damaged by getting one. */
+	/* A file without slots has no trial block, and writing one would damage the file. */
 	if (file_stat(path, &facts) == 0 && facts.st_size != SLOT_FILE_BYTES)
 		return sync_name(path, error);
 	return file_overwrite(path, SLOT_FILE_BYTES - 1, &byte, 1, error);

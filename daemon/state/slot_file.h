@@ -25,9 +25,9 @@ enum {
 };
 
 struct slot_choice {
-	unsigned intact;  /* how many slots are; if none is, the other fields are zero */
-	unsigned index;   /* of the newest intact slot */
-	struct slot slot; /* that slot; it points into the bytes of the file */
+	unsigned intact;  /* the number of intact slots; if 0, the other fields are zero */
+	unsigned index;   /* the index of the newest intact slot */
+	struct slot slot; /* the newest intact slot, which points into the file's bytes */
 };
 
 /* Finds the newest intact slot in the bytes of a file. */
@@ -40,8 +40,9 @@ struct slot_choice slot_file_choose(const uint8_t *bytes, size_t length);
 enum code slot_file_write(const char *path, const uint8_t *state, size_t length,
                           struct machine_identity machine, struct error *error);
 
-/* Writes and syncs the block for trials, to learn whether the disk takes writes. */
+/* Writes and syncs the file's trial block, to learn whether the disk accepts writes. */
 enum code slot_file_try(const char *path, struct error *error);
 
-/* Whether the file is intact, has this state, and would not be taken for a restored one. */
+/* Returns whether the file is intact, holds this state, and would not be mistaken for a restored
+ * file. */
 bool slot_file_holds(const char *path, const uint8_t *state, size_t length);

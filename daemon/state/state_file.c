@@ -17,7 +17,7 @@ enum { FLAG_PAUSED = 1 };
 enum { FLAG_UNSETTLED = 1, FLAG_JOINING = 2, FLAG_OTHERS_OFF = 4, FLAG_CONTESTED = 8 };
 enum { SUCCESSION_FLAGS = 15 };
 
-/* Of a cluster whose voters never changed. */
+/* The succession of a cluster whose voters never changed. */
 static const struct succession blank;
 
 static void put_generation(struct writer *out, struct generation_id id)
@@ -92,7 +92,7 @@ size_t state_file_encode(const struct state_owner *owner, const struct durable *
 	for (size_t i = 0; i < sizeof magic; i++)
 		writer_put(&out, magic[i], 1);
 	writer_put(&out, STATE_FILE_VERSION, 2);
-	writer_put(&out, 0, 2); /* the body's length, when it is known */
+	writer_put(&out, 0, 2); /* the body's length, which is patched in below */
 	writer_put(&out, owner->cluster, 8);
 	writer_put(&out, owner->member, 8);
 	assert(out.used == STATE_FILE_HEAD_BYTES);
@@ -108,7 +108,7 @@ static enum code damaged(struct error *error, const char *how)
 	return error_set(error, CODE_DAMAGED, "damaged: %s", how);
 }
 
-/* The head and the checksum; *body is set to the body. */
+/* Checks the header and the checksum, and sets *body to the body. */
 static enum code open_body(const uint8_t *bytes, size_t length, struct state_owner *owner,
                            uint64_t *version, struct reader *body, struct error *error)
 {
@@ -125,7 +125,7 @@ static enum code open_body(const uint8_t *bytes, size_t length, struct state_own
 	body_length = reader_take(&head, 2);
 	owner->cluster = reader_take(&head, 8);
 	owner->member = reader_take(&head, 8);
-	/* Of any version: the sum is over everything before the last 32 bytes. */
+	/* In every version, the checksum covers everything before the last 32 bytes. */
 	(void)crypto_generichash(sum, sizeof sum, bytes, length - sizeof sum, NULL, 0);
 	if (sodium_memcmp(sum, bytes + length - sizeof sum, sizeof sum) != 0)
 		return damaged(error, "its checksum does not match");
@@ -139,7 +139,7 @@ static enum code open_body(const uint8_t *bytes, size_t length, struct state_own
 	return CODE_OK;
 }
 
-/* Ascending and not zero, as voters_digest counts on. */
+/* Reads the voters. Their IDs must be nonzero and ascending, as voters_digest relies on that. */
 static bool get_voters(struct reader *body, struct voters *voters)
 {
 	uint64_t last = 0;
@@ -204,7 +204,8 @@ static void get_generation(struct reader *body, struct generation_id *id)
 	id->number = (uint32_t)reader_take(body, 4);
 }
 
-/* Version 1 has no cluster id. Its member belongs to a cluster unless nothing at all shows that. */
+/* Reads the cluster ID. Version 1 has none: its member counts as belonging to a cluster unless the
+ * state shows no sign of membership at all. */
 static uint64_t get_cluster_id(struct reader *body, uint64_t version, const struct durable *durable)
 {
 	if (version > 1)

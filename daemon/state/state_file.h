@@ -46,11 +46,12 @@ struct state_owner {
 	uint64_t member;
 };
 
-/* Returns the length. */
+/* Encodes the state into `bytes`, and returns the encoded length. */
 size_t state_file_encode(const struct state_owner *owner, const struct durable *durable,
                          uint8_t bytes[STATE_FILE_BYTES]);
 
-/* CODE_DAMAGED: cut, flipped or no such file at all. CODE_UNSUPPORTED: of a later version.
- * Outputs are untouched unless CODE_OK. */
+/* Decodes a state. Returns CODE_DAMAGED if the bytes are truncated, corrupt or not a state at all,
+ * and CODE_UNSUPPORTED if they are of a later version. The outputs are untouched unless the result
+ * is CODE_OK. */
 enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_owner *owner,
                             struct durable *durable, struct error *error);

@@ -20,9 +20,9 @@ static_assert((size_t)STATE_FILE_BYTES <= SLOT_STATE_BYTES, "the largest state f
 /* Interval of retries on a full or failing disk. */
 enum { RETRY_MS = 1000 };
 
-/* A watched disk is checked at the same interval, normally without a write. */
+/* A watched disk is checked every RETRY_MS, normally without a write. */
 enum {
-	TRIAL_EVERY = 60, /* every nth check writes: only that reveals quotas and I/O errors */
+	TRIAL_EVERY = 60, /* every nth check writes, as only a write reveals quota and I/O errors */
 	HANGS_S = 10,
 };
 
@@ -35,22 +35,24 @@ struct store {
 	uv_timer_t timer;
 	bool is_watched;
 	bool must_retry; /* the last write of the state has failed */
-	unsigned checks; /* since the last trial */
+	unsigned checks; /* the number of checks since the last trial write */
 	uv_work_t work;
-	/* The state file, kept open so that no reader can prevent a write; negative: it is not.
-	 * Both fields belong to the thread that writes. */
+	/* The state file, kept open so that no reader can prevent a write; negative if it is not
+	 * open. Both fields belong to the thread that writes. */
 	int kept_file;
 	uint64_t kept_number;
 
-	bool busy; /* `work` is with the worker thread, which alone reads the next seven */
-	bool is_check, is_trial; /* only a check of the disk; with a trial write in any case */
+	/* the writing thread has `work`, and owns the fields from `is_check` to `took` */
+	bool busy;
+	/* the work only checks the disk; the check always includes a trial write */
+	bool is_check, is_trial;
 	uint8_t bytes[STATE_FILE_BYTES];
 	size_t length;
 	uint64_t write_seq;
-	struct error failed; /* of that write; code CODE_OK: it succeeded */
+	struct error failed; /* the write's error; CODE_OK if it succeeded */
 	struct span took;
 
-	uint64_t queued_ns; /* of `work`, by uv_hrtime */
+	uint64_t queued_ns; /* when `work` was queued, by uv_hrtime */
 	struct store_times times;
 	/* When the last write or trial ended, and how long it took with its time in the queue. */
 	uint64_t answered_ns;
@@ -59,15 +61,15 @@ struct store {
 	bool waiting; /* `next` is to be written */
 	struct durable next;
 	uint64_t next_write_seq;
-	struct error trouble; /* last failure; code CODE_OK: none since */
+	struct error trouble; /* the last failure; CODE_OK once a write has succeeded again */
 
 	void (*closed)(void *context);
 	void *closed_context; /* borrowed */
 };
 
-/* What a file holds beside the state. */
+/* What a state file holds besides the state itself. */
 struct copy {
-	struct provenance provenance; /* all unknown in version 1 */
+	struct provenance provenance; /* all unknown for a version 1 file */
 	bool has_damaged_slot;
 };
 
@@ -113,7 +115,8 @@ static enum code read_copy(const char *path, const struct state_owner *owner,
 	return CODE_OK;
 }
 
-/* True when a failure means lost state, not a reason to refuse. */
+/* Returns whether a read error means that the state is lost, rather than that the daemon must
+ * refuse to run. */
 static bool is_loss(enum code code)
 {
 	return code == CODE_DAMAGED || code == CODE_NOT_FOUND;
@@ -122,13 +125,15 @@ static bool is_loss(enum code code)
 static void make_floor(struct durable *durable)
 {
 	durable->state_id = STATE_ID_UNKNOWN;
-	/* The lost write may have gone this far. */
+	/* A later write that was lost may have advanced the incarnation and the reserved epoch this
+	 * far. */
 	durable->incarnation++;
 	durable->reserved_epoch = epoch_block_end(durable->reserved_epoch);
 }
 
-/* Version 1 notes no provenance. But each of its files was written once, just after it was made,
- * and most backup programs give a restored file its old modification time. */
+/* Detects a restored version 1 file, which has no provenance: its birth time is later than its
+ * modification time. Each such file was written once, just after it was created, and most backup
+ * programs give a restored file its old modification time. */
 static bool is_younger_than_its_content(const char *path, struct file_identity file)
 {
 	enum { TOLERANCE_S = 2 };
@@ -151,7 +156,7 @@ static enum store_origin judge_copy(const char *path, const struct copy *copy,
 
 	if (sign == NULL && copy->provenance.serial == 0 &&
 	    is_younger_than_its_content(path, present->state_file))
-		sign = "it was made long after it was last written";
+		sign = "it was created long after its modification time";
 	if (sign != NULL) {
 		(void)error_set(text, CODE_INVALID, "%s: restored from a backup or copied: %s",
 		                path, sign);
@@ -177,7 +182,8 @@ enum code store_load(const char *directory, const struct state_owner *owner,
 		code = file_path(old, directory, "state.old", error);
 	if (code != CODE_OK)
 		return code;
-	/* This comes first, or a daemon that writes meanwhile would seem ahead of its file. */
+	/* Read the provenance before the file, or a daemon that writes in between would make the
+	 * serial file seem ahead of the state. */
 	const struct provenance present = provenance_read(path, provenance_machine());
 
 	newest = read_copy(path, owner, durable, &copy, error);
@@ -210,7 +216,8 @@ void store_set_aside(const char *directory)
 		(void)file_set_aside(path, ".damaged", NULL);
 }
 
-/* The name may belong to another file since the last call. */
+/* Keeps the state file open. Reopens it if its name has come to refer to another file since the
+ * last call. */
 static void keep_writable(struct store *store)
 {
 	if (store->kept_file >= 0 && platform_file_number(store->path) == store->kept_number)
@@ -284,7 +291,8 @@ enum code store_write_now(struct store *store, const struct durable *durable, st
 	return code;
 }
 
-/* A full disk matters only if its file system copies on write, which a trial reveals. */
+/* Returns whether the state file seems writable without a trial write. A full disk matters only if
+ * its file system copies on write, which a trial reveals. */
 static bool looks_writable(const struct store *store)
 {
 	uv_fs_t request;
@@ -294,8 +302,8 @@ static bool looks_writable(const struct store *store)
 	return is_ok && file_has_room(store->directory);
 }
 
-/* A file that was deleted, damaged or restored is written again while this process still knows what
- * it held. */
+/* Writes the state or checks the disk. A state file that was deleted, damaged or restored is
+ * written again while this process still knows what it held. */
 static void write_in_thread(uv_work_t *work)
 {
 	struct store *store = work->data;
@@ -318,7 +326,8 @@ static void free_store(uv_handle_t *handle)
 	free(store);
 }
 
-/* trouble->code is CODE_OK if there is none. */
+/* Records the disk's state, and calls the `trouble` hook if it has changed. trouble->code is
+ * CODE_OK if nothing is wrong. */
 static void set_trouble(struct store *store, const struct error *trouble)
 {
 	const bool was_ok = store->trouble.code == CODE_OK, is_ok = trouble->code == CODE_OK;
@@ -356,7 +365,7 @@ static void work_done(uv_work_t *work, int status)
 	const struct error failed = store->failed;
 	const bool is_written = !store->is_check && failed.code == CODE_OK;
 
-	(void)status; /* it is never cancelled */
+	(void)status; /* the work is never cancelled */
 	store->busy = false;
 	if (store->closed != NULL) {
 		uv_close((uv_handle_t *)&store->timer, free_store);
@@ -390,7 +399,7 @@ static void begin_work(struct store *store)
 	}
 	store->busy = true;
 	store->queued_ns = uv_hrtime();
-	/* Fails only without a callback. */
+	/* uv_queue_work fails only if it is given no callback. */
 	(void)uv_queue_work(store->loop, &store->work, write_in_thread, work_done);
 }
 
@@ -501,11 +510,12 @@ enum code join_flag_set(const char *directory, struct error *error)
 	if (code == CODE_OK)
 		code = file_path(path, directory, JOIN, error);
 	if (code == CODE_OK)
-		code = file_create(path, 0600, NULL, 0, error); /* it needs no free block */
+		/* an empty file needs no free block */
+		code = file_create(path, 0600, NULL, 0, error);
 	return code == CODE_EXISTS ? CODE_OK : code;
 }
 
-/* Any owner and any file type will do. */
+/* The flag file counts whatever its owner and file type are. */
 bool join_flag_is_set(const char *directory)
 {
 	char path[FILE_PATH_BYTES];
@@ -523,7 +533,8 @@ void join_flag_clear(const char *directory)
 {
 	char path[FILE_PATH_BYTES];
 
-	/* A request that stayed would make the next worker discard the state again. */
+	/* The removal is retried, because a flag that stayed would make the next worker discard the
+	 * state again. */
 	if (file_path(path, directory, JOIN, NULL) == CODE_OK)
 		(void)file_remove_patiently(path);
 }

@@ -23,22 +23,23 @@ enum store_origin {
 	STORE_FOUND,    /* *durable is what was written last */
 	STORE_SALVAGED, /* *durable is derived from an older state */
 	STORE_LOST,     /* there was state, but none is usable; start as new */
-	STORE_NONE,     /* there never was any */
+	STORE_NONE,     /* this member never had any state */
 };
 
 /*
- * Reads DIR/state and changes nothing. `text`, which may be empty, says what was wrong with it.
+ * Reads DIR/state and changes nothing. `text`, which may be empty, says what was wrong with the
+ * file.
  *
  * An older state is one that was restored (provenance.h), or the state.old that version 1 has left
- * beside a damaged file. It must not be believed, because this member may have voted
- * and promised since. That copy is only a lower bound. Its incarnation and reserved epochs, raised
- * by what one write can add, keep this member from reusing numbers. Its records and voters are no
- * worse than none. And without its state id the member has to be admitted again, like one
- * that has lost everything.
+ * beside a damaged file. It must not be believed, because this member may have voted and promised
+ * since. That copy is only a lower bound. Its incarnation and reserved epochs, raised by what one
+ * write can add, keep this member from reusing numbers. Its records and voters are no worse than
+ * none. And without its state id the member has to be admitted again, like one that has lost
+ * everything.
  *
- * CODE_INVALID: the state is of another cluster or member. CODE_UNSUPPORTED: a newer failoverd
- * wrote it. CODE_DENIED, CODE_SYSTEM: it cannot be read. In these cases the daemon must refuse to
- * run, not start as new.
+ * Returns CODE_INVALID if the state belongs to another cluster or member, CODE_UNSUPPORTED if a
+ * newer failoverd wrote it, and CODE_DENIED or CODE_SYSTEM if it cannot be read. In these cases the
+ * daemon must refuse to run, not start as new.
  */
 enum code store_load(const char *directory, const struct state_owner *owner,
                      struct durable *durable, enum store_origin *origin, struct error *text,
@@ -48,7 +49,7 @@ enum code store_load(const char *directory, const struct state_owner *owner,
  * write needs its space. */
 void store_set_aside(const char *directory);
 
-/* Called from the loop. */
+/* The store calls these hooks from the event loop. */
 struct store_hooks {
 	void *context; /* borrowed until store_close's `closed` */
 	void (*written)(void *context, uint64_t write_seq);
@@ -62,24 +63,28 @@ struct store;
 enum code store_open(struct store **store, uv_loop_t *loop, const char *directory,
                      const struct state_owner *owner, const struct store_hooks *hooks,
                      struct error *error);
-/* Writes and syncs before it returns. Only for startup. */
+/* Writes and syncs the state before returning. Use this only at startup. */
 enum code store_write_now(struct store *store, const struct durable *durable, struct error *error);
-/* Copies *durable and returns at once. `written` follows, with this write_seq or a later one. */
+/* Copies *durable for a background write, and returns at once. The `written` hook is called later,
+ * with this write_seq or a newer one. */
 void store_write(struct store *store, const struct durable *durable, uint64_t write_seq);
-/* After a first write: from now on `trouble` is also called within a second or so when the disk
- * refuses writes or hangs, and within a minute when writes would fail for another reason. */
+/* Starts monitoring the disk; call this after a first write. From then on the `trouble` hook is
+ * also called within a second or so when the disk refuses writes or hangs, and within a minute when
+ * writes would fail for another reason. */
 void store_watch(struct store *store);
-/* Whether the disk has just answered a write within `limit`. If not, this starts a trial write, and
- * the caller asks again some milliseconds later. It is false, too, while a state is still to be
- * written, because the next worker could not start without that write. Does not block. */
+/* Returns whether the disk has just completed a write within `limit`. If not, starts a trial write,
+ * and the caller asks again some milliseconds later. Also returns false while a state is still to
+ * be written, because the next worker could not start without that write. Does not block. */
 bool store_probe(struct store *store, struct span limit);
 /* How long successful writes took, with their syncs. */
 struct store_times {
 	struct span last, slowest;
 };
-/* Since store_open. A write under way counts once it has taken longer than the last one. */
+/* Returns the write times since store_open. A write in progress counts once it has taken longer
+ * than the last one. */
 struct store_times store_times(const struct store *store);
-/* NULL: the last write succeeded, and nothing suggests that the next would fail. */
+/* Returns what is wrong with the disk, or NULL if the last write succeeded and nothing suggests
+ * that the next would fail. */
 const char *store_trouble(const struct store *store);
 /* Finishes a write that is under way, drops one that is waiting, and frees the store. */
 void store_close(struct store *store, void (*closed)(void *context), void *context);
@@ -89,14 +94,14 @@ void store_close(struct store *store, void (*closed)(void *context), void *conte
 struct log;
 
 struct state_source {
-	const char *directory; /* of the state */
+	const char *directory; /* the state directory */
 	struct state_owner owner;
 	struct log *log;
 	const char *head; /* prefix of each log line; may be "" */
 };
 
-/* store_load, which also logs the outcome and sets a damaged file aside. Blocks. `remembered`:
- * *durable is set; otherwise the member starts as new. */
+/* Like store_load, but also logs the outcome and sets a damaged file aside. Blocks. If *remembered
+ * is true, *durable is set; otherwise the member starts as new. */
 enum code state_load(const struct state_source *source, struct durable *durable, bool *remembered,
                      struct error *error);
 

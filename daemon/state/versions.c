@@ -31,7 +31,7 @@ void version_seal(struct version *version)
 	               digest_bytes(version->text, version->length));
 }
 
-/* Too large for the stack. */
+/* Space for a trial load of a configuration, which is too large for the stack. */
 struct trial {
 	struct config config;
 	struct findings findings;
@@ -128,7 +128,7 @@ enum code versions_name(struct versions *versions, const char *file, struct erro
 	return code;
 }
 
-/* CODE_NOT_FOUND: one of them is missing. */
+/* Compares the contents of two files. Returns CODE_NOT_FOUND if either is missing. */
 static enum code compare(const char *one, const char *other, bool *is_same, struct error *error)
 {
 	struct version *versions = calloc(2, sizeof *versions);
@@ -144,7 +144,8 @@ static enum code compare(const char *one, const char *other, bool *is_same, stru
 	return code;
 }
 
-/* The copy has the rights of the secret key, as it would not follow a later chmod of the file. */
+/* Replaces the applied copy. The copy gets the permissions of the secret key, as it would not
+ * follow a later chmod of the configuration file. */
 static enum code replace_applied(const struct versions *versions, const struct version *version,
                                  struct error *error)
 {
@@ -193,7 +194,7 @@ void applied_keep(const char *file)
 		              error.text);
 }
 
-/* What a killed command left. */
+/* Completes a switch that a killed command left unfinished. */
 static enum code complete(const struct versions *versions, struct error *error)
 {
 	bool is_same = false;
@@ -206,7 +207,8 @@ static enum code complete(const struct versions *versions, struct error *error)
 	return code == CODE_OK && !is_same ? versions_settle(versions, true, error) : code;
 }
 
-/* A command whose operator was disconnected still runs to its end. */
+/* Waits for the lock. Its holder may be a command that is still finishing after its operator was
+ * disconnected. */
 static enum code wait_for_lock(const char *lock, struct span patience, struct error *error)
 {
 	const struct instant end = wait_deadline(patience);
@@ -241,7 +243,7 @@ enum code versions_try_switch(const struct versions *versions, struct error *err
 	bool is_same = false;
 	enum code code = compare(versions->file, versions->staged, &is_same, error);
 
-	/* The first configuration of a host replaces none. */
+	/* A missing file is no obstacle: the first configuration of a host replaces nothing. */
 	if (is_same || code == CODE_NOT_FOUND)
 		return CODE_OK;
 	if (code != CODE_OK)
@@ -270,7 +272,7 @@ enum code versions_switch(const struct versions *versions, struct error *error)
 {
 	const enum code code = file_link(versions->file, versions->leaving, error);
 
-	/* The first configuration of a host replaces none. */
+	/* A missing file is no obstacle: the first configuration of a host replaces nothing. */
 	if (code != CODE_OK && code != CODE_NOT_FOUND)
 		return code;
 	return file_rename(versions->staged, versions->file, error);

@@ -25,72 +25,79 @@
 
 enum { DIGEST_TEXT_BYTES = 20 };
 
-/* The bytes of one version. */
+/* The content of one version of the configuration file. */
 struct version {
 	size_t length;
 	char text[CONFIG_FILE_BYTES];
-	char digest[DIGEST_TEXT_BYTES]; /* of these bytes: comments count, too */
-	bool is_private;                /* for version_write: other users must not read it */
+	char digest[DIGEST_TEXT_BYTES]; /* the digest of the text, including its comments */
+	bool is_private; /* tells version_write that other users must not read the file */
 };
 
 struct versions {
-	char file[FILE_PATH_BYTES]; /* where a symbolic link leads */
+	char file[FILE_PATH_BYTES]; /* the configuration file, with symbolic links resolved */
 	char staged[FILE_PATH_BYTES], previous[FILE_PATH_BYTES], leaving[FILE_PATH_BYTES];
 	char applied[FILE_PATH_BYTES];
 };
 
-/* Sets `digest` by the text. */
+/* Computes version->digest from the text. */
 void version_seal(struct version *version);
-/* What it means, as daemons compare configurations; 0: it cannot be used. */
+/* Returns the digest by which daemons compare the meaning of configurations, or 0 if the version is
+ * unusable. */
 uint64_t version_meaning(const struct version *version);
-/* The same as a local_digest, which always covers private values. */
+/* Like version_meaning, but returns the local_digest, which always covers private values. */
 uint64_t version_local_meaning(const struct version *version);
-/* CODE_NOT_FOUND: there is no such file. */
+/* Reads a version from a file. Returns CODE_NOT_FOUND if the file does not exist. */
 enum code version_read(const char *path, struct version *version, struct error *error);
-/* The version_local_meaning of a file; 0: it cannot be read or used. */
+/* Returns the version_local_meaning of a file, or 0 if the file cannot be read or used. */
 uint64_t version_read_meaning(const char *path);
-/* Replaces the file as a whole; it gets the rights of the file in use, or fewer if private. */
+/* Replaces the file at `path` as a whole. The new file gets the permissions of the configuration in
+ * use, or stricter ones if the version is private. */
 enum code version_write(const struct versions *versions, const char *path,
                         const struct version *version, struct error *error);
 
-/* The names. Changes nothing. */
+/* Fills in the paths of all versions of `file`. Changes nothing on disk. */
 enum code versions_name(struct versions *versions, const char *file, struct error *error);
-/* For a command that changes files: locks them until this process ends, and completes what a killed
- * command left. CODE_EXISTS: another command has had them for longer than `patience`. */
+/* Prepares for a command that changes the files: locks them until this process exits, and completes
+ * what a killed command left unfinished. Returns CODE_EXISTS if another command holds the lock for
+ * longer than `patience`. */
 enum code versions_open(struct versions *versions, const char *file, struct span patience,
                         struct error *error);
 
-/* Copies the file to `applied`; a different text there becomes the previous version. Needs no lock.
- * CODE_DENIED: this user may not. */
+/* Copies the configuration file to `applied`; a different text there becomes the previous version.
+ * Needs no lock. Returns CODE_DENIED if this user may not write the copy. */
 enum code versions_keep(const char *file, struct error *error);
-/* Records that the file is in use now. Does nothing for a user who may not write beside it, and
- * prints a warning after any other failure. */
+/* Records that the configuration file is in use now. Does nothing if this user may not write to its
+ * directory, and prints a warning after any other failure. */
 void applied_keep(const char *file);
 
-/* Whether versions_switch would succeed now, to be known before any member switches. */
+/* Checks whether versions_switch would succeed now, which must be known before any member
+ * switches. */
 enum code versions_try_switch(const struct versions *versions, struct error *error);
-/* In place of a switch, where the file has the staged text already: makes it private if that is. */
+/* Makes the configuration file private if the staged version is. Used in place of a switch when the
+ * file already has the staged text. */
 enum code versions_restrict(const struct versions *versions, struct error *error);
-/* Puts the staged version in use; what it replaces is `leaving` then. versions_settle must follow:
- * `is_kept` if the switch counts, else what was in use comes back. */
+/* Puts the staged version in use, and keeps the replaced file as `leaving`. versions_settle must
+ * follow: with `is_kept` the switch becomes final, and without it the replaced file is restored. */
 enum code versions_switch(const struct versions *versions, struct error *error);
 enum code versions_settle(const struct versions *versions, bool is_kept, struct error *error);
 
 /* --- writing a configuration: validated first, readable by the daemon, and atomically */
 
-/* CODE_EXISTS: this host has one. */
+/* Checks that this host has no configuration file yet. Returns CODE_EXISTS if it has one. */
 enum code config_file_is_missing(const char *path, struct error *error);
 
-/* Whether the daemon could use it; `self` as for config_load. The error is the first finding. */
+/* Checks whether the daemon could use this configuration text; `self` is as for config_load. The
+ * error is the first finding. */
 enum code config_file_try(const char *text, size_t length, const struct public_key *self,
                           struct error *error);
 
-/* CODE_EXISTS: nothing is written. */
+/* Creates the configuration file. Returns CODE_EXISTS, and writes nothing, if the file exists. */
 enum code config_file_create(const char *path, const uint8_t *bytes, size_t length,
                              struct error *error);
-/* The same with the rights of a secret key. */
+/* Like config_file_create, but gives the file the permissions of a secret key. */
 enum code config_file_create_private(const char *path, const uint8_t *bytes, size_t length,
                                      struct error *error);
-/* Keeps the one before with the ending .old, and gives the new one its owner and mode. */
+/* Replaces the configuration file. The previous file is kept with the suffix .old, and the new one
+ * gets its owner and mode. */
 enum code config_file_replace(const char *path, const uint8_t *bytes, size_t length,
                               struct error *error);

@@ -63,7 +63,8 @@ void cell_write(struct cell *cell, const struct store_place *place, uint64_t num
 	cell->bytes[cell->length] = '\0';
 }
 
-/* False: this is no cell of the place. */
+/* Parses the cell's number and the length of its header. Returns false if the cell does not belong
+ * to this place. */
 static bool read_number(const struct cell *cell, const struct store_place *place, uint64_t *number,
                         size_t *head)
 {

@@ -17,7 +17,8 @@ enum { IDENTITY_BYTES = 512 };
 void identity_make(char id[CONFIG_WITNESS_ID_BYTES]);
 /* Writes the text that names a store's identity and cluster; returns its length. */
 size_t identity_write(char text[IDENTITY_BYTES], const char *id, const char *cluster);
-/* Parses such a text, ignoring what follows. False: it is none, or of another cluster. */
+/* Parses the ID from a text that identity_write made, ignoring what follows. Returns false if the
+ * text is no identity, or is for another cluster. */
 bool identity_read(const char *text, const char *cluster, char id[CONFIG_WITNESS_ID_BYTES]);
 
 enum {
@@ -26,14 +27,16 @@ enum {
 };
 
 struct cell {
-	char tag[CELL_TAG_BYTES]; /* the server's version tag; "": there is no cell */
+	char tag[CELL_TAG_BYTES]; /* the server's version tag; "" if the cell does not exist */
 	size_t length;
 	char bytes[CELL_BYTES + 1]; /* NUL-terminated */
 };
 
-/* Number 0 holds only the identity. Leaves the tag, which the server assigns. */
+/* Builds the content of a cell. With number 0 it holds only the identity. Leaves the tag alone,
+ * since the server assigns it. */
 void cell_write(struct cell *cell, const struct store_place *place, uint64_t number,
                 const uint8_t *bytes, size_t length);
-/* CODE_NOT_FOUND: there is none, though this is no trial; CODE_INVALID: it has another identity. */
+/* Extracts the value from a cell. Returns CODE_NOT_FOUND if the cell does not exist, except in a
+ * trial, and CODE_INVALID if it has another identity. */
 enum code cell_read(const struct cell *cell, const struct store_place *place,
                     struct store_value *value, struct error *error);

@@ -28,7 +28,8 @@ static struct span limit_of(const struct store_place *place)
 	           : span_times(span_divided(patience, SINGLE_PART), SINGLE_PART - 1);
 }
 
-/* Sets the length beyond the buffer if the bytes do not fit. */
+/* Appends received bytes to the answer. If they do not fit, marks the overflow by setting the
+ * length to the buffer's size. */
 static bool take_body(void *context, const char *bytes, size_t length)
 {
 	struct http_answer *answer = context;
@@ -61,7 +62,7 @@ enum code cell_store_ask(struct cell_store *base, const struct http_request *req
 	                 HTTP_BODY_BYTES);
 }
 
-/* Returns the code, after an error with the place in its text. */
+/* Returns `code`. After an error, first adds the store's location to the error text. */
 static enum code finish(const struct cell_store *base, enum code code, struct error *error)
 {
 	if (code != CODE_OK)
@@ -99,8 +100,8 @@ static enum code write_value(struct vote_store *store, const struct value_mark *
 	return finish(base, code, error);
 }
 
-/* A server may keep every version for ever. So this is a write whose condition cannot hold: it
- * passes the checks of rights and quotas, and stores nothing. */
+/* Makes a trial write whose condition cannot hold, because a server may keep every version forever.
+ * The write passes the checks of permissions and quotas, and stores nothing. */
 static enum code try_write(struct vote_store *store, struct error *error)
 {
 	struct cell_store *base = (struct cell_store *)store;
@@ -148,7 +149,7 @@ static enum code identify(struct vote_store *store, bool *is_new, struct error *
 		return CODE_OK;
 	return finish(
 	    base,
-	    error_set(error, CODE_EXISTS, "it belongs to another cluster: choose another place"),
+	    error_set(error, CODE_EXISTS, "it belongs to another cluster: choose another location"),
 	    error);
 }
 

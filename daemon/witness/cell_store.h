@@ -11,30 +11,31 @@
 
 struct cell_store;
 
-/* Each sets base->cell to what the server has. After an error the cell is unchanged, and the
- * request may or may not take effect, even later. */
+/* The requests that one kind of server implements. Each sets base->cell to what the server has.
+ * After an error the cell is unchanged, and the request may or may not take effect, even later. */
 struct cell_server {
 	enum code (*get)(struct cell_store *base, struct error *error);
 	/* Replaces base->cell with base->next, if the server has exactly that version and
 	 * content. */
 	enum code (*replace)(struct cell_store *base, struct error *error);
 	enum code (*remove)(struct cell_store *base, struct error *error);
-	const char *unused_tag; /* well-formed, and never that of a cell */
+	const char *unused_tag; /* a well-formed tag that no cell ever has */
 };
 
 enum {
 	CELL_PASSWORD_BYTES = 256,
-	HTTP_BODY_BYTES = 64 * 1024, /* of an answer with its zero; a longer one is refused */
+	HTTP_BODY_BYTES = 64 * 1024, /* the limit for an answer with its terminating zero */
 };
 
 struct http_answer {
 	unsigned status;
 	char tag[HTTP_TAG_BYTES]; /* as in http_response */
 	size_t length;
-	char body[HTTP_BODY_BYTES]; /* a zero follows it */
+	char body[HTTP_BODY_BYTES]; /* zero-terminated */
 };
 
-/* Each kind has a struct of its own that begins with this one. */
+/* The common state of a server store. Each kind of store has its own struct that begins with this
+ * one. */
 struct cell_store {
 	struct vote_store store;
 	const struct cell_server *kind;
@@ -50,6 +51,7 @@ struct cell_store {
 enum code cell_store_open(struct cell_store *base, const struct store_place *place,
                           const struct cell_server *kind, struct error *error);
 
-/* As http_ask, with the whole answer in base->answer. CODE_TOO_LARGE: the answer does not fit. */
+/* Like http_ask, but stores the whole answer in base->answer. Returns CODE_TOO_LARGE if the answer
+ * does not fit. */
 enum code cell_store_ask(struct cell_store *base, const struct http_request *request,
                          struct error *error);

@@ -40,13 +40,15 @@
 
 enum {
 	NAME_LENGTH = 64,
-	MODE = 0644, /* the other nodes may read it as other users */
-	/* Old values are kept for so long, by the clock of the store. */
+	MODE = 0644, /* readable by all, as other nodes may read the files as other users */
+	/* Old values are kept for this long, by the clock of the store. */
 	KEEP_S = 10 * 60,
-	/* Half of that: anything added since a check this recent is still there. */
+	/* A listing is trusted for half of KEEP_S: any value added since such a recent listing is
+	 * still there. */
 	SURE_MS = KEEP_S * 1000 / 2,
 	SWEEP_MS = 60 * 1000,
-	/* At a time: more than are written, and few enough that the next request does not wait. */
+	/* The values removed in one sweep: more than are written meanwhile, and few enough that the
+	 * next request does not wait. */
 	SWEEP_VALUES = 4,
 };
 
@@ -108,7 +110,7 @@ static void name_of(const struct directory *directory, uint64_t number, char nam
 	(void)snprintf(name, NAME_LENGTH, "%s.%016" PRIx64, directory->prefix, number);
 }
 
-/* 0: it is no value. */
+/* Returns the number in a value's file name, or 0 if the name is not that of a value. */
 static uint64_t number_of(const struct directory *directory, const char *name)
 {
 	const char *prefix = directory->prefix;
@@ -122,7 +124,8 @@ static uint64_t number_of(const struct directory *directory, const char *name)
 	return strcmp(name, expected) == 0 ? number : 0;
 }
 
-/* When the file was written, by the clock of the store, in seconds; or an error of libuv. */
+/* Returns when the file was written, in seconds by the clock of the store, or a negative libuv
+ * error. */
 static int64_t time_of(const char *name)
 {
 	uv_stat_t facts;
@@ -131,7 +134,7 @@ static int64_t time_of(const char *name)
 	return failed < 0 ? failed : written < 0 ? 0 : written;
 }
 
-/* 1, 0, or an error of libuv. */
+/* Returns 1 if the value with this number exists, 0 if it does not, or a negative libuv error. */
 static int is_there(const struct directory *directory, uint64_t number)
 {
 	char name[NAME_LENGTH];
@@ -140,7 +143,7 @@ static int is_there(const struct directory *directory, uint64_t number)
 	return found >= 0 ? 1 : found == UV_ENOENT ? 0 : (int)found;
 }
 
-/* Calls `take` for each name. */
+/* Calls `take` for each name in the store's directory. */
 static int list(struct directory *directory,
                 void (*take)(struct directory *directory, const char *name, void *context),
                 void *context)
@@ -162,7 +165,8 @@ static void take_newest(struct directory *directory, const char *name, void *con
 		directory->newest = number;
 }
 
-/* By the path and not by the system: all nodes have to keep "votes.newest". */
+/* Returns whether a client may cache the directory's names. This depends on the path and not on the
+ * local system, because all nodes have to maintain "votes.newest". */
 static bool has_cached_names(const struct directory *directory)
 {
 	const struct config_store *at = &directory->store.place.at;
@@ -195,9 +199,9 @@ static int access_at_server(const char *name, int access, void *bytes, size_t si
 	return failed < 0 ? failed : moved;
 }
 
-/* Raises the lower of the numbers here and in "votes.newest". That has it twice, so that a torn
- * write is none. It is opened for writing even to read: a missing right must show before a
- * takeover needs it. */
+/* Raises the lower of directory->newest and the number in "votes.newest" to the higher. The file
+ * has the number twice, so that a torn write is detected. It is opened for writing even to read it:
+ * a missing permission must show before a takeover needs it. */
 static enum code exchange_newest(struct directory *directory, struct error *error)
 {
 	char name[NAME_LENGTH], text[NAME_LENGTH] = "";
@@ -216,9 +220,10 @@ static enum code exchange_newest(struct directory *directory, struct error *erro
 	return result < 0 ? fail(result, name, error) : CODE_OK;
 }
 
-/* Values are added one after the other, and old ones removed in the same order. So from what was
- * the newest a short while ago, the next missing name is the end, unless there is a gap.
- * Only a listing shows that, but thousands of names take too long for each renewal. */
+/* Finds the number of the newest value. Values are added in order, and old ones are removed in the
+ * same order. So counting up from a recent newest value, the first missing name is the end, unless
+ * there is a gap. Only a listing shows a gap, but listing thousands of names takes too long for
+ * each renewal. */
 static enum code find_newest(struct directory *directory, struct error *error)
 {
 	const struct instant now = platform_now();
@@ -234,7 +239,7 @@ static enum code find_newest(struct directory *directory, struct error *error)
 	}
 	if (found >= 0 && is_cached)
 		return exchange_newest(directory, error);
-	/* Also after a listing, which may have come from a cache. */
+	/* Probe for higher numbers even after a listing, which may have come from a cache. */
 	while (found >= 0 && directory->newest < UINT64_MAX &&
 	       (found = is_there(directory, directory->newest + 1)) == 1)
 		directory->newest++;
@@ -312,7 +317,7 @@ static enum code create_fresh(char fresh[NAME_LENGTH], const uint8_t *bytes, siz
 	return file_create(fresh, MODE, bytes, length, error);
 }
 
-/* The value is whole and on disk before it gets its name. */
+/* Adds a value under the next number. The value is complete and on disk before it gets its name. */
 static enum code add(struct directory *directory, const uint8_t *bytes, size_t length,
                      struct error *error)
 {
@@ -329,7 +334,8 @@ static enum code add(struct directory *directory, const uint8_t *bytes, size_t l
 		return CODE_OK; /* the next read shows who won */
 	if (failed == 0)
 		failed = platform_sync_name(name, ".");
-	/* Some network file systems have no such call: their servers do it with each name. */
+	/* Some network file systems cannot sync a directory (UV_EINVAL): their servers sync each
+	 * new name. */
 	return failed == 0 || failed == UV_EINVAL ? CODE_OK : fail(failed, name, error);
 }
 
@@ -354,8 +360,9 @@ static enum code write_value(struct vote_store *store, const struct value_mark *
 	enum code code = read_newest(directory, newest, error);
 	if (code == CODE_OK && value_mark_equal(&newest->mark, follows)) {
 		code = add(directory, bytes, length, error);
-		/* A writer that was held up for long may get a number that was removed since. Its
-		 * value is not the newest then, and what is read here is another's. */
+		/* Read again: a writer that was held up for long may have claimed a number that was
+		 * removed meanwhile. Its value is then not the newest, and this read returns
+		 * another writer's. */
 		if (code == CODE_OK)
 			code = read_newest(directory, newest, error);
 	}
@@ -387,7 +394,8 @@ static void look_for_old(struct directory *directory, int64_t before)
 	(void)list(directory, remove_left_over, &before);
 }
 
-/* By the clock of the store, which also dated the newest value. */
+/* Returns the time before which values may be removed, by the clock of the store, which also dated
+ * the newest value. */
 static int64_t oldest_kept(const struct directory *directory)
 {
 	char name[NAME_LENGTH];
@@ -457,7 +465,7 @@ static enum code identify(struct vote_store *store, bool *is_new, struct error *
 	char file[FILE_PATH_BYTES], text[IDENTITY_BYTES];
 	if (file_path(file, place->at.path, identity_name, error) != CODE_OK)
 		return error->code;
-	/* Entering has the better words for a refused login. */
+	/* Enter the share first, because that gives a clearer error for a refused login. */
 	if (witness_is_unc(&place->at)) {
 		if (platform_share_enter(place->at.path, error) != CODE_OK)
 			return error->code;

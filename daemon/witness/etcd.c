@@ -28,23 +28,23 @@ enum {
 	KEY_BYTES = sodium_base64_ENCODED_LEN(NAME_BYTES + 32, sodium_base64_VARIANT_ORIGINAL),
 	REQUEST_BYTES = 2 * BASE64_BYTES + 4 * KEY_BYTES + 512,
 	STATUS_DONE = 200,
-	STATUS_FAILED = 500, /* and above: the fault is the server's, not the request's */
+	STATUS_FAILED = 500, /* from this status up, the fault is the server's, not the request's */
 };
 static_assert(BASE64_BYTES + KEY_BYTES + 1024 <= (int)HTTP_BODY_BYTES, "an answer holds the value");
 
 struct etcd {
 	struct cell_store base;
-	uint8_t server; /* index of its URL */
+	uint8_t server; /* the index of the current server's URL */
 	char token[ETCD_TOKEN_BYTES];
-	char key[KEY_BYTES]; /* in base64, as all keys and values */
-	/* Scratch. */
+	char key[KEY_BYTES]; /* in base64, like all keys and values */
+	/* Scratch space for building requests. */
 	char known[BASE64_BYTES], next[BASE64_BYTES];
 	char request[REQUEST_BYTES];
 };
 
 /* --- requests */
 
-/* One server, whatever it answers. */
+/* Sends a request to the current server, and succeeds whatever HTTP status it answers with. */
 static enum code ask_server(struct etcd *etcd, const char *path, const char *body,
                             struct error *error)
 {
@@ -90,7 +90,8 @@ static enum code judge(const struct etcd *etcd, struct error *error)
 	                 "status %u: %s", answer->status, message);
 }
 
-/* A token is good for some minutes, and only as long as no right of any user changes. */
+/* Gets a new token. A token is valid for some minutes, and only as long as no user's permissions
+ * change. */
 static enum code authenticate(struct etcd *etcd, struct error *error)
 {
 	const struct cell_store *base = &etcd->base;
@@ -110,7 +111,8 @@ static enum code authenticate(struct etcd *etcd, struct error *error)
 	return code == CODE_OK ? etcd_read_token(base->answer.body, etcd->token, error) : code;
 }
 
-/* Any failure may be due to the token, even a time-out, so the next request gets a new one. */
+/* Sends the request, authenticating first if needed. Any failure may be due to the token, even a
+ * timeout, so the next request then gets a new token. */
 static enum code ask_with_token(struct etcd *etcd, const char *path, struct error *error)
 {
 	enum code code = CODE_OK;
@@ -126,7 +128,8 @@ static enum code ask_with_token(struct etcd *etcd, const char *path, struct erro
 	return code;
 }
 
-/* Sends etcd->request. What is refused was not done, and may only lack a new token. */
+/* Sends etcd->request. A refused request was not carried out and may only need a new token, so it
+ * is repeated once. */
 static enum code ask(struct etcd *etcd, const char *path, struct error *error)
 {
 	const bool had_token = etcd->token[0] != '\0';
@@ -148,7 +151,8 @@ static void write_key_request(struct etcd *etcd)
 	(void)snprintf(etcd->request, sizeof etcd->request, "{\"key\":\"%s\"}", etcd->key);
 }
 
-/* The condition is the known cell, or that the key does not exist. */
+/* Builds the transaction that writes the next cell. Its condition is that the key still has the
+ * known cell, or still does not exist. */
 static void write_put_request(struct etcd *etcd)
 {
 	static const char same[] = "{\"key\":\"%s\",\"target\":\"MOD\",\"mod_revision\":\"%s\"},"

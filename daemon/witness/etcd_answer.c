@@ -17,7 +17,7 @@ static enum code refuse(struct error *error)
 	return error_set(error, CODE_DAMAGED, "unexpected answer; expected etcd 3.4 or newer");
 }
 
-/* The revision in which a key was last changed is never 0. */
+/* Reads a revision into `tag`. The revision in which a key was last changed is never 0. */
 static bool read_revision(const cJSON *object, const char *name, char tag[CELL_TAG_BYTES])
 {
 	const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(object, name));

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Both ends of the helper. A helper that is killed while it waits for a dead server keeps its place
- * until the kernel releases it. There are several places, so that a server that returns is used at
- * once.
+ * Both ends of the helper. A helper that is killed while it waits for a dead server keeps its
+ * process slot until the kernel releases it. There are several slots, so that a server that returns
+ * is used at once.
  */
 #include "daemon/witness/helper.h"
 
@@ -29,7 +29,7 @@ static_assert((int)ERROR_TEXT_BYTES <= (int)SEALED_BYTES, "a sentence fits");
 typedef int transfer(uv_loop_t *loop, uv_fs_t *request, uv_file file, const uv_buf_t buffers[],
                      unsigned count, int64_t offset, uv_fs_cb done);
 
-/* False: the other side has ended. */
+/* Reads or writes exactly `length` bytes. Returns false if the other process has gone. */
 static bool transfer_all(transfer *how, uv_file file, void *bytes, size_t length)
 {
 	for (char *at = bytes; length > 0;) {
@@ -115,8 +115,9 @@ static void serve(const struct store_place *place, struct vote_store **store,
 	}
 }
 
-/* The worker sends the place, but must not choose which files this account reads, and where it
- * sends them. The starter vouches for the environment, which has the digest of the place. */
+/* The environment variable with the digest of the store's location. The worker sends the location,
+ * but must not be able to choose which files this account reads and where it sends them. The
+ * starter vouches for the environment. */
 #define PLACE_VARIABLE "FAILOVERD_STORE"
 enum { PLACE_DIGEST_BYTES = 16, PLACE_HEX_BYTES = 2 * PLACE_DIGEST_BYTES + 1 };
 
@@ -152,7 +153,7 @@ void message_serve(void)
 		if (!transfer_all(uv_fs_write, TO_WORKER, &message,
 		                  MESSAGE_HEAD_BYTES + message.length))
 			break;
-		/* Also after a write that failed, perhaps for want of room. */
+		/* Sweep even after a failed write, which may have failed for lack of space. */
 		if (has_written && store != NULL)
 			store->kind->sweep(store);
 	}
@@ -169,7 +170,7 @@ static_assert(sizeof(struct store_place) + sizeof(struct store_message) <= CHILD
 
 struct process {
 	struct helper *helper;
-	struct child *child; /* owned; NULL: the place is free */
+	struct child *child; /* owned; NULL if the slot is free */
 	char problem[WHY_BYTES];
 };
 
@@ -178,10 +179,10 @@ struct helper {
 	struct helper_call call;
 	struct account account;
 	struct process processes[PROCESSES_MAX];
-	struct process *current; /* NULL: none that could answer */
-	bool has_answered;       /* the current one */
+	struct process *current; /* the process that can answer, or NULL */
+	bool has_answered;       /* the current process has answered at least once */
 	struct store_message answer;
-	size_t have; /* of the answer */
+	size_t have; /* the bytes of the answer received so far */
 };
 
 static void on_began(void *context, const char *problem)
@@ -210,7 +211,7 @@ static void on_output(void *context, const char *bytes, size_t length)
 		helper->have += part;
 		bytes += part;
 		length -= part;
-		/* No helper of this program sends that much. */
+		/* A genuine helper never sends an answer this long. */
 		if (helper->have >= MESSAGE_HEAD_BYTES &&
 		    helper->answer.length > sizeof helper->answer.bytes) {
 			helper_give_up(helper);
@@ -234,7 +235,7 @@ static void on_ended(void *context, struct child_end end)
 	if (process->problem[0] != '\0')
 		(void)snprintf(why, sizeof why, "%s", process->problem);
 	else
-		(void)snprintf(why, sizeof why, "the process that reads it ended: %s",
+		(void)snprintf(why, sizeof why, "the helper process for the store ended: %s",
 		               end.exited ? "it exited" : end.meaning);
 	(void)platform_child_kill(process->child);
 	platform_child_close(process->child);
@@ -280,7 +281,7 @@ static enum code start(struct helper *helper, struct error *error)
 	helper->current = process;
 	helper->has_answered = false;
 	helper->have = 0;
-	/* The request that follows fails if this does. */
+	/* If this write fails, the request that follows fails too. */
 	(void)platform_child_write(process->child, &helper->call.place, sizeof helper->call.place);
 	return CODE_OK;
 }
@@ -318,7 +319,8 @@ enum code helper_open(struct helper **helper, const struct helper_settings *sett
 	made->settings = *settings;
 	const bool is_known = platform_self(&self, NULL) == CODE_OK;
 	account_choose(&made->account, member->user, is_known ? &self : NULL);
-	/* Like all that has no user: `check` runs beside the daemon without this right. */
+	/* Without the right to change users, run as this process, like every command without a
+	 * configured user. `check` runs beside the daemon without this right. */
 	made->account.is_other =
 	    made->account.is_other && platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK;
 	helper_call_fill(&made->call, settings->config, settings->witness);
@@ -338,7 +340,7 @@ enum code helper_ask(struct helper *helper, const struct store_message *request,
 	                         MESSAGE_HEAD_BYTES + request->length))
 		return CODE_OK;
 	helper_give_up(helper);
-	return error_set(error, CODE_SYSTEM, "the process that reads it accepts no request");
+	return error_set(error, CODE_SYSTEM, "the helper process for the store accepts no request");
 }
 
 bool helper_is_starting(const struct helper *helper)
@@ -350,7 +352,7 @@ void helper_give_up(struct helper *helper)
 {
 	if (helper->current == NULL)
 		return;
-	/* on_ended follows when the kernel lets it go, perhaps never. */
+	/* on_ended is called when the kernel releases the process, which may be never. */
 	(void)platform_child_kill(helper->current->child);
 	helper->current = NULL;
 }

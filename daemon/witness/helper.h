@@ -24,16 +24,16 @@
 enum message_action { ACT_READ, ACT_WRITE, ACT_TAKE, ACT_CLEAR, ACT_IDENTIFY, ACT_DISOWN, ACT_TRY };
 
 struct store_message {
-	uint64_t id;                 /* of the request; repeated by its answer */
-	struct value_mark mark;      /* of the value that is to be replaced, or of the newest */
+	uint64_t id;                 /* identifies the request, and is repeated in the answer */
+	struct value_mark mark;      /* the value to replace; in an answer, the newest value */
 	uint32_t what;               /* enum message_action, or the enum code of the answer */
-	uint32_t length;             /* of the bytes */
+	uint32_t length;             /* the number of bytes used in `bytes` */
 	uint8_t bytes[SEALED_BYTES]; /* a value, or the error text */
 };
 
 enum { MESSAGE_HEAD_BYTES = offsetof(struct store_message, bytes) };
 
-/* Whether a request is to replace the value. */
+/* Returns whether the request asks to replace the stored value. */
 static inline bool message_writes(const struct store_message *request)
 {
 	return request->what == ACT_WRITE || request->what == ACT_TAKE;
@@ -48,17 +48,19 @@ struct helper;
 struct helper_settings {
 	uv_loop_t *loop;
 	const struct config *config; /* borrowed */
-	uint32_t trial;              /* of vote_store.h */
-	uint8_t witness;             /* index of the member */
-	struct span patience;        /* of vote_store.h */
+	uint32_t trial;              /* see store_place.trial */
+	uint8_t witness;             /* the witness's member index */
+	struct span patience;        /* see store_place.patience */
 	void *context;
-	/* Called from the loop, never from inside a helper_ function. */
+	/* Delivers the helper's answer. Called from the loop, never from inside a helper_
+	 * function. */
 	void (*answered)(void *context, const struct store_message *answer);
-	/* The process ended, and there is no answer to the last request. */
+	/* Reports that the helper process has exited without answering the last request. */
 	void (*ended)(void *context, const char *why);
 };
 
-/* How the process is started, but for its user. It points into itself, and must not move. */
+/* How the helper process is started, except for its user. The struct points into itself, and must
+ * not be moved. */
 struct helper_call {
 	struct store_place place;
 	struct command command;
@@ -68,15 +70,15 @@ struct helper_call {
 };
 void helper_call_fill(struct helper_call *call, const struct config *config, uint8_t witness);
 
-/* Looks up the user, which may block on the host's name service; without one each request fails.
- * Starts nothing yet. */
+/* Creates the helper without starting its process. Looks up the user, which may block on the host's
+ * name service. If the user does not exist, every request fails. */
 enum code helper_open(struct helper **helper, const struct helper_settings *settings,
                       struct error *error);
-/* Passes a request on, and starts the process if there is none. One at a time: the one before was
- * answered or given up. Never blocks. */
+/* Sends a request to the helper, and starts the process if there is none. The previous request must
+ * have been answered or given up. Never blocks. */
 enum code helper_ask(struct helper *helper, const struct store_message *request,
                      struct error *error);
-/* Whether the process has not answered anything yet. */
+/* Returns whether the helper process has not answered anything yet. */
 bool helper_is_starting(const struct helper *helper);
 /* Kills a helper that does not answer in time. */
 void helper_give_up(struct helper *helper);

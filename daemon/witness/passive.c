@@ -27,16 +27,17 @@
 
 enum {
 	DIGEST_BYTES = 32,
-	/* Between two writes. Votes that are being renewed are soon replaced: spare the disk. */
+	/* The least time between two writes of the digest file. It is longer while votes are being
+	 * renewed, since they are soon replaced, to spare the disk. */
 	AT_REST_MS = 1000,
 	RENEWED_MS = 60 * 1000,
 };
 
 struct verified {
-	uint8_t digest[DIGEST_BYTES]; /* all zero: none */
-	uint8_t kept[DIGEST_BYTES];   /* on disk, or on its way there */
+	uint8_t digest[DIGEST_BYTES]; /* the digest of the last verified votes; all zero if none */
+	uint8_t kept[DIGEST_BYTES];   /* the digest that is on disk, or is being written */
 	struct instant kept_at;
-	struct writer *writer; /* owned; NULL: it could not be opened */
+	struct writer *writer; /* owned; NULL if it could not be opened */
 	bool is_writing, has_failed;
 };
 
@@ -96,8 +97,8 @@ enum code verified_unseal(struct verified *verified, const struct config *config
 	return *needs_seal ? CODE_OK : code;
 }
 
-/* After each answer: has the digest written if that is due. `is_at_rest`: the answer before had the
- * same votes. Never blocks. */
+/* Writes the digest in the background if that is due. Call this after each answer. `is_at_rest`
+ * means that the previous answer had the same votes. Never blocks. */
 static void verified_keep(struct verified *verified, bool is_at_rest, struct instant now)
 {
 	const struct span pause = span_ms(is_at_rest ? AT_REST_MS : RENEWED_MS);
@@ -122,27 +123,30 @@ void verified_close(struct verified *verified)
 
 enum {
 	PATIENCE_LEASES = 2,
-	/* A new process gets at least so long: to load a library, to connect and to authenticate
-	 * may take longer than two short leases, and then none would ever answer. */
+	/* The least time that a new helper process gets. Loading a library, connecting and
+	 * authenticating may take longer than two short leases, and then no helper would ever
+	 * answer. */
 	START_MS = 2000,
-	/* A vote of the witness counts from before it was asked for, and is renewed three times in
-	 * a lease: an answer that takes longer than this part of it may come too late. */
+	/* An answer is slow if it takes longer than the lease divided by this. The witness's vote
+	 * counts from before it was requested, and is renewed three times in a lease, so such an
+	 * answer may come too late. */
 	SLOW_PART = 4,
 	TIMES = 100,
-	RESEAL_MS = 10 * 1000, /* between tries: a store that takes no write is still read */
-	/* Between trial writes to an object store, which cost money. */
+	/* between attempts to sign again, so an unwritable store is still read */
+	RESEAL_MS = 10 * 1000,
+	/* The interval between trial writes to an object store, which cost money. */
 	TRY_S3_MS = 3 * 1000,
 };
 
 struct passive_witness {
 	struct passive_witness_settings settings;
-	uint8_t index;         /* of the member */
-	struct helper *helper; /* owned, as are the next two */
+	uint8_t index;         /* the witness's member index */
+	struct helper *helper; /* `helper`, `verified` and `limit` are owned */
 	struct verified *verified;
 	struct timer *limit;
-	struct witness_request request; /* the newest */
-	bool is_asked;                  /* it was not answered yet */
-	uint64_t passed_on;             /* number of the request that the helper has; 0: none */
+	struct witness_request request; /* the newest request */
+	bool is_asked;                  /* the newest request has not been answered yet */
+	uint64_t passed_on;             /* the number of the request that the helper has, or 0 */
 	uint64_t requests;
 	struct instant asked_at; /* when the helper got its request */
 
@@ -150,21 +154,21 @@ struct passive_witness {
 	bool is_known;
 	struct value_mark mark;
 	enum witness_answer found;
-	struct witness_votes votes; /* as the answer has them; NONE: all zero */
-	bool needs_seal;            /* their key has left the configuration */
+	struct witness_votes votes; /* the stored votes; all zero for WITNESS_NONE */
+	bool needs_seal;            /* the key that signed the votes has left the configuration */
 	struct instant reseal_at;
 	struct store_message message; /* scratch */
 
-	bool is_trying;                  /* the helper has a trial write, and not the request */
-	struct instant try_at;           /* the next one follows the first answer after this */
-	char refusal[WITNESS_WHY_BYTES]; /* of the last one; "": it succeeded */
+	bool is_trying;        /* the helper is busy with a trial write, not with the request */
+	struct instant try_at; /* the next trial write follows the first answer after this time */
+	char refusal[WITNESS_WHY_BYTES]; /* why the last trial write failed; "" if it succeeded */
 
 	enum witness_health health;
 	char why[WITNESS_WHY_BYTES];
 	bool has_answered;
 	struct instant answered_at;
-	struct span took[TIMES]; /* a ring of the last ones */
-	unsigned took_count;     /* ever */
+	struct span took[TIMES]; /* a ring of the latest response times */
+	unsigned took_count;     /* the number of response times ever recorded */
 };
 
 /* --- health */
@@ -203,7 +207,7 @@ static struct span most_took(const struct passive_witness *witness)
 	return second;
 }
 
-/* One line for each change. */
+/* Sets the witness's health, and logs one line for each change. */
 static void set_health(struct passive_witness *witness, enum witness_health health, const char *why)
 {
 	const char *name = witness->settings.config->setup.members[witness->index].name;
@@ -264,7 +268,8 @@ bool passive_witness_refuses(const struct passive_witness *witness)
 	return witness != NULL && witness->refusal[0] != '\0';
 }
 
-/* `refusal` "": a write has succeeded. */
+/* Records the result of a write, and schedules the next trial. `refusal` is "" if the write
+ * succeeded. */
 static void set_refusal(struct passive_witness *witness, const char *refusal)
 {
 	const bool is_s3 = witness->settings.config->members[witness->index].type == WITNESS_S3;
@@ -288,7 +293,8 @@ static void set_limit(struct passive_witness *witness)
 	          span_times(witness->settings.config->setup.timing.lease, PATIENCE_LEASES));
 }
 
-/* Right after an answer, when the next request is furthest away. Only nodes write votes. */
+/* Makes a trial write if one is due. Called right after an answer, when the next request is
+ * furthest away. Only nodes write votes. */
 static void try_write(struct passive_witness *witness)
 {
 	const struct setup *setup = &witness->settings.config->setup;
@@ -348,8 +354,9 @@ static void fail(struct passive_witness *witness, enum code code, const char *wh
 	answer(witness, WITNESS_SILENT);
 }
 
-/* During a rolling change of the configuration, a new member may write votes that this one cannot
- * read. A new mark for each change shows that the votes are in use. */
+/* Derives a mark for votes that this member cannot read, as a newer member may write them during a
+ * rolling change of the configuration. A new mark for each change shows that the votes are in
+ * use. */
 static void mark_unreadable(struct passive_witness *witness)
 {
 	struct witness_mark *mark = &witness->votes.mark;
@@ -370,7 +377,7 @@ static enum witness_answer take_votes(struct passive_witness *witness,
 	if (code == CODE_OK)
 		return WITNESS_VOTES;
 	memset(&witness->votes, 0, sizeof witness->votes);
-	if (witness->found == WITNESS_VOTES) /* otherwise it is already logged */
+	if (witness->found == WITNESS_VOTES) /* otherwise the problem is already logged */
 		log_write(witness->settings.log, LEVEL_WARNING,
 		          "witness %s: %s: it has no vote; " VERIFIED_REMEDY,
 		          config->setup.members[witness->index].name, error.text);
@@ -462,7 +469,7 @@ static void on_limit(void *context)
 	witness->passed_on = 0;
 	if (was_trying)
 		set_refusal(witness, "no answer to a write within two leases");
-	/* That may have led to another request. */
+	/* set_refusal may have led to another request. */
 	if (witness->passed_on != 0)
 		return;
 	if (witness->is_asked)
@@ -480,7 +487,7 @@ static bool follows_newest(const struct passive_witness *witness)
 	       witness_mark_equal(&witness->request.follows, &witness->votes.mark);
 }
 
-/* Whether the write may begin an ownership, and does not only renew or give back votes. */
+/* Returns whether the write may begin an ownership, rather than only renew or give back votes. */
 static bool takes_vote(const struct witness_votes *old, const struct witness_votes *next)
 {
 	for (uint8_t i = 0; i < next->count; i++) {
@@ -534,7 +541,8 @@ static void pass_on(struct passive_witness *witness)
 	set_limit(witness);
 	if (helper_ask(witness->helper, message, &error) == CODE_OK)
 		return;
-	/* The time limit ends the request: to ask again at once would not help. */
+	/* Leave it to the time limit to end the request, since asking again at once would not
+	 * help. */
 	witness->passed_on = 0;
 	set_health(witness, HEALTH_UNREACHABLE, error.text);
 }
@@ -546,7 +554,7 @@ void passive_witness_ask(struct passive_witness *witness, const struct witness_r
 	witness->request = *request;
 	witness->is_asked = true;
 	witness->requests++;
-	/* Else it follows the answer to the one before. */
+	/* If the helper is busy, the request is passed on after the answer to the previous one. */
 	if (witness->passed_on == 0)
 		pass_on(witness);
 }

@@ -29,7 +29,7 @@ enum {
 	URL_BYTES = CONFIG_URL_BYTES + 32,
 	CONDITION_BYTES = CELL_TAG_BYTES + 32,
 	REASON_BYTES = 64,
-	/* Answers of the store. */
+	/* The HTTP status codes with which the store answers. */
 	STATUS_DONE = 200,
 	STATUS_DELETED = 204,
 	STATUS_NONE = 404,
@@ -41,12 +41,12 @@ static_assert((int)HTTP_TAG_BYTES == (int)CELL_TAG_BYTES, "each tag fits");
 
 struct s3 {
 	struct cell_store base;
-	char url[URL_BYTES];       /* of the object */
-	char probe_url[URL_BYTES]; /* of an object that does not exist */
+	char url[URL_BYTES];       /* the URL of the votes object */
+	char probe_url[URL_BYTES]; /* the URL of an object that does not exist */
 	bool omits_quotes;
 };
 
-/* The store's error code, such as "AccessDenied"; "": none. */
+/* Extracts the store's error code, such as "AccessDenied", or "" if there is none. */
 static void read_reason(const char *xml, char reason[REASON_BYTES])
 {
 	static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
@@ -67,7 +67,8 @@ static enum code fail(const struct s3 *s3, struct error *error)
 	                 "status %u: %s", answer->status, reason);
 }
 
-/* `cell` NULL: nothing is sent; `condition` NULL: there is none. */
+/* Sends a signed request. It has no body if `cell` is NULL, and no condition header if `condition`
+ * is NULL. */
 static enum code ask(struct s3 *s3, const char *method, const char *url, const struct cell *cell,
                      const char *condition, struct error *error)
 {
@@ -88,7 +89,8 @@ static enum code ask(struct s3 *s3, const char *method, const char *url, const s
 	return cell_store_ask(&s3->base, &request, error);
 }
 
-/* A bucket that does not exist has the same status. */
+/* Returns whether the answer says that the object is missing. The status alone does not show that,
+ * as a missing bucket also gives 404. */
 static bool is_absent(const struct s3 *s3)
 {
 	return s3->base.answer.status == STATUS_NONE &&
@@ -131,8 +133,9 @@ static void write_condition(const struct s3 *s3, char condition[CONDITION_BYTES]
 		(void)snprintf(condition, CONDITION_BYTES, "If-Match: %s", tag);
 }
 
-/* Ceph answers 500 to the loser of a close race. That leaves the outcome unknown, but a repeat may
- * get a clear answer, and is safe because the condition holds at most once. */
+/* Sends the PUT, and repeats it once after status 500, which Ceph gives to the loser of a close
+ * race. That status leaves the outcome unknown, but a repeat may get a clear answer, and is safe
+ * because the condition holds at most once. */
 static enum code send_put(struct s3 *s3, struct error *error)
 {
 	const struct cell_store *base = &s3->base;
@@ -147,7 +150,8 @@ static enum code send_put(struct s3 *s3, struct error *error)
 	}
 }
 
-/* *refusal: the status, if the write was refused and yet the object is unchanged; otherwise 0. */
+/* Writes the next cell conditionally. Sets *refusal to the HTTP status if the write was refused
+ * although the object is unchanged, and otherwise to 0. */
 static enum code put(struct s3 *s3, unsigned *refusal, struct error *error)
 {
 	struct cell_store *base = &s3->base;
@@ -174,7 +178,9 @@ static enum code put(struct s3 *s3, unsigned *refusal, struct error *error)
 	return code;
 }
 
-/* The probe goes to another object, so a store that ignores its condition harms no vote. */
+/* Switches between quoted and unquoted tags, after a probe has shown that the store honors the
+ * unquoted form. The probe goes to another object, so a store that ignores the condition harms no
+ * vote. */
 static enum code switch_tag_form(struct s3 *s3, struct error *error)
 {
 	const struct http_answer *answer = &s3->base.answer;
@@ -205,8 +211,8 @@ static enum code replace(struct cell_store *base, struct error *error)
 	if (code != CODE_OK || refusal == 0)
 		return code;
 	return error_set(error, CODE_DENIED,
-	                 "status %u: it refuses a write whose condition holds: that is safe, but "
-	                 "it cannot vote; if this lasts, use another store",
+	                 "status %u: the store refuses a write whose condition holds: that is "
+	                 "safe, but the witness cannot vote; if this lasts, use another store",
 	                 refusal);
 }
 

@@ -14,7 +14,7 @@
 
 enum {
 	HASH_BYTES = crypto_hash_sha256_BYTES,
-	BLOCK_BYTES = 64, /* of SHA-256 */
+	BLOCK_BYTES = 64, /* the block size of SHA-256 */
 	HEX_BYTES = 2 * HASH_BYTES + 1,
 	TEXT_BYTES = 2048, /* holds a URL of which every character is encoded */
 	DATE_LENGTH = 8,
@@ -60,7 +60,7 @@ static void hmac(const void *key, size_t key_length, const char *text, uint8_t o
 	sodium_memzero(block, sizeof block);
 }
 
-/* As "20261220T143502Z". */
+/* Formats the time like "20261220T143502Z". */
 static void format_stamp(int64_t now_ms, char stamp[UTC_BYTES])
 {
 	char utc[UTC_BYTES];

@@ -15,7 +15,7 @@ struct s3_signer {
 	const char *access_key, *secret, *region;
 };
 
-/* Each is "Name: value". The request has to carry them all. */
+/* The headers of a signature, each as "Name: value". The request has to carry them all. */
 struct s3_signature {
 	char headers[S3_SIGNED_HEADERS][S3_HEADER_BYTES];
 };

@@ -52,7 +52,8 @@ size_t witness_seal(const struct config *config, uint8_t witness, uint64_t numbe
 	return length + crypto_sign_BYTES;
 }
 
-/* The writer that the header names; NO_MEMBER: unknown, or the header is for another store. */
+/* Returns the member that the header names as the writer, or NO_MEMBER if that member is unknown or
+ * the header is for another store. */
 static uint8_t find_writer(const struct config *config, uint8_t witness, const uint8_t *sealed)
 {
 	uint8_t head[HEAD_BYTES];

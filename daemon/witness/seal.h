@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Signs and verifies the votes of a passive witness. The member that writes them binds them to one
- * number in one store of one cluster, so they can be neither forged nor moved. That they are the
- * newest is only the word of the store.
+ * number in one store of one cluster, so they can be neither forged nor moved. The signature does
+ * not prove that they are the newest votes; for that the store has to be trusted.
  */
 #pragma once
 
@@ -17,19 +17,20 @@
 
 enum { SEALED_BYTES = WITNESS_VOTES_BYTES + 256 };
 
-/* `witness`: index of the member whose votes they are. `number`: of the value in the store.
- * Returns the length. */
+/* Encodes and signs the votes, and returns the length. `witness` is the witness's member index, and
+ * `number` is the number of the value in the store. */
 size_t witness_seal(const struct config *config, uint8_t witness, uint64_t number,
                     struct witness_votes *votes, const struct secret_key *secret,
                     uint8_t sealed[SEALED_BYTES]);
 
-/* CODE_DENIED: the configuration has another key for the member that they name. CODE_DAMAGED: they
- * are not whole, of another version, number, store or cluster, or of a member that the
- * configuration does not name. The text says which. */
+/* Verifies and decodes signed votes. Returns CODE_DENIED if the configuration has another key for
+ * the member that they name. Returns CODE_DAMAGED if they are incomplete, are for another version,
+ * number, store or cluster, or name a member that the configuration lacks. The error text says
+ * which. */
 enum code witness_unseal(const struct config *config, uint8_t witness, uint64_t number,
                          const uint8_t *sealed, size_t length, struct witness_votes *votes,
                          struct error *error);
-/* Skips the signature: only for bytes that were verified before. False: they cannot be decoded, or
- * are of another number, store or cluster. */
+/* Decodes votes without checking their signature, so use it only for bytes that were verified
+ * before. Returns false if they cannot be decoded, or are for another number, store or cluster. */
 bool witness_read_unverified(const struct config *config, uint8_t witness, uint64_t number,
                              const uint8_t *sealed, size_t length, struct witness_votes *votes);

@@ -20,30 +20,31 @@
 
 enum { VALUE_DIGEST_BYTES = 16, VALUE_NAME_BYTES = sizeof "trial-01234567" };
 
-/* Locates a value. Has no pointers, because it is passed to the helper process. */
+/* The location of a value. The struct has no pointers, because it is passed to the helper
+ * process. */
 struct store_place {
 	enum witness_type type;
 	struct config_store at;
 	char cluster[NAME_BYTES];
-	/* 0: the votes. Else a value beside them that may be lost. Each trial has a number of its
-	 * own, so that several hosts can try the store at the same time. */
+	/* 0 selects the votes. Any other number selects a disposable trial value beside them. Each
+	 * trial has its own number, so that several hosts can try the store at the same time. */
 	uint32_t trial;
 	struct span patience; /* how long an answer is useful; only a hint */
 };
 
 /* Identifies a value. The number alone may repeat after a backup is restored. */
 struct value_mark {
-	uint64_t number; /* 0: there is none, and the rest is zero */
+	uint64_t number; /* 0 if there is no value; the digest is then zero */
 	uint8_t digest[VALUE_DIGEST_BYTES];
 };
 
 struct store_value {
 	struct value_mark mark;
-	size_t length; /* 0: the stored data is too long to be a value */
+	size_t length; /* 0 if the stored data is too long to be a value */
 	uint8_t bytes[SEALED_BYTES];
 };
 
-/* Each kind has a struct of its own that begins with this one. */
+/* The common state of a store. Each kind of store has its own struct that begins with this one. */
 struct vote_store {
 	const struct store_kind *kind;
 	struct store_place place;
@@ -51,30 +52,32 @@ struct vote_store {
 
 struct store_kind {
 	/*
-	 * Reads the newest value, or writes one in the place of the value `follows` if that is the
-	 * newest, and then reads. Whether a write was done shows in what is read. Each makes sure
-	 * that the store is the right one: CODE_NOT_FOUND: it has no identity; CODE_INVALID: it has
-	 * another; CODE_DENIED, CODE_SYSTEM. After an error a write may have been done, or be done
-	 * later.
+	 * `read` reads the newest value. `write` replaces the value `follows` if that is the
+	 * newest, and then reads; the result shows whether the write was done. Both check that the
+	 * store is the right one, and return CODE_NOT_FOUND if it has no identity and CODE_INVALID
+	 * if it has another. Other errors are CODE_DENIED and CODE_SYSTEM. After an error a write
+	 * may have been done, or be done later.
 	 */
 	enum code (*read)(struct vote_store *store, struct store_value *newest,
 	                  struct error *error);
 	enum code (*write)(struct vote_store *store, const struct value_mark *follows,
 	                   const uint8_t *bytes, size_t length, struct store_value *newest,
 	                   struct error *error);
-	/* Makes the next access look beyond gaps in the numbers, which takes longer. NULL: the
-	 * store keeps only the newest value. */
+	/* Makes the next access search beyond gaps in the numbers, which takes longer. This is NULL
+	 * for a store that keeps only the newest value. */
 	void (*rescan)(struct vote_store *store);
-	/* Finds out whether a write would be accepted, and changes no value. Errors as above. */
+	/* Finds out whether a write would be accepted, without changing any value. Fails with the
+	 * same codes as `write`. */
 	enum code (*try_write)(struct vote_store *store, struct error *error);
-	/* Removes some of what is old. To be called after the answer to each write: it may take as
-	 * long as the store wants. */
+	/* Removes some old values. Call it after each write has been answered, because it may take
+	 * as long as the store wants. */
 	void (*sweep)(struct vote_store *store);
-	/* Removes the value, and all before it: of a trial. */
+	/* Removes the value of a trial, and all its earlier values. */
 	enum code (*clear)(struct vote_store *store, struct error *error);
 
-	/* Assigns the store to the cluster (*is_new), or finds it assigned and keeps its identity;
-	 * sets that in the place. CODE_EXISTS: it belongs to another cluster. */
+	/* Assigns the store to the cluster and sets *is_new, or finds it already assigned and keeps
+	 * its identity. Either way, stores the identity in store->place. Returns CODE_EXISTS if the
+	 * store belongs to another cluster. */
 	enum code (*identify)(struct vote_store *store, bool *is_new, struct error *error);
 	/* Removes the identity that was just assigned. */
 	void (*disown)(struct vote_store *store);
@@ -99,10 +102,11 @@ static inline bool value_mark_equal(const struct value_mark *a, const struct val
 
 struct directory {
 	struct vote_store store;
-	char prefix[VALUE_NAME_BYTES]; /* of the names of its values */
-	uint64_t newest;               /* 0: there is none, or it is not known */
-	uint64_t oldest;               /* the first that may be old enough to be removed */
-	/* The last listing for `newest`, and the last sweep, by the clock of this host. */
+	char prefix[VALUE_NAME_BYTES]; /* the prefix of the values' file names */
+	uint64_t newest; /* the newest value's number; 0 if there is none or it is unknown */
+	uint64_t oldest; /* the first value that may be old enough to be removed */
+	/* When the directory was last listed to find `newest`, and last swept, by the clock of this
+	 * host. */
 	struct instant listed_at, swept_at;
 };
 

@@ -84,12 +84,13 @@ static void add_resource(const struct status_health *health, const struct status
 	station_format(view.conflict.station, station);
 	if (address_conflict_persists(&view.conflict, now))
 		json_sentence(health->problems,
-		              "%s: station %s keeps claiming the address, so clients may not reach "
-		              "the role: remove the address there",
+		              "%s: MAC address %s keeps claiming the address, so clients may not "
+		              "reach the role: remove the address there",
 		              config->name, station);
 	else if (instant_since(now, view.conflict.heard_at).ns <= span_ms(CONFLICT_WARNS_MS).ns)
-		json_sentence(health->warnings, "%s: station %s claims the address (seen %u times)",
-		              config->name, station, (unsigned)view.conflict.signs);
+		json_sentence(health->warnings,
+		              "%s: MAC address %s claims the address (seen %u times)", config->name,
+		              station, (unsigned)view.conflict.signs);
 }
 
 /* Reports a dead network while others work: once for all, or for each member on it. */

@@ -21,13 +21,14 @@ static void arm(struct agenda *agenda, struct instant due)
 	const int64_t left = instant_since(due, platform_now()).ns;
 
 	agenda->armed = due;
-	/* At least one, so that a deadline that stays in the past does not spin. */
+	/* Wait at least 1 ms, so that a deadline that stays in the past does not make the loop
+	 * spin. */
 	(void)uv_timer_start(&agenda->timer, on_timer,
 	                     left <= NS_PER_MS ? 1 : (uint64_t)((left + NS_PER_MS - 1) / NS_PER_MS),
 	                     0);
 }
 
-/* Continues where the last sweep stopped, so that no item starves. */
+/* Fires the due items, continuing where the last sweep stopped, so that no item starves. */
 static void sweep(struct agenda *agenda)
 {
 	const struct instant now = platform_now();
@@ -57,7 +58,8 @@ static void sweep(struct agenda *agenda)
 	arm(agenda, earliest);
 }
 
-/* Sweeps begin in one phase of the loop only, or there could be two in a turn. */
+/* The timer only starts the idle handle. Sweeps begin in that one phase of the loop, or there could
+ * be two in a turn. */
 static void on_timer(uv_timer_t *timer)
 {
 	struct agenda *agenda = timer->data;

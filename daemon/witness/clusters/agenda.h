@@ -12,33 +12,37 @@
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 
-/* libuv reads 32 datagrams of a socket in a turn. */
+/* The most deadlines that fire in one turn of the loop, in which libuv reads up to 32 datagrams
+ * from a socket. */
 enum { AGENDA_RINGS_A_TURN = 4 };
 
 struct agenda_item {
 	void *context; /* borrowed */
-	size_t place;  /* the agenda's */
+	size_t place;  /* the item's index in `rows`, which the agenda maintains */
 };
 
 struct agenda_row {
 	struct instant due;
-	struct agenda_item *item; /* borrowed until it is removed */
+	struct agenda_item *item; /* borrowed until the item is removed */
 };
 
 struct agenda {
-	void (*ring)(void *context); /* may set the deadline of its item; adds and removes none */
+	/* Called when an item is due. It may set that item's deadline, but must not add or remove
+	 * items. */
+	void (*ring)(void *context);
 	uv_timer_t timer;
-	uv_idle_t rest;       /* active while more may be due */
-	struct instant armed; /* the next sweep is no later; INSTANT_NEVER: there is none */
+	uv_idle_t rest; /* active while more items may be due */
+	/* the latest time of the next sweep; INSTANT_NEVER if none is planned */
+	struct instant armed;
 	size_t count, room, next;
 	struct agenda_row *rows; /* owned */
 };
 
 void agenda_open(struct agenda *agenda, uv_loop_t *loop, void (*ring)(void *context));
-/* Without a deadline at first. */
+/* Adds an item, which has no deadline at first. */
 enum code agenda_add(struct agenda *agenda, struct agenda_item *item, struct error *error);
-/* Replaces the deadline. It fires once, not before `due`; INSTANT_NEVER: not at all. */
+/* Replaces the item's deadline, which fires once, not before `due`. INSTANT_NEVER cancels it. */
 void agenda_set(struct agenda *agenda, const struct agenda_item *item, struct instant due);
 void agenda_remove(struct agenda *agenda, const struct agenda_item *item);
-/* The handles are closed in the next turn of the loop. */
+/* Closes the agenda. Its handles finish closing in the next turn of the loop. */
 void agenda_close(struct agenda *agenda);

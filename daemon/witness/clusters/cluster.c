@@ -6,8 +6,8 @@
  * Whatever must be on disk before it is sent waits in the member for EVENT_PERSISTED. This file
  * need only ensure that the event never names a write that has not reached the disk.
  *
- * The worker has a loop of its own (worker/events.c). It exits on a broken invariant, and orders
- * the effects for a short outage; here one cluster must neither end nor delay the others.
+ * The worker has its own loop (worker/events.c), which exits on a broken invariant and orders the
+ * effects for a short outage. Here, one cluster must neither stop nor delay the others.
  */
 #include "daemon/witness/clusters/cluster.h"
 
@@ -41,8 +41,8 @@ struct peer_place {
 	struct mtu_path mtu[PATHS_MAX];
 };
 
-/* One incarnation of the member. Has room for the largest cluster, of which a small one touches
- * little. */
+/* One incarnation of the member. The struct has room for the largest cluster; a small cluster
+ * touches little of that memory. */
 struct incarnation {
 	struct member member;
 	struct statement statement;
@@ -57,18 +57,20 @@ struct cluster {
 	char name[NAME_BYTES];
 	struct incarnation *incarnation; /* owned */
 	struct store *store;             /* owned */
-	/* The write_seq of all earlier incarnations; writes up to here are not of this one. */
+	/* The sum of the write_seq of all earlier incarnations. Writes up to this number do not
+	 * belong to the current incarnation. */
 	uint64_t earlier_writes;
-	bool has_begun;        /* its state is on disk */
-	bool is_asked_to_join; /* by a file, which is then removed */
-	bool is_broken;        /* a step broke an invariant; it restarts soon */
+	bool has_begun;        /* the incarnation's state is on disk */
+	bool is_asked_to_join; /* a join flag file exists, and is to be removed */
+	bool is_broken;        /* a step broke an invariant; the member restarts soon */
 	struct agenda_item deadline;
 	uint8_t path_count;
 	struct port *ports[PATHS_MAX];
 	struct cluster *next; /* in the list of closing clusters */
 };
 
-/* After a broken invariant: starts over from the state file alone. False: not possible now. */
+/* Restarts the member from the state file alone, after a broken invariant. Returns false if that is
+ * not possible now. */
 static bool restart(struct cluster *cluster);
 
 static void wake_at(struct cluster *cluster, struct instant due)
@@ -129,7 +131,8 @@ static void send_pages(struct cluster *cluster)
 		send_to(cluster, i, now);
 }
 
-/* After a step that changed the durable state, or for the first one. */
+/* Writes the member's durable state. Called for the first state, and after each step that changed
+ * it. */
 static void cluster_write_state(struct cluster *cluster)
 {
 	struct durable *durable = &cluster->site->durable;
@@ -138,7 +141,8 @@ static void cluster_write_state(struct cluster *cluster)
 	store_write(cluster->store, durable, cluster->earlier_writes + write_seq);
 }
 
-/* Every cluster notices a pause of this process; it is logged once. */
+/* Returns whether the decision is a pause that has been logged already. Every cluster notices a
+ * pause of this process, but it is logged only once. */
 static bool is_logged(struct cluster_site *site, const struct decision *decision,
                       struct instant now)
 {
@@ -172,8 +176,8 @@ static void apply(struct cluster *cluster)
 		cluster_write_state(cluster);
 }
 
-/* An invariant of this cluster is broken. No effect of the step is applied, and the other clusters
- * are not affected. */
+/* Silences a cluster with a broken invariant until its restart. No effect of the step is applied,
+ * and the other clusters are not affected. */
 static void end_broken(struct cluster *cluster, enum event_kind kind)
 {
 	log_write(cluster->site->log, LEVEL_ERROR,
@@ -273,7 +277,7 @@ static void answer_mtu_probe(struct cluster *cluster, const struct message *mess
 		    envelope_seal(&session->to[message->key], echo, sizeof echo, datagram));
 }
 
-/* Queries are not answered here. */
+/* This witness does not answer queries (remote.h). */
 void cluster_receive(struct cluster *cluster, const struct port *port, const struct sockaddr *from,
                      const uint8_t *bytes, size_t length)
 {
@@ -428,7 +432,8 @@ static void end_incarnation(struct incarnation *incarnation)
 	platform_pages_return(incarnation, sizeof *incarnation);
 }
 
-/* The incarnation neither receives nor sends before it is stored or reserved on disk. */
+/* Starts an incarnation. It neither receives nor sends before its number is stored or reserved on
+ * disk. */
 static void begin_incarnation(struct cluster *cluster, struct incarnation *incarnation,
                               struct durable *durable, const struct kept *kept)
 {
@@ -513,7 +518,7 @@ static enum code take_ports(const struct cluster_site *site, const struct config
 	return CODE_OK;
 }
 
-/* The sockets and tables of a configuration; on failure there are none. */
+/* Acquires the sockets and tables for a configuration. On failure it keeps none of them. */
 static enum code prepare(const struct cluster_site *site, const struct config *config,
                          struct port *ports[PATHS_MAX], struct incarnation **incarnation,
                          struct error *error)
@@ -614,9 +619,9 @@ enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
 	return CODE_OK;
 }
 
-/* What the new incarnation inherits, as when a worker is replaced: `kept` has the promises, and the
- * newest snapshot, written or not, has no less than the disk. After a broken invariant only the
- * state file is trusted. */
+/* Collects what the new incarnation inherits, as when a worker is replaced: `kept` has the
+ * promises, and the newest snapshot, written or not, has no less than the disk. After a broken
+ * invariant only the state file is trusted. */
 static enum code take_over(const struct cluster *cluster, const struct incarnation *next,
                            bool *remembered, struct error *error)
 {
@@ -636,7 +641,8 @@ static bool is_as_before(const struct cluster *cluster, const struct config *con
 	       cluster->incarnation->setup.config_digest == config->setup.config_digest;
 }
 
-/* After a change this witness may be silent until its state is on disk. */
+/* Checks whether the new configuration may be applied. The disk must be writable, because after a
+ * change this witness may be silent until its state is on disk. */
 static enum code may_change(const struct cluster *cluster, const struct config *config,
                             struct error *error)
 {
@@ -645,15 +651,15 @@ static enum code may_change(const struct cluster *cluster, const struct config *
 	const char *trouble = store_trouble(cluster->store);
 
 	if (was->id != after->members[after->self].id)
-		return error_set(error, CODE_UNSUPPORTED,
-		                 "this host is witness %s there, and another name makes another "
-		                 "voter: keep the name, or remove the file and %s/%s first",
-		                 was->name, cluster->site->state_dir, cluster->name);
-	return trouble == NULL ? CODE_OK
-	                       : error_set(error, CODE_SYSTEM,
-	                                   "it changes when its state can be "
-	                                   "written: %s",
-	                                   trouble);
+		return error_set(
+		    error, CODE_UNSUPPORTED,
+		    "this host is witness %s there, and a new name would be a different voter: "
+		    "keep the name, or remove the file and %s/%s first",
+		    was->name, cluster->site->state_dir, cluster->name);
+	return trouble == NULL
+	           ? CODE_OK
+	           : error_set(error, CODE_SYSTEM,
+	                       "the change waits until the state can be written: %s", trouble);
 }
 
 enum code cluster_change(struct cluster *cluster, const struct config *config, struct error *error)
@@ -717,7 +723,7 @@ void cluster_close(struct cluster *cluster)
 
 enum { ROOM_FIRST = 64 };
 
-/* The place of the id, or where to insert it. */
+/* Returns the index of the row with this ID, or the index at which to insert it. */
 static size_t place_of(const struct table *table, uint64_t id)
 {
 	size_t low = 0, high = table->count;

@@ -22,7 +22,7 @@
 #include "daemon/worker/realtime.h"
 
 struct reading {
-	struct config config; /* of the file that was read last */
+	struct config config; /* the configuration from the file that was read last */
 	struct findings findings;
 	uint8_t text[CONFIG_FILE_BYTES];
 };
@@ -65,9 +65,10 @@ static enum code reading_take(struct reading *reading, const char *path,
 
 enum {
 	STDERR = 2,
-	/* The guard kills a worker whose loop does not turn for some seconds. */
+	/* How often the worker shows that it is alive. The guard kills a worker whose loop does not
+	 * turn for some seconds. */
 	ALIVE_MS = 250,
-	/* For the last heartbeats to leave. */
+	/* The time that a shutdown allows for the last heartbeats to be sent. */
 	LAST_WORDS_MS = 200,
 };
 
@@ -78,8 +79,8 @@ struct clusters {
 	struct log *log;           /* owned */
 	struct cluster_site site;
 	uv_loop_t loop;
-	bool is_open;  /* the loop */
-	bool is_ready; /* every file was read once */
+	bool is_open;  /* the loop is initialized */
+	bool is_ready; /* every configuration file has been read once */
 	struct realtime realtime;
 	struct reading *reading; /* owned */
 	struct config_dir files;
@@ -96,7 +97,8 @@ static void refuse(struct clusters *witness, struct file *file, const struct err
 	char refusal[CONFIG_DIR_REFUSAL_BYTES];
 
 	(void)snprintf(refusal, sizeof refusal, "%.*s", (int)sizeof refusal - 1, error->text);
-	/* Logged once, although the file is read again whenever another one changes. */
+	/* Each refusal is logged only once, although the file is read again whenever another file
+	 * changes. */
 	if (strcmp(refusal, file->refusal) != 0)
 		log_write(witness->log, LEVEL_ERROR, "%s: refused: %s%s", file->name, error->text,
 		          file->cluster != NULL ? "; its previous content stays in use" : "");
@@ -112,8 +114,9 @@ static void end_cluster(struct clusters *witness, struct cluster *cluster)
 	cluster_close(cluster);
 }
 
-/* A tenant writes the text, but the administrator of this host names the file. If the text decided,
- * the file that is read first would get the state and the vote of any cluster that it names. */
+/* Checks that the file is named after its cluster. A tenant writes the text, but the administrator
+ * of this host names the file. If the text decided, the file that is read first would get the state
+ * and the vote of any cluster that it names. */
 static enum code check_name(const struct file *file, const char *cluster, struct error *error)
 {
 	char expected[NAME_BYTES + sizeof CONFIG_DIR_ENDING];
@@ -183,7 +186,7 @@ static void awaited_closed(void *context)
 {
 	struct clusters *witness = context;
 
-	/* What was refused is read again. */
+	/* The scan reads refused files again, including the one that was waiting. */
 	(void)config_dir_scan(&witness->files, NULL);
 }
 
@@ -242,7 +245,8 @@ static void asked(void *context, enum host_request request)
 	(void)uv_timer_start(&witness->last_words, stop, LAST_WORDS_MS, 0);
 }
 
-/* A service manager starts the next guard, and that another worker. */
+/* Exits when the guard has died. A service manager then starts a new guard, which starts a new
+ * worker. */
 static void guard_is_gone(void *context)
 {
 	struct clusters *witness = context;

@@ -26,18 +26,18 @@ struct shared_memory;
 struct clusters;
 
 struct clusters_settings {
-	const char *directory; /* of the configuration files; borrowed, as the next two */
+	const char *directory; /* holds the configuration files; all three paths are borrowed */
 	const char *state_dir, *run_dir;
-	const struct secret_key *secret; /* copied; the caller wipes its own */
+	const struct secret_key *secret; /* copied; the caller wipes its own copy */
 	const struct public_key *public; /* copied */
 	enum log_level log_level;
 	struct shared_memory *memory; /* borrowed until clusters_close */
-	struct guard_channel *guard;  /* owned from now on */
+	struct guard_channel *guard;  /* clusters_open takes ownership */
 };
 
-/* Blocks. On failure nothing is left open. */
+/* Opens the witness of many clusters. Blocks. On failure nothing is left open. */
 enum code clusters_open(struct clusters **witness, const struct clusters_settings *settings,
                         struct error *error);
-/* Runs until it was asked to end. */
+/* Runs the event loop until the witness is asked to stop. */
 void clusters_run(struct clusters *witness);
 void clusters_close(struct clusters *witness);

@@ -11,11 +11,12 @@
 #include "daemon/io/file.h"
 
 enum {
-	/* A copy writes a file in several pieces. */
+	/* The wait between a change and the scan, because a file is copied in several pieces. */
 	SETTLE_MS = 200,
-	/* A file that was refused may be right by now, and some file systems report no changes. */
+	/* The interval of periodic scans: a refused file may be acceptable by now, and some file
+	 * systems report no changes. */
 	AGAIN_MS = 30000,
-	/* Of reading, before the loop turns again. */
+	/* The time spent reading files before the loop turns again. */
 	TURN_NS = 4000000,
 	/* A pause between turns; without it the process would lose its real-time priority. */
 	PAUSE_MS = 4,
@@ -45,7 +46,7 @@ static size_t place_of(const struct config_dir *files, const char *name)
 	return low;
 }
 
-/* The file of this name, which is added if it is not known; NULL: out of memory. */
+/* Returns the file with this name, adding it if it is unknown. Returns NULL if memory runs out. */
 static struct file *take(struct config_dir *files, const char *name)
 {
 	const size_t place = place_of(files, name);
@@ -84,13 +85,14 @@ static void look_at(struct config_dir *files, const char *name)
 		return;
 	const int failed = file_stat(path, &facts);
 	if (failed != 0 && failed != UV_ENOENT && (file = take(files, name)) != NULL)
-		file->is_there = true; /* assume so */
+		file->is_there = true; /* a file that cannot be examined is assumed to exist */
 	if (failed == 0 && (file = take(files, name)) != NULL) {
 
 		changed_ns =
 		    (uint64_t)facts.st_mtim.tv_sec * 1000000000 + (uint64_t)facts.st_mtim.tv_nsec;
 		file->is_there = true;
-		/* What was refused may be right by now: its port was taken, for instance. */
+		/* A refused file is read again, as it may be acceptable by now: its port may have
+		 * been taken, for instance. */
 		file->is_new = file->refusal[0] != '\0' || file->is_new ||
 		               file->changed_ns != changed_ns || file->size != facts.st_size ||
 		               file->number != facts.st_ino;
@@ -146,7 +148,7 @@ enum code config_dir_scan(struct config_dir *files, struct error *error)
 	uv_dirent_t entry;
 	int found;
 
-	if (files->loop == NULL) /* closed */
+	if (files->loop == NULL) /* already closed */
 		return CODE_OK;
 	found = uv_fs_scandir(NULL, &request, files->directory, 0, NULL);
 	if (found < 0) {
@@ -177,7 +179,8 @@ static void on_event(uv_fs_event_t *event, const char *name, int events, int sta
 	(void)uv_timer_start(&files->settle, settled, SETTLE_MS, 0);
 }
 
-/* Another directory may have taken its place, of which nothing would be reported. */
+/* Restarts the watch. The directory may have been replaced, and changes in the new one would not be
+ * reported. */
 static void watch(struct config_dir *files)
 {
 	(void)uv_fs_event_stop(&files->event);
@@ -186,9 +189,9 @@ static void watch(struct config_dir *files)
 
 static void settled(uv_timer_t *timer)
 {
-	/* Before the look, so that nothing happens in between. */
+	/* Watch before scanning, so that no change in between is missed. */
 	watch(timer->data);
-	/* What cannot be read now stays in use. */
+	/* If the directory cannot be read now, the current configurations stay in use. */
 	if (config_dir_scan(timer->data, NULL) != CODE_OK)
 		(void)uv_timer_start(timer, settled, AGAIN_MS, 0);
 }

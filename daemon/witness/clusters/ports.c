@@ -36,7 +36,7 @@ struct ports {
 enum code ports_open(struct ports **ports, uv_loop_t *loop, const struct ports_hooks *hooks,
                      struct error *error)
 {
-	/* The batch must stay untouched: no memset over it. */
+	/* The struct is not zeroed, because the pages of the batch buffer must stay untouched. */
 	struct ports *made = malloc(sizeof *made);
 
 	if (made == NULL)

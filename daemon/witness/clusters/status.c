@@ -19,7 +19,7 @@
 
 enum { VIEW_SCHEMA = 1, VIEW_REASON_BYTES = 336 };
 
-/* The worst first. */
+/* The health of a cluster, ordered from worst to best. */
 enum health { CLUSTER_BAD, CLUSTER_RISK, CLUSTER_GOOD };
 enum { HEALTHS = CLUSTER_GOOD + 1 };
 
@@ -30,7 +30,7 @@ static const char *health_word(enum health health)
 	return words[health];
 }
 
-/* A role that should be up and has no owner; NULL: there is none. */
+/* Returns the name of a role that should be up and has no owner, or NULL. */
 static const char *ownerless_role(const struct cluster_sources *from, struct instant now)
 {
 	for (uint8_t r = 0; r < from->setup->role_count; r++) {
@@ -43,7 +43,8 @@ static const char *ownerless_role(const struct cluster_sources *from, struct ins
 	return NULL;
 }
 
-/* Counts the silent members, and in *others all that send heartbeats; *name is a silent one. */
+/* Returns the number of silent members, and sets *name to one of them. *others is the number of
+ * other members that should send heartbeats. */
 static unsigned count_silent(const struct cluster_sources *from, struct instant now,
                              unsigned *others, const char **name)
 {
@@ -66,7 +67,8 @@ static unsigned count_silent(const struct cluster_sources *from, struct instant 
 	return silent;
 }
 
-/* Appends why the datagrams of a silent member are refused, if they are: the log here does not. */
+/* Appends why the datagrams of a silent member are refused, if they are, because this witness does
+ * not log that. */
 static void add_mismatch(const struct cluster_sources *from, struct instant now,
                          char reason[VIEW_REASON_BYTES])
 {
@@ -124,7 +126,7 @@ static enum health judge_reports(const struct cluster_sources *from, struct inst
 	return health;
 }
 
-/* `reason` says what is worst; "" for CLUSTER_GOOD. */
+/* Judges the cluster's health. `reason` gets the worst finding, or "" for CLUSTER_GOOD. */
 static enum health view_judge(const struct cluster *cluster, struct instant now,
                               char reason[VIEW_REASON_BYTES])
 {
@@ -230,7 +232,7 @@ static void add_roles(cJSON *json, const struct cluster_sources *from, struct in
 	}
 }
 
-/* The caller frees it. */
+/* Builds the status document of one cluster. The caller frees the result. */
 static cJSON *view_json(const struct cluster *cluster, struct instant now)
 {
 	const struct cluster_sources from = cluster_sources(cluster);
@@ -252,10 +254,10 @@ static cJSON *view_json(const struct cluster *cluster, struct instant now)
 /* --- the control socket */
 
 enum {
-	/* Of names and reasons: a client that does not read at once is dropped beyond
-	 * CONTROL_WAITING_BYTES. */
+	/* The size limit for the list of names and reasons. A client that does not read at once is
+	 * dropped beyond CONTROL_WAITING_BYTES. */
 	LIST_BYTES = CONTROL_WAITING_BYTES - 64 * 1024,
-	ROW_BYTES = 48, /* the JSON around them */
+	ROW_BYTES = 48, /* the JSON around one name and reason */
 };
 
 struct list {

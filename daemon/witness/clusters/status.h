@@ -15,7 +15,7 @@ struct config_dir;
 struct table;
 
 struct console_settings {
-	uv_loop_t *loop; /* borrowed until console_close, as are the others */
+	uv_loop_t *loop; /* all pointers are borrowed until console_close */
 	const char *run_dir;
 	const struct config_dir *files;
 	const struct table *table;
@@ -28,5 +28,5 @@ struct console {
 
 enum code console_open(struct console *console, const struct console_settings *settings,
                        struct error *error);
-/* Accepts one that is not open. */
+/* Closes the control socket. Accepts a console that is not open. */
 void console_close(struct console *console);
