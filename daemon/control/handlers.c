@@ -75,8 +75,7 @@ uint8_t call_node(const struct call *call)
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		if (strcmp(setup->members[i].name, name) != 0)
 			continue;
-		/* `clear` also accepts a witness, which can have an orphan from its time as a
-		 * node. */
+		/* `clear` accepts a witness, which may have an orphan from its time as a node. */
 		if (setup->members[i].is_node ||
 		    (!setup->members[i].is_passive && strcmp(call->request->action, "clear") == 0))
 			return i;
@@ -244,8 +243,7 @@ void handle_forecast(const struct call *call)
 
 enum { USER_BYTES = 64, USER_SHOWN = 12, UTC_MINUTE_BYTES = 16 };
 
-/* The reasons for refusing to force a quorum. If a reason concerns a member, it is printed after
- * the member's name. */
+/* Why a quorum cannot be forced. A reason that concerns a member follows the member's name. */
 static const char *const refusals[FORCE_VERDICTS] = {
     [FORCE_EXHAUSTED] = "the generations are used up: see A STOLEN KEY in failoverd-protocol(7)",
     [FORCE_NOT_NODE] = "run it on a node that has a vote in the configuration",
@@ -337,8 +335,7 @@ static void add_list(cJSON *to, const char *key, struct buffer *text)
 	buffer_clear(text);
 }
 
-/* Lists the other hosts of the plan, including voters that this member knows of but its
- * configuration lacks. */
+/* Lists the other hosts, including known voters that this member's configuration lacks. */
 static void list_others(const struct member *local, const struct force_plan *plan,
                         struct buffer *text)
 {

@@ -80,13 +80,13 @@ static const char *const refused[VERDICTS] = {
     [VERDICT_TABLE_FULL] = "too many commands are in progress; retry in a moment",
     [VERDICT_HELD] =
 	"{target} keeps {role} without a majority of the voters, which is needed to store this "
-        "change; bring the voters back, or shut down the daemon of {target} to stop {role}",
+	"change; bring the voters back, or shut down the daemon of {target} to stop {role}",
     [VERDICT_FAILED] = "{name} did not come up again on {target}: {why}",
     [VERDICT_NOT_UP] = "{name} is not up on {target}; see `failoverd status {role}`",
     [VERDICT_UNSUPPORTED] = "{name} does not support this on {target}",
     [VERDICT_DATA_UNSEEN] = "nothing was changed: {target} may have data of {role}, but it is "
-                            "unreachable, has a different configuration, or its copy is broken. "
-                            "Fix that, or overrule its data with --accept-data-loss",
+			    "unreachable, has a different configuration, or its copy is broken. "
+			    "Fix that, or overrule its data with --accept-data-loss",
     [VERDICT_DATA_EXISTS] = "nothing was changed: {target} has data of {role} from an earlier "
 			    "seed; `failoverd status` says how to continue from it",
     [VERDICT_PRIMARY] = "{target} has the primary of {role}; move the role first",
@@ -114,7 +114,7 @@ static const char *const not_seeded[VERDICTS] = {
     [VERDICT_FAILED] = "the driver on {target} cannot make its copy the data of {role}",
     [VERDICT_MISMATCH] = "{role} has no replicated data in the configuration of {target}",
     [VERDICT_SUPERSEDED] = "nothing was changed: {role} has gained an owner or a current copy in "
-                           "the meantime; see `failoverd status {role}`",
+			   "the meantime; see `failoverd status {role}`",
     [VERDICT_TIMEOUT] = "no result from {target} within {limit}; its driver may still be at work: "
 			"see `failoverd status {role}`",
 };

@@ -25,7 +25,7 @@ const struct subcommand command_run = {
     .program = PROGRAM_DAEMON,
     .summary = "run the daemon in the foreground",
     .details = "Logs to standard error. SIGTERM or SIGINT hands over or releases every role and "
-               "stops the daemon; a second signal forces the release.",
+	       "stops the daemon; a second signal forces the release.",
 };
 
 const struct cli_option expired_option = {

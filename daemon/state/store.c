@@ -44,7 +44,7 @@ struct store {
 
 	/* the writing thread has `work`, and owns the fields from `is_check` to `took` */
 	bool busy;
-	/* the work only checks the disk; the check always includes a trial write */
+	/* is_check: the work only checks the disk. is_trial: it writes in any case. */
 	bool is_check, is_trial;
 	uint8_t bytes[STATE_FILE_BYTES];
 	size_t length;

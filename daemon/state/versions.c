@@ -6,8 +6,8 @@
  *   2. rename  failoverd.ini.staged  to  failoverd.ini
  *   3. rename  failoverd.ini.leaving to  failoverd.ini.previous, or back to failoverd.ini
  *
- * If it ends after the first, `leaving` is what is in use, and is removed; after the second, it is
- * the only name of what was in use before, and becomes the previous version.
+ * If a switch is interrupted after step 1, `leaving` is the file in use, and is removed. After step
+ * 2, `leaving` is the only name of the replaced file, and becomes the previous version.
  */
 #include "daemon/state/versions.h"
 
@@ -287,8 +287,8 @@ enum code versions_settle(const struct versions *versions, bool is_kept, struct 
 }
 
 /*
- * Every user may read the first file, as the daemon has to; it has no secrets. A later one may
- * have some in its commands, and keeps its rights.
+ * A host's first configuration file is readable by every user, so that the daemon can read it; it
+ * has no secrets. A later version may have secrets in its commands, and keeps the file's mode.
  */
 
 enum code config_file_is_missing(const char *path, struct error *error)

@@ -105,8 +105,7 @@ static void make_report(struct matcher *matcher, struct match_item *item, struct
 	const uint16_t days = days_until(item->content.ends_ms);
 	const bool is_read = item->content.state == MATCH_READ;
 
-	/* The report is also rebuilt for each repetition, since a recipient may have changed its
-	 * key. */
+	/* Each repetition rebuilds the report, too: a recipient may have changed its key. */
 	if (!item->is_ours || !item->is_known ||
 	    (!item->is_changed && item->report.days == days &&
 	     instant_since(now, item->sent_at).ns < REPEAT.ns &&
@@ -441,8 +440,7 @@ static void note_troubles(struct matcher *matcher, uint8_t match, const struct c
 		          "match %s: the reachable nodes agree again", item->match->name);
 }
 
-/* Writes to `why` the reason that this match keeps this host from the role, unless the role has a
- * reason already. */
+/* Writes to an empty `why` the reason that this match keeps this host from the role. */
 static void find_reason(const struct matcher *matcher, uint8_t match, const struct census *census,
                         char why[BINDING_WHY_BYTES])
 {
@@ -575,8 +573,7 @@ static void take(struct matcher *matcher, struct match_item *item,
 	timer_set(matcher->judges, (struct span){0});
 }
 
-/* Takes the content found for a file. A certificate counts as unreadable if its private key cannot
- * be used. */
+/* Takes a file's content. A certificate counts as unreadable if its private key is unusable. */
 static void take_file(struct matcher *matcher, struct match_item *item,
                       const struct match_content *found)
 {

@@ -434,10 +434,9 @@ static void warn_of_waiting(cJSON *problems, const struct dataset *s)
 		              s->role->name, text);
 }
 
-/* An unreachable member has its own sentence, unless its copy is missed. What a driver says of a
- * copy that is in order otherwise may be the only sign that the next failover will fail. */
-/* A driver that cannot move data aside keeps it in the copy, which then stays unusable. The command
- * `clear` does not help there, and the driver says what does. */
+/* Reports acknowledged writes that a copy has kept. A driver that cannot move data aside keeps it
+ * in the copy, which then stays unusable. `clear` does not help there, and the driver says what
+ * does. */
 static void warn_of_kept_writes(cJSON *problems, const struct dataset *s,
                                 const struct copy_view *copy)
 {
@@ -454,6 +453,9 @@ static void warn_of_kept_writes(cJSON *problems, const struct dataset *s,
 		              s->role->name, node, s->role->name, node);
 }
 
+/* Reports what is wrong with one copy. An unreachable member is reported elsewhere, unless the role
+ * needs its copy. A driver's remark on an otherwise sound copy may be the only sign that the next
+ * failover will fail. */
 static void warn_of_copy(const struct status_health *health, const struct dataset *s,
                          const struct copy_view *copy)
 {

@@ -275,8 +275,7 @@ static bool is_followed_nowhere(const struct role_view *view)
 	return follows;
 }
 
-/* Returns the name of a stopped role that this role follows, directly or through others, or
- * NULL. */
+/* Returns the name of a stopped role that this role follows, even indirectly, or NULL. */
 static const char *stopped_leader(const struct status_sources *from, const struct role_view *view)
 {
 	struct role_view other = *view;
@@ -484,8 +483,7 @@ static void warn_of_shared_cause(cJSON *warnings, const char *name, const struct
 	              name);
 }
 
-/* Reports on which nodes the role failed, how long ago, and the command that ends the wait for a
- * retry. */
+/* Reports where and when the role failed, and the command that ends the wait for a retry. */
 static void warn_of_failures(const struct status_health *health, const struct status_sources *from,
                              const char *name, const struct role_view *view)
 {

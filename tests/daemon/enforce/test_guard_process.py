@@ -276,7 +276,8 @@ def test_a_memory_that_was_removed_is_noticed_by_the_next_worker(alpha):
     (alpha.path / "run" / "memory").unlink()
     os.kill(alpha.first, signal.SIGKILL)
     until(
-        lambda: "the guard has a different one: was it removed?" in alpha.log, "the worker says so"
+        lambda: "the guard uses a different run directory; was it removed?" in alpha.log,
+        "the worker says so",
     )
     # That of a worker which refuses at this very moment, or of the guard between two of them.
     assert alpha.end() in (REFUSED, DONE)

@@ -68,8 +68,8 @@ START_TEST(a_voter_that_contests_a_force_says_what_to_do)
 	puppets_beat(p, 2 * A_PROMISE);
 	cJSON *generation =
 	    expect_sentence(&p->member, p->now,
-	                    "the forced voters do not count yet: waiting for gamma; if that is in "
-	                    "vain, see `failoverd help force-quorum`");
+	                    "the forced voters do not count yet: waiting for gamma; if the wait "
+	                    "does not end, see `failoverd help force-quorum`");
 	ck_assert(cJSON_IsTrue(cJSON_GetObjectItem(generation, "contested")));
 	cJSON_Delete(generation);
 	free(p);
