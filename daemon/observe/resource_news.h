@@ -56,8 +56,8 @@ struct resource_news {
 	uint8_t next;                   /* the resource that is reported next */
 	struct resource_sent sent[NEWS_SUBJECTS];
 	struct resource_heard heard[NEWS_SUBJECTS];
-	/* Resources that run everywhere use these fields in place of `heard`. */
-	/* the index into `instances`; EVERYWHERE_MAX for other resources */
+	/* Resources that run everywhere use these fields in place of `heard`. `column` is the
+	 * index into `instances`, or EVERYWHERE_MAX for other resources. */
 	uint8_t column[NEWS_SUBJECTS];
 	bool is_here[CONFIG_RESOURCES_MAX];
 	struct resource_heard instances[MEMBERS_MAX][EVERYWHERE_MAX];
