@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A fence agent, from reading its secrets to the verdict. Files are read in another thread, because
- * a disk may hang. One time-out covers everything; when it expires, the agent is killed with all
- * its children.
+ * Runs a fence agent, from reading its secrets to judging its result. Files are read in another
+ * thread, because a disk may hang. One timeout covers everything; when it expires, the agent is
+ * killed with all its children.
  */
 #include "daemon/fence/agent.h"
 
@@ -37,7 +37,7 @@
 enum {
 	ACTION_BYTES = 32,
 	LINES_BYTES = CHILD_INPUT_BYTES - ACTION_BYTES,
-	QUOTES_BYTES = 2, /* around a secret */
+	QUOTES_BYTES = 2, /* the quotes around a secret */
 };
 
 static_assert(CONFIG_OPTIONS_BYTES + CONFIG_COMMAND_BYTES + DIALECT_LINES_BYTES +
@@ -47,8 +47,8 @@ static_assert(CONFIG_OPTIONS_BYTES + CONFIG_COMMAND_BYTES + DIALECT_LINES_BYTES 
 static_assert(CONFIG_SECRETS_MAX + 1 == MASK_SECRETS_MAX, "each is hidden, and the password");
 
 struct agent_stdin {
-	char text[CHILD_INPUT_BYTES]; /* the action ends where the lines begin */
-	size_t length;                /* of the lines */
+	char text[CHILD_INPUT_BYTES]; /* the action line, directly followed by the option lines */
+	size_t length;                /* the length of the option lines */
 	size_t secret_count;
 	char secrets[MASK_SECRETS_MAX][MASK_SECRET_BYTES];
 };
@@ -108,7 +108,7 @@ static enum code add_option(struct agent_stdin *input, const char *name, const c
 enum code agent_stdin_open(struct agent_stdin **input, const struct config_fence *fence,
                            struct error *error)
 {
-	/* Locked in memory where that is allowed, and wiped when it is freed. */
+	/* This memory is locked where the system allows that, and wiped when it is freed. */
 	struct agent_stdin *made = sodium_malloc(sizeof *made);
 	const char *name = NULL, *value;
 	enum code code = CODE_OK;
@@ -138,8 +138,9 @@ void agent_stdin_close(struct agent_stdin *input)
 	sodium_free(input);
 }
 
-/* The lines for an action: "off", "status". Those that the method implies come last, because the
- * last line for an option counts. Valid until the next call or agent_stdin_close. */
+/* Returns the agent's input for an action such as "off" or "status". The lines that the method
+ * implies come last, because the last line for an option wins. The text is valid until the next
+ * call or agent_stdin_close. */
 static const char *agent_stdin_text(struct agent_stdin *input, const struct config_fence *fence,
                                     enum fence_method method, const char *action, size_t *length)
 {
@@ -154,7 +155,7 @@ static const char *agent_stdin_text(struct agent_stdin *input, const struct conf
 	return begin;
 }
 
-/* The secrets are borrowed by the mask. */
+/* Registers the input's secrets with `mask`, which borrows them. */
 static void agent_stdin_hide_secrets(const struct agent_stdin *input, struct redact *mask)
 {
 	for (size_t i = 0; i < input->secret_count; i++)
@@ -221,7 +222,8 @@ enum code fence_commands_find(const struct config_fence *fence, enum fence_purpo
 enum { LAST_LINE_BYTES = 120, ORPHAN_MS = 20 };
 
 static const char METADATA_INPUT[] = "action=metadata\n";
-/* The file in the run directory that identifies the last `on`, and a word of its environment. */
+/* The file in the run directory that identifies the process of the last `on` action, and the
+ * environment variable that marks that process. */
 static const char ON_RECORD[] = "unfencing", ON_MARK[] = "FAILOVERD_UNFENCING=1";
 
 enum stage { STAGE_PREPARING, STAGE_METADATA, STAGE_OFF, STAGE_ON, STAGE_STATUS, STAGE_WAITING };
@@ -237,30 +239,31 @@ static const char *const stage_words[] = {
 struct agent {
 	uv_loop_t *loop;
 	struct config_fence fence;
-	struct agent_order order; /* its method is set once that is known */
+	struct agent_order order; /* order.method is set once the method is known */
 	struct instant began;
 	struct agent_events events;
 	enum stage stage;
-	struct timer *timeout;   /* owned, like the next */
-	struct program *program; /* NULL: none runs */
-	bool is_on;              /* its status said so */
+	struct timer *timeout;   /* owned, as is `program` */
+	struct program *program; /* NULL if no program is running */
+	bool is_on;              /* the agent has reported that the node is on */
 	bool is_missing;
 	bool is_over; /* the result was reported */
-	/* Of one program's output. */
+	/* These fields process the output of the current program. */
 	struct redact mask;
 	struct output_lines lines;
 	char last_line[LAST_LINE_BYTES];
 	struct buffer metadata;
 
-	/* Owned by the thread while it prepares. */
+	/* The fields below belong to the helper thread while it prepares the run. */
 	uv_work_t work;
 	bool is_preparing;
-	bool is_closed; /* freed when the thread is done */
+	bool is_closed; /* the agent is freed when the helper thread is done */
 	enum code prepared;
 	struct error why;
 	struct agent_stdin *input;
 	struct fence_commands commands;
-	struct account account; /* its `user` is the daemon's own if no other; name "": not known */
+	/* account.user is the daemon's own user by default; its name is "" if unknown */
+	struct account account;
 };
 
 static enum code find_user(struct agent *agent)
@@ -296,8 +299,8 @@ static void free_if_idle(struct agent *agent)
 	free(agent);
 }
 
-/* Reports the result, from a callback of the loop. The owner may close the agent, so it is not
- * touched afterwards. */
+/* Reports the result; must be called from a callback of the event loop. The owner may close the
+ * agent, so the agent must not be touched afterwards. */
 static void finish(struct agent *agent, bool is_off, const char *text)
 {
 	struct agent_result result = {.method = agent->order.method,
@@ -343,7 +346,7 @@ static void on_cut(void *context)
 {
 	struct agent *agent = context;
 	end_output(agent);
-	agent->last_line[0] = '\0'; /* it was not the last */
+	agent->last_line[0] = '\0'; /* more output followed that line */
 	agent->metadata.has_failed |= agent->stage == STAGE_METADATA;
 	agent->events.said(agent->events.context, "further output is omitted", 0);
 }
@@ -351,7 +354,8 @@ static void on_cut(void *context)
 enum { ENVIRONMENT_WORDS = 6, ENVIRONMENT_WORD_BYTES = 8 + USER_PATH_BYTES };
 
 struct environment {
-	const char *words[ENVIRONMENT_WORDS + 3]; /* with two fixed words, and NULL at the end */
+	/* has room for two fixed variables and the final NULL */
+	const char *words[ENVIRONMENT_WORDS + 3];
 	char texts[ENVIRONMENT_WORDS][ENVIRONMENT_WORD_BYTES];
 };
 
@@ -441,7 +445,8 @@ bool agent_would_run(const struct config_fence *fence, const struct child_option
 		return true;
 	if (agent_stdin_open(&input, fence, &error) != CODE_OK)
 		return false;
-	/* Only the worker has the metadata. No method implies more than a wait or a reset. */
+	/* Only the worker knows the agent's method, so every method is tried. That is safe: the
+	 * input that a method implies asks for no more than a wait or a reset. */
 	for (int method = FENCE_POWER; method < FENCE_METHODS; method++)
 		for (int stage = STAGE_OFF; !is_so && stage <= STAGE_STATUS; stage++) {
 			const char *text = agent_stdin_text(input, fence, (enum fence_method)method,
@@ -452,7 +457,8 @@ bool agent_would_run(const struct config_fence *fence, const struct child_option
 	return is_so;
 }
 
-/* What the program's end says of what it did; NULL: it exited with *status. */
+/* Describes how the program ended if it did not exit normally. Otherwise returns NULL and stores
+ * the exit status in *status. */
 static const char *describe_end(const struct agent *agent, const struct program_end *end,
                                 char text[AGENT_TEXT_BYTES], int *status)
 {
@@ -479,7 +485,7 @@ static void add_last_line(const struct agent *agent, char text[AGENT_TEXT_BYTES]
 {
 	char line[LAST_LINE_BYTES];
 	memcpy(line, agent->last_line, sizeof line);
-	/* Its secrets are known, and hidden already. */
+	/* The agent's secrets have already been removed from the line. */
 	redact_output(&(struct given){.options = &agent->fence.options}, line);
 	if (line[0] != '\0')
 		text_append(text, AGENT_TEXT_BYTES, ": %s", line);
@@ -490,8 +496,9 @@ static void finish_off(struct agent *agent)
 	finish(agent, true, dialect_success(agent->order.method, agent->fence.verify));
 }
 
-/* A node that is only cut off keeps running, and the votes for all its roles become free. So each
- * of its leases must expire first, and the release after it. */
+/* Finishes after a successful `off`. A node that is only cut off from its storage keeps running,
+ * while the votes for all its roles become free. So the result is delayed until its leases have
+ * expired and it has had time to release its resources. */
 static void switched_off(struct agent *agent)
 {
 	const struct instant now = platform_now();
@@ -532,7 +539,7 @@ static void judge_status(struct agent *agent, int status)
 	const char *word = agent->commands.word;
 	const bool only_asks = agent->order.purpose != FENCE_TO_SWITCH;
 	if (status == agent->commands.says_off && !dialect_has_proof(agent->order.method)) {
-		finish(agent, false, "status: off, which proves nothing with this agent");
+		finish(agent, false, "status: off, but this agent's status is not proof");
 		return;
 	}
 	if (status == agent->commands.says_off &&
@@ -560,7 +567,7 @@ static void judge_status(struct agent *agent, int status)
 	finish(agent, false, text);
 }
 
-/* Runs the first action that is due. */
+/* Runs the first action that the order needs. */
 static void begin(struct agent *agent)
 {
 	static const enum stage first[] = {[FENCE_TO_SWITCH] = STAGE_OFF,
@@ -580,7 +587,8 @@ static void begin(struct agent *agent)
 		finish(agent, false, error.text);
 }
 
-/* Any exit status will do: an agent without metadata is one that switches the power. */
+/* Reads the method from the metadata. The exit status is ignored: an agent without metadata counts
+ * as a power switch. */
 static void judge_metadata(struct agent *agent)
 {
 	if (agent->metadata.has_failed) {
@@ -632,7 +640,7 @@ static void on_timeout(void *context)
 static void prepare_done(uv_work_t *work, int status)
 {
 	struct agent *agent = work->data;
-	(void)status; /* it is never cancelled */
+	(void)status; /* the work is never cancelled */
 	agent->is_preparing = false;
 	if (agent->is_closed) {
 		free_if_idle(agent);

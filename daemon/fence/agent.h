@@ -26,8 +26,8 @@
 
 struct agent_stdin; /* an agent's input with its secrets, in locked memory that is wiped */
 
-/* Reads the secrets. Blocks on the disk; callable from any thread. CODE_NOT_FOUND, CODE_DENIED,
- * CODE_INVALID: a secret cannot be used. */
+/* Builds an agent's input and reads the secrets for it. Blocks on the disk; callable from any
+ * thread. Returns CODE_NOT_FOUND, CODE_DENIED or CODE_INVALID if a secret cannot be used. */
 enum code agent_stdin_open(struct agent_stdin **input, const struct config_fence *fence,
                            struct error *error);
 void agent_stdin_close(struct agent_stdin *input); /* accepts NULL */
@@ -36,19 +36,21 @@ void agent_stdin_close(struct agent_stdin *input); /* accepts NULL */
 
 struct fence_commands {
 	struct command off, status;
-	int says_off, says_on; /* exit statuses of `status` */
-	const char *word;      /* which it must also print last for "off"; NULL: none */
+	int says_off, says_on; /* the exit statuses of `status` that mean off and on */
+	/* the last line that `status` must also print to mean "off"; NULL: no line is required */
+	const char *word;
 };
 
 enum fence_purpose {
-	FENCE_TO_SWITCH,   /* `off`, and `status` to verify it */
-	FENCE_TO_ASK,      /* `status` alone */
-	FENCE_TO_UNFENCE,  /* `on`, and `status` to verify it */
-	FENCE_TO_IDENTIFY, /* `metadata` alone */
+	FENCE_TO_SWITCH,   /* run `off`, then `status` to verify that the node is off */
+	FENCE_TO_ASK,      /* run only `status` */
+	FENCE_TO_UNFENCE,  /* run `on`, then `status` to verify that the node is on */
+	FENCE_TO_IDENTIFY, /* run only `metadata`, to learn the agent's method */
 };
 
-/* CODE_NOT_FOUND: a program is missing. CODE_INVALID: an option is missing, or is no command. May
- * block on the disk; callable from any thread. */
+/* Finds the commands that a fence section runs for `purpose`. Returns CODE_NOT_FOUND if a program
+ * is missing, and CODE_INVALID if an option is missing or is not a valid command. May block on the
+ * disk; callable from any thread. */
 enum code fence_commands_find(const struct config_fence *fence, enum fence_purpose purpose,
                               struct fence_commands *commands, struct error *error);
 
@@ -56,43 +58,46 @@ enum { AGENT_TEXT_BYTES = ERROR_TEXT_BYTES };
 
 struct agent_order {
 	enum fence_purpose purpose;
-	enum fence_method method; /* from an earlier result */
-	bool needs_power;         /* an agent of another method fails without acting */
-	const char *run_dir;      /* borrowed; with FENCE_TO_UNFENCE, for agent_end_orphan */
-	struct span release;      /* earliest time at which a cut-off node counts as off */
+	enum fence_method method; /* the agent's method, if an earlier run has found it */
+	bool needs_power; /* the node must be powered off: a fabric agent fails without acting */
+	/* borrowed; where FENCE_TO_UNFENCE records its process for agent_end_orphan */
+	const char *run_dir;
+	/* how long after the agent's start a node that is cut off from its storage counts as off */
+	struct span release;
 };
 
 struct agent_result {
 	enum fence_method method;
-	bool is_missing; /* this host does not have its program */
-	bool is_off;     /* confirmed; false: it may be off or not */
-	bool is_on;      /* its status says so */
-	/* Follows the agent's name in messages: "off: exited with status 1: cannot log in". */
+	bool is_missing; /* the agent's program is not installed on this host */
+	bool is_off;     /* the node is confirmed off; if false, its state is unknown */
+	bool is_on;      /* the agent reports that the node is on */
+	/* The outcome, as it follows the agent's name in messages: "off: exited with status 1:
+	 * cannot log in". */
 	char text[AGENT_TEXT_BYTES];
 };
 
-/* Called from the loop, never from inside an agent_ function. */
+/* These callbacks are called from the event loop, never from inside an agent_ function. */
 struct agent_events {
 	void *context; /* borrowed until agent_close */
-	/* A line of its output, without secrets, and how many were left out before it. Must not
-	 * close the agent. */
+	/* Passes on a line of the agent's output, with secrets removed. `left_out` is the number of
+	 * lines that were dropped before this one. The callback must not close the agent. */
 	void (*said)(void *context, const char *line, uint64_t left_out);
-	/* Once, and last. May close the agent. */
+	/* Reports the result. Called once, as the last event. The callback may close the agent. */
 	void (*ended)(void *context, const struct agent_result *result);
 };
 
 struct agent;
 
-/* Starts at once; the options are copied. NULL: out of memory. */
+/* Starts the agent at once; the arguments are copied. Returns NULL if out of memory. */
 struct agent *agent_start(uv_loop_t *loop, const struct config_fence *fence,
                           const struct agent_order *order, const struct agent_events *events);
-/* Kills the agent, without further events. The node may be off by then, or still go off. Accepts
- * NULL. */
+/* Kills and frees the agent; no further events are reported. The node may already be off, or may
+ * still go off. Accepts NULL. */
 void agent_close(struct agent *agent);
-/* Kills an `on` that a killed worker left running: it could undo a later fencing. Blocks for at
- * most 20 ms. */
+/* Kills an agent's `on` action that a killed worker left running, because that action could undo a
+ * later fencing. Blocks for at most 20 ms. */
 void agent_end_orphan(const char *run_dir);
 
-/* Whether an agent of `fence` has the command and the input of `options` at one of its stages.
- * Blocks on the disk. */
+/* Returns whether the agent of the section `fence` would, at any of its stages, be run with the
+ * command and the input in `options`. Blocks on the disk. */
 bool agent_would_run(const struct config_fence *fence, const struct child_options *options);

@@ -17,7 +17,7 @@
 
 static const char BLANKS[] = " \t\r\n";
 
-/* `tag` ends at `end`. */
+/* Returns whether the XML tag from `tag` to `end` has the attribute name="value". */
 static bool has_attribute(const char *tag, const char *end, const char *name, const char *value)
 {
 	const size_t length = strlen(value);
@@ -36,8 +36,9 @@ static bool has_attribute(const char *tag, const char *end, const char *name, co
 	return false;
 }
 
-/* The library takes the name in the metadata from the file name, so its agents are known by an
- * option that no other has. `required` is what older agents write for `automatic`. */
+/* How each method is recognized in the metadata. The fence-agents library takes the agent's name
+ * from the file name, so its agents are recognized by an option that no other agent has. `required`
+ * is what older agents write for `automatic`. */
 static const struct sign {
 	enum fence_method method;
 	const char *element, *name, *flag;
@@ -69,9 +70,9 @@ enum fence_method metadata_method(const char *text)
 	return FENCE_POWER;
 }
 
-/* These agents must not pass for power switches when they are missing or broken. A site's own
- * script that does not know `status` may power the node off whatever it is asked, but one that is
- * given disks is no such script. */
+/* The agents listed here must not be taken for power switches when they are missing or broken. A
+ * locally written script that does not know `status` may power the node off whatever the action, so
+ * it is not asked for metadata. An agent with the option `devices` is not such a script. */
 enum fence_method metadata_assumed(const struct config_fence *fence)
 {
 	static const struct {
@@ -121,12 +122,12 @@ const char *dialect_success(enum fence_method method, bool verify)
 	return verify ? "powered off and verified" : "powered off, not verified";
 }
 
-/* --- time-outs */
+/* --- timeouts */
 
 static const char *const LIMITS[] = {"power_timeout", "shell_timeout", "login_timeout"};
 
-/* The library turns a time-out off by setting it to 0, which some agents take literally. Others
- * use a time-out as a pause, so it must not be made longer. */
+/* The fence-agents library disables a timeout by setting it to 0, which some agents take literally.
+ * Other agents use a timeout as a pause, which must not be made longer. */
 static const struct quirk {
 	const char *agent;
 	bool misreads_zero;
@@ -146,7 +147,9 @@ static struct quirk quirk_of(const struct config_fence *fence)
 	return (struct quirk){.pause = ""};
 }
 
-/* The library can only turn off all three, which would override the one that the section sets. */
+/* Returns whether the agent's timeouts must be set to numbers instead of being disabled. The
+ * fence-agents library can only disable all three at once, which would override a timeout that the
+ * section sets. */
 static bool needs_numbers(const struct config_fence *fence)
 {
 	bool needs =
@@ -163,7 +166,7 @@ void dialect_lines(const struct config_fence *fence, enum fence_method method,
 	const int64_t seconds = (fence->timeout.ns + 999999999) / 1000000000;
 
 	out[0] = '\0';
-	if (method == FENCE_KDUMP) { /* which does not use the library */
+	if (method == FENCE_KDUMP) { /* fence_kdump does not use the fence-agents library */
 		if (fence_setting(fence, "param.timeout") == NULL)
 			text_append(out, DIALECT_LINES_BYTES, "timeout=%" PRId64 "\n", seconds);
 		return;
@@ -177,7 +180,8 @@ void dialect_lines(const struct config_fence *fence, enum fence_method method,
 			            seconds);
 }
 
-/* The option disable_timeout would do the same, but an agent without the library may refuse it. */
+/* The option disable_timeout would have the same effect as this variable, but an agent that does
+ * not use the fence-agents library may reject that option. */
 const char *dialect_timeout_variable(const struct config_fence *fence)
 {
 	return needs_numbers(fence) || strcmp(fence->agent, "command") == 0

@@ -19,16 +19,17 @@
 
 struct run {
 	struct fence *fence;
-	uint64_t member;          /* 0: nothing runs here */
-	struct agent_order order; /* but for the method */
+	uint64_t member;          /* the id of the target member; 0 if this slot is free */
+	struct agent_order order; /* the order for every agent; the method is filled in per agent */
 	char node[NAME_BYTES];
 	struct instant began;
-	unsigned count, turn; /* of the agents; `turn` is the one that runs */
+	unsigned count, turn; /* the number of agents, and the index of the running agent */
 	struct config_fence agents[CONFIG_NODE_FENCES_MAX];
-	bool needs_power;    /* of all agents; that of the first may need it in any case */
-	bool has_untested;   /* a test leaves out an agent without a status */
+	/* every agent must power the node off; the first may have to even if this is false */
+	bool needs_power;
+	bool has_untested;   /* the test skips an agent that has no status action */
 	bool has_failure;    /* an earlier agent has failed */
-	unsigned succeeded;  /* a bit for each turn */
+	unsigned succeeded;  /* one bit for each agent that has switched its outlet off */
 	struct agent *agent; /* owned */
 	char text[FENCE_TEXT_BYTES];
 };
@@ -64,7 +65,7 @@ void fence_remember(struct fence *fence, const struct config_fence *section,
 
 struct fence *fence_open(uv_loop_t *loop, const struct fence_events *events)
 {
-	/* sodium_malloc needs it; a second call is harmless. */
+	/* sodium_malloc needs an initialized libsodium; a second call is harmless. */
 	if (sodium_init() < 0)
 		return NULL;
 	struct fence *fence = calloc(1, sizeof *fence);
@@ -91,7 +92,8 @@ void fence_close(struct fence *fence)
 	free(fence);
 }
 
-/* The place of the run against the member, or of a free one for 0; MEMBERS_MAX: there is none. */
+/* Returns the slot of the run against the member, or a free slot if `member` is 0. Returns
+ * MEMBERS_MAX if there is no such slot. */
 static size_t find_run(const struct fence *fence, uint64_t member)
 {
 	size_t place = 0;
@@ -137,7 +139,8 @@ static bool start_agent(struct run *run)
 	return run->agent != NULL;
 }
 
-/* Whether an agent that has succeeded switches the same outlet as that of `turn`. */
+/* Returns whether the outlet of agent `turn` has already been switched by an agent that
+ * succeeded. */
 static bool is_outlet_done(const struct run *run, unsigned turn)
 {
 	for (unsigned i = 0; i < run->count; i++)
@@ -147,7 +150,7 @@ static bool is_outlet_done(const struct run *run, unsigned turn)
 	return false;
 }
 
-/* Notes that the present agent has succeeded, and returns whether that is enough. A machine with
+/* Records that the current agent has succeeded, and returns whether that is enough. A machine with
  * redundant power supplies keeps running until the last of its outlets is off. */
 static bool note_success(struct run *run)
 {
@@ -190,14 +193,14 @@ static void on_ended(void *context, const struct agent_result *result)
 	    .took = instant_since(platform_now(), run->began),
 	    .text = text,
 	};
-	/* Copied, because the run is free for another from here on. */
+	/* The strings are copied because end_run frees the slot for another run. */
 	memcpy(node, run->node, sizeof node);
 	memcpy(text, run->text, sizeof text);
 	end_run(run);
 	fence->events.ended(fence->events.context, &outcome);
 }
 
-/* The agents of the member in the order of their turns. */
+/* Collects the member's agents in the order in which they are tried, and returns their number. */
 static unsigned collect(const struct config *config, uint8_t index,
                         struct config_fence agents[CONFIG_NODE_FENCES_MAX])
 {
@@ -209,7 +212,8 @@ static unsigned collect(const struct config *config, uint8_t index,
 	return count;
 }
 
-/* The one agent whose status is believed; in a test, then all others that have a status. */
+/* Chooses the agents for a status query: the one agent whose status is trusted and, in a test, all
+ * other agents that have a status action. Returns their number. */
 static unsigned choose(const struct config *config, uint8_t index, bool is_test, struct run *run)
 {
 	const struct config_fence *chosen = fences_for_status(config, index);
@@ -272,7 +276,8 @@ enum code fence_start(struct fence *fence, const struct config *config, uint8_t 
                       struct error *error)
 {
 	assert(index < config->setup.member_count);
-	/* A status query may hang until its time-out, and hold the only session of the device. */
+	/* Cancel a status query first: it may hang until its timeout, and hold the device's only
+	 * session. */
 	const size_t place = find_run(fence, config->setup.members[index].id);
 	if (place < MEMBERS_MAX && fence->runs[place].order.purpose == FENCE_TO_ASK)
 		end_run(&fence->runs[place]);
@@ -327,7 +332,8 @@ static void remember(struct fencer_run *run, bool is_off, struct span took, cons
 	(void)snprintf(run->text, sizeof run->text, "%s", text);
 }
 
-/* The member logs what it makes of an answer. */
+/* Reports the result of a status query. Only a failure is logged here: the member logs what it
+ * concludes from an answer. */
 static void answered(struct fencer *fencer, uint8_t member, const struct fence_result *result)
 {
 	const enum power failed = result->has_fallback ? POWER_FALLBACK : POWER_UNKNOWN;
@@ -364,7 +370,8 @@ static void ended(void *context, const struct fence_result *result)
 	report_result(fencer, member, is_off);
 }
 
-/* The member must not be stepped from inside the step that asked. */
+/* Reports the runs that could not be started. A timer does this, because the member must not be
+ * stepped from inside the step that requested the run. */
 static void report_failures(uv_timer_t *timer)
 {
 	struct fencer *fencer = timer->data;

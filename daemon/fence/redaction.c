@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Holds back bytes that may be the start of a secret until that is decided.
+ * Holds back bytes that may be the start of a secret until it is clear whether they are.
  */
 #include "daemon/fence/redaction.h"
 
@@ -35,7 +35,8 @@ static bool may_become_secret(const struct redact *mask)
 	return false;
 }
 
-/* The length of the longest secret that what is held begins with; 0: none. */
+/* Returns the length of the longest secret that the held bytes begin with, or 0 if there is
+ * none. */
 static size_t find_secret(const struct redact *mask)
 {
 	size_t longest = 0;
@@ -48,7 +49,7 @@ static size_t find_secret(const struct redact *mask)
 	return longest;
 }
 
-/* Decides on the first of what is held. */
+/* Passes on the start of the held bytes: stars if they begin with a secret, otherwise one byte. */
 static void settle(struct redact *mask)
 {
 	size_t length = find_secret(mask);

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A node that is cut off from its storage keeps running, and could let itself in again at any time.
- * So it does that only with a quorum, and only when everything that lost its lease here is down.
+ * A node that is cut off from its storage keeps running, and could restore its own access at any
+ * time. So it unfences itself only with a quorum, and only when every role that lost its lease here
+ * is down.
  *
- * It need not learn that it was fenced: that happens only to a node without a quorum or a lease, so
- * it assumes the worst after any such time. A late `off` or a disk that forgets its keys can still
- * take the access away unnoticed. So access is confirmed again before each start of a role, and
- * once a minute. That also makes sure that a reservation exists before the new owner writes,
- * without which "already off" would keep no node from the disk.
+ * The node need not learn that it was fenced. Only a node without a quorum or a lease is fenced, so
+ * the node assumes that it was fenced after any such period. A late `off` or a disk that forgets
+ * its keys can still take the access away unnoticed. So access is confirmed again before each start
+ * of a role, and once a minute. That also makes sure that a reservation exists before the new owner
+ * writes; without a reservation, "already off" would keep no node from the disk.
  *
- * Before a start only `on` will do: the status of fence_scsi is "on" with a key on any one disk,
- * and without a reservation.
+ * Before a start, `on` is run instead of `status`: fence_scsi reports the status "on" if any one
+ * disk has the key, even without a reservation.
  */
 #include "daemon/fence/unfencer.h"
 
@@ -38,24 +39,27 @@ static_assert(ROLES_MAX <= 64, "a set of roles is 64 bits");
 struct unfencer {
 	struct unfencer_settings settings;
 	struct timer *timer; /* owned */
-	uint64_t roles;      /* that need it, as a set like the next three */
-	uint64_t waiting;    /* their start waits for an attempt */
-	uint64_t covered;    /* of these, for the attempt under way */
-	uint64_t unfit;      /* as reported */
-	bool is_needed;      /* an agent is a fabric agent, or has not answered */
+	/* the roles that need unfencing; a bit set, like the other sets of roles here */
+	uint64_t roles;
+	uint64_t waiting; /* the roles whose start waits for an unfencing attempt */
+	uint64_t covered; /* the waiting roles that the current attempt will release */
+	uint64_t unfit;   /* the roles for which this node was last reported unfit */
+	/* this node has a fabric agent, or an agent whose method is still unknown */
+	bool is_needed;
 	bool is_unfenced;
-	bool has_failed;      /* the last attempt that had a result */
-	const char *obstacle; /* as of the last step; NULL: it may unfence */
+	bool has_failed; /* the last completed attempt failed */
+	/* why this node may not unfence, as of the last step; NULL if it may */
+	const char *obstacle;
 	char why[HOST_ROLE_WHY_BYTES];
 	bool is_why_new;
 
-	/* An attempt visits each section of this node. */
+	/* An unfencing attempt visits each fence section of this node. */
 	bool is_attempting;
-	bool has_fabric;    /* one of them has a fabric agent */
-	struct instant due; /* of the next one */
+	bool has_fabric;    /* a visited section has a fabric agent */
+	struct instant due; /* when the next attempt is due */
 	struct span retry;
-	uint8_t section;     /* index in config.fences */
-	struct agent *agent; /* owned; NULL: none runs */
+	uint8_t section;     /* the section being visited, as an index in config.fences */
+	struct agent *agent; /* owned; NULL if no agent is running */
 	enum fence_purpose purpose;
 };
 
@@ -104,8 +108,9 @@ static const char *find_obstacle(const struct unfencer *unfencer, struct instant
 	           : NULL;
 }
 
-/* An owner keeps the roles that are up: they fail by themselves if the storage is gone. It gives up
- * a role whose start waits for access that is not about to come. */
+/* Returns the roles for which this node is unfit. An owner keeps the roles that are up: they fail
+ * by themselves if the storage is gone. The owner gives up a role whose start waits for access that
+ * will not come soon. */
 static uint64_t unfit_roles(const struct unfencer *unfencer)
 {
 	if (!unfencer->is_needed || unfencer->is_unfenced)
@@ -219,7 +224,8 @@ static void run(struct unfencer *unfencer, enum fence_purpose purpose)
 		fail(unfencer, "was not started: out of memory");
 }
 
-/* Reads the clock again: the machine may have been paused since the last step. */
+/* Runs the agent unless something forbids unfencing. The clock is read again, because the machine
+ * may have been paused since the last step. */
 static void run_if_allowed(struct unfencer *unfencer, enum fence_purpose purpose)
 {
 	unfencer->obstacle = find_obstacle(unfencer, platform_now());
@@ -231,7 +237,7 @@ static void run_if_allowed(struct unfencer *unfencer, enum fence_purpose purpose
 	end_attempt(unfencer, INSTANT_NEVER);
 }
 
-/* False: there is nothing to do for this section. */
+/* Handles a section with a fabric agent. Returns false if there is nothing to do for it. */
 static bool visit_fabric(struct unfencer *unfencer)
 {
 	unfencer->has_fabric = true;
@@ -249,7 +255,7 @@ static bool visit_fabric(struct unfencer *unfencer)
 	return true;
 }
 
-/* Continues at the current section. */
+/* Continues the unfencing attempt at the current fence section. */
 static void proceed(struct unfencer *unfencer)
 {
 	const struct config *config = unfencer->settings.config;
@@ -282,12 +288,13 @@ static void on_ended(void *context, const struct agent_result *ended)
 		proceed(unfencer);
 	} else if (result.is_on || unfencer->roles == 0 ||
 	           (unfencer->purpose == FENCE_TO_IDENTIFY && result.is_missing)) {
-		/* A node need not have the agent that powers it off. */
+		/* A node need not have the agent installed that other nodes use to power it off. */
 		unfencer->section++;
 		proceed(unfencer);
 	} else if (unfencer->purpose == FENCE_TO_ASK && result.is_off) {
 		set_fenced(unfencer, "its agent reports that it is cut off");
-		/* A machine that was paused with its clock believes in its leases for this long. */
+		/* Wait before unfencing: a machine that was paused together with its clock believes
+		 * for this long that its leases are valid. */
 		end_attempt(unfencer,
 		            instant_plus(platform_now(),
 		                         timing_promise(unfencer->settings.config->setup.timing)));
@@ -379,7 +386,7 @@ bool unfencer_problem(const struct unfencer *unfencer, uint8_t role, char *out, 
 
 	memcpy(out, unfencer->why, length);
 	memcpy(out + length, retry, strlen(retry) + 1);
-	plain_make(out); /* the reason may end within a character */
+	plain_make(out); /* the truncated reason may end within a UTF-8 character */
 	return true;
 }
 
@@ -408,7 +415,8 @@ enum code unfencer_open(struct unfencer **unfencer, const struct unfencer_settin
 	for (uint8_t r = 0; r < setup->role_count && !setup->is_pair; r++)
 		if (setup->roles[r].fences && setup_role_lists(&setup->roles[r], setup->self))
 			made->roles |= bit(r);
-	/* The missing resources of an adopted role are started, too. */
+	/* An adopted role waits for unfencing too, because its missing resources will be
+	 * started. */
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if (leases_has_claim(settings->leases, r))
 			made->waiting |= made->roles & bit(r);

@@ -18,7 +18,7 @@
 
 struct log;
 
-/* All borrowed until unfencer_close. */
+/* All pointers are borrowed until unfencer_close. */
 struct unfencer_settings {
 	const struct config *config;
 	const struct member *member;
@@ -29,27 +29,32 @@ struct unfencer_settings {
 	struct log *log;
 	uv_loop_t *loop;
 	void *context;
-	fitness_hook *fitness; /* called from the loop, outside of a step of the member */
+	/* reports this node's fitness; called from the event loop, outside of a step of the
+	 * member */
+	fitness_hook *fitness;
 };
 
 struct unfencer;
 
-/* *unfencer stays NULL if this node has no fence section; all other functions accept that.
- * To be called before roles are adopted. May block as agent_end_orphan does. */
+/* Creates the unfencer; must be called before roles are adopted. *unfencer stays NULL if this node
+ * has no fence section, and all other functions accept NULL. May block as long as agent_end_orphan
+ * does. */
 enum code unfencer_open(struct unfencer **unfencer, const struct unfencer_settings *settings,
                         struct error *error);
-/* Kills a running agent. */
+/* Frees the unfencer, and kills its agent if one is running. */
 void unfencer_close(struct unfencer *unfencer);
 
-/* After each step of the member, when its effects are applied. */
+/* Must be called after each step of the member, once the step's effects are applied. */
 void unfencer_update(struct unfencer *unfencer);
-/* The role is about to start here: unfencer_allows is false until access is confirmed. */
+/* Announces that the role is about to start here. unfencer_allows then returns false until access
+ * to the storage is confirmed. */
 void unfencer_require(struct unfencer *unfencer, uint8_t role);
-/* The role is up: one that was adopted whole has nothing to wait for. */
+/* Announces that the role is up, so that a role adopted with all its resources running no longer
+ * waits for unfencing. */
 void unfencer_started(struct unfencer *unfencer, uint8_t role);
 bool unfencer_allows(const struct unfencer *unfencer, uint8_t role);
-/* Whether this node has such an agent, and so outlives being fenced. */
+/* Returns whether this node has a fabric agent, and so keeps running when it is fenced. */
 bool unfencer_is_needed(const struct unfencer *unfencer);
-/* Whether this node owns the role and may lack its storage. `out` says why and when the next
- * attempt is, or is "". */
+/* Returns whether this node owns the role and may lack access to its storage. `out` receives the
+ * reason and the time of the next attempt, or "". */
 bool unfencer_problem(const struct unfencer *unfencer, uint8_t role, char *out, size_t size);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Finds the copies of this node: those of the configuration, and those that an earlier worker has
- * recorded. One that was recorded with another driver, user or parameters is stopped as it was
- * started, before the new definition is used.
+ * Finds the copies of this node: those in the configuration, and those that an earlier worker has
+ * recorded. A copy that was recorded with another driver, user or parameters is stopped with its
+ * old definition before the new definition is used.
  */
 #include "daemon/replica/copies.h"
 
@@ -13,7 +13,7 @@
 #include "config/replicated.h"
 #include "daemon/replica/copy.h"
 
-/* Those of one configuration, and as many outgoing ones. */
+/* Room for the copies of one configuration, and for as many outgoing copies. */
 enum { COPIES_HERE_MAX = 2 * REPLICATED_ROLES_MAX };
 
 struct copies {
@@ -113,7 +113,8 @@ static enum code add_outgoing(struct copies *copies, struct copy *copy,
 	return open_driver(copies, copy, &config, record->role, error);
 }
 
-/* The record of a primary will do, too. The cleanup has removed those of another boot. */
+/* Adds the copy that a run record describes; a primary's record counts too. The startup cleanup has
+ * already removed the records of earlier boots. */
 static enum code add_recorded(void *context, const char *name, const struct leftover *record,
                               struct error *error)
 {
@@ -134,7 +135,7 @@ static enum code add_recorded(void *context, const char *name, const struct left
 
 static enum code begin(struct copy *copy, struct error *error)
 {
-	/* Its nodes or time limits may have changed. */
+	/* Rewrite the run record, because the copy's nodes or timeouts may have changed. */
 	if (copy->is_recorded && !copy->is_outgoing)
 		driver_record(copy->driver);
 	timer_set(copy->timer, (struct span){0});
@@ -225,7 +226,7 @@ const char *copies_text(const struct copies *copies, uint8_t role)
 		if (copy->role != role)
 			continue;
 		if (copy_lacks_secret(copy, &copy->seen))
-			return "it waits for the replication secret from the primary's daemon";
+			return "waiting for the replication secret from the primary's daemon";
 		if (instant_before(platform_now(), copy->command_trouble_until))
 			return copy->command_trouble;
 		return copy->progress[0] != '\0'  ? copy->progress

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The copies of replicated data on this node, as a primary or a replica. For each, the member's
- * orders are carried out, and the driver's statuses are reported back. Every function but the first
- * accepts NULL, for a node that has none.
+ * The copies of replicated data on this node, each a primary or a replica. For each copy, this
+ * module carries out the member's orders and reports the driver's statuses back. Every function
+ * except copies_open accepts NULL, which stands for a node without copies.
  */
 #pragma once
 
@@ -17,18 +17,20 @@ struct copies;
 struct copy;
 struct member;
 
-/* Called from the loop. Roles are indexes of the configuration. */
+/* These callbacks are called from the event loop. `role` is an index into the configuration. */
 struct copies_hooks {
 	void *context;
-	void (*heard)(void *context, uint8_t role,
-	              const struct copy_status *status); /* EVENT_COPY */
-	/* Whether the role, or its replicated resource, is in maintenance here. */
+	/* passes a driver's status to the member as EVENT_COPY */
+	void (*heard)(void *context, uint8_t role, const struct copy_status *status);
+	/* Returns whether the role, or its replicated resource, is in maintenance on this node. */
 	bool (*is_maintained)(void *context, uint8_t role);
-	void (*changed)(void *context, const struct resource_change *change); /* for the journal */
-	fitness_hook *fitness; /* after each status, with FIT_DRIVER */
+	/* reports a resource's state change for the journal */
+	void (*changed)(void *context, const struct resource_change *change);
+	/* reports this node's fitness (FIT_DRIVER) after each driver status */
+	fitness_hook *fitness;
 };
 
-/* All borrowed until copies_close. */
+/* All pointers are borrowed until copies_close. */
 struct copies_settings {
 	const struct config *config;
 	const struct member *member;
@@ -37,59 +39,70 @@ struct copies_settings {
 	const char *run_dir, *state_dir;
 	struct net *net;
 	const struct admission *admission;
-	const struct resource_ops *replicated; /* their kind, which is above this folder */
+	/* the resource kind `replicated`, passed in because it is in a higher layer */
+	const struct resource_ops *replicated;
 	struct copies_hooks hooks;
 };
 
-/* After the startup cleanup, which kills the verbs of an earlier worker, and before the runner
- * opens. Blocks. Must be closed even after a failure. */
+/* Finds this node's copies. Must be called after the startup cleanup, which kills the driver verbs
+ * of an earlier worker, and before the runner opens. Blocks. copies_close must be called even after
+ * a failure. */
 enum code copies_open(struct copies **copies, const struct copies_settings *settings,
                       struct error *error);
-/* Servers keep running. */
+/* Frees the copies. Their database servers keep running. */
 void copies_close(struct copies *copies);
-/* After each step of the member. Whatever follows from it is done from the loop. */
+/* Must be called after each step of the member. Any resulting work is done later, from the event
+ * loop. */
 void copies_update(struct copies *copies);
 /* Handles a request or a reply for a replication secret, and ignores other messages. */
 void copies_receive(struct copies *copies, const struct message *message);
-/* The daemon shuts down, and its roles are down: stops them all. False when that is over. */
+/* Stops all copies; called during shutdown, once the roles are down. Returns false when no copy is
+ * left to stop. */
 bool copies_leave(struct copies *copies);
-/* A redacted line for people about the role's copy here, or "": the progress of a rebuild, why a
- * verb fails, or the driver's `detail`. Borrowed until the loop turns. */
+/* Returns a redacted, human-readable line about this node's copy for the role: the progress of a
+ * rebuild, why a verb fails, the driver's `detail`, or "". The text is valid until control returns
+ * to the event loop. */
 const char *copies_text(const struct copies *copies, uint8_t role);
-/* Whether the last status of the role's copy here had archiving-fails=yes. */
+/* Returns whether the last status of this node's copy for the role had archiving-fails=yes. */
 bool copies_fail_to_archive(const struct copies *copies, uint8_t role);
 
 /* --- for the resource in the role's group */
 
-/* That of the resource with this name; NULL: there is none. */
+/* Returns the copy that belongs to the named resource, or NULL if there is none. */
 struct copy *copies_lookup(struct copies *copies, const char *resource);
 
 enum copy_goal {
 	GOAL_NONE,
-	GOAL_PROMOTE, /* as soon as the member allows it; then GOAL_PRIMARY */
+	/* promote as soon as the member allows it; the goal then becomes GOAL_PRIMARY */
+	GOAL_PROMOTE,
 	GOAL_PRIMARY,
-	GOAL_DEMOTE, /* again and again, until the goal is changed */
+	GOAL_DEMOTE, /* run `demote` repeatedly, until the goal is changed */
 };
 
-/* Called from the loop; they may call copy_aim. */
+/* The callbacks of the resource that sets a copy's goal. They are called from the event loop, and
+ * may call copy_aim. */
 struct copy_client {
-	struct resource *resource; /* its occasion is that of `promote` and `demote` */
-	/* Right before `promote`. False: it does not run, and the goal was changed. */
+	/* `promote` and `demote` are given this resource's reason for starting or stopping */
+	struct resource *resource;
+	/* Called right before `promote`. Returns false if the callback has changed the goal, in
+	 * which case `promote` does not run. */
 	bool (*promoting)(struct resource *resource);
-	/* Each status when the member has had it, but with GOAL_DEMOTE none before that verb.
-	 * `verb` preceded it, and `why` explains a state that is not the goal. */
+	/* Reports each driver status after the member has received it; with GOAL_DEMOTE, only once
+	 * `demote` has run. `verb` is the verb that preceded the status, and `why` explains a state
+	 * that differs from the goal. */
 	void (*heard)(struct resource *resource, enum copy_verb verb, enum copy_state state,
 	              const char *why);
-	/* `promote` has reported progress. */
+	/* Called when `promote` has reported progress. */
 	void (*progressed)(struct resource *resource);
 };
 
-/* `client` is borrowed until GOAL_NONE. False: another one has a goal, and nothing is changed. */
+/* Sets the copy's goal. `client` is borrowed until the goal is GOAL_NONE. Returns false, and
+ * changes nothing, if another client has set a goal. */
 bool copy_aim(struct copy *copy, const struct copy_client *client, enum copy_goal goal);
-/* The lease is over: a `demote` that takes its time is replaced by one that does not. If that
- * fails, or takes longer than a `limit` other than 0, the server is killed. */
+/* Called when the lease has ended: replaces a graceful `demote` by an immediate one. If that
+ * `demote` fails, or takes longer than a nonzero `limit`, the server is killed. */
 void copy_hurry(struct copy *copy, struct span limit);
-/* Whether the last status is of a primary that has restarted itself as a replica. */
+/* Returns whether the last status shows a primary that has restarted itself as a replica. */
 bool copy_is_recovering(const struct copy *copy);
-/* The last; all zero: there was none. */
+/* Returns the driver's last status, which is all zero if there has been none. */
 const struct copy_status *copy_last_status(const struct copy *copy);

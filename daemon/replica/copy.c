@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The executor of one copy. It keeps the terms of member_copy_order: one verb runs at a time, a
- * status follows each, and the next order is read only when the member has had that status. Two
- * things do not wait. `demote` is safe at any moment. And `status` changes nothing, so a run of it
- * that no verb has made necessary is dropped for the next verb.
+ * Runs the driver verbs for one copy, following the rules of member_copy_order: one verb runs at a
+ * time, a status follows each verb, and the next order is read only after the member has received
+ * that status. There are two exceptions. `demote` does not wait, because it is safe at any moment.
+ * And a routine `status` is cancelled in favor of the next verb, because `status` changes nothing.
  */
 #include "daemon/replica/copy.h"
 
@@ -17,17 +17,19 @@
 
 enum {
 	POLL_FIRST_MS = 10,
-	/* While something waits, a status is at most this fraction of the wait late. */
+	/* While something waits for a state, the polling interval is at most 1/N of the time waited
+	 * so far. */
 	URGENT_FRACTION = 4,
 	RETRY_FIRST_MS = 25,
 	REBUILD_RETRY_FIRST_MS = 1000,
 	RETRY_LIMIT_MS = 30000,
-	/* Rebuilds that keep failing load the primary for about this fraction of the time. */
+	/* Rebuilds that keep failing load the primary for about 1/N of the time. */
 	REBUILD_FRACTION = 50,
 	REBUILD_RETRY_LIMIT_MS = 3600000,
 	/* A verb whose effect lasts this long has worked. */
 	LASTING_MS = 10000,
-	/* However short the release, `demote` gets this long: a killed server may lose data. */
+	/* `demote` gets at least this long, however short the release is: a killed server may lose
+	 * data. */
 	HURRY_LEAST_MS = 1000,
 	COMMAND_TROUBLE_MS = 5000,
 	SENTENCE_BYTES = DETAIL_BYTES + 3 * NAME_BYTES + 64,
@@ -66,7 +68,7 @@ static void journal(const struct copy *copy, enum resource_change_kind kind, con
 	const struct copies_hooks *hooks = &copy->settings->hooks;
 	char line[SENTENCE_BYTES + NAME_BYTES + 16];
 	(void)snprintf(line, sizeof line, "resource %s: %s", copy->name, text);
-	if (kind != CHANGE_KEPT) /* the log has the driver's own words */
+	if (kind != CHANGE_KEPT) /* the driver's own message is already in the log */
 		log_write(copy->settings->log, kind == CHANGE_REBUILT ? LEVEL_INFO : LEVEL_WARNING,
 		          "%s", line);
 	if (copy->role == ROLES_MAX)
@@ -84,7 +86,7 @@ static void announce(const struct copy *copy)
 	const struct copy_status *status = &copy->status;
 	char text[SENTENCE_BYTES];
 	if (copy->throttles[copy->verb].times > 0 &&
-	    !copy->order.is_requested) /* it is only repeated */
+	    !copy->order.is_requested) /* a retry is not announced */
 		return;
 	if (copy->verb == VERB_DEMOTE && copy->goal != GOAL_DEMOTE) {
 		journal(copy, CHANGE_DEMOTING,
@@ -114,7 +116,7 @@ static void note_trouble(struct copy *copy, enum copy_verb verb, const char *rea
 	copy->failing = verb;
 	copy->trouble[0] = '\0';
 	text_append(copy->trouble, sizeof copy->trouble, "%s failed: %s", verb_word(verb), reason);
-	plain_make(copy->trouble); /* it may end within a character */
+	plain_make(copy->trouble); /* the truncated text may end within a UTF-8 character */
 	if (log_throttle_is_due(&copy->throttles[verb], copy->trouble))
 		log_write(copy->settings->log, LEVEL_WARNING, "resource %s: %s", copy->name,
 		          copy->trouble);
@@ -139,7 +141,8 @@ static enum copy_verb choose(const struct copy *copy, const struct copy_order *o
 		return copy->goal == GOAL_PRIMARY ? VERB_STATUS : VERB_STOP;
 	if (copy->goal == GOAL_PROMOTE)
 		return order->may_promote ? VERB_PROMOTE : order->verb;
-	/* The reconciler restarts a primary that has ended; in a maintenance the operator does. */
+	/* A primary that has exited is restarted by the reconciler or, during maintenance, by the
+	 * operator. */
 	if (order->verb == VERB_START &&
 	    (copy->goal == GOAL_PRIMARY || hooks->is_maintained(hooks->context, copy->role)))
 		return VERB_STATUS;
@@ -176,7 +179,8 @@ static struct instant verb_due(const struct copy *copy, enum copy_verb verb,
 	return instant_plus(last->ended_at, last->pause);
 }
 
-/* That the primary is out of sight is no reason: a reload there would undo hours of copying. */
+/* Returns whether the order names other data or a new epoch. A primary that is merely unreachable
+ * does not count, because a reload on the primary would then undo hours of copying. */
 static bool has_lost_its_source(const struct copy *copy, const struct copy_order *order)
 {
 	return order->data != copy->order.data ||
@@ -192,7 +196,8 @@ static bool is_obsolete(const struct copy *copy, const struct copy_order *order)
 	if (copy->is_outgoing || order->verb == VERB_STOP)
 		return copy->verb != VERB_STOP;
 	if (copy->verb == VERB_CHECKPOINT)
-		return order->verb == VERB_WAIT_FOR; /* writes wait for that */
+		/* writes are blocked until `wait-for` has run */
+		return order->verb == VERB_WAIT_FOR;
 	return (copy->verb == VERB_REBUILD || copy->verb == VERB_FOLLOW) &&
 	       has_lost_its_source(copy, order);
 }
@@ -207,7 +212,8 @@ static struct occasion occasion_of(const struct copy *copy, enum copy_verb verb)
 	                                                   : (struct occasion){"", ""};
 }
 
-/* The limit of the pause grows with what a rebuild has cost, so a cheap failure is soon retried. */
+/* Returns the delay before the verb is retried. For a rebuild, the upper limit grows with the
+ * duration of the last attempt, so a cheap failure is retried soon. */
 static struct span next_pause(const struct attempt *last, enum copy_verb verb)
 {
 	const struct span cost = instant_since(last->ended_at, last->began_at);
@@ -268,7 +274,8 @@ static void run(struct copy *copy, enum copy_verb verb, const struct copy_order 
 	announce(copy);
 }
 
-/* The copy was stopped, as far as that is possible. */
+/* Closes the driver of an outgoing copy that has been stopped as far as possible, and switches to
+ * the next driver, if any. */
 static void end_driver(struct copy *copy)
 {
 	driver_close(copy->driver);
@@ -293,7 +300,8 @@ static bool is_over(const struct copy *copy)
 	       (stop->pause.ns != 0 && !stop->order.is_requested && !copy->needs_status);
 }
 
-/* The verb continues: it may have more to end than the server, such as a mount. */
+/* Kills the server if a hurried `demote` is overdue. The verb keeps running, because it may have
+ * more to clean up than the server, such as a mount. */
 static void watch_demotion(struct copy *copy)
 {
 	const struct instant now = platform_now();
@@ -367,14 +375,15 @@ void copy_receive(struct copy *copy, const struct message *message)
 {
 	if (!copy_secret_receive(&copy->secret, message))
 		return;
-	/* An early `status` tells the driver of the secret. */
+	/* Run `status` early, so that the driver learns the new secret. */
 	copy->stirred_at = platform_now();
 	wake(copy);
 }
 
 /* --- results */
 
-/* Whether the verb was in vain. What it says itself counts only where no status can tell. */
+/* Returns whether the verb failed to have its effect. The verb's own exit status counts only where
+ * the copy's status cannot show the effect. */
 static bool has_no_effect(const struct copy *copy, enum copy_verb verb, bool has_failed)
 {
 	const struct copy_order order = read_order(copy);
@@ -444,7 +453,7 @@ static void tell_client(struct copy *copy, enum copy_verb verb)
 	if (copy->goal == GOAL_NONE || (copy->goal == GOAL_DEMOTE && !copy->has_demoted))
 		return;
 	describe(copy, why);
-	/* The data is unknown while a new worker has yet to hear of the set. */
+	/* The data id is 0 until a new worker has received the replica set. */
 	const uint32_t data = read_order(copy).data;
 	if (copy->goal == GOAL_PRIMARY && copy->status.state == COPY_PRIMARY && data != 0 &&
 	    copy->status.data != data) {
@@ -493,7 +502,8 @@ static void report_readiness(const struct copy *copy, bool is_unready)
 		hooks->fitness(hooks->context, copy->role, FIT_DRIVER, is_unready ? why : NULL);
 }
 
-/* The host may only be busy. A stop cannot wait for that. */
+/* Counts an inconclusive `status`. The copy is reported unresponsive only after several, because
+ * the host may just be busy; a copy that is being stopped or demoted is reported at once. */
 static void miss(struct copy *copy, const struct driver_result *result)
 {
 	note_trouble(copy, VERB_STATUS, result->reason);

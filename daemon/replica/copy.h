@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One copy and its executor; private to this folder.
+ * The state of one copy of replicated data, and the functions that run its driver verbs. Private to
+ * this folder.
  */
 #pragma once
 
@@ -9,68 +10,77 @@
 #include "daemon/replica/driver.h"
 #include "daemon/replica/secret.h"
 
-/* The last run of a verb. */
+/* The last run of a driver verb. */
 struct attempt {
 	struct copy_order order;
 	struct instant began_at, ended_at;
-	struct span pause; /* from then until it runs again with that order; 0: it never ran */
+	/* the delay before the verb runs again with the same order; 0 if it never ran */
+	struct span pause;
 };
 
 struct copy {
 	const struct copies_settings *settings; /* borrowed */
 	char name[NAME_BYTES];
-	uint8_t role;          /* ROLES_MAX: the configuration does not want this copy here */
-	struct driver *driver; /* owned, as are the next two; NULL: it has ended */
-	struct driver *next;   /* takes its place then: the configuration has changed */
+	/* the role's index, or ROLES_MAX if the copy is no longer configured for this node */
+	uint8_t role;
+	/* owned, as are `next` and `timer`; NULL once an outgoing copy has stopped */
+	struct driver *driver;
+	/* after a configuration change, replaces `driver` once the copy has stopped */
+	struct driver *next;
 	struct timer *timer;
-	/* Borrowed: what its role had under another name, and what it has now. The data and the
-	 * ports may be the same, so nothing runs until the former has ended. */
+	/* Borrowed: the role's copy under its previous resource name, and under its new name. Both
+	 * may use the same data and ports, so the successor runs nothing until the former copy has
+	 * stopped. */
 	struct copy *former, *successor;
-	bool is_outgoing; /* `driver` is only to stop the copy; the member hears nothing of it */
-	bool is_recorded; /* see driver_record */
+	/* `driver` only serves to stop the copy; nothing is reported to the member */
+	bool is_outgoing;
+	bool is_recorded; /* the copy has a run record; see driver_record */
 	struct copy_secret secret;
 
-	const struct copy_client *client; /* NULL with GOAL_NONE */
+	const struct copy_client *client; /* the resource that set the goal; NULL with GOAL_NONE */
 	enum copy_goal goal;
-	bool is_hurried;  /* see copy_hurry */
-	bool has_demoted; /* since that became the goal, or a hurry */
-	/* Only in a hurry: when the server is killed, if `demote` still runs. */
+	bool is_hurried;  /* the lease has ended, so `demote` must be immediate; see copy_hurry */
+	bool has_demoted; /* `demote` has run since it became the goal, or since copy_hurry */
+	/* After copy_hurry: the time at which the server is killed if `demote` is still running. */
 	struct instant kill_at;
 
 	bool is_running;
-	enum copy_verb verb;     /* that runs, or ran last */
-	struct copy_order order; /* of that */
-	bool needs_status;       /* before the next order counts */
+	enum copy_verb verb;     /* the verb that is running, or that ran last */
+	struct copy_order order; /* the order with which `verb` was run */
+	bool needs_status;       /* `status` must run before the next order is carried out */
 	struct {
-		enum copy_verb verb; /* VERB_STATUS: the member has heard of every other */
+		/* the verb not yet reported to the member; VERB_STATUS if there is none */
+		enum copy_verb verb;
 		uint64_t epoch;
 		bool is_requested, has_failed;
 		char reason[DETAIL_BYTES];
 	} unreported;
-	unsigned misses; /* runs of `status` in a row that proved nothing */
+	unsigned misses; /* the number of consecutive `status` runs that were inconclusive */
 	struct copy_status status;
-	bool is_recovering;    /* as in the driver_result with that status */
-	bool fails_to_archive; /* likewise */
+	bool is_recovering;    /* from the driver_result that carried `status` */
+	bool fails_to_archive; /* the last status had archiving-fails=yes */
 	struct attempt attempts[COPY_VERBS];
-	struct copy_order seen;    /* the order at the last turn */
-	struct instant stirred_at; /* a verb ended, or the order changed */
+	struct copy_order seen;    /* the member's order at the last call of copy_turn */
+	struct instant stirred_at; /* when a verb last ended or the order last changed */
 
-	enum copy_verb failing; /* while `trouble` is not "" */
+	enum copy_verb failing; /* the verb that `trouble` is about, unless `trouble` is "" */
 	char trouble[DETAIL_BYTES], detail[DETAIL_BYTES], progress[DETAIL_BYTES];
-	/* The trouble of a requested verb stays for a while, so that the command can show it. */
+	/* The error of a verb that an operator requested. It is kept for a while, so that the
+	 * operator's command can show it. */
 	char command_trouble[DETAIL_BYTES];
 	struct instant command_trouble_until;
 	struct log_throttle throttles[COPY_VERBS];
 };
 
-/* The callbacks of its timer and its drivers. */
+/* The callbacks of a copy's timer and drivers. */
 void copy_turn(void *copy);
 void copy_ended(void *copy, const struct driver_result *result);
 void copy_progressed(void *copy);
-/* As copies_update. */
+/* Does the work of copies_update for one copy. */
 void copy_check(struct copy *copy);
-/* As copies_receive. */
+/* Does the work of copies_receive for one copy. */
 void copy_receive(struct copy *copy, const struct message *message);
-/* Whether the order is to connect to a primary, although no primary has confirmed the secret yet.
- * Later primaries are not waited for: they nearly always have the same secret. */
+/* Returns whether the order is to connect to a primary although no primary has confirmed the
+ * replication secret yet. The copy does not wait for later primaries to confirm: they nearly always
+ * have the same secret. */
 bool copy_lacks_secret(const struct copy *copy, const struct copy_order *order);

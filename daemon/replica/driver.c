@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A verb runs in a slot, and waits until nothing is left there of the one before. So processes that
- * hang in a dead disk do not pile up, and keep neither `demote` nor `status` from running. A
- * resident driver takes the verbs that it can while it is idle.
+ * Each driver verb runs in a slot, and waits until no process of the slot's previous verb is left.
+ * So processes that hang on a dead disk do not pile up, and prevent neither `demote` nor `status`
+ * from running. An idle resident driver runs the verbs that it can.
  */
 #include "daemon/replica/driver.h"
 
@@ -25,7 +25,7 @@
 #include "daemon/run/output_lines.h"
 #include "proto/member.h"
 
-/* What is still there so long after it was killed hangs in the kernel. */
+/* A process that still exists this long after it was killed is stuck in the kernel. */
 static const struct span KILL_LIMIT = {1000000000LL};
 
 enum slot_name { FOR_SERVER, FOR_STATUS, FOR_DEMOTE, FOR_THE_REST, SLOTS };
@@ -40,14 +40,14 @@ enum stage {
 
 struct slot {
 	struct driver *driver;
-	struct task *task; /* owned; NULL: nothing is left there */
+	struct task *task; /* owned; NULL if no process is left in this slot */
 };
 
 struct driver {
 	struct driver_options options;
 	struct config_resource config;
 	char role[NAME_BYTES];
-	struct resource resource; /* for its tasks */
+	struct resource resource; /* the resource on whose behalf the driver's tasks run */
 	struct account account;
 	struct slot slots[SLOTS];
 	struct resident *resident; /* owned */
@@ -59,12 +59,12 @@ struct driver {
 	struct copy_order order;
 	struct slot *slot;
 	struct status_reader reader;
-	struct output_lines lines;    /* of the resident driver's answer */
-	char kept[OUTPUT_LINE_BYTES]; /* as in the result, but not redacted */
+	struct output_lines lines;    /* splits the resident driver's answer into lines */
+	char kept[OUTPUT_LINE_BYTES]; /* like driver_result.kept, but not redacted */
 	struct driver_result result;
 };
 
-/* After the first, in the order of the slots. */
+/* The entries after the first are in the order of the slots. */
 const struct resource_part driver_parts[] = {
     {DRIVER_RECORD, .needs_no_lease = true},
     {DRIVER_SERVER, .needs_no_lease = true, .has_output = true, .end = clean_child},
@@ -97,7 +97,7 @@ static void publish(const struct driver *driver, const char *line, char text[DET
 	(void)snprintf(copy, sizeof copy, "%s", line);
 	redact_output(&(struct given){.resource = &driver->config}, copy);
 	(void)snprintf(text, DETAIL_BYTES, "%.*s", DETAIL_BYTES - 1, copy);
-	plain_make(text); /* it may end within a character */
+	plain_make(text); /* the truncated text may end within a UTF-8 character */
 }
 
 /* --- the course of a verb */
@@ -229,7 +229,8 @@ static void on_output(void *context, const char *bytes, size_t length)
 		timer_set(driver->timer, limit_of(driver));
 }
 
-/* Such a line is dropped, even if it was cut off within the secret. */
+/* Returns whether the line contains the replication secret. Only a prefix is compared, so that a
+ * line that was cut off within the secret is dropped too. */
 static bool has_secret(const struct driver *driver, const char *line)
 {
 	char secret[8 + 1];
@@ -237,13 +238,13 @@ static bool has_secret(const struct driver *driver, const char *line)
 	return secret[0] != '\0' && strstr(line, secret) != NULL;
 }
 
-/* The work of these verbs grows with the data, so no fixed limit suits them. */
+/* The work of these verbs grows with the amount of data, so no fixed timeout suits them. */
 static bool may_report_progress(enum copy_verb verb)
 {
 	return verb == VERB_CREATE || verb == VERB_PROMOTE || verb == VERB_CHECKPOINT;
 }
 
-/* Sees each line of the verb under way. Returns true if the line is not for the log. */
+/* Examines each output line of the running verb. Returns true if the line must not be logged. */
 static bool take_line(void *context, const char *line)
 {
 	struct driver *driver = context;
@@ -309,8 +310,9 @@ static struct task_options options_for(struct driver *driver, const char *what, 
 
 /* --- the resident driver */
 
-/* A secret that the configuration sets is not the one that a request would carry, and
- * secret_files are read again for each process. */
+/* Returns whether the configuration supplies secrets, which rules out a resident driver: a
+ * configured secret differs from the one that a request would carry, and secret_files must be read
+ * again for each process. */
 static bool sets_own_secrets(const struct config_resource *config)
 {
 	const char *word = config->environment.words;
@@ -320,7 +322,8 @@ static bool sets_own_secrets(const struct config_resource *config)
 	return config->secret_files.word_count > 0;
 }
 
-/* It starts only beside a running copy, and not while a takeover needs the processor. */
+/* Starts the resident driver, but only for a running copy and only after `status`, so that it does
+ * not use CPU time during a takeover. */
 static void start_resident(struct driver *driver)
 {
 	const enum copy_state state = driver->result.status.state;
@@ -334,14 +337,16 @@ static void start_resident(struct driver *driver)
 	resident_start(driver->resident, &options);
 }
 
-/* The end of a lease relies on no process that could have hung since it was last heard. */
+/* Returns whether this is the `demote` at the end of a lease. That verb must not depend on a
+ * resident process, which may have hung since its last answer. */
 static bool is_forced(const struct driver *driver)
 {
 	return driver->verb == VERB_DEMOTE &&
 	       strcmp(driver->resource.occasion.reason, "lease-over") == 0;
 }
 
-/* The other verbs run servers, which have to be found and killed with their slot. */
+/* Returns whether the resident driver may run the verb. Verbs that run servers are excluded,
+ * because those servers must be found and killed through the verb's slot. */
 static bool can_delegate(const struct driver *driver)
 {
 	return resident_state(driver->resident) == RESIDENT_IDLE && !is_forced(driver) &&
@@ -358,7 +363,8 @@ static void show_line(void *context, const char *line, uint64_t left_out)
 		           "resource %s: %s", driver->config.name, line);
 }
 
-/* A resident driver that hangs in `status` leaves half of the time to a new process. */
+/* Sends the verb to the resident driver. `status` gets only half of its timeout, so that a new
+ * process has the other half if the resident driver hangs. */
 static bool delegate(struct driver *driver)
 {
 	const struct span limit =
@@ -568,7 +574,8 @@ struct driver *driver_open(const struct driver_options *options)
 	return NULL;
 }
 
-/* A verb other than `start` is found by its record, should it outlast this. */
+/* Kills every verb except `start`. A verb that survives the kill is found later by its run
+ * record. */
 void driver_close(struct driver *driver)
 {
 	if (driver == NULL)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The secret, and what comes from an order, are rows in privsep/permit.c; the rest is part of the
- * permit.
+ * Builds a driver's environment. The secret and the variables that come from an order are listed in
+ * privsep/permit.c as allowed to vary; all other variables are fixed by the permit.
  */
 #include "daemon/replica/environment.h"
 
@@ -32,7 +32,7 @@ static void add_nodes(struct task_environment *environment, const char *variable
 	task_environment_add(environment, "%s=%s", variable, names);
 }
 
-/* The id 0 leaves the variable empty. */
+/* Adds a variable that holds a data id, or is empty if the id is 0. */
 static void add_id(struct task_environment *environment, const char *variable, uint32_t id)
 {
 	char text[sizeof "0123abcd"] = "";

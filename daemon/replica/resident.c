@@ -14,7 +14,7 @@
 #include "proto/base/backoff.h"
 
 enum {
-	/* A process that hangs between two verbs delays the next verb by at most this. */
+	/* A process that hangs between two verbs delays the next verb by at most this long. */
 	ACKNOWLEDGE_MS = 500,
 	/* Waiting longer for an unwanted status would cost more than a new process does. */
 	ABANDON_MS = 20,
@@ -29,10 +29,10 @@ struct resident {
 	struct resident_events events;
 	enum resident_state state;
 	struct task *task;   /* owned; NULL with RESIDENT_ABSENT */
-	struct timer *timer; /* owned; it limits the time in the present state */
-	struct span limit;   /* of the request */
+	struct timer *timer; /* owned; limits the time spent in the current state */
+	struct span limit;   /* the timeout of the current request */
 	struct instant restart_at;
-	struct span pause; /* from the last failure until `restart_at` */
+	struct span pause; /* the delay from the last failure until `restart_at` */
 };
 
 static void enter(struct resident *resident, enum resident_state state, struct span limit)
@@ -145,7 +145,7 @@ bool resident_request(struct resident *resident, const char *verb,
 	text_append(request, sizeof request, "%s\n", verb);
 	assert(strlen(request) + 1 < sizeof request);
 	if (!task_write(resident->task, request)) {
-		replace(resident, "does not read");
+		replace(resident, "does not read its input");
 		return false;
 	}
 	resident->limit = limit;

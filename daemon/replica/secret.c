@@ -118,7 +118,8 @@ void copy_secret_close(struct copy_secret *secret)
 	sodium_memzero(secret, sizeof *secret);
 }
 
-/* Sends on every path, as a heartbeat does: each of them may be down in one direction. */
+/* Sends the message on every path, like a heartbeat, because any path may be down in one
+ * direction. */
 static void send_sealed(const struct copies_settings *settings, uint8_t member,
                         const uint8_t *message, size_t length)
 {

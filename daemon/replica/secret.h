@@ -11,13 +11,14 @@
 struct copy_secret {
 	const struct copies_settings *settings; /* borrowed */
 	struct secret_exchange exchange;
-	struct replication_secret saved; /* what the file has, or was last asked to have */
-	char text[DRIVER_SECRET_BYTES];  /* for the driver; "" if there is none */
-	struct writer *file;             /* owned; NULL if the secret is not open */
+	/* the secret that the file holds, or that is being written to it */
+	struct replication_secret saved;
+	char text[DRIVER_SECRET_BYTES]; /* the secret as text for the driver; "" if there is none */
+	struct writer *file;            /* owned; NULL if the secret is not open */
 };
 
-/* Reads the secret of the role's replicated resource, or draws one if its file is missing or
- * damaged. Blocks while it reads. The errors are those of writer_open. */
+/* Reads the secret of the role's replicated resource, or generates a random one if the file is
+ * missing or damaged. Blocks while reading. Returns the errors of writer_open. */
 enum code copy_secret_open(struct copy_secret *secret, const struct copies_settings *settings,
                            const char *resource, uint8_t role, struct error *error);
 /* Only fills in `text` from the file, for a copy that is no longer configured here: its `demote`
@@ -28,7 +29,9 @@ void copy_secret_read(struct copy_secret *secret, const struct copies_settings *
 /* The remaining functions do not block, and accept a secret that is not open. */
 void copy_secret_close(struct copy_secret *secret);
 
-/* Tells the exchange of the present order, before that is carried out. */
+/* Passes the current order to the secret exchange. Must be called before the order is carried
+ * out. */
 void copy_secret_update(struct copy_secret *secret, const struct copy_order *order);
-/* Takes any authentic message. Returns whether it has changed or first confirmed the secret. */
+/* Accepts any authenticated message. Returns whether the message changed the secret, or confirmed
+ * it for the first time. */
 bool copy_secret_receive(struct copy_secret *secret, const struct message *message);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A status is taken whole or not at all: a position that was misread could get a copy promoted.
+ * Parses a driver's status. A status is accepted whole or not at all, because a misread position
+ * could get the wrong copy promoted.
  */
 #include "daemon/replica/status.h"
 

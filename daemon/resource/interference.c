@@ -22,7 +22,8 @@ static void begin_window(struct repairs *repairs, struct instant now)
 	repairs->away = (struct span){0};
 }
 
-/* Over a window that lasted at least a second. */
+/* Returns whether the address was missing for most of the window despite many repairs. The window
+ * must have lasted at least a second. */
 static bool is_useless(const struct repairs *repairs, struct instant now)
 {
 	return repairs->in_window >= REPAIRS_MANY &&
@@ -57,7 +58,7 @@ bool repairs_miss(struct repairs *repairs)
 	return repairs->is_open && ++repairs->misses < REPAIRS_TRIES;
 }
 
-/* Empties the seconds that nothing was counted in. */
+/* Advances the per-second counters to `second`, and zeroes those of the skipped seconds. */
 static void turn_to(struct repairs *repairs, int64_t second)
 {
 	if (second - repairs->second >= REPAIRS_MINUTE_S)
@@ -75,7 +76,7 @@ bool repairs_end(struct repairs *repairs, struct instant now)
 	turn_to(repairs, now.ns / SECOND_NS);
 	if (repairs->counts[repairs->second % REPAIRS_MINUTE_S] < UINT16_MAX)
 		repairs->counts[repairs->second % REPAIRS_MINUTE_S]++;
-	/* After a long quiet a repair is reported at once, like the first one. */
+	/* After a long quiet period a repair is logged at once, like the first repair. */
 	if (repairs->total > 0 && instant_since(now, repairs->back_at).ns >= QUIET.ns)
 		repairs->pause = (struct span){0};
 	repairs->is_open = false;
@@ -129,8 +130,8 @@ void repairs_text(const struct repairs *repairs, struct instant now, char text[R
 
 /* --- address conflicts */
 
-/* A former owner may answer for a moment after a takeover. A station that announces the address
- * once a minute continues its series. */
+/* A former owner may answer for a moment after a takeover, so a conflict must last PERSISTS_MS. A
+ * host that announces the address once a minute stays within SERIES_GAP_MS. */
 enum { PERSISTS_MS = 5000, SERIES_GAP_MS = 90 * 1000 };
 
 static void extend_series(struct address_conflict *conflict, struct instant now)

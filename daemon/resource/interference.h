@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Interference with a virtual address: other programs that remove it, and other hosts that claim
- * it. Pure.
+ * it. Does no I/O.
  *
- * Restoring a removed address is a repair, not a failure: it is back before clients notice, however
- * often that happens, and moving the role would cost more. Three limits contain a program that
- * keeps removing it. The log gets the first repair, and then counts with back-off. Beyond
- * REPAIRS_AT_ONCE in a second, repairs are REPAIRS_PAUSE_MS apart, which bounds their cost. An
- * address that is gone for more than half of a second despite repairs is unusable here: that is a
- * failure, and another node may do better.
+ * Restoring a removed address is a repair, not a failure: the address is back before clients
+ * notice, however often that happens, and moving the role would cost more. Three limits contain a
+ * program that keeps removing the address. The first repair is logged, and later ones are only
+ * counted in the log, with back-off. Beyond REPAIRS_AT_ONCE in a second, repairs are
+ * REPAIRS_PAUSE_MS apart, which bounds their cost. An address that is missing for more than half of
+ * a second despite repairs is unusable here: that is a failure, and another node may do better.
  */
 #pragma once
 
@@ -21,74 +21,81 @@
 
 enum {
 	REPAIRS_MINUTE_S = 60,
-	REPAIRS_AT_ONCE = 50, /* in a second; each may cost two milliseconds of a processor */
+	REPAIRS_AT_ONCE = 50, /* undelayed repairs per second; each may cost 2 ms of CPU time */
 	REPAIRS_PAUSE_MS = 8,
-	/* In a second: fewer than this may be one long pause of this process, and prove nothing. */
+	/* The least number of repairs in a second that can count as a failure. With fewer, the
+	 * address may just have been missing during one long pause of this process. */
 	REPAIRS_MANY = 20,
-	REPAIRS_TRIES = 5, /* of one repair */
+	REPAIRS_TRIES = 5, /* the most attempts at one repair */
 	REPAIRS_BY_BYTES = 48,
 	REPAIRS_TEXT_BYTES = 128,
 };
 
-/* All zero: there was none. */
+/* The history of one address's repairs. All zero if there has been no repair. */
 struct repairs {
-	bool is_open;              /* removed and not yet restored */
-	unsigned misses;           /* of this repair */
-	struct instant gone_at;    /* of the last */
-	struct instant back_at;    /* when it was last restored */
-	char by[REPAIRS_BY_BYTES]; /* the last remover; "": unknown */
-	uint32_t total, logged;    /* of all; of those the log has */
-	int64_t second;            /* of the clock; the newest that `counts` holds */
+	bool is_open;              /* the address was removed and is not restored yet */
+	unsigned misses;           /* failed attempts of the current repair */
+	struct instant gone_at;    /* when the address was last removed */
+	struct instant back_at;    /* when the address was last restored */
+	char by[REPAIRS_BY_BYTES]; /* the process that last removed the address; "" if unknown */
+	uint32_t total, logged;    /* the number of all repairs, and of those that were logged */
+	int64_t second;            /* the newest second of the clock that `counts` covers */
 	uint16_t counts[REPAIRS_MINUTE_S];
-	struct instant window; /* the second over which repairs are judged */
+	/* the start of the one-second window over which repairs are judged */
+	struct instant window;
 	uint32_t in_window;
-	struct span away;      /* in that window */
-	struct instant log_at; /* not before */
-	struct span pause;     /* between the last line and that */
+	struct span away;      /* how long the address was missing in the current window */
+	struct instant log_at; /* the earliest time for the next log line */
+	struct span pause;     /* the interval between the last log line and `log_at` */
 };
 
-/* The address is unexpectedly gone; ignored while a repair is open. `by` may be "". True: repairs
- * do not help, which counts as a failure. */
+/* Records that the address is unexpectedly gone; does nothing while a repair is open. `by` names
+ * the remover, or is "". Returns true if repairs do not help, which counts as a failure. */
 bool repairs_begin(struct repairs *repairs, const char *by, struct instant now);
-/* The earliest time at which it may be restored. */
+/* Returns the earliest time at which the address may be restored. */
 struct instant repairs_due(const struct repairs *repairs);
-/* Restoring it failed. True: retry, as it may have been removed midway; false: give up. */
+/* Records that restoring the address failed. Returns true to retry, because the address may have
+ * been removed again midway, and false to give up. */
 bool repairs_miss(struct repairs *repairs);
-/* It is restored. True: a log line is due. */
+/* Records that the address is restored. Returns true if a log line is due. */
 bool repairs_end(struct repairs *repairs, struct instant now);
 /* Abandons the open repair. */
 void repairs_give_up(struct repairs *repairs);
 
-/* When the next log line is due; INSTANT_NEVER: all repairs are logged. */
+/* Returns when the next log line is due, or INSTANT_NEVER if all repairs are logged. */
 struct instant repairs_log_at(const struct repairs *repairs);
-/* A line is being logged. True: it is the first; false: it is a count. */
+/* Records that a line about the repairs is being logged. Returns true for the first such line, and
+ * false if the line should give a count. */
 bool repairs_mark_logged(struct repairs *repairs, struct instant now);
 
 unsigned repairs_last_minute(const struct repairs *repairs, struct instant now);
-/* "removed 40 times in the last minute; last by process 7 (ip)", "" when there was none. */
+/* Writes a summary such as "removed 40 times in the last minute; last by process 7 (ip)", or "" if
+ * there was no repair in the last minute. */
 void repairs_text(const struct repairs *repairs, struct instant now, char text[REPAIRS_TEXT_BYTES]);
 
-/* Address conflicts. Two hosts that answered each other's every claim would flood the link; one
+/* Address conflicts. Two hosts that answered each other's every claim would flood the link; a host
  * that never answered would leave its neighbours with a stale entry after one wrong frame. So the
- * first claim is answered at once, and later ones with back-off. */
+ * first claim is answered at once, and later claims with back-off. */
 
 enum { STATION_TEXT_BYTES = 18 };
 
-/* All zero: there was none. */
+/* Other hosts' claims to one address. All zero if there has been no claim. */
 struct address_conflict {
 	uint32_t signs;
-	uint8_t station[STATION_BYTES]; /* of the last */
-	struct instant heard_at;        /* likewise */
-	struct instant answer_at;       /* not before */
-	struct span pause;              /* between the last answer and that */
-	struct instant began_at;        /* the first claim of the present series */
-	struct span gaps[2];            /* between its last three claims; 0: there were fewer */
+	uint8_t station[STATION_BYTES]; /* the MAC address of the last claim */
+	struct instant heard_at;        /* when the last claim was received */
+	struct instant answer_at;       /* the earliest time for the next answer */
+	struct span pause;              /* the interval between the last answer and `answer_at` */
+	struct instant began_at;        /* when the current series of claims began */
+	/* the intervals between the last three claims; 0 if there were fewer */
+	struct span gaps[2];
 };
 
-/* Counts a claim. True: answer and log it. */
+/* Counts another host's claim to the address. Returns true if the claim should be answered and
+ * logged. */
 bool address_conflict_count(struct address_conflict *conflict, const uint8_t station[STATION_BYTES],
                             struct instant now);
-/* Whether the claims have continued for seconds, and the next one is not overdue. */
+/* Returns whether the claims have continued for seconds, and the next claim is not overdue. */
 bool address_conflict_persists(const struct address_conflict *conflict, struct instant now);
-/* "02:00:5e:00:53:01" */
+/* Formats a MAC address as "02:00:5e:00:53:01". */
 void station_format(const uint8_t station[STATION_BYTES], char text[STATION_TEXT_BYTES]);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Kills leftover processes, and describes those of hooks and probes.
+ * Kills orphaned processes, and defines the parts for the processes of hooks and probes.
  */
 #include "daemon/resource/leftover.h"
 
@@ -50,8 +50,8 @@ enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *
 	return CODE_OK;
 }
 
-/* It may run beside the next owner. If it hangs in a dead disk, it must not keep this daemon from
- * renewing the leases of other roles. */
+/* Kills an orphaned `after-stop` without waiting long, because it may run beside the next owner. If
+ * it hangs on a dead disk, it must not keep this daemon from renewing the leases of other roles. */
 static enum code clean_after_stop(const struct cleaning *cleaning, const struct leftover *leftover,
                                   struct error *error)
 {
@@ -65,7 +65,8 @@ static enum code clean_after_stop(const struct cleaning *cleaning, const struct 
 	return CODE_OK;
 }
 
-/* Neither is adopted, for its exit status would be lost: it is run again. */
+/* A running hook is never adopted, because its exit status would be lost. It is run again
+ * instead. */
 const struct resource_part hook_parts[] = {
     {"before-start", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true,
      .end = clean_child},

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What kinds need in order to stop the leftovers of an earlier worker. engine/cleanup.c does that
- * before the loop runs.
+ * What the resource kinds need in order to stop the orphans of an earlier worker. engine/cleanup.c
+ * stops them before the event loop runs.
  */
 #pragma once
 
@@ -11,17 +11,19 @@
 struct cleanup_options {
 	const struct config *config;
 	const char *run_dir;
-	struct shared_memory *memory; /* as in struct runner_settings */
-	/* By index of config->roles: the epoch of what runner_adopt is to take over, 0: nothing.
-	 * NULL: nothing of any role. */
+	struct shared_memory *memory; /* holds the guard's ledger; NULL if there is no guard */
+	/* For each index of config->roles, the epoch that runner_adopt will adopt, or 0 if the role
+	 * is not adopted. NULL if no role is adopted. */
 	const uint64_t *adopted;
-	/* Not 0: other nodes are about to start the roles. As in a forced release, all scripts are
-	 * stopped at once, and a stop that fails is repeated for this long. Not with `adopted`. */
+	/* Nonzero if other nodes are about to start the roles. As in a forced release, all scripts
+	 * are then stopped at once, and a failed stop is repeated for this long. Cannot be combined
+	 * with `adopted`. */
 	struct span force_for;
-	/* Unless NULL, a leftover whose role finds no room in the configuration is no failure. The
-	 * last such one is described here, with its remedy. Needs `adopted`. */
+	/* If this is not NULL, an orphan whose role is missing from the configuration is not a
+	 * failure. The last such orphan is described here, with the remedy. Requires `adopted`. */
 	struct error *unadopted;
-	void (*report)(void *context, const char *line); /* gets one line for each thing ended */
+	/* receives one line for each orphan that was stopped */
+	void (*report)(void *context, const char *line);
 	void *context;
 };
 
@@ -30,28 +32,32 @@ struct run_records;
 struct cleaning {
 	const struct cleanup_options *asked;
 	const struct config *config;
-	struct resource_site site; /* without a loop and a log */
-	enum leftover_kind kind;   /* of the records in the current pass */
-	bool is_everywhere;        /* likewise: they run everywhere */
-	bool is_last;              /* likewise: they are of the parts that need no lease */
-	unsigned kinds[2];         /* of those that were seen, a bit each; by is_everywhere */
-	struct error doubt; /* about the last record that had to stay; CODE_OK: none had to */
-	struct run_records *scripts; /* those that the current pass has found; borrowed */
+	struct resource_site site; /* has no event loop and no log */
+	enum leftover_kind kind;   /* the kind of run record that the current pass handles */
+	bool is_everywhere;        /* the current pass handles resources that run everywhere */
+	bool is_last;              /* the current pass handles the parts that need no lease */
+	unsigned kinds[2]; /* one bit for each kind of record seen; indexed by is_everywhere */
+	/* why the last run record that had to stay could not go; CODE_OK if none had to */
+	struct error doubt;
+	struct run_records *scripts; /* the scripts that the current pass has found; borrowed */
 	size_t adopted_address_count;
 	struct address adopted_addresses[CONFIG_RESOURCES_MAX];
 };
 
-/* The parts of probes, which any resource can have. */
+/* The parts for the processes of probes, which any resource can have. */
 extern const struct resource_part probe_parts[];
 /* The parts of a role's hook (hook.h): `before-start` and `after-stop`, in this order. */
 extern const struct resource_part hook_parts[];
 
-/* Something was ended: "process 17: ended". */
+/* Reports that an orphan was stopped. `what` completes "an earlier daemon left", as in "process 17:
+ * killed". */
 void clean_report(const struct cleaning *cleaning, const char *resource, const char *what);
 
-/* For parts that are processes: kills them and what they started. */
+/* The `end` function for parts that are processes: kills the recorded process and its
+ * descendants. */
 enum code clean_child(const struct cleaning *cleaning, const struct leftover *leftover,
                       struct error *error);
-/* The same without a report, for monitoring commands: one is nearly always running. */
+/* Like clean_child, but without a report. Meant for monitoring commands, one of which is nearly
+ * always running. */
 enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *leftover,
                         struct error *error);

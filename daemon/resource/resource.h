@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The contract of a resource kind. A kind starts, stops, kills and monitors one resource, and never
- * starts anything on its own. Order, time-outs and restarts belong to the reconciler
+ * starts anything on its own. Order, timeouts and restarts belong to the reconciler
  * (proto/resource/reconcile.h).
  */
 #pragma once
@@ -35,43 +35,44 @@ struct teardown;
 
 /* Addresses that are being taken down; see kinds/vip_teardown.c. */
 struct teardowns {
-	struct teardown *first; /* of those that a thread has; they free themselves */
-	struct instant next_at; /* no orderly stop switches an interface off before this */
+	struct teardown *first; /* the running teardowns, which free themselves */
+	/* the earliest time at which an orderly stop may bring a subinterface down */
+	struct instant next_at;
 };
 
-/* Shared by all resources of one runner, which borrow it. */
+/* The context that all resources of one runner share and borrow. */
 struct resource_site {
 	const struct config *config;
 	uv_loop_t *loop;
 	struct log *log;
 	struct network *network;
-	const struct runner_callbacks *hooks; /* NULL: there is no runner */
+	const struct runner_callbacks *hooks; /* NULL if there is no runner */
 	const char *run_dir;
 	const char *node;        /* this member's name */
-	const struct user *self; /* whose rights the daemon has; NULL: unknown */
+	const struct user *self; /* the user that the daemon runs as; NULL if unknown */
 	struct boot boot;
-	struct shared_memory *memory;      /* the guard's ledger; NULL: there is no guard */
-	struct address_lifetime *lifetime; /* of addresses */
+	struct shared_memory *memory;      /* holds the guard's ledger; NULL if there is no guard */
+	struct address_lifetime *lifetime; /* manages the lifetimes of virtual addresses */
 	struct teardowns *teardowns;
-	struct copies *copies;     /* of replicated data; NULL: there are none */
+	struct copies *copies;     /* the copies of replicated data; NULL if there are none */
 	struct handover *handover; /* may be NULL */
 };
 
-/* What a resource reports. */
+/* The reports that a resource makes to its listener. */
 enum kind_report {
-	REPORT_UP, /* answers ACTION_START */
-	/* The start failed, or the running resource broke; remains may be left. Repairs are not
-	 * reported (interference.h). */
+	REPORT_UP, /* the start (ACTION_START) has succeeded */
+	/* The start failed, or the running resource broke; parts of it may still be running.
+	 * Repairs are not reported (interference.h). */
 	REPORT_FAILED,
-	REPORT_REFUSED, /* not started, as the lease is not valid; nothing is left */
-	REPORT_DOWN,    /* answers ACTION_STOP and ACTION_KILL: nothing is left */
+	REPORT_REFUSED, /* not started because the lease is not valid; nothing is running */
+	REPORT_DOWN,    /* ACTION_STOP or ACTION_KILL is done; nothing is running */
 };
 
-/* On whose behalf a script is stopped. */
+/* Why a script is being stopped, which decides how a failed stop is handled. */
 enum stop_mode {
-	STOP_RECORDED, /* The run record shows the stop, which is repeated until it succeeds. */
-	STOP_CLEANUP,  /* The stop is repeated, but the cleanup sees to the run record. */
-	STOP_STRAY,    /* There is no record. REPORT_DOWN follows one attempt; see stray_problem. */
+	STOP_RECORDED, /* A normal stop: noted in the run record, and repeated until it succeeds. */
+	STOP_CLEANUP,  /* A cleanup's stop: repeated, but the cleanup handles the run record. */
+	STOP_STRAY,    /* A stray's stop: one attempt, then REPORT_DOWN; see stray_problem. */
 };
 
 struct resource;
@@ -84,30 +85,32 @@ struct resource_listener {
 	bool (*may_act)(const struct resource *resource);
 	uint8_t (*role)(const struct resource *resource);
 	void (*retimed)(struct resource *resource); /* resource_times may have changed */
-	/* The resource was seen to stop or to run again without a report, or proven_at has
-	 * changed. */
+	/* Called when the resource was seen to stop or to run again without a report, or when
+	 * proven_at has changed. */
 	void (*observed)(struct resource *resource);
-	/* A probe failed or `status` was late; see `detail`. `fall` in a row are a failure. */
+	/* Called when a probe failed or `status` timed out; `detail` has the cause. The resource
+	 * fails after `fall` such events in a row. */
 	void (*probe_failed)(struct resource *resource, unsigned fall);
-	/* A stop has failed, perhaps not for the first time; `may_run` is set. */
+	/* Called each time a stop has failed; `may_run` is set. */
 	void (*stop_failed)(struct resource *resource);
 };
 
 /* Why the commands of a resource run, for their environment. */
 struct occasion {
-	const char *reason;         /* of its last start or stop: one word, borrowed */
-	const char *previous_owner; /* of its role: a node, "": unknown; borrowed */
+	const char *reason; /* one word for why the resource last started or stopped; borrowed */
+	/* the node that owned the role before; "" if unknown; borrowed */
+	const char *previous_owner;
 };
 
-/* A service that the daemon did not stop, and that has until `until` to return. */
+/* A service that was stopped from outside the daemon, and that must return by `until`. */
 struct manual_stop {
-	struct instant since; /* 0: there is none */
+	struct instant since; /* when the service was stopped; 0 if it was not */
 	struct instant until;
-	char by[NAME_BYTES]; /* a user; "": unknown */
-	bool is_paused;      /* and not stopped */
+	char by[NAME_BYTES]; /* the user who stopped the service; "" if unknown */
+	bool is_paused;      /* the service is paused rather than stopped */
 };
 
-/* What watches a resource that is up. */
+/* The monitors of a running resource. */
 enum resource_monitor { MONITOR_STATUS, MONITOR_PROBES };
 enum { RESOURCE_MONITORS = MONITOR_PROBES + 1 };
 
@@ -115,64 +118,65 @@ struct resource {
 	const struct config_resource *config; /* borrowed */
 	const struct resource_site *site;     /* borrowed */
 	const struct resource_ops *ops;
-	const char *role; /* its name, borrowed */
+	const char *role; /* the role's name; borrowed */
 	uint64_t role_id;
-	uint64_t epoch;                   /* of the start; set before ops->start and ops->adopt */
-	struct occasion occasion;         /* set before ops->start, ops->stop and ops->kill, too */
-	void *kind;                       /* owned: made by ops->open, freed by ops->close */
-	int64_t pid;                      /* 0: no process */
-	bool is_gated;                    /* while it is up: see resource_has_processes */
+	uint64_t epoch; /* the role's epoch at the start; set before ops->start and ops->adopt */
+	struct occasion occasion; /* set before ops->start, ops->stop and ops->kill */
+	void *kind;    /* the kind's private state: made by ops->open, freed by ops->close */
+	int64_t pid;   /* the main process; 0 if there is none */
+	bool is_gated; /* the running resource is behind the packet gate */
 	char detail[DETAIL_BYTES];        /* last error, "" for none */
-	char last_failure[DETAIL_BYTES];  /* `detail` when it last failed; outlasts the restart */
-	char says[DETAIL_BYTES];          /* its own status text; "" for none */
-	struct address_conflict conflict; /* claims to its address by other hosts */
-	struct stop_time stop_time;       /* of a script */
-	struct repairs repairs;           /* of an address that other programs remove */
+	char last_failure[DETAIL_BYTES];  /* `detail` at the last failure; kept after a restart */
+	char says[DETAIL_BYTES];          /* the status text that the resource reports, or "" */
+	struct address_conflict conflict; /* other hosts' claims to the resource's address */
+	struct stop_time stop_time;       /* how long a script's `stop` has taken */
+	struct repairs repairs;           /* repairs of an address that other programs remove */
 	struct log_throttle failures;     /* throttles the log lines of a background resource */
 
 	enum stop_mode stop_mode;
-	char stray_problem[DETAIL_BYTES]; /* why the last stop of a stray failed; "": it did not */
-	bool may_run;       /* a stop failed, and nothing has shown since that it is down */
-	bool is_stop_final; /* likewise, and that stop cannot be repeated without an operator */
-	struct service_mark mark;    /* of a unit */
-	struct instant spared_until; /* see script_kill_unit; 0: no kill has been put off */
+	char stray_problem[DETAIL_BYTES]; /* why the last stop of a stray failed, or "" */
+	bool may_run; /* a stop failed, and nothing has shown since that the resource is down */
+	bool is_stop_final;          /* a stop failed, and cannot be repeated without an operator */
+	struct service_mark mark;    /* the mark of a service unit; see service_manager.h */
+	struct instant spared_until; /* when script_kill_unit stops delaying a kill; 0 if unset */
 
-	/* For the status only. */
-	char unmonitored[RESOURCE_MONITORS][DETAIL_BYTES]; /* why each cannot run; "": it can */
+	/* The following fields are only for the status. */
+	char unmonitored[RESOURCE_MONITORS][DETAIL_BYTES]; /* why each monitor cannot run, or "" */
 	struct manual_stop manual_stop;
-	struct instant failed_at; /* its kind has not seen it run since; else 0 */
-	struct instant
-	    unproven_at; /* it failed then, and its probes have not succeeded since; else 0 */
-	struct instant stop_due; /* of the next attempt after a stop that failed; else past */
+	struct instant failed_at;   /* when the kind saw the resource fail; 0 once it runs again */
+	struct instant unproven_at; /* when the resource failed; 0 once its probes succeed again */
+	struct instant stop_due;    /* when a failed stop is retried; otherwise in the past */
 
-	/* All its probes have succeeded since then; INSTANT_NEVER: its role can do without. */
+	/* All probes have succeeded since this time; INSTANT_NEVER if the lease needs no proof. */
 	struct instant proven_at;
-	/* When its first status since it came up is due, until one has succeeded; else 0. */
+	/* When the first `status` after the start is due; 0 once a `status` has succeeded. */
 	struct instant first_status_at;
-	/* With a failure that a probe or `status` found: the time since its last success, and from
-	 * then to the first check that failed; else 0. */
+	/* For a failure that a probe or `status` found: the time since the last successful check,
+	 * and the time from that check to the first failed check. Otherwise 0. */
 	struct span silent_for, unchecked_for;
-	/* It was not ready before this, as far as its probes show; 0: it has none. */
+	/* The probes show that the resource was not ready before this time; 0 without probes. */
 	struct instant unready_at;
-	uint32_t shared_failures; /* numbers those of a shared one, as several roles record each */
-	bool is_found_dead;       /* by `adopt`, and that is about to be reported */
-	bool awaits_probe;        /* it was started, and its probes have not succeeded yet */
+	/* numbers a shared resource's failures, which several roles record */
+	uint32_t shared_failures;
+	bool is_found_dead; /* `adopt` found the resource dead, and is about to report that */
+	bool awaits_probe;  /* the probes have not succeeded since the resource was started */
 	/* The run record from which the `config` of an orphan was made; borrowed. */
 	const struct leftover *recorded;
-	struct probing *probing;         /* between it and its listener; NULL: it has no probes */
-	struct node_probes *node_probes; /* in place of those; see probe/node.h */
-	uint16_t penalty;                /* what they add to that of the node, or PENALTY_UNKNOWN */
-	char penalty_why[DETAIL_BYTES];  /* the one that fails; "": none */
-	const struct action_times *advised; /* borrowed from its kind; NULL: no advice */
-	struct span start_extension;        /* the start under way has made progress for so long */
+	struct probing *probing;         /* the resource's probes; NULL if it has none */
+	struct node_probes *node_probes; /* replaces `probing` for node probes; see probe/node.h */
+	uint16_t penalty; /* what the node probes add to the node's penalty, or PENALTY_UNKNOWN */
+	char penalty_why[DETAIL_BYTES];     /* the failure of a node probe, or "" */
+	const struct action_times *advised; /* the times that the kind advises, or NULL; borrowed */
+	struct span start_extension; /* how long the current start has been making progress */
 
-	/* The listener's side. */
+	/* The following fields belong to the listener. */
 	const struct resource_listener *listener;
 	void *owner;
-	uint16_t instance; /* its row in the reconciler's table */
+	uint16_t instance; /* the resource's index in the reconciler's table */
 	bool is_fit;
 	char unfit_why[DETAIL_BYTES];
-	bool is_elsewhere; /* of kind `follow`: it is unfit because it was seen not to be here */
+	/* a `follow` resource is unfit because the followed system is not here */
+	bool is_elsewhere;
 };
 
 struct cleaning;
@@ -184,43 +188,43 @@ struct probing;
  * the guard must know of it, an entry in the ledger. Parts left by an earlier worker are adopted,
  * or stopped before the loop runs; see leftover.h. */
 struct resource_part {
-	const char *what; /* of the record; no other part has the same. NULL: the list ends */
+	const char *what; /* the unique name of the part's run record; NULL ends the list */
 	bool is_in_ledger;
 	enum ledger_kind kind;
 	bool has_output;
-	bool is_adopted; /* if its role is; else it is ended before the loop runs */
-	/* Only `failoverd cleanup` ends it, after all others: scripts first, then processes. */
+	bool is_adopted; /* the part is adopted with its role; otherwise it is stopped at startup */
+	/* Only `failoverd cleanup` stops such parts, after all others: scripts, then processes. */
 	bool needs_no_lease;
-	/* First part only, like the next: whether `config` describes the recorded part. */
+	/* Returns whether `config` describes the recorded part. Only set in the first part. */
 	bool (*matches)(const struct resource_site *site, const struct config_resource *config,
 	                const struct leftover *leftover);
-	/* Fills in the type and as much of *config as it takes to adopt and stop the recorded
-	 * thing. Blocks for looking up users. */
+	/* Fills in the type and as much of *config as is needed to adopt and stop the recorded
+	 * resource. Blocks to look up users. Only set in the first part. */
 	enum code (*define)(const struct resource_site *site, const struct leftover *leftover,
 	                    struct config_resource *config, struct error *error);
-	/* Kills the part and reports that. Blocks until nothing is left. NULL: killing cannot end
-	 * it. */
+	/* Kills the part, blocks until it is gone, and reports that. NULL if it cannot be
+	 * killed. */
 	enum code (*end)(const struct cleaning *cleaning, const struct leftover *leftover,
 	                 struct error *error);
 };
 
-/* VERDICT_ACCEPTED; VERDICT_FAILED, with the cause in `detail`; VERDICT_UNSUPPORTED;
- * VERDICT_NOT_UP: it has ended, or was stopped meanwhile. */
+/* The callback for the result of a reload: VERDICT_ACCEPTED, VERDICT_FAILED (with the cause in
+ * `detail`), VERDICT_UNSUPPORTED, or VERDICT_NOT_UP if the resource has exited or was stopped. */
 struct reload_answer {
 	void (*give)(void *context, enum verdict verdict);
-	void *context; /* borrowed until then */
+	void *context; /* borrowed until `give` is called */
 };
 
 /* What must be installed on a node for a resource, and can be checked while it is down. */
 enum resource_basis {
 	BASIS_NONE,
-	BASIS_AGENT, /* the file that is the first word of `start` */
-	BASIS_UNIT,  /* `unit`, of the host's service manager */
+	BASIS_AGENT, /* the agent's file, which is the first word of `start` */
+	BASIS_UNIT,  /* the service manager's unit that `unit` names */
 };
 
 /*
- * All but `sweep` are called from the loop and do not block. None of them is called
- * before open or after close.
+ * The operations of a kind. All except `sweep` are called from the event loop and must not block.
+ * None is called before `open` or after `close`.
  */
 struct resource_ops {
 	/* Allocates what the resource needs and watches what it depends on; starts nothing. */
@@ -228,77 +232,79 @@ struct resource_ops {
 	/* Frees the resource and leaves it running. */
 	void (*close)(struct resource *resource);
 	/*
-	 * Replaces the first start: takes over what an earlier worker left up under
-	 * resource->epoch, without any externally visible change and without checking the lease. If
-	 * it died unobserved, that is reported from the loop as a failure. Answers through *found,
-	 * not by a report. On failure its state is unknown, and nothing may be started.
+	 * Replaces the first start: takes over what an earlier worker left running under
+	 * resource->epoch, without any externally visible change and without checking the lease.
+	 * The result is returned in *found, not by a report. A resource that died unobserved is
+	 * reported from the event loop as failed. After an error, nothing may be started.
 	 */
 	enum code (*adopt)(struct resource *resource, enum found *found, struct error *error);
-	/* Whether `adopt` can continue from the state in this record of the first part, which
-	 * matches `config` and is not stopping. NULL: always. */
+	/* Returns whether `adopt` can continue from the first part's run record, which matches
+	 * `config` and is not stopping. NULL means always. */
 	bool (*continues)(const struct resource_site *site, const struct config_resource *config,
 	                  const struct leftover *record);
-	/* Answers up, failed or refused. Only called when nothing of the resource is left from
-	 * before. */
+	/* Starts the resource, and reports REPORT_UP, REPORT_FAILED or REPORT_REFUSED. Only called
+	 * when nothing of the resource is left from before. */
 	void (*start)(struct resource *resource);
-	/* `start` is likely within `limit`: makes preparations that are invisible from outside and
-	 * need no lease. May be NULL. */
+	/* Announces that `start` is likely within `limit`. Makes preparations that are invisible
+	 * from outside and need no lease. May be NULL. */
 	void (*expect)(struct resource *resource, struct span limit);
-	/* This node has requested votes for the role at `epoch`. Does slow parts of `start` early;
-	 * that must be harmless if `start` never follows. NULL: there are none. */
+	/* Does slow parts of `start` early, while this node requests votes for the role at `epoch`.
+	 * That must be harmless if `start` never follows. May be NULL. */
 	void (*prepare)(struct resource *resource, uint64_t epoch);
-	/* An orderly stop, in any state: starting, broken, never started or already stopped.
-	 * Answers down. */
+	/* Stops the resource gracefully, and reports REPORT_DOWN. May be called in any state:
+	 * starting, broken, never started or already stopped. */
 	void (*stop)(struct resource *resource);
-	/* An immediate stop, even during `stop`. `limit` is the time left for an orderly end; 0:
-	 * none. Answers down only when nothing is left. May be called again. */
+	/* Stops the resource at once, even during `stop`. `limit` is the time left for an orderly
+	 * exit, or 0. Reports REPORT_DOWN only when nothing is left. May be called again. */
 	void (*kill)(struct resource *resource, struct span limit);
-	/* An operator confirms that it is down. If `may_run` is set, answers down unless it is seen
-	 * to run. NULL: whether it is down can always be seen. */
+	/* Applies an operator's confirmation that the resource is down. If `may_run` is set,
+	 * reports REPORT_DOWN unless it is seen running. NULL if the kind always knows. */
 	void (*clear)(struct resource *resource);
-	/* Rechecks a resource whose failure a maintenance has deferred. Reports if it is still
-	 * failed; after a failed start, also if it is up. NULL: it never recovers. */
+	/* Rechecks a resource whose failure was deferred by a maintenance. Reports if it is still
+	 * failed; after a failed start, also if it is up. NULL if the kind never recovers. */
 	void (*look)(struct resource *resource);
-	/* Announces it to the neighbours again; false: it is not up. May be NULL. */
+	/* Announces the resource to the neighbours again; false if it is not up. May be NULL. */
 	bool (*announce)(struct resource *resource);
-	/* Has it reread its files; only while it is up. `answer` is called once, perhaps from
-	 * inside, unless the resource is closed first. NULL: it has no way to. */
+	/* Tells a running resource to reload its configuration. `answer` is called once, possibly
+	 * before this returns, unless the resource is closed first. NULL if the kind cannot
+	 * reload. */
 	void (*reload)(struct resource *resource, struct reload_answer answer);
-	/* A network event. May be NULL. */
+	/* Handles a network event. May be NULL. */
 	void (*network)(struct resource *resource, const struct network_change *change);
 
 	enum resource_basis basis;
-	/* Its start may install, unmask or mount the basis of the resources that follow it. */
+	/* Starting this kind may install, unmask or mount what later resources need (`basis`). */
 	bool may_provide;
-	/* For script kinds (script.h); otherwise NULL. */
+	/* The command conventions of a script kind (script.h); otherwise NULL. */
 	const struct dialect *dialect;
-	/* The first is the resource itself. */
+	/* The parts that have run records. The first part is the resource itself. */
 	const struct resource_part *parts;
-	/* Ends what is here of it without a record, before the loop runs. NULL: none. */
+	/* At startup, removes whatever of the resource is here without a run record. May be
+	 * NULL. */
 	enum code (*sweep)(const struct cleaning *cleaning, const struct config_resource *config,
 	                   struct error *error);
 };
 
-/* Called by a kind, from its ops or from the loop. A report answers the most recent action; a late
- * one is ignored. */
+/* Passes a report to the listener; called by a kind, from its operations or from the event loop. A
+ * report answers the most recent action, and a late report is ignored. */
 void resource_report(struct resource *resource, enum kind_report report);
-/* Sets `detail` as well: a sentence part such as "exited with status 1". */
+/* Like resource_report, but also sets `detail` to a phrase such as "exited with status 1". */
 void resource_report_problem(struct resource *resource, enum kind_report report, const char *format,
                              ...) __attribute__((format(__printf__, 3, 4)));
-/* After a failure that had no consequences: whether it is seen to run now. Reports nothing. */
+/* Records whether a resource whose failure had no consequences is running now. Reports nothing. */
 void resource_observe(struct resource *resource, bool runs);
-/* When it failed, until both its kind and its probes have seen it work again; else 0. */
+/* Returns when the resource failed, or 0 once its kind and its probes have seen it work again. */
 struct instant resource_failed_at(const struct resource *resource);
-/* Whether this host has what the resource needs. Called at open and on each change. */
+/* Records whether this host has what the resource needs. Called at open and on each change. */
 void resource_set_fit(struct resource *resource, bool is_fit, const char *why);
-/* Notes why a monitor of the resource cannot run, for the log and the status; "": it can. */
+/* Records why a monitor of the resource cannot run ("" if it can), for the log and the status. */
 void resource_set_unmonitored(struct resource *resource, enum resource_monitor monitor,
                               const char *why);
-/* Puts its new or changed processes behind the packet gate. */
+/* Puts the resource's new or changed processes behind the packet gate. */
 void resource_has_processes(struct resource *resource, const struct gate_processes *processes);
-/* Its time-outs as they are now. */
+/* Returns the resource's current timeouts. */
 struct action_times resource_times(const struct resource *resource);
-/* Index of its role in the configuration; of one that is shared, of that it runs for. */
+/* Returns the index of the resource's role or, if it is shared, of the role that it runs for. */
 uint8_t resource_role(const struct resource *resource);
-/* Whether its role's lease is valid right now. Checked before each step of a start. */
+/* Returns whether the role's lease is valid right now. Checked before each step of a start. */
 bool resource_may_act(const struct resource *resource);

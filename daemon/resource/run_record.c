@@ -82,7 +82,7 @@ static const struct keyvalue_format format = {.header = "failoverd-leftover 1",
                                               .count = sizeof fields / sizeof fields[0],
                                               .required = 18};
 
-/* Texts in `bytes`, each with its zero. */
+/* Counts the NUL-terminated strings in `bytes`. */
 static unsigned count_texts(const char *bytes, size_t length)
 {
 	unsigned count = 0;
@@ -98,7 +98,7 @@ static bool is_command(const struct command *command)
 	return count_texts(command->words, command->length) == command->word_count;
 }
 
-/* Pairs of texts, each with its zero. */
+/* Returns whether the options consist of pairs of NUL-terminated strings. */
 static bool are_options(const struct agent_options *options)
 {
 	if (options->length > sizeof options->bytes)
@@ -107,14 +107,15 @@ static bool are_options(const struct agent_options *options)
 	       (options->length == 0 || options->bytes[options->length - 1] == '\0');
 }
 
-/* Files are named after it: it must not lead out of a directory. */
+/* Returns whether `text` is a valid name. Files are named after it, so it must not lead out of a
+ * directory. */
 static bool is_name(const char *text)
 {
 	char name[NAME_BYTES];
 	return value_identifier(text, name, NULL) == CODE_OK;
 }
 
-/* Checked before anything in a record is trusted. */
+/* Validates a decoded run record; nothing in the record is trusted before this check. */
 static bool is_sound(const struct leftover *leftover)
 {
 	if (leftover->kind >= LEFTOVER_KINDS || !is_name(leftover->resource) ||
@@ -200,7 +201,7 @@ void run_record_remove(const char *run_dir, const char *what, const char *resour
 		(void)file_remove_patiently(path);
 }
 
-/* "left.process.db" is of resource db. */
+/* Returns the resource's name from a record's file name: "db" for "left.process.db". */
 static const char *resource_of(const char *name)
 {
 	const char *dot = strchr(name + strlen(PREFIX), '.');
@@ -219,10 +220,10 @@ static enum code read_record(const char *run_dir, const char *name, struct lefto
 		return code;
 	text[length] = '\0';
 	if (strlen(text) != length || !run_record_decode(text, leftover))
-		return error_set(error, CODE_DAMAGED,
-		                 "%s is not valid: stop by hand what resource %s has running on "
-		                 "this host, then delete the file",
-		                 path, resource_of(name));
+		return error_set(
+		    error, CODE_DAMAGED,
+		    "%s is not valid: stop resource %s on this host by hand, then delete the file",
+		    path, resource_of(name));
 	return CODE_OK;
 }
 
@@ -261,7 +262,7 @@ enum code run_records_scan(const char *run_dir,
 	enum code code = CODE_OK;
 	if (count < 0 && count != UV_ENOENT)
 		code = error_set(error, CODE_SYSTEM, "%s: %s", run_dir, uv_strerror(count));
-	/* Always to the end: libuv keeps the last entry it gave until it is asked for the next. */
+	/* Always read to the end: libuv frees an entry only when it is asked for the next. */
 	while (count > 0 && uv_fs_scandir_next(&request, &entry) != UV_EOF) {
 		struct leftover leftover;
 		if (code != CODE_OK || !is_record(entry.name))
@@ -269,7 +270,8 @@ enum code run_records_scan(const char *run_dir,
 		code = read_record(run_dir, entry.name, &leftover, error);
 		if (code == CODE_OK)
 			code = each(context, entry.name, &leftover, error);
-		else if (code == CODE_NOT_FOUND) /* the daemon has removed it since the listing */
+		/* the daemon has removed the record since the listing */
+		else if (code == CODE_NOT_FOUND)
 			code = CODE_OK;
 		else if (damaged != NULL && (code == CODE_DAMAGED || code == CODE_TOO_LARGE))
 			code = damaged(context, entry.name, resource_of(entry.name), error);
@@ -280,7 +282,8 @@ enum code run_records_scan(const char *run_dir,
 
 /* Dependencies are recorded by name: indexes mean nothing in another configuration. */
 
-/* The position of the mark after that name; 0: it is not listed. */
+/* Returns the position of the "," or "!" after the resource's name in `needs`, or 0 if the resource
+ * is not listed. */
 static size_t find(const struct leftover_place *place, const char *resource)
 {
 	const size_t length = strlen(resource);
@@ -323,7 +326,8 @@ static void add_of_role(struct leftover_place *place, const struct config *confi
 			         set_has(causes, i));
 }
 
-/* Resources that it shares with the leader are ordered by its own role. */
+/* Adds the leader's resources as dependencies, except for those that `role` shares with the leader,
+ * which `role` orders itself. */
 static void add_of_leader(struct leftover_place *place, const struct config *config, uint8_t role,
                           uint8_t leader)
 {
@@ -337,7 +341,7 @@ static void add_of_leader(struct leftover_place *place, const struct config *con
 	}
 }
 
-/* Whether a role that this one is `with`, directly or not, has the resource, too. */
+/* Returns whether the resource also belongs to a role that `role` is `with`, directly or not. */
 static bool belongs_to_leader(const struct config *config, uint8_t role, uint8_t resource)
 {
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
@@ -384,7 +388,8 @@ void place_find(const struct config *config, const struct config_resource *resou
 			is_critical = is_critical || config_is_critical(config, r, i);
 			place->is_optional = !is_critical;
 			add_of_role(place, config, r, i);
-			/* Otherwise it would need its own dependents in that role. */
+			/* Skip the leader's resources, or a shared resource would need its own
+			 * dependents in the leader. */
 			if (belongs_to_leader(config, r, config->roles[r].resources[i]) ||
 			    resource->everywhere)
 				continue;

@@ -19,10 +19,10 @@
 #include "proto/base/error.h"
 
 enum leftover_kind {
-	LEFTOVER_CHILD,   /* a process: child */
-	LEFTOVER_SCRIPT,  /* something `stop` must be run for */
-	LEFTOVER_ADDRESS, /* address; or a route, whose text is in child.group */
-	LEFTOVER_UNKNOWN, /* something that only an operator can end; see cleanup.h */
+	LEFTOVER_CHILD,   /* a process, identified by `child` */
+	LEFTOVER_SCRIPT,  /* a script, whose `stop` command must be run */
+	LEFTOVER_ADDRESS, /* an address in `address`, or a route with its text in child.group */
+	LEFTOVER_UNKNOWN, /* something that only an operator can stop; see cleanup.h */
 };
 enum { LEFTOVER_KINDS = LEFTOVER_UNKNOWN + 1 };
 
@@ -31,11 +31,11 @@ enum { NEEDS_BYTES = CONFIG_RESOURCES_MAX * NAME_BYTES + 1 };
 
 /* The dependencies of a resource, as configured when it was recorded. */
 struct leftover_place {
-	uint64_t identity;    /* digest_identity */
-	uint64_t is_shared;   /* by several roles */
-	uint64_t is_optional; /* critical for none of its roles */
-	/* The names of the resources that must outlast it. Each is followed by "!" if it restarts
-	 * with that one, and else by ",". */
+	uint64_t identity;    /* the resource's digest_identity */
+	uint64_t is_shared;   /* several roles share the resource */
+	uint64_t is_optional; /* the resource is critical for none of its roles */
+	/* The names of the resources that this resource depends on. Each name is followed by "!" if
+	 * this resource restarts with the named resource, and otherwise by ",". */
 	char needs[NEEDS_BYTES];
 };
 
@@ -44,85 +44,94 @@ struct leftover {
 	char resource[NAME_BYTES];
 	char role[NAME_BYTES];
 	uint64_t epoch;
-	struct boot boot;      /* of another boot: nothing is left of it */
-	struct child_id child; /* of a unit: its name and its mark, see service_manager.h */
+	/* identifies the boot; nothing of a record from another boot still runs */
+	struct boot boot;
+	struct child_id child; /* the process; for a unit, its name and mark (service_manager.h) */
 	struct network_address address;
 	struct command stop;
 	struct span stop_timeout;
 	char user[NAME_BYTES];
 	char directory[CONFIG_PATH_BYTES];
-	uint64_t digest;            /* of the program: config/digest.h */
-	struct command environment; /* of `stop`: "NAME=value" each */
-	uint64_t is_up;             /* process: it is ready; script: `start` ended well, and no
-	                               `stop` was begun */
-	uint64_t is_stop_final;     /* script: as in struct resource */
-	char type[TYPE_WORD_BYTES]; /* script: the word of its type; "": that of RESOURCE_SCRIPT */
-	struct command status;      /* script: its status command, if any */
+	uint64_t digest;            /* the digest of the resource's program; see config/digest.h */
+	struct command environment; /* the "NAME=value" variables for `stop` */
+	/* a process is ready, or a script's `start` has succeeded and no `stop` has begun */
+	uint64_t is_up;
+	/* a script's stop has failed, and cannot be repeated without an operator */
+	uint64_t is_stop_final;
+	char type[TYPE_WORD_BYTES]; /* the name of a script's type; "" means RESOURCE_SCRIPT */
+	struct command status;      /* a script's status command, if any */
 	struct span status_timeout;
-	struct agent_options parameters; /* script: of its agent, if it has one */
+	struct agent_options parameters; /* the parameters of a script's agent, if it has one */
 	char stop_signal[CONFIG_SIGNAL_BYTES];
-	uint64_t is_stopping;  /* it has got its stop signal, or `stop` was begun */
-	uint64_t awaits_probe; /* its probes have not succeeded since it was started */
+	uint64_t is_stopping;  /* the process has been sent its stop signal, or `stop` has begun */
+	uint64_t awaits_probe; /* the probes have not succeeded since the resource was started */
 	struct leftover_place place;
-	uint64_t is_timeout_advised;          /* stop_timeout is not from the file */
-	struct instant stopped_at, grace_end; /* service: as in struct manual_stop */
+	uint64_t is_timeout_advised; /* stop_timeout was advised, not configured */
+	/* for a service: `since` and `until` of struct manual_stop */
+	struct instant stopped_at, grace_end;
 	char stopped_by[NAME_BYTES];
-	char node[NAME_BYTES]; /* script: for its commands, if no configuration can be read */
-	/* A failure that lasts, as in struct resource. */
+	/* this node's name, for a script's commands if no configuration can be read */
+	char node[NAME_BYTES];
+	/* The times of a current failure, as in struct resource. */
 	struct instant failed_at, unproven_at;
 	char failure[FAILURE_BYTES];
-	struct command secret_files; /* script: their paths, never their contents */
-	struct driver_peers peers;   /* replicated */
+	/* the paths of a script's secret files, never their contents */
+	struct command secret_files;
+	struct driver_peers peers; /* the nodes of a replicated resource */
 };
 
-/* How long it is; RECORD_BYTES or more: it does not fit, and `out` has a part of it. */
+/* Encodes the run record as text, and returns its length. A length of RECORD_BYTES or more means
+ * that the text was truncated. */
 size_t run_record_encode(const struct leftover *leftover, char out[RECORD_BYTES]);
-/* `text` ends with a zero, and is used up. False: it is no record, or one that cannot be right. */
+/* Decodes the NUL-terminated `text`, which is modified. Returns false if the text is not a valid
+ * run record. */
 bool run_record_decode(char *text, struct leftover *leftover);
 
 /* --- files */
 
 enum { LEFTOVER_NAME_BYTES = NAME_BYTES + 24 };
 
-/* The record of `what` ("process", "start", ...) of a resource; replaces the one before. */
+/* Writes the run record for the part `what` ("process", "start", ...) of a resource, replacing the
+ * previous record. */
 enum code run_record_write(const char *run_dir, const char *what, const struct leftover *leftover,
                            struct error *error);
-/* The same in two steps: see run_file_draft. */
+/* These functions write a run record in two steps, draft and commit; see run_file_draft. */
 bool run_record_draft(const char *run_dir, const char *what, const struct leftover *leftover);
 bool run_record_commit(const char *run_dir, const char *what, const char *resource);
 void run_record_discard(const char *run_dir, const char *what, const char *resource);
 void run_record_remove(const char *run_dir, const char *what, const char *resource);
-/* CODE_NOT_FOUND: there is none. */
+/* Reads one run record. Returns CODE_NOT_FOUND if there is none. */
 enum code run_record_find(const char *run_dir, const char *what, const char *resource,
                           struct leftover *leftover, struct error *error);
 
-/* Calls `each` for every record until it fails; `name` is the file's, for file_remove_in.
- * A missing directory is not an error. CODE_DAMAGED: a record cannot be understood; the
- * sentence names the file. */
+/* Calls `each` for every run record, until a call fails. `name` is the record's file name, for
+ * file_remove_in. A missing directory is not an error. Returns CODE_DAMAGED, with the file named in
+ * the error, if a record is invalid. */
 enum code run_records_read(const char *run_dir,
                            enum code (*each)(void *context, const char *name,
                                              const struct leftover *leftover, struct error *error),
                            void *context, struct error *error);
-/* The same, but an invalid file is passed to `damaged`, with the reason in *error and the name of
- * its resource, which may itself be invalid. */
+/* Like run_records_read, but passes an invalid file to `damaged`, with the reason in *error and the
+ * name of its resource, which may itself be invalid. */
 enum code run_records_scan(const char *run_dir,
                            enum code (*each)(void *context, const char *name,
                                              const struct leftover *leftover, struct error *error),
                            enum code (*damaged)(void *context, const char *name,
                                                 const char *resource, struct error *error),
                            void *context, struct error *error);
-/* Whether this is the name of the record of that task. */
+/* Returns whether `name` is the file name of the run record for this part and resource. */
 bool run_record_has_name(const char *name, const char *what, const char *resource);
 
-/* A record keeps the resource's place among the others, because a later configuration may lack the
+/* A run record keeps the resource's dependencies, because a later configuration may lack the
  * resource or order it differently. */
 
-/* `resource` is one of config->resources. It needs what any of its roles says, and all resources of
- * the roles that those are `with`. */
+/* Computes the dependencies of `resource`, which is one of config->resources. It needs what any of
+ * its roles says, and all resources of the roles that those roles are `with`. */
 void place_find(const struct config *config, const struct config_resource *resource,
                 struct leftover_place *place);
-/* Whether two roles that list these have one resource between them. */
+/* Returns whether `a` and `b` are the same resource, so that two roles that list them share it. */
 bool place_is_same(const struct config_resource *a, const struct config_resource *b);
 bool place_needs(const struct leftover_place *place, const char *resource);
-/* Whether it stops and starts with that resource; see needs_restarted_by. */
+/* Returns whether the recorded resource stops and starts with `resource`; see
+ * needs_restarted_by. */
 bool place_restarts_with(const struct leftover_place *place, const char *resource);

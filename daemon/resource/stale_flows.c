@@ -17,7 +17,7 @@ enum { REST_FACTOR = 4 };
 
 struct pass {
 	uv_work_t work;
-	struct stale_flows *flows; /* NULL: it is closed */
+	struct stale_flows *flows; /* NULL after stale_flows_close */
 	struct address addresses[CONFIG_RESOURCES_MAX];
 	struct conntrack_filter filter;
 	size_t deleted;
@@ -28,12 +28,12 @@ struct pass {
 struct stale_flows {
 	const struct resource_site *site;
 	struct timer *timer; /* owned */
-	struct pass *pass;   /* under way, and frees itself; NULL: none is */
-	uint64_t roles;      /* those that need the passes */
+	struct pass *pass;   /* the running pass, which frees itself; NULL if there is none */
+	uint64_t roles;      /* the roles that the passes serve */
 	bool has_news;       /* an event has come since the last pass began */
 	struct instant rests_until;
-	unsigned pause;  /* the next one in PAUSES_MS */
-	bool has_failed; /* the last pass did, and that was logged */
+	unsigned pause;  /* the index in PAUSES_MS of the next pause */
+	bool has_failed; /* the last pass failed, and that was logged */
 };
 
 static void schedule(struct stale_flows *flows)

@@ -4,13 +4,13 @@
  *
  * The packet filter decides on a flow's address translation at its first packet, and keeps that
  * decision for as long as the client sends. A flow that arrived before a container published its
- * port, or that was sent to the container's predecessor, would never reach it. So stale entries are
- * deleted whenever a resource of the role has started or stopped, and whenever a port of a bridge
- * comes or goes, as that of a container does. A port may be published only some time later, so that
- * is repeated for half a minute.
+ * port, or that was sent to the container's predecessor, would never reach the container. So stale
+ * entries are deleted whenever a resource of the role has started or stopped, and whenever a bridge
+ * port, such as a container's, comes or goes. A port may be published only some time later, so the
+ * deletion is repeated for half a minute.
  *
- * The entry of a working flow must stay. If its server sent the next datagram, that would begin a
- * flow of its own with another translation, and the client would no longer get its replies.
+ * The entry of a working flow must stay. Otherwise the server's next datagram would begin a new
+ * flow with another translation, and the client would no longer get its replies.
  */
 #pragma once
 
@@ -18,9 +18,10 @@
 
 struct stale_flows;
 
-/* `site` is borrowed. NULL: out of memory. */
+/* `site` is borrowed. Returns NULL if out of memory. */
 struct stale_flows *stale_flows_open(const struct resource_site *site);
-/* A server of these roles, one bit for each, may have come or gone. The addresses of the roles that
- * they run `with` count as well. A thread does the work. */
+/* Schedules the deletion of stale entries for `roles` (one bit for each), in which a server may
+ * have started or stopped. The addresses of the roles that they run `with` are included. Another
+ * thread does the work. */
 void stale_flows_delete(struct stale_flows *flows, uint64_t roles);
 void stale_flows_close(struct stale_flows *flows); /* accepts NULL; a running thread continues */

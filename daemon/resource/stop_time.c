@@ -9,7 +9,7 @@
 #include "daemon/io/handover.h"
 
 struct saved {
-	uint64_t digest; /* of the command that was measured */
+	uint64_t digest; /* the digest of the stop command that was measured */
 	struct stop_time time;
 };
 

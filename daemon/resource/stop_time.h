@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How long a script's `stop` has taken on this host since it booted. The daemon saves it in the
- * hand-over record, where `check` reads it.
+ * How long a script's `stop` has taken on this host since the host booted. The daemon saves these
+ * times in the hand-over record, where `check` reads them.
  */
 #pragma once
 
@@ -13,18 +13,18 @@
 struct handover;
 
 struct stop_time {
-	bool is_known; /* false: not measured, or the stop command has changed */
+	bool is_known; /* false if no stop was measured, or the stop command has changed since */
 	struct span last, longest;
 };
 
-/* `record` may be NULL, here and below. */
+/* Loads the resource's stop times. `record` may be NULL, here and in stop_time_add. */
 struct stop_time stop_time_find(struct handover *record, const struct config_resource *resource);
 /* Adds a measurement to `time` and to the record. */
 void stop_time_add(struct stop_time *time, struct handover *record,
                    const struct config_resource *resource, struct span took);
-/* Whether it may not fit into `release`, of which a host that was busy or frozen has used some
- * before `stop` begins: it took more than half of that once. */
+/* Returns whether `stop` has ever taken more than half of `release`. Such a stop may not finish in
+ * time, because a busy or frozen host uses up part of `release` before `stop` begins. */
 bool stop_time_is_long(const struct stop_time *time, struct timing timing);
-/* How long a shutdown should wait for the daemon: a minute, and all stop and hook time-outs, as
- * constraints may stop the roles one after another. At most a day. */
+/* Returns how long a shutdown should wait for the daemon: a minute plus all stop and hook timeouts,
+ * because constraints may stop the roles one after another. The result is at most a day. */
 struct span stop_time_of_daemon(const struct config *config);

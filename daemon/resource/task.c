@@ -19,7 +19,7 @@
 #include "proto/base/backoff.h"
 
 /*
- * The words that the configuration gives come first: what they set is not set again.
+ * The configured variables come first, and are not overridden by later variables.
  */
 
 static bool is_set(const struct task_environment *environment, const char *word)
@@ -53,7 +53,7 @@ static void add_configured(struct task_environment *environment, const struct co
 		environment->words[environment->count++] = word;
 }
 
-/* As a login would, so that programs find what is theirs. */
+/* Adds the user's variables as a login would, so that programs find their own files. */
 static void add_user(struct task_environment *environment, const struct user *user)
 {
 	task_environment_add(environment, "USER=%s", user->name);
@@ -62,7 +62,7 @@ static void add_user(struct task_environment *environment, const struct user *us
 	task_environment_add(environment, "SHELL=%s", user->shell);
 }
 
-/* `user` NULL: not known. */
+/* Builds the environment of a command. `user` is NULL if the user is unknown. */
 static void fill_environment(struct task_environment *environment, const struct resource *resource,
                              const char *event, const struct user *user)
 {
@@ -101,13 +101,13 @@ void task_call_fill(struct task_call *call, const struct resource *resource, con
 
 enum {
 	PROBLEM_BYTES = 192,
-	/* Of the last line in a problem; the log has all of it. */
+	/* How much of the last output line a problem quotes; the log has the whole line. */
 	QUOTED_BYTES = 100,
 };
 
-/* What is killed dies within a moment, what was asked takes its time; no event reports on what is
- * not our child. Looking costs more the more processes the host has, so it is done less and less
- * often. */
+/* The polling intervals while waiting for processes to exit, because no event reports on a process
+ * that is not our child. A killed process dies at once, while one that was asked takes its time.
+ * Each check costs more the more processes the host has, so the interval grows. */
 static const struct span LOOK_AGAIN_FIRST = {1000000};
 static const struct span LOOK_AGAIN_LAST = {50 * 1000000LL};
 
@@ -119,19 +119,22 @@ enum ending { ENDING_NOT, ENDING_ASKED, ENDING_KILLED };
 struct task {
 	const struct resource *resource;
 	const char *what;
-	const char *(*meaning)(int status); /* as in struct task_options, like the next two */
+	/* as in struct task_options, like is_quiet and throttle */
+	const char *(*meaning)(int status);
 	bool is_quiet;
 	struct log_throttle *throttle;
-	struct command command; /* no words: not known */
+	struct command command; /* has no words if the command is unknown */
 	struct task_events events;
 	struct child *child; /* owned */
 	struct timer *alarm; /* owned */
 	struct output_lines lines;
 	char problem[PROBLEM_BYTES];
-	bool is_waiting; /* for task_begin: a record of its name is another task's */
+	/* waiting for task_begin; a run record of this name belongs to another task */
+	bool is_waiting;
 	bool keeps_record;
 	bool never_began;
-	bool is_unrecorded; /* It was killed while it was held, because its record failed. */
+	/* The process was killed before it ran, because its run record could not be written. */
+	bool is_unrecorded;
 	struct child_end end;
 	bool has_ended;
 	bool is_gone;
@@ -154,13 +157,12 @@ static void show_line(void *context, const char *line, uint64_t left_out)
 	const struct task *task = context;
 	const char *name = task->resource->config->name;
 	if (task->is_quiet || task->resource->site->log == NULL)
-		return; /* the latter: before the daemon has one */
+		return; /* there is no log yet during the startup cleanup */
 	if (task->events.heard != NULL && line[0] == '\0' && left_out == 0)
 		return;
 	if (left_out > 0)
 		log_write(task->resource->site->log, LEVEL_WARNING,
-		          "resource %s: %" PRIu64
-		          " lines of output left out here: more than %d a second",
+		          "resource %s: %" PRIu64 " lines of output omitted: more than %d a second",
 		          name, left_out, LINES_PER_SECOND);
 	const bool is_news = task->throttle == NULL || log_throttle_is_due(task->throttle, line);
 	log_output(task->resource->site->log, name, is_news ? LEVEL_INFO : LEVEL_DEBUG,
@@ -187,14 +189,14 @@ static void forget_if_gone(struct task *task)
 		forget(task);
 }
 
-/* Reports if everything is gone; otherwise checks again later. */
+/* Reports `gone` if all the task's processes are gone; otherwise checks again later. */
 static void look(void *context)
 {
 	struct task *task = context;
 	if (task->ending == ENDING_ASKED && !task->has_ended)
-		return; /* on_ended comes back here */
-	/* What seems to be gone by itself is killed all the same: looking takes time, in which one
-	 * that is left may start another. */
+		return; /* on_ended schedules the next check */
+	/* Kill even if all processes seem to be gone: the check takes time, during which a
+	 * remaining process may start another. */
 	bool is_gone = task->ending == ENDING_KILLED || platform_child_is_gone(task->child);
 	is_gone = is_gone && platform_child_kill(task->child);
 	if (!is_gone || !task->has_ended) {
@@ -234,7 +236,7 @@ static void on_output(void *context, const char *bytes, size_t length)
 		task->events.heard(task->events.context);
 }
 
-/* As a rule the last line says why. */
+/* Appends the last output line to the problem, because that line usually gives the reason. */
 static void quote_last_line(struct task *task)
 {
 	const struct given given = {.resource = task->resource->config, .command = &task->command};
@@ -260,7 +262,7 @@ static void describe_status(struct task *task, int status)
 static void describe_end(struct task *task, struct child_end end)
 {
 	if (task->problem[0] != '\0')
-		return; /* it was never started */
+		return; /* the command was never started */
 	bool was_killed = !end.known || end.was_killed;
 	if (was_killed && tracking_guard_killed(task->resource))
 		snprintf(task->problem, sizeof task->problem,
@@ -289,7 +291,7 @@ static void on_ended(void *context, struct child_end end)
 	forget_if_gone(task);
 	if (task->ending != ENDING_NOT)
 		look_soon(task);
-	/* May close the task: nothing of it is touched afterwards. */
+	/* The callback may close the task, so the task must not be touched afterwards. */
 	task->events.ended(task->events.context, task->problem[0] == '\0' ? NULL : task->problem);
 }
 
@@ -321,8 +323,9 @@ static enum code spawn(struct task *task, const struct task_options *options, st
 	                            error);
 }
 
-/* Recorded while it is held: a daemon that dies between the two leaves either a process that ends
- * by itself or one that is found. What cannot be recorded does not run. */
+/* Writes the run record while the new process is still held back. A daemon that dies in between
+ * thus leaves either a process that exits by itself or a process that can be found. A process that
+ * cannot be recorded is killed before it runs. */
 static bool record_child(struct task *task)
 {
 	struct leftover leftover;
@@ -333,7 +336,7 @@ static bool record_child(struct task *task)
 		return true;
 	snprintf(task->problem, sizeof task->problem, "%.*s", PROBLEM_BYTES - 1, error.text);
 	task->is_unrecorded = true;
-	platform_child_kill(task->child); /* its end reports the problem */
+	platform_child_kill(task->child); /* `ended` will report the problem */
 	return false;
 }
 
@@ -378,14 +381,16 @@ enum code task_start(struct task **task, const struct task_options *options,
 	return CODE_OK;
 }
 
-/* The line does what platform_child_go does for others: the record is there before it. */
+/* The empty line releases the command, as platform_child_go does for other tasks, so the run record
+ * is written first. */
 bool task_begin(struct task *task, const struct task_events *events)
 {
 	assert(task->is_waiting);
 	if (task->has_ended || task->ending != ENDING_NOT || platform_child_is_gone(task->child))
 		return false;
 	if (record_child(task) && !platform_child_write(task->child, "\n", 1)) {
-		/* It has not got the one byte, so it does nothing: another may take its name. */
+		/* The command did not get the line and does nothing, so another task may take its
+		 * record's name. */
 		tracking_remove(task->resource, task->what);
 		task_kill(task);
 		return false;
@@ -451,7 +456,7 @@ bool task_has(const struct task *task, int64_t pid)
 
 struct task_end task_end(const struct task *task)
 {
-	/* A problem before its end is why it was not let run. */
+	/* A program that never began does not count as having exited by itself. */
 	bool exited = task->has_ended && task->end.exited;
 	const bool never_began = task->never_began || task->end.never_began;
 	return (struct task_end){.never_began = never_began,

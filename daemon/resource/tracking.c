@@ -32,7 +32,7 @@ static const struct resource_part *part_of(const struct resource *resource, cons
 	return part;
 }
 
-/* Fills in what may change while it runs. */
+/* Fills in the fields of a run record that may change while the resource runs. */
 static void describe(const struct resource *resource, struct leftover *leftover)
 {
 	leftover->stop_timeout = resource_times(resource).stop;
@@ -60,7 +60,8 @@ void tracking_init_record(const struct resource *resource, enum leftover_kind ki
 	leftover->boot = resource->site->boot;
 	leftover->digest = resource->recorded != NULL ? resource->recorded->digest
 	                                              : digest_program(resource->config);
-	/* Not for the commands of a resource that is no process itself. */
+	/* Skip these fields in the record of a script's command: only the resource's own record
+	 * needs them. */
 	if (kind != LEFTOVER_CHILD || resource->ops->parts->kind == LEDGER_CHILD)
 		describe(resource, leftover);
 }
@@ -103,7 +104,8 @@ static enum code enter(const struct resource *resource, const char *what,
 	                 resource->config->name, LEDGER_ENTRIES);
 }
 
-/* Called once the record has been written. */
+/* Adds the ledger entry after the run record has been written, and removes the record if that
+ * fails. */
 static enum code enter_or_forget(const struct resource *resource, const char *what,
                                  const struct leftover *leftover, struct error *error)
 {
@@ -230,7 +232,7 @@ bool tracking_find_any(const struct resource *resource, struct leftover *leftove
 	return part->what != NULL;
 }
 
-/* The ledger first: the guard ends what is up for a role that has no lease. */
+/* The ledger is updated first, because the guard kills whatever runs for a role without a lease. */
 void tracking_hand_over(const struct resource *resource)
 {
 	struct error error;

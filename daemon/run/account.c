@@ -27,8 +27,9 @@ static void forget_roots(struct config *config)
 	}
 }
 
-/* A process whose rights cannot be read is taken to have this one, as an installed daemon does.
- * Otherwise one failed query would run every program with the rights of the daemon. */
+/* Checks whether the process may run programs as other users. If its rights cannot be read, it is
+ * assumed that it may, as an installed daemon does. Otherwise one failed query would run every
+ * program with the daemon's rights. */
 static enum code can_switch_users(int64_t pid)
 {
 	const enum code code = platform_check_right(pid, RIGHT_USERS, NULL);
@@ -87,8 +88,8 @@ static enum code look_up(const char *name, struct user *user, struct error *erro
 	return strcmp(name, platform_common_account()) == 0 ||
 	               strcmp(name, platform_store_account()) == 0
 	           ? error_set(error, code,
-	                       "no user is set, and the account for that, %s, does not exist on "
-	                       "this host: set `user`, or create it: useradd -r %s",
+	                       "no user is set, and the default account %s does not exist on this "
+	                       "host: set `user`, or create it: useradd -r %s",
 	                       name, name)
 	           : code;
 }

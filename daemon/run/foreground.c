@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A child in the foreground, with a loop of its own that ends when the child and its pipes have.
+ * Runs a child in the foreground, on a private event loop that ends when the child has exited and
+ * its pipes are closed.
  */
 #include "daemon/run/foreground.h"
 
@@ -20,9 +21,10 @@ struct run {
 	uv_timer_t timer;
 	uv_pipe_t pipes[STREAMS];
 	struct buffer *taken[STREAMS];
-	size_t bytes_max; /* of each of them */
+	size_t bytes_max; /* the size limit of each buffer in `taken` */
 	uv_write_t write;
-	char chunk[CHUNK_BYTES]; /* what is read is copied before the next read */
+	/* shared by the streams: data is copied out before the next read */
+	char chunk[CHUNK_BYTES];
 	int64_t code;
 	bool is_late;
 };
@@ -80,7 +82,7 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *bytes)
 		buffer_add_bytes(taken, bytes->base, (size_t)length < room ? (size_t)length : room);
 }
 
-/* A child that does not read its input reports the problem itself. */
+/* A write error is ignored: a child that does not read its input reports the problem itself. */
 static void on_written(uv_write_t *write, int failed)
 {
 	(void)failed;
@@ -151,7 +153,8 @@ int foreground_run(const char *const *words, const struct foreground_pipes *pipe
 
 	if (failed != 0)
 		return failed;
-	/* A child that ends before reading all its input must not end this process. */
+	/* A child that exits before reading all its input must not kill this process with
+	 * SIGPIPE. */
 	const bool was_outliving = platform_outlive_readers(true);
 	failed = spawn(&run, (char **)(uintptr_t)words, pipes, limit);
 	(void)uv_run(&run.loop, UV_RUN_DEFAULT);

@@ -50,8 +50,9 @@ static void pass_on(struct output_lines *lines, struct instant now)
 	show(lines, lines->text);
 }
 
-/* "Try 'sleep --help' for more information.", "See 'systemctl status x' for details.", and stack
- * traces follow the reason for a failure. */
+/* Returns false for lines that usually follow the reason for a failure instead of giving it: "Try
+ * 'sleep --help' for more information.", "See 'systemctl status x' for details.", and stack
+ * traces. */
 static bool says_why(const char *line)
 {
 	static const char *const others[] = {"See ", "Try ", "at ", "... "};
@@ -62,7 +63,8 @@ static bool says_why(const char *line)
 	return *text != '\0';
 }
 
-/* By this word an OCF agent marks its reason; more lines may follow. */
+/* Strips the prefix with which an OCF agent marks the reason for its failure, and returns whether
+ * the line had it. More lines may follow the reason. */
 static bool take_reason(struct output_lines *lines)
 {
 	static const char mark[] = "ocf-exit-reason:";
@@ -89,7 +91,8 @@ static void finish_line(struct output_lines *lines, struct instant now)
 		memcpy(lines->text + LINES_LENGTH_MAX, "...", 3);
 		lines->length = LINES_LENGTH_MAX + 3;
 	}
-	/* Of the line end. Within a line it is a blank: it must not join what was masked apart */
+	/* Strip carriage returns only at the end of the line. Within a line they become blanks,
+	 * because removing them could join the pieces of a secret that was not masked. */
 	while (lines->length > 0 && lines->text[lines->length - 1] == '\r')
 		lines->length--;
 	lines->text[lines->length] = '\0';

@@ -13,7 +13,7 @@
 #include "config/text.h"
 #include "daemon/base/timer.h"
 
-/* What survives this many kills hangs in the kernel, and waiting longer is useless. */
+/* A process that survives this many kills is stuck in the kernel, and waiting longer is useless. */
 enum { KILLS_MAX = 500 };
 
 static const struct span KILL_INTERVAL = {2 * 1000000};
@@ -21,9 +21,9 @@ static const struct span KILL_INTERVAL = {2 * 1000000};
 struct program {
 	struct program_events events;
 	struct child *child; /* owned, as is the timer */
-	struct timer *timer; /* first the limit, then the next kill */
+	struct timer *timer; /* first the program's timeout, then the interval between kills */
 	bool is_killing;
-	bool has_ended; /* the child itself */
+	bool has_ended; /* the direct child has ended; its descendants may not have */
 	unsigned kills;
 	size_t output_bytes;
 	struct output_lines lines;
@@ -100,7 +100,8 @@ static void on_timer(void *context)
 		return;
 	}
 	output_lines_end(&program->lines, platform_now());
-	struct program_end end = program->end; /* the callback may free the program */
+	/* copied, because the callback may free the program */
+	struct program_end end = program->end;
 	end.is_stuck = !is_gone;
 	memcpy(end.reason, program->lines.last, sizeof end.reason);
 	program->events.ended(program->events.context, &end);
@@ -177,7 +178,7 @@ void program_describe(const struct program_end *end, const struct given *given, 
 		text_append(text, size, ": %s", detail);
 }
 
-/* The blocking form. */
+/* The blocking variant, program_run. */
 
 struct run {
 	struct program *program;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Removes what the system still keeps for children whose end nobody saw: those that a worker killed
- * as it exited, or that outlived a worker that was killed itself.
+ * Removes what the system still keeps for child processes whose exit nobody saw: children that a
+ * worker killed as it exited, and children that outlived a killed worker.
  */
 #pragma once
 
@@ -14,7 +14,8 @@ struct sweeper {
 	bool is_working;
 };
 
-/* `sweeper` must be zeroed, and stay valid until the loop has ended. Never blocks. */
+/* Starts periodic sweeping. `sweeper` must be zeroed, and must stay valid until the event loop has
+ * ended. Never blocks. */
 void sweeper_open(struct sweeper *sweeper, uv_loop_t *loop);
-/* Accepts one that is not open. */
+/* Stops sweeping. Accepts a sweeper that is not open. */
 void sweeper_close(struct sweeper *sweeper);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Never waits for an answer: it is recorded when it arrives, and evaluated at the next tick.
+ * Probes addresses without ever waiting for an answer: an answer is recorded when it arrives, and
+ * evaluated at the next tick.
  */
 #include "daemon/standby/address_use.h"
 
@@ -18,35 +19,38 @@
 
 enum {
 	TICK_MS = 2000,
-	/* Between probes of a free address. One in use is probed at every tick, so that a repair
-	 * shows soon. */
+	/* The number of ticks between probes of a free address. An address in use is probed at
+	 * every tick, so that a fix shows soon. */
 	FREE_EVERY_TICKS = 5,
-	/* One frame may be lost. */
+	/* An address counts as free only after this many unanswered probes, because one frame may
+	 * be lost. */
 	SILENCES_UNTIL_FREE = 2,
 };
 
-/* What is known since the role was seen to be down. All zero: it was not. */
+/* What is known about an address since its role was seen to be down. All zero while the role is not
+ * down. */
 struct use_finding {
-	bool is_down; /* at the last tick */
+	bool is_down; /* the role was down at the last tick */
 	bool was_asked, has_answered;
 	bool is_in_use;
-	uint8_t station[STATION_BYTES]; /* that answered last */
-	uint8_t silences;               /* questions in a row without an answer */
-	uint8_t pause;                  /* ticks until the next one */
-	uint64_t epoch;                 /* another one: it has had an owner meanwhile */
+	uint8_t station[STATION_BYTES]; /* the MAC address that answered last */
+	uint8_t silences;               /* consecutive probes without an answer */
+	uint8_t pause;                  /* the number of ticks until the next probe */
+	/* the role's epoch; a change means that the role has had an owner meanwhile */
+	uint64_t epoch;
 };
 
 struct sought {
 	struct network_address address;
 	uint8_t role, resource;
-	struct network_conflicts *ear; /* owned; NULL: not needed so far */
+	struct network_conflicts *ear; /* owned; NULL until first needed */
 	struct use_finding finding;
 };
 
 struct address_use {
 	struct address_use_settings settings;
 	struct timer *timer;     /* owned */
-	struct network *network; /* owned; NULL: not needed so far */
+	struct network *network; /* owned; NULL until first needed */
 	unsigned count;
 	struct sought sought[];
 };
@@ -83,7 +87,8 @@ static bool ask(struct address_use *use, struct sought *sought)
 
 /* --- judging */
 
-/* Without a quorum the owner may be among those who are not heard. */
+/* Returns whether the role is down on all nodes. That needs a quorum, because without one the owner
+ * may be among the unreachable nodes. */
 static bool is_down(const struct member *member, uint8_t role, uint64_t *epoch)
 {
 	const struct instant now = platform_now();
@@ -106,7 +111,7 @@ static void describe(const struct sought *sought, char text[ADDRESS_USE_TEXT_BYT
 	char station[STATION_TEXT_BYTES];
 
 	station_format(sought->finding.station, station);
-	(void)snprintf(text, ADDRESS_USE_TEXT_BYTES, "%s is in use by station %s",
+	(void)snprintf(text, ADDRESS_USE_TEXT_BYTES, "%s is in use by MAC address %s",
 	               address_string(&sought->address.address).text, station);
 }
 
@@ -123,7 +128,7 @@ static void report(const struct address_use *use, const struct sought *sought)
 		          text, config->setup.roles[sought->role].name);
 	else
 		log_write(use->settings.log, LEVEL_INFO,
-		          "resource %s: no station answers for its address any more", name);
+		          "resource %s: no other host answers for its address any more", name);
 }
 
 static void conclude(const struct address_use *use, struct sought *sought)
@@ -142,8 +147,9 @@ static void conclude(const struct address_use *use, struct sought *sought)
 		report(use, sought);
 }
 
-/* An answer counts only if the role was down a tick before the question and still is a tick after
- * it. So it is not that of an owner that was just leaving, or whose heartbeat was on its way. */
+/* An answer counts only if the role was down a tick before the probe and is still down a tick after
+ * it. So the answer is not from an owner that was just leaving, or whose heartbeat was still on its
+ * way. */
 static void update(struct address_use *use, struct sought *sought)
 {
 	struct use_finding *finding = &sought->finding;
@@ -190,7 +196,8 @@ bool address_use_find(const struct address_use *use, uint8_t resource,
 
 /* --- opening */
 
-/* On the interface of its name, also with `mac = virtual`: its own exists only on the owner. */
+/* The address is probed on the configured interface even with `mac = virtual`, because its own
+ * subinterface exists only on the owner. */
 static struct sought seek(const struct config *config, uint8_t role, uint8_t resource)
 {
 	const struct config_resource *of = &config->resources[resource];
@@ -202,8 +209,9 @@ static struct sought seek(const struct config *config, uint8_t role, uint8_t res
 	return sought;
 }
 
-/* Returns how many there are. `sought` NULL: only counts. The interface of a `vlan` is made by the
- * owner, so there is none to ask on. */
+/* Lists the addresses to probe in `sought`, unless that is NULL, and returns their number.
+ * Addresses with `vlan` are skipped: only the owner creates their interface, so there is none to
+ * probe on. */
 static unsigned list_sought(const struct config *config, struct sought *sought)
 {
 	unsigned count = 0;

@@ -15,7 +15,8 @@
 #include "daemon/base/buffer.h"
 #include "daemon/platform/connections.h"
 
-/* Of all addresses of a node together; so many over IPv6 still fit a document. */
+/* The most connections listed for all addresses of a node together. This many IPv6 connections
+ * still fit into a document. */
 enum { CONNECTIONS_MAX = 25000 };
 
 struct connection_section {
@@ -25,17 +26,18 @@ struct connection_section {
 };
 
 size_t connection_entry_bytes(uint8_t family);
-/* Appends an entry for the section of its local address. */
+/* Appends a connection to `entries`, the entries of the section for its local address. */
 void connection_entry_add(struct buffer *entries, const struct connection *connection);
-/* `index` is below section->count. */
+/* Returns the section's entry number `index`, which must be below section->count. */
 struct connection connection_entry(const struct connection_section *section, size_t index);
 
 void connection_section_add(struct buffer *document, const struct connection_section *section);
-/* Reads the section at *at, and advances that. False: the document ends there, or is malformed. */
+/* Reads the section at offset *at, and advances *at. Returns false at the end of the document, or
+ * if the document is malformed. */
 bool connection_section_next(const uint8_t *document, size_t length, size_t *at,
                              struct connection_section *section);
 
-/* An acknowledgment with sequence number 0. The peer answers an unacceptable segment with the
- * numbers that it expects (RFC 9293, 3.10.7.4), and a host that does not know the connection
- * answers that with a valid reset. */
+/* Builds a tickle ACK: an acknowledgment with sequence number 0. The peer answers such an
+ * unacceptable segment with the numbers that it expects (RFC 9293, 3.10.7.4), and a host that does
+ * not know the connection answers that with a valid reset. */
 void connection_tickle(const struct connection *connection, uint8_t segment[SEGMENT_BYTES]);

@@ -20,20 +20,22 @@
 #include "daemon/state/host_role.h"
 
 enum {
-	/* A short status_interval is meant for the owner. */
+	/* The least interval between checks on a standby; a shorter status_interval applies only to
+	 * the owner. */
 	STATUS_EVERY_MIN_MS = 1000,
-	/* The process that follows a unit prints a line every few seconds. */
+	/* The process that follows a unit prints a line every few seconds, so this long a silence
+	 * means that it hangs. */
 	UNIT_SILENT_MS = 60 * 1000,
 	UNIT_AGAIN_MS = 10 * 1000,
 };
 
 struct monitor {
 	struct monitor_settings settings;
-	struct program *program; /* owned; NULL: none runs */
-	bool is_discarded;       /* the answer of `program` */
-	struct instant due;      /* of the next process */
-	struct instant limit;    /* of `program` */
-	bool has_answered;       /* since the last reset */
+	struct program *program; /* owned; NULL if no program is running */
+	bool is_discarded;       /* the answer of `program` will be ignored */
+	struct instant due;      /* when the next process is due */
+	struct instant limit;    /* when `program` times out */
+	bool has_answered;       /* the monitor has answered since the last reset */
 };
 
 static bool has_unit(const struct monitor *monitor)
@@ -62,7 +64,7 @@ static void on_line(void *context, const char *line)
 	answer(monitor, findings[service_sight_read(line)]);
 }
 
-/* No more of its output is passed on. */
+/* The program has reached its output limit, so a unit's monitor must be replaced. */
 static void on_cut(void *context)
 {
 	struct monitor *monitor = context;
@@ -184,10 +186,12 @@ void monitor_close(struct monitor *monitor)
 
 enum {
 	PRESENT_EVERY_MS = 10 * 1000,
-	/* An administrator may be waiting for the repair to show. */
+	/* A missing prerequisite is checked more often, because an operator may be waiting for a
+	 * fix to show. */
 	MISSING_EVERY_MS = 2 * 1000,
 	TIME_LIMIT_MS = 10 * 1000,
-	/* A short status_interval is meant for the owner. */
+	/* The least interval between `standby` commands; a shorter status_interval applies only to
+	 * the owner. */
 	COMMAND_EVERY_MIN_MS = 1000,
 };
 
@@ -198,10 +202,10 @@ struct basis {
 	bool is_sought, has_result;
 	void (*concluded)(void *context);
 	void *context;
-	struct program *program; /* owned; NULL: none runs */
+	struct program *program; /* owned; NULL if no program is running */
 	uv_fs_t request;
-	bool is_closed;         /* freed when the request ends */
-	struct account account; /* of a command */
+	bool is_closed;         /* the struct is freed when the pending request ends */
+	struct account account; /* the account that a `standby` command runs as */
 };
 
 bool basis_is_command(const struct basis *basis)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The two things that a standby does with one resource: monitor that it is down, and check that it
- * could start. Each runs in a process or a thread, never in the loop. standby.c decides when.
+ * could start. Each check runs in a process or a thread, never in the event loop. standby.c decides
+ * when.
  */
 #pragma once
 
@@ -13,54 +14,62 @@
 struct monitor;
 
 struct monitor_settings {
-	struct resource *resource; /* this and the next: borrowed until closed */
+	struct resource *resource; /* borrowed until monitor_close, as is `account` */
 	const struct account *account;
 	void *context;
-	/* From the loop, for each answer, and so repeatedly for the same. */
+	/* Called from the event loop for each answer, even if the finding has not changed. */
 	void (*found)(void *context, enum monitor_finding finding);
 };
 
-/* NULL: out of memory. Starts nothing. */
+/* Creates a monitor without starting anything. Returns NULL if out of memory. */
 struct monitor *monitor_open(const struct monitor_settings *settings);
-/* Ends what is late, and starts what is due; a process only if `may_start`. True: it started one.
- * To be called at least once a second while the resource should be down. */
+/* Kills a check that has timed out and, if `may_start`, starts a check that is due. Returns true if
+ * it started a process. Must be called at least once a second while the resource should be down. */
 bool monitor_turn(struct monitor *monitor, struct instant now, bool may_start);
-/* Discards the answer that is under way, and asks again from `due` on. Only writes to memory: the
- * process is killed by the next monitor_turn. */
+/* Discards the result of the running check, and schedules the next check for `due`. Only writes to
+ * memory: the process is killed by the next monitor_turn. */
 void monitor_reset(struct monitor *monitor, struct instant due);
-/* Asks as soon as possible, unless an answer is under way or a unit is being followed. */
+/* Schedules a check as soon as possible, unless a check is running or a unit is being followed. */
 void monitor_hasten(struct monitor *monitor);
-/* Whether a `status` runs, or is being killed. */
+/* Returns whether a `status` command is running or being killed. */
 bool monitor_is_busy(const struct monitor *monitor);
-/* Whether a unit is being followed, so that its last answer still holds. */
+/* Returns whether a unit is being followed continuously, so that the monitor's last answer still
+ * holds. */
 bool monitor_is_current(const struct monitor *monitor);
-/* Kills what runs. Accepts NULL. */
+/* Frees the monitor and kills its process. Accepts NULL. */
 void monitor_close(struct monitor *monitor);
 
 /* --- prerequisites: the unit or agent is installed, or the `standby` command succeeds */
 
 struct basis;
 
-/* The roles of this node that cannot start unless config->resources[resource] has its basis. */
+/* Returns the roles of this node that cannot start unless the prerequisites of
+ * config->resources[resource] are met. */
 uint64_t basis_roles(const struct config *config, uint8_t resource);
 
-/* `resource` has one, and is borrowed until closed. May block to look up its user. NULL: out of
- * memory. `concluded` is called whenever a search has a result. */
+/* Creates the prerequisite check of `resource`, which must have a prerequisite and is borrowed
+ * until basis_close. `concluded` is called whenever a check has a result. May block to look up the
+ * resource's user. Returns NULL if out of memory. */
 struct basis *basis_open(const struct resource *resource, void (*concluded)(void *context),
                          void *context);
 bool basis_is_command(const struct basis *basis);
-/* Whether it is a command that has not answered since basis_open or basis_reset. */
+/* Returns whether the prerequisite is a `standby` command that has not answered since basis_open or
+ * basis_reset. */
 bool basis_is_unanswered(const struct basis *basis);
-/* Of the next search, or while one is under way of its time limit. */
+/* Returns when the next prerequisite check is due or, while a check is running, when it times
+ * out. */
 struct instant basis_due(const struct basis *basis);
 bool basis_is_sought(const struct basis *basis);
-/* At basis_due: begins a search, or kills the one under way. */
+/* Begins a prerequisite check, or kills the running check. To be called at the time that basis_due
+ * returns. */
 void basis_seek(struct basis *basis, struct instant now);
-/* Likewise if it is due; a search begins only if `may_start`. True: one has begun. */
+/* Calls basis_seek if it is due, but begins a check only if `may_start`. Returns true if a check
+ * has begun. */
 bool basis_turn(struct basis *basis, struct instant now, bool may_start);
-/* Forgets what is missing, and does not search before `due`. */
+/* Forgets any missing prerequisite, and delays the next check until `due`. */
 void basis_reset(struct basis *basis, struct instant due);
-/* What is missing, for people; "": nothing is known to be. Borrowed. */
+/* Returns a human-readable text (borrowed) that says which prerequisite is missing, or "" if none
+ * is known to be. */
 const char *basis_lack(const struct basis *basis);
-/* Kills a search that is under way. Accepts NULL. */
+/* Frees the prerequisite check, and kills it if it is running. Accepts NULL. */
 void basis_close(struct basis *basis);

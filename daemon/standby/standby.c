@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Schedules the monitors and the searches. Only `on_turn` starts their processes, one at a time.
+ * Schedules the monitors and the prerequisite checks. Only `on_turn` starts their processes, one at
+ * a time.
  */
 #include "daemon/standby/standby.h"
 
@@ -18,28 +19,34 @@
 
 enum {
 	TICK_MS = 500,
-	/* From one process to the next: no lease is renewed while one is made. */
+	/* The delay between starting two processes, because no lease is renewed while a process is
+	 * being created. */
 	STAGGER_MS = 20,
 	STAGGER_SLOW_MS = 250,
 	STATUS_AT_ONCE_MAX = 4,
-	/* After a change of owner, so that it is not slowed by processes that come and go. */
+	/* The delay of checks after a change of owner, so that short-lived processes do not slow
+	 * the change down. */
 	SETTLE_MS = 300,
-	/* A shutdown allows this for a stray that is still starting, and for the monitors. */
+	/* The extra time that a shutdown allows for a stray that is still starting, and for the
+	 * monitors. */
 	SHUTDOWN_EXTRA_MS = 5000,
 };
 
 struct subject {
 	struct standby *standby;
 	struct resource resource;
-	uint8_t index; /* in config->resources */
+	uint8_t index; /* the resource's index in config->resources */
 	struct account account;
-	uint64_t bars; /* the roles for which this node is not ready without it */
+	/* the roles that this node is not ready for if the resource's prerequisite is missing */
+	uint64_t bars;
 	bool is_claimed;
-	bool was_checked;        /* recently enough for unfencing */
-	bool has_failed_stop;    /* as the hand-over record says */
-	uint32_t reported;       /* So many times that it became a stray have been reported. */
-	struct monitor *monitor; /* owned; NULL: it is not watched */
-	struct basis *basis;     /* owned; NULL: it bars no role */
+	/* the resource was checked for a stray recently enough to allow unfencing */
+	bool was_checked;
+	bool has_failed_stop; /* the hand-over record says that a stop of the stray has failed */
+	/* how many of the resource's appearances as a stray have been reported */
+	uint32_t reported;
+	struct monitor *monitor; /* owned; NULL if the resource is not monitored */
+	struct basis *basis;     /* the prerequisite check; owned; NULL if no role depends on it */
 };
 
 struct standby {
@@ -47,12 +54,13 @@ struct standby {
 	struct resource_site site;
 	struct user self;
 	struct timer *timer; /* owned */
-	uint64_t changes;    /* as of the last standby_update */
+	uint64_t changes;    /* strays->changes as of the last standby_update */
 	bool is_drained;
 	struct instant paused_until;
-	struct instant seek_at; /* no search for a unit or agent begins before */
-	bool is_judged;         /* the hook `fitness` has had the present results */
-	unsigned next;          /* the first to be offered a process, so that none starves */
+	struct instant seek_at; /* the earliest time for the next check of a unit or agent */
+	bool is_judged;         /* the current results have been passed to the `fitness` callback */
+	/* the subject that may start a process first; rotates so that none starves */
+	unsigned next;
 	unsigned count;
 	struct subject subjects[];
 };
@@ -137,8 +145,8 @@ static void on_request(void *context, uint8_t resource, enum monitor_request req
 	timer_set(standby->timer, (struct span){0});
 }
 
-/* Says what is being done about a stray. NULL: the last text holds until an attempt has a
- * result. */
+/* Returns what is being done about a stray, or NULL to keep the last text until a stop attempt has
+ * a result. */
 static const char *describe_stray(const struct subject *subject, const struct stray_view *view)
 {
 	const enum stray_state state = view->watch->state;
@@ -196,7 +204,8 @@ struct span standby_stop_limit(const struct standby *standby)
 		is_any |=
 		    view.is_pending || (view.watch->attempts == 1 &&
 		                        (state == STRAY_STOPPED || state == STRAY_STOP_FAILED));
-		/* The strays that are down by now have used a part of the time. */
+		/* Count the strays that are already down too, because they have used part of the
+		 * time. */
 		if (view.watch->count > 0)
 			limit = span_plus(limit, view.stop_timeout);
 	}
@@ -208,15 +217,16 @@ void standby_log_remaining(const struct standby *standby)
 	for (unsigned i = 0; standby != NULL && i < standby->count; i++)
 		if (view_of(&standby->subjects[i]).watch->state != STRAY_NONE)
 			log_write(standby->settings.log, LEVEL_ERROR,
-			          "resource %s: may still run here as a stray, and the daemon "
-			          "exits; stop it by hand",
+			          "resource %s: may still run here as a stray, and the daemon is "
+			          "exiting; stop it by hand",
 			          standby->subjects[i].resource.config->name);
 }
 
 /* --- readiness */
 
-/* What the role lacks according to its `standby` commands, or else to the search for its units and
- * agents; NULL: nothing. An owner finds out by running the role. */
+/* Returns which prerequisite of the role is missing, or NULL. `of_command` selects the `standby`
+ * commands, or else the checks for units and agents. Claimed resources are skipped: an owner finds
+ * out by running the role. */
 static const char *find_lack(const struct standby *standby, uint8_t role, bool of_command)
 {
 	for (unsigned i = 0; i < standby->count; i++) {
@@ -230,8 +240,9 @@ static const char *find_lack(const struct standby *standby, uint8_t role, bool o
 	return NULL;
 }
 
-/* While the role is claimed here, the verdict of its commands stays as it was. So it stops no
- * owner, and a node that takes the lease only to store a command does not start the role. */
+/* Reports this node's fitness for each role. While a role is claimed here, the verdict of its
+ * `standby` commands is not updated. So a verdict stops no owner, and a node that takes the lease
+ * only to store a command does not start the role. */
 static void judge(struct standby *standby)
 {
 	const struct standby_settings *settings = &standby->settings;
@@ -253,7 +264,8 @@ static void judge(struct standby *standby)
 		                  find_lack(standby, r, false));
 		if ((settings->strays->claims >> r & 1) != 0)
 			continue;
-		/* In this order the node is not fit for a moment between the two reasons. */
+		/* This order of calls keeps the node from being fit for a moment between the two
+		 * reasons. */
 		if ((unanswered >> r & 1) != 0)
 			settings->fitness(settings->context, r, FIT_CHECKING,
 			                  "its standby command has not answered yet");
@@ -276,7 +288,8 @@ static void on_concluded(void *context)
 	standby->is_judged = false;
 }
 
-/* One search at a time, and at most one in a tick, however many resources there are. */
+/* Runs one unit or agent check at a time, and at most one in a tick, however many resources there
+ * are. */
 static void seek_next(struct standby *standby, struct instant now)
 {
 	struct basis *next = NULL;
@@ -305,7 +318,7 @@ static void seek_next(struct standby *standby, struct instant now)
 
 /* --- the turn */
 
-/* True: a process was started. */
+/* Gives each monitor and `standby` command its turn. Returns true if a process was started. */
 static bool start_one(struct standby *standby, struct instant now)
 {
 	bool has_started = false;
@@ -346,7 +359,8 @@ static bool is_fenced(const struct subject *subject)
 	return false;
 }
 
-/* A node without a quorum may have been fenced. It is not unfenced on an answer from that time. */
+/* Finds the roles whose strays must be checked before unfencing. A node without a quorum may have
+ * been fenced, so an answer from such a period does not count. */
 static void check_for_unfencing(struct standby *standby, bool has_quorum)
 {
 	uint64_t roles = 0;
@@ -371,7 +385,8 @@ static void on_turn(void *context)
 {
 	struct standby *standby = context;
 	const struct instant now = platform_now();
-	const uint64_t changes = standby->changes; /* a release may continue from inside */
+	/* saved, because a release may continue during this function */
+	const uint64_t changes = standby->changes;
 	struct member_view view;
 	bool is_idle = true, is_waiting = false;
 
@@ -380,7 +395,8 @@ static void on_turn(void *context)
 		struct subject *subject = &standby->subjects[i];
 
 		report(subject);
-		/* Whatever the unit's monitor had to say, the reconciler has heard already. */
+		/* The unit's monitor has nothing new: the reconciler has already received its last
+		 * answer. */
 		if (is_awaited(subject) && monitor_is_current(subject->monitor))
 			runner_observe(standby->settings.runner, subject->index, FINDING_UNKNOWN);
 		is_idle = is_idle && subject->is_claimed &&
@@ -470,7 +486,7 @@ static bool is_subject(const struct standby_settings *settings, uint8_t index)
 	return can_stray(settings, index) || basis_roles(settings->config, index) != 0;
 }
 
-/* False: out of memory. */
+/* Adds a resource to watch. Returns false if out of memory. */
 static bool add_subject(struct standby *standby, uint8_t index)
 {
 	const struct standby_settings *settings = &standby->settings;
@@ -499,7 +515,8 @@ static bool add_subject(struct standby *standby, uint8_t index)
 	if (!can_stray(settings, index))
 		return true;
 	account_choose(&subject->account, config->user, standby->site.self);
-	/* Without its user, its commands must not run as the daemon's instead. */
+	/* If the resource's user is missing, do not monitor: its commands must not run as the
+	 * daemon's user instead. */
 	if (subject->account.error.code != CODE_OK)
 		return true;
 	subject->monitor = monitor_open(&(struct monitor_settings){.resource = &subject->resource,
@@ -515,7 +532,8 @@ static enum code fill(struct standby *standby, struct error *error)
 	const struct standby_settings *settings = &standby->settings;
 	const struct setup *setup = &settings->config->setup;
 
-	/* Without a ledger: the guard would end whatever is entered there without a lease. */
+	/* This context has no ledger, because the guard would kill anything that is entered there
+	 * without a lease. */
 	standby->site = (struct resource_site){
 	    .config = settings->config,
 	    .loop = settings->loop,

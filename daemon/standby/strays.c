@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Keeps no copy of the host's addresses, but checks again whenever something may have changed.
+ * Finds and records strays. This file keeps no copy of the host's addresses, but checks again
+ * whenever something may have changed.
  */
 #include "daemon/standby/strays.h"
 
@@ -14,12 +15,13 @@
 #include "daemon/platform/platform.h"
 
 enum {
-	LOOK_SOON_MS = 1,      /* in the loop rather than in a step of the member */
-	LOOK_EVERY_MS = 60000, /* in case a change was missed */
-	QUIET_MS = 10000,      /* a flapping stray must not fill the log */
-	/* How long one that was stopped stays in the status. */
+	LOOK_SOON_MS = 1,      /* defers a check to the event loop, out of a step of the member */
+	LOOK_EVERY_MS = 60000, /* the interval of periodic checks, in case a change was missed */
+	QUIET_MS = 10000,      /* the least time between log lines about a flapping stray */
+	/* How long a stray that the daemon stopped stays in the status. */
 	STOPPED_FOR_MS = 10 * 60 * 1000,
-	/* Of one that ended by itself: long enough for the other members to hear of it. */
+	/* How long a stray that ended by itself stays in the status: long enough for the other
+	 * members to learn of it. */
 	ENDED_FOR_MS = 10000,
 };
 
@@ -85,8 +87,8 @@ static void describe_address(const struct strays *strays, uint8_t resource,
 		                   : "both this host and the owner may answer");
 }
 
-/* Records the last change as soon as the rate allows; returns when that is. The end of one that was
- * recorded as running is never held back. */
+/* Records the stray's last change if the rate limit allows, and otherwise returns when it will. The
+ * end of a stray that was recorded as running is never delayed. */
 static struct instant record(struct strays *strays, uint8_t resource, struct instant now)
 {
 	const struct config *config = config_of(strays);
@@ -140,7 +142,7 @@ static void look_for(struct strays *strays, uint8_t resource)
 	struct network_place place;
 	char detail[STRAY_TEXT_BYTES];
 	if (strays_is_claimed(strays, resource) || hooks->has_orphan(hooks->context, resource)) {
-		/* It is where it belongs, or is taken away before the claim ends. */
+		/* The address belongs here, or will be removed before the claim ends. */
 		memset(&stray->place, 0, sizeof stray->place);
 		stray->state = RESOURCE_DOWN;
 		stray->is_unrecorded = stray->is_recorded_running = false;
@@ -225,7 +227,8 @@ void strays_set_stopped(struct strays *strays, uint8_t role, slot_set slots)
 	look_soon(strays);
 }
 
-/* An owner hears each renewal of its addresses, and looks anyway when its claim ends. */
+/* Changes of claimed addresses are ignored: an owner gets an event for each renewal of its
+ * addresses, and checks anyway when its claim ends. */
 void strays_hear(struct strays *strays, const struct network_change *change)
 {
 	const struct config *config = config_of(strays);
@@ -267,8 +270,9 @@ static struct stray_marks marks_of(const struct config_resource *resource)
 	    .stopped = resource->stop.word_count > 0 ? digest_stop(resource) : 0};
 }
 
-/* A resource can be there twice, under one name or two: in roles that share it, or in one that ends
- * because the file gave its resource to another. */
+/* Finds the roles under which each resource may be up. A resource can appear twice, under one name
+ * or two: in roles that share it, or in a role that is ending because the configuration gave its
+ * resource to another role. */
 static void list_roles(struct strays *strays)
 {
 	const struct config *config = config_of(strays);

@@ -17,16 +17,17 @@
 #include "proto/wire/query.h"
 
 enum {
-	INTERVAL_MS = 100, /* between two lists, and between two fetches */
-	/* Where they take long, the pause is so many times their duration. */
+	INTERVAL_MS = 100, /* the interval between two listings, and between two fetches */
+	/* After a slow listing or fetch, the pause is this many times its duration. */
 	LISTING_PAUSE = 10,
 	FETCH_PAUSE = 3,
-	/* The lists may be long and change all the time, so not every change is saved. */
+	/* The lists are saved only every this many ticks, because they may be long and change all
+	 * the time. */
 	SAVE_TICKS = 10,
 };
 
-/* Pauses between the rounds of tickles: the first may be lost, or overtake the announcement of the
- * address. Linux answers one in 500 ms (tcp_invalid_ratelimit). */
+/* The pauses between rounds of tickles. The first round may be lost, or overtake the announcement
+ * of the address. Linux answers one tickle in 500 ms (tcp_invalid_ratelimit). */
 static const int64_t ROUND_PAUSES_MS[] = {600, 2500};
 enum { ROUNDS = 1 + sizeof ROUND_PAUSES_MS / sizeof *ROUND_PAUSES_MS };
 
@@ -35,9 +36,9 @@ struct tickled {
 	const struct config_resource *config;
 	uint8_t role;
 	struct buffer entries;
-	/* While the rounds last: */
+	/* The connections being tickled, while the rounds last. */
 	struct buffer targets;
-	unsigned round;      /* the next one */
+	unsigned round;      /* the number of the next round */
 	struct timer *timer; /* owned */
 };
 
@@ -50,14 +51,14 @@ struct source {
 struct tickler {
 	struct tickler_settings settings;
 	struct timer *timer; /* owned */
-	uint64_t roles;      /* that have such an address */
-	uint64_t listed;     /* those whose entries were made here, and are current */
-	uint64_t starts;     /* so far; a listing does not outlast one */
+	uint64_t roles;      /* the roles that have an address with `tickle = yes` */
+	uint64_t listed;     /* the roles whose entries were listed on this node, and are current */
+	uint64_t starts;     /* counts role starts; a listing that overlaps a start is discarded */
 	unsigned ticks;
 	bool is_listing;
 	struct instant list_at;
-	bool was_cut, has_failed; /* the last listing */
-	unsigned jobs;            /* in threads; the last one frees a closed tickler */
+	bool was_cut, has_failed; /* the last listing was truncated, or has failed */
+	unsigned jobs; /* the jobs running in threads; the last one frees a closed tickler */
 	bool is_closed;
 	struct source sources[MEMBERS_MAX];
 	size_t count;
@@ -91,7 +92,7 @@ static void move_buffer(struct buffer *to, struct buffer *from)
 	*from = (struct buffer){0};
 }
 
-/* The end of a pause after work that began at `began`. */
+/* Returns the end of a pause that lasts `times` times as long as the work that began at `began`. */
 static struct instant after_pause(struct instant began, int64_t times)
 {
 	const struct instant now = platform_now();
@@ -107,7 +108,8 @@ static bool begin_job(struct tickler *tickler, uv_work_t *work, uv_work_cb run,
 	return true;
 }
 
-/* False: the tickler is closed, and may be freed. */
+/* Counts a finished job. Returns false if the tickler is closed, in which case it may have been
+ * freed. */
 static bool end_job(struct tickler *tickler)
 {
 	const bool is_open = !tickler->is_closed;
@@ -124,10 +126,10 @@ struct socket_listing {
 	uint64_t roles, starts;
 	struct instant began;
 	struct error error;
-	size_t total; /* also those beyond the limit */
+	size_t total; /* the number of connections, including those beyond the limit */
 	size_t count;
 	struct {
-		struct address address; /* all zero: its role is not up here */
+		struct address address; /* all zero if the address's role is not up here */
 		struct buffer entries;
 	} lists[];
 };
@@ -135,7 +137,7 @@ struct socket_listing {
 static void list_one(void *context, const struct connection *connection)
 {
 	struct socket_listing *listing = context;
-	/* A client on this host fails with it. */
+	/* Skip local clients, which fail together with this host. */
 	if (memcmp(&connection->local, &connection->remote, sizeof connection->local) == 0)
 		return;
 	for (size_t i = 0; i < listing->count; i++)
@@ -159,14 +161,14 @@ static void take_listing(struct tickler *tickler, struct socket_listing *listing
 	tickler->list_at = after_pause(listing->began, LISTING_PAUSE);
 	if (has_failed && !tickler->has_failed)
 		log_write(tickler->settings.log, LEVEL_WARNING,
-		          "tickle: %s; the next owner cannot tell the clients",
+		          "tickle: %s; the next owner cannot notify the clients",
 		          listing->error.text);
 	if (is_cut && !tickler->was_cut)
 		log_write(tickler->settings.log, LEVEL_WARNING,
-		          "tickle: %zu connections; the next owner can tell only %d of them",
+		          "tickle: %zu connections; the next owner can notify only %d of them",
 		          listing->total, CONNECTIONS_MAX);
 	tickler->has_failed = has_failed;
-	/* Not again until the number has clearly fallen. */
+	/* Do not warn again until the number of connections has clearly fallen. */
 	tickler->was_cut = is_cut || (tickler->was_cut && listing->total > CONNECTIONS_MAX / 2);
 	if (has_failed || listing->starts != tickler->starts)
 		return;
@@ -277,7 +279,8 @@ static void fetch(struct tickler *tickler, uint8_t member, struct instant now)
 	}
 }
 
-/* The owner may be lost before the next worker can ask it. */
+/* Saves the lists in the hand-over record, because the owner may be lost before the next worker can
+ * ask it. */
 static void save(const struct tickler *tickler)
 {
 	struct handover *record = tickler->settings.handover;
@@ -285,7 +288,7 @@ static void save(const struct tickler *tickler)
 	const uint64_t here = roles_here(tickler);
 	for (size_t i = 0; i < tickler->count; i++) {
 		const struct tickled *at = &tickler->addresses[i];
-		/* The next worker begins unfinished rounds again when it has adopted the role. */
+		/* The next worker restarts unfinished rounds when it has adopted the role. */
 		const struct connection_section section =
 		    section_of(&at->config->address,
 		               (here >> at->role & 1) != 0 ? &at->targets : &at->entries);
@@ -396,8 +399,8 @@ static void next_round(void *context)
 		buffer_clear(&tickled->targets);
 }
 
-/* Only now, and not when the address is up, so that clients find the service when they connect
- * again. */
+/* Tickling waits for the whole role, not just the address, so that clients find the service when
+ * they reconnect. */
 void tickler_started(struct tickler *tickler, uint8_t role)
 {
 	if (tickler == NULL || (tickler->roles >> role & 1) == 0)

@@ -18,10 +18,11 @@
 #include "proto/explain/forecast.h"
 #include "proto/wire/statement.h"
 
-/* About the time that a handover takes. The journal waits that long, or until the role has started
- * here, so that one write and one sync cover it all. */
+/* The approximate duration of a handover. The journal waits this long, or until the role has
+ * started here, so that one write and one sync cover the whole handover. */
 enum { HAND_OVER_MS = 3 };
-/* A prepared start is kept for `release` plus this, to cover the vote and earlier resources. */
+/* A prepared start is kept for `release` plus this long, to cover the vote and the start of earlier
+ * resources. */
 enum { EXPECTED_FOR_MS = 5000 };
 
 static void explain(struct daemon *daemon, const struct effect *effect)
@@ -80,8 +81,8 @@ static void apply_answer(struct daemon *daemon, const struct effect *effect)
 	dispatcher_answer(&daemon->dispatcher, effect->as.answer.handle, &effect->as.answer.answer);
 }
 
-/* After a member has been silent for a lease, the promises to it last for `release` more. That time
- * is used to prepare the start of the roles that will move here. */
+/* Prepares the start of the roles that will move here from a silent member. After a member has been
+ * silent for a lease, the promises to it last for another `release`, which leaves time for this. */
 static void expect_roles(struct daemon *daemon, uint8_t silent)
 {
 	const struct setup *setup = &daemon->config.setup;
@@ -109,8 +110,8 @@ static bool is_released_by_peer(const struct member *m, uint8_t role)
 	return false;
 }
 
-/* The same while an owner stops a role. It names its successor only afterwards, so each node
- * of the role prepares. */
+/* Prepares the start of a role while its owner stops it. The owner names its successor only
+ * afterwards, so every node of the role prepares. */
 static void expect_moves(struct daemon *daemon)
 {
 	const struct setup *setup = &daemon->config.setup;
@@ -148,14 +149,15 @@ void effects_prepare(struct daemon *daemon)
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++) {
 		struct host_role *role = &daemon->roles[r];
 
-		/* Not if it has started meanwhile. */
+		/* Skip a role that has started meanwhile. */
 		if (role->sought > role->epoch)
 			runner_prepare(daemon->runner, r, role->sought);
 		role->sought = 0;
 	}
 }
 
-/* The member treats all fencing as a power-off, and a fenced node that lives as a fault. */
+/* Returns whether the decision concerns fabric fencing, and so needs other words: the member treats
+ * all fencing as a power-off, and a fenced node that is still alive as a fault. */
 static bool is_about_fabric(const struct daemon *daemon, const struct decision *decision)
 {
 	if (decision->kind == DECISION_CALLED_OFF)
@@ -164,7 +166,8 @@ static bool is_about_fabric(const struct daemon *daemon, const struct decision *
 	       daemon->fencer.runs[decision->peer].is_cut_off;
 }
 
-/* The decision itself has no room for the state of each copy. */
+/* Appends the state of each copy to the message about a role that has no owner because of stale
+ * data. The decision itself has no room for those states. */
 static void add_copies(struct daemon *daemon, const struct decision *decision,
                        char text[DECISION_TEXT_BYTES])
 {
@@ -196,7 +199,7 @@ static void apply_decision(struct daemon *daemon, const struct effect *effect)
 	else
 		decision_format(&daemon->config.setup, &effect->as.decision, text, sizeof text);
 	add_copies(daemon, &effect->as.decision, text);
-	plain_make(text); /* it may contain text typed on other members */
+	plain_make(text); /* the message may contain text typed on other members */
 	log_event(daemon->log, notice_id(effect->as.decision.kind),
 	          decision_level(&effect->as.decision), "%s", text);
 	notifier_send(daemon->notifier, &effect->as.decision, text);
@@ -258,7 +261,7 @@ static void apply_clear(struct daemon *daemon, const struct effect *effect)
 }
 
 static const struct applier {
-	unsigned turn; /* in which pass over the effects */
+	unsigned turn; /* the pass over the effects in which this effect is applied */
 	void (*apply)(struct daemon *daemon, const struct effect *effect);
 } appliers[] = {
     [EFFECT_START] = {0, apply_start},       [EFFECT_RELEASE] = {0, apply_release},
@@ -317,7 +320,7 @@ static void add_faults(struct daemon *daemon, uint8_t role, struct instant now)
 	resource_news_add_faults(&daemon->resource_news, role, faults, &daemon->page, now);
 }
 
-/* Fills the rest of the page with reports that no rule reads. */
+/* Fills the rest of the heartbeat page with informational reports, which no decision depends on. */
 static void add_reports(struct daemon *daemon, struct instant now)
 {
 	hosts_fill_page(&daemon->hosts, &daemon->page);
@@ -342,7 +345,8 @@ static void add_reports(struct daemon *daemon, struct instant now)
 	}
 }
 
-/* This takes as long as a request for the status, so it waits while a takeover is expected. */
+/* Evaluates the status for the other members. This takes as long as a status request, so it is
+ * postponed while a takeover is expected. */
 static void observe_status(struct daemon *daemon, const struct status_sources *sources,
                            struct instant now)
 {
@@ -374,8 +378,9 @@ void effects_observe(struct daemon *daemon)
 	self_check_turn(&daemon->self_check, now);
 }
 
-/* All pages get the same time, so that a renewal needs their counters only once. Only the
- * loop's own page gets reports, because the renewer must not look at the resources. */
+/* Sends the heartbeat pages. All pages get the same timestamp, so that a renewal needs their
+ * counters only once. Only the event loop's page gets reports, because the renewer thread must not
+ * access the resources. */
 static void send_pages(struct daemon *daemon, struct heartbeat *page)
 {
 	const struct instant now = platform_now();
@@ -386,7 +391,8 @@ static void send_pages(struct daemon *daemon, struct heartbeat *page)
 		if (page == &daemon->page && !is_closing(daemon))
 			add_reports(daemon, now);
 		if (statement_add(&daemon->statement, page, daemon->secret, &error) != CODE_OK)
-			log_write(daemon->log, LEVEL_ERROR, "a page was not sent: %s", error.text);
+			log_write(daemon->log, LEVEL_ERROR, "a heartbeat page was not sent: %s",
+			          error.text);
 	}
 	if (statement_finish(&daemon->statement))
 		net_send(daemon->net, &daemon->statement, &daemon->admission);
@@ -414,16 +420,18 @@ void effects_send(struct daemon *daemon)
 	send_pages(daemon, &daemon->page);
 }
 
-/* The member gets immediate results of resources in the next turn of the loop. Waiting for that,
- * or for the rest of a renewal, saves a heartbeat, which the other members would have to verify. */
+/* Returns whether the member's state is about to change: results from resources arrive in the next
+ * iteration of the event loop, or the rest of a renewal is still being read. Waiting for that saves
+ * a heartbeat, which the other members would have to verify. */
 static bool is_about_to_change(const struct daemon *daemon)
 {
 	return !is_closing(daemon) &&
 	       (daemon->has_more_pages || runner_has_pending(daemon->runner));
 }
 
-/* Whether resources start or stop; their log lines belong after those of the decision. Likewise, a
- * maintenance has to be in force before its answer is sent. */
+/* Returns whether the effects start or stop resources, or set a maintenance. The resources' log
+ * lines belong after those of the decision, and a maintenance has to be in force before its answer
+ * is sent. */
 static bool has_action(const struct effects *effects)
 {
 	for (uint16_t i = 0; i < effects->count; i++)
@@ -434,7 +442,8 @@ static bool has_action(const struct effects *effects)
 	return false;
 }
 
-/* A writer thread that wakes up takes the processor from the loop. */
+/* Holds back the log and journal writers, because a writer thread that wakes up takes the CPU from
+ * the event loop. */
 static void defer_writers(struct daemon *daemon)
 {
 	if (is_closing(daemon))
@@ -483,7 +492,7 @@ void effects_apply(struct daemon *daemon)
 
 		store_write(daemon->store, &daemon->durable, write_seq);
 	}
-	/* A request refers to the pages before it. */
+	/* Send the pages first, because a request to the witness refers to them. */
 	if (daemon->effects.ask_witness || !is_about_to_change(daemon))
 		effects_send(daemon);
 	if (daemon->effects.ask_witness)

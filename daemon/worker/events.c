@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Turns callbacks of the loop into events for the member, and wakes it at its deadline. Loop time
- * only wakes the loop; the member's time is read from the lease clock right before each step.
+ * Turns callbacks of the event loop into events for the member, and wakes the member at its
+ * deadline. The loop's clock only wakes the loop; the member's time is read from the lease clock
+ * right before each step.
  */
 #include <assert.h>
 #include <stdio.h>
@@ -15,20 +16,22 @@
 #include "daemon/resource/kinds/table.h"
 #include "daemon/worker/root.h"
 
-/* An invariant is broken. No effect of the step is applied, and the next worker continues from the
- * state kept before it. If that fails again, the guard releases everything. */
+/* Exits because an invariant is broken. No effect of the step is applied, and the next worker
+ * continues from the state that was kept before the step. If that worker fails too, the guard
+ * releases everything. */
 _Noreturn static void end_broken(struct daemon *daemon, enum event_kind kind, const char *rule)
 {
 	log_write(daemon->log, LEVEL_ERROR,
-	          "internal error: after event %d not \"%s\": exiting before any effect of this "
-	          "step; please report this with the lines before it",
+	          "internal error: event %d broke the invariant \"%s\": exiting before any effect "
+	          "of this step; please report this with the lines before it",
 	          (int)kind, rule);
 	recorder_finish(daemon->recorder);
-	log_close(daemon->log); /* which writes what is left */
+	log_close(daemon->log); /* flushes the remaining log lines */
 	abort();
 }
 
-/* Until anything leaves this process, ledger, guard and kernel may stay as they are. */
+/* Returns whether the step has no effect outside this process, so that the ledger, the guard and
+ * the kernel need no update. */
 static bool stays_inside(const struct daemon *daemon, enum event_kind kind)
 {
 	if (!member_only_heard(&daemon->member, kind, &daemon->effects) || daemon->owes_pages)
@@ -199,8 +202,8 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 	copies_receive(daemon->copies, &message);
 	daemon->admission.cluster_id = member_cluster_id(&daemon->member);
 	mtu_prober_receive(&daemon->mtu_prober, &message);
-	/* The renewer may have admitted another statement than the one that this renewal continues.
-	 * The rest of the datagram then counts as lost. */
+	/* If the renewer has run meanwhile, it may have admitted a different statement from the one
+	 * that this renewal continues. The rest of the datagram then counts as lost. */
 	while (admission_has_page(&message) && renewer_turns(daemon->renewer) == turns) {
 		const enum refusal refusal =
 		    admission_next_page(&daemon->admission, &message, member_heard(&daemon->member),
@@ -377,7 +380,8 @@ enum code events_open_fencer(struct daemon *daemon, struct error *error)
 
 /* --- why roles cannot run here */
 
-/* `before` is what host_role_why said before the change. */
+/* Reports the role's fitness to the member, and logs a new obstacle. `before` is what host_role_why
+ * returned before the change. */
 static void report_fitness(struct daemon *daemon, uint8_t role, const char *before)
 {
 	const struct host_role *known = &daemon->roles[role];
@@ -431,14 +435,15 @@ static void wake_up(void *context)
 	struct daemon *daemon = context;
 	const struct event event = {.kind = EVENT_DEADLINE};
 
-	/* A release of many resources takes long, and must not look like a hang. */
+	/* Signal that the loop is alive: a release of many resources takes long, and must not look
+	 * like a hang. */
 	self_fencing_turn(&daemon->self_fencing);
 	daemon->rang = platform_now();
 	events_step(daemon, event);
 }
 
-/* Runs right before the loop sleeps, and sets the timer to the current deadline. After it has
- * fired, the timer must move forward, or the loop would spin. */
+/* Runs right before the event loop sleeps, and sets the timer to the current deadline. After the
+ * timer has fired, its deadline must move forward, or the loop would spin. */
 static void arm_deadline(uv_prepare_t *prepare)
 {
 	struct daemon *daemon = prepare->data;
@@ -461,7 +466,8 @@ static void arm_deadline(uv_prepare_t *prepare)
 	effects_wake_writers(daemon, false);
 }
 
-/* Reading local time is slow, and only a failback window needs it. */
+/* Returns whether a role has a failback window. Nothing else needs the local time, which is slow to
+ * read. */
 static bool needs_minute(const struct setup *setup)
 {
 	for (uint8_t r = 0; r < setup->role_count; r++)
@@ -489,7 +495,7 @@ void events_close(struct daemon *daemon)
 {
 	wakeup_close(daemon->wakeup);
 	daemon->wakeup = NULL;
-	if (daemon->prepare.data == NULL) /* it was never open */
+	if (daemon->prepare.data == NULL) /* events_open was never called */
 		return;
 	uv_close((uv_handle_t *)&daemon->prepare, NULL);
 	uv_close((uv_handle_t *)&daemon->writers.timer, NULL);
@@ -507,8 +513,9 @@ static void resources_step(struct daemon *daemon, enum event_kind kind, uint8_t 
 	events_step(daemon, event);
 }
 
-/* A resource in maintenance may fail to restart, or lose its carrier. Its maintenance then covers
- * the whole role, which would otherwise move because of it. */
+/* Returns whether a maintenance covers the whole role. A resource in maintenance may fail to
+ * restart, or lose its carrier. Its maintenance then extends to the role, which would otherwise
+ * move because of that resource. */
 static bool covers_role(const struct daemon *daemon, uint8_t role, uint8_t scope)
 {
 	struct resource_view view;

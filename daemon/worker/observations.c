@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One list of observations serves both directions, so nothing can be saved and not loaded.
+ * Saves and loads the worker's observations. One list serves both directions, so nothing can be
+ * saved without also being loaded.
  */
 #include "daemon/worker/observations.h"
 
@@ -45,7 +46,8 @@ static const struct keyvalue_format refusals = {"refusals 1", &refusal_field, 1,
 static const struct keyvalue_field failure_field = {"text", KEYVALUE_TEXT, 0, HOST_ROLE_WHY_BYTES};
 static const struct keyvalue_format failure = {"failure 1", &failure_field, 1, 1};
 
-/* An edit may have mended the cause of these, so their keys include the configuration's digest. */
+/* Carries the counts of refused datagrams and the failures of roles. Their keys include the
+ * configuration's digest, because an edit may have fixed their cause. */
 static void carry_faults(const struct observed_parts *parts, enum handover_direction direction)
 {
 	const struct setup *setup = parts->setup;
@@ -84,8 +86,9 @@ static const struct keyvalue_field endpoint_fields[] = {
 };
 static const struct keyvalue_format endpoint_format = {"endpoint 1", endpoint_fields, 8, 3};
 
-/* A peer across NAT need not prove its endpoint again, and its rival stays refused. The key names
- * the configured endpoint, so an edit of that takes effect at once. */
+/* Carries the endpoints learned for a peer behind NAT, so that the peer need not prove its endpoint
+ * again, and its rival stays refused. The key contains the configured endpoint, so an edit of that
+ * endpoint takes effect at once. */
 static void carry_endpoints(const struct observed_parts *parts, uint8_t member,
                             enum handover_direction direction)
 {

@@ -6,7 +6,8 @@
 
 #include "daemon/io/handover.h"
 
-/* All are borrowed for the call. The matcher and the notifier may be NULL. */
+/* The parts of the worker whose observations are carried over. All pointers are borrowed for the
+ * call. `matcher` and `notifier` may be NULL. */
 struct observed_parts {
 	const struct setup *setup;
 	struct handover *handover;

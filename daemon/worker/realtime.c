@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Takes and drops the priority. Low latency costs power, so it is held only by an owner.
+ * Takes and drops real-time priority. Low wake-up latency costs power, so only an owner requests
+ * it.
  */
 #include "daemon/worker/realtime.h"
 
@@ -15,7 +16,7 @@ static void hold_again(uv_timer_t *timer)
 	struct error error;
 
 	(void)timer;
-	/* It was possible before. */
+	/* An error is ignored, because the same call has succeeded before. */
 	(void)platform_hold_processor(HOLD_WORKER, &error);
 }
 
@@ -81,8 +82,8 @@ static void hold_latency(struct realtime *realtime)
 
 	realtime->slow.code = latency_hold(&realtime->latency, realtime->loop, &realtime->slow);
 	if (realtime->slow.code != CODE_OK && before == CODE_OK)
-		log_write(realtime->log, LEVEL_INFO, "with so short a lease: %s",
-		          realtime->slow.text);
+		log_write(realtime->log, LEVEL_INFO,
+		          "the short lease needs low wake-up latency: %s", realtime->slow.text);
 }
 
 void realtime_update(struct realtime *realtime, const struct leases *leases)

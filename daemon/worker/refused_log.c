@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Compares admission's counters with their last values every ten seconds.
+ * Every ten seconds, compares the counters of refused datagrams with their last values, and logs
+ * the increase.
  */
 #include "daemon/worker/refused_log.h"
 
@@ -12,13 +13,14 @@
 
 enum { EVERY_MS = 10000 };
 
-/* How many refusals in one interval are not worth a line. */
+/* For each reason, how many refusals in one interval are tolerated without a log line. */
 static const uint64_t tolerated[REFUSALS] = {
     [REFUSAL_NONE] = UINT64_MAX,
     [REFUSAL_TWIN] = UINT64_MAX,
-    /* During a rotation, a member that has just started may try the other key of this one. */
+    /* During a key rotation, a member that has just started may try this member's other key. */
     [REFUSAL_WRONG_CLUSTER] = 4,
-    /* A restart causes a few, and so does a network that duplicates or reorders. */
+    /* A restart causes a few replayed datagrams, and so does a network that duplicates or
+     * reorders. */
     [REFUSAL_REPLAY] = 19,
 };
 

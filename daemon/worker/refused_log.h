@@ -15,16 +15,17 @@
 struct log;
 
 struct refused_log {
-	struct log *log;                   /* borrowed until closed, as are the next two */
-	const struct setup *setup;         /* for the names of members */
-	const struct admission *admission; /* the counters */
+	struct log *log; /* borrowed until refused_log_close, as are `setup` and `admission` */
+	const struct setup *setup;         /* provides the names of members */
+	const struct admission *admission; /* holds the counters of refused datagrams */
 	uv_timer_t timer;
 	uint64_t logged[MEMBERS_MAX][REFUSALS];
 	uint64_t logged_strangers[REFUSALS];
-	char malformed[ERROR_TEXT_BYTES]; /* the last page that was signed and not understood */
+	/* the error of the last page that was authentic but malformed */
+	char malformed[ERROR_TEXT_BYTES];
 };
 
-/* The arguments are borrowed until closed. */
+/* Starts logging refused datagrams. The arguments are borrowed until refused_log_close. */
 void refused_log_open(struct refused_log *refused_log, uv_loop_t *loop, struct log *log,
                       const struct setup *setup, const struct admission *admission);
 void refused_log_malformed(struct refused_log *refused_log, const char *text);

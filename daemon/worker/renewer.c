@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The turns that the second thread takes for a blocked loop, and the queue of their effects. The
- * argument for their safety is in the header.
+ * The work that the renewer's thread does for a blocked event loop, and the queue of the resulting
+ * effects. renewer.h explains why this is safe.
  */
 #include "daemon/worker/renewer.h"
 
@@ -15,13 +15,16 @@
 #include "daemon/platform/process.h"
 
 enum {
-	/* A lease has at least four heartbeats, so about half of it is left after the grace. */
+	/* The renewer begins after a quarter of a lease. A lease has at least four heartbeats, so
+	 * about half of the lease is left by then. */
 	GRACES_PER_LEASE = 4,
 	TURNS_PER_HEARTBEAT = 4,
-	/* The renewer stops at this length. Its last step and one of the loop still fit. */
+	/* The renewer stops when the queue has this length. The effects of its last step, and of
+	 * one step by the event loop, still fit. */
 	QUEUE_FULL = EFFECTS_MAX,
 	QUEUE_MAX = QUEUE_FULL + 2 * EFFECTS_MAX,
-	/* A maintenance stops the renewer, so only the same two steps can queue one. */
+	/* Room for the requests of two steps: a maintenance stops the renewer, so only its last
+	 * step and one step by the event loop can queue such requests. */
 	REQUEST_COPIES = 2 * MEMBERS_MAX * REQUESTS_MAX,
 };
 
@@ -29,14 +32,16 @@ struct renewer {
 	struct renewer_settings settings;
 	struct blocking_monitor *monitor; /* owned */
 	uint64_t turns;
-	bool has_run;                    /* since the loop last emptied the queue */
-	bool send, persist, ask_witness; /* of all queued steps */
+	bool has_run; /* the renewer has run since the event loop last emptied the queue */
+	bool send, persist, ask_witness; /* these flags are combined over all queued steps */
 	bool was_paused, has_peer_returned;
 	size_t count;
 	struct effect queue[QUEUE_MAX];
-	struct request requests[REQUEST_COPIES]; /* a ring, to which queued effects point */
+	/* a ring buffer of copies, to which queued effects point */
+	struct request requests[REQUEST_COPIES];
 	size_t next_request;
-	/* The loop may be in the middle of using its own copies of these. */
+	/* The renewer's own scratch space, because the blocked event loop may be in the middle of
+	 * using its copies. */
 	struct effects effects;
 	struct heartbeat page;
 };
@@ -50,7 +55,8 @@ bool renewer_may_delay(const struct effect *items, size_t count)
 	return true;
 }
 
-/* The member lends the request of a maintenance only until its next step. */
+/* Returns a copy of the effect that stays valid: the member lends a maintenance request only until
+ * its next step. */
 static struct effect lasting_copy(struct renewer *renewer, struct effect effect)
 {
 	if (effect.kind == EFFECT_MAINTAIN) {
@@ -111,7 +117,8 @@ static void step(struct renewer *renewer, struct event event)
 	(void)renewer_append(renewer, &renewer->effects);
 }
 
-/* Queries and reports are dropped, because their senders repeat them. */
+/* Passes received heartbeats to the member. Queries and reports are dropped, because their senders
+ * repeat them. */
 static void received(void *context, struct arrival arrival, const uint8_t *bytes, size_t length)
 {
 	struct renewer *renewer = context;

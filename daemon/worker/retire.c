@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The configuration is kept in printed form, without fence agents: a retired role fences no node,
- * and their options may hold secrets. Each retired role has a copy of the last configuration that
- * listed this node for it, so any number of reloads may follow before it is down.
+ * The configuration is saved in printed form, without fence agents: a retired role fences no node,
+ * and the agents' options may hold secrets. Each retired role has a copy of the last configuration
+ * that listed this node for the role, so any number of reloads may follow before the role is down.
  */
 #include "daemon/worker/retire.h"
 
@@ -26,7 +26,7 @@
 static const char NAME[] = "running.ini";
 enum { COPY_NAME_BYTES = 40 };
 
-/* Too large for the stack. */
+/* Working memory for loading a configuration; too large for the stack. */
 struct work {
 	struct config config;
 	struct findings findings;
@@ -55,7 +55,8 @@ static enum code read_before(struct work *work, const char *run_dir, const char 
 	                                       &work->length, error);
 }
 
-/* Loads it with this member's own values, unless the member had another key then. */
+/* Parses the saved configuration with this member's per-node values, unless the member had another
+ * key then. */
 static enum code load_before(struct work *work, const struct config *now, struct error *error)
 {
 	const struct public_key *self = &now->members[now->setup.self].keys[0];
@@ -72,7 +73,8 @@ static void name_copy(char name[COPY_NAME_BYTES], uint64_t role)
 	(void)snprintf(name, COPY_NAME_BYTES, "retired.%016" PRIx64 ".ini", role);
 }
 
-/* CODE_NOT_FOUND: that file does not list this member for the role. */
+/* Loads the saved configuration file `name`. Returns CODE_NOT_FOUND if that file does not list this
+ * member for the role. */
 static enum code load_with_role(struct work *work, const struct config *config, const char *run_dir,
                                 const char *name, uint64_t role, struct error *error)
 {
@@ -89,7 +91,8 @@ static enum code load_with_role(struct work *work, const struct config *config, 
 	           : error_set(error, CODE_NOT_FOUND, "it was not in any configuration");
 }
 
-/* Leaves the text that defines the role in `work`. */
+/* Adds the retired role to `config`, and leaves the configuration text that defines the role in
+ * `work`. */
 static enum code add_retired(struct config *config, struct work *work, const char *run_dir,
                              uint64_t role, struct error *error)
 {
@@ -119,7 +122,8 @@ static enum code copy_path(char path[FILE_PATH_BYTES], const char *run_dir, uint
 	return file_path(path, run_dir, name, error);
 }
 
-/* Without resources, order or hook: all that it has running is stopped as recorded. */
+/* Adds a retired role whose definition is lost. The role has no resources, order or hook; whatever
+ * it has running is stopped according to the run records. */
 static bool add_by_name(const struct retire_settings *settings, struct work *work, uint64_t role)
 {
 	struct setup *before = &work->config.setup;
@@ -143,7 +147,8 @@ static void retire_role(struct retire *retire, struct work *work, uint64_t role)
 	const struct setup *setup = &settings->config->setup;
 	char name[COPY_NAME_BYTES];
 	struct error error;
-	/* Its commands would run with the rights of this process. */
+	/* A saved configuration that another user can write is not used, because its commands would
+	 * run with this process's rights. */
 	const enum code code =
 	    validation_is_needed(settings->run_dir)
 		? error_set(&error, CODE_DENIED, "another user can write %s", NAME)
@@ -188,7 +193,8 @@ void retire_load(struct retire *retire, const struct kept *kept)
 		retire_if_unlisted(retire, remains->roles[i].role);
 }
 
-/* A manual restart does not check whether the members can still reach each other. */
+/* Warns if the new configuration cuts members off from each other, which a manual restart does not
+ * check. */
 static void warn_of_cuts(const struct config *config, struct log *log, struct work *before)
 {
 	char why[CUT_OFF_WHY_BYTES];
@@ -201,7 +207,8 @@ static void warn_of_cuts(const struct config *config, struct log *log, struct wo
 			log_write(log, LEVEL_WARNING, "%s", why);
 }
 
-/* Whether the copy is up to date; if it is not, warns of what the change does. */
+/* Returns whether the saved copy of the configuration is up to date. If it is not, warns if the
+ * change cuts members off. */
 static bool compare_with_copy(const struct config *config, const struct retire_settings *settings,
                               const struct work *fresh)
 {
@@ -227,7 +234,8 @@ static enum code retire_save(const struct config *config, const struct retire_se
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	config_copy(&work->config, config);
 	work->config.fence_count = 0;
-	work->config.two_node &= !config->setup.is_pair; /* or the copy would be refused */
+	/* without fence agents, the copy would otherwise be refused */
+	work->config.two_node &= !config->setup.is_pair;
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
 		work->config.setup.roles[r].fences = work->config.setup.roles[r].on_proof = false;
 	code = config_print(&work->config, work->text, sizeof work->text, &work->length, error);

@@ -101,30 +101,34 @@
 #include "proto/wire/admission.h"
 
 struct daemon {
-	const struct daemon_settings *settings; /* borrowed while it is being opened */
+	const struct daemon_settings *settings; /* borrowed only during daemon_open */
 	struct config config;
 	struct secret_key *secret; /* owned, in locked memory */
 	const char *state_dir;     /* borrowed from the command line */
-	const char *run_dir;       /* likewise */
-	const char *refusal;       /* as in the settings */
+	const char *run_dir;       /* borrowed from the command line */
+	const char *refusal;       /* why the edited configuration was refused, or NULL */
 	struct log *log;           /* owned */
 
 	struct member member;
 	struct admission admission;
 	struct statement statement;
-	struct effects effects; /* of the step under way */
+	struct effects effects; /* the effects of the current step */
 	bool stepping;
-	bool is_publishing; /* lease ends or pages, which the renewer must not interrupt */
+	/* lease ends or pages are being published; the renewer must not interrupt that */
+	bool is_publishing;
 	bool needs_minute;
-	bool has_everywhere;        /* resources that run here without a lease */
-	bool owes_pages;            /* a heartbeat is due and not sent: see effects.c */
-	bool has_more_pages;        /* in the datagram that is being read */
-	bool owes_preparing;        /* a role is sought: see effects_prepare */
-	uint64_t released_by_peers; /* roles, a bit each, whose release is under way */
-	struct heartbeat page;      /* scratch: the page that comes in or goes out */
-	struct durable durable;     /* scratch: the snapshot on its way to the store */
+	bool has_everywhere; /* some resources run everywhere, without a lease */
+	bool owes_pages;     /* a heartbeat is due but not sent yet; see effects.c */
+	bool has_more_pages; /* the datagram being read has more pages */
+	/* votes were requested for a role whose start is not prepared yet; see effects_prepare */
+	bool owes_preparing;
+	/* the roles that other members are releasing, one bit for each */
+	uint64_t released_by_peers;
+	struct heartbeat page; /* scratch space for the heartbeat page being received or sent */
+	/* scratch space for the state snapshot that is passed to the store */
+	struct durable durable;
 	struct host_role roles[ROLES_MAX];
-	struct leases leases; /* of the member, as of its last step */
+	struct leases leases; /* the member's leases, as of its last step */
 	struct self_fencing self_fencing;
 	struct instant started;
 
@@ -136,9 +140,9 @@ struct daemon {
 	uv_prepare_t prepare;
 	struct {
 		bool are_deferred;
-		bool has_started; /* a role, meanwhile */
+		bool has_started; /* a role has started while the writers were deferred */
 		uv_timer_t timer;
-	} writers;           /* of log and journal: see effects.c */
+	} writers;           /* holds back the log and journal writers; see effects.c */
 	struct instant rang; /* when wakeup last fired */
 	struct reannounce reannounce;
 	struct guard_link guard_link;
@@ -153,39 +157,44 @@ struct daemon {
 	struct net *net;                 /* owned */
 	uint64_t reserved_write;         /* the result of member_use_reserve */
 	struct store *store;             /* owned */
-	struct passive_witness *witness; /* owned; NULL: there is no passive one */
-	struct recorder *recorder;       /* owned; NULL: nothing is recorded */
-	struct matcher *matcher;         /* owned; NULL: nothing is compared */
+	struct passive_witness *witness; /* owned; NULL if there is no passive witness */
+	struct recorder *recorder;       /* owned; NULL if recording is off */
+	struct matcher *matcher;         /* owned; NULL if nothing is compared between nodes */
 	struct hosts hosts;
 	struct fault_news fault_news;
 	struct mtu_prober mtu_prober;
 	struct instant finding_at; /* when the status is next evaluated for the other members */
-	struct instant observe_at; /* see effects_observe */
-	struct copies *copies;     /* owned; NULL: this node has none */
+	struct instant observe_at; /* when effects_observe next checks for faults */
+	struct copies *copies;     /* owned; NULL if this node has no replicated data */
 	struct runner *runner;     /* owned */
 	struct fencer fencer;
-	struct unfencer *unfencer; /* owned; NULL: this node has no fence agent */
+	struct unfencer *unfencer; /* owned; NULL if this node has no fence agent */
 	struct rehearsals rehearsals;
 	struct journal *journal; /* owned */
 	struct command_log command_log;
-	struct notifier *notifier; /* owned; NULL: there are no such commands */
-	struct states *states;     /* NULL: no role of this node has notify_state */
+	struct notifier *notifier; /* owned; NULL if no `notify` command is configured */
+	struct states *states;     /* NULL if no role of this node has notify_state */
 	struct self_check self_check;
 	struct standby *standby;
-	struct address_use *address_use; /* owned; NULL: no role of this node has an address */
+	struct address_use *address_use; /* owned; NULL if no role of this node has an address */
 	struct remote remote;
-	struct tickler *tickler;           /* owned; NULL: no address of this node has `tickle` */
+	struct tickler *tickler;           /* owned; NULL if no address of this node has `tickle` */
 	struct journal_tail *journal_tail; /* owned */
 	struct control *control;           /* owned */
-	struct control *readers;           /* owned; NULL: this host has no group for them */
+	/* the read-only control socket; owned; NULL if this host has no group for readers */
+	struct control *readers;
 	struct dispatcher dispatcher;
-	struct cleanup_remains remains; /* found at the start, of roles without a kept claim */
-	struct error unadopted; /* a leftover whose role has no room here; CODE_OK: there is none */
+	/* the roles that had orphans at startup, but no kept claim */
+	struct cleanup_remains remains;
+	/* describes an orphan whose role is not in the configuration; CODE_OK if there is none */
+	struct error unadopted;
 	struct retire retire;
-	cJSON *file; /* owned: facts_config of the file; NULL: `config` has no retired roles */
+	/* facts_config of the configuration file; owned; NULL if `config` has no retired roles */
+	cJSON *file;
 };
 
-/* Once this is true, the runner and the journal must not be used. */
+/* Returns whether the daemon is being closed, after which the runner and the journal must not be
+ * used. */
 static inline bool is_closing(const struct daemon *daemon)
 {
 	return uv_is_closing((const uv_handle_t *)&daemon->prepare) != 0;
@@ -195,37 +204,42 @@ static inline bool is_closing(const struct daemon *daemon)
 
 /* Applies daemon->effects. Never steps the member: results come back later, as events. */
 void effects_apply(struct daemon *daemon);
-/* After EVENT_PENALTY, with the penalty before it: reports the end of one that an earlier worker
- * has reported. */
+/* Reports the end of a penalty that an earlier worker had reported. Called after EVENT_PENALTY;
+ * `before` is the role's penalty before that event. */
 void effects_note_penalty(struct daemon *daemon, uint8_t role, uint16_t before);
-/* Before the loop sleeps: sends a heartbeat that was held back for an imminent change. */
+/* Sends a heartbeat that was held back for an imminent change. Called before the event loop
+ * sleeps. */
 void effects_send(struct daemon *daemon);
-/* For the renewer: sends a heartbeat without reports, using `page` as scratch space. */
+/* Sends a heartbeat without reports on behalf of the renewer, using `page` as scratch space. */
 void effects_send_bare(void *daemon, struct heartbeat *page);
-/* After effects_send: prepares the start of the roles for which votes have just been requested. */
+/* Prepares the start of the roles for which votes have just been requested. Called after
+ * effects_send. */
 void effects_prepare(struct daemon *daemon);
-/* Looks for faults of this host and its networks, a few times a second at most. The loop turns with
- * every heartbeat, so this needs no timer. */
+/* Checks for faults of this host and its networks, at most a few times a second. The event loop
+ * wakes up for every heartbeat, so this needs no timer. */
 void effects_observe(struct daemon *daemon);
-/* Last before the loop sleeps, and urgently when it has ended. The writers of log and journal are
- * held back from the first effect until then, so that they delay no address or heartbeat. */
+/* Lets the log and journal writers run again. They are held back from a step's first effect on, so
+ * that they delay no address or heartbeat. Called last before the event loop sleeps, and with
+ * `is_urgent` when the loop has ended. */
 void effects_wake_writers(struct daemon *daemon, bool is_urgent);
 
 /* --- events.c; `context` is the daemon */
 
 /* Timestamps the event, steps the member and applies the effects. Not reentrant. */
 void events_step(struct daemon *daemon, struct event event);
-/* While the daemon is being opened this only records the reason; the first report of the resources
- * passes it to the member. */
+/* Reports a change of this node's fitness for a role to the member. During daemon_open it only
+ * records the reason, which the resources' first report then passes on. */
 fitness_hook events_fitness;
-/* Tells the runner which roles are wanted, and where they are. */
+/* Tells the runner which roles are wanted, and which node owns them. */
 void events_demand(struct daemon *daemon);
-/* Reports the maintenance of adopted roles. Must precede any event that could move them. */
+/* Reports the maintenance of adopted roles to the member. Must precede any event that could move
+ * those roles. */
 void events_resume_maintenance(struct daemon *daemon);
-/* Reports which roles the packet gate silences, if that has changed. Must precede the first
- * page. */
+/* Tells the member which roles the packet gate silences, if that has changed. Must precede the
+ * first heartbeat. */
 void events_gates(void *context);
-/* Reports whether the disk and the passive witness accept writes, and whether there is a guard. */
+/* Tells the member whether the disk and the passive witness accept writes, and whether there is a
+ * guard. */
 void events_writes(void *context);
 
 struct store_hooks events_store_hooks(struct daemon *daemon);
@@ -233,7 +247,7 @@ struct runner_callbacks events_runner_hooks(struct daemon *daemon);
 /* Starts the timer for the member's deadlines. */
 enum code events_open(struct daemon *daemon, struct error *error);
 void events_close(struct daemon *daemon);
-/* Each opens a part whose callbacks become events. */
+/* Each of these functions opens a part of the worker whose callbacks become events. */
 enum code events_open_net(struct daemon *daemon, struct error *error);
 enum code events_open_renewer(struct daemon *daemon, struct error *error);
 enum code events_open_self_fencing(struct daemon *daemon, struct error *error);
@@ -244,7 +258,8 @@ enum code events_open_fencer(struct daemon *daemon, struct error *error);
 
 enum wiring_phase { BEFORE_MEMBER, BEFORE_RUNNER, AFTER_RUNNER };
 
-/* Opens the parts of one phase, up to the first that fails. */
+/* Opens the worker's parts that belong to one phase. Stops at the first failure. */
 enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct error *error);
-/* Closes every part that is open, and then the loop. Blocks until writes under way have ended. */
+/* Closes every open part of the worker, and then the event loop. Blocks until pending writes have
+ * finished. */
 void wiring_close(struct daemon *daemon);

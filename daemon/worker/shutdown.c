@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The stages of a shutdown and their time limits, and the watch on the run directory.
+ * The stages of a shutdown and their timeouts, and the watch on the run directory.
  */
 #include "daemon/worker/shutdown.h"
 
@@ -19,17 +19,20 @@
 #include "proto/state/event.h"
 
 enum {
-	/* The final state is sent this often, so that one lost datagram does not make the other
-	 * members wait for the promise to expire. */
+	/* The final state is sent in this many heartbeats, so that one lost datagram does not make
+	 * the other members wait for the promise to expire. */
 	LAST_HEARTBEATS = 2,
 	LAST_HEARTBEATS_MS_MAX = 1000,
-	/* One to hear the others, and one for them to learn that. */
+	/* The heartbeats that a new worker waits before it hands over: one to hear the other
+	 * members, and one for them to learn that. */
 	FIRST_HEARTBEATS = 2,
-	/* Beyond what the resources themselves may take. */
+	/* Extra time in addition to what the resources themselves may take to stop. */
 	GRACE_MS = 1000,
-	/* For an operator, when a stop has failed and cannot be repeated. */
+	/* How long a shutdown waits for an operator when a stop has failed and cannot be
+	 * repeated. */
 	BLOCKED_MS = 30000,
-	/* Units extend their time-outs while they stop. */
+	/* The deadline is recomputed this often, because units extend their timeouts while they
+	 * stop. */
 	RECOMPUTE_MS = 1000,
 	STRAYS_POLL_MS = 50,
 	NOTIFY_STATE_MS = 5000,
@@ -52,7 +55,8 @@ static void send_last_heartbeats(struct shutdown *leave)
 	                     : span_ms(LAST_HEARTBEATS_MS_MAX));
 }
 
-/* Twice what the slowest role may need to stop, and a promise for the others to answer. */
+/* Returns the time allowed for an orderly shutdown: twice what the slowest role may need to stop,
+ * plus the length of a promise for the other members to answer. */
 static struct span graceful_limit(const struct shutdown_settings *settings)
 {
 	const struct config *config = settings->config;
@@ -77,7 +81,7 @@ static struct span graceful_limit(const struct shutdown_settings *settings)
 	                 span_ms(GRACE_MS));
 }
 
-/* False: the time for an orderly end is over. */
+/* Keeps waiting for the orderly shutdown. Returns false if its time is up. */
 static bool wait_gracefully(struct shutdown *leave)
 {
 	const struct span limit = graceful_limit(&leave->settings);
@@ -117,7 +121,7 @@ static void force(struct shutdown *leave)
 	set_limit(leave, span_plus(limit, span_ms(GRACE_MS)));
 }
 
-/* See runner_leave. */
+/* Stops the resources that run everywhere, unless another worker follows; see runner_leave. */
 static struct span stop_everywhere(const struct shutdown *leave, bool forced)
 {
 	if (leave->is_temporary)
@@ -126,8 +130,8 @@ static struct span stop_everywhere(const struct shutdown *leave, bool forced)
 	                    leave->settings.config->setup.timing.release);
 }
 
-/* What is not down now outlives this process. The last heartbeats report that, and so does the next
- * incarnation, from the kept claim. */
+/* Gives up on stopping the roles. Whatever is not down now outlives this process. The last
+ * heartbeats report that, and so does the next worker, from the kept claim. */
 static void give_up(struct shutdown *leave)
 {
 	const struct event event = {.kind = EVENT_GIVE_UP};
@@ -153,7 +157,8 @@ static void finish(struct shutdown *leave)
 	send_last_heartbeats(leave);
 }
 
-/* False: every stray has had its stop, or the time is over. */
+/* Keeps waiting for strays. Returns false if every stray has had a stop attempt, or the time is
+ * up. */
 static bool wait_for_strays(struct shutdown *leave)
 {
 	const struct span limit = standby_stop_limit(*leave->settings.standby);
@@ -164,7 +169,8 @@ static bool wait_for_strays(struct shutdown *leave)
 	return true;
 }
 
-/* False: the resources that run everywhere are down, or the time is over. */
+/* Keeps waiting for the resources that run everywhere. Returns false if they are down, or the time
+ * is up. */
 static bool wait_for_everywhere(struct shutdown *leave)
 {
 	const struct span limit = span_times(stop_everywhere(leave, false), 2);
@@ -175,7 +181,8 @@ static bool wait_for_everywhere(struct shutdown *leave)
 	return true;
 }
 
-/* False: notify_state has run for the shutdown, or the time is over. */
+/* Keeps waiting for notify_state. Returns false if it has run for the shutdown, or the time is
+ * up. */
 static bool wait_for_states(struct shutdown *leave)
 {
 	states_update(*leave->settings.states, true);
@@ -186,7 +193,8 @@ static bool wait_for_states(struct shutdown *leave)
 	return true;
 }
 
-/* False: every copy has had its stop, which has a time limit of its own. */
+/* Keeps waiting for the replicated copies. Returns false once each copy has had its `stop`, which
+ * has its own timeout. */
 static bool wait_for_copies(struct shutdown *leave)
 {
 	if (!copies_leave(*leave->settings.copies))
@@ -195,7 +203,7 @@ static bool wait_for_copies(struct shutdown *leave)
 	return true;
 }
 
-/* The next stage, by a signal or because the present one took too long. */
+/* Advances the shutdown to its next stage, after a signal or a timeout. */
 static void advance(struct shutdown *leave)
 {
 	switch (leave->stage) {
@@ -259,8 +267,8 @@ static void on_request(void *context, enum host_request request)
 		log_write(
 		    leave->settings.log, LEVEL_WARNING,
 		    "the worker ignores SIGHUP: its parent, the guard, reloads on that signal");
-	/* A terminal interrupts both processes, and the guard passes it on: counting both would
-	 * force the release. */
+	/* A terminal interrupts both the guard and the worker, and the guard forwards the
+	 * interrupt. Counting both would force the release. */
 	else if (request != HOST_INTERRUPT ||
 	         !leave->settings.hooks.is_guarded(leave->settings.hooks.context)) {
 		leave->is_requested = true;
@@ -300,19 +308,21 @@ enum code shutdown_open(struct shutdown *leave, const struct shutdown_settings *
 
 void shutdown_close(struct shutdown *leave)
 {
-	if (leave->limit.data == NULL) /* never opened */
+	if (leave->limit.data == NULL) /* shutdown_open was never called */
 		return;
 	host_requests_close(leave->requests);
 	uv_close((uv_handle_t *)&leave->limit, NULL);
 }
 
-/* --- the run directory; compares inodes, because a new file of the same name is no substitute */
+/* --- the run directory. Inodes are compared, because a new file of the same name is no
+ * substitute. */
 
 enum { LOOK_EVERY_MS = 2000 };
 
 static const char *const names[RUN_DIRECTORY_FILES] = {"memory", "control.sock"};
 
-/* A file that cannot be examined just now is no reason to hand every role over. */
+/* Returns whether the file was removed or replaced. A file that merely cannot be examined right now
+ * is no reason to hand over every role. */
 static bool is_lost(const struct run_directory_file *file)
 {
 	const uint64_t number = platform_file_number(file->path);

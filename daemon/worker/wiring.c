@@ -86,8 +86,8 @@ static struct status_sources status_sources(void *context)
 	};
 }
 
-/* The read-only socket, if the package has created its group. A daemon that is older than the group
- * needs one restart to become a member of it. */
+/* Opens the read-only control socket, if the package has created the readers' group. A daemon that
+ * was started before the group existed needs one restart to join it. */
 static void open_readers(struct daemon *daemon, struct control_hooks hooks)
 {
 	char path[FILE_PATH_BYTES];
@@ -215,7 +215,8 @@ static bool prolong(void *context)
 	return member_may_be_replaced(&daemon->member, platform_now());
 }
 
-/* The last entry of the journal is written after the last renewal. */
+/* Returns whether the disk responds, so that this worker can exit without delay: the journal's last
+ * entry is written after the last lease renewal. */
 static bool can_exit(void *context)
 {
 	struct daemon *daemon = context;
@@ -261,8 +262,8 @@ static enum code open_guard_link(struct daemon *daemon, struct error *error)
 	return guard_link_open(&daemon->guard_link, &link, error);
 }
 
-/* From an emptied directory the next daemon could not learn what runs here. So everything is handed
- * over first, which costs no more than a move. */
+/* Hands over every role and restarts, because the next daemon could not learn from an emptied run
+ * directory what runs here. That costs no more than a move. */
 static void run_directory_lost(void *context, const char *name)
 {
 	struct daemon *daemon = context;
@@ -426,7 +427,7 @@ static void send_datagram(void *context, uint8_t member, uint8_t path, const uin
 	net_send_one(daemon->net, member, path, datagram, length);
 }
 
-/* Frees `text`, which cJSON has allocated. */
+/* Appends `text`, which cJSON has allocated, and frees it. */
 static void add_text(struct buffer *out, char *text)
 {
 	if (text != NULL)
@@ -644,7 +645,7 @@ static enum code open_strays(struct daemon *daemon, struct error *error)
 	return strays_open(&daemon->strays, &settings, error);
 }
 
-/* --- the order */
+/* --- the order of opening and closing */
 
 enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct error *error)
 {
@@ -652,17 +653,28 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 		enum wiring_phase phase;
 		enum code (*open)(struct daemon *daemon, struct error *error);
 	} parts[] = {
-	    {BEFORE_MEMBER, open_shutdown},      {BEFORE_MEMBER, events_open},
-	    {BEFORE_MEMBER, open_guard_link},    {BEFORE_RUNNER, open_recorder},
-	    {BEFORE_RUNNER, open_journal},       {BEFORE_RUNNER, events_open_self_fencing},
-	    {BEFORE_RUNNER, open_strays},        {BEFORE_RUNNER, events_open_net},
-	    {BEFORE_RUNNER, events_open_fencer}, {BEFORE_RUNNER, open_unfencer},
-	    {BEFORE_RUNNER, events_open_copies}, {AFTER_RUNNER, open_news},
-	    {AFTER_RUNNER, open_notifier},       {AFTER_RUNNER, open_states},
-	    {AFTER_RUNNER, open_self_check},     {AFTER_RUNNER, open_address_use},
-	    {AFTER_RUNNER, open_rehearsals},     {AFTER_RUNNER, open_remote},
-	    {AFTER_RUNNER, open_tickler},        {AFTER_RUNNER, open_control},
-	    {AFTER_RUNNER, open_run_directory}, /* after every part that creates a file there */
+	    {BEFORE_MEMBER, open_shutdown},
+	    {BEFORE_MEMBER, events_open},
+	    {BEFORE_MEMBER, open_guard_link},
+	    {BEFORE_RUNNER, open_recorder},
+	    {BEFORE_RUNNER, open_journal},
+	    {BEFORE_RUNNER, events_open_self_fencing},
+	    {BEFORE_RUNNER, open_strays},
+	    {BEFORE_RUNNER, events_open_net},
+	    {BEFORE_RUNNER, events_open_fencer},
+	    {BEFORE_RUNNER, open_unfencer},
+	    {BEFORE_RUNNER, events_open_copies},
+	    {AFTER_RUNNER, open_news},
+	    {AFTER_RUNNER, open_notifier},
+	    {AFTER_RUNNER, open_states},
+	    {AFTER_RUNNER, open_self_check},
+	    {AFTER_RUNNER, open_address_use},
+	    {AFTER_RUNNER, open_rehearsals},
+	    {AFTER_RUNNER, open_remote},
+	    {AFTER_RUNNER, open_tickler},
+	    {AFTER_RUNNER, open_control},
+	    /* must follow every part that creates a file in the run directory */
+	    {AFTER_RUNNER, open_run_directory},
 	    {AFTER_RUNNER, events_open_renewer},
 	};
 	enum code code = CODE_OK;
@@ -678,7 +690,7 @@ static void one_closed(void *context)
 	(void)context;
 }
 
-/* A late signal may stop the loop before everything is closed. */
+/* Runs the event loop until all handles are closed; a late signal may stop the loop before that. */
 static void finish_closing(struct daemon *daemon)
 {
 	while (uv_run(&daemon->loop, UV_RUN_DEFAULT) != 0)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Startup, recovery and exit of the worker. Before the first heartbeat, the new incarnation is
- * stored or reserved on disk, and all that an earlier one left running is adopted or stopped.
+ * stored or reserved on disk, and everything that an earlier worker left running is adopted or
+ * stopped.
  */
 #include "daemon/worker/worker.h"
 
@@ -36,7 +37,7 @@ static enum code copy_settings(struct daemon *daemon, const struct daemon_settin
 	daemon->self_fencing.memory = settings->memory;
 	daemon->started = platform_now();
 	config_copy(&daemon->config, settings->config);
-	/* Locked, kept out of dumps, and wiped when it is freed. */
+	/* This memory is locked, excluded from core dumps, and wiped when it is freed. */
 	daemon->secret = sodium_malloc(sizeof *daemon->secret);
 	if (daemon->secret == NULL)
 		return error_set(error, CODE_SYSTEM, "no memory for the secret key");
@@ -52,7 +53,8 @@ static void log_line(void *context, const char *line)
 	log_write(daemon->log, LEVEL_WARNING, "%s", line);
 }
 
-/* The kept state of the previous worker; NULL: there was none in this boot. */
+/* Returns the state that the previous worker kept in shared memory, or NULL if there is no valid
+ * state from this boot. */
 static const struct kept *find_kept(struct daemon *daemon)
 {
 	const struct setup *setup = &daemon->config.setup;
@@ -69,14 +71,15 @@ static const struct kept *find_kept(struct daemon *daemon)
 	if (broken == NULL)
 		return &layers->kept;
 	log_write(daemon->log, LEVEL_ERROR,
-	          "memory: not \"%s\": the memory of the previous worker is discarded; this member "
-	          "releases everything that runs here and abstains from votes for a while",
+	          "memory: the invariant \"%s\" is broken: the memory of the previous worker is "
+	          "discarded; this member releases everything that runs here and abstains from "
+	          "votes for a while",
 	          broken);
 	return NULL;
 }
 
-/* The epoch under which something of the role may be up here; 0: nothing is. The owner of a stopped
- * role has started nothing. */
+/* Returns the epoch under which resources of the role may be up here, or 0 if none can be. The
+ * owner of a stopped role has started nothing. */
 static uint64_t kept_epoch(const struct kept *kept, uint64_t role)
 {
 	for (uint8_t i = 0; kept != NULL && i < kept->role_count; i++) {
@@ -99,8 +102,9 @@ static bool has_claim(const struct kept *kept, uint64_t role)
 	return false;
 }
 
-/* What runs without a claim, because the memory was lost, is adopted and then released by force:
- * its stop may be slow or fail, and the other roles must not wait for it. */
+/* Finds the roles whose resources run without a claim, because the shared memory was lost. They are
+ * adopted and then released by force: their stop may be slow or fail, and the other roles must not
+ * wait for it. */
 static void find_remains(struct daemon *daemon, const struct kept *kept)
 {
 	struct cleanup_remains found;
@@ -167,11 +171,13 @@ static enum code clean_once(struct daemon *daemon, const struct kept *kept, stru
 	return cleanup_run(&cleaning, error);
 }
 
-/* Nothing else may be up here when the first heartbeat says `none`. What cannot be ended is
- * adopted instead, so its role is reported as one that may still run. */
+/* Stops everything that is not adopted, because nothing else may be up here when the first
+ * heartbeat claims `none`. What cannot be stopped is adopted instead, so that its role is reported
+ * as possibly still running. */
 static enum code clean_up(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
-	/* A pass may record a leftover as unknown, and the next may give it to another role. */
+	/* One pass may record an unknown orphan, and the next pass may assign it to another
+	 * role. */
 	enum { PASSES = 3 };
 
 	for (unsigned pass = 1; clean_once(daemon, kept, error) != CODE_OK; pass++) {
@@ -185,7 +191,8 @@ static enum code clean_up(struct daemon *daemon, const struct kept *kept, struct
 	return CODE_OK;
 }
 
-/* The resources of a role that the member still owns are adopted as they are. */
+/* Opens the runner, which adopts the resources of the roles that the member still owns as they
+ * are. */
 static enum code open_runner(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
 	const struct setup *setup = &daemon->config.setup;
@@ -215,7 +222,8 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 	return runner_adopt(daemon->runner, adopted, error);
 }
 
-/* Initializes the member and writes its new incarnation to disk unless that is reserved. */
+/* Initializes the member, and writes its new incarnation to disk unless that incarnation was
+ * reserved in advance. */
 static enum code open_member(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
 	const struct setup *setup = &daemon->config.setup;
@@ -357,7 +365,8 @@ static void note_end(struct daemon *daemon)
 		            "the daemon ended, and something of its roles may still be up here");
 }
 
-/* In a disarmed cluster no failure moves a role: there the guard releases them. */
+/* Hands over this node's roles, except in a disarmed cluster: no failure moves a role there, so the
+ * guard releases the roles instead. */
 static void hand_over(struct daemon *daemon)
 {
 	struct member_view view;

@@ -16,24 +16,28 @@
 struct guard_channel;
 
 struct daemon_settings {
-	const struct config *config;     /* copied */
-	const struct secret_key *secret; /* copied; the caller wipes its own */
+	const struct config *config;     /* copied by daemon_open */
+	const struct secret_key *secret; /* copied; the caller wipes its own copy */
 	const char *state_dir, *run_dir; /* borrowed until daemon_close */
 	enum log_level log_level;
-	struct shared_memory *memory; /* borrowed until daemon_close; NULL: no guard watches */
-	struct guard_channel *guard;  /* owned by the daemon from now on; NULL: none watches */
-	bool is_managed;              /* a service manager starts guards */
-	char *const *argv;            /* how else to start one; borrowed, NULL at the end */
-	struct accepted accepted;     /* the edit that this worker applies, if any */
-	/* Why `config` is the applied copy, or NULL; borrowed until daemon_close. */
+	struct shared_memory *memory; /* borrowed until daemon_close; NULL if there is no guard */
+	struct guard_channel *guard;  /* the daemon takes ownership; NULL if there is no guard */
+	bool is_managed;              /* a service manager starts a new guard when needed */
+	/* the command that starts a new guard otherwise; borrowed, NULL-terminated */
+	char *const *argv;
+	struct accepted accepted; /* the configuration edit that this worker applies, if any */
+	/* Why the edited file was refused, so that `config` is the last applied configuration; NULL
+	 * if it was not refused. Borrowed until daemon_close. */
 	const char *refusal;
 };
 
 struct daemon;
 
-/* Does everything up to the first heartbeat. Blocks. On failure nothing is left open. */
+/* Starts the worker, up to just before the first heartbeat. Blocks. On failure nothing is left
+ * open. */
 enum code daemon_open(struct daemon **daemon, const struct daemon_settings *settings,
                       struct error *error);
-/* Runs until shutdown or replacement. True: nothing was left up unintentionally. */
+/* Runs the worker until it is shut down or replaced. Returns true if no resource was left running
+ * unintentionally. */
 bool daemon_run(struct daemon *daemon);
 void daemon_close(struct daemon *daemon);

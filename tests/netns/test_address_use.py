@@ -8,7 +8,7 @@ from lab import Role
 
 VIP = "10.77.0.100/24"
 STRANGER_INDEX = 66
-IN_USE = "is in use by station"
+IN_USE = "is in use by MAC address"
 
 
 def start(cluster):
@@ -61,7 +61,7 @@ def test_a_stranger_with_the_address_of_a_stopped_role_is_named_and_prevents_no_
 
     stranger.ip("addr del fd77::64/64 dev eth0")
     wait_warnings([expected[0], expected[2]])
-    cluster.wait_log("beta", "six-ip: no station answers for its address any more")
+    cluster.wait_log("beta", "six-ip: no other host answers for its address any more")
     assert cluster.log("beta").count(f"10.77.0.100 {IN_USE}") == 1, "and not each time"
     assert [line for line in cluster.said_anywhere(IN_USE) if "owned-ip" in line] == []
 

@@ -126,7 +126,9 @@ def the_tls_probe_asks_for_its_name_and_sends_no_request(probe, context):
             expect(
                 ask("cn", name), rf".* for app.example.org, \*.web.example.org, not for {name}:.*"
             )
-        expect(ask("days", "14"), "the certificate expires in (9|10) days, not in 14 or more")
+        expect(
+            ask("days", "14"), "the certificate expires in (9|10) days; at least 14 are required"
+        )
     assert not REQUESTS
 
 

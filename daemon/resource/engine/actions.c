@@ -96,7 +96,7 @@ static void do_recheck(struct runner *runner, const struct reconcile_action *act
 	struct resource *resource = runner->resources[action->instance];
 	const enum instance_state state = instance_at(runner, action->instance)->now.state;
 	if (state != INSTANCE_UP && state != INSTANCE_STARTING)
-		return; /* The same step has begun to stop it. */
+		return; /* The same step has already begun to stop the resource. */
 	if (resource->ops->look == NULL) {
 		runner_listener.report(resource, REPORT_FAILED);
 		return;
@@ -190,7 +190,7 @@ static void do_refuse(struct runner *runner, const struct reconcile_action *acti
 
 /* --- maintenance */
 
-/* The member treats the maintenance of a failed resource as one of its whole role. */
+/* The member treats the maintenance of a failed resource as maintenance of the whole role. */
 static void do_health_changed(struct runner *runner, const struct reconcile_action *action)
 {
 	const struct instance *instance = instance_at(runner, action->instance);
@@ -201,7 +201,8 @@ static void do_health_changed(struct runner *runner, const struct reconcile_acti
 		tracking_update(runner->resources[action->instance], MARK_UNCHANGED);
 }
 
-/* With probe_lease, each resource then has the time of one lease to prove that it works. */
+/* Ends a maintenance. With probe_lease, each resource then has one lease period to prove that it
+ * works. */
 static void do_maintenance_over(struct runner *runner, const struct reconcile_action *action)
 {
 	const bool is_role = action->instance == NO_INSTANCE;
@@ -250,7 +251,8 @@ static void execute_all(struct runner *runner)
 	    [NOTICE_MAINTENANCE_OVER] = do_maintenance_over,
 	};
 	struct reconcile_actions *actions = &runner->table.actions;
-	for (size_t a = 0; a < actions->count; a++) { /* An answer from inside may append more. */
+	for (size_t a = 0; a < actions->count; a++) {
+		/* An executor that reports its result at once may append more actions. */
 		const struct reconcile_action *action = &actions->items[a];
 		journal_action(runner, action);
 		if (executors[action->kind] != NULL)
@@ -301,7 +303,8 @@ void runner_step(struct runner *runner, struct reconcile_input input)
 		reconcile_step(&table->instances, &(struct reconcile_input){.kind = INPUT_TIME},
 		               platform_now(), &table->actions);
 		execute_all(runner);
-		/* An address is up at once, which starts the next. Dozens would cost the lease. */
+		/* An address is up at once, which starts the next one. Pause now and then, or
+		 * dozens of them would block the loop until the lease expires. */
 		if (runner->is_step_due && instant_reached(platform_now(), until))
 			table_record(table,
 			             (struct reconcile_input){

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Startup cleanup: stops what an earlier worker left on this host, before the loop runs. Addresses
- * and processes go at once, as in a forced release. cleanup_scripts.c then stops the scripts.
+ * Startup cleanup: stops what an earlier worker left on this host, before the event loop runs.
+ * Addresses are removed and processes killed at once, as in a forced release. cleanup_scripts.c
+ * then stops the scripts.
  */
 #include "daemon/resource/engine/cleanup.h"
 
@@ -22,8 +23,8 @@
 #include "daemon/resource/task.h"
 #include "daemon/resource/tracking.h"
 
-/* Unknown leftovers. The new record is written before the old one is renamed, so a crash in between
- * loses nothing. */
+/* The functions for unknown orphans follow. The new run record is written before the old one is
+ * renamed, so a crash in between loses nothing. */
 
 static bool matches(const struct resource_site *site, const struct config_resource *config,
                     const struct leftover *record)
@@ -102,7 +103,8 @@ const struct resource_ops unknown_ops = {
     .parts = unknown_parts,
 };
 
-/* Preferably one that this node may own. */
+/* Returns the name of a role that lists the resource, preferably a role that this node may own.
+ * Returns the resource's own name if no role lists it. */
 static const char *role_of(const struct config *config, const char *resource)
 {
 	const char *found = resource;
@@ -131,9 +133,9 @@ static enum code set_aside(const char *run_dir, const char *name, struct error *
 }
 
 /*
- * Records `resource` as unknown and reports `why`. `role` NULL: the one that lists the resource, or
- * else one of the same name. The file `name` in the run directory, unless NULL, is renamed for
- * inspection. Blocks.
+ * Records `resource` as an unknown orphan and reports `why`. If `role` is NULL, the role that lists
+ * the resource is used, or else a role named like the resource. The file `name` in the run
+ * directory, unless NULL, is renamed for inspection. Blocks.
  */
 static enum code unknown_record(const struct cleanup_options *asked,
                                 const struct resource_site *site, const char *name,
@@ -162,8 +164,8 @@ static enum code unknown_record(const struct cleanup_options *asked,
 
 enum { LINE_BYTES = 256 };
 
-/* Another id proves no other boot: in a container, the sandbox of the daemon shows that of the
- * host, and a shell that of the container (seen with systemd 252). */
+/* A different boot id does not prove a different boot: in a container, the daemon's sandbox shows
+ * the host's boot id, while a shell shows the container's (seen with systemd 252). */
 static bool is_of_this_boot(const struct cleaning *cleaning, const struct leftover *leftover)
 {
 	const struct platform_places *places = platform_places();
@@ -219,21 +221,22 @@ const struct resource_part *clean_part_of(const char *name, const struct leftove
 	return part;
 }
 
-/* Nothing outlives a boot. */
+/* Handles a run record that this version does not know. A record from an earlier boot is just
+ * removed, because nothing survives a reboot. */
 static enum code clean_unknown(const struct cleaning *cleaning, const char *name,
                                const struct leftover *leftover, struct error *error)
 {
 	if (is_of_this_boot(cleaning, leftover))
-		return error_set(
-		    error, CODE_DAMAGED,
-		    "%s/%s: this version does not know such a record; stop by hand what "
-		    "resource %s has running on this host, then delete the file",
-		    cleaning->site.run_dir, name, leftover->resource);
+		return error_set(error, CODE_DAMAGED,
+		                 "%s/%s: this version cannot read this record; stop resource %s on "
+		                 "this host by hand, then delete the file",
+		                 cleaning->site.run_dir, name, leftover->resource);
 	file_remove_in(cleaning->site.run_dir, name);
 	return CODE_OK;
 }
 
-/* A script is vetted when it is stopped. */
+/* Returns whether the run record may be forged. Scripts are not checked here, but when they are
+ * stopped. */
 static bool may_be_forged(const struct cleaning *cleaning, const struct resource_part *part,
                           const struct leftover *leftover, struct error *why)
 {
@@ -245,8 +248,8 @@ static bool may_be_forged(const struct cleaning *cleaning, const struct resource
 	           CODE_OK;
 }
 
-/* A process in doubt may be a real leftover: its record stays, and the cleaning fails once it has
- * ended the rest. */
+/* Returns whether the run record may be forged. Its process may still be a real orphan, so the
+ * record stays, and the cleanup fails after stopping everything else. */
 static bool is_in_doubt(struct cleaning *cleaning, const char *name,
                         const struct resource_part *part, const struct leftover *leftover)
 {
@@ -258,7 +261,8 @@ static bool is_in_doubt(struct cleaning *cleaning, const char *name,
 	return true;
 }
 
-/* *error is why it could not be stopped. The cleanup fails after stopping the rest. */
+/* Records a resource that could not be stopped as an unknown orphan; *error holds the reason. The
+ * cleanup fails after stopping everything else. */
 static enum code give_up(struct cleaning *cleaning, const char *name, const char *resource,
                          const char *role, struct error *error)
 {
@@ -272,9 +276,10 @@ static bool is_configured(const struct config *config, const char *role)
 	return setup_role_of(&config->setup, name_id(role)) < config->setup.role_count;
 }
 
-/* An unknown leftover that no role has adopted. If the configuration has its resource under another
- * role, that role has to adopt it, or it would start a second copy. Otherwise the member may run.
- * It has no room for the leftover's role, so it neither votes for that nor frees a promise. */
+/* Handles an unknown orphan that no role has adopted. If the configuration lists its resource under
+ * another role, that role has to adopt the orphan, or the role would start a second copy. Otherwise
+ * the member may run: the orphan's role is not in its configuration, so it neither votes for that
+ * role nor frees a promise. */
 static enum code leave_unadopted(struct cleaning *cleaning, const char *name,
                                  const struct leftover *leftover, struct error *error)
 {
@@ -292,7 +297,7 @@ static enum code leave_unadopted(struct cleaning *cleaning, const char *name,
 	return CODE_OK;
 }
 
-/* One leftover that cannot be stopped does not save the others. */
+/* Records that an orphan cannot be stopped, so that the cleanup can continue with the others. */
 static void note_failure(struct cleaning *cleaning, const struct run_record *record,
                          struct error *why)
 {
@@ -308,8 +313,8 @@ static void note_failure(struct cleaning *cleaning, const struct run_record *rec
 	cleaning->doubt = *why;
 }
 
-/* The stop command of a stray has no epoch. It is no part of the role, which would start the
- * resource while that command runs. */
+/* Returns whether a role adopts the run record. The stop command of a stray has no epoch, and is
+ * not adopted, because the role would start the resource while that command runs. */
 static bool is_adopted(const struct cleaning *cleaning, const struct resource_part *part,
                        const struct leftover *leftover)
 {
@@ -345,7 +350,7 @@ static enum code clean_record(void *context, const char *name, const struct left
 	return CODE_OK;
 }
 
-/* Ends the leftovers that the fields of *cleaning select. */
+/* Stops the orphans that the fields of *cleaning select. */
 static enum code run_pass(struct cleaning *cleaning, struct error *error)
 {
 	struct run_records scripts = {0};
@@ -372,7 +377,7 @@ static enum code note_address(void *context, const char *name, const struct left
 	return CODE_OK;
 }
 
-/* Removes leftovers that have no record. */
+/* Removes orphans that have no run record. */
 static enum code sweep(struct cleaning *cleaning, struct error *error)
 {
 	const struct config *config = cleaning->config;
@@ -484,8 +489,8 @@ void clean_end(struct cleaning *cleaning)
 	network_close(cleaning->site.network);
 }
 
-/* Even after a failure, whose `code` is returned: a server that could not be demoted or stopped is
- * killed. */
+/* Demotes and stops the replicated copies, even if the cleanup has already failed with `code`,
+ * which is then returned. A server that could not be demoted or stopped is killed. */
 static enum code clean_copies(struct cleaning *cleaning, enum code code, struct error *error)
 {
 	static const enum leftover_kind order[] = {LEFTOVER_SCRIPT, LEFTOVER_CHILD};
@@ -503,8 +508,8 @@ static enum code clean_copies(struct cleaning *cleaning, enum code code, struct 
 enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 {
 	struct cleaning cleaning;
-	/* Processes of a script before its stop command: as in a release, commands under way are
-	 * ended for `stop` to run alone. */
+	/* A script's processes are killed before its stop command runs: as in a release, `stop`
+	 * must run alone. */
 	static const enum leftover_kind order[LEFTOVER_KINDS] = {LEFTOVER_ADDRESS, LEFTOVER_CHILD,
 	                                                         LEFTOVER_SCRIPT, LEFTOVER_UNKNOWN};
 	enum code code = clean_begin(&cleaning, asked, error);
@@ -513,12 +518,14 @@ enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 	(void)run_records_read(asked->run_dir, note_address, &cleaning, &(struct error){0});
 	if (code == CODE_OK)
 		code = sweep(&cleaning, error);
-	/* What runs everywhere goes last, and not for the sake of other nodes. */
+	/* Resources that run everywhere are stopped last. A forced cleanup, which only serves other
+	 * nodes, skips them. */
 	const size_t passes = asked->force_for.ns > 0 ? LEFTOVER_KINDS : 2 * LEFTOVER_KINDS;
 	for (size_t i = 0; code == CODE_OK && i < passes; i++) {
 		cleaning.kind = order[i % LEFTOVER_KINDS];
 		cleaning.is_everywhere = i >= LEFTOVER_KINDS;
-		/* The first pass has seen them all. */
+		/* The first pass has noted which kinds of record exist, so the other passes may be
+		 * skipped. */
 		if (i == 0 || (cleaning.kinds[cleaning.is_everywhere] & 1U << cleaning.kind) != 0)
 			code = run_pass(&cleaning, error);
 	}

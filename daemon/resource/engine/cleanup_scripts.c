@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Runs the reconciler for a cleanup, on a loop of its own. The recorded scripts are orphans, and
- * nothing is wanted. Their kind stops them as in a release, and in the recorded dialect.
+ * Runs the reconciler for a cleanup, on an event loop of its own. The recorded scripts are orphans,
+ * and no resource is wanted. The script kind stops them as in a release, using the recorded
+ * dialect.
  *
- * No lease covers these scripts, so another node may run them already. A script that cannot be
- * stopped therefore keeps its record, but does not hold up the others.
+ * No lease covers these scripts, so another node may already run them. A script that cannot be
+ * stopped therefore keeps its run record, but does not hold up the others.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -19,23 +20,24 @@
 enum orphan_stage { NOT_BEGUN, UNDER_WAY, ANSWERED, CLOSED };
 
 struct orphan {
-	struct resource resource; /* comes first, so that a report finds the orphan */
+	/* must be first, so that a resource pointer can be cast to its orphan */
+	struct resource resource;
 	struct resource_site site;
 	struct config_resource config;
 	const struct run_record *record;
 	enum orphan_stage progress;
-	struct error error; /* CODE_OK: The stop has not failed. */
+	struct error error; /* why the stop failed; CODE_OK if it has not failed */
 };
 
 struct run {
 	const struct cleaning *cleaning;
 	struct table table;
-	struct orphan *orphans; /* by record */
+	struct orphan *orphans; /* one for each run record */
 	uint16_t count, closed;
 	struct user self;
 	uv_loop_t loop;
 	struct timer *turn;
-	struct instant give_up_at; /* A stop that fails earlier is repeated. */
+	struct instant give_up_at; /* A stop that fails before this time is retried. */
 };
 
 static void on_report(struct resource *resource, enum kind_report report)
@@ -70,8 +72,8 @@ static const struct resource_listener listener = {.report = on_report,
                                                   .observed = ignore,
                                                   .retimed = ignore};
 
-/* A replicated resource is a script here: its stop command is `demote`, and its copy's is
- * `stop`. */
+/* Starts stopping an orphan. A replicated resource is treated as a script here: the resource's stop
+ * command is `demote`, and its copy's stop command is `stop`. */
 static enum code begin(struct run *run, struct orphan *orphan, struct error *error)
 {
 	const struct leftover *leftover = &orphan->record->leftover;
@@ -103,7 +105,8 @@ static enum code begin(struct run *run, struct orphan *orphan, struct error *err
 	return script_clean_up(&orphan->resource, error);
 }
 
-/* The kind times its stop command itself, so only the first operation counts. */
+/* Executes a reconciler action. Only an orphan's first stop or kill counts, because the script kind
+ * times the stop command itself. */
 static void execute(struct run *run, const struct reconcile_action *action)
 {
 	const uint8_t first = run->table.config->resource_count;

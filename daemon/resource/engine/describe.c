@@ -95,7 +95,8 @@ static void view_left_alone(const struct resource *resource, struct resource_vie
 		               stop->by[0] != '\0' ? stop->by : "hand");
 }
 
-/* A failure that is left alone has its consequences after its grace period and its maintenance. */
+/* Fills in the next automatic action and its time. A failure that is left alone is acted on once
+ * its grace period and its maintenance are over. */
 static void view_action(const struct runner *runner, uint16_t index, struct resource_view *view)
 {
 	const struct instances *table = &runner->table.instances;
@@ -148,7 +149,8 @@ static void view_detail(const struct runner *runner, uint16_t index, struct reso
 	const bool is_said = resource->says[0] != '\0' &&
 	                     (view->state == RESOURCE_STARTING || resource->detail[0] == '\0');
 	memcpy(view->detail, is_said ? resource->says : resource->detail, sizeof view->detail);
-	/* The roles run without an optional resource for which this host lacks something. */
+	/* Show why this host is unfit for an optional resource; the roles run without that
+	 * resource. */
 	if (instance->is_unfit &&
 	    (instance->is.is_everywhere ||
 	     (instance->critical_for & (users != 0 ? users : UINT64_MAX)) == 0)) {
@@ -239,7 +241,7 @@ void resource_view_text(const struct resource_view *view, char *out, size_t size
 	if (view->detail[length] != '\0')
 		memset(out + length - 3, '.', 3);
 	memcpy(out + length, action, strlen(action) + 1);
-	plain_make(out); /* the detail may end within a character */
+	plain_make(out); /* the truncated detail may end within a UTF-8 character */
 }
 
 const struct action_times *runner_advice(const struct runner *runner, uint8_t resource)

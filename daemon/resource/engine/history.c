@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Saves and restores histories. A maintenance is saved as text, so it survives an upgrade of the
- * program. The other history is saved as it lies in memory, and is lost if its size changes.
+ * program. The rest of a history is saved in its in-memory layout, and is lost if its size changes.
  */
 #include "daemon/resource/engine/history.h"
 
@@ -29,7 +29,8 @@ static const struct keyvalue_field fields[] = {
 };
 static const struct keyvalue_format format = {"failoverd-maintenance 2", fields, 4, 4};
 
-/* Any one of these roles that is here. One that stays is preferred. */
+/* Returns the ownership of any one of `roles` that is present on this node, preferring a role that
+ * is not being released. */
 static struct ownership ownership_of(const struct table *table, uint64_t roles)
 {
 	const struct instances *instances = &table->instances;
@@ -118,7 +119,8 @@ static bool is_valid(const struct instance_history *history)
 	       is_instant(history->deadline) && is_instant(history->up_at);
 }
 
-/* The history of an instance without a role here is only for the status. */
+/* Returns whether a saved history is still valid. The history of an instance without a role on this
+ * node is only used for the status. */
 static bool applies(const struct table *table, const struct instance *instance,
                     const struct saved_history *found)
 {

@@ -24,8 +24,8 @@
 #include "daemon/run/account.h"
 #include "proto/base/backoff.h"
 
-/* Debts. The state directory has one file for all roles, so that the state file, which shares its
- * thread, never waits for more than one write. */
+/* Pending hooks. The state directory has one file for all roles, so that the state file, which is
+ * written by the same thread, never waits for more than one write. */
 
 enum { LINE_BYTES = 64 };
 
@@ -34,8 +34,8 @@ static_assert(NAME_BYTES + sizeof "18446744073709551615\n" <= LINE_BYTES, "a deb
 struct entry {
 	char name[NAME_BYTES];
 	uint64_t epoch;
-	bool is_changed;     /* since the last write began */
-	bool is_in_write;    /* the write under way has a change of it */
+	bool is_changed;     /* the entry has changed since the last write began */
+	bool is_in_write;    /* the write in progress contains a change of this entry */
 	struct timer *timer; /* borrowed; may be NULL */
 };
 
@@ -46,12 +46,12 @@ struct hook_debts {
 	struct entry entries[]; /* one for each role */
 };
 
-/* The state directory. */
+/* Pending hooks in the state directory. */
 
 static void file_written(void *context, bool has_failed)
 {
 	struct hook_debts *debts = context;
-	(void)has_failed; /* the hook runs all the same */
+	(void)has_failed; /* the hook runs even if the write failed */
 	for (uint8_t r = 0; r < debts->count; r++) {
 		struct entry *entry = &debts->entries[r];
 		if (entry->is_in_write && entry->timer != NULL)
@@ -103,7 +103,7 @@ static enum code read_file(struct hook_debts *debts, struct error *error)
 	return CODE_OK;
 }
 
-/* The hand-over record. */
+/* Pending hooks in the hand-over record. */
 
 static const struct keyvalue_field debt_fields[] = {
     {"epoch", KEYVALUE_NUMBER, offsetof(struct hook_debt, epoch), 8},
@@ -111,18 +111,21 @@ static const struct keyvalue_field debt_fields[] = {
 };
 static const struct keyvalue_format debt_format = {"failoverd-hook 1", debt_fields, 2, 2};
 
-/* Without an entry in the hand-over record, as after a reboot, the state directory decides. */
+/* Returns the role's pending hook from the hand-over record or, if there is no entry (as after a
+ * reboot), from the state directory. */
 static struct hook_debt hook_debt_find(struct hook_debts *debts, uint8_t role)
 {
 	struct hook_debt debt = {0};
 	if (!handover_load(debts->handover, HANDOVER_HOOKS, debts->entries[role].name, &debt_format,
 	                   &debt))
 		return (struct hook_debt){.epoch = debts->entries[role].epoch};
-	store(debts, role, debt.epoch); /* the last worker may have exited before its write */
+	/* the previous worker may have exited before writing the file */
+	store(debts, role, debt.epoch);
 	return debt;
 }
 
-/* Does not block; a failure is logged. */
+/* Records the role's pending hook in memory and on disk. Does not block; a failed write is
+ * logged. */
 static void hook_debt_record(struct hook_debts *debts, uint8_t role, struct hook_debt debt)
 {
 	handover_save(debts->handover, HANDOVER_HOOKS, debts->entries[role].name, &debt_format,
@@ -130,14 +133,14 @@ static void hook_debt_record(struct hook_debts *debts, uint8_t role, struct hook
 	store(debts, role, debt.epoch);
 }
 
-/* Whether the last record is still on its way to the disk. */
+/* Returns whether the role's latest change has yet to reach the disk. */
 static bool hook_debt_is_pending(const struct hook_debts *debts, uint8_t role)
 {
 	return debts->entries[role].is_changed || debts->entries[role].is_in_write;
 }
 
-/* `timer` rings whenever a record of the role has been written, or could not be. Borrowed until it
- * is replaced by NULL. */
+/* Makes `timer` fire whenever a write of the role's entry has finished or failed. The timer is
+ * borrowed until it is replaced by NULL. */
 static void hook_debt_watch(struct hook_debts *debts, uint8_t role, struct timer *timer)
 {
 	debts->entries[role].timer = timer;
@@ -191,36 +194,41 @@ void hook_debts_close(struct hook_debts *debts)
 	free(debts);
 }
 
-/* Retry delay without a valid lease: a renewal arrives within a round trip, or a release does. */
+/* The retry delay while the lease is not valid. A renewal or a release arrives within a round
+ * trip. */
 static const struct span REFUSED_DELAY = {20 * 1000000LL};
-/* How long a start waits until its debt is on the disk: a role matters more than its hook. */
+/* How long a start waits for its pending hook to reach the disk. The wait is limited because the
+ * role matters more than its hook. */
 static const struct span DISK_LIMIT = {1000 * 1000000LL};
 /* Back-off for a failed `after-stop`. The node is not ready meanwhile, so the limit is short enough
  * for an operator who fixes the cause and waits. */
 static const struct span REST_FIRST = {1000 * 1000000LL}, REST_LIMIT = {30000 * 1000000LL};
 
-enum hook_event { BEFORE_START, AFTER_STOP }; /* index of hook_parts */
+enum hook_event { BEFORE_START, AFTER_STOP }; /* indexes hook_parts */
 
 struct hook {
 	struct hook_options options;
-	struct config_resource config; /* has only a name */
+	/* the pseudo-resource's configuration, which has only a name */
+	struct config_resource config;
 	struct resource resource;
 	struct account account;
 
 	struct hook_debt debt;
-	bool is_due;     /* the role is down since that start */
-	uint64_t wanted; /* the epoch of a start that waits for its answer; 0: none */
-	bool is_awaited; /* a release waits for its answer */
+	bool is_due; /* `after-stop` is due: the role has gone down since `before-start` began */
+	uint64_t wanted; /* the epoch of a start that waits for `prepared`; 0 if there is none */
+	bool is_awaited; /* a release waits for the `released` callback */
 	bool is_forced;
-	bool is_unbegun;           /* `before-start` waits for the disk: nothing is owed yet */
-	struct instant not_before; /* the end of that wait, or of the rest after a failure */
+	/* `before-start` still waits for the disk, so no `after-stop` is needed yet */
+	bool is_unbegun;
+	/* the end of the wait for the disk, or of the back-off after a failure */
+	struct instant not_before;
 	struct span rest;
-	char failure[DETAIL_BYTES]; /* of the `after-stop` that is due; "": none */
+	char failure[DETAIL_BYTES]; /* why the pending `after-stop` has failed; "" if it has not */
 	struct occasion occasions[AFTER_STOP + 1];
 
-	struct task *task;          /* owned; NULL: nothing is left of the last run */
-	enum hook_event event;      /* of that run */
-	bool is_over;               /* what is left of it is being killed */
+	struct task *task;     /* owned; NULL if no process of the last run is left */
+	enum hook_event event; /* the event of the last run */
+	bool is_over; /* the last run has ended, and its remaining processes are being killed */
 	struct timer *next, *limit; /* owned */
 };
 
@@ -249,7 +257,8 @@ static void answer_start(struct hook *hook, const char *problem)
 	hook->options.prepared(hook->options.context, problem);
 }
 
-/* After each change: answers a release that need not wait any longer, and has `proceed` called. */
+/* Must be called after each change: answers a release that need not wait any longer, and schedules
+ * `proceed`. */
 static void settle(struct hook *hook)
 {
 	const bool acts_as_owner = hook->task != NULL && hook->event == BEFORE_START;
@@ -261,7 +270,7 @@ static void settle(struct hook *hook)
 	hook->options.released(hook->options.context);
 }
 
-/* With all that it has left. */
+/* Ends the current run, and kills all its processes. */
 static void end_run(struct hook *hook)
 {
 	hook->is_over = true;
@@ -280,8 +289,8 @@ static void after_stop_succeeded(struct hook *hook)
 	hook->options.fitness(hook->options.context);
 }
 
-/* It remains due. It is not queued as a notification, because it could then run after the next
- * `before-start` and undo it. */
+/* Schedules a retry of `after-stop`. The retry is not queued as a notification, because it could
+ * then run after the next `before-start` and undo its effect. */
 static void after_stop_failed(struct hook *hook, const char *problem)
 {
 	char failure[DETAIL_BYTES], refusal[DETAIL_BYTES + 16];
@@ -295,7 +304,7 @@ static void after_stop_failed(struct hook *hook, const char *problem)
 		memcpy(hook->failure, failure, sizeof failure);
 		hook->options.fitness(hook->options.context);
 	}
-	(void)snprintf(refusal, sizeof refusal, "has to follow %s", failure);
+	(void)snprintf(refusal, sizeof refusal, "blocked by %s", failure);
 	if (hook->wanted != 0)
 		answer_start(hook, refusal);
 }
@@ -337,15 +346,15 @@ static void on_limit(void *context)
 	if (!hook->is_over)
 		on_ended(hook, problem);
 	else if (hook->wanted != 0 && !task_is_gone(hook->task))
-		answer_start(hook, "the previous run was killed and is still there");
+		answer_start(hook, "the previous run was killed but has not exited");
 	else if (hook->is_awaited && !task_is_gone(hook->task))
 		log_write(hook->options.site->log, LEVEL_ERROR,
-		          "%s: hook %s was killed and is still there: the release waits for it; "
-		          "is a disk hung?",
+		          "%s: hook %s was killed but has not exited: the release waits for it; is "
+		          "a disk hung?",
 		          hook->resource.role, hook_parts[hook->event].what);
 }
 
-/* Those that the command gets for all other events. */
+/* Adds the environment variables that the command also gets for all other events. */
 static void add_variables(void *context, struct task_environment *environment)
 {
 	const struct hook *hook = context;
@@ -381,7 +390,7 @@ static void run(struct hook *hook, enum hook_event event)
 		on_ended(hook, error.text);
 }
 
-/* True: `proceed` is called again by then. */
+/* Returns true if it is too early to run the hook, and schedules `proceed` for the right time. */
 static bool is_too_early(struct hook *hook)
 {
 	const struct instant now = platform_now();
@@ -391,7 +400,8 @@ static bool is_too_early(struct hook *hook)
 	return true;
 }
 
-/* The debt is on the disk first, or a power cut would lose it. */
+/* Runs `before-start` once the pending `after-stop` is on disk, so that a power cut does not lose
+ * it. */
 static void begin(struct hook *hook)
 {
 	if (hook->debt.epoch != hook->wanted) {
@@ -406,7 +416,8 @@ static void begin(struct hook *hook)
 		          "%s: the disk is slow: starting although a power cut may lose after-stop",
 		          hook->resource.role);
 	}
-	/* After a crash, an older entry would overrule the disk and cancel after-stop. */
+	/* After a crash, an older hand-over entry would override the disk and cancel
+	 * `after-stop`. */
 	handover_flush(hook->options.site->handover);
 	run(hook, BEFORE_START);
 }
@@ -450,7 +461,8 @@ void hook_release(struct hook *hook, struct occasion occasion, bool forced)
 {
 	hook->wanted = 0;
 	hook->is_forced = hook->is_forced || forced;
-	if (!hook->is_due) /* else it is that of an earlier release */
+	/* an `after-stop` that is already due keeps the earlier release's reason */
+	if (!hook->is_due)
 		hook->occasions[AFTER_STOP] = occasion;
 	if (hook->is_unbegun)
 		set_debt(hook, (struct hook_debt){0});

@@ -3,65 +3,74 @@
  * The hook of one role (config/config.h). It runs for `before-start` and `after-stop`, one run at a
  * time, and each `before-start` is followed by an `after-stop`, even across a reboot.
  *
- * `before-start` acts as the owner: it needs the lease, the guard kills it when that expires, and a
- * release waits until it is gone. `after-stop` is not part of what must be down: only an orderly
- * release waits for it, and only for its first run. It is repeated until it succeeds, and no
- * `before-start` overtakes it.
+ * `before-start` acts as the owner: it needs the lease, the guard kills it when the lease expires,
+ * and a release waits until it is gone. `after-stop` may run without the lease: only an orderly
+ * release waits for it, and only for its first run. `after-stop` is repeated until it succeeds, and
+ * no `before-start` runs before then.
  */
 #pragma once
 
 #include "daemon/base/timer.h"
 #include "daemon/resource/resource.h"
 
-/* A debt is an `after-stop` that has yet to run. It is recorded twice: in the hand-over
- * record, which counts until the next boot, and in the state directory by another thread,
- * because a disk may hang. */
+/* A pending hook: an `after-stop` that has yet to run. It is recorded twice: in the hand-over
+ * record, which is valid until the next boot, and in the state directory. Another thread writes the
+ * state directory, because a disk may hang. */
 
 struct hook_debt {
-	uint64_t epoch;   /* for which `before-start` was begun; 0: nothing is owed */
-	bool is_prepared; /* it has succeeded */
+	/* the epoch for which `before-start` began; 0 if no `after-stop` is pending */
+	uint64_t epoch;
+	bool is_prepared; /* `before-start` has succeeded */
 };
 
 struct hook_debts;
 
-/* *debts stays NULL if no role has a hook. Blocks for reading what an earlier worker left. Borrows
- * `site` until closed, and its log until the loop ends. */
+/* Loads the pending hooks that an earlier worker left; blocks while reading. *debts stays NULL if
+ * no role has a hook. Borrows `site` until hook_debts_close, and site->log until the event loop
+ * ends. */
 enum code hook_debts_open(struct hook_debts **debts, const struct resource_site *site,
                           const char *state_dir, struct error *error);
-/* Ends with the loop's next turns, once its file is written. Accepts NULL. */
+/* Closes the list of pending hooks. Closing finishes in the event loop, once the list's file is
+ * written. Accepts NULL. */
 void hook_debts_close(struct hook_debts *debts);
 
 struct hook;
 struct hook_debts;
 
 struct hook_options {
-	const struct resource_site *site; /* borrowed until hook_close, as are the next two */
+	/* borrowed until hook_close, as are `debts` and `context` */
+	const struct resource_site *site;
 	struct hook_debts *debts;
 	void *context;
 	uint8_t role;
-	/* Answers hook_start, from the loop. `problem` NULL: the resources may start. */
+	/* Reports the result of hook_start, from the event loop. If `problem` is NULL, the
+	 * resources may start. */
 	void (*prepared)(void *context, const char *problem);
-	/* Answers hook_down, also from inside it. */
+	/* Reports, after hook_down, that the release need not wait for the hook any longer. May be
+	 * called from inside hook_down. */
 	void (*released)(void *context);
-	/* The result of hook_obstacle has changed; called from the loop. */
+	/* Reports that the result of hook_obstacle has changed; called from the event loop. */
 	void (*fitness)(void *context);
 };
 
-/* *hook stays NULL if the role has none. Runs an `after-stop` that an earlier worker owes, unless
- * hook_adopt follows before the loop runs. */
+/* Opens the role's hook; *hook stays NULL if the role has none. Runs an `after-stop` that an
+ * earlier worker left pending, unless hook_adopt is called before the event loop runs. */
 enum code hook_open(struct hook **hook, const struct hook_options *options, struct error *error);
-/* Kills what runs; the next worker repeats it. Accepts NULL. */
+/* Frees the hook and kills its running command; the next worker runs that command again. Accepts
+ * NULL. */
 void hook_close(struct hook *hook);
 
-/* Why `before-start` cannot run on this host; NULL: it can. Accepts NULL. */
+/* Returns why `before-start` cannot run on this host, or NULL if it can. Accepts NULL. */
 const char *hook_obstacle(const struct hook *hook);
 
-/* The role is to start. */
+/* Runs `before-start` for a role that is about to start; the `prepared` callback follows. */
 void hook_start(struct hook *hook, uint64_t epoch, struct occasion occasion);
-/* Adopts the role from an earlier worker. `has_begun`: some of its resources were started. Returns
- * whether `before-start` has finished. If it has not, hook_start is still to come. */
+/* Adopts the role from an earlier worker. `has_begun` says whether some of the role's resources
+ * were started. Returns whether `before-start` has finished; if it has not, hook_start must still
+ * be called. */
 bool hook_adopt(struct hook *hook, uint64_t epoch, bool has_begun);
-/* A release begins, or becomes a forced one. hook_start is no longer answered. */
+/* Tells the hook that a release of its role begins, or becomes a forced release. A pending
+ * hook_start is no longer answered. */
 void hook_release(struct hook *hook, struct occasion occasion, bool forced);
-/* All resources are down. */
+/* Tells the hook that all resources of its role are down, so that `after-stop` can run. */
 void hook_down(struct hook *hook);

@@ -3,8 +3,8 @@
  * Reports what happens to resources in the log and the journal, and records outages. Makes no
  * decisions.
  *
- * A role serves its clients while all its critical resources do. That may continue after a release
- * begins, and may end without one.
+ * A role serves its clients while all its critical resources do. Service may continue after a
+ * release begins, and may end without a release.
  */
 #include <stdio.h>
 #include <string.h>
@@ -14,7 +14,7 @@
 #include "daemon/resource/engine/runner_state.h"
 #include "daemon/resource/probe/probe.h"
 
-/* A message is a reason with the names around it. */
+/* A message has room for a resource's detail and for the names around it. */
 enum { MESSAGE_BYTES = DETAIL_BYTES + 4 * NAME_BYTES + 80, LABEL_BYTES = 2 * NAME_BYTES + 12 };
 
 static const char *name_at(const struct runner *runner, uint16_t index)
@@ -22,7 +22,8 @@ static const char *name_at(const struct runner *runner, uint16_t index)
 	return runner->resources[index]->config->name;
 }
 
-/* The journal has only roles, so nothing is recorded for the node. */
+/* Records a change in the journal. The journal covers only roles, so nothing is recorded for the
+ * node's own pseudo-role. */
 static void record(const struct runner *runner, uint8_t role, struct resource_change change)
 {
 	change.role = role;
@@ -48,8 +49,9 @@ static bool has_failed(const struct runner *runner, uint16_t index)
 	       (instance->now.failure == FAILURE_IGNORED && instance->now.state != INSTANCE_UP);
 }
 
-/* A resource that awaits its turn to stop still serves. One that a reload adds has never served, so
- * nothing is lost until an orphan that it replaces begins to stop. */
+/* Returns whether the instance has stopped serving role `r`. A resource that waits for its turn to
+ * stop still serves. A resource that a reload adds has never served, so nothing is lost until an
+ * orphan that it replaces begins to stop. */
 static bool is_lost(const struct runner *runner, uint8_t r, uint16_t index)
 {
 	const struct instance *instance = instance_at(runner, index);
@@ -70,7 +72,8 @@ static bool is_lost(const struct runner *runner, uint8_t r, uint16_t index)
 	return false;
 }
 
-/* Finds an orphan that the file has changed or dropped, and that the role or its leader had. */
+/* Finds an orphan that a reload has changed or dropped, and that belonged to the role or its
+ * leader. */
 static uint16_t find_edited(const struct runner *runner, uint8_t r)
 {
 	const struct local_role *role = role_at(runner, r);
@@ -88,7 +91,7 @@ static uint16_t find_edited(const struct runner *runner, uint8_t r)
 	return NO_INSTANCE;
 }
 
-/* Finds an instance among `causes` that restarts. One that has failed is preferred. */
+/* Finds a restarting instance among `causes`, preferring an instance that has failed. */
 static uint16_t find_cause(const struct runner *runner, const struct instance_set *causes)
 {
 	uint16_t cause = NO_INSTANCE;
@@ -99,8 +102,8 @@ static uint16_t find_cause(const struct runner *runner, const struct instance_se
 	return cause;
 }
 
-/* Says why a resource that has not failed is stopped. Sets the reason, and returns it in words that
- * *name completes. `cause` is the instance that restarts. */
+/* Explains why a resource that has not failed is being stopped. Sets *reason to one word, and
+ * returns a phrase that is completed by *name. `cause` is the instance that restarts. */
 static const char *explain_stop(const struct runner *runner, uint8_t r, uint16_t cause,
                                 const char **reason, const char **name)
 {
@@ -182,7 +185,8 @@ void journal_track_outage(struct runner *runner, uint8_t r)
 	}
 	if (role->service != SERVICE_UP && role->service != SERVICE_ADOPTED)
 		return;
-	/* A failed resource gets the blame, or else the first to stop. */
+	/* The outage is attributed to a failed resource, or else to the first resource that
+	 * stops. */
 	for (uint8_t l = 0; l < local->listing_count; l++)
 		if (local->listings[l].is_critical &&
 		    is_lost(runner, r, local->listings[l].instance) &&
@@ -198,8 +202,9 @@ void journal_track_outage(struct runner *runner, uint8_t r)
 
 /* --- one message for each change */
 
-/* A change concerns each active role that lists the instance, and the role or node that it runs
- * for. The label of a shared resource names the role, or the lines would all be the same. */
+/* Returns whether a change of the instance concerns role `r`: it concerns each active role that
+ * lists the instance, and the role or node that the instance runs for. The label of a shared
+ * resource names the role, so that the log lines differ. */
 static bool concerns(const struct runner *runner, uint16_t index, uint8_t r,
                      char label[LABEL_BYTES])
 {
@@ -259,8 +264,8 @@ static void explain_timeout(struct runner *runner, const struct reconcile_action
 	plain_make(resource->detail); /* The text may have been cut within a character. */
 }
 
-/* Appends what a failure means for the role. Background resources are restarted without end, so
- * their failures are throttled. */
+/* Appends what a failure means for the role, and returns the log level. Background resources are
+ * restarted forever, so their failures are throttled. */
 static enum log_level add_consequence(const struct runner *runner, struct resource *resource,
                                       uint8_t r, char text[MESSAGE_BYTES])
 {
@@ -370,7 +375,7 @@ static void log_maintenance_over(struct runner *runner, const struct reconcile_a
 	log_write(runner->site.log, LEVEL_INFO, "%s %s: %s", is_role ? "role" : "resource",
 	          is_role ? role_name(runner, action->role) : name_at(runner, action->instance),
 	          phase == LOCAL_DOWN || phase == LOCAL_FINISHING
-	              ? "its maintenance ends, as it leaves this node"
+	              ? "maintenance ends, because it leaves this node"
 	              : "the maintenance is over");
 }
 
@@ -404,7 +409,8 @@ void journal_action(struct runner *runner, const struct reconcile_action *action
 		writers[action->kind](runner, action);
 }
 
-/* A shared resource is recorded for one of its roles only. */
+/* Reports a probe failure below the threshold `fall`. For a shared resource, the failure is
+ * recorded for only one of its roles. */
 void journal_probe_failed(struct resource *resource, unsigned fall)
 {
 	const struct runner *runner = resource->owner;
@@ -412,14 +418,14 @@ void journal_probe_failed(struct resource *resource, unsigned fall)
 	uint8_t role = 0;
 	while (!concerns(runner, resource->instance, role, text))
 		role++;
-	snprintf(text, sizeof text, "resource %s: %s; %u are a failure", resource->config->name,
-	         resource->detail, fall);
+	snprintf(text, sizeof text, "resource %s: %s; the resource fails after %u in a row",
+	         resource->config->name, resource->detail, fall);
 	log_write(runner->site.log, LEVEL_WARNING, "%s", text);
 	record_resource(runner, role, resource->instance,
 	                (struct resource_change){.kind = CHANGE_PROBE_FAILED, .text = text});
 }
 
-/* The kind has logged the failure already. */
+/* Records a failed stop in the journal only; the resource kind has already logged it. */
 void journal_stop_failed(const struct runner *runner, const struct resource *resource)
 {
 	char text[MESSAGE_BYTES];
@@ -435,7 +441,7 @@ void journal_fitness(const struct runner *runner, const struct resource *resourc
 	const uint64_t roles = instance->roles & runner->table.listed & ~instance->critical_for;
 	char text[MESSAGE_BYTES];
 	if (roles != 0 && resource->is_fit)
-		log_write(runner->site.log, LEVEL_INFO, "resource %s: possible here again",
+		log_write(runner->site.log, LEVEL_INFO, "resource %s: can run on this node again",
 		          resource->config->name);
 	for (uint8_t r = 0; !resource->is_fit && r < runner->table.instances.role_count; r++) {
 		if (!roles_have(roles, r))

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Maintenance mode: a period in which the failures of a resource, or of all resources of a role,
- * have no consequences. It ends with the ownership, and survives the worker (history.h).
+ * have no consequences. A maintenance ends when the role leaves this node, but survives a restart
+ * of the worker (history.h).
  */
 #pragma once
 
@@ -10,10 +11,11 @@
 
 enum { MAINTENANCE_REASON_BYTES = 128 };
 
-/* The scope of a maintenance is the place of one resource in its role, or the whole role. */
+/* The scope of a maintenance is either the index of one resource in its role, or MAINTENANCE_ROLE
+ * for the whole role. */
 enum { MAINTENANCE_ROLE = CONFIG_ROLE_RESOURCES_MAX, MAINTENANCE_SCOPES };
 
 struct maintenance {
-	struct instant until; /* INSTANT_PAST: there is no maintenance. */
+	struct instant until; /* when the maintenance ends; INSTANT_PAST if there is none */
 	char reason[MAINTENANCE_REASON_BYTES];
 };

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Tells the worker about its roles (callbacks.h). The callbacks run in the next turn of the loop,
- * because most of them step the member, from inside whose step the runner may have been called.
+ * Reports changes of roles to the worker (callbacks.h). The callbacks run in the next iteration of
+ * the event loop, because most of them step the member, and the runner may have been called from
+ * inside a step of the member.
  */
 #include <string.h>
 
@@ -25,8 +26,9 @@ bool runner_has_pending(const struct runner *runner)
 	return runner->has_more || uv_is_active((const uv_handle_t *)&runner->idle) != 0;
 }
 
-/* With probe_lease, stale probes end the lease only while the resource should work, or while it
- * has failed and may hang. Probes end when a stop begins, and may depend on what stops earlier. */
+/* Returns whether the role's lease depends on this resource's probes. With probe_lease, stale
+ * probes end the lease only while the resource should work, or while it has failed and may hang.
+ * Probes end when a stop begins, and may depend on resources that stop earlier. */
 static bool must_prove(const struct runner *runner, uint8_t role, const struct listing *listing)
 {
 	const struct instances *table = &runner->table.instances;
@@ -42,9 +44,10 @@ static bool must_prove(const struct runner *runner, uint8_t role, const struct l
 }
 
 /*
- * Whether the role can be on this node as far as a resource that runs everywhere is concerned. An
- * owner sits out a restart in place. While a role has no owner, a first start does not count
- * against a node: otherwise the fastest node would get the role, and not the preferred one.
+ * Returns whether the state of a resource that runs everywhere allows the role on this node. An
+ * owner keeps the role during a restart in place. While a role has no owner, a first start that is
+ * still in progress does not count against a node: otherwise the fastest node would get the role
+ * instead of the preferred node.
  */
 static bool can_do_with(const struct runner *runner, uint8_t role, uint16_t index)
 {
@@ -101,7 +104,7 @@ void news_update(struct runner *runner, uint8_t r)
 		runner->hooks.stopped(runner->hooks.context, r, role->stopped = stopped);
 }
 
-/* Why the role cannot run on this node; NULL: it can. */
+/* Returns why the role cannot run on this node, or NULL if it can. */
 static const char *find_obstacle(const struct runner *runner, uint8_t r, bool counts_follow)
 {
 	const struct local_role *local = role_at(runner, r);
@@ -145,7 +148,8 @@ static void report_penalty(const struct runner *runner, uint8_t r)
 	                      waits);
 }
 
-/* Each bit is read only when its turn has come, because a callback may cancel later ones. */
+/* Clears a pending callback's bit and returns whether it was set. Each bit is read only just before
+ * its callback, because an earlier callback may cancel later ones. */
 static bool take(struct runner_role *role, enum news news)
 {
 	const bool is_pending = (role->news >> news & 1) != 0;
@@ -189,7 +193,7 @@ static void news_deliver(uv_idle_t *idle)
 {
 	struct runner *runner = idle->data;
 	uint8_t last = 0;
-	uv_idle_stop(idle); /* A callback may start it again. */
+	uv_idle_stop(idle); /* A callback may start the idle handle again. */
 	for (uint8_t r = 0; r < runner->table.instances.role_count; r++)
 		last = runner->roles[r].news != 0 ? r : last;
 	for (uint8_t r = 0; r < runner->table.instances.role_count; r++) {

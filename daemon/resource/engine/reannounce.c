@@ -15,9 +15,11 @@
 #include "proto/member.h"
 
 enum {
-	/* Lateness below this is the timer's own coarseness, however fast the heartbeats. */
+	/* A shorter delay is due to the timer's resolution, and is no pause however fast the
+	 * heartbeats are. */
 	PAUSE_LEAST_MS = 10,
-	/* Interval between log lines about pauses, unless one is twice as long as the last. */
+	/* The least interval between log lines about pauses, unless a pause is twice as long as the
+	 * last one logged. */
 	LOG_EVERY_MS = 10000,
 	/* A flapping member must not cause a flood of announcements. */
 	ANNOUNCED_EVERY_MS = 5000,
@@ -92,7 +94,8 @@ enum sense reannounce_due(struct reannounce *reannounce, uint8_t role, bool hold
 	const enum sense why = reannounce->owed[role];
 
 	if (!holds)
-		reannounce->owed[role] = SENSE_NOTHING; /* a start announces by itself */
+		/* the next start announces the addresses anyway */
+		reannounce->owed[role] = SENSE_NOTHING;
 	if (!holds || !may_act || why == SENSE_NOTHING ||
 	    instant_since(now, reannounce->announced_at[role]).ns < span_ms(ANNOUNCED_EVERY_MS).ns)
 		return SENSE_NOTHING;

@@ -16,7 +16,7 @@
 #include "daemon/resource/stale_flows.h"
 #include "daemon/resource/tracking.h"
 
-/* Returns NULL after the last place of the role. */
+/* Returns the role's resource at index `place`, or NULL if the role has no such resource here. */
 static struct resource *resource_in(const struct runner *runner, uint8_t role, uint8_t place)
 {
 	const struct local_role *local = role_at(runner, role);
@@ -34,7 +34,7 @@ void runner_explain(struct runner *runner, uint8_t role, const char *reason,
 	runner->roles[role].occasion = (struct occasion){reason, previous_owner};
 }
 
-/* Only one resource of the role is prepared, because the loop waits while a process is made. */
+/* Only one resource of the role is prepared, because creating a process blocks the event loop. */
 void runner_expect(struct runner *runner, uint8_t role, struct span limit)
 {
 	const struct instant now = platform_now();
@@ -136,7 +136,7 @@ void runner_watch(struct runner *runner, uint8_t resource, bool is_on, uint64_t 
 	const struct stray_watch *stray = &instance_at(runner, resource)->stray;
 	if (stray->state != STRAY_NONE || stray->confirm_by.ns != INSTANT_PAST.ns)
 		runner_step_soon(runner, input);
-	else /* Nothing follows from it now, and a takeover should not wait for a step. */
+	else /* The input has no consequences now, and a takeover should not wait for a step. */
 		table_record(&runner->table, input);
 }
 
@@ -205,7 +205,8 @@ static void answer(void *context, enum verdict verdict)
 	news_add(role->runner, UINT64_C(1) << (role - role->runner->roles), NEWS_ANSWERED);
 }
 
-/* `named` NULL restarts the whole role. A list of addresses has an instance for each. */
+/* Restarts the resource `named`, or the whole role if `named` is NULL. A list of addresses has one
+ * instance for each address, and all of them are restarted. */
 static void restart(struct runner *runner, uint8_t role, const struct resource *named)
 {
 	struct instance_set instances = {0};
@@ -249,14 +250,16 @@ void runner_command(struct runner *runner, uint8_t r, uint64_t name, bool reload
 
 /* --- opening resources */
 
-/* An orphan has its definition with it. The resource comes first, and is freed in its place. */
+/* An orphan carries its own definition. `resource` must be first, so that freeing it frees the
+ * whole orphan. */
 struct orphan {
 	struct resource resource;
 	struct leftover record;
 	struct config_resource config;
 };
 
-/* Takes ownership of `resource`, whose `config` and `ops` are set. */
+/* Opens `resource` as instance `index`, and takes ownership of it. Its `config` and `ops` must be
+ * set. */
 static enum code open_resource(struct runner *runner, struct resource *resource, uint16_t index,
                                enum code (*open)(struct resource *, struct error *),
                                struct error *error)
@@ -293,8 +296,9 @@ static enum code open_configured(struct runner *runner, uint8_t index, struct er
 
 /* --- adoption */
 
-/* A stop that has begun is repeated as the file describes it now, which may be its repair. It
- * cannot wait for the advice of an OCF agent, but the record has that. */
+/* Defines an orphan by the current configuration, so that an interrupted stop is repeated with the
+ * new settings, which may be what fixes it. The stop cannot wait for an OCF agent's advised
+ * timeouts, so they are taken from the run record. */
 static void define_by_file(struct orphan *orphan, const struct config_resource *file)
 {
 	const struct action_times times =
@@ -314,7 +318,7 @@ static enum code adopt_orphan(struct runner *runner, const struct run_record *re
                               struct error *error)
 {
 	static const char *const reasons[] = {
-	    [FATE_DROPPED] = "its role no longer has it",
+	    [FATE_DROPPED] = "it was removed from its role",
 	    [FATE_CHANGED] = "its configuration has changed",
 	    [FATE_STALE] = "it is left over from an earlier ownership",
 	    [FATE_STOPPING] = "its stop was under way",
@@ -367,8 +371,7 @@ static enum code adopt_configured(struct runner *runner, const struct run_record
 			    records->adopted[k].role != records->all[k].role)
 				tracking_hand_over(resource);
 		if (resource->ops->adopt(resource, &input.found, error) != CODE_OK)
-			return error_wrap(error, "continuing with resource %s",
-			                  resource->config->name);
+			return error_wrap(error, "adopting resource %s", resource->config->name);
 		tracking_update(resource, MARK_UNCHANGED);
 		const bool is_suspected = instance->now.failure == FAILURE_SUSPECTED &&
 		                          resource_failed_at(resource).ns != 0;
@@ -380,7 +383,8 @@ static enum code adopt_configured(struct runner *runner, const struct run_record
 	return CODE_OK;
 }
 
-/* A shared resource may be up without the role, so it does not show that the hook has run. */
+/* Adopts the role's hook. A shared resource may be up without the role, so it does not prove that
+ * `before-start` has run. */
 static void adopt_hook(struct runner *runner, const struct run_records *records, uint8_t role)
 {
 	bool has_begun = false;
@@ -401,7 +405,7 @@ enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct err
 	                                  .site = runner->site};
 	struct run_records records = {0};
 	assert(runner->table.instances.count == config->resource_count);
-	runner->is_busy = true; /* No rule may see a table that is half loaded. */
+	runner->is_busy = true; /* The reconciler must not run on a half-loaded table. */
 	enum code code =
 	    history_adopt(&runner->histories, &runner->table, &cleaning, &records, error);
 	for (uint8_t r = 0; code == CODE_OK && r < config->setup.role_count; r++) {
@@ -418,7 +422,8 @@ enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct err
 		if (records.adopted[k].fate != FATE_KEPT)
 			code = adopt_orphan(runner, &records.all[k], &records.adopted[k],
 			                    config->resource_count + k, error);
-	/* A resource that has left the file must not find its history when it returns. */
+	/* A resource that was removed from the configuration must not get its old history back if
+	 * it is added again. */
 	if (code == CODE_OK)
 		handover_clear(runner->site.handover, HANDOVER_RESOURCES);
 	for (uint8_t i = 0; code == CODE_OK && i < config->resource_count; i++)
@@ -450,7 +455,8 @@ static void on_network(void *context, const struct network_change *change)
 			runner->resources[i]->ops->network(runner->resources[i], change);
 }
 
-/* Roles that never run here count as well, because their addresses may be here by mistake. */
+/* Returns whether any resource needs network events. Roles that never run here count as well,
+ * because their addresses may be here by mistake. */
 static bool follows_network(const struct config *config)
 {
 	for (uint8_t i = 0; i < config->resource_count; i++)
@@ -563,7 +569,7 @@ void runner_close(struct runner *runner, void (*closed)(void *context), void *co
 {
 	runner->closed = closed;
 	runner->closed_context = context;
-	runner->is_busy = true; /* Nothing is executed any more. */
+	runner->is_busy = true; /* This keeps any further action from being executed. */
 	for (uint16_t i = 0; i < INSTANCES_MAX; i++)
 		if (runner->resources[i] != NULL)
 			runner->resources[i]->ops->close(runner->resources[i]);

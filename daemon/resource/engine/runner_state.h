@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The memory of the runner, which only the files of this folder see. runner.c turns requests into
- * inputs of the reconciler, actions.c executes its actions, news.c tells the worker, journal.c
- * tells people, and describe.c answers questions.
+ * The runner's state, private to this folder. runner.c turns requests into inputs of the
+ * reconciler, actions.c executes the reconciler's actions, news.c reports to the worker, journal.c
+ * writes the log and the journal, and describe.c answers queries.
  */
 #pragma once
 
@@ -28,34 +28,39 @@ enum news {
 	NEWS_RELEASED,
 };
 
-/* Whether a role serves its clients, as the journal last had it. */
+/* Whether a role serves its clients, as last recorded in the journal. */
 enum service { SERVICE_STARTING, SERVICE_ADOPTED, SERVICE_UP, SERVICE_INTERRUPTED };
 
-/* What the runner keeps beside the reconciler's struct local_role. */
+/* The runner's state for one role, in addition to the reconciler's struct local_role. */
 struct runner_role {
 	struct runner *runner;
-	struct hook *hook;        /* owned; NULL: the role has none */
-	struct occasion occasion; /* of the last start or release */
+	struct hook *hook;        /* owned; NULL if the role has no hook */
+	struct occasion occasion; /* the reason for the last start or release */
 	uint64_t release_epoch;
-	struct instant expected_until; /* set by runner_expect */
+	/* the time until which runner_expect has prepared the role */
+	struct instant expected_until;
 
-	unsigned news;                   /* has a bit for each pending enum news */
-	enum verdict verdict;            /* for NEWS_ANSWERED */
-	char failure[WHY_BYTES];         /* for NEWS_FAILED */
-	char restart_problem[WHY_BYTES]; /* for NEWS_RESTARTED; "": there is none */
-	/* A resource that runs everywhere makes the node unfit for this reason; "": none does. */
+	unsigned news;           /* one bit for each pending callback (enum news) */
+	enum verdict verdict;    /* the verdict that NEWS_ANSWERED will report */
+	char failure[WHY_BYTES]; /* the reason that NEWS_FAILED will report */
+	/* the error that NEWS_RESTARTED will report; "" for success */
+	char restart_problem[WHY_BYTES];
+	/* Why a resource that runs everywhere makes this node unfit for the role; "" if none
+	 * does. */
 	char everywhere_problem[DETAIL_BYTES];
-	struct instant proven_at; /* as the worker was last told */
-	slot_set stopped;         /* as the worker was last told */
+	struct instant proven_at; /* the time of proof that was last reported to the worker */
+	slot_set stopped;         /* the stopped slots that were last reported to the worker */
 
 	enum service service;
-	struct instant interrupted_at; /* while SERVICE_INTERRUPTED or SERVICE_ADOPTED */
+	/* when the outage began; valid in SERVICE_INTERRUPTED and SERVICE_ADOPTED */
+	struct instant interrupted_at;
 };
 
 struct runner {
 	struct table table;
 	struct histories histories;
-	/* By instance, and owned. NULL: the instance can neither run here nor be a stray. */
+	/* The resource of each instance; owned. NULL if the instance can neither run here nor be a
+	 * stray. */
 	struct resource *resources[INSTANCES_MAX];
 	struct resource_site site;
 	struct runner_callbacks hooks;
@@ -63,17 +68,19 @@ struct runner {
 	struct role_demand demand;
 	struct user self;
 	struct teardowns teardowns;
-	struct hook_debts *debts;          /* owned; NULL: no role has a hook */
+	struct hook_debts *debts; /* the pending hooks; owned; NULL if no role has a hook */
 	struct network_listener *listener; /* owned */
 	struct stale_flows *flows;         /* owned */
 	struct timer *alarm;               /* owned */
 	uv_idle_t idle;
-	bool is_step_due; /* An input was recorded, and the rules have not been applied since. */
-	bool is_busy;     /* Actions are being executed further up the stack. */
-	bool has_more;    /* The callbacks of later roles are about to run. */
+	/* An input was recorded, and the reconciler has not been stepped since. */
+	bool is_step_due;
+	bool is_busy;  /* Actions are being executed further up the stack. */
+	bool has_more; /* The callbacks of later roles are about to run. */
 	void (*closed)(void *context);
 	void *closed_context;
-	struct runner_role roles[]; /* as in the table, with the node last */
+	/* indexed like the table's roles, with the node's pseudo-role last */
+	struct runner_role roles[];
 };
 
 static inline const struct instance *instance_at(const struct runner *runner, uint16_t index)
@@ -96,7 +103,7 @@ static inline bool role_is_releasing(const struct runner *runner, uint8_t role)
 	return role_at(runner, role)->phase >= LOCAL_STOPPING;
 }
 
-/* The roles of the file that are starting or up on this node, one bit for each. */
+/* Returns the configured roles that are starting or up on this node, one bit for each. */
 static inline uint64_t runner_roles_served(const struct runner *runner)
 {
 	uint64_t roles = 0;
@@ -110,9 +117,10 @@ static inline uint64_t runner_roles_served(const struct runner *runner)
 /* --- actions.c */
 
 extern const struct resource_listener runner_listener;
-/* Steps the reconciler and executes its actions. The kinds may answer from inside. */
+/* Steps the reconciler and executes its actions. The resource kinds may report results before this
+ * function returns. */
 void runner_step(struct runner *runner, struct reconcile_input input);
-/* Records the input now, and leaves the step to the next turn of the loop. */
+/* Records the input now, and leaves the step to the next iteration of the event loop. */
 void runner_step_soon(struct runner *runner, struct reconcile_input input);
 /* Gives the resource the name and the epoch of the role that it runs for. */
 void runner_assign(const struct runner *runner, struct resource *resource, uint8_t role);
@@ -120,28 +128,31 @@ enum code runner_open_hook(struct runner *runner, uint8_t role, struct error *er
 
 /* --- news.c */
 
-/* Has the callback called from the loop for each of these roles. */
+/* Schedules the callback `news` for each role in `roles`; it is called from the event loop. */
 void news_add(struct runner *runner, uint64_t roles, enum news news);
-/* Finds the news that follow from the table. It is called after each change of the table. */
+/* Schedules the role's callbacks that the table's state calls for. Must be called after each change
+ * of the table. */
 void news_update(struct runner *runner, uint8_t role);
 
 /* --- journal.c */
 
-/* Logs what the action means. It is called before the action is executed. */
+/* Logs a reconciler action. Must be called before the action is executed. */
 void journal_action(struct runner *runner, const struct reconcile_action *action);
-/* Records where an outage of the role begins, and where one ends without a new owner. */
+/* Records in the journal when an outage of the role begins, and when an outage ends without a
+ * change of owner. */
 void journal_track_outage(struct runner *runner, uint8_t role);
 void journal_probe_failed(struct resource *resource, unsigned fall);
 void journal_stop_failed(const struct runner *runner, const struct resource *resource);
-/* Logs that a resource which some role can do without has become unfit, or fit again. */
+/* Logs that an optional resource has become unable to run on this host, or able again. */
 void journal_fitness(const struct runner *runner, const struct resource *resource);
 
 /* --- describe.c */
 
-/* Gives "everywhere" for the node. The name is borrowed. */
+/* Returns the role's name (borrowed), or "everywhere" for the node's pseudo-role. */
 const char *role_name(const struct runner *runner, uint8_t role);
-/* Whether the resource does not run, although it counts as up until its grace period or its
- * maintenance ends. */
+/* Returns whether the resource is not running, although it counts as up until its grace period or
+ * its maintenance ends. */
 bool instance_is_left_alone(const struct runner *runner, uint16_t index);
-/* Whether the instance is up, is to stay so, and is not left alone. */
+/* Returns whether the instance is up, is meant to stay up, and is not left alone after a
+ * failure. */
 bool instance_serves(const struct runner *runner, uint16_t index);

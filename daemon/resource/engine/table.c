@@ -77,7 +77,8 @@ static struct instance_set instances_in(const struct table *table, uint8_t role,
 	return set;
 }
 
-/* A role that cannot come to this node lists only what may be a stray here. */
+/* Fills in role `r` of the table. A role that this node may not own lists only the resources that
+ * could be strays here. */
 static bool define_role(struct table *table, uint8_t r)
 {
 	const struct config *config = table->config;
@@ -250,7 +251,8 @@ enum code record_define(const struct run_record *record, const struct resource_s
 {
 	memcpy(config->name, record->leftover.resource, sizeof config->name);
 	config->stop_timeout = record->leftover.stop_timeout;
-	/* These are not used, but without them an OCF agent would be asked for its advice. */
+	/* These two values are not used, but if they were unset, an OCF agent would be asked for
+	 * its advised times. */
 	config->start_timeout = config->status_interval = times_of(config, NULL).stop;
 	return record->part->define(site, &record->leftover, config, error);
 }

@@ -24,7 +24,7 @@
 enum { TOOL_OUTPUT_BYTES = 16 * 1024 };
 
 /* Runs dig or nsupdate in our process group, so that it dies with this process. Collects both its
- * output streams. CODE_SYSTEM: it could not be run. */
+ * output streams. Returns CODE_SYSTEM if the tool could not be run. */
 static enum code run_tool(const char *const *words, const char *input,
                           char output[TOOL_OUTPUT_BYTES], struct error *error)
 {
@@ -65,7 +65,7 @@ bool dns_needs_programs(const struct dns_name *name, const struct dns_server *se
 	       server->port != DNS_PORT || !dns_client_exists();
 }
 
-/* Without the file, dig and nsupdate would go on unsigned. */
+/* Checks that the key file is readable; otherwise dig and nsupdate would continue unsigned. */
 static enum code find_key(const char *what, const char *path, struct error *error)
 {
 	if (path == NULL || platform_may_use(NULL, path, USE_READ, error) == CODE_OK)
@@ -99,7 +99,8 @@ static enum code judge_answer(const struct dns_name *name, const char *server,
 	return CODE_OK;
 }
 
-/* Appends what dig prints. The key may select the view of the zone that the update went to. */
+/* Runs dig and appends its output to `outputs`. The query is signed, because the key may select the
+ * view of the zone that the update went to. */
 static enum code run_dig(const struct dns_name *name, const struct dns_server *server,
                          const char *type, char outputs[TOOL_OUTPUT_BYTES], struct error *error)
 {
@@ -129,7 +130,8 @@ static enum code run_dig(const struct dns_name *name, const struct dns_server *s
 enum code dns_ask(const struct dns_name *name, const struct dns_server *server,
                   struct dns_records *found, struct error *error)
 {
-	/* One at a time, to wait only once for a silent server. An alias is the answer to both. */
+	/* Query one type at a time, so as to wait only once for a silent server. A CNAME record is
+	 * the answer to both queries. */
 	static const char *const types[] = {"A", "AAAA"};
 	const struct dns_place place = {name->record, server->address};
 	char text[DNS_SERVER_BYTES], outputs[TOOL_OUTPUT_BYTES] = "";
@@ -152,14 +154,15 @@ enum code dns_ask(const struct dns_name *name, const struct dns_server *server,
 }
 
 struct reply {
-	char account[KERBEROS_NAME_BYTES]; /* of the keytab */
+	char account[KERBEROS_NAME_BYTES]; /* the principal taken from the keytab */
 	char output[TOOL_OUTPUT_BYTES];
 };
 
 static enum code run_nsupdate(const struct dns_name *name, const char *text, struct reply *reply,
                               struct error *error)
 {
-	/* No retries: one could arrive when the role has another owner. -t is for TCP. */
+	/* No retries, because a retry could arrive when the role has another owner. -t is the
+	 * timeout for TCP. */
 	const char *words[] = {"nsupdate", "-u", "1", "-r", "0", "-t", "5", NULL, NULL, NULL};
 	*reply = (struct reply){0};
 	enum code code = find_key("tsig_key", name->tsig_key, error);
@@ -177,11 +180,11 @@ static enum code run_nsupdate(const struct dns_name *name, const char *text, str
 	return code == CODE_OK ? run_tool(words, text, reply->output, error) : code;
 }
 
-/* What happened at one server. */
+/* The result of an update at one name server. */
 struct attempt {
 	struct dns_records before, after;
-	bool is_accepted;        /* the update, which does not mean that it took effect */
-	char why[DNS_WHY_BYTES]; /* if it did not */
+	bool is_accepted; /* the server accepted the update, which may still have had no effect */
+	char why[DNS_WHY_BYTES]; /* the explanation to give if the update had no effect */
 };
 
 static enum code update(const struct dns_name *name, const struct dns_server *server,
@@ -216,11 +219,13 @@ enum record_state {
 	WRONG,
 	RIGHT,
 	CORRECTED,
-	/* Right, but the server took no update: it may be a secondary that lags. */
+	/* The record is right, but the server rejected the update: it may be a lagging
+	 * secondary. */
 	DOUBTFUL,
 };
 
-/* Describes the result in `said`. */
+/* Checks the name at one server and updates it as `updating` says. Describes the result in
+ * `said`. */
 static enum record_state visit(const struct dns_name *name, const struct dns_server *server,
                                enum updating updating, struct error *said)
 {
@@ -252,7 +257,8 @@ static enum record_state visit(const struct dns_name *name, const struct dns_ser
 	return CORRECTED;
 }
 
-/* Prints what each server said, unless a watch has found all as it should be. */
+/* Tries the servers in order, and prints the result from each, unless `watch` has found the name
+ * correct. */
 static bool visit_all(const struct dns_name *name, enum updating updating)
 {
 	char line[DNS_SERVERS_MAX * ERROR_TEXT_BYTES] = "";
@@ -262,7 +268,8 @@ static bool visit_all(const struct dns_name *name, enum updating updating)
 		const enum record_state state = visit(name, &name->servers.at[i], updating, &said);
 		if (state == RIGHT && updating == IF_WRONG)
 			return true;
-		if (strstr(line, said.text) == NULL) /* a missing key is missing for all */
+		/* a missing key gives the same error for every server */
+		if (strstr(line, said.text) == NULL)
 			text_append_item(line, sizeof line, "; ", said.text);
 		is_right |= state != WRONG;
 		if (state == RIGHT || state == CORRECTED)
@@ -298,7 +305,8 @@ static bool is_computer(const char *account)
 	return *account != '\0' && account[strlen(account) - 1] == '$';
 }
 
-/* Deletes an address that no name has, so it is harmless while another node owns the role. */
+/* The trial update deletes an address that no name has, so it is harmless while another node owns
+ * the role. */
 bool dns_try(const struct dns_name *name)
 {
 	const struct dns_server *first = &name->servers.at[0];
@@ -353,13 +361,13 @@ bool dns_try_spn(const char *spn, const char *keytab)
 }
 
 /*
- * The kind. When the role stops, the name is left as it is: the next owner replaces it, and a late
- * removal would undo that. Running commands are killed, so at most one datagram of the old owner is
- * in flight. If the server applies it after the new owner's update, the name points to the old
- * owner until the new one's `watch` notices.
+ * The resource kind `dns`. When the role stops, the name is left as it is: the next owner replaces
+ * it, and a late removal would undo that. Running commands are killed, so at most one datagram from
+ * the old owner is in flight. If the server applies that datagram after the new owner's update, the
+ * name points to the old owner until the new owner's `watch` notices.
  */
 
-/* Nothing of it runs, whatever the name leads to. */
+/* A DNS name never counts as running on this host, whatever it resolves to. */
 static enum script_verdict verdict(bool exited, int number, const char *last_line)
 {
 	(void)exited;

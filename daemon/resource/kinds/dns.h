@@ -14,30 +14,35 @@
 #include "proto/base/error.h"
 
 struct dns_name {
-	const char *record, *target; /* as in struct config_resource, likewise the next */
+	const char *record, *target; /* these two and `servers` are as in struct config_resource */
 	struct dns_servers servers;
 	struct span ttl;
-	const char *tsig_key, *keytab; /* NULL: none */
+	const char *tsig_key, *keytab; /* file paths; NULL if not configured */
 };
 
-/* True: dig(1) and nsupdate(1) do the work. False: the client of the system, without `keytab`. */
+/* Returns true if dig(1) and nsupdate(1) must do the work, and false if the system's own DNS client
+ * does it, which does not use `keytab`. */
 bool dns_needs_programs(const struct dns_name *name, const struct dns_server *server);
 
-/* Asks the server where the name leads, with the key of the updates. Blocks for some seconds.
- * CODE_SYSTEM: it does not answer. CODE_INVALID: it answers, but not for this name or this key. */
+/* Asks the server what the name resolves to, signing the query with the key for updates. Blocks for
+ * some seconds. Returns CODE_SYSTEM if the server does not answer, and CODE_INVALID if it answers
+ * but does not serve this name or accept this key. */
 enum code dns_ask(const struct dns_name *name, const struct dns_server *server,
                   struct dns_records *found, struct error *error);
 
-/* These try the servers in order. True: at one of them the name leads to its target. */
+/* dns_start, dns_stop and dns_status are the resource's commands. Start and status try the servers
+ * in order, and return true if the name resolves to its target at one of them. */
 bool dns_start(const struct dns_name *name);
 bool dns_stop(const struct dns_name *name);
 bool dns_status(const struct dns_name *name);
-/* Corrects the name if it is wrong. */
+/* Checks the DNS name, and corrects it if it is wrong. */
 bool dns_watch(const struct dns_name *name);
 
-/* For `check`; they change nothing. True: the first server accepts an update by nsupdate(1). */
+/* Returns true if the first server accepts a trial update from nsupdate(1). Used by `check`;
+ * changes nothing. */
 bool dns_try(const struct dns_name *name);
-/* True: the service principal name is on the account of the keytab. */
+/* Returns true if the service principal name belongs to the keytab's account. Used by `check`;
+ * changes nothing. */
 bool dns_try_spn(const char *spn, const char *keytab);
 
 #define DNS_SEE_RECIPE "see ACTIVE DIRECTORY in failoverd-windows(7)"

@@ -16,7 +16,8 @@
 
 enum { LINE_BYTES = 1024, FIELDS = 5 };
 
-/* Copies the text after `label`, up to one of `ends`. False: the line lacks the label. */
+/* Copies the text after `label`, up to any character in `ends`. Returns false if the line lacks the
+ * label. */
 static bool find_value(const char *line, const char *label, const char *ends,
                        char out[DNS_REASON_BYTES])
 {
@@ -28,7 +29,7 @@ static bool find_value(const char *line, const char *label, const char *ends,
 	return true;
 }
 
-/* "communications error to 10.0.0.53#53: timed out" */
+/* Takes the reason from a line such as "communications error to 10.0.0.53#53: timed out". */
 static void read_silence(const char *line, struct dns_answer *answer)
 {
 	const char *at = strstr(line, "communications error to ");
@@ -67,7 +68,8 @@ static void add(struct dns_records *records, const char *type, const char *data)
 	records->count++;
 }
 
-/* The data as the configuration would write it; as it is, where that cannot be. */
+/* Adds a record from an answer. Its data is normalized to the configuration's notation if possible,
+ * and otherwise kept as it is. */
 static void add_found(struct dns_records *records, const char *type, const char *data)
 {
 	struct address address;
@@ -82,7 +84,8 @@ static void add_found(struct dns_records *records, const char *type, const char 
 	add(records, type, text);
 }
 
-/* What follows the algorithm in a record of type TSIG: "1798539384 300 0 4711 BADSIG 0" */
+/* Looks for a key error in the part of a TSIG record after the algorithm, such as "1798539384 300 0
+ * 4711 BADSIG 0". */
 static void read_signature(const char *rest, struct dns_answer *answer)
 {
 	static const char *const errors[] = {" BADKEY ", " BADSIG ", " BADTIME "};
@@ -92,7 +95,7 @@ static void read_signature(const char *rest, struct dns_answer *answer)
 			               (int)strlen(errors[i]) - 2, errors[i] + 1);
 }
 
-/* "db.example.org. 30 IN A 10.0.0.100" */
+/* Parses a record line such as "db.example.org. 30 IN A 10.0.0.100". */
 static void read_record(char *line, const char *name, struct dns_answer *answer)
 {
 	char *fields[FIELDS], owner[CONFIG_HOST_BYTES];
@@ -184,7 +187,7 @@ void dns_update_write(const char *name, const struct dns_records *wanted, struct
 	text_append(out, DNS_UPDATE_BYTES, "send\n");
 }
 
-/* The last line has the reason: "update failed: REFUSED". */
+/* Returns the last non-empty line, which holds nsupdate's reason: "update failed: REFUSED". */
 static const char *last_line(const char *text, size_t *length)
 {
 	const char *last = "";
@@ -202,7 +205,7 @@ static const char *last_line(const char *text, size_t *length)
 
 void dns_update_explain(const char *output, char why[DNS_WHY_BYTES])
 {
-	/* What precedes these says little. */
+	/* The text up to these prefixes says little, and is skipped. */
 	static const char *const heads[] = {"update failed: ", "tkey query failed: ",
 	                                    "GSSAPI error: Major = ", "more information, Minor = "};
 	static const struct {

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Kind `follow`: ties a role to something that another system moves between the nodes. It starts
- * nothing. Every node checks continuously whether that thing is present, and is fit for the role
- * only while it is. That several nodes find it is harmless: the lease still admits one owner.
+ * Kind `follow`: ties a role to a service or an address that another system moves between the
+ * nodes. This kind starts nothing. Every node checks continuously whether the followed thing is
+ * present, and is fit for the role only while it is. It is harmless if several nodes find it,
+ * because the lease still admits only one owner.
  */
 #include "daemon/resource/kinds/table.h"
 
@@ -21,14 +22,14 @@
 
 struct follow {
 	struct resource *resource;
-	struct account account;  /* of the command */
-	struct program *program; /* owned, as are the timers; NULL: none runs */
+	struct account account;  /* the account that the command runs as */
+	struct program *program; /* owned, as are the timers; NULL if no program is running */
 	struct timer *next;
 	struct timer *silence; /* fires when the last answer about a service is too old */
 	unsigned late;         /* consecutive runs that timed out */
-	bool is_known;         /* there has been an answer since the start of the worker */
+	bool is_known;         /* a check has given an answer since the worker started */
 	bool is_here;
-	bool is_starting; /* its role waits for the first answer */
+	bool is_starting; /* the role's start waits for the first answer */
 	bool is_adopted;  /* an earlier worker has found the followed system here */
 };
 
@@ -44,7 +45,7 @@ static void answer_start(struct follow *follow)
 		                        follow->resource->unfit_why);
 }
 
-/* `is_answer`: the check itself worked. */
+/* Records whether the followed system is here. `is_answer` is false if the check itself failed. */
 static void conclude(struct follow *follow, bool is_here, bool is_answer, const char *why)
 {
 	follow->resource->is_elsewhere = !is_here && is_answer;
@@ -61,7 +62,7 @@ static bool follows_command(const struct follow *follow)
 	return follow->resource->config->start.word_count > 0;
 }
 
-/* Any of several addresses. */
+/* Checks whether any of the followed addresses is on this host. */
 
 static bool follows_address(const struct follow *follow)
 {
@@ -105,7 +106,7 @@ static void catch_up_hear(struct resource *resource, const struct network_change
 		look_for_address(follow);
 }
 
-/* A command. */
+/* Following a command's exit status. */
 
 /* A command that cannot run proves nothing, so the owner keeps the role. Another node has not shown
  * that the followed system is there, and cannot take the role. */
@@ -135,7 +136,7 @@ static void on_ended(void *context, const struct program_end *end)
 		return;
 	}
 	follow->late = end->is_late ? follow->late + 1 : 0;
-	/* A late run has found nothing out, so the last answer holds for a while. */
+	/* A run that timed out proves nothing, so the last answer stays valid for a while. */
 	if (end->is_late && follow->is_here && follow->late < follow->resource->config->status_fall)
 		return;
 	conclude(follow, is_here, is_answer, why);
@@ -156,10 +157,11 @@ static void run_command(struct follow *follow)
 	take_missed_run(follow, error.text);
 }
 
-/* A service. A process reports its state (service_follow). That process has the daemon's account,
- * because by default Windows lets no batch account query a service. */
+/* Following a service. A helper process reports the service's state (service_follow). That process
+ * has the daemon's account, because by default Windows lets no batch account query a service. */
 
-/* While the service manager does not answer, as during its upgrade, the last answer holds. */
+/* Sets the deadline for the next answer. Until then the last answer stays valid, even if the
+ * service manager is silent, as during its upgrade. */
 static void await_answer(struct follow *follow)
 {
 	const struct config_resource *config = follow->resource->config;
@@ -193,7 +195,7 @@ static void on_silence(void *context)
 {
 	struct follow *follow = context;
 	char why[DETAIL_BYTES];
-	snprintf(why, sizeof why, "the service manager does not say whether %.80s runs",
+	snprintf(why, sizeof why, "the service manager does not report whether %.80s is running",
 	         follow->resource->config->followed_unit);
 	await_answer(follow);
 	replace_watcher(follow);
@@ -263,7 +265,7 @@ static void follow_kill(struct resource *resource, struct span limit)
 	follow_stop(resource);
 }
 
-/* The next check shows whether it is still here. */
+/* Assumes that the followed system is still here; the next check shows whether it is. */
 static enum code follow_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct follow *follow = resource->kind;
@@ -306,7 +308,7 @@ static enum code follow_open(struct resource *resource, struct error *error)
 	return CODE_OK;
 }
 
-/* Nothing of it outlives the daemon. */
+/* A `follow` resource has no run records, because nothing of it outlives the daemon. */
 static const struct resource_part parts[] = {{.what = NULL}};
 
 const struct resource_ops follow_ops = {

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Accepts connections, and answers whatever arrives with status 200. It parses nothing.
+ * The health port server accepts connections, and answers whatever arrives with status 200. It
+ * parses nothing.
  *
- * The kernel completes handshakes even for a process that is frozen. So the port is not the
- * worker's, but that of a process like any other resource: guard and packet gate silence it at the
- * end of the lease, and it stays open while the worker is replaced.
+ * The kernel completes handshakes even for a frozen process. So the port does not belong to the
+ * worker, but to a process that is managed like any other resource: the guard and the packet gate
+ * silence it at the end of the lease, and the port stays open while the worker is replaced.
  */
 #include "daemon/resource/kinds/health_port.h"
 
@@ -15,8 +16,8 @@
 #include "daemon/platform/process.h"
 
 enum {
-	/* Each new connection ends the one that came so many before it. So idle clients keep nobody
-	 * out, and need no timer. */
+	/* Each new connection closes the connection that was accepted CLIENTS_MAX earlier. So idle
+	 * clients cannot lock others out, and need no timer. */
 	CLIENTS_MAX = 512,
 	REQUEST_BYTES = 16 * 1024, /* a client that sends more is cut off */
 	BACKLOG = 1024,
@@ -25,13 +26,13 @@ enum {
 struct client {
 	uv_tcp_t socket;
 	uv_shutdown_t shutdown;
-	struct client **place; /* in the server */
+	struct client **place; /* this client's slot in server.clients */
 	size_t received;
 };
 
 struct server {
 	uv_tcp_t ipv4, ipv6;
-	struct client *clients[CLIENTS_MAX]; /* owned; NULL: free */
+	struct client *clients[CLIENTS_MAX]; /* owned; NULL marks a free slot */
 	unsigned next;
 	char discarded[REQUEST_BYTES];
 };
@@ -63,8 +64,8 @@ static bool answer(struct client *client)
 	       uv_shutdown(&client->shutdown, stream, NULL) == 0;
 }
 
-/* It reads on until the client closes: a close with unread bytes is a reset, which could overtake
- * the answer. */
+/* Keeps reading until the client closes: closing a socket with unread bytes sends a reset, which
+ * could overtake the answer. */
 static void on_read(uv_stream_t *socket, ssize_t length, const uv_buf_t *buffer)
 {
 	struct client *client = socket->data;
@@ -85,7 +86,7 @@ static void on_connection(uv_stream_t *listener, int status)
 	if (status != 0)
 		return;
 	struct client *client = calloc(1, sizeof *client);
-	/* libuv accepts no more until this one is taken, so only a restart helps. */
+	/* libuv accepts no more connections until this one is accepted, so only a restart helps. */
 	if (client == NULL || uv_tcp_init(listener->loop, &client->socket) != 0) {
 		free(client);
 		uv_stop(listener->loop);
@@ -99,7 +100,7 @@ static void on_connection(uv_stream_t *listener, int status)
 }
 
 /* A trial does not listen, or a load balancer might take this host for the owner. libuv reports a
- * port that is taken only with the call after the bind. */
+ * port that is in use only in the call after the bind. */
 static int open_port(uv_loop_t *loop, uv_tcp_t *socket, const struct sockaddr *at, bool is_trial)
 {
 	struct sockaddr_storage name;

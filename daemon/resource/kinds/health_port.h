@@ -9,9 +9,9 @@
 
 #include "proto/base/error.h"
 
-/* The line that it prints once it listens. */
+/* The line that the server prints once it is listening. */
 #define HEALTH_PORT_READY "listening"
 
-/* Listens on all addresses of both families, and returns only if it cannot, or with `is_trial`.
- * For a process that exits afterwards. */
+/* Serves the health port on all IPv4 and IPv6 addresses. Returns only on failure or, with
+ * `is_trial`, after checking that the port is free. The calling process must exit afterwards. */
 enum code health_port_serve(uint16_t port, bool is_trial, struct error *error);

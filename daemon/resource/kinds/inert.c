@@ -38,7 +38,7 @@ static void inert_kill(struct resource *resource, struct span limit)
 	inert_stop(resource);
 }
 
-/* Nothing of it outlives the daemon. */
+/* A `probe` resource has no run records, because nothing of it outlives the daemon. */
 static const struct resource_part parts[] = {{.what = NULL}};
 
 const struct resource_ops inert_ops = {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A keytab of version 0x502 is a series of entries, each after its signed length; a negative one
- * is a hole. An entry begins with the number of components, the realm and the components. See
- * https://web.mit.edu/kerberos/krb5-latest/doc/formats/keytab_file_format.html
+ * A keytab of version 0x502 is a series of entries, each preceded by its signed length; a negative
+ * length marks a hole. An entry begins with the number of components, the realm and the components.
+ * See https://web.mit.edu/kerberos/krb5-latest/doc/formats/keytab_file_format.html
  */
 #include "daemon/resource/kinds/keytab.h"
 
@@ -32,7 +32,7 @@ static bool read_account(const uint8_t *entry, size_t size, char account[KERBERO
 	return true;
 }
 
-/* The offset of the first entry of an account; 0: there is none. */
+/* Returns the offset of the first entry whose principal is an account, or 0 if there is none. */
 static size_t find_account(const uint8_t *bytes, size_t length, char account[KERBEROS_NAME_BYTES])
 {
 	if (length < HEAD_BYTES || read16(bytes) != VERSION)
@@ -50,7 +50,7 @@ static size_t find_account(const uint8_t *bytes, size_t length, char account[KER
 	return 0;
 }
 
-/* Read at each use, as a joined host changes its keys from time to time. */
+/* The keytab is read at each use, because a domain member changes its keys from time to time. */
 enum code keytab_use(const char *path, char account[KERBEROS_NAME_BYTES], struct error *error)
 {
 	uint8_t bytes[KEYTAB_BYTES];

@@ -20,7 +20,7 @@
 
 /* --- queries */
 
-/* The call points to the command. */
+/* One query of an agent. `call` points into `command`. */
 struct query {
 	struct command command;
 	struct task_call call;
@@ -59,16 +59,17 @@ enum code ocf_ask(const struct config_resource *config, const char *action, cons
 
 /* --- The agent is asked once, without blocking, for times that are not configured. */
 
-/* From one resource to the next: many processes made in one turn would delay heartbeats. */
+/* The delay between the queries of two resources: creating many processes at once would delay
+ * heartbeats. */
 static const struct span STAGGER = {20 * 1000000LL};
 
 struct advice {
-	struct resource *resource; /* borrowed, as is the next */
+	struct resource *resource; /* borrowed, as is `user` */
 	const struct user *user;
 	void (*done)(struct resource *resource, const char *problem);
-	struct timer *timer;     /* owned: for the first question */
-	struct program *program; /* owned; NULL: none runs */
-	struct buffer answer;    /* empty unless one runs */
+	struct timer *timer;     /* owned; starts the first query */
+	struct program *program; /* owned; NULL if no query is running */
+	struct buffer answer;    /* the output of the running query; otherwise empty */
 	struct action_times times;
 };
 
@@ -93,10 +94,11 @@ static void on_ended(void *context, const struct program_end *end)
 	struct advice *advice = context;
 	const char *problem = end->problem;
 	if (end->is_late) {
-		/* Treat it as advising nothing, so that no takeover waits for it again. */
+		/* Treat an agent that timed out as advising nothing, so that no takeover waits for
+		 * it again. */
 		advice->resource->advised = &advice->times;
 		log_write(advice->resource->site->log, LEVEL_WARNING,
-		          "resource %s: meta-data took longer than %d s; set its time-outs and "
+		          "resource %s: meta-data took longer than %d s; set its timeouts and "
 		          "status_interval in the configuration",
 		          advice->resource->config->name, OCF_ASK_S);
 	}
@@ -109,8 +111,8 @@ static void on_ended(void *context, const struct program_end *end)
 	advice->done(advice->resource, problem[0] == '\0' ? NULL : problem);
 }
 
-/* Asks now unless the agent has answered or timed out. True: `done` follows within OCF_ASK_S.
- * Accepts NULL. */
+/* Asks the agent for its advised times now, unless it has already answered or timed out. Returns
+ * true if `done` will be called, within OCF_ASK_S. Accepts NULL. */
 static bool advice_ask(struct advice *advice)
 {
 	if (advice == NULL || advice->resource->advised != NULL)
@@ -120,7 +122,7 @@ static bool advice_ask(struct advice *advice)
 	const struct resource *resource = advice->resource;
 	const struct program_events events = {
 	    .context = advice, .output = on_output, .ended = on_ended};
-	struct error error; /* a start meets the same, and reports it */
+	struct error error; /* ignored: a start hits the same error, and reports it */
 	struct query query;
 	prepare(&query, resource->config, "meta-data", advice->user);
 	return program_start(&advice->program, resource->site->loop, &query.call.options,
@@ -132,9 +134,10 @@ static void on_timer(void *context)
 	(void)advice_ask(context);
 }
 
-/* Asks soon, so that a takeover need not wait for it. `done` is called from the loop after each
- * attempt; resource->advised is set if there was an answer, and `problem` is NULL unless the agent
- * could not be executed. `user` is borrowed; NULL: as the daemon. Returns NULL without memory. */
+/* Schedules the query for the agent's advised times, so that a takeover need not wait for it.
+ * `done` is called from the event loop after each attempt; resource->advised is set if there was an
+ * answer, and `problem` is NULL unless the agent could not be executed. `user` is borrowed; NULL
+ * means the daemon's user. Returns NULL if out of memory. */
 static struct advice *advice_open(struct resource *resource, const struct user *user,
                                   void (*done)(struct resource *resource, const char *problem))
 {
@@ -210,7 +213,8 @@ static const char *meaning_of_monitor(int status)
 	return is_running(status) ? NULL : meaning(status);
 }
 
-/* A monitor that failed has not seen that it is down. */
+/* Interprets the result of `monitor`. A `monitor` that failed does not prove that the resource is
+ * down. */
 static enum script_verdict verdict(bool exited, int number, const char *last_line)
 {
 	(void)last_line;
@@ -232,7 +236,7 @@ static void add_agent(struct task_environment *environment, const char *path)
 	                     provider);
 }
 
-/* Agents measure by it how long they may wait. */
+/* Adds the timeout and the interval, from which agents calculate how long they may wait. */
 static void add_times(struct task_environment *environment, const struct script_task *task)
 {
 	const struct config_resource *config = task->resource->config;
@@ -259,7 +263,8 @@ static void add_variables(struct task_environment *environment, const struct scr
 	task_environment_add(environment, "OCF_RA_VERSION_MAJOR=1");
 	task_environment_add(environment, "OCF_RA_VERSION_MINOR=1");
 	task_environment_add(environment, "OCF_RESOURCE_INSTANCE=%s", config->name);
-	/* A run record has only the command. */
+	/* The agent's name is taken from the stop command, because a run record has only that
+	 * command. */
 	add_agent(environment, config->stop.words);
 	add_times(environment, task);
 	while (option_next(&config->parameters, &name, &value))
@@ -294,7 +299,8 @@ static void on_advice(struct resource *resource, const char *problem)
 		fail_unstarted(script, problem);
 	else if (script->phase == SCRIPT_PREPARING)
 		script_start(resource);
-	else if (script->phase == SCRIPT_RUNNING) /* adopted; `cleanup` finds the times there */
+	/* adopted: update the run record, where `cleanup` finds the times */
+	else if (script->phase == SCRIPT_RUNNING)
 		(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
 }
 
@@ -312,7 +318,8 @@ static void ocf_start(struct resource *resource)
 static enum code ocf_open(struct resource *resource, struct error *error)
 {
 	enum code code = script_open(resource, error);
-	/* Unfit: its user does not exist. */
+	/* A resource that is unfit here has a user that does not exist, so its agent cannot be
+	 * asked. */
 	if (code != CODE_OK || times_are_set(resource->config) || !resource->is_fit)
 		return code;
 	struct script *script = resource->kind;

@@ -11,12 +11,12 @@
 struct ocf_answer {
 	struct child_end end;
 	size_t length;
-	char text[METADATA_BYTES]; /* what it wrote; more is left out */
+	char text[METADATA_BYTES]; /* the agent's output, truncated to this size */
 };
 
-enum { OCF_ASK_S = 10 }; /* twice what agents advise for these actions */
+enum { OCF_ASK_S = 10 }; /* the timeout of a query: twice what agents advise for these actions */
 
-/* Runs the action as `user`; NULL: as this process. Blocks for at most OCF_ASK_S. CODE_SYSTEM: it
- * could not be run, or took too long. */
+/* Runs the agent's action as `user`, or as this process's user if `user` is NULL. Blocks for at
+ * most OCF_ASK_S. Returns CODE_SYSTEM if the agent could not be run or took too long. */
 enum code ocf_ask(const struct config_resource *config, const char *action, const struct user *user,
                   struct ocf_answer *answer, struct error *error);

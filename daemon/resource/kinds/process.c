@@ -25,20 +25,21 @@
 
 struct process {
 	struct resource *resource;
-	struct task *task; /* owned; NULL: nothing is left of it */
+	struct task *task; /* owned; NULL if no process is left */
 	struct account account;
 	bool is_ready;
-	struct timer *delay; /* owned: from ready to up; NULL without ready_delay */
-	struct timer *poll;  /* owned: looks whether a signal has stopped the program */
+	/* owned; delays the change from ready to up; NULL without ready_delay */
+	struct timer *delay;
+	struct timer *poll; /* owned; checks whether a signal has stopped the program */
 	bool is_leaving;
-	bool was_asked;                     /* to end, by an earlier worker */
-	struct readiness_socket *readiness; /* owned; NULL: it has never listened */
+	bool was_asked; /* an earlier worker has already asked the program to exit */
+	struct readiness_socket *readiness; /* owned; NULL if the socket was never opened */
 	struct log_throttle refusals;
 	struct sd_notify_state says;
 };
 
-/* --- a program that a signal has stopped does no work. It counts as paused by hand, as the main
- * process of a service does. The worker is not its parent, and so gets no event for that. */
+/* --- A program that a signal has stopped does no work. It counts as paused by hand, like the main
+ * process of a service. The worker is not its parent, so it gets no event and has to poll. */
 
 static const struct span POLL_EVERY = {2 * 1000000000LL};
 
@@ -69,7 +70,8 @@ static void on_poll(void *context)
 
 /* --- readiness */
 
-/* A program sends each message only once, so the next worker cannot ask for it. */
+/* The readiness messages that are saved for the next worker, because a program sends each message
+ * only once. */
 struct saved_messages {
 	int64_t pid;
 	bool is_ready;
@@ -142,7 +144,8 @@ static void put_behind_gate(struct process *process)
 	resource_has_processes(process->resource, &processes);
 }
 
-/* Not earlier: while the process joins its control group, the kernel would block the loop. */
+/* The gate is set up only now: while the process joins its control group, the kernel would block
+ * the event loop. */
 static void on_began(void *context)
 {
 	struct process *process = context;
@@ -151,7 +154,7 @@ static void on_began(void *context)
 		become_ready(process);
 }
 
-/* A health port reports on its output, since Windows has no NOTIFY_SOCKET. */
+/* A health port reports readiness on its output, since Windows has no NOTIFY_SOCKET. */
 static bool take_ready_line(void *context, const char *line)
 {
 	struct process *process = context;
@@ -169,7 +172,7 @@ static void refuse_message(struct process *process, int64_t pid)
 		return;
 	log_write(resource->site->log, LEVEL_WARNING,
 	          "resource %s: ignored a message to its NOTIFY_SOCKET from process %" PRId64
-	          ", which is not one of its own or has ended",
+	          ", which does not belong to the resource or has exited",
 	          resource->config->name, pid);
 }
 
@@ -225,7 +228,8 @@ static void on_ended(void *context, const char *problem)
 		timer_stop(process->delay);
 	if (process->is_leaving)
 		return;
-	if (process->resource->failed_at.ns != 0) /* an earlier worker saw how it ended */
+	/* an earlier worker has recorded how the process ended */
+	if (process->resource->failed_at.ns != 0)
 		resource_report(process->resource, REPORT_FAILED);
 	else
 		resource_report_problem(process->resource, REPORT_FAILED, "%s",
@@ -251,7 +255,8 @@ static bool has_limits(const struct config_resource *config)
 	return config->memory_max > 0 || config->tasks_max > 0;
 }
 
-/* Without them it runs all the same: to be down would be worse. */
+/* Warns if the limits cannot be applied. The process still starts, because being down would be
+ * worse. */
 static void warn_of_limits(const struct resource *resource)
 {
 	const struct child_limits limits = limits_of(resource->config);
@@ -315,8 +320,9 @@ static void process_start(struct resource *resource)
 	}
 }
 
-/* If the socket cannot be opened, a process that is up only loses its status text. One that sent
- * READY=1 while no worker ran is restarted after its start_timeout. */
+/* Reopens the readiness socket of an adopted process. If that fails, a process that is up only
+ * loses its status text. A process that sent READY=1 while no worker was running is restarted after
+ * its start_timeout. */
 static void listen_again(struct process *process)
 {
 	struct error error;
@@ -386,12 +392,14 @@ static void process_stop(struct resource *resource)
 	if (process->task == NULL) {
 		resource_report(resource, REPORT_DOWN);
 	} else if (process->was_asked) {
-		/* Many programs take a second signal as an order to end at once. */
+		/* Do not signal again: many programs take a second signal as an order to exit at
+		 * once. */
 		task_await(process->task);
 	} else if (task_has_ended(process->task) ||
 	           resource->config->type == RESOURCE_HEALTH_PORT) {
-		/* Nothing is left to stop the children of a crashed program in an orderly way. A
-		 * health port has nothing to finish, and on Windows no console to be asked by. */
+		/* Kill at once. The children of a crashed program have no parent to stop them in an
+		 * orderly way. A health port has nothing to finish, and on Windows no console
+		 * through which to ask it. */
 		task_kill(process->task);
 	} else {
 		task_ask(process->task);
@@ -402,7 +410,7 @@ static void process_stop(struct resource *resource)
 static void process_kill(struct resource *resource, struct span limit)
 {
 	struct process *process = resource->kind;
-	(void)limit; /* an orderly end is what was there before */
+	(void)limit; /* a kill gives the process no more time to exit */
 	process->is_leaving = true;
 	if (process->task == NULL)
 		resource_report(resource, REPORT_DOWN);
@@ -410,7 +418,7 @@ static void process_kill(struct resource *resource, struct span limit)
 		task_kill(process->task);
 }
 
-/* The program's response to the signal is unknown. */
+/* Sends the reload signal. Success only means that the signal was sent. */
 static void process_reload(struct resource *resource, struct reload_answer answer)
 {
 	struct process *process = resource->kind;
@@ -480,7 +488,7 @@ const struct resource_ops process_ops = {
     .parts = parts,
 };
 
-/* A process of our own, which has nothing to reload. */
+/* A health port is a process of our own program, and has nothing to reload. */
 const struct resource_ops health_port_ops = {
     .open = process_open,
     .close = process_close,

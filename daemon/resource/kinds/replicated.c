@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Kind `replicated`: it is up while the local copy is the primary. Its verbs take their turn among
- * the others in daemon/replica/. From before `promote` until a status shows that the copy is no
- * primary, it has the record and the ledger entry of a script. So a later worker, the guard and the
- * cleanup treat it as one whose stop command is `demote`.
+ * Kind `replicated`: the resource is up while the local copy is the primary. Its verbs are queued
+ * with the copy's other verbs in daemon/replica/. From before `promote` until a status shows that
+ * the copy is not a primary, the resource has the run record and the ledger entry of a script. So a
+ * later worker, the guard and the cleanup treat it as a script whose stop command is `demote`.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,7 +15,7 @@
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/tracking.h"
 
-/* A server that crashes again so soon after a recovery has failed. */
+/* A server that crashes again this soon after a recovery counts as failed. */
 enum { CRASH_LOOP_MS = 10000 };
 
 enum primary_phase {
@@ -23,17 +23,18 @@ enum primary_phase {
 	PRIMARY_AWAITED, /* `promote` has not begun */
 	PRIMARY_PROMOTING,
 	PRIMARY_UP,
-	PRIMARY_RECOVERING, /* its server has restarted itself, and is to be promoted again */
+	PRIMARY_RECOVERING, /* the server has restarted itself, and must be promoted again */
 	PRIMARY_DEMOTING,
 };
 
 struct primary {
-	struct copy *copy; /* borrowed; NULL: its role is retired, and nothing of it runs */
+	struct copy *copy; /* borrowed; NULL if the role is retired and the copy does not run */
 	struct copy_client client;
 	enum primary_phase phase;
-	bool has_failed;          /* and that is reported */
-	struct instant began_at;  /* of the last start or recovery */
-	struct instant stable_at; /* a crash before this is not waited out */
+	bool has_failed;         /* a failure has already been reported */
+	struct instant began_at; /* when the last start or recovery began */
+	/* a crash before this time is a failure, without waiting for recovery */
+	struct instant stable_at;
 };
 
 static void enter(struct primary *primary, enum primary_phase phase, enum copy_goal goal)
@@ -146,7 +147,8 @@ static bool awaits_recovery(struct resource *resource, enum copy_verb verb)
 	return false;
 }
 
-/* During a maintenance a failure has no consequences, and the copy may recover. */
+/* Handles a status of the copy. During maintenance a failure has no consequences, so the copy may
+ * recover afterwards. */
 static void on_heard(struct resource *resource, enum copy_verb verb, enum copy_state state,
                      const char *why)
 {
@@ -178,7 +180,8 @@ static void replicated_start(struct resource *resource)
 	(void)snprintf(resource->says, DETAIL_BYTES, "its copy is not ready to be promoted");
 }
 
-/* One that was promoted by hand is demoted, too. Data that was never seeded is not ours. */
+/* Returns whether the copy may be a primary that must be demoted, even if it was promoted by hand.
+ * Data that failoverd never seeded is left alone. */
 static bool may_be_primary(struct primary *primary)
 {
 	if (primary->phase > PRIMARY_AWAITED || primary->copy == NULL)
@@ -200,7 +203,7 @@ static void replicated_stop(struct resource *resource)
 	enter(primary, PRIMARY_DEMOTING, GOAL_DEMOTE);
 }
 
-/* Also when an orderly stop has had its time. */
+/* Hurries the demotion. Called for a forced release, and when an orderly stop has timed out. */
 static void replicated_kill(struct resource *resource, struct span limit)
 {
 	const struct primary *primary = resource->kind;
@@ -219,7 +222,7 @@ static void replicated_clear(struct resource *resource)
 	go_down(resource);
 }
 
-/* The next status reports it again. */
+/* Forgets the failure, so that the next status reports it again if it persists. */
 static void replicated_look(struct resource *resource)
 {
 	struct primary *primary = resource->kind;
@@ -234,7 +237,7 @@ static enum code replicated_adopt(struct resource *resource, enum found *found, 
 	const enum code code = tracking_find(resource, "script", &record, error);
 	if (code != CODE_OK)
 		return code == CODE_NOT_FOUND ? CODE_OK : code;
-	assert(primary->copy != NULL); /* copies_open has seen that record */
+	assert(primary->copy != NULL); /* copies_open has created a copy for this run record */
 	*found = record.is_up ? FOUND_UP : FOUND_REMAINS;
 	enter(primary, PRIMARY_UP, GOAL_PRIMARY);
 	if (resource->recorded != NULL || !record.is_up)
@@ -263,14 +266,14 @@ static void replicated_close(struct resource *resource)
 	free(resource->kind);
 }
 
-/* --- Without a loop: permits, and the cleanup, which never has a lease. */
+/* --- Used without an event loop: by permits, and by the cleanup, which never has a lease. */
 
 static void add_variables(struct task_environment *environment, const struct script_task *task)
 {
 	driver_add_variables(environment, task->resource->config, NULL, NULL);
 }
 
-/* Leaves the state as the last line of `status`. */
+/* Filters the driver's output lines, so that the last line kept of `status` is the state= line. */
 static bool take(struct resource *resource, enum script_action which, const char *line)
 {
 	(void)resource;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Kind `route`: a route or a routing rule that the owner of a role has.
+ * Kind `route`: a route or a routing rule that exists on the owner of a role.
  *
  * Linux deletes IPv4 routes without a notification when their interface goes down or loses an
- * address. So the entry is added again after every event that may have taken it away, which changes
+ * address. So the entry is added again after every event that may have removed it, which changes
  * nothing if it is present. An entry that cannot be added, or whose interface has no carrier, shows
- * as failed, and the attempts go on. Only a critical resource reports that failure to the
- * reconciler, after GRACE_MS: an optional one would use up its restarts during a long outage, and
- * then not return with its network.
+ * as failed, and the attempts continue. Only a critical resource reports that failure to the
+ * reconciler, after GRACE_MS: an optional resource would use up its restarts during a long outage,
+ * and then not return with its network.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,9 +21,10 @@
 
 enum {
 	GRACE_MS = 2000,
-	RETRY_MS = 20,       /* within the grace period, and for a removal */
-	RETRY_LATE_MS = 500, /* after it */
-	PAUSE_MS = 10,       /* between two repairs, against a program that keeps removing it */
+	RETRY_MS = 20,       /* the retry interval within the grace period, and for a removal */
+	RETRY_LATE_MS = 500, /* the retry interval after the grace period */
+	/* the least time between two repairs, in case a program keeps removing the route */
+	PAUSE_MS = 10,
 	LOG_AGAIN_MS = 10000,
 };
 
@@ -33,9 +34,9 @@ static const char WHAT[] = "route";
 
 enum route_state {
 	ROUTE_ABSENT,
-	ROUTE_ADDING, /* the start has not been answered */
+	ROUTE_ADDING, /* the start's result has not been reported yet */
 	ROUTE_KEPT,
-	ROUTE_FAILED, /* that was reported, and the attempts go on until the stop */
+	ROUTE_FAILED, /* the failure was reported; attempts continue until the stop */
 	ROUTE_REMOVING,
 };
 
@@ -43,16 +44,18 @@ struct route {
 	struct resource *resource;
 	char text[ROUTE_TEXT_BYTES];
 	struct route_entry entry;
-	bool is_none;    /* this node has nothing to add */
-	bool may_exist;  /* it has been added, and not removed since */
-	bool is_spoilt;  /* it may exist but not work, so it is removed before it is added again */
-	bool needs_link; /* the node is unfit without its interface */
-	unsigned index;  /* of the interface by which it was last seen to leave; 0: none */
+	bool is_none;   /* this node has nothing to add */
+	bool may_exist; /* the entry has been added, and not removed since */
+	/* the entry may exist but not work, so it is removed before it is added again */
+	bool is_spoilt;
+	bool needs_link; /* this node is unfit without the route's interface */
+	unsigned index;  /* the index of the route's last known outgoing interface; 0 if none */
 	enum route_state state;
-	struct timer *timer;          /* owned */
-	struct instant missing_since; /* INSTANT_NEVER: the last attempt has succeeded */
-	struct instant repair_at;     /* the next repair is not earlier */
-	struct instant log_at;        /* likewise, the next line about a repair */
+	struct timer *timer; /* owned */
+	/* since when the entry is missing; INSTANT_NEVER if the last attempt succeeded */
+	struct instant missing_since;
+	struct instant repair_at; /* the earliest time for the next repair */
+	struct instant log_at;    /* the earliest time for the next log line about a repair */
 };
 
 /* --- run records */
@@ -84,7 +87,8 @@ static enum code define(const struct resource_site *site, const struct leftover 
 	                                     : route_parse(words, config->route, error);
 }
 
-/* A text that is no route, such as "route none", has added nothing. */
+/* Removes the route that `text` describes, and reports it if it was present. A text that is not a
+ * route, such as "route none", needs no removal. */
 static enum code remove_and_report(const struct cleaning *cleaning, const char *resource,
                                    const char *text, struct error *error)
 {
@@ -106,7 +110,8 @@ static enum code end(const struct cleaning *cleaning, const struct leftover *lef
 	return remove_and_report(cleaning, leftover->resource, leftover->child.group, error);
 }
 
-/* Without the right to remove a route, this daemon has not added one either. */
+/* Removes a configured route that has no run record. Errors are ignored: a daemon without the right
+ * to remove the route cannot have added it either. */
 static enum code route_sweep(const struct cleaning *cleaning, const struct config_resource *config,
                              struct error *error)
 {
@@ -135,8 +140,8 @@ static bool may_create_interface(const struct config_resource *config)
 	return config->type != RESOURCE_ROUTE && !type_at(config->type)->is_inert;
 }
 
-/* Whether a standby has to have the interface already: the route is critical, and nothing that
- * starts before it could bring the interface up. */
+/* Returns whether a standby must already have the route's interface: the route is critical, and
+ * nothing that starts before it could bring the interface up. */
 static bool needs_link(const struct resource *resource)
 {
 	const struct config *config = resource->site->config;
@@ -167,7 +172,8 @@ static void report_fitness(struct route *route)
 	resource_set_fit(route->resource, state == LINK_UP, why);
 }
 
-/* The kernel keeps a route without a carrier, but may no longer tell which way it leads. */
+/* Fails if the route's interface has no carrier. The interface is remembered, because the kernel
+ * keeps such a route but may no longer report its interface. */
 static enum code check_carrier(struct route *route, struct error *error)
 {
 	struct network *network = route->resource->site->network;
@@ -291,7 +297,8 @@ static enum code put(struct route *route, bool *is_new, struct error *error)
 	return code == CODE_OK ? check_carrier(route, error) : code;
 }
 
-/* Checks the lease again afterwards, because the process may have been paused in between. */
+/* Adds the entry if the lease is valid. Checks the lease again afterwards, because the process may
+ * have been paused in between. */
 static void add(struct route *route)
 {
 	struct resource *resource = route->resource;
@@ -359,7 +366,8 @@ static void route_look(struct resource *resource)
 	timer_set(route->timer, span_ms(0));
 }
 
-/* The entry may have gone while no worker ran. */
+/* Adopts the route and checks it at once, because it may have been removed while no worker was
+ * running. */
 static enum code route_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct route *route = resource->kind;
@@ -375,8 +383,9 @@ static enum code route_adopt(struct resource *resource, enum found *found, struc
 	return CODE_OK;
 }
 
-/* Another route has gone before it, or it has lost its source. Linux keeps an IPv6 route then, and
- * does not give it the source back with the address. */
+/* Returns whether the change breaks the entry: another route has been put in front of it, or its
+ * source address is gone. In that case Linux keeps an IPv6 route, but does not restore its source
+ * when the address returns. */
 static bool spoils(const struct network_change *change, const struct route_entry *entry)
 {
 	if (change->news == NEWS_ADDRESS_GONE)
@@ -391,7 +400,8 @@ static bool spoils(const struct network_change *change, const struct route_entry
 	       change->route.metric == entry->priority;
 }
 
-/* Other events come in bursts, so the timer handles them together. */
+/* Handles a change of this route at once. Other network events come in bursts, so the timer handles
+ * them together. */
 static void route_network(struct resource *resource, const struct network_change *change)
 {
 	struct route *route = resource->kind;

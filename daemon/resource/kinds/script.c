@@ -23,8 +23,9 @@ static enum code run(struct script *script, enum script_action which, struct err
 	return script_task_run(&script->commands[which], error);
 }
 
-/* Repeated, because a service that was restarted by hand has new processes. Also called before a
- * start: remains of the last run may have been silenced. */
+/* Reports the service's processes to the packet gate. This is repeated, because a service that was
+ * restarted by hand has new processes. Also called before a start, because processes of the last
+ * run may have been silenced. */
 static void put_behind_gate(struct script *script)
 {
 	const struct gate_processes processes = {.service = script->resource->config->unit};
@@ -46,7 +47,7 @@ static void enter_running(struct script *script)
 	struct resource *resource = script->resource;
 	script->phase = SCRIPT_RUNNING;
 	script->start_ended = true;
-	/* A watch does not end while all is well. */
+	/* A watch command does not exit while all is well, so no first status is awaited. */
 	if (resource->config->status.word_count > 0 && resource->config->watch.word_count == 0)
 		resource->first_status_at =
 		    instant_plus(platform_now(), resource_times(resource).interval);
@@ -72,7 +73,8 @@ static bool says_not_installed(const struct script *script, const struct task_en
 	return end->exited && end->number != 0 && end->number == dialect_of(script)->not_installed;
 }
 
-/* When it failed between two runs of `status` is unknown. A watch ends at once. */
+/* Records how long the failure may have gone unnoticed: it may have happened at any time since the
+ * last successful `status`. A watch command reports a failure at once. */
 static void date_failure(const struct script *script)
 {
 	struct resource *resource = script->resource;
@@ -104,7 +106,7 @@ static void finish_start(struct script *script)
 	resource_report(script->resource, REPORT_UP);
 }
 
-/* The start's time-out limits this, too. */
+/* Runs `status` to judge a start. The start's timeout also limits this command. */
 static void ask_after_start(struct script *script)
 {
 	struct error error;
@@ -117,10 +119,12 @@ static void ask_after_start(struct script *script)
 static void start_ended(struct script *script, const char *problem)
 {
 	const struct task_end end = task_end(script->commands[COMMAND_START].task);
-	/* Even for an interrupted start: the stop depends on it. */
+	/* These facts are recorded even for an interrupted start, because the stop depends on
+	 * them. */
 	script->never_started = end.never_began;
 	script->not_installed = says_not_installed(script, &end);
-	/* A later worker would insist on a `stop`, whose program may be just as missing. */
+	/* Remove the run record, or a later worker would insist on running `stop`, whose program
+	 * may be missing too. */
 	if (script->never_started)
 		tracking_remove(script->resource, "script");
 	if (script->phase != SCRIPT_STARTING)
@@ -133,8 +137,9 @@ static void start_ended(struct script *script, const char *problem)
 		finish_start(script);
 }
 
-/* A failure may have no consequences for hours, as in a maintenance. The stop command of a unit
- * with a mark may fail at any moment. */
+/* Keeps watching a failed resource, because a failure may have no consequences for hours, as during
+ * maintenance. A unit with a mark is watched at once, because its stop command may fail at any
+ * moment. */
 static void observe(struct script *script)
 {
 	if (script->phase != SCRIPT_RUNNING)
@@ -151,7 +156,7 @@ static void observe(struct script *script)
 static void skip_status(struct script *script, const char *problem)
 {
 	char why[DETAIL_BYTES] = "";
-	text_append(why, sizeof why, "its status cannot be asked, so its stop may fail too: %s",
+	text_append(why, sizeof why, "cannot run its status command, so its stop may fail too: %s",
 	            problem);
 	resource_set_unmonitored(script->resource, MONITOR_STATUS, why);
 	watch_on(script);
@@ -170,7 +175,8 @@ static void status_ended(struct script *script, const char *problem)
 			? STATUS_NOT_RUNNING
 			: dialect_of(script)->verdict(end.exited, end.number, end.last_line);
 	}
-	script_task_kill(&script->commands[COMMAND_STATUS]); /* and what it left */
+	/* kills any processes that `status` left behind */
+	script_task_kill(&script->commands[COMMAND_STATUS]);
 	if (problem == NULL)
 		script->resource->first_status_at = (struct instant){0};
 	if (script->phase == SCRIPT_STARTING && script->is_start_adopted) {
@@ -233,7 +239,8 @@ static void on_watch_heard(void *context)
 	timer_set(script->limit, status_limit(script));
 }
 
-/* A late `status` proves nothing about the resource: the host may only be busy. */
+/* Counts a `status` that timed out. A single timeout proves nothing about the resource, because the
+ * host may just be busy. */
 static void count_late(struct script *script)
 {
 	struct resource *resource = script->resource;
@@ -254,7 +261,7 @@ static void count_late(struct script *script)
 	resource->listener->probe_failed(resource, fall);
 	resource->detail[0] = '\0';
 	watch_on(script);
-	/* It counts as late again if it cannot be killed, as on a hung disk. */
+	/* The `status` counts as late again if it cannot be killed, as on a hung disk. */
 	timer_set(script->limit, status_limit(script));
 }
 
@@ -287,7 +294,7 @@ static void on_next(void *context)
 	if (script->phase != SCRIPT_RUNNING)
 		return;
 	script->commands[COMMAND_STATUS].is_probe = false;
-	/* Do not run it again while processes of the last run remain. */
+	/* Do not run `status` again while processes of its last run remain. */
 	if (script->commands[COMMAND_STATUS].task != NULL)
 		watch_on(script);
 	else
@@ -309,7 +316,8 @@ static void on_limit(void *context)
 	count_late(script);
 }
 
-/* Spares `stop` and the `status` that verifies it. */
+/* Kills the script's processes in a forced release, except for `stop` and the `status` that
+ * verifies the stop. */
 static void on_sweep(void *context)
 {
 	struct script *script = context;
@@ -348,8 +356,8 @@ void script_start(struct resource *resource)
 	resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
 }
 
-/* Only its parent learns the exit status of a `start` under way, so it takes `status` to judge
- * it. */
+/* Returns whether a recorded script can be adopted as up or starting. Only the parent learns the
+ * exit status of a running `start`, so an adopted start needs a `status` command to judge it. */
 bool script_continues(const struct resource_site *site, const struct config_resource *config,
                       const struct leftover *record)
 {
@@ -390,7 +398,8 @@ enum code script_adopt(struct resource *resource, enum found *found, struct erro
 	*found = find_state(resource, &record);
 	script->is_left_over = *found == FOUND_REMAINS;
 	script->start_ended = record.is_up || record.is_stopping;
-	/* Only the record was read: it may have ended while no worker ran. */
+	/* The message says "last seen" because only the run record was read: the resource may have
+	 * stopped while no worker was running. */
 	if (*found != FOUND_REMAINS)
 		log_write(resource->site->log, LEVEL_INFO, "resource %s: adopted; last seen %s",
 		          resource->config->name, *found == FOUND_STARTING ? "starting" : "up");
@@ -408,9 +417,9 @@ enum code script_adopt(struct resource *resource, enum found *found, struct erro
 	if (resource->config->status.word_count > 0)
 		tracking_restore_failure(resource, &record);
 	enter_running(script);
-	/* The last worker may have been about to ask. */
+	/* The previous worker's last `status` may have been a whole interval ago. */
 	script->seen_up_at = instant_minus(script->seen_up_at, resource_times(resource).interval);
-	/* Its stop command may have changed. */
+	/* Rewrite the run record, because the stop command may have changed. */
 	return script_task_record(resource, SCRIPT_IS_UP, error);
 }
 
@@ -420,7 +429,7 @@ void script_reload(struct resource *resource, struct reload_answer answer)
 	script_reload_begin(&script->reload, &script->commands[COMMAND_START], answer);
 }
 
-/* It may have been started by hand. */
+/* Rechecks a resource whose start failed, because it may have been started by hand since. */
 static void look_after_start(struct script *script)
 {
 	const struct task *start = script->commands[COMMAND_START].task;
@@ -430,7 +439,8 @@ static void look_after_start(struct script *script)
 		resource_report(script->resource, REPORT_FAILED);
 		return;
 	}
-	script->phase = SCRIPT_STARTING; /* A new worker has not run that start itself. */
+	/* As for an adopted start, `status` decides: a new worker has not run the start itself. */
+	script->phase = SCRIPT_STARTING;
 	script->is_start_adopted = true;
 	ask_after_start(script);
 }
@@ -442,7 +452,7 @@ void script_recheck(struct resource *resource)
 		look_after_start(script);
 		return;
 	}
-	/* The end of the observer is no answer. */
+	/* The exit of the killed observer must not be taken for a status. */
 	if (script->is_observed) {
 		script->is_status_late = true;
 		script_task_kill(&script->commands[COMMAND_STATUS]);
@@ -451,7 +461,8 @@ void script_recheck(struct resource *resource)
 	on_next(script);
 }
 
-/* One that is believed to be down may have been started by hand. */
+/* Marks the stop of a script that is believed to be down as a precaution: it may have been started
+ * by hand. */
 static void note_precaution(struct script *script)
 {
 	if (script->phase != SCRIPT_STOPPED || script->is_left_over)
@@ -478,7 +489,8 @@ void script_kill(struct resource *resource, struct span limit)
 	note_precaution(script);
 	bool is_first = !script->is_forced;
 	script->is_forced = script->is_forced || limit.ns > 0;
-	/* A quarter is kept for killing what does not end at once. */
+	/* The last quarter of the limit is reserved for killing processes that have not exited by
+	 * then. */
 	if (limit.ns > 0)
 		timer_set(script->sweep, span_divided(span_times(limit, 3), 4));
 	switch (script->phase) {
@@ -493,8 +505,7 @@ void script_kill(struct resource *resource, struct span limit)
 			script_stop_begin(script);
 		break;
 	case SCRIPT_STOPPING:
-		/* The command has had its time, unless it is a repetition with a time of its
-		 * own. */
+		/* `stop` has timed out, unless it is a repetition with its own timeout. */
 		if (limit.ns == 0 && !resource->is_stop_final && !script->is_stop_adopted)
 			script_stop_timed_out(script);
 		break;
@@ -515,7 +526,7 @@ enum code script_clean_up(struct resource *resource, struct error *error)
 	script->is_left_over = true;
 	resource->stop_mode = STOP_CLEANUP;
 	resource->mark = service_mark_of(&resource->recorded->child);
-	/* A second stop of such a unit would only seem to succeed. */
+	/* If the unit's stop has failed before, a second stop would only appear to succeed. */
 	resource->is_stop_final =
 	    resource->recorded->is_stop_final && dialect_of(script)->final_stop != NULL;
 	script_kill(resource, STRIKE_AGAIN);
@@ -564,9 +575,9 @@ enum code script_open(struct resource *resource, struct error *error)
 	return CODE_OK;
 }
 
-/* A running `status` is not adopted but run again. `stop` is not in the
- * ledger: the guard would kill it just when nothing else can undo what the script set up. Nor is
- * `probe`, the `status` after it, which is the only proof of that. */
+/* A running `status` is not adopted but run again. `stop` is not in the ledger: the guard would
+ * kill it just when nothing else can undo what the script set up. Nor is `probe`, the `status`
+ * after a stop, which is the only proof that the stop has worked. */
 const struct resource_part script_parts[] = {
     {"script", .is_in_ledger = true, .kind = LEDGER_SCRIPT, .is_adopted = true,
      .matches = tracking_same_program, .define = script_define},

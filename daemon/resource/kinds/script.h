@@ -2,7 +2,7 @@
 /*
  * The base of all kinds whose resources are scripts: three commands, from the operator or from the
  * type (add_commands in config/resource_type.h), and one way to start and stop. Only those kinds
- * include it.
+ * include this header.
  */
 #pragma once
 
@@ -15,19 +15,20 @@
 
 enum script_phase {
 	SCRIPT_STOPPED,
-	SCRIPT_PREPARING, /* its kind calls script_start in a moment */
+	SCRIPT_PREPARING, /* the resource's kind will call script_start shortly */
 	SCRIPT_STARTING,
 	SCRIPT_RUNNING,
-	SCRIPT_ENDING, /* commands that were under way are being killed, for `stop` to run alone */
+	SCRIPT_ENDING,    /* running commands are being killed, so that `stop` runs alone */
 	SCRIPT_STOPPING,  /* `stop` runs */
-	SCRIPT_CLEANING,  /* what the commands left is being killed */
-	SCRIPT_VERIFYING, /* `stop` alone proves nothing; `status` runs */
-	SCRIPT_RESTING,   /* not proven to be down; `stop` will be repeated */
+	SCRIPT_CLEANING,  /* the processes that the commands left behind are being killed */
+	SCRIPT_VERIFYING, /* `stop` has not proved that the resource is down, so `status` runs */
+	SCRIPT_RESTING,   /* the resource is not proven down; waiting to repeat `stop` */
 };
 
 enum clearance { NOT_CLEARED, CLEAR_ASKED, CLEAR_CHECKING };
 
-/* A killed process dies quickly, but may have started others. */
+/* The interval between kill attempts: a killed process dies quickly, but may have started
+ * others. */
 static const struct span STRIKE_AGAIN = {20 * 1000000LL};
 
 struct script {
@@ -35,39 +36,51 @@ struct script {
 	struct script_task commands[COMMANDS];
 	struct script_reload reload;
 	enum script_phase phase;
-	bool start_ended;      /* by itself, with 0 */
-	bool never_started;    /* the program of `start` has not run: there is nothing to stop */
-	bool not_installed;    /* according to `start`; see struct dialect */
-	bool left_processes;   /* `start` did, and they ran until now: their end proves something */
-	bool has_account;      /* the user of its commands exists */
-	bool was_down;         /* it is stopped as a precaution: there is no sign that it runs */
-	bool is_left_over;     /* by an earlier worker: it may run, although its phase is away */
-	bool is_start_adopted; /* from an earlier worker: its exit status is lost */
-	bool is_stop_adopted;  /* An earlier worker's `stop` may finish, and is then run again. */
+	bool start_ended;   /* `start` has exited by itself with status 0 */
+	bool never_started; /* the program of `start` has not run, so there is nothing to stop */
+	/* `start` reported that its software is not installed; see struct dialect */
+	bool not_installed;
+	/* processes of `start` ran until the stop, so their exit shows that it is down */
+	bool left_processes;
+	bool has_account; /* the user that the commands run as exists */
+	bool was_down; /* the stop is only a precaution: there is no sign that the resource runs */
+	/* an earlier worker left the script; it may be running although `phase` is stopped */
+	bool is_left_over;
+	/* `start` was run by an earlier worker, so its exit status is lost */
+	bool is_start_adopted;
+	/* `stop` was run by an earlier worker; it may finish, and is then run again */
+	bool is_stop_adopted;
 	bool is_forced;
-	bool is_status_late; /* the last `status` was killed for that, and its end means nothing */
-	bool is_observed;    /* it has failed, and `status` only observes it */
-	unsigned late;       /* how often in a row it was late while it is up */
-	struct instant asked_at;   /* when the last `status` began */
-	struct instant seen_up_at; /* the same of the last that succeeded, or the end of `start` */
+	/* the last `status` timed out and was killed, so its result is ignored */
+	bool is_status_late;
+	bool is_observed; /* the resource has failed, and `status` only watches for its recovery */
+	unsigned late;    /* consecutive timeouts of `status` while the resource is up */
+	struct instant asked_at; /* when the last `status` began */
+	/* when the last successful `status` began, or else when `start` ended */
+	struct instant seen_up_at;
 	bool stop_failed;
-	bool ends_in_time; /* whatever `stop` takes: what is up can be killed */
+	/* the service can be killed, so a release does not depend on how long `stop` takes */
+	bool ends_in_time;
 	bool stop_was_killed;
-	enum clearance clearance; /* by an operator, after a failed stop */
-	bool is_sparing; /* `status` is asked while what `start` left may still end by itself */
-	struct instant grace_end;    /* not beyond this */
-	enum script_verdict verdict; /* after a stop */
+	enum clearance clearance; /* the progress of an operator's `clear` after a failed stop */
+	/* `status` is polled while the processes that `start` left may still exit by themselves */
+	bool is_sparing;
+	struct instant grace_end;    /* the time at which `is_sparing` ends at the latest */
+	enum script_verdict verdict; /* what the `status` after a stop has shown */
 	unsigned not_up;             /* consecutive "not running" answers after a kill */
-	unsigned attempts;           /* to stop it, since it was up */
-	unsigned strikes;            /* at a service, since the last of them began */
-	struct instant stop_began;   /* the last of them */
-	struct span rest;            /* before the next one */
-	struct timer *next;          /* owned: the next status, or the next stop */
-	struct timer *limit;         /* owned: for the status or the stop under way */
-	struct timer *sweep; /* owned: when a forced release kills the processes of `start` */
+	unsigned attempts;           /* the number of stop attempts since the resource was up */
+	/* the number of kill attempts at a service during the current stop attempt */
+	unsigned strikes;
+	struct instant stop_began; /* when the last stop attempt began */
+	struct span rest;          /* the delay before the next stop attempt */
+	struct timer *next;        /* owned; starts the next `status` or the next stop attempt */
+	struct timer *limit;       /* owned; the timeout of the running `status` or `stop` */
+	/* owned; fires when a forced release must kill the processes of `start` */
+	struct timer *sweep;
 	struct account account;
-	struct action_times reported; /* of the kind `service`: the time-outs of its unit */
-	struct advice *advice;        /* owned by the kind `ocf`; else NULL */
+	/* for the kind `service`: the timeouts that its unit has reported */
+	struct action_times reported;
+	struct advice *advice; /* owned by the kind `ocf`; NULL for other kinds */
 };
 
 static inline const struct dialect *dialect_of(const struct script *script)
@@ -77,22 +90,23 @@ static inline const struct dialect *dialect_of(const struct script *script)
 
 /* Initialises the stop state of a zeroed script. */
 void script_stop_init(struct script *script);
-/* Begins, from any phase: what is under way is ended, for `stop` to run alone. Answers REPORT_DOWN
- * when it is proven, however long that takes. */
+/* Begins to stop the script, from any phase. Running commands are killed first, so that `stop` runs
+ * alone. Reports REPORT_DOWN once the resource is proven down, however long that takes. */
 void script_stop_begin(struct script *script);
-/* The next attempt, when SCRIPT_RESTING is over. */
+/* Makes the next stop attempt, at the end of SCRIPT_RESTING. */
 void script_stop_retry(struct script *script);
-/* Something of a command is gone. */
+/* Advances the stop; called when the processes of one of the script's commands are gone. */
 void script_stop_proceed(struct script *script);
-/* `problem` as in struct task_events. */
+/* Handles the end of the `stop` command. `problem` is as in struct task_events. */
 void script_stop_ended(struct script *script, const char *problem);
-/* Kills a `stop` that has had its time. */
+/* Kills a `stop` command that has timed out. */
 void script_stop_timed_out(struct script *script);
-/* The stop time-out has changed: applies it to a `stop` under way. */
+/* Applies a changed stop timeout to a running `stop` command. */
 void script_stop_retime(struct script *script);
-/* Says why the last attempt has not proved that the script is down. */
+/* Writes to `out` why the last stop attempt has not proved that the script is down. */
 void script_describe_stop(const struct resource *resource, char *out, size_t size);
-/* See `clear` in struct resource_ops. */
+/* Applies an operator's `clear` to a script whose stop has failed; see `clear` in struct
+ * resource_ops. */
 void script_stop_clear(struct script *script);
 
 /* --- script.c and script_record.c */
@@ -103,14 +117,16 @@ enum code script_adopt(struct resource *resource, enum found *found, struct erro
 bool script_continues(const struct resource_site *site, const struct config_resource *config,
                       const struct leftover *record);
 void script_start(struct resource *resource);
-/* After its times have changed: brings the first `status` forward, if that is still to come. */
+/* Called after the resource's times have changed: brings the first `status` forward if it is still
+ * to come. */
 void script_retime(struct resource *resource);
 void script_stop(struct resource *resource);
 void script_kill(struct resource *resource, struct span limit);
 void script_clear(struct resource *resource);
 void script_recheck(struct resource *resource);
 void script_reload(struct resource *resource, struct reload_answer answer);
-/* Shared by all script kinds, because a resource may change its type while it is up. */
+/* The parts of a script that have run records. All script kinds share them, because a resource may
+ * change its type while it is up. */
 extern const struct resource_part script_parts[];
 
 /* Initialisers for struct resource_ops; a kind adds its own members. */
@@ -121,13 +137,14 @@ extern const struct resource_part script_parts[];
 #define SCRIPT_OPS                                                                                 \
 	.open = script_open, .close = script_close, .start = script_start, SCRIPT_OPS_ONCE_STARTED
 
-/* As `define` of struct resource_part. What site->config does not confirm gets no more rights than
- * the user who can write the record has. */
+/* Defines a script from its run record; see `define` in struct resource_part. Commands that
+ * site->config does not confirm get no more rights than the user who can write the record. */
 enum code script_define(const struct resource_site *site, const struct leftover *leftover,
                         struct config_resource *config, struct error *error);
-/* CODE_DENIED: the recorded unit may be forged, so script_define leaves it out. */
+/* Checks the service unit that a run record names. Returns CODE_DENIED if the name may be forged,
+ * in which case script_define leaves the unit out. */
 enum code script_check_unit(const struct resource_site *site, const struct leftover *leftover,
                             struct error *error);
 /* Opens a recorded script that no lease covers, and begins to stop it with STOP_CLEANUP. The
- * processes of a unit are killed at once. On success script_close has to follow. */
+ * processes of a unit are killed at once. On success, script_close must be called later. */
 enum code script_clean_up(struct resource *resource, struct error *error);

@@ -15,14 +15,14 @@
 #include "daemon/platform/service_manager.h"
 #include "daemon/resource/tracking.h"
 
-/* The exit statuses of a shell that could not run its command prove nothing. Nor does that of
- * `systemctl is-active` for a stopping unit: it is 3, as for a stopped one, and only the output
- * differs. */
+/* The exit statuses of a shell that could not run its command prove nothing. Nor does the exit
+ * status of `systemctl is-active` for a stopping unit: it is 3, as for a stopped unit, and only the
+ * output differs. */
 
-/* sh(1): found but not executable, not found. And what the LSB has for "unknown". */
+/* The exit statuses of sh(1) for "not executable" and "not found", and of the LSB for "unknown". */
 enum { SHELL_CANNOT_RUN = 126, SHELL_NOT_FOUND = 127, LSB_UNKNOWN = 4 };
 
-/* How systemctl begins what it writes when it could not ask, and ends with 1 then. */
+/* The start of systemctl's message when it could not query systemd; it then exits with 1. */
 static const char COULD_NOT_ASK[] = "Failed to ";
 
 static bool is_on_its_way(const char *line)
@@ -55,7 +55,7 @@ static const char *const names[COMMANDS] = {
     [COMMAND_STOP] = "stop",
 };
 
-/* The name of its record and ledger entry; see script_parts. */
+/* Returns the name of the command's run record and ledger entry; see script_parts. */
 static const char *name_of(const struct script_task *task)
 {
 	return task->is_probe ? "probe" : names[task->which];
@@ -64,7 +64,8 @@ static const char *name_of(const struct script_task *task)
 static void on_ended(void *context, const char *problem)
 {
 	struct script_task *task = context;
-	/* The next start is another event, even if it says the same. */
+	/* Reset the throttle, so that the output of the next start is logged even if it is the
+	 * same. */
 	if (task->which == COMMAND_START && problem == NULL)
 		task->throttle = (struct log_throttle){.times = 0};
 	task->ended(task->context, task->which, problem);
@@ -143,7 +144,7 @@ enum code script_task_run(struct script_task *task, struct error *error)
 {
 	const struct task_options options = options_of(task);
 	const struct task_events events = events_of(task);
-	/* The user that it was started as may have been removed since. */
+	/* The user that the resource was started as may have been removed since. */
 	if (task->resource->recorded != NULL && !task->resource->is_fit)
 		return error_set(error, CODE_NOT_FOUND, "cannot run: %s",
 		                 task->resource->unfit_why);
@@ -227,8 +228,8 @@ static bool has_killable_unit(const struct config_resource *config)
 	return config->unit[0] != '\0' && service_can_be_killed(config->unit);
 }
 
-/* Whether the guard may kill it. A service without processes lives in the kernel, like an NFS
- * server: killing would prove nothing, and only its `stop` ends it. */
+/* Returns whether the guard may kill the resource. A service without processes lives in the kernel,
+ * like an NFS server: killing would prove nothing, and only its `stop` ends it. */
 static bool can_be_killed(const struct config_resource *config, enum script_moment moment)
 {
 	return (moment == SCRIPT_BEGINS && has_killable_unit(config)) ||
@@ -261,7 +262,8 @@ bool script_task_has_processes(const struct config_resource *config)
 	return has_killable_unit(config) && !service_is_empty(config->unit);
 }
 
-/* The manager gets a moment to begin a stop command that is needed, but it may hang. */
+/* The service manager gets a moment to begin a stop command that the unit needs, but no longer,
+ * because the manager may hang. */
 bool script_kill_unit(struct resource *resource)
 {
 	enum { SPARE_MS = 2000 };
@@ -295,7 +297,7 @@ static void fail(struct script_reload *reload, const char *problem)
 	struct resource *resource = reload->resource;
 	(void)snprintf(resource->detail, DETAIL_BYTES, PREFIX "%.*s",
 	               DETAIL_BYTES - (int)sizeof PREFIX, problem);
-	plain_make(resource->detail); /* it may end within a character */
+	plain_make(resource->detail); /* the truncated text may end within a UTF-8 character */
 	log_write(resource->site->log, LEVEL_WARNING, "resource %s: %s", resource->config->name,
 	          resource->detail);
 	give(reload, VERDICT_FAILED);
@@ -324,7 +326,7 @@ static void on_reload_ended(void *context, const char *problem)
 		return;
 	}
 	if (reload->answer.give == NULL)
-		return; /* it is being killed */
+		return; /* the reload was already answered, and is being killed */
 	if (problem == NULL) {
 		if (strncmp(resource->detail, PREFIX, strlen(PREFIX)) == 0)
 			resource->detail[0] = '\0';

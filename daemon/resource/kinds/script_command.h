@@ -13,15 +13,16 @@
 /* What the result of `status` proves about a resource that should be down. */
 
 enum script_verdict {
-	STATUS_INCONCLUSIVE, /* it was killed, could not be run, or reported an unknown state */
+	/* `status` was killed, could not be run, or reported an unknown state */
+	STATUS_INCONCLUSIVE,
 	STATUS_RUNNING,
 	STATUS_NOT_RUNNING,
 };
 
 /*
- *   exited     it ended by itself; false: killed by a signal, or never started
- *   number     its exit status
- *   last_line  the last line of what it wrote, "" for none
+ * Interprets the result of a `status` command. `exited` is false if the command was killed by a
+ * signal or never started, `number` is its exit status, and `last_line` is its last line of output,
+ * or "".
  */
 enum script_verdict script_verdict(bool exited, int number, const char *last_line);
 
@@ -31,71 +32,79 @@ enum { COMMANDS = COMMAND_STOP + 1 };
 struct script_task {
 	struct resource *resource; /* borrowed */
 	enum script_action which;
-	bool is_probe;                /* a `status` after `stop`, when it should be down */
-	struct task *task;            /* owned; NULL: nothing is left of it */
-	struct task *spare;           /* owned: waits to be the next `task`; NULL: none does */
-	struct timer *spare_limit;    /* owned; NULL: there never was one */
-	struct log_throttle throttle; /* of what it writes, in the background */
-	const struct user *user;      /* borrowed; NULL: as the daemon */
-	/* Runs instead of the configured command; borrowed for script_task_run. NULL: none does. */
+	/* this is the `status` that follows `stop`, when the resource should be down */
+	bool is_probe;
+	struct task *task; /* owned; NULL if no process of the command is left */
+	/* owned; a prepared process that waits to become the next `task`, or NULL */
+	struct task *spare;
+	/* owned; limits how long `spare` waits; NULL until first needed */
+	struct timer *spare_limit;
+	struct log_throttle throttle; /* limits the logging of a background resource's output */
+	const struct user *user;      /* borrowed; NULL to run as the daemon's user */
+	/* A command to run instead of the configured command, or NULL. Borrowed during
+	 * script_task_run. */
 	const struct command *instead;
-	/* From the loop. `problem` as in struct task_events. */
+	/* Called from the event loop when the command has ended. `problem` is as in struct
+	 * task_events. */
 	void (*ended)(void *context, enum script_action which, const char *problem);
 	void (*gone)(void *context);
 	void (*heard)(void *context); /* as in struct task_events */
 	void *context;
 };
 
-/* How the commands of a kind speak. */
+/* The conventions of a kind's commands: their environment, exit statuses and output. */
 struct dialect {
-	/* Adds what they get besides what all commands get; NULL: nothing. */
+	/* Adds the kind's own environment variables to those that all commands get. May be NULL. */
 	void (*add_variables)(struct task_environment *environment, const struct script_task *task);
-	/* Their last line of output fully describes a failure. */
+	/* A command's last line of output fully describes its failure. */
 	bool is_plain;
-	/* `watch` need not end: its time-out counts from what it wrote last. */
+	/* `watch` may run forever; its timeout counts from its last output. */
 	bool watch_goes_on;
-	/* What their exit statuses mean: see struct task_options. */
+	/* For each command, a function that describes an exit status; see struct task_options. */
 	const char *(*meanings[COMMANDS])(int status);
-	/* The status by which `start` reports that its software is not installed. If `status`
-	 * agrees, nothing is up. 0: none. */
+	/* The exit status by which `start` reports that its software is not installed, or 0 if
+	 * there is none. If `status` reports the same, the resource is down. */
 	int not_installed;
-	/* The status by which `reload` reports that it is not implemented. 0: none. */
+	/* The exit status by which `reload` reports that it is not implemented, or 0 if there is
+	 * none. */
 	int not_implemented;
-	/* What the end of `status` proves; the arguments are those of script_verdict. */
+	/* Returns what the result of `status` proves; the arguments are those of script_verdict. */
 	enum script_verdict (*verdict)(bool exited, int number, const char *last_line);
-	/* Whether a `stop` that exits with 0 is believed only when `status` agrees; the type has a
-	 * `status` then. */
+	/* Whether a `stop` that exits with 0 is trusted only when `status` agrees. Such a type
+	 * always has a `status` command. */
 	bool is_stop_confirmed;
-	/* Its commands are all that runs of it: it is down when they have ended, without `stop`. */
+	/* The resource consists only of its commands: it is down once they have ended, without
+	 * `stop`. */
 	bool ends_with_commands;
-	/* The status by which `stop` reports that it failed and that a repetition would only appear
-	 * to succeed. 0: none. */
+	/* The exit status by which `stop` reports that it failed and that a repetition would only
+	 * appear to succeed, or 0 if there is none. */
 	int stop_is_final;
-	/* Replaces `stop` from then on. It exits with 0 when a stop has really succeeded, and waits
-	 * up to `final_wait` for one; or, if `is_cleared`, when nothing is seen to run. */
+	/* Builds the command that replaces `stop` after `stop` has exited with stop_is_final. That
+	 * command waits up to `final_wait` for a stop that really succeeds, and then exits with 0.
+	 * With `is_cleared`, it exits with 0 if nothing is seen running. */
 	void (*final_stop)(const struct config_resource *config, bool is_cleared,
 	                   struct command *command);
 	struct span final_wait;
-	/* Replaces the watch from a failure until the next stop or `look`, to see it return, or a
-	 * stop by hand fail. NULL: `status` does. */
+	/* Builds the command that replaces the watch from a failure until the next stop or recheck,
+	 * to see whether the resource returns or a manual stop fails. If NULL, `status` is used. */
 	void (*observer)(const struct resource *resource, struct command *command);
-	/* As `take` in struct task_events. May be NULL. */
+	/* Examines each output line of a command; see `take` in struct task_events. May be NULL. */
 	bool (*take)(struct resource *resource, enum script_action which, const char *line);
 };
 
 enum code script_task_run(struct script_task *task, struct error *error);
-/* Starts `command`, which waits (task.h) and then does what the task's own command does, for a
- * script_task_run within `limit`. Only saves time: a failure is not reported. */
+/* Starts `command` in advance. It waits (task.h) for a script_task_run within `limit`, and then
+ * does the work of the task's own command. This only saves time, so a failure is not reported. */
 void script_task_prepare(struct script_task *task, const struct command *command,
                          struct span limit);
 /* Adopts the command if an earlier worker left it running. */
 enum code script_task_adopt(struct script_task *task, struct error *error);
-/* True when nothing of it is left; otherwise `gone` is called. */
+/* Kills the command's processes. Returns true if none is left; otherwise `gone` is called later. */
 bool script_task_kill(struct script_task *task);
 void script_task_close(struct script_task *task);
 
-/* As task_call_fill, for a `status` of a resource that should be down, or a command in its place,
- * that is run without a task. */
+/* Like task_call_fill, but for a command that is run without a task: the `status` of a resource
+ * that should be down, or a command that replaces it. */
 void script_probe_call(struct task_call *call, struct resource *resource,
                        const struct command *command, const struct user *user);
 
@@ -106,25 +115,29 @@ enum script_moment { SCRIPT_BEGINS, SCRIPT_IS_UP, SCRIPT_ENDS };
 enum code script_task_record(const struct resource *resource, enum script_moment moment,
                              struct error *error);
 
-/* Whether a service has processes. For other types, what `start` left to others is unknown. */
+/* Returns whether the resource is a service that has processes. For other types it is unknown which
+ * processes `start` has caused. */
 bool script_task_has_processes(const struct config_resource *config);
-/* Kills them, except for the stop commands of its unit. True: something was there. */
+/* Kills the processes of a service, except for its unit's stop commands. Returns true if there were
+ * any. */
 bool script_kill_unit(struct resource *resource);
 
 /* --- the `reload` command */
 
-/* All zero before the first use. */
+/* The state of a script's `reload` command. All zero before the first use. */
 struct script_reload {
 	struct resource *resource;   /* borrowed */
-	struct task *task;           /* owned; NULL: none runs */
-	struct timer *limit;         /* owned; NULL: there never was one */
-	struct reload_answer answer; /* `give` NULL: it was given */
-	bool is_late;                /* it was killed for that, without its daemons */
+	struct task *task;           /* owned; NULL if no reload is running */
+	struct timer *limit;         /* owned; the reload's timeout; NULL until first needed */
+	struct reload_answer answer; /* answer.give is NULL once the answer has been given */
+	/* the command timed out and was killed, sparing any daemons that it started */
+	bool is_late;
 };
 
-/* As resource_ops.reload. Runs with the user, the variables and the time-out of `start`. */
+/* Runs the `reload` command; see resource_ops.reload. The command has the user, the variables and
+ * the timeout of `start`. */
 void script_reload_begin(struct script_reload *reload, const struct script_task *start,
                          struct reload_answer answer);
-/* The resource is being stopped: kills a reload that is under way, and answers it. */
+/* Kills a running reload and answers its request; called when the resource is being stopped. */
 void script_reload_cancel(struct script_reload *reload);
 void script_reload_close(struct script_reload *reload);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Makes the definition of a script from its run record, for stopping it. The record is distrusted:
- * what the configuration does not confirm gains no rights.
+ * Builds the definition of a script from its run record, in order to stop the script. The record is
+ * not trusted: commands that the configuration does not confirm gain no rights.
  */
 #include "daemon/resource/kinds/script.h"
 
@@ -11,7 +11,8 @@
 #include "config/resource_type.h"
 #include "daemon/enforce/validate.h"
 
-/* Whether the configuration has these very commands. Its nodes then replace the recorded ones. */
+/* Returns whether the configuration has exactly the recorded commands. If so, the configured nodes
+ * replace the recorded nodes. */
 static bool is_configured(const struct config *config, struct config_resource *recorded)
 {
 	for (uint8_t i = 0; i < config->resource_count; i++) {
@@ -28,10 +29,10 @@ static bool is_configured(const struct config *config, struct config_resource *r
 	return false;
 }
 
-/* The daemon's user writes the records, and must not be able to run commands as root when root
- * cleans up. Commands that the configuration does not confirm run as the user who could write the
- * record, and get no secrets, as it could name any file. CODE_NOT_FOUND: run as the recorded
- * user. */
+/* Finds the user to run recorded commands as. The daemon's user writes the records, and must not be
+ * able to run commands as root when root cleans up. So commands that the configuration does not
+ * confirm run as the user who could write the record, and get no secrets, as that user could name
+ * any file. Returns CODE_NOT_FOUND if the commands may run as the recorded user. */
 static enum code find_writer(const struct resource_site *site, struct config_resource *recorded,
                              struct user *user, struct error *error)
 {
@@ -51,7 +52,8 @@ enum code script_check_unit(const struct resource_site *site, const struct lefto
 	                       error);
 }
 
-/* Without its unit, only the stop command ends a service. Fails if the unit is left out. */
+/* Copies the run record into `config`. Fails if the unit's name may be forged and is left out; only
+ * the stop command can then end the service. */
 static enum code read_record(const struct resource_site *site, const struct leftover *leftover,
                              struct config_resource *config, struct error *error)
 {
@@ -79,7 +81,7 @@ enum code script_define(const struct resource_site *site, const struct leftover 
 	struct error why;
 	if (read_record(site, leftover, config, &why) != CODE_OK)
 		log_write(site->log, LEVEL_WARNING, "%s", why.text);
-	/* A unit reports its own time-out while it stops, and may extend it. */
+	/* A unit reports its own timeout while it stops, and may extend that timeout. */
 	if (leftover->is_timeout_advised && config->type == RESOURCE_SERVICE)
 		config->stop_timeout = (struct span){0};
 	const enum code code = find_writer(site, config, &writer, error);

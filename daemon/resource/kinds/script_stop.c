@@ -21,11 +21,12 @@
 #include "daemon/resource/tracking.h"
 #include "proto/base/backoff.h"
 
-/* Back-off for a failed `stop`: it must not load the host, and the limit is short enough for an
- * operator who fixes the cause and waits. */
+/* The back-off for a failed `stop`. Retries must not load the host, but the limit is short enough
+ * for an operator who fixes the cause and waits. */
 static const struct span REST_FIRST = {1000000000LL};
 static const struct span REST_LIMIT = {30 * 1000000000LL};
-/* Some agents only signal their program, which then needs a moment to undo what it has set up. */
+/* How long processes may outlive a successful `stop`: some agents only signal their program, which
+ * then needs a moment to undo what it has set up. */
 static const struct span GRACE = {5 * 1000000000LL};
 /* The work of a killed stop may continue, and a `status` in between may miss it. "Not running" is
  * believed only after this many attempts. */
@@ -93,7 +94,8 @@ static void enter_stop(struct script *script)
 		script_stop_ended(script, error.text);
 }
 
-/* Even when it was killed: it would have taken longer still. */
+/* Records how long `stop` took. A killed `stop` counts too, because it would have taken even
+ * longer. */
 static void measure(struct script *script)
 {
 	struct resource *resource = script->resource;
@@ -165,8 +167,9 @@ static void enter_resting(struct script *script, const char *why)
 	rest_for(script, rest);
 }
 
-/* The replacement for `stop` does the waiting. It would miss a manual stop during a pause, so pause
- * only if it exits at once. */
+/* Asks the operator for help after a stop that cannot be repeated. The command that replaces `stop`
+ * does the waiting. It would miss a manual stop during a pause, so there is a pause only if it
+ * exits at once. */
 static void await_operator(struct script *script)
 {
 	const struct resource *resource = script->resource;
@@ -182,13 +185,15 @@ static void await_operator(struct script *script)
 	rest_for(script, instant_since(again, platform_now()));
 }
 
-/* A stop that was not the daemon's was seen to fail while the resource should have been up. */
+/* Returns whether a stop that the daemon did not order was seen to fail while the resource should
+ * have been up. */
 static bool has_failed_before(const struct script *script)
 {
 	return script->resource->is_stop_final && !script->resource->may_run;
 }
 
-/* Continues in script_stop_retry: the listener must not be called back from within its own call. */
+/* Skips `stop`, and continues later in script_stop_retry, because the listener must not be called
+ * from within its own call. */
 static void skip_stop(struct script *script)
 {
 	script->phase = SCRIPT_RESTING;
@@ -203,8 +208,8 @@ static void enter_cleaning(struct script *script)
 	script_stop_proceed(script);
 }
 
-/* An operator's word replaces a missing proof, but does not overrule what is seen to run: `clear`
- * is also typed for other reasons. */
+/* Checks an operator's `clear`. It replaces a missing proof, but does not apply to a resource that
+ * is seen running, because `clear` is also typed for other reasons. */
 static void check_clearance(struct script *script)
 {
 	script->clearance = CLEAR_CHECKING;
@@ -216,7 +221,8 @@ static void check_clearance(struct script *script)
 		finish(script);
 }
 
-/* The monitor that found the stray also finds out whether this attempt has helped. */
+/* Ends the stop of a stray without verifying it: the monitor that found the stray also finds out
+ * whether the stop has worked. */
 static void finish_stray(struct script *script)
 {
 	struct resource *resource = script->resource;
@@ -251,7 +257,7 @@ static void leave_verifying(struct script *script)
 {
 	struct resource *resource = script->resource;
 	bool is_not_up = script->verdict == STATUS_NOT_RUNNING;
-	/* An answer counts only once no process is left. */
+	/* The answer of `status` counts only once no process is left. */
 	if (script->is_sparing) {
 		script->is_sparing = !is_not_up && may_spare(script);
 		enter_cleaning(script);
@@ -263,7 +269,7 @@ static void leave_verifying(struct script *script)
 	}
 	if (!script->stop_failed && script->clearance == NOT_CLEARED) {
 		snprintf(resource->detail, sizeof resource->detail, "stop exited with status 0");
-		measure(script); /* others wait until `status` has agreed */
+		measure(script); /* the stop lasts until `status` has confirmed it */
 	}
 	script->not_up = is_not_up ? script->not_up + 1 : 0;
 	script->was_down = script->was_down && script->verdict != STATUS_RUNNING;
@@ -271,9 +277,8 @@ static void leave_verifying(struct script *script)
 	    (is_not_up && (!script->stop_was_killed || script->not_up >= NOT_UP_NEEDED_AFTER_KILL)))
 		finish(script);
 	else if (is_not_up)
-		enter_resting(
-		    script,
-		    "status reports that it is not up, but what a killed stop began may continue");
+		enter_resting(script, "status reports that it is not running, but work begun by "
+		                      "the killed stop may continue");
 	else
 		enter_resting(script, script->verdict == STATUS_RUNNING
 		                          ? "status reports that it still runs"
@@ -294,7 +299,8 @@ void script_stop_proceed(struct script *script)
 	case SCRIPT_RESTING:
 		break;
 	case SCRIPT_ENDING:
-		/* A start that ended well may have left the very thing `stop` is there for. */
+		/* The processes of a successful `start` are not killed yet: they may be exactly
+		 * what `stop` has to stop. */
 		start_gone = (script->start_ended && needs_stop) ||
 		             script_task_kill(&script->commands[COMMAND_START]);
 		status_gone = script_task_kill(&script->commands[COMMAND_STATUS]);
@@ -361,7 +367,7 @@ void script_stop_ended(struct script *script, const char *problem)
 void script_stop_timed_out(struct script *script)
 {
 	struct resource *resource = script->resource;
-	/* `stop` sees it, and ends by itself. */
+	/* Kill the unit's processes first; `stop` then notices that and exits by itself. */
 	if (script->strikes < STRIKES_MAX && script_kill_unit(resource)) {
 		if (script->strikes++ == 0)
 			log_write(resource->site->log, LEVEL_WARNING,
@@ -388,7 +394,8 @@ void script_stop_begin(struct script *script)
 	script->phase = SCRIPT_ENDING;
 	timer_stop(script->next);
 	timer_stop(script->limit);
-	/* The replacement for a final stop only waits for an operator, so it gets no time. */
+	/* The command that replaces a final stop only waits for an operator, so it is killed at
+	 * once. */
 	if (script->commands[COMMAND_STOP].task != NULL)
 		timer_set(script->limit, script->is_forced || script->resource->is_stop_final
 		                             ? (struct span){0}
@@ -427,11 +434,13 @@ void script_stop_clear(struct script *script)
 	}
 	if (!script->resource->may_run || script->phase == SCRIPT_RUNNING)
 		return;
-	/* A second request would kill the check of the first, and a loop of them every check. */
+	/* Ignore a second `clear`: it would kill the check of the first, and repeated requests
+	 * would kill every check. */
 	if (script->clearance != NOT_CLEARED)
 		return;
 	script->clearance = CLEAR_ASKED;
-	script->rest = REST_FIRST; /* The operator may have repaired the stop command. */
+	/* Restart the back-off, because the operator may have fixed the stop command. */
+	script->rest = REST_FIRST;
 	script->is_sparing = false;
 	timer_stop(script->next);
 	enter_cleaning(script);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The state that a program reports through sd_notify(3). Pure.
+ * The state that a program reports through sd_notify(3). Does no I/O.
  */
 #pragma once
 
@@ -13,13 +13,14 @@ enum sd_notify_phase {
 	SD_NOTIFY_STOPPING
 };
 
-/* All zero: no message yet. */
+/* What a program has reported through sd_notify(3). All zero before its first message. */
 struct sd_notify_state {
 	enum sd_notify_phase phase;
-	char status[DETAIL_BYTES - 24]; /* in its words, "" for none */
+	char status[DETAIL_BYTES - 24]; /* the program's STATUS= text, or "" */
 };
 
-/* Lines of "NAME=value". What is unknown here is skipped, as the manual of systemd wants it. */
+/* Parses a message of NAME=value lines into `says`. Unknown names are skipped, as systemd's manual
+ * requires. */
 void sd_notify_parse(struct sd_notify_state *says, const char *message);
-/* A description such as "reloading: 3 of 7 files", or "". */
+/* Describes the reported state, such as "reloading: 3 of 7 files", or writes "". */
 void sd_notify_describe(const struct sd_notify_state *says, char out[DETAIL_BYTES]);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Kind `service`: a unit of the host's service manager. It is a script whose commands are actions
- * of this program (service_action.h). Its processes can be found without the manager, so those that
- * do not end in time are killed. The unit's stop commands are not killed: what they stop may be
- * anywhere.
+ * of this program (service_action.h). The unit's processes can be found without the manager, so
+ * those that do not exit in time are killed. The unit's stop commands are not killed, because what
+ * they stop may be outside the unit.
  */
 #include <inttypes.h>
 #include <string.h>
@@ -41,7 +41,8 @@ static_assert(MANAGED_WORD_BYTES + sizeof SERVICE_GRACE_VARIABLE "=9223372036854
                   TASK_KIND_BYTES,
               "the variables fit");
 
-/* A record does not have the key, but its mark has what followed from it. */
+/* Returns the resource's kill_suffices setting. A run record does not have that key, so it is
+ * derived from the recorded mark. */
 static enum config_kill kill_suffices(const struct resource *resource)
 {
 	if (resource->config->start.word_count > 0 || resource->mark.up_at.ns == 0)
@@ -68,8 +69,8 @@ static void add_variables(struct task_environment *environment, const struct scr
 		                     instant_since(stop->until, platform_now()).ns / 1000000);
 }
 
-/* The last word of the stop command. A resource that is known only by its record has no `unit`
- * unless it had processes to kill. */
+/* Returns the unit's name, which is the last word of the stop command. A resource that is known
+ * only by its run record has no `unit` unless it had processes to kill. */
 static const char *unit_of(const struct config_resource *config)
 {
 	const char *word = config->stop.words;
@@ -96,7 +97,8 @@ static void take_times(struct script *script, enum script_action which,
 {
 	struct resource *resource = script->resource;
 	struct action_times *times = &script->reported;
-	/* Probes may still be waiting within a start time-out that was extended. */
+	/* Only a start may shorten the start timeout, because probes may still be waiting within an
+	 * extended timeout. */
 	if (which == COMMAND_START || report->start.ns > times->start.ns)
 		times->start = report->start;
 	times->stop = report->stop;
@@ -105,7 +107,8 @@ static void take_times(struct script *script, enum script_action which,
 	script_stop_retime(script);
 }
 
-/* A stop by hand that failed must outlast a reset of the unit. A new start makes up for it. */
+/* Records whether a manual stop has failed, so that the fact survives a reset of the unit. A new
+ * start clears it. */
 static void take_doubt(struct resource *resource, bool is_up, bool may_run)
 {
 	const struct script *script = resource->kind;
@@ -141,7 +144,7 @@ static bool take(struct resource *resource, enum script_action which, const char
 	}
 	if (which == COMMAND_STATUS && service_absence_read(line, &absence)) {
 		take_absence(resource, &absence);
-		/* For a reload, and for the next worker. */
+		/* Save the absence in the run record, for a reload and for the next worker. */
 		if (script->phase == SCRIPT_RUNNING)
 			(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
 		if (absence.grace.ns > 0)
@@ -156,7 +159,7 @@ static bool take(struct resource *resource, enum script_action which, const char
 	take_times(script, which, &report);
 	if (which == COMMAND_STATUS)
 		take_doubt(resource, report.is_up, report.may_run);
-	/* A different watch may have seen it stop. */
+	/* Forget a manual stop, which an earlier watch may have seen. */
 	if (report.is_up)
 		resource->manual_stop.since = (struct instant){0};
 	if (report.is_up && which == COMMAND_STATUS)
@@ -167,7 +170,8 @@ static bool take(struct resource *resource, enum script_action which, const char
 	} else if (!begins_stop) {
 		return true;
 	}
-	/* For the guard. The end of a start writes the record anyway. */
+	/* Save the new mark for the guard. During a start this is skipped, because the end of the
+	 * start writes the record anyway. */
 	if (script->phase == SCRIPT_RUNNING || script->phase == SCRIPT_STOPPING)
 		(void)script_task_record(
 		    resource, script->phase == SCRIPT_RUNNING ? SCRIPT_IS_UP : SCRIPT_ENDS, NULL);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The actions on a service: each gives the manager an order, and then queries and waits until it
- * has taken effect.
+ * The actions on a service. Each action sends a request to the service manager, and then queries
+ * and waits until the request has taken effect.
  */
 #include "daemon/resource/kinds/service_action.h"
 
@@ -29,7 +29,7 @@
 
 enum { STATE_OTHER, STATE_UP, STATE_MAY_RUN, STATE_STOPPING };
 
-/* Without the end of the line. */
+/* Formats a report line for the daemon, without the newline. */
 static void service_report_write(const struct service_report *report,
                                  char line[SERVICE_REPORT_BYTES])
 {
@@ -56,7 +56,7 @@ bool service_report_read(const char *line, struct service_report *report)
 	       report->mark.up_at.ns >= 0 && report->mark.main_pid >= 0;
 }
 
-/* As the two above. */
+/* Formats an absence line for the daemon, without the newline. */
 static void service_absence_write(const struct service_absence *absence,
                                   char line[SERVICE_REPORT_BYTES])
 {
@@ -83,8 +83,9 @@ struct verdicts {
 	enum service_judgement start, up, ordered, stop;
 };
 
-/* `ordered`: it was stopped or restarted from outside while it should be up. A service that its
- * manager would restart has failed: the role decides how often and where it starts. */
+/* The judgements for each state of a service. `ordered` applies if the service was stopped or
+ * restarted from outside while it should be up. A service that its manager would restart counts as
+ * failed, because the role decides how often and where it starts. */
 static const struct verdicts table[] = {
     [SERVICE_ABSENT] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_FAILED, JUDGED_FINE},
     [SERVICE_DOWN] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_WAIT, JUDGED_FINE},
@@ -116,11 +117,11 @@ enum service_judgement service_judge_up(const struct service_view *view)
 enum service_judgement service_judge_stop(const struct service_view *view)
 {
 	const enum service_judgement judgement = verdicts_of(view)->stop;
-	/* Its manager may leave processes alone. */
+	/* The service manager may leave processes running after the stop. */
 	return judgement == JUDGED_FINE && view->has_processes ? JUDGED_WAIT : judgement;
 }
 
-/* --- whether killing ends it */
+/* --- whether killing ends a service */
 
 struct span service_stop_limit(const struct service_view *view, enum config_kill kill_suffices)
 {
@@ -131,7 +132,7 @@ struct span service_stop_limit(const struct service_view *view, enum config_kill
 	return view->stop_timeout.ns > 0 ? view->stop_timeout : SERVICE_TIMEOUT_MAX;
 }
 
-/* The manager may have forgotten what the daemon remembers. */
+/* Returns the stop limit; the daemon may remember a stop command that the manager forgot. */
 static struct span stop_limit(const struct service_view *view)
 {
 	const char *text = getenv(SERVICE_KILL_VARIABLE);
@@ -147,8 +148,8 @@ static bool lacks_stop_command(const struct service_view *view)
 	return view->has_lost_commands && stop_limit(view).ns > 0;
 }
 
-/* Whether its work may continue although the manager takes it for down. A reset of the unit ends
- * that doubt only where no daemon waits for the stop command. */
+/* Returns whether the service's work may continue although the manager considers it down. A unit
+ * reset ends that doubt only if no daemon waits for the stop command. */
 static bool may_still_run(const struct service_view *view)
 {
 	return view->stop_failure != NULL && stop_limit(view).ns > 0 &&
@@ -162,16 +163,15 @@ static const char *doubt_of(const struct service_view *view)
 	return view->stop_failure != NULL ? view->stop_failure : "its last stop failed";
 }
 
-/* The watching process is replaced this often, in case it hangs. Where starting one is slow, it
- * prints a sign of life this often instead. */
+/* The watching process is replaced this often, in case it hangs. Where starting a process is slow,
+ * the watcher prints a sign of life this often instead. */
 static const struct span WATCH_FOR = {30 * 1000000000LL};
-/* Polls for what the manager does not signal: the start of a program, and the exit of processes
- * that it left alone. */
+/* The polling interval for program starts and orphan exits, which the manager does not signal. */
 static const struct span LOOK_AGAIN = {10 * 1000000LL};
-/* Polls a service that was stopped from outside, only to notice the end of its grace period. */
+/* The polling interval that notices the end of a stopped service's grace period. */
 static const struct span LOOK_AWAY = {1000000000LL};
 
-/* After a manager that does not answer. */
+/* The delay before a service manager that did not answer is asked again. */
 enum { ASK_AGAIN_MS = 1000 };
 
 static enum service_result print_result(enum service_result result, const char *text)
@@ -181,7 +181,8 @@ static enum service_result print_result(enum service_result result, const char *
 	return result;
 }
 
-/* The guard finds its processes by this name, and polkit its rule. */
+/* Returns false, with a message, if `name` is an alias. The real name is required, because the
+ * guard finds the unit's processes by that name, and polkit finds its rule. */
 static bool has_right_name(const char *name, const struct service_view *view)
 {
 	if (strcmp(name, view->name) == 0)
@@ -190,8 +191,9 @@ static bool has_right_name(const char *name, const struct service_view *view)
 	return false;
 }
 
-/* A resource that names a unit by an alias must not stop it under the resource that has its real
- * name. Without such a resource it may have been renamed while it ran, and has to be stopped. */
+/* Returns whether `name` is an alias of another resource's unit, which this resource must not stop.
+ * If no resource has the real name, the unit may have been renamed while it ran, and has to be
+ * stopped. */
 static bool is_of_another(const char *name, const struct service_view *view)
 {
 	struct managed managed;
@@ -200,7 +202,8 @@ static bool is_of_another(const char *name, const struct service_view *view)
 	return real != NULL && real != managed_find(&managed, name) && !has_right_name(name, view);
 }
 
-/* SERVICE_IS_FINE: connected, if it was not yet, and `view` is filled in. */
+/* Connects to the service manager if necessary, and fills in `view`. Returns SERVICE_IS_FINE on
+ * success. */
 static enum service_result begin(struct service_manager **manager, const char *name,
                                  struct service_view *view)
 {
@@ -226,13 +229,14 @@ static struct span at_least(struct span timeout, struct span taken)
 	return timeout.ns > least.ns ? timeout : least;
 }
 
-/* `start` and `stop`: how long this action has been at it. `up_at`: when `view` was taken;
- * INSTANT_NEVER: it may be out of date. */
+/* Reports the unit's timeouts and state to the daemon. `start` and `stop` are how long this action
+ * has been running. `up_at` is when `view` was taken, or INSTANT_NEVER if the view may be out of
+ * date. */
 static void report(const struct service_view *view, struct span start, struct span stop,
                    struct instant up_at)
 {
 	char line[SERVICE_REPORT_BYTES];
-	/* Such a stop is waited for while its job lasts; what the manager leaves alone is not. */
+	/* A stop without a timeout is awaited only while the manager's job lasts. */
 	const bool is_stop_endless = view->stop_timeout.ns == SERVICE_TIMEOUT_MAX.ns;
 	struct service_report made = {
 	    .start = at_least(view->start_timeout, start),
@@ -273,7 +277,7 @@ static void on_busy(void *context)
 	report_progress(context, INSTANT_NEVER);
 }
 
-/* Gives the order, and waits until it has taken effect or failed. */
+/* Sends the order to the service manager, and waits until it has taken effect or failed. */
 static enum service_result carry_out(struct service_manager *manager, enum service_order order,
                                      enum service_judgement (*judge)(const struct service_view *),
                                      struct service_view *view)
@@ -291,7 +295,7 @@ static enum service_result carry_out(struct service_manager *manager, enum servi
 	return print_result(code == CODE_DENIED ? SERVICE_IS_NOT : SERVICE_IS_UNKNOWN, error.text);
 }
 
-/* Its unit may have been edited since `check` passed. SERVICE_IS_DOWN: it must not be started. */
+/* Rechecks the unit's dependencies. Returns SERVICE_IS_DOWN if the service must not start. */
 static enum service_result verify_dependencies(struct service_manager *manager, const char *name)
 {
 	struct dependencies *dependencies = NULL;
@@ -307,7 +311,7 @@ static enum service_result verify_dependencies(struct service_manager *manager, 
 	return print_result(code == CODE_SYSTEM ? SERVICE_IS_UNKNOWN : SERVICE_IS_DOWN, error.text);
 }
 
-/* Closes `manager`, which is NULL if there is no connection yet. */
+/* Starts the service, and closes `manager`, which is NULL if there is no connection yet. */
 static enum service_result start(struct service_manager *manager, const char *name,
                                  const char *const *parameters)
 {
@@ -326,7 +330,7 @@ static enum service_result start(struct service_manager *manager, const char *na
 		return end(
 		    manager,
 		    print_result(SERVICE_IS_DOWN,
-		                 "only services of Windows take start_parameters: remove the key"));
+		                 "only Windows services take start_parameters: remove the key"));
 	if (view.is_outdated) {
 		services_remedy(SERVICE_FAULT_OUTDATED, name, remedy);
 		(void)printf("%s: its files have changed and are not in effect: %s\n", name,
@@ -334,7 +338,7 @@ static enum service_result start(struct service_manager *manager, const char *na
 	}
 	struct progress progress = {.view = &view, .is_start = true, .began = platform_now()};
 	service_watch_jobs(manager, on_busy, &progress);
-	/* Otherwise it would start at the manager's next retry, which may be far off. */
+	/* Stop the service first, or it would wait for the manager's next retry. */
 	if (view.state == SERVICE_RETURNING)
 		result = carry_out(manager, ORDER_STOP, service_judge_stop, &view);
 	if (result == SERVICE_IS_FINE)
@@ -349,7 +353,7 @@ enum service_result service_start(const char *name, const char *const *parameter
 	return start(NULL, name, parameters);
 }
 
-/* A present fault may be fixed by then, so keep only a connection that works. */
+/* Keeps the early connection only if it works: a fault may be fixed before the start. */
 enum service_result service_await(const char *name, const char *const *parameters)
 {
 	struct service_manager *manager = NULL;
@@ -374,34 +378,34 @@ static enum service_result look_again(struct service_manager *manager, struct se
 	           : print_result(SERVICE_IS_UNKNOWN, error.text);
 }
 
-/* The manager skips the stop command if a start or a reload is interrupted, and so leaves behind
- * what only that command ends. */
+/* Returns whether a stop must wait for a start or a reload to finish. The manager skips the stop
+ * command if it interrupts either, and so leaves behind what only that command stops. */
 static bool must_wait(const struct service_view *view)
 {
 	return view->state == SERVICE_STARTING ? view->has_stop_command && stop_limit(view).ns > 0
 	                                       : view->is_reloading && view->has_stop_command;
 }
 
-/* Closes `manager`. `result` is that of the look that gave `view`. */
+/* Stops the service and closes `manager`. `result` is from the query that filled in `view`. */
 static enum service_result stop(struct service_manager *manager, struct service_view *view,
                                 enum service_result result)
 {
 	struct progress progress = {.view = view, .began = platform_now()};
 	while (result == SERVICE_IS_FINE && must_wait(view)) {
-		/* The start time-out is also that of a reload. */
+		/* The start timeout also applies to a reload. */
 		if (view->is_reloading &&
 		    instant_since(platform_now(), progress.began).ns < view->start_timeout.ns)
 			report_progress(&progress, INSTANT_NEVER);
 		result = look_again(manager, view, LOOK_AWAY);
 	}
-	/* Left active, it is stopped properly once its file is back. */
+	/* Leave the unit active, so that it can be stopped properly once its unit file is back. */
 	if (result == SERVICE_IS_FINE && lacks_stop_command(view))
 		return end(manager, print_result(SERVICE_MAY_RUN, doubt_of(view)));
 	/* A unit that the manager does not know cannot be stopped. */
 	if (result != SERVICE_IS_FINE || (view->state == SERVICE_ABSENT && !view->has_processes))
 		return end(manager, result == SERVICE_IS_DOWN ? SERVICE_IS_FINE : result);
 	report_progress(&progress, platform_now());
-	view->state = SERVICE_STOPPING; /* as on_busy reports it */
+	view->state = SERVICE_STOPPING; /* so that on_busy reports the service as stopping */
 	service_watch_jobs(manager, on_busy, &progress);
 	result = carry_out(manager, ORDER_STOP, service_judge_stop, view);
 	if (result == SERVICE_IS_FINE && may_still_run(view))
@@ -428,8 +432,8 @@ static bool can_run_stop_command(const struct service_view *view)
 	       view->state == SERVICE_FROZEN || view->is_ordered;
 }
 
-/* Only a unit that was up has run its stop command. That it is merely no longer failed may be the
- * work of a `systemctl reset-failed` for all units. */
+/* Only a unit that was up again runs its stop command. It is not enough that the unit is no longer
+ * failed, which may just be due to a `systemctl reset-failed` for all units. */
 enum service_result service_confirm(const char *name)
 {
 	struct service_manager *manager = NULL;
@@ -452,7 +456,8 @@ enum service_result service_clear(const char *name)
 	enum service_result result = begin(&manager, name, &view);
 	if (result == SERVICE_IS_FINE)
 		(void)service_order(manager, ORDER_RESET, NULL);
-	view.has_lost_commands = false; /* the operator has done their work */
+	/* the operator has done the work of the lost stop commands */
+	view.has_lost_commands = false;
 	(void)uv_os_unsetenv(SERVICE_DUE_VARIABLE);
 	return stop(manager, &view, result);
 }
@@ -503,12 +508,14 @@ enum service_result service_find(const char *name)
 
 /* A period in which the service is stopped or paused from outside. */
 struct absence {
-	struct instant since; /* INSTANT_NEVER: it is there */
+	struct instant since; /* when the absence began; INSTANT_NEVER if the service is up */
 	struct span grace;
-	struct span down_grace; /* for as long as it neither stops nor starts */
-	struct instant until;   /* as last reported */
+	/* the shorter grace that applies while the service is neither stopping nor starting */
+	struct span down_grace;
+	struct instant until; /* the end of the grace period, as last reported */
 	bool is_down, is_paused;
-	bool is_inherited; /* from an earlier watch, which saw the order to stop */
+	/* the absence was passed on by an earlier watch, which saw the order to stop */
+	bool is_inherited;
 };
 
 static struct absence inherit_absence(struct span grace)
@@ -560,7 +567,7 @@ static void announce_absence(const char *name, struct service_absence made, bool
 	(void)fflush(stdout);
 }
 
-/* True: it has been away for too long. */
+/* Tracks and reports an absence. Returns true if the service has been away for too long. */
 static bool note_absence(struct absence *absence, const char *name, const struct service_view *view,
                          struct instant now)
 {
@@ -592,12 +599,12 @@ static void report_warning(const struct service_view *view, bool *was_warned)
 		(void)printf("%s would keep running if guard and worker both ended: %s\n",
 		             view->name, view->warning);
 	else if (!is_warned && *was_warned && view->state == SERVICE_UP)
-		(void)printf("%s now ends with guard and worker\n", view->name);
+		(void)printf("%s is now stopped if guard and worker both end", view->name);
 	*was_warned = is_warned;
 	(void)fflush(stdout);
 }
 
-/* Its manager may hang while the service works. */
+/* Watches only the service's processes, because the manager may hang while the service works. */
 static enum service_result watch_alone(const char *name, enum service_result result)
 {
 	if (service_is_empty(name))
@@ -616,7 +623,7 @@ enum service_result service_watch(const char *name, struct span grace)
 	const enum service_result begun = begin(&manager, name, &view);
 	if (begun != SERVICE_IS_FINE)
 		return watch_alone(name, end(manager, begun));
-	/* Here and not at the start, which it would delay. `check` reports a failure. */
+	/* This is done here because it would delay the start. A failure is reported by `check`. */
 	(void)service_outlast_daemon(manager, false, &error);
 	for (bool was_up = false, was_doubtful = false, was_warned = false;;) {
 		report_warning(&view, &was_warned);
@@ -654,10 +661,10 @@ enum service_result service_watch(const char *name, struct span grace)
 enum {
 	PRESENT_FOR_MS = SERVICE_SIGHT_EVERY_MS,
 	ABSENT_FOR_MS = 2 * 1000,
-	/* A connection also ends when the manager is upgraded. */
+	/* The back-off for reconnecting; a connection also ends when the manager is upgraded. */
 	RECONNECT_FIRST_MS = 100,
 	RECONNECT_LAST_MS = 5000,
-	/* After each line, to stay below the rate at which the daemon reads them. */
+	/* The pause after each line, to stay below the rate at which the daemon reads lines. */
 	REST_MS = 25,
 };
 
@@ -698,7 +705,7 @@ static enum service_sight sight_of(const struct service_view *view)
 	return view->has_processes ? SIGHT_UP : may_still_run(view) ? SIGHT_DOUBTFUL : SIGHT_DOWN;
 }
 
-/* False: the reader is gone. */
+/* Prints one state line. Returns false if the reader is gone. */
 static bool print_sight(enum service_sight sight, const char *text)
 {
 	const bool is_read = printf("%s: %s\n", words[sight], text) > 0 && fflush(stdout) == 0;
@@ -720,7 +727,7 @@ static bool print_view(enum watcher watcher, enum service_sight sight,
 	return print_sight(sight, text);
 }
 
-/* For the time of one connection. */
+/* Prints the service's state changes for the duration of one connection to the manager. */
 static enum code watch_connection(struct service_manager *manager, const char *name,
                                   enum watcher watcher, struct error *error)
 {
@@ -728,7 +735,8 @@ static enum code watch_connection(struct service_manager *manager, const char *n
 	enum service_sight said = SIGHT_UNKNOWN;
 	struct service_view view;
 	while (service_look(manager, &view, error) == CODE_OK) {
-		/* By its real name it may be another resource, whose role is here. */
+		/* An alias is refused: under its real name, the unit may be another resource whose
+		 * role is here. */
 		if (watcher != WATCHER_FOLLOWER && strcmp(name, view.name) != 0)
 			return error_set(error, CODE_INVALID, "%s is an alias of %s", name,
 			                 view.name);

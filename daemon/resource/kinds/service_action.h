@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Actions on a service of the host's manager. Each runs in its own process, so a hung manager
- * delays nothing else, and an order that has not begun is cancelled when the process is killed.
- * Each prints one line about what went wrong. The caller limits their time, except where noted.
- * When run by the daemon, they also report the unit's time-outs.
+ * Actions on a service of the host's service manager. Each action runs in its own process, so a
+ * hung manager delays nothing else, and a request that has not begun is cancelled when the process
+ * is killed. Each action prints one line about what went wrong. The caller limits their time,
+ * except where noted. When run by the daemon, the actions also report the unit's timeouts.
  */
 #pragma once
 
@@ -19,117 +19,127 @@
 
 enum { SERVICE_REPORT_BYTES = 128 };
 
-/* A start or stop has at least this long; and as long again after the unit was last within its own
- * time-outs: for probes to answer, and for a manager that is slow. */
+/* The least time that a start or stop gets. It also gets this long after the unit was last within
+ * its own timeouts, to allow for probes and for a slow service manager. */
 static const struct span SERVICE_TIME_AHEAD = {30 * 1000000000LL};
 
 struct service_report {
-	struct span start, stop; /* how long each may take in all */
-	bool is_up;              /* else only mark.is_stopping is known of the mark */
-	bool may_run;            /* it is not up, and its stop command has not succeeded */
+	struct span start, stop; /* the total time that the start and the stop may take */
+	bool is_up;   /* the service is up; if not, only mark.is_stopping is valid in `mark` */
+	bool may_run; /* the service is not up, but its stop command has not succeeded */
 	struct service_mark mark;
 };
 
-/* False: it is another line. */
+/* Parses a report line from an action. Returns false if the line is not a report. */
 bool service_report_read(const char *line, struct service_report *report);
 
 /* Passes the remaining grace period of a stopped unit to a new watch, in milliseconds. */
 #define SERVICE_GRACE_VARIABLE "FAILOVERD_GRACE_MS"
 
-/* Passes the key kill_suffices to an action, as the number of its value. */
+/* The environment variable that passes the key kill_suffices to an action, as a number. */
 #define SERVICE_KILL_VARIABLE "FAILOVERD_KILL_SUFFICES"
-/* Is set while the daemon waits for a stop command that the unit needed when it was up. */
+/* This environment variable is set while the daemon waits for a stop command that the unit needed
+ * when it was up. */
 #define SERVICE_DUE_VARIABLE "FAILOVERD_STOP_DUE"
 
-/* The stop time-out of a service that only its stop command ends; 0: killing ends it. */
+/* Returns the stop timeout of a service that only its stop command can end, or 0 if killing its
+ * processes is enough. */
 struct span service_stop_limit(const struct service_view *view, enum config_kill kill_suffices);
 
-/* The daemon did not stop the unit, and waits for it to return. */
+/* Reports that the unit was stopped or paused from outside, and that the daemon waits for it to
+ * return. */
 struct service_absence {
-	struct span grace;   /* 0: it is back */
-	char by[NAME_BYTES]; /* the user who stopped it; "": unknown */
-	bool is_paused;      /* and not stopped */
+	struct span grace;   /* how long the daemon still waits; 0 if the unit is back */
+	char by[NAME_BYTES]; /* the user who stopped the unit; "" if unknown */
+	bool is_paused;      /* the unit is paused rather than stopped */
 };
 
 bool service_absence_read(const char *line, struct service_absence *absence);
 
-/* What the state of a service means when it should be up, or down. */
+/* How the state of a service compares with the wanted state, up or down. */
 
 enum service_judgement {
-	JUDGED_FINE,   /* as it should be */
-	JUDGED_WAIT,   /* in transition, or stopped from outside */
-	JUDGED_FAILED, /* it will not get there by itself */
+	JUDGED_FINE,   /* the service is in the wanted state */
+	JUDGED_WAIT,   /* the service is in transition, or was stopped from outside */
+	JUDGED_FAILED, /* the service will not reach the wanted state by itself */
 };
 
-/* After an order to start it. */
+/* Judges the state of a service that was asked to start. */
 enum service_judgement service_judge_start(const struct service_view *view);
-/* While it is to be up. */
+/* Judges the state of a service that has started and should stay up. */
 enum service_judgement service_judge_up(const struct service_view *view);
-/* After an order to stop it. */
+/* Judges the state of a service that was asked to stop. */
 enum service_judgement service_judge_stop(const struct service_view *view);
 
-/* As exit codes; the same numbers as in the LSB where it has them. */
+/* The exit statuses of the actions. They match the LSB's where it has an equivalent. */
 enum service_result {
-	SERVICE_IS_FINE = 0,       /* done; it is up */
-	SERVICE_IS_NOT = 1,        /* not done; it is on its way up or down, or some of it runs */
-	SERVICE_IS_DOWN = 3,       /* nothing of it runs */
-	SERVICE_CANNOT_RELOAD = 3, /* of service_reload only */
+	SERVICE_IS_FINE = 0, /* the action succeeded, or the service is up */
+	/* the action failed, or the service is starting, stopping or partly running */
+	SERVICE_IS_NOT = 1,
+	SERVICE_IS_DOWN = 3,       /* nothing of the service is running */
+	SERVICE_CANNOT_RELOAD = 3, /* the service cannot reload; only from service_reload */
 	SERVICE_IS_UNKNOWN = 4,    /* the manager does not answer */
-	/* Its stop command failed or was killed, and its manager will not run it again. */
+	/* The service's stop command failed or was killed, and the manager will not run it
+	 * again. */
 	SERVICE_MAY_RUN = 5,
 };
 
-/* How long service_confirm waits. */
+/* How many seconds service_confirm waits. */
 enum { SERVICE_CONFIRM_S = 30 };
 
-/* Returns when it is up, or its start has failed. `parameters` ends with NULL. */
+/* Starts the service, and returns when it is up or its start has failed. `parameters` ends with
+ * NULL. */
 enum service_result service_start(const char *name, const char *const *parameters);
-/* The same, once an empty line has come on standard input. After anything else, or at the end of
- * the input, it orders nothing. */
+/* Waits for an empty line on standard input, and then acts like service_start. After any other
+ * input, or at the end of the input, the service is not started. */
 enum service_result service_await(const char *name, const char *const *parameters);
-/* Returns when nothing of it runs: also what its manager leaves alone has to end. */
+/* Stops the service, and returns when none of its processes is left, including those that its
+ * manager leaves alone. */
 enum service_result service_stop(const char *name);
-/* Returns when it has reread its files, or has failed to. */
+/* Tells the service to reload its configuration, and returns when that has succeeded or failed. */
 enum service_result service_reload(const char *name);
-/* After SERVICE_MAY_RUN: waits for the service to be started by hand, and stops it. SERVICE_MAY_RUN
- * again unless that stop succeeds. */
+/* Used after SERVICE_MAY_RUN: waits for an operator to start the service by hand, and stops it.
+ * Returns SERVICE_MAY_RUN again unless that stop succeeds. */
 enum service_result service_confirm(const char *name);
-/* Has the manager forget a failed stop; then like service_stop. */
+/* Makes the service manager forget a failed stop, and then acts like service_stop. */
 enum service_result service_clear(const char *name);
 enum service_result service_status(const char *name);
-/* Whether this host has it. SERVICE_IS_DOWN: it is missing or masked, or service_start would
- * refuse it because of its name or its dependencies: see service_dependencies.h. */
+/* Checks whether this host has the service. Returns SERVICE_IS_DOWN if the service is missing or
+ * masked, or if service_start would refuse it because of its name or its dependencies; see
+ * service_dependencies.h. */
 enum service_result service_find(const char *name);
 /*
- * Returns as soon as the service has failed; otherwise SERVICE_IS_FINE after half a minute, to be
- * called again. Where starting a program is slow (child.h), it prints an empty line instead and
- * keeps watching. A stop or restart from outside is no failure if the service is up again within
- * `grace`. If that is 0, it has UNIT_GRACE, of which it may be down for SERVICE_DOWN_GRACE.
+ * Watches a running service. Returns as soon as the service has failed; otherwise returns
+ * SERVICE_IS_FINE after half a minute, to be called again. Where starting a program is slow
+ * (child.h), it prints an empty line instead and keeps watching. A stop or restart from outside is
+ * not a failure if the service is up again within `grace`. If `grace` is 0, the service has
+ * UNIT_GRACE, of which it may be down for SERVICE_DOWN_GRACE.
  */
 enum service_result service_watch(const char *name, struct span grace);
 
-/* Monitors a service on a host where it should not run. Gives no orders, and so needs no
- * privileges. */
+/* The state of a service as a monitor sees it on a host where it should not run. The monitor
+ * changes nothing, and so needs no privileges. */
 
 enum service_sight {
 	SIGHT_UNKNOWN, /* the manager does not answer */
 	SIGHT_DOWN,
-	SIGHT_DOUBTFUL, /* its stop command failed, so its work may continue */
+	SIGHT_DOUBTFUL, /* the service's stop command failed, so its work may continue */
 	SIGHT_STOPPING,
-	SIGHT_STARTING, /* or frozen: it has processes, but does not serve */
-	SIGHT_UP, /* or its manager is about to restart it, or has left processes of it behind */
+	SIGHT_STARTING, /* starting or frozen: the service has processes, but does not serve */
+	/* running, about to be restarted by its manager, or stopped with processes left */
+	SIGHT_UP,
 };
 
 enum { SERVICE_SIGHT_EVERY_MS = 10 * 1000 };
 
-/* Prints "WORD: TEXT" for each change, and at least every SERVICE_SIGHT_EVERY_MS. Returns only when
- * standard output is closed. */
+/* Monitors a service on a standby. Prints "WORD: TEXT" for each change, and at least every
+ * SERVICE_SIGHT_EVERY_MS. Returns only when standard output is closed. */
 enum service_result service_standby(const char *name);
-/* The same on the owner, after a failure. A service that is started by hand there is tied to the
- * daemon like one that the daemon has started. */
+/* Like service_standby, but on the owner after a failure. A service that is started by hand there
+ * is tied to the daemon as if the daemon had started it. */
 enum service_result service_observe(const char *name);
-/* The same for a service that another system runs. The sight is SIGHT_UP only while the service
- * runs, and SIGHT_DOWN also while it is starting, paused or stopping. */
+/* Like service_standby, but for a service that another system runs. Reports SIGHT_UP only while the
+ * service is running, and SIGHT_DOWN also while it is starting, paused or stopping. */
 enum service_result service_follow(const char *name);
-/* Any other line is SIGHT_UNKNOWN. */
+/* Parses a "WORD: TEXT" line from a service monitor. Returns SIGHT_UNKNOWN for any other line. */
 enum service_sight service_sight_read(const char *line);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Searches the dependency graph of a unit, loading it from the manager on demand. The first unit is
- * the one in question.
+ * Searches the dependency graph of a unit, loading the graph from the service manager on demand.
+ * units[0] is the unit being examined.
  */
 #include "daemon/resource/kinds/service_dependencies.h"
 
@@ -17,11 +17,12 @@
 #include "config/text.h"
 #include "daemon/platform/service_check.h"
 
-/* A unit is on the node of a resource if each role of that resource lists it, or is `with` a role
- * that does. */
+/* A unit is certain to be on a resource's node if each role of that resource lists the unit, or is
+ * `with` a role that does. */
 
-/* FNV-1a. Windows ignores case, and systemctl does not need the suffix. Only the host knows
- * whether that is a part of the name, as in Ledger.Service. */
+/* Returns the FNV-1a hash of the normalized unit name. Windows ignores case, and systemctl does not
+ * need the suffix. Only the host knows whether the suffix is part of the name, as in
+ * Ledger.Service. */
 static uint32_t digest_of(const char *unit)
 {
 	const char *suffix = strrchr(unit, '.');
@@ -35,7 +36,7 @@ static uint32_t digest_of(const char *unit)
 	return digest;
 }
 
-/* The roles that are on the node of this one whenever it runs, including itself. */
+/* Returns the roles that are always on the same node as `role` while it runs, including `role`. */
 static uint64_t companions_of(const struct setup *setup, uint8_t role)
 {
 	uint64_t roles = 1ULL << role;
@@ -52,7 +53,7 @@ struct listing {
 	struct managed *managed;
 	const struct config *config;
 	uint64_t own_roles;
-	uint8_t resource; /* whose units are being added */
+	uint8_t resource; /* the resource whose units are being added */
 };
 
 static void add(void *context, const char *unit)
@@ -71,7 +72,8 @@ static void add(void *context, const char *unit)
 		listing->managed->units[listing->managed->count++] = made;
 }
 
-/* The directory that ocf:heartbeat:Filesystem or mount(8) mounts; NULL: it is neither. */
+/* Returns the directory that the resource mounts with ocf:heartbeat:Filesystem or mount(8), or NULL
+ * if it uses neither. */
 static const char *mount_point(const struct config_resource *resource)
 {
 	const char *directory = option_find(&resource->parameters, "directory", NULL);
@@ -102,7 +104,7 @@ void managed_list(struct managed *managed, const struct config *config,
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		if (strcmp(config->resources[i].name, from->name) == 0)
 			listing.own_roles |= roles_listing(config, i);
-	/* Services first: there is room for all of them. */
+	/* Services are added first, because there is room for all of them. */
 	for (listing.resource = 0; listing.resource < config->resource_count; listing.resource++)
 		if (config->resources[listing.resource].unit[0] != '\0')
 			add(&listing, config->resources[listing.resource].unit);
@@ -114,7 +116,7 @@ const struct managed_unit *managed_find(const struct managed *managed, const cha
 {
 	const uint32_t digest = digest_of(unit);
 	const struct managed_unit *found = NULL;
-	/* Of several resources that start it, one on this node is enough. */
+	/* If several resources start the unit, one that is on this node is enough. */
 	for (unsigned i = 0; i < managed->count; i++)
 		if (managed->units[i].digest == digest && (found == NULL || found->is_foreign))
 			found = &managed->units[i];
@@ -154,9 +156,10 @@ struct unit {
 	char name[SERVICE_ID_BYTES];
 	const struct managed_unit *managed;
 	struct service_traits traits;
-	const struct link *pulled_by; /* on a shortest way from the first; NULL: there is none */
+	/* the last link of a shortest path from units[0]; NULL if there is no path */
+	const struct link *pulled_by;
 	bool is_loaded;
-	bool stops; /* when the roles on this node have stopped */
+	bool stops; /* the unit stops when the roles on this node have stopped */
 };
 
 struct dependencies {
@@ -165,14 +168,16 @@ struct dependencies {
 	uint16_t loading;
 	bool is_full;
 	uint16_t unit_count, link_count, pulled_count;
-	uint16_t pulled[DEPENDENCIES_UNITS_MAX]; /* nearest first, beginning with the first unit */
+	/* the units that units[0] pulls in, nearest first, beginning with itself */
+	uint16_t pulled[DEPENDENCIES_UNITS_MAX];
 	struct unit units[DEPENDENCIES_UNITS_MAX];
 	struct link links[DEPENDENCIES_LINKS_MAX];
 };
 
 /* --- the graph */
 
-/* DEPENDENCIES_UNITS_MAX: there is no room. */
+/* Returns the index of the named unit, adding it if necessary, or DEPENDENCIES_UNITS_MAX if there
+ * is no room. */
 static uint16_t place_of(struct dependencies *all, const char *name)
 {
 	uint16_t place = 0;
@@ -277,8 +282,8 @@ void dependencies_close(struct dependencies *dependencies)
 
 /* --- what starts a unit */
 
-/* Whether the host starts the unit at `place` without the help of a role's unit. What cannot be
- * loaded is passed over. Recurses once for each unit at most. */
+/* Returns whether the host starts the unit at `place` without the help of a role's unit. Units that
+ * cannot be loaded are skipped. Recurses at most once for each unit. */
 static bool is_of_host(struct dependencies *all, uint16_t place, bool seen[], bool *by_role)
 {
 	if (place == 0 || all->units[place].managed != NULL) {

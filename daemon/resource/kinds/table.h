@@ -17,5 +17,5 @@ extern const struct resource_ops inert_ops;
 extern const struct resource_ops health_port_ops, replicated_ops;
 extern const struct resource_ops route_ops;
 
-/* NULL is never returned: every type has its kind. */
+/* Returns the operations of a resource type. Never returns NULL. */
 const struct resource_ops *resource_kind(enum resource_type type);

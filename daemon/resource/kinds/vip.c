@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Kind `vip`: a virtual IP address on an interface, announced to the neighbours while it is here.
- * Every action completes and is answered at once, but for a stop that has connections to reset.
+ * Every action completes and reports its result at once, except for a stop that has connections to
+ * reset.
  */
 #include "daemon/resource/kinds/vip.h"
 
@@ -18,8 +19,8 @@
 #include "daemon/resource/tracking.h"
 
 /* The run record. Writing it takes longer than adding the address, so it is drafted while this node
- * waits for votes. Drafts are never read. An unused one stays until the next replaces it, the
- * resource is closed, or the next worker cleans up. */
+ * waits for votes. Drafts are never read. An unused draft stays until the next draft replaces it,
+ * the resource is closed, or the next worker cleans up. */
 
 static void vip_discard_draft(struct vip *vip)
 {
@@ -37,7 +38,7 @@ static void describe(const struct vip *vip, uint64_t epoch, struct leftover *lef
 	leftover->address = vip->address;
 }
 
-/* For a start at this epoch. A draft that fails only makes that start slower. */
+/* Drafts the run record for a start at this epoch. A failure only makes that start slower. */
 static void vip_draft_record(struct vip *vip, uint64_t epoch)
 {
 	const struct resource *resource = vip->resource;
@@ -48,7 +49,7 @@ static void vip_draft_record(struct vip *vip, uint64_t epoch)
 		vip_discard_draft(vip);
 }
 
-/* As tracking_add. */
+/* Writes the address's run record like tracking_add, using the draft if it still matches. */
 static enum code vip_write_record(struct vip *vip, struct error *error)
 {
 	const struct resource *resource = vip->resource;
@@ -88,14 +89,15 @@ static void vip_log_repairs(void *context)
 	if (repairs_mark_logged(repairs, now))
 		log_write(vip->resource->site->log, LEVEL_WARNING,
 		          "resource %s: another program removed %s; restored%s%s", name, vip->text,
-		          repairs->by[0] != '\0' ? "; it was " : "", repairs->by);
+		          repairs->by[0] != '\0' ? "; the program was " : "", repairs->by);
 	else
 		log_write(vip->resource->site->log, LEVEL_WARNING,
 		          "resource %s: another program keeps removing %s; restored each time: %s",
 		          name, vip->text, text);
 }
 
-/* The address has been restored; `ran_out`: it had expired. */
+/* Records and logs that the address has been restored. `ran_out` means that its lifetime had
+ * expired. */
 static void vip_restored(struct vip *vip, bool ran_out)
 {
 	struct repairs *repairs = &vip->resource->repairs;
@@ -115,7 +117,8 @@ static void vip_restored(struct vip *vip, bool ran_out)
 		timer_set(vip->counter, instant_since(repairs_log_at(repairs), now));
 }
 
-/* Removes the address; logs it if others of the host went along. `error` is not NULL. */
+/* Removes the address, and logs an error if that also removed other addresses of the host. `error`
+ * must not be NULL. */
 static enum code vip_remove(struct vip *vip, struct error *error)
 {
 	const struct resource_site *site = vip->resource->site;
@@ -130,7 +133,7 @@ static enum code vip_remove(struct vip *vip, struct error *error)
 
 static void resume(void *context);
 
-/* Clears what is left of it, unless it is needed again. */
+/* Clears the connections and the subinterface of the removed address, unless it is needed again. */
 static void clear_up(struct vip *vip)
 {
 	vip->needs_clearing = true;
@@ -138,14 +141,14 @@ static void clear_up(struct vip *vip)
 		vip_clear(vip, resume);
 }
 
-/* Adopting or removing an address that an earlier worker left. It need not have a record: a
- * configured address that is present before the daemon has added anything can have no other
- * owner. */
+/* Adopting or removing an address that an earlier worker left. The address need not have a run
+ * record: a configured address that is present before the daemon has added anything can have no
+ * other owner. */
 
 enum { LINE_BYTES = 256 };
 
-/* The interface matches by name, or by the index that the name has now. Any interface matches if
- * the file names none. */
+/* Returns whether the run record describes the configured address. The interface matches by name,
+ * or by the index that the name has now. Any interface matches if the configuration names none. */
 static bool matches(const struct resource_site *site, const struct config_resource *config,
                     const struct leftover *leftover)
 {
@@ -185,7 +188,8 @@ static enum code remove_and_report(const struct cleaning *cleaning, const char *
 	return CODE_OK;
 }
 
-/* Removes it from any interface: its own may have been renamed or replaced. */
+/* Removes the address from whichever interface has it, because its own interface may have been
+ * renamed or replaced. */
 static enum code remove_address(const struct cleaning *cleaning, const char *resource,
                                 const struct network_address *address, struct error *error)
 {
@@ -197,7 +201,7 @@ static enum code remove_address(const struct cleaning *cleaning, const char *res
 		return network_clear(cleaning->site.network, address, error);
 	if (code != CODE_OK || !is_here)
 		return code;
-	/* The address may have expired, and left only its link address. */
+	/* The address may have expired, and left only its MAC address. */
 	if (network_find(cleaning->site.network, &address->address, &place, NULL) != CODE_OK)
 		memcpy(place.interface, address->interface, sizeof place.interface);
 	address_format(&address->address, text);
@@ -222,13 +226,15 @@ static enum code end(const struct cleaning *cleaning, const struct leftover *lef
 	size_t count;
 	const enum code code =
 	    remove_address(cleaning, leftover->resource, &leftover->address, error);
-	/* Only afterwards: another node may have the address by now. */
+	/* Connections are reset only after the removal, because another node may have the address
+	 * by now. */
 	if (code == CODE_OK && connections_may_exist())
 		(void)connections_reset(&leftover->address.address, false, &count, NULL);
 	return code;
 }
 
-/* Each question lists all addresses, and the leases wait: usually one is enough. */
+/* Checks whether the address is in place, or at least on this host. The second query is skipped if
+ * possible, because each query lists all addresses while the leases wait. */
 static enum code find_address(struct vip *vip, bool *is_present, bool *is_here, struct error *error)
 {
 	struct network *network = vip->resource->site->network;
@@ -239,7 +245,8 @@ static enum code find_address(struct vip *vip, bool *is_present, bool *is_here, 
 }
 
 /* A recorded address that is absent was removed by the guard, or never added. A start brings it
- * back; without a lease there is none, and no stop either that would clear what is left of it. */
+ * back. Without a lease neither a start nor a stop follows, so what is left of the address is
+ * cleared here. */
 static enum code vip_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct vip *vip = resource->kind;
@@ -258,8 +265,8 @@ static enum code vip_adopt(struct resource *resource, enum found *found, struct 
 		vip->has_connections = true;
 		clear_up(vip);
 	}
-	/* It still has the lifetime that the previous worker gave it, which must be extended from
-	 * now on. */
+	/* The address still has the lifetime that the previous worker gave it, which must be
+	 * extended from now on. */
 	if (code == CODE_OK && is_here)
 		code = address_lifetime_adopt(site->lifetime, site->network,
 		                              resource_role(resource), &vip->address, error);
@@ -268,12 +275,13 @@ static enum code vip_adopt(struct resource *resource, enum found *found, struct 
 	vip->is_present = is_present;
 	vip->has_connections = true;
 	vip->state = VIP_PRESENT;
-	/* The name may refer to another interface by now, or the host's own address be new. */
+	/* The name may refer to another interface by now, or the host's own address may have
+	 * changed. */
 	if (!vip->is_present || network_needs_care(site->network, &vip->address))
 		timer_set(vip->retry, span_ms(VIP_RETRY_MS));
 	log_write(site->log, LEVEL_INFO, "resource %s: %s on interface %s continues",
 	          resource->config->name, vip->text, vip->address.interface);
-	/* Once is enough: the address was answered for all along. */
+	/* One announcement is enough, because this host has answered for the address all along. */
 	vip_announce_once(vip);
 	vip_watch_conflicts(vip);
 	*found = FOUND_UP;
@@ -286,7 +294,7 @@ const struct resource_part vip_parts[] = {
     {.what = NULL},
 };
 
-/* Under whatever name. */
+/* Returns whether the resource's address is being adopted, under any resource name. */
 static bool is_kept(const struct cleaning *cleaning, const struct config_resource *resource)
 {
 	for (size_t i = 0; i < cleaning->adopted_address_count; i++)
@@ -317,8 +325,8 @@ static void stop_announcing(struct vip *vip, enum vip_state state)
 	timer_stop(vip->retry);
 }
 
-/* Checks the lease again afterwards: between the check and the addition, the process may have been
- * paused for any length of time. */
+/* Adds the address if the lease is valid. Checks the lease again afterwards, because the process
+ * may have been paused for any length of time between the check and the addition. */
 static enum code add(struct vip *vip, bool *had_right, struct error *error)
 {
 	const struct resource_site *site = vip->resource->site;
@@ -326,7 +334,8 @@ static enum code add(struct vip *vip, bool *had_right, struct error *error)
 	*had_right = resource_may_act(vip->resource);
 	if (!*had_right)
 		return CODE_OK;
-	/* Each time: what the guard removed is in its ledger as such. */
+	/* The record is written each time, because the guard marks an address that it removed in
+	 * its ledger. */
 	enum code code = vip_write_record(vip, error);
 	if (code != CODE_OK)
 		return code;
@@ -350,7 +359,8 @@ static void come(struct vip *vip)
 	vip_cancel_teardown(vip);
 	if (vip_is_in_teardown(vip) || vip_waits(vip)) {
 		vip->state = VIP_ADDING;
-		if (vip->teardown == NULL && vip_is_in_teardown(vip)) /* another's wakes nobody */
+		/* another resource's teardown gives no callback, so poll */
+		if (vip->teardown == NULL && vip_is_in_teardown(vip))
 			timer_set(vip->retry, span_ms(1));
 		return;
 	}
@@ -381,13 +391,14 @@ static void vip_start(struct resource *resource)
 {
 	struct vip *vip = resource->kind;
 	vip_confirm_link(vip);
-	vip->announced_at = INSTANT_PAST; /* another node may have had it meanwhile */
+	/* announce at once: another node may have had the address meanwhile */
+	vip->announced_at = INSTANT_PAST;
 	come(vip);
 	vip_report_fitness(vip);
 }
 
-/* Removed and seen to be on no interface of this host, or tried again for as long as it takes:
- * while the address is here the role is not down. */
+/* Removes the address and verifies that no interface of this host has it. Retries for as long as it
+ * takes, because the role is not down while the address is here. */
 static void leave(struct vip *vip)
 {
 	struct resource *resource = vip->resource;
@@ -413,8 +424,9 @@ static void leave(struct vip *vip)
 	clear_up(vip);
 }
 
-/* The kernel needs tens of milliseconds to switch off an interface with a link address of its own.
- * The leases of all roles must be renewed between two of those. */
+/* Removes the address, but spaces out removals of subinterfaces. The kernel needs tens of
+ * milliseconds to bring down an interface with its own MAC address, and the leases of all roles
+ * must be renewed in between. */
 static void leave_in_turn(struct vip *vip)
 {
 	struct instant *next_at = &vip->resource->site->teardowns->next_at;
@@ -423,13 +435,15 @@ static void leave_in_turn(struct vip *vip)
 	} else if (instant_before(platform_now(), *next_at)) {
 		timer_set(vip->retry, span_ms(VIP_TURN_MS));
 	} else {
-		*next_at = INSTANT_NEVER; /* its report may stop the next one */
+		/* the report from leave() may begin to stop the next address */
+		*next_at = INSTANT_NEVER;
 		leave(vip);
 		*next_at = instant_plus(platform_now(), span_ms(VIP_TURN_MS));
 	}
 }
 
-/* With a million connections, or with every thread waiting for a disk, it goes regardless. */
+/* Resets the connections and then removes the address. The wait for the reset is limited, because
+ * there may be a million connections, or every thread may be waiting for a disk. */
 static void vip_stop(struct resource *resource)
 {
 	struct vip *vip = resource->kind;
@@ -451,7 +465,8 @@ static void vip_kill(struct resource *resource, struct span limit)
 	leave(vip);
 }
 
-/* Restores the address on its own interface only: the name may now refer to another. */
+/* Restores the address. It is removed first, because the interface's name may now refer to another
+ * interface, and the address must be on that interface only. */
 static void put_back(struct vip *vip)
 {
 	const struct resource_site *site = vip->resource->site;
@@ -474,7 +489,8 @@ static void put_back(struct vip *vip)
 		vip_restored(vip, ran_out);
 }
 
-/* A query that fails does not show that the address is gone, so it is repeated. */
+/* Returns whether the address is in place. A failed query does not show that the address is gone,
+ * so the query is repeated later. */
 static bool looks_fine(struct vip *vip)
 {
 	bool is_present = false;
@@ -487,9 +503,9 @@ static bool looks_fine(struct vip *vip)
 	return vip->is_present;
 }
 
-/* It may have vanished with the link, which is not a removal. If it is there, it is added once
- * more, for what went with the carrier or has to follow the host's own addresses: the way to its
- * network, and its place behind them. */
+/* Restores an address that has vanished with the link, which does not count as a removal. An
+ * address that is still there is added once more, to restore what depends on the carrier or on the
+ * host's own addresses: the route to its network, and its position behind those addresses. */
 static void look_for_address(struct vip *vip)
 {
 	const struct resource_site *site = vip->resource->site;
@@ -500,7 +516,7 @@ static void look_for_address(struct vip *vip)
 		                           resource_role(vip->resource), &vip->address, NULL);
 }
 
-/* Another program may have removed it. */
+/* Checks whether another program has removed the address, and restores it if so. */
 static void look_for_removal(struct vip *vip, const char *by)
 {
 	if (looks_fine(vip))
@@ -518,7 +534,7 @@ static bool is_on_link(const struct vip *vip)
 	return vip->state == VIP_PRESENT && vip->interface_state.link.state == LINK_UP;
 }
 
-/* Whatever the state waits for may be there now. */
+/* Continues whatever the address's state was waiting for. */
 static void resume(void *context)
 {
 	struct vip *vip = context;
@@ -543,7 +559,8 @@ static void resume(void *context)
 
 /* --- network events */
 
-/* The interface may have changed, and the old one may not have supported conflict detection. */
+/* Checks the address and conflict detection again: the interface may have changed, and the old one
+ * may not have supported conflict detection. */
 static void restore(struct vip *vip)
 {
 	vip_watch_conflicts(vip);
@@ -581,8 +598,8 @@ static void link_changed(struct vip *vip, unsigned change)
 		announce_again(vip, vip->address.interface);
 }
 
-/* An interface that only the address has was changed, or switched off: that takes the address off
- * the link, but not off the host. */
+/* Returns whether `link` is the address's own subinterface. Changing that interface or bringing it
+ * down takes the address off the network, but not off the host. */
 static bool is_of_own_link(const struct vip *vip, const struct network_link *link)
 {
 	static const uint8_t none[STATION_BYTES];
@@ -631,8 +648,8 @@ static void on_address_event(struct vip *vip, const struct network_change *chang
 	if (!is_same(&change->address, &vip->address.address)) {
 		if (change->is_own && vip->resource->config->interface[0] == '\0')
 			link_changed(vip, vip_follow_network(vip));
-		/* The host may have an interface of its own for the VLAN. An address in the same
-		 * network takes the prefix from this one, whatever its interface. */
+		/* The host may have its own interface for the VLAN. Another address in the same
+		 * network, on any interface, takes the prefix over from the virtual address. */
 		if ((is_its_link || vip->address.vlan != 0 ||
 		     address_is_in_network(vip->resource->config, &change->address)) &&
 		    change->is_own && change->address.family == vip->address.address.family)
@@ -671,7 +688,7 @@ static void vip_network(struct resource *resource, const struct network_change *
 		if (is_on_link(vip))
 			look_for_removal(vip, "");
 		if (is_on_link(vip) && vip->is_present)
-			look_for_address(vip); /* the host's own may have changed */
+			look_for_address(vip); /* the host's own addresses may have changed */
 		break;
 	}
 }

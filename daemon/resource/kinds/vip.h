@@ -17,12 +17,12 @@
  * The state of the interface under a virtual address.
  *
  * An interface is not ready while it lacks an address of its own that it had before. The host's
- * network manager (NetworkManager, systemd-networkd, a DHCP client) removes its addresses when
- * carrier is lost, and restores them some time after it returns. If it finds a foreign address
- * there first, it may consider the interface externally managed and never configure it again
- * (NetworkManager: "connected (externally)"). So a virtual address waits, but at most
- * INTERFACE_WAIT_S: the time for which spanning tree blocks a switch port, during which DHCP cannot
- * succeed. After that the virtual address matters more than the host's own.
+ * network manager (NetworkManager, systemd-networkd, a DHCP client) removes the interface's
+ * addresses when carrier is lost, and restores them some time after carrier returns. If the manager
+ * finds a foreign address there first, it may consider the interface externally managed and never
+ * configure it again (NetworkManager: "connected (externally)"). So a virtual address waits, but at
+ * most INTERFACE_WAIT_S: the time for which spanning tree blocks a switch port, during which DHCP
+ * cannot succeed. After that the virtual address matters more than the host's own address.
  *
  * An owner whose interface is reconfigured without loss of carrier gives up the role only after
  * INTERFACE_GRACE_MS, when waiting costs more than a move.
@@ -32,57 +32,62 @@ enum { INTERFACE_WAIT_S = 30, INTERFACE_GRACE_MS = 1000 };
 
 struct interface_state {
 	struct network_link link;
-	bool had_own, has_own;    /* addresses of the interface itself, of the role's family */
-	struct instant waits_for; /* the end of the wait; INSTANT_PAST: it does not lack one */
-	struct instant grace;     /* the end of the grace period */
+	/* the interface had, and has, an address of its own in the virtual address's family */
+	bool had_own, has_own;
+	/* the end of the wait for an own address; INSTANT_PAST if none is missing */
+	struct instant waits_for;
+	struct instant grace; /* the end of the grace period */
 };
 
-/* What a change of the interface requires, as bits. */
+/* The actions that a change of the interface requires, as bits. */
 enum interface_state_change {
 	INTERFACE_ANNOUNCE = 1, /* announce the address again */
-	INTERFACE_RESTORE = 2,  /* it may have gone, or have to go elsewhere */
+	INTERFACE_RESTORE = 2, /* the address may be gone, or may belong on another interface now */
 };
 
-/* Takes the initial state. */
+/* Initializes `state` from the interface's current link state. */
 void interface_state_init(struct interface_state *state, const struct network_link *link,
                           bool has_own);
-/* Takes the current state of the named interface. Returns enum interface_state_change. */
+/* Updates `state` from the current link state of the named interface. Returns the required actions
+ * as bits of enum interface_state_change. */
 unsigned interface_state_update(struct interface_state *state, const struct network_link *link,
                                 struct instant now);
-/* True: that is a change. */
+/* Records whether the interface has an address of its own. Returns true if that has changed. */
 bool interface_state_set_own(struct interface_state *state, bool has_own, struct instant now);
 
-/* Whether an address that is not there has to wait at `now`. */
+/* Returns whether adding the virtual address must still wait, at `now`, for the interface's own
+ * address. */
 bool interface_state_waits(const struct interface_state *state, struct instant now);
-/* The next time after `now` at which waiting or fitness may change without an event. */
+/* Returns the next time after `now` at which waiting or fitness may change without an event. */
 struct instant interface_state_deadline(const struct interface_state *state, struct instant now);
-/* Whether the role can run here; if not, `why` has the reason. `is_owner`: the role is here.
- * `is_present`: its address is already present, and need not wait. */
+/* Returns whether the interface lets the role run here; if not, `why` receives the reason.
+ * `is_owner` means that the role is on this node, and `is_present` that its address is already
+ * present and need not wait. */
 bool interface_state_is_fit(const struct interface_state *state, bool is_owner, bool is_present,
                             struct instant now, char *why, size_t size);
 
 enum vip_state {
 	VIP_ABSENT,
-	VIP_ADDING, /* to be added when its interface is ready */
+	VIP_ADDING, /* the address will be added when its interface is ready */
 	VIP_PRESENT,
 	VIP_REMOVING,
 };
 
 enum {
-	VIP_RETRY_MS = 20,   /* before what failed is tried again */
-	VIP_TURN_MS = 2,     /* enough for a timer to wait for the next turn of the loop */
-	VIP_RESET_MS = 1000, /* a stop waits this long at most for the reset of connections */
+	VIP_RETRY_MS = 20, /* the delay before a failed operation is retried */
+	VIP_TURN_MS = 2,   /* enough for a timer to wait for the next iteration of the event loop */
+	VIP_RESET_MS = 1000, /* the longest that a stop waits for connections to be reset */
 };
 
-/* What its record was drafted for. */
+/* The epoch and interface for which an address's run record was drafted. */
 struct vip_draft {
-	uint64_t epoch; /* 0: there is none */
-	unsigned index; /* of the interface */
+	uint64_t epoch; /* 0 if there is no draft */
+	unsigned index; /* the interface's index */
 };
 
-/* An interface of the key `track`. */
+/* An interface that the key `track` lists. */
 struct tracked {
-	unsigned index; /* 0: absent */
+	unsigned index; /* the interface's index; 0 if it does not exist */
 	enum link_state state;
 };
 
@@ -93,76 +98,86 @@ struct vip {
 	enum vip_state state;
 	struct interface_state interface_state;
 	struct tracked tracked[CONFIG_TRACKED_MAX];
-	bool is_present;                     /* here, and seen on its interface */
-	bool is_waiting;                     /* and that was logged */
-	bool is_doubted;                     /* added, and ARP replies are not verified yet */
-	struct timer *waiter;                /* owned; for the end of a wait */
-	struct timer *announcer;             /* owned */
-	unsigned pause;                      /* the next one in BURST */
-	bool is_losing;                      /* the last announcement was lost */
-	struct network_conflicts *conflicts; /* owned; NULL: not opened yet */
+	bool is_present; /* the address is up, and was seen on its interface */
+	/* the address waits for the interface's own address, and that was logged */
+	bool is_waiting;
+	bool is_doubted; /* the address was added, but ARP replies for it are not verified yet */
+	struct timer *waiter;    /* owned; fires when a wait for the interface ends */
+	struct timer *announcer; /* owned */
+	unsigned pause;          /* the index in BURST of the next pause between announcements */
+	bool is_losing;          /* the last announcement could not be sent */
+	struct network_conflicts *conflicts; /* owned; NULL until conflict detection is started */
 	struct timer *retry;                 /* owned */
-	struct timer *counter;       /* owned; for lines about repairs that are not due yet */
-	struct instant announced_at; /* the last announcement */
-	struct teardown *teardown;   /* under way; NULL: none is */
-	bool has_connections;        /* perhaps: it was up since they were last reset */
-	bool needs_clearing;         /* see vip_clear */
+	struct timer *counter;       /* owned; fires when a delayed log line about repairs is due */
+	struct instant announced_at; /* when the address was last announced */
+	struct teardown *teardown;   /* the teardown in progress, or NULL */
+	/* connections may exist: the address was up since they were last reset */
+	bool has_connections;
+	/* the address was removed, and vip_clear has yet to clean up after it */
+	bool needs_clearing;
 	struct vip_draft draft;
 };
 
-/* On the interface of its name; its index is not filled in. */
+/* Returns the configured address, with its interface's name but without the interface's index. */
 struct network_address vip_address(const struct config_resource *config);
 
-/* Leftovers of an earlier worker; see struct resource_ops. */
+/* The parts of a virtual address that have run records; see struct resource_ops. */
 extern const struct resource_part vip_parts[];
 
 /* Announces the address, and schedules the next announcement. */
 void vip_send_announcement(void *vip);
-void vip_announce_once(struct vip *vip); /* without a burst */
+void vip_announce_once(struct vip *vip); /* announces the address once, without a burst */
 void vip_begin_burst(struct vip *vip);
-/* Begins a burst, after a short delay if the address was just announced. */
+/* Begins a burst of announcements, after a short delay if the address was just announced. */
 void vip_announce_soon(struct vip *vip);
 /* Starts conflict detection, if the link supports it. */
 void vip_watch_conflicts(struct vip *vip);
 
-/* Each has a thread do its work, and calls `done` from the loop afterwards. */
+/* vip_reset_connections and vip_clear do their work in another thread, and then call `done` from
+ * the event loop. */
 
-/* Resets the connections of the address, which is about to be removed. False: there are none, and
- * `done` is not called. */
+/* Resets the connections of the address, which is about to be removed. Returns false, without
+ * calling `done`, if there are no connections. */
 bool vip_reset_connections(struct vip *vip, void (*done)(void *vip));
-/* If `needs_clearing` is set: drops the connections and the subinterface of the removed address. */
+/* If `needs_clearing` is set, drops the connections and the subinterface of the removed address. */
 void vip_clear(struct vip *vip, void (*done)(void *vip));
-/* Withdraws a reset for which no thread was free yet; `done` is still called. */
+/* Cancels a connection reset that is still waiting for a free thread; `done` is still called. */
 void vip_cancel_teardown(struct vip *vip);
-/* `done` is not called. */
+/* Detaches the address from its running teardown, so that `done` is not called. */
 void vip_forget_teardown(struct vip *vip);
-/* Whether a thread has work on its address, for this resource or for another. */
+/* Returns whether a teardown of this IP address is in progress, for this resource or for
+ * another. */
 bool vip_is_in_teardown(const struct vip *vip);
-/* Before `teardowns` is freed; the threads continue. */
+/* Detaches all running teardowns, whose threads continue. Must be called before `teardowns` is
+ * freed. */
 void vip_abandon_teardowns(struct teardowns *teardowns);
 
-/* Updates the interface state from the kernel or from an event; returns enum
- * interface_state_change. */
+/* These two functions update the interface state from the kernel or from an event, and return bits
+ * of enum interface_state_change. */
 unsigned vip_query_link(struct vip *vip);
 unsigned vip_update_link(struct vip *vip, const struct network_link *link);
-/* Notes the index of the interface, and its name if the file gives none. */
+/* Records the interface's index, and its name if the configuration gives none. */
 void vip_set_link(struct vip *vip, const struct network_link *link);
-/* The index of the interface that the address belongs on, as far as links decide that; 0: none. */
+/* Returns the index of the interface that the key `interface` names now or, without that key, of
+ * the last interface chosen. Returns 0 if there is no such interface. */
 unsigned vip_link_index(const struct vip *vip);
-/* Both are for an address without the key `interface`. The first is called when the host's own
- * addresses have changed, and returns as vip_query_link. The second takes the interface of an
- * earlier worker if no interface is in the address's network now. */
+/* These two functions serve an address without the key `interface`. vip_follow_network is called
+ * when the host's own addresses have changed, and returns the same bits as vip_query_link.
+ * vip_recall_link takes the interface that an earlier worker used, if no interface is in the
+ * address's network now. */
 unsigned vip_follow_network(struct vip *vip);
 void vip_recall_link(struct vip *vip, unsigned index);
-/* Queries only if in doubt; for the path of a takeover. */
+/* Like vip_query_link, but queries the kernel only if the known state is in doubt, so as not to
+ * delay a takeover. */
 void vip_confirm_link(struct vip *vip);
-/* Whether the interface has an address of its own. True if the lookup fails: the wait is only a
- * courtesy. */
+/* Returns whether the interface has an address of its own. Returns true if the lookup fails,
+ * because waiting for that address is only a courtesy. */
 bool vip_has_own(const struct vip *vip);
-/* Whether the absent address must wait for one; logs that once. */
+/* Returns whether adding the address must wait until the interface has an address of its own. Logs
+ * the wait once. */
 bool vip_waits(struct vip *vip);
-/* Updates the tracked interfaces from an event about a link, or from the kernel (NULL). Returns the
- * name of one that has come back, or NULL. */
+/* Updates the tracked interfaces from a link event, or from the kernel if `change` is NULL. Returns
+ * the name of an interface that has come back up, or NULL. */
 const char *vip_update_tracked(struct vip *vip, const struct network_change *change);
-/* Reports whether the interface and those tracked are usable. */
+/* Reports to the runner whether the address's interface and the tracked interfaces are usable. */
 void vip_report_fitness(struct vip *vip);

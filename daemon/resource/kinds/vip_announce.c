@@ -5,12 +5,14 @@
  */
 #include "daemon/resource/kinds/vip.h"
 
-/* Pauses between the announcements of a burst: at 0, 100 ms, 500 ms, 1 s and 3 s. A switch may be
- * learning, a neighbour asleep, a frame lost. */
+/* The pauses between the announcements of a burst, which are sent at 0, 100 ms, 500 ms, 1 s and 3
+ * s. Several are needed because a switch may be learning, a neighbour may be asleep, or a frame may
+ * be lost. */
 static const struct span BURST[] = {
     {100 * 1000000LL}, {400 * 1000000LL}, {500 * 1000000LL}, {2000 * 1000000LL}};
 enum { BURST_PAUSES = sizeof BURST / sizeof BURST[0] };
-/* After the burst: some routers forget, some switches restart. */
+/* The interval between announcements after the burst: some routers forget entries, and some
+ * switches restart. */
 static const struct span REFRESH = {60 * 1000000000LL};
 
 static void on_conflict(void *context, const uint8_t who[STATION_BYTES]);
@@ -20,8 +22,8 @@ static bool is_here(const void *context)
 	return ((const struct vip *)context)->state == VIP_PRESENT;
 }
 
-/* The socket stays open, to keep it off the path of the next start; while the address is absent,
- * its input is discarded. */
+/* The socket stays open, so that the next start need not open it. While the address is absent, the
+ * socket's input is discarded. */
 void vip_watch_conflicts(struct vip *vip)
 {
 	const struct resource_site *site = vip->resource->site;
@@ -31,8 +33,8 @@ void vip_watch_conflicts(struct vip *vip)
 		                             &vip->address, &hooks, NULL);
 }
 
-/* Logs it if the host would not answer ARP for the address. Runs with the second announcement, so
- * that clients do not wait for it. */
+/* Logs an error if the host would not answer ARP for the address. Runs with the second
+ * announcement, so that clients do not wait for this check. */
 static void doubt_answers(struct vip *vip)
 {
 	char why[NETWORK_WHY_BYTES];
@@ -45,8 +47,9 @@ static void doubt_answers(struct vip *vip)
 		          vip->resource->config->name, vip->text, vip->address.interface, why);
 }
 
-/* A station that has the address answers each announcement. While one does, the last pause of the
- * burst is repeated, so that the status shows within seconds whether it is still there. */
+/* Returns the pause before the next announcement. Another host that has the address answers each
+ * announcement. While that happens, the last pause of the burst is repeated, so that the status
+ * shows within seconds whether the conflict persists. */
 static struct span next_pause(const struct vip *vip)
 {
 	const struct address_conflict *conflict = &vip->resource->conflict;
@@ -75,10 +78,11 @@ void vip_send_announcement(void *context)
 		log_write(site->log, LEVEL_WARNING, "resource %s: %s", vip->resource->config->name,
 		          error.text);
 	vip->is_losing = is_lost;
-	/* For clients on this host. Not after the burst: routing daemons see each flush. */
+	/* Flush the route cache for clients on this host, but only during the burst, because
+	 * routing daemons see each flush. */
 	if (vip->pause <= BURST_PAUSES)
 		network_flush_route_cache(site->network, &vip->address.address);
-	vip_watch_conflicts(vip); /* where that was not possible so far */
+	vip_watch_conflicts(vip); /* in case conflict detection could not be started earlier */
 	if (vip->is_doubted && vip->pause > 0)
 		doubt_answers(vip);
 	timer_set(vip->announcer, next_pause(vip));
@@ -120,7 +124,8 @@ static void on_conflict(void *context, const uint8_t who[STATION_BYTES])
 		return;
 	station_format(resource->conflict.station, station);
 	log_write(site->log, LEVEL_WARNING,
-	          "resource %s: station %s claims %s (seen %u times); announcing it again",
+	          "resource %s: the host with MAC address %s claims %s (seen %u times); announcing "
+	          "it again",
 	          resource->config->name, station, vip->text, (unsigned)resource->conflict.signs);
 	vip_begin_burst(vip);
 }

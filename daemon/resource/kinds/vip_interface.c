@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Follows the interface under a virtual address and those of its key `track`, and decides whether
- * they are usable. Never touches the address.
+ * Follows the interface under a virtual address and the interfaces in its key `track`, and decides
+ * whether they are usable. Never touches the address.
  *
- * Without the key `interface`, the address belongs on the interface that has an address of the host
- * in its network. While no interface has one, the address stays with the last, whatever its name.
+ * Without the key `interface`, the address belongs on the interface that has a host address in the
+ * same network. While no interface has such an address, the virtual address stays with the last
+ * interface, whatever its name.
  */
 #include <stdio.h>
 #include <string.h>
@@ -31,7 +32,8 @@ static bool lacks_own(const struct interface_state *state)
 	return state->link.state == LINK_UP && state->had_own && !state->has_own;
 }
 
-/* The wait begins once, when the interface could be used but for its own address. */
+/* Starts the wait when the interface becomes usable except that its own address is missing. A
+ * running wait is not restarted. */
 static void keep_wait(struct interface_state *state, struct span grace, struct instant now)
 {
 	if (!lacks_own(state))
@@ -60,7 +62,7 @@ unsigned interface_state_update(struct interface_state *state, const struct netw
 {
 	const struct network_link before = state->link;
 	state->link = *link;
-	/* Another interface owes nothing to what this one had. */
+	/* A different interface need not wait for the addresses that the previous interface had. */
 	if (link->index != 0 && before.index != 0 && link->index != before.index)
 		state->had_own = state->has_own = false;
 	keep_wait(state, span_ms(0), now);
@@ -224,7 +226,7 @@ void vip_confirm_link(struct vip *vip)
 		(void)vip_query_link(vip);
 }
 
-/* True: the host's network manager has to go first. */
+/* Returns true while the host's network manager must add its address first. */
 bool vip_waits(struct vip *vip)
 {
 	const struct resource_site *site = vip->resource->site;

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The slow parts of taking a virtual address down, which a thread does.
+ * The slow parts of taking a virtual address down, which run in another thread.
  *
- * Before an orderly removal its TCP connections are reset, because a client that waits for an
- * answer never notices that the address has gone. After any other removal they are aborted all the
- * same: they would come back to life with the address, and deliver old data. Its subinterface, if
- * any, is deleted last.
+ * Before an orderly removal the address's TCP connections are reset, because a client that waits
+ * for an answer never notices that the address has gone. After any other removal the connections
+ * are aborted as well: they would come back to life with the address, and deliver old data. The
+ * address's subinterface, if any, is deleted last.
  *
- * The address is not added meanwhile, or the thread would take the new one for the old. That holds
- * for every resource with this address: after a reload, it may return in another one.
+ * The address is not added again meanwhile, or the thread would mistake the new address for the
+ * old. That holds for every resource with this address, because after a reload it may return in
+ * another resource.
  */
 #include "daemon/resource/kinds/vip.h"
 
@@ -22,11 +23,11 @@ struct teardown {
 	uv_work_t work;
 	struct network_address address;
 	bool resets, is_removed;
-	size_t count; /* of connections */
+	size_t count; /* the number of connections that were reset */
 	struct error error;
-	struct vip *vip; /* NULL: it is closed */
+	struct vip *vip; /* NULL once the resource is closed */
 	void (*done)(void *vip);
-	struct teardowns *all; /* NULL: the runner is closed */
+	struct teardowns *all; /* NULL once the runner is closed */
 	struct teardown *next;
 };
 
@@ -37,7 +38,7 @@ static void run(uv_work_t *work)
 	if (teardown->resets)
 		(void)connections_reset(&teardown->address.address, !teardown->is_removed,
 		                        &teardown->count, &teardown->error);
-	/* If this fails, the interface stays switched off and the next worker removes it. */
+	/* If this fails, the subinterface stays down and the next worker removes it. */
 	if (teardown->is_removed && network_has_subinterface(&teardown->address) &&
 	    network_open_unsubscribed(&network, NULL) == CODE_OK)
 		(void)network_clear(network, &teardown->address, NULL);
@@ -49,7 +50,7 @@ static void log_reset(const struct vip *vip, const struct teardown *teardown)
 	const struct resource *resource = vip->resource;
 	if (teardown->error.code != CODE_OK)
 		log_write(resource->site->log, LEVEL_WARNING,
-		          "resource %s: %s; clients of %s may wait until their own time-out",
+		          "resource %s: %s; clients of %s may wait until their own timeout",
 		          resource->config->name, teardown->error.text, vip->text);
 	else if (teardown->count > 0)
 		log_write(resource->site->log, LEVEL_INFO, "resource %s: %s %zu connection%s of %s",
@@ -92,7 +93,8 @@ static bool begin(struct vip *vip, bool is_removed, void (*done)(void *vip))
 	if (teardown == NULL)
 		return false;
 	if (!is_removed) {
-		/* First, so that no later worker adopts an address that receives nothing. */
+		/* Mark the run record first, so that no later worker adopts an address that refuses
+		 * connections. */
 		tracking_update(vip->resource, MARK_STOPPING);
 		connections_refuse(vip->resource->site->network, &vip->address.address);
 	}

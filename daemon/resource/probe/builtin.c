@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The built-in probes that need only libuv, and the table of all of them.
+ * The built-in probes that need only libuv, and the table of all built-in probes.
  */
 #include "daemon/resource/probe/builtin.h"
 
@@ -15,7 +15,8 @@
 #include "daemon/platform/ping.h"
 #include "daemon/platform/process.h"
 
-/* Whether this error of libuv is about the host that asks, and not about the resource. */
+/* Returns whether the libuv error is a shortage on the probing host, and so says nothing about the
+ * resource. */
 static bool is_local_shortage(int failed)
 {
 	return failed == UV_EMFILE || failed == UV_ENFILE || failed == UV_ENOBUFS ||
@@ -50,8 +51,8 @@ static int connect_to(const struct sockaddr *address)
 	return failed != 0 ? failed : result;
 }
 
-/* A name can have several addresses, and a server listen on one of them. */
-/* One function for each kind, with the same contract. */
+/* A host name can have several addresses, and the server may listen on only one of them. */
+/* Tries to connect to each address of the host. Returns the same codes as probe_ask. */
 static enum code probe_ask_tcp(const struct probe_question *question, struct error *error)
 {
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
@@ -104,13 +105,14 @@ static enum code probe_ask_key(const struct probe_question *question, struct err
 	const enum code code = certificate_check_key(
 	    question->certificate != NULL ? question->certificate : question->path, question->path,
 	    error);
-	/* A file that is missing, forbidden or wrong has another code, and fails the probe. */
+	/* A file that is missing, unreadable or wrong has another error code, and fails the
+	 * probe. */
 	return code == CODE_SYSTEM ? (error->code = CODE_UNSUPPORTED) : code;
 }
 
 /* --- ping */
 
-/* The daemon's time-out is usually shorter; this one is for a run by hand. */
+/* The ping timeout for a run by hand; the daemon's own timeout is usually shorter. */
 enum { PING_LIMIT_S = 5 };
 
 static enum code probe_ask_ping(const struct probe_question *question, struct error *error)
@@ -139,6 +141,7 @@ enum code probe_ask(enum probe_kind kind, const struct probe_question *question,
 	    [PROBE_KEY] = probe_ask_key, [PROBE_PING] = probe_ask_ping,
 	};
 	if (kinds[kind] == NULL)
-		return error_set(error, CODE_UNSUPPORTED, "this is a command: run it by itself");
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "this probe is a command: run it directly");
 	return kinds[kind](question, error);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Runs one built-in probe and waits for its result without a time limit. It runs in its own
- * process, which the daemon kills when it is late; so neither blocking nor hostile input can affect
+ * Runs one built-in probe and waits for its result without a timeout. The probe runs in its own
+ * process, which the daemon kills when it is late, so neither blocking nor hostile input can affect
  * the daemon.
  */
 #pragma once
@@ -12,12 +12,12 @@
 /* The exit status of `failoverd internal probe` for CODE_UNSUPPORTED; "unknown" in the LSB. */
 enum { PROBE_EXIT_CANNOT_RUN = 4 };
 
-/* CODE_OK: the probe succeeded. CODE_UNSUPPORTED: this host could not ask, which proves nothing.
- * Otherwise the error describes the wrong answer, or why there is none. */
+/* Runs the probe. Returns CODE_OK if it succeeded, and CODE_UNSUPPORTED if this host could not run
+ * it, which proves nothing. Any other error describes the wrong answer, or why there was none. */
 enum code probe_ask(enum probe_kind kind, const struct probe_question *question,
                     struct error *error);
 
 enum code probe_ask_http(const struct probe_question *question, struct error *error);
 enum code probe_ask_tls(const struct probe_question *question, struct error *error);
-/* Whether this host has what the last two need. */
+/* Checks that this host has what probe_ask_http and probe_ask_tls need. */
 enum code probe_ask_is_possible(struct error *error);

@@ -19,24 +19,26 @@ struct entry {
 	struct probe_run *run; /* owned */
 	struct probe_count count;
 	bool has_result;
-	char why[DETAIL_BYTES]; /* of the failure that took it down */
+	char why[DETAIL_BYTES]; /* the failure that took the probe down */
 };
 
-/* Where the system is that a `follow` resource follows. Other resources stay at the first. */
+/* Whether the system that a `follow` resource follows is on this node. Other resources stay at
+ * PRESENCE_ASSUMED. */
 enum presence {
-	PRESENCE_ASSUMED, /* it has not been missed since this worker began */
-	PRESENCE_ABSENT,  /* the probes do not run */
-	PRESENCE_ARRIVED, /* the node is unfit until the probes have succeeded */
+	PRESENCE_ASSUMED, /* the followed system has not been missed since this worker started */
+	PRESENCE_ABSENT,  /* the followed system is not here, so the probes do not run */
+	/* the followed system has arrived; the node is unfit until the probes succeed */
+	PRESENCE_ARRIVED,
 };
 
 struct node_probes {
 	enum presence presence;
 	struct resource *resource;
-	struct resource_ops ops;         /* those of its kind, but for some */
-	const struct resource_ops *kind; /* the original ones */
+	struct resource_ops ops;         /* the kind's operations, some of them wrapped */
+	const struct resource_ops *kind; /* the kind's original operations */
 	struct account accounts[PROBE_KINDS];
-	bool is_adopted;  /* it was up under an earlier worker */
-	bool is_starting; /* its start waits for probes without a weight */
+	bool is_adopted;  /* the resource was up under an earlier worker */
+	bool is_starting; /* the resource's start waits for the probes without a weight */
 	uint8_t count;
 	struct entry entries[CONFIG_RESOURCE_PROBES_MAX];
 };
@@ -46,7 +48,8 @@ static bool ranks(const struct node_probes *all)
 	return all->resource->config->probe_weight > 0;
 }
 
-/* `why`: the probe that is down; "": none. A role may have several resources with like probes. */
+/* Sets the resource's fitness. `why` describes the probe that is down, or is "". The resource's
+ * name is added, because a role may have several resources with similar probes. */
 static void set_fitness(struct resource *resource, const char *why)
 {
 	char named[DETAIL_BYTES] = "";
@@ -55,7 +58,8 @@ static void set_fitness(struct resource *resource, const char *why)
 	resource_set_fit(resource, why[0] == '\0', named);
 }
 
-/* One probe that is down decides, even while others have no result. */
+/* Derives the penalty and the fitness from the probes. One probe that is down decides, even while
+ * others have no result. */
 static void conclude(struct node_probes *all)
 {
 	struct resource *resource = all->resource;
@@ -93,11 +97,12 @@ static void report_obstacle(const struct node_probes *all)
 	resource_set_unmonitored(all->resource, MONITOR_PROBES, why);
 }
 
-/* The first run decides, so that a node soon knows where it stands. But an owner must not lose its
- * role to a single failure just because its worker is new.
+/* Counts a probe's result. The first run decides, so that a node soon knows its fitness. But an
+ * owner must not lose its role to a single failure just because its worker is new.
  *
- * A probe that cannot run leaves the last result in force, and the role where it is. If there is
- * neither, the node has not shown that it can run the role, and the run counts as a failure. */
+ * A probe that cannot run leaves the last result in force, and the role where it is. With neither a
+ * result nor the role, the node has not shown that it can run the role, and the run counts as a
+ * failure. */
 static void on_answered(void *context, enum probe_result result, const char *reason)
 {
 	struct entry *entry = context;
@@ -119,13 +124,14 @@ static void on_answered(void *context, enum probe_result result, const char *rea
 	conclude(entry->all);
 }
 
-/* Nothing waits for the end of a run. */
+/* Does nothing, because nothing waits for a node probe's processes to exit. */
 static void on_gone(void *context)
 {
 	(void)context;
 }
 
-/* Runs begin as at the start of a resource, so they follow each other quickly at first. */
+/* Restarts the probes as at the start of a resource, so that runs follow each other quickly at
+ * first. */
 static void begin_anew(struct node_probes *all)
 {
 	all->presence = PRESENCE_ARRIVED;

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Probes that describe the node rather than their resource (probe_is_of_node). They run for as long
- * as the resource is open, whatever its state. With a weight they set its `penalty`, and without
- * one its fitness. Either way `penalty` is PENALTY_UNKNOWN until they have a result.
+ * Node probes describe the node rather than their resource (probe_is_of_node). They run for as long
+ * as the resource is open, whatever its state. With a weight they set the resource's `penalty`, and
+ * without a weight its fitness. Either way `penalty` is PENALTY_UNKNOWN until they have a result.
  */
 #pragma once
 
 #include "daemon/resource/resource.h"
 
-/* Opens the resource and its probes. They are closed with it. */
+/* Opens the resource and its node probes. The probes are closed with the resource. */
 enum code node_probes_open(struct resource *resource, struct error *error);
 /* A `follow` resource calls this in place of resource_set_fit. Its probes without a weight run only
  * while the followed system is here, and the node is fit once they have succeeded. */

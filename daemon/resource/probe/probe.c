@@ -23,31 +23,31 @@ struct entry {
 	const struct config_probe *config;
 	struct probe_count count;
 	struct probe_run *run;    /* owned */
-	struct instant proven_at; /* its last success */
-	struct instant failed_at; /* the first run that failed since then began */
-	uint8_t runs_missed;      /* in a row, during a start, because it could not run */
-	bool has_succeeded;       /* since it began */
-	bool is_leaving;          /* it was ended, and something is left of its run */
+	struct instant proven_at; /* when the probe last succeeded */
+	struct instant failed_at; /* when the first failed run since that success began */
+	uint8_t runs_missed;      /* consecutive runs during a start that could not be executed */
+	bool has_succeeded;       /* the probe has succeeded since probing began */
+	bool is_leaving;          /* the probe was stopped, but processes of its last run remain */
 };
 
 struct probing {
 	struct resource *resource;
-	struct resource_ops ops;                  /* those of its kind, but for some */
-	const struct resource_ops *kind;          /* the original ones */
+	struct resource_ops ops;                  /* the kind's operations, some of them wrapped */
+	const struct resource_ops *kind;          /* the kind's original operations */
 	const struct resource_listener *listener; /* the real listener */
-	struct resource_listener between;         /* a copy that intercepts some calls */
+	struct resource_listener between; /* a copy of the listener that intercepts some calls */
 	struct account accounts[PROBE_KINDS];
 	bool is_on;
-	bool is_confirmed;              /* the listener knows that it is up */
-	bool is_standby;                /* it is down here, and could it be up? */
-	bool is_unfit;                  /* no */
-	bool is_observing;              /* a probe has failed, and nothing has stopped it yet */
-	bool kind_is_unfit;             /* according to its kind */
-	char kind_why[DETAIL_BYTES];    /* and why */
-	bool kind_failed;               /* and not only a probe */
-	bool kind_is_starting;          /* it has not come up since `start` */
-	bool delays_stop;               /* `stop` of the kind is called when all runs have gone */
-	char problem[DETAIL_BYTES + 2]; /* ": " and that of the last run that failed; or "" */
+	bool is_confirmed;  /* the listener has been told that the resource is up */
+	bool is_standby;    /* probing on a standby, where the resource is down */
+	bool is_unfit;      /* a standby probe has failed */
+	bool is_observing;  /* a probe has failed, and the resource has not been stopped yet */
+	bool kind_is_unfit; /* the resource's kind has reported this host unfit */
+	char kind_why[DETAIL_BYTES]; /* the kind's reason for `kind_is_unfit` */
+	bool kind_failed;            /* the kind itself has reported a failure, not just a probe */
+	bool kind_is_starting;       /* the kind has not reported the resource up since `start` */
+	bool delays_stop; /* the kind's `stop` is called once all probe processes are gone */
+	char problem[DETAIL_BYTES + 2]; /* ": " followed by the last probe failure, or "" */
 	uint8_t count;
 	struct entry entries[CONFIG_RESOURCE_PROBES_MAX];
 };
@@ -103,7 +103,7 @@ static void report_end(struct probing *probing, enum kind_report report)
 	probing->listener->report(probing->resource, report);
 }
 
-/* --- while it is down */
+/* --- while the resource is down */
 
 static void report_fitness(struct probing *probing)
 {
@@ -124,7 +124,8 @@ static void set_unfit(struct probing *probing, bool is_unfit)
 	report_fitness(probing);
 }
 
-/* Not while the role is here, and the resource is down to be started again. */
+/* Starts the standby probes, unless the role is here and the resource is only down for a
+ * restart. */
 static void begin_standby(struct probing *probing)
 {
 	const struct resource *resource = probing->resource;
@@ -137,12 +138,13 @@ static void begin_standby(struct probing *probing)
 
 /* --- one probe */
 
-/* Into `detail`, which the status also shows while the resource is neither up nor failed. */
+/* Writes a probe failure to `detail`, which the status also shows while the resource is neither up
+ * nor failed. */
 static void note_problem(const struct entry *entry, unsigned failures, const char *reason)
 {
 	struct probing *probing = entry->probing;
 	char *detail = probing->resource->detail, times[TIMES_BYTES] = "";
-	if (probing->resource->failed_at.ns != 0) /* its kind knows the cause */
+	if (probing->resource->failed_at.ns != 0) /* keep the cause that the kind has reported */
 		return;
 	if (failures > 1)
 		(void)snprintf(times, sizeof times, " %u times in a row", failures);
@@ -166,7 +168,8 @@ static void set_unproven(const struct probing *probing, bool is_unproven)
 	tracking_update(probing->resource, MARK_UNCHANGED);
 }
 
-/* If the failure has no consequences, as in a maintenance, the probes continue for the status. */
+/* Reports that a probe has failed the resource. If the failure has no consequences, as during
+ * maintenance, the probes continue for the status. */
 static void report_fall(const struct entry *entry)
 {
 	struct probing *probing = entry->probing;
@@ -210,7 +213,8 @@ static void note_recovery(const struct entry *entry, unsigned failures)
 	          resource->detail);
 }
 
-/* The role's lease depends on the probe whose last success is oldest. */
+/* Updates the resource's proven_at. The role's lease depends on the probe whose last success is
+ * oldest. */
 static void prove(const struct probing *probing)
 {
 	struct resource *resource = probing->resource;
@@ -314,7 +318,8 @@ static void on_gone(void *context)
 
 /* --- between the resource and its listener */
 
-/* Its kind has noticed the failure, so stopped probes do not indicate a hang. */
+/* Stops tying the lease to the probes: the kind has noticed the failure, so missing probe results
+ * do not indicate a hang. */
 static void withdraw_proof(const struct probing *probing)
 {
 	struct resource *resource = probing->resource;
@@ -394,7 +399,7 @@ static void probed_start(struct resource *resource)
 	resource->probing->kind->start(resource);
 }
 
-/* A probe may use what is being stopped, so it must be gone first. */
+/* Stops the probes before the resource, because a probe may use what is being stopped. */
 static void probed_stop(struct resource *resource)
 {
 	struct probing *probing = resource->probing;
@@ -412,7 +417,8 @@ static void probed_kill(struct resource *resource, struct span limit)
 	resource->probing->kind->kill(resource, limit);
 }
 
-/* Its probes have not counted since the failure. They do again unless it cannot recover. */
+/* Rechecks a failed resource. Its probes have not counted since the failure, and count again now,
+ * unless the resource cannot recover. */
 static void probed_look(struct resource *resource)
 {
 	struct probing *probing = resource->probing;

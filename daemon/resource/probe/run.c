@@ -33,9 +33,9 @@ enum probe_change probe_count_add(struct probe_count *count, bool has_succeeded)
 	return has_succeeded ? PROBE_ROSE : PROBE_FELL;
 }
 
-/* Running one probe. Its timer has one meaning at a time. Without a run: the next is due. Before a
- * run has answered: it is late. After a killed run has failed to die, as on a hung disk: one more
- * failure. */
+/* The state of one probe. The timer's meaning depends on that state. With no run, the next run is
+ * due. Before a run has answered, the run has timed out. After a killed run has failed to die, as
+ * on a hung disk, one more failure is counted. */
 
 static const struct span FIRST_PAUSE = {100 * 1000000LL};
 
@@ -43,15 +43,15 @@ enum { REASON_BYTES = 128 };
 
 struct probe_run {
 	struct probe_run_options options;
-	struct task *task;   /* owned; NULL: nothing is left of the last run */
+	struct task *task;   /* owned; NULL if no process of the last run is left */
 	struct timer *timer; /* owned */
 	struct instant began;
-	struct span pause; /* from the start of one run to that of the next */
+	struct span pause; /* the time from the start of one run to the start of the next */
 	struct log_throttle throttle;
 	char obstacle[DETAIL_BYTES]; /* see probe_run_obstacle */
 	bool is_on;
-	bool has_answered; /* what is left of it is being killed */
-	bool is_due;       /* the next one waits for that */
+	bool has_answered; /* the run has a result, and its remaining processes are being killed */
+	bool is_due;       /* the next run starts as soon as the last run's processes are gone */
 };
 
 static struct span interval_of(const struct probe_run *run)
@@ -82,8 +82,9 @@ static void set_next(struct probe_run *run, bool has_succeeded)
 	run->pause = backoff(run->pause, interval, 1);
 }
 
-/* A built-in probe has a verdict only if it exits with 0 or 1. It exits with PROBE_EXIT_CANNOT_RUN
- * if it could not ask, and on Windows with other numbers if it aborts or cannot be loaded. */
+/* Returns whether the probe could not be carried out. A built-in probe has a verdict only if it
+ * exits with 0 or 1. It exits with PROBE_EXIT_CANNOT_RUN if it could not ask, and on Windows with
+ * other numbers if it aborts or cannot be loaded. */
 static bool could_not_ask(const struct probe_run *run, struct task_end end)
 {
 	return end.could_not_run || (run->options.probe->kind != PROBE_EXEC && end.exited &&
@@ -97,18 +98,18 @@ static void on_ended(void *context, const char *problem)
 	const struct task_end end = task_end(run->task);
 	char reason[REASON_BYTES];
 	if (run->has_answered)
-		return; /* by being too late */
+		return; /* the run has already timed out */
 	run->has_answered = true;
 	/* The output of a built-in probe is the complete reason. */
 	const bool is_plain =
 	    run->options.probe->kind != PROBE_EXEC && end.exited && end.last_line[0] != '\0';
 	(void)snprintf(reason, sizeof reason, "%s", is_plain ? end.last_line : problem);
-	/* What the reason hides is for this host alone. */
+	/* Output that was redacted from the reason goes only to this host's log. */
 	if (problem != NULL && !is_plain && strstr(problem, end.last_line) == NULL &&
 	    log_throttle_is_due(&run->throttle, problem))
 		log_output(resource->site->log, resource->config->name, LEVEL_INFO,
 		           "resource %s: probe: %s", resource->config->name, end.last_line);
-	task_kill(run->task); /* and what it left */
+	task_kill(run->task); /* kills any processes that the probe left behind */
 	set_next(run, problem == NULL);
 	if (problem == NULL)
 		answer(run, PROBE_SUCCEEDED, NULL);
@@ -140,7 +141,8 @@ static enum code start(struct probe_run *run, struct error *error)
 	    .command = &command,
 	    .user = account_user(run->options.account),
 	    .is_quiet = true,
-	    /* Built-in probes take absolute paths, and their account may not be allowed there. */
+	    /* Built-in probes take absolute paths, and their account may have no access to the
+	     * resource's directory. */
 	    .ignores_directory = run->options.probe->kind != PROBE_EXEC,
 	};
 	const struct task_events events = {.context = run, .ended = on_ended, .gone = on_task_gone};
@@ -177,7 +179,7 @@ static void on_timer(void *context)
 	if (!is_late && !was_due)
 		return;
 	(void)snprintf(reason, sizeof reason,
-	               is_late ? "no answer within %s" : "killed, and still there after %s",
+	               is_late ? "no answer within %s" : "killed, but still running after %s",
 	               span_string(limit_of(run)).text);
 	answer(run, PROBE_FAILED, reason);
 }
@@ -187,7 +189,7 @@ void probe_run_begin(struct probe_run *run, bool is_up)
 	const struct span delay =
 	    is_up ? (struct span){0} : run->options.resource->config->probe_delay;
 	if (run->task != NULL && !run->has_answered)
-		task_kill(run->task); /* its answer would be about the past */
+		task_kill(run->task); /* the old run's result would be out of date */
 	run->is_on = run->has_answered = true;
 	run->is_due = delay.ns == 0;
 	run->pause = is_up ? interval_of(run) : FIRST_PAUSE;

@@ -10,7 +10,7 @@
 #include "daemon/resource/probe/builtin.h"
 
 enum {
-	BODY_BYTES = 1024 * 1024, /* of an answer; the rest is not read */
+	BODY_BYTES = 1024 * 1024, /* how much of a response is read at most */
 	DAY_S = 24 * 3600,
 };
 
@@ -33,10 +33,10 @@ struct reply {
 	const char *match;
 	bool is_found;
 	size_t length;
-	char *body; /* BODY_BYTES */
+	char *body; /* has room for BODY_BYTES */
 };
 
-/* Whether the text is in the bytes that came last, or begins before them and ends in them. */
+/* Returns whether the expected text ends within the last `added` bytes of the body. */
 static bool is_in_end(const struct reply *reply, size_t added)
 {
 	const size_t length = strlen(reply->match);
@@ -108,7 +108,7 @@ enum code probe_ask_tls(const struct probe_question *question, struct error *err
 		                 (long long)(now - validity.end_s) / DAY_S);
 	if (validity.end_s - now < (int64_t)question->days * DAY_S)
 		return error_set(error, CODE_INVALID,
-		                 "the certificate expires in %lld days, not in %u or more",
+		                 "the certificate expires in %lld days; at least %u are required",
 		                 (long long)(validity.end_s - now) / DAY_S, question->days);
 	return CODE_OK;
 }

@@ -203,8 +203,8 @@ def test_a_resource_without_a_user_needs_the_account_for_that(alpha):
     os.chown(alpha.path / "key", 0, -1)
     result = check_with_accounts(alpha)
     assert (
-        "MISSING  app user: failoverd-services: no user is set, and the account for that, "
-        "failoverd-services, does not exist on this host: set `user`, or create it: "
+        "MISSING  app user: failoverd-services: no user is set, and the default account "
+        "failoverd-services does not exist on this host: set `user`, or create it: "
         "useradd -r failoverd-services"
     ) in result.stdout, result.stdout
     result = check_with_accounts(alpha, "failoverd-services")

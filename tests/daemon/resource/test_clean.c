@@ -274,7 +274,7 @@ START_TEST(a_record_that_no_kind_knows_is_an_error_until_the_next_boot)
 	    run_records_read(stage->directory, rename_record, stage->directory, &error), CODE_OK);
 	ck_assert_int_eq(stage_clean(stage, NULL, report, &error), CODE_DAMAGED);
 	ck_assert_ptr_nonnull(strstr(error.text, "left.unheard-of.fs"));
-	ck_assert_ptr_nonnull(strstr(error.text, "stop by hand what resource fs has running"));
+	ck_assert_ptr_nonnull(strstr(error.text, "stop resource fs on this host by hand"));
 	leftover.boot.bytes[0] ^= 1;
 	ck_assert_int_eq(run_record_write(stage->directory, "unheard-of", &leftover, NULL),
 	                 CODE_OK);

@@ -282,7 +282,7 @@ def test_a_certificate_has_a_name_and_an_end(certificates):
         code, text = probe("tls", place, "days", "14")
         # Ten whole days are left only in the second in which it was made.
         assert code == REFUSED and re.fullmatch(
-            r"the certificate expires in (9|10) days, not in 14 or more", text
+            r"the certificate expires in (9|10) days; at least 14 are required", text
         ), text
     with serving(reply("hello")) as port:
         code, text = probe("tls", f"127.0.0.1:{port}")

@@ -104,7 +104,7 @@ START_TEST(a_resource_that_does_not_answer_any_more_is_restarted_in_place)
 	stage_until(stage, was_restarted, "it is restarted");
 	ck_assert_int_ne(stage_view(stage, "web").pid, pid);
 	ck_assert(stage_logged(stage, "probe exec /usr/bin/test *** failed: exited with status 1; "
-	                              "2 are a failure"));
+	                              "the resource fails after 2 in a row"));
 	ck_assert(stage_logged(stage, "probe exec /usr/bin/test *** failed 2 times in a row: "
 	                              "exited with status 1; restart 1, 3 allowed"));
 	stage_release(stage, 0, 1, false);
@@ -127,7 +127,8 @@ START_TEST(a_single_failure_is_only_reported)
 	stage_start(stage, 0, 1);
 	stage_write(stage, "broken", "yes");
 	stage_until(stage, has_recovered, "it succeeds again");
-	ck_assert(stage_logged(stage, "exited with status 1: lost; 2 are a failure"));
+	ck_assert(
+	    stage_logged(stage, "exited with status 1: lost; the resource fails after 2 in a row"));
 	ck_assert_uint_eq(stage_view(stage, "web").restarts, 0);
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);

@@ -369,7 +369,7 @@ START_TEST(output_beyond_the_rate_is_left_out_and_does_not_block_the_child)
 	stage_start(stage, 0, 1);
 	ck_assert(stage_logged(stage, "resource app: 1\n"));
 	ck_assert(!stage_logged(stage, "resource app: 100000\n"));
-	ck_assert(stage_logged(stage, "lines of output left out here"));
+	ck_assert(stage_logged(stage, "lines of output omitted"));
 	ck_assert(stage_logged(stage, "resource app: done\n"));
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
@@ -440,7 +440,9 @@ START_TEST(only_late_statuses_in_a_row_are_a_failure)
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	stage_until(stage, status_was_asked_often, "status was late twice");
-	ck_assert(stage_logged(stage, "resource app: status took longer than 2s; 2 are a failure"));
+	ck_assert(stage_logged(
+	    stage,
+	    "resource app: status took longer than 2s; the resource fails after 2 in a row"));
 	ck_assert_uint_eq(stage->roles[0].failed, 0);
 	stage_write(stage, _i == 0 ? "hangs" : "down", "");
 	stage_until(stage, stage_has_failed, "the role fails");

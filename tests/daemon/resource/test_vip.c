@@ -161,7 +161,7 @@ START_TEST(a_rival_is_answered_by_a_burst_and_never_by_a_storm)
 		net_fixture_send("right0", frame, sizeof frame);
 		stage_for(stage, 5);
 	}
-	ck_assert(stage_logged(stage, "station 02:02:03:04:05:06 claims 10.9.0.100"));
+	ck_assert(stage_logged(stage, "MAC address 02:02:03:04:05:06 claims 10.9.0.100"));
 	unsigned count = count_announcements(ear);
 	ck_assert_uint_ge(count, 2);
 	/* At most a burst a second, of which three fall into its first second. */
