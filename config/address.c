@@ -10,14 +10,14 @@
 #include <string.h>
 
 enum {
-	GROUPS = 8,         /* of 16 bits, in an IPv6 address */
-	GROUP_DIGITS = 4,   /* hexadecimal */
-	MAPPED_GROUPS = 5,  /* zeros before ffff and an IPv4 address */
-	DOTTED_GROUPS = 2,  /* that an IPv4 address at the end takes */
-	DECIMAL_DIGITS = 3, /* of a part of an IPv4 address */
+	GROUPS = 8,         /* the number of 16-bit groups in an IPv6 address */
+	GROUP_DIGITS = 4,   /* the most hexadecimal digits in an IPv6 group */
+	MAPPED_GROUPS = 5,  /* the zero groups before ffff in an IPv4-mapped address */
+	DOTTED_GROUPS = 2,  /* the IPv6 groups that a trailing IPv4 address takes up */
+	DECIMAL_DIGITS = 3, /* the most digits in one part of an IPv4 address */
 };
 
-/* Dotted decimal up to the end of the text, without leading zeros. */
+/* Parses the whole text as a dotted decimal IPv4 address without leading zeros. */
 static bool read_dotted(const char *text, uint8_t bytes[ADDRESS_BYTES_V4])
 {
 	for (unsigned part = 0; part < ADDRESS_BYTES_V4; part++) {
@@ -84,7 +84,7 @@ static unsigned read_groups(const char **text, unsigned room, uint8_t *bytes, bo
 			return count;
 		*text += 1;
 	}
-	*bad = true; /* a colon, and no room */
+	*bad = true; /* a colon follows the last group that fits */
 	return count;
 }
 
@@ -101,7 +101,7 @@ static bool read_v6(const char *text, uint8_t bytes[ADDRESS_BYTES])
 	if (before > GROUPS - 1)
 		return false;
 	text += 2;
-	if (*text != '\0') /* `::` stands for one group at least */
+	if (*text != '\0') /* `::` stands for at least one group */
 		after = read_groups(&text, GROUPS - 1 - before, tail, &bad);
 	if (bad || *text != '\0')
 		return false;
@@ -122,7 +122,8 @@ static unsigned group_at(const uint8_t *bytes, unsigned group)
 	return (unsigned)bytes[group * 2] << 8 | bytes[group * 2 + 1];
 }
 
-/* The first of the longest runs of two zero groups or more, of the first `groups`. */
+/* Returns the index of the first longest run of two or more zero groups among the first `groups`
+ * groups, and stores its length. Returns `groups` if there is no such run. */
 static unsigned longest_zeros(const uint8_t *bytes, unsigned groups, unsigned *length)
 {
 	unsigned best = groups, run = 0;

@@ -8,37 +8,39 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* daemon/platform asserts or translates these for its system. */
+/* The address families. daemon/platform asserts that they match its system, or translates them. */
 enum address_family { ADDRESS_IPV4 = 2, ADDRESS_IPV6 = 10 };
 
 enum {
 	ADDRESS_BYTES = 16,
 	ADDRESS_BYTES_V4 = 4,
-	ADDRESS_TEXT_BYTES = 46, /* the longest text of one, with its zero */
-	STATION_BYTES = 6,       /* a MAC address */
+	ADDRESS_TEXT_BYTES = 46, /* the longest address as text, with its terminating zero */
+	STATION_BYTES = 6,       /* the size of a MAC address */
 };
 
 /* An IPv4 or IPv6 address without a port. */
 struct address {
-	uint8_t family;               /* an address_family */
-	uint8_t bytes[ADDRESS_BYTES]; /* network order; the first 4 for IPv4, the others zero */
+	uint8_t family;               /* an enum address_family */
+	uint8_t bytes[ADDRESS_BYTES]; /* network order; IPv4 uses the first 4, the rest are zero */
 };
 
 /* Parses dotted decimal without leading zeros, or IPv6. On failure *address is undefined. */
 bool address_read(const char *text, struct address *address);
 
-/* The same for the host of a URL: "10.0.0.1" or "[::1]", which a port or a path may follow. */
+/* Parses the address in the host part of a URL: "10.0.0.1" or "[::1]", which a port or a path may
+ * follow. */
 bool address_read_authority(const char *text, struct address *address);
 
-/* Whether only the host itself can reach it. */
+/* Returns true for a loopback address, which only the host itself can reach. */
 bool address_is_loopback(const struct address *address);
 
-/* Whether it is in fe80::/10, and so means another host on every link. */
+/* Returns true if the address is in fe80::/10, and so means a different host on every link. */
 bool address_is_link_local(const struct address *address);
 
-/* Prints IPv6 as in RFC 5952. The family must be valid. */
+/* Writes the address as text, IPv6 as in RFC 5952. The address family must be valid. */
 void address_format(const struct address *address, char out[ADDRESS_TEXT_BYTES]);
-/* The same as a value. Unless it is stored, its text lasts to the end of the expression. */
+/* An address as text, returned by value. Unless the struct is stored, the text is valid only to the
+ * end of the expression. */
 struct address_string {
 	char text[ADDRESS_TEXT_BYTES];
 };

@@ -9,8 +9,9 @@
 
 enum {
 	MIN_VOTERS_DEFAULT = 3,
-	TIMEOUT_DEFAULT_MS = 60000, /* a printed configuration has it, also without a command */
-	LEASE_HEARTBEATS = 4,       /* so that three heartbeats in a row may be lost */
+	/* a printed configuration shows this timeout even if the command is not set */
+	TIMEOUT_DEFAULT_MS = 60000,
+	LEASE_HEARTBEATS = 4, /* the shortest lease, in heartbeats: three in a row may be lost */
 	SHORT_LEASE_MS = 200,
 };
 
@@ -91,7 +92,8 @@ static bool pair_lacks_fence(const struct subject *on, struct evidence *evidence
 	       !on->draft->config->setup.is_pair;
 }
 
-/* Votes must not change hands faster than roles. */
+/* drop_voter_after must not be shorter than the lease: votes must not change hands faster than
+ * roles. */
 static bool drop_voter_after_is_hasty(const struct subject *on, struct evidence *evidence)
 {
 	const struct setup *setup = &on->draft->config->setup;

@@ -14,7 +14,8 @@
 #include "config/text.h"
 #include "config/value.h"
 
-/* As the first word, this means the running program, wherever it is installed. */
+/* As the first word of a command, this string stands for the running failoverd executable, wherever
+ * it is installed. */
 
 const char COMMAND_SELF[] = "failoverd";
 
@@ -48,13 +49,14 @@ struct scan {
 	const char *at;
 	struct command command; /* the words so far, ending with the current one */
 	bool full;
-	bool is_list;          /* an environment: no word is a program */
-	bool is_data;          /* not a command: shell syntax has no meaning */
-	bool has_script;       /* after -c, quoted text is meant for a shell */
+	bool is_list;          /* the text is an environment, so its first word is not a program */
+	bool is_data;          /* the text is not a command, so shell syntax has no meaning */
+	bool has_script;       /* a -c was seen, so quoted text is meant for a shell */
 	const char *shell;     /* the first shell syntax found, or NULL */
 	const char *suspect;   /* the first thing a shell would expand, or NULL */
-	const char *lookalike; /* the first imitation of a syntax character, or NULL */
-	bool lost_backslash;   /* one that made no character literal, as in a path of Windows */
+	const char *lookalike; /* what the first look-alike character resembles, or NULL */
+	/* a backslash was dropped before an ordinary character, as in a Windows path */
+	bool lost_backslash;
 };
 
 /* Characters of variable names. */
@@ -78,7 +80,7 @@ static const char *const shell_signs[] = {">", "<", "|", ";", "&", "`", "$("};
 
 /* Typographic quotes, dashes and blanks, as editors insert them. */
 static const struct lookalike {
-	const char *first, *last; /* of a range, in UTF-8 */
+	const char *first, *last; /* the first and last character of a range, in UTF-8 */
 	const char *name;
 } lookalikes[] = {
     {"\xc2\xa0", "\xc2\xa0", "a blank"},         {"\xc2\xab", "\xc2\xab", "a quote"},
@@ -114,7 +116,7 @@ static const char *lookalike_at(const char *at)
 	return NULL;
 }
 
-/* Whether a shell variable begins here. */
+/* Returns true if a reference to a shell variable begins at `at`. */
 static bool is_variable(const char *at)
 {
 	return at[0] == '$' && at[1] != '\0' &&
@@ -122,7 +124,7 @@ static bool is_variable(const char *at)
 	              at[1]) != NULL;
 }
 
-/* Checks an unquoted character before it is added. */
+/* Checks an unquoted character for shell syntax and look-alikes before it is added to the word. */
 static void judge_plain(struct scan *scan, bool is_first)
 {
 	const char *at = scan->at;
@@ -141,7 +143,7 @@ static void judge_plain(struct scan *scan, bool is_first)
 		scan->suspect = "~";
 }
 
-/* The same within double quotes, where a shell still expands some things. */
+/* Checks a character within double quotes, where a shell would still expand $ and backquotes. */
 static void judge_quoted(struct scan *scan)
 {
 	if (scan->suspect != NULL || scan->has_script || scan->is_data)
@@ -152,13 +154,15 @@ static void judge_quoted(struct scan *scan)
 		scan->suspect = "`";
 }
 
-/* `at` is behind a backslash. */
+/* Notes a backslash that escapes an ordinary character. scan->at points just after the
+ * backslash. */
 static void judge_escaped(struct scan *scan)
 {
 	scan->lost_backslash |= *scan->at != '\0' && strchr(name_signs, *scan->at) != NULL;
 }
 
-/* Reads up to and including the closing quote. False if there is none. */
+/* Reads quoted text up to and including the closing quote. Returns false if that quote is
+ * missing. */
 static bool quoted_part(struct scan *scan, char quote)
 {
 	for (; *scan->at != quote; scan->at++) {
@@ -206,7 +210,8 @@ static enum code next_word(struct scan *scan, struct error *error)
 	return CODE_OK;
 }
 
-/* "NAME=value", which a shell takes for a variable of the program behind it. */
+/* Returns true for a word "NAME=value", which a shell would treat as an environment variable for
+ * the program that follows. */
 static bool is_assignment(const char *word)
 {
 	const size_t length = strspn(word, name_signs);
@@ -235,7 +240,7 @@ static enum code check_word(const struct scan *scan, const char *word, struct er
 	return CODE_OK;
 }
 
-/* Warns about a word that may be a mistake. Only the first in a command is reported. */
+/* Warns about a word that may be a mistake. Only the first such word of a command is reported. */
 static void doubt_word(const struct scan *scan, const char *word, struct error *doubt)
 {
 	if (doubt->code != CODE_OK)
@@ -395,7 +400,7 @@ enum code value_secret_files(const char *text, struct command *list, struct erro
 		                 CONFIG_SECRETS_MAX);
 	for (uint8_t i = 0; i < found.word_count; i++) {
 		const char *word = command_word(&found, i);
-		/* The value is not quoted: it may be the secret itself. */
+		/* The message does not quote the value, which may be the secret itself. */
 		if (!value_is_absolute(assignment_value(word)))
 			return error_set(error, CODE_INVALID,
 			                 "expected the absolute path of a file after '%.*s='%s",
@@ -413,7 +418,8 @@ static bool is_bare(const char *word)
 	return *word != '\0' && word[strspn(word, plain)] == '\0';
 }
 
-/* In single quotes nothing has a meaning, but a ';' behind a blank still begins a comment. */
+/* Returns true if the word can be written in single quotes. No character is special there, but a
+ * ';' after a blank still begins a comment. */
 static bool fits_single_quotes(const char *word)
 {
 	return strchr(word, '\'') == NULL && strstr(word, " ;") == NULL &&
@@ -488,14 +494,16 @@ enum interpreter interpreter_of(const char *program)
 	return INTERPRETER_NONE;
 }
 
-/* -c, -lc, -e, -m: the script itself follows, or the name of a module. */
+/* Returns true for interpreter options such as -c, -lc, -e and -m, which are followed by the script
+ * itself or by a module name. */
 static bool has_script(const char *option)
 {
 	const size_t length = strlen(option);
 	return option[1] != '-' && length > 1 && strchr("cem", option[length - 1]) != NULL;
 }
 
-/* The first word that is not an option. */
+/* Returns the file that an interpreter reads: the first argument that is not an option, if that is
+ * an absolute path. Otherwise returns NULL. */
 static const char *file_of(const struct command *command)
 {
 	const char *word = command->words;
@@ -509,7 +517,8 @@ static const char *file_of(const struct command *command)
 	return NULL;
 }
 
-/* The first path. These programs' options take numbers or names, and `env` takes variables. */
+/* Returns the program that a wrapper such as `nice` starts, or NULL. That is the first path among
+ * the arguments: the options of wrappers take numbers or names, and `env` takes variables. */
 static const char *program_of(const struct command *command)
 {
 	const bool is_env = strcmp(base_of(command->words), "env") == 0;

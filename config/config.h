@@ -18,47 +18,47 @@
 /* Limits. */
 
 enum {
-	CONFIG_RESOURCES_MAX = 128,     /* two for each role, all together */
-	CONFIG_ROLE_RESOURCES_MAX = 64, /* of one role */
-	CONFIG_PLACES_MAX = 1024,       /* in the lists of all roles, which may share them */
-	CONFIG_ADDRESSES_MAX = 64,      /* of one resource; each counts against its role */
-	CONFIG_COMMAND_BYTES = 512,     /* a command line with its words */
+	CONFIG_RESOURCES_MAX = 128,     /* resources in the whole file: two for each role */
+	CONFIG_ROLE_RESOURCES_MAX = 64, /* resources of one role */
+	CONFIG_PLACES_MAX = 1024,       /* entries in the resource lists of all roles together */
+	CONFIG_ADDRESSES_MAX = 64,      /* addresses of one resource; each counts as a resource */
+	CONFIG_COMMAND_BYTES = 512,     /* the size of a command with all its words */
 	CONFIG_WORDS_MAX = 32,          /* words of one command */
 	DSCP_MAX = 63,
-	DSCP_DEFAULT = 48,           /* CS6: network control */
-	CONFIG_SIGNAL_BYTES = 8,     /* of a name of value_signal */
-	CONFIG_INTERFACE_BYTES = 48, /* a GUID of Windows in braces; Linux has 15 characters */
+	DSCP_DEFAULT = 48,           /* the default code point is CS6, network control */
+	CONFIG_SIGNAL_BYTES = 8,     /* the size of a signal name; see value_signal */
+	CONFIG_INTERFACE_BYTES = 48, /* fits a Windows GUID in braces; Linux needs 15 characters */
 	CONFIG_TRACKED_MAX = 8,      /* interfaces in one `track` */
 	CONFIG_PATH_BYTES = 256,
 	CONFIG_ROUTE_BYTES = 240,
-	CONFIG_AGENT_BYTES = 96,        /* "ocf:PROVIDER:NAME" */
+	CONFIG_AGENT_BYTES = 96,        /* the size of an agent name, "ocf:PROVIDER:NAME" */
 	CONFIG_UNIT_BYTES = 256,        /* UNIT_NAME_MAX of systemd */
-	CONFIG_HOST_BYTES = 254,        /* of a full host name, without the final dot: RFC 1035 */
-	CONFIG_FILE_BYTES = 256 * 1024, /* a larger file is refused */
+	CONFIG_HOST_BYTES = 254,        /* a full host name without the final dot (RFC 1035) */
+	CONFIG_FILE_BYTES = 256 * 1024, /* a larger configuration file is refused */
 	CONFIG_TIMES_MAX = 32,          /* restarts or failovers in one window */
-	CONFIG_LINE_BYTES = 4096,       /* the longest list of addresses */
+	CONFIG_LINE_BYTES = 4096,       /* a line of the file; fits the longest list of addresses */
 	CONFIG_FENCES_MAX = 32,         /* fence agents of all nodes together */
-	CONFIG_NODE_FENCES_MAX = 4,     /* of one node, tried one after the other */
-	CONFIG_OPTIONS_BYTES = 1024,    /* names and values for one agent, with their zeros */
-	CONFIG_SECRETS_MAX = 4,         /* in one `secret_files` */
+	CONFIG_NODE_FENCES_MAX = 4,     /* fence agents of one node, tried one after the other */
+	CONFIG_OPTIONS_BYTES = 1024,    /* option names and values of one agent, with their zeros */
+	CONFIG_SECRETS_MAX = 4,         /* files in one `secret_files` key */
 	FENCE_NAME_BYTES = NAME_BYTES + 2,
-	CONFIG_LOCALS_MAX = 128,        /* per-node values */
-	CONFIG_LOCAL_BYTES = 8 * 1024,  /* of their texts, all together */
-	CONFIG_PROBES_MAX = 128,        /* in the whole file */
-	CONFIG_RESOURCE_PROBES_MAX = 8, /* of one resource */
-	CONFIG_MATCHES_MAX = 32,        /* of all roles together */
-	CONFIG_WITNESS_ID_BYTES = 33,   /* 32 hexadecimal digits */
-	CONFIG_DIGEST_KEY_BYTES = 33,   /* likewise */
-	CONFIG_URLS_MAX = 3,            /* each gets half a lease, and at most two are waited for */
+	CONFIG_LOCALS_MAX = 128,        /* per-node values in the whole file */
+	CONFIG_LOCAL_BYTES = 8 * 1024,  /* the text of all per-node values together */
+	CONFIG_PROBES_MAX = 128,        /* probes in the whole file */
+	CONFIG_RESOURCE_PROBES_MAX = 8, /* probes of one resource */
+	CONFIG_MATCHES_MAX = 32,        /* [match] sections of all roles together */
+	CONFIG_WITNESS_ID_BYTES = 33,   /* 32 hexadecimal digits and a zero */
+	CONFIG_DIGEST_KEY_BYTES = 33,   /* 32 hexadecimal digits and a zero */
+	CONFIG_URLS_MAX = 3, /* witness URLs: each gets half a lease; at most two are awaited */
 	CONFIG_URL_BYTES = 256,
-	CONFIG_LOGIN_BYTES = 129, /* the longest access key ID */
+	CONFIG_LOGIN_BYTES = 129, /* the size of a witness login; fits the longest access key ID */
 };
 
-/* Resources of one role: bit i stands for the one at place i of its list. */
+/* A set of resources of one role: bit i stands for the resource at position i of its list. */
 typedef uint64_t slot_set;
 static_assert(CONFIG_ROLE_RESOURCES_MAX <= 64, "a slot_set has a bit for each");
 
-/* Empty for a place that no role has. */
+/* Returns the set with only this position, or the empty set if the position is out of range. */
 static inline slot_set slot_bit(unsigned place)
 {
 	return place < CONFIG_ROLE_RESOURCES_MAX ? (slot_set)1 << place : 0;
@@ -66,33 +66,33 @@ static inline slot_set slot_bit(unsigned place)
 
 enum { CONFIG_CPUS = 64 }; /* the size of a processor group on Windows */
 
-/* A witness is a host with a daemon, or a store that all nodes reach. Nodes are hosts. */
+/* A witness is a host with a daemon, or a store that all nodes reach. Nodes have WITNESS_HOST. */
 enum witness_type { WITNESS_HOST, WITNESS_DIRECTORY, WITNESS_ETCD, WITNESS_S3 };
 enum { WITNESS_TYPES = WITNESS_S3 + 1 };
 
 /* Where a passive witness keeps its vote. Unset strings are ""; paths are local to each node. */
 struct config_store {
-	char path[CONFIG_PATH_BYTES]; /* of a directory */
-	uint8_t url_count;            /* of the others, as the rest */
+	char path[CONFIG_PATH_BYTES]; /* the path of a directory witness */
+	uint8_t url_count;            /* the number of server URLs, for an etcd or S3 witness */
 	char urls[CONFIG_URLS_MAX][CONFIG_URL_BYTES];
-	bool allows_http; /* beyond loopback */
+	bool allows_http; /* plain HTTP is allowed to other than loopback addresses */
 	char region[NAME_BYTES];
 	char login[CONFIG_LOGIN_BYTES];
 	char password_file[CONFIG_PATH_BYTES];
 	char ca[CONFIG_PATH_BYTES];
 	char certificate[CONFIG_PATH_BYTES];
 	char private_key[CONFIG_PATH_BYTES];
-	char id[CONFIG_WITNESS_ID_BYTES]; /* in small letters */
+	char id[CONFIG_WITNESS_ID_BYTES]; /* the id of the store, in lower case */
 };
 
 /* Consecutive zero-terminated words. The first is an absolute path or COMMAND_SELF. */
 struct command {
-	uint8_t word_count; /* 0: not set */
+	uint8_t word_count; /* 0 if the command is not set */
 	uint16_t length;
 	char words[CONFIG_COMMAND_BYTES];
 };
 
-/* Zero-terminated names and values, sorted by name; see option.h. */
+/* The options of an agent: zero-terminated names and values, sorted by name; see option.h. */
 struct agent_options {
 	uint16_t length;
 	char bytes[CONFIG_OPTIONS_BYTES];
@@ -106,16 +106,16 @@ struct config_member {
 	uint16_t port;
 	uint8_t key_count;
 	struct public_key keys[SEAL_KEYS_MAX];
-	uint64_t cpus; /* bit set for its worker; 0: any */
+	uint64_t cpus; /* the processors that the member's worker may use, a bit each; 0: any */
 
-	/* For a passive witness, which has none of the above. */
+	/* The remaining fields describe a passive witness, which has no address, port or key. */
 	enum witness_type type;
 	struct config_store store;
-	char user[NAME_BYTES]; /* accesses the store; "": the daemon's user */
+	char user[NAME_BYTES]; /* the user that accesses the store; "": the daemon's user */
 };
 
-/* Each has a row in resource_type.c and one in daemon/resource/kinds/table.c; no other code
- * distinguishes them. */
+/* Each resource type has a row in resource_type.c and one in daemon/resource/kinds/table.c; no
+ * other code distinguishes the types. */
 enum resource_type {
 	RESOURCE_VIP,
 	RESOURCE_PROCESS,
@@ -136,10 +136,10 @@ struct config_network {
 	uint8_t prefix;
 };
 
-/* What a node does about a resource that runs there although it does not own its role. */
+/* What a node does about a resource that runs on it although the node does not own the role. */
 enum config_stray { STRAY_STOP, STRAY_REPORT, STRAY_IGNORE };
 
-/* Whether killing the processes of a resource ends it; see overlap.h. */
+/* Whether killing the processes of a resource is enough to stop the resource; see overlap.h. */
 enum config_kill { KILL_AUTO, KILL_SUFFICES, KILL_DOES_NOT_SUFFICE };
 
 struct config_interfaces {
@@ -152,7 +152,7 @@ enum { DRIVER_NODES_BYTES = 1152, DRIVER_SECRET_BYTES = 33 };
 /* The variables that describe the cluster to a driver; see failoverd-driver(7). */
 struct driver_peers {
 	char nodes[DRIVER_NODES_BYTES];
-	/* Empty in a configuration. Whoever runs the driver sets it in a copy of the resource. */
+	/* Empty in a configuration: the code that runs the driver sets it in its own copy. */
 	char secret[DRIVER_SECRET_BYTES];
 };
 
@@ -160,87 +160,87 @@ struct config_resource {
 	char name[NAME_BYTES];
 	enum resource_type type;
 	bool critical;
-	bool everywhere; /* it runs on every node of its role */
-	bool was_alone;  /* of a retired role that did not share it; see reload.h */
-	struct span start_timeout, stop_timeout; /* 0: as advised, see resource_type.h */
-	uint8_t restarts;                        /* restart = 3/15m: at most 3 in place ... */
-	struct span restart_window;              /* ... within 15 minutes, then the role moves */
-	struct span probe_delay;                 /* from its start to the first run */
+	bool everywhere; /* the resource runs on every node of its role */
+	bool was_alone;  /* a resource of a retired role that no other role shared; see reload.h */
+	struct span start_timeout, stop_timeout; /* 0: the agent or unit decides; see times_of */
+	uint8_t restarts;           /* restarts in place per window: the 3 of restart = 3/15m */
+	struct span restart_window; /* the 15m of restart = 3/15m; more restarts move the role */
+	struct span probe_delay;    /* from the start of the resource to its first probe */
 	struct span probe_interval;
 	struct span probe_timeout;       /* 0: not set, see probe_time_limit */
-	char probe_user[NAME_BYTES];     /* "": see account_of_probe */
-	uint16_t probe_rise, probe_fall; /* consecutive successes to start, failures to fail */
-	struct span penalty_wait; /* derived: as that of setup_role, for this resource alone */
-	uint16_t probe_weight;    /* the penalty while one fails; 0: they do not rank */
-	bool probe_standby;       /* asked while it is down, too */
-	bool probe_lease;         /* its role keeps the lease only while they succeed */
-	bool restart_dependents;  /* see needs_restarted_by */
-	bool has_needs;           /* false: it needs all that precede it */
+	char probe_user[NAME_BYTES];     /* the user for probes; "": see account_of_probe */
+	uint16_t probe_rise, probe_fall; /* successes in a row to be up; failures to fail */
+	struct span penalty_wait;        /* setup_role.penalty_wait, for this resource alone */
+	uint16_t probe_weight;           /* the node's penalty while a probe fails; 0: no ranking */
+	bool probe_standby;              /* the probes also run while the resource is down */
+	bool probe_lease;        /* the role keeps its lease only while the probes succeed */
+	bool restart_dependents; /* a restart restarts dependents; see needs_restarted_by */
+	bool has_needs;          /* false: the resource needs all that precede it in the role */
 	uint8_t need_count;
-	uint8_t needs[CONFIG_ROLE_RESOURCES_MAX]; /* indexes, all of them in its roles */
+	uint8_t needs[CONFIG_ROLE_RESOURCES_MAX]; /* indexes of the resources that it needs */
 
-	/* vip */
+	/* Fields for type = vip. */
 	struct address address;
 	uint8_t prefix;
-	/* The further addresses of a list; see vip.h. */
+	/* The second and later addresses of an address list; see vip.h. */
 	uint8_t more_count;
 	struct config_network more[CONFIG_ADDRESSES_MAX - 1];
-	uint8_t turn;  /* 0: from the file; else it is for more[turn - 1] of resources[whole] */
-	uint8_t whole; /* where `turn` is not 0 */
+	uint8_t turn; /* 0: a section of the file; else added for resources[whole].more[turn - 1] */
+	uint8_t whole; /* the index of the resource with the address list, if `turn` is not 0 */
 	char interface[CONFIG_INTERFACE_BYTES];
-	struct config_interfaces track; /* others that have to be up as well */
-	uint16_t vlan;                  /* of the interface; 0: none */
+	struct config_interfaces track; /* other interfaces that must be up too */
+	uint16_t vlan;                  /* the VLAN of the address on the interface; 0: none */
 	bool mac_is_virtual;            /* the address has its own MAC address */
-	uint8_t station[STATION_BYTES]; /* that MAC address, the same on all nodes; zeros: none */
-	bool tickle;                    /* the next owner tickles its connections */
+	uint8_t station[STATION_BYTES]; /* the virtual MAC, same on all nodes; zeros: none */
+	bool tickle; /* a new owner sends tickle ACKs to the clients of the address */
 
-	/* A process has its command in `start`. A script sets all three; other types fill them in,
-	 * see resource_type.h. */
+	/* A process resource has its command in `start`. A script sets all three commands; other
+	 * types fill them in, see resource_type.h. */
 	struct command start, stop, status;
-	struct span status_interval, status_timeout; /* 0: likewise */
-	uint16_t status_fall;                        /* consecutive time-outs that are a failure */
-	char user[NAME_BYTES];                       /* "": that of the daemon */
-	char directory[CONFIG_PATH_BYTES];           /* "": / */
-	struct command environment;                  /* "NAME=value" each, for all its commands */
-	struct command secret_files;                 /* "NAME=/path" each, likewise */
-	char stop_signal[CONFIG_SIGNAL_BYTES];       /* process: "": TERM */
-	char reload_signal[CONFIG_SIGNAL_BYTES];     /* process: "": HUP */
-	struct command reload;                       /* script-like types; no words: none */
-	enum config_stray stray;                     /* likewise */
-	enum config_kill kill_suffices;              /* likewise */
-	bool accepts_overlap;                        /* likewise */
-	struct command standby;                      /* script; no words: none */
-	uint64_t memory_max;     /* process: bytes; 0: no limit, as for the next */
-	uint16_t tasks_max;      /* processes and threads */
-	bool tells_ready;        /* process: it reports when it is up */
-	struct span ready_delay; /* process: added to the time until it is up */
+	struct span status_interval, status_timeout; /* 0: as the agent advises; see times_of */
+	uint16_t status_fall;  /* status timeouts in a row that count as a failure */
+	char user[NAME_BYTES]; /* the user that runs the commands; "": the default account */
+	char directory[CONFIG_PATH_BYTES]; /* the working directory; "" means / */
+	struct command environment;        /* "NAME=value" words for all commands of the resource */
+	struct command secret_files;       /* "NAME=/path" words for all commands of the resource */
+	char stop_signal[CONFIG_SIGNAL_BYTES];   /* stops a process resource; "" means TERM */
+	char reload_signal[CONFIG_SIGNAL_BYTES]; /* reloads a process resource; "" means HUP */
+	struct command reload;   /* reloads a script-like resource; no words: not set */
+	enum config_stray stray; /* what to do if a script-like resource runs without its role */
+	enum config_kill kill_suffices; /* whether killing stops a script-like resource */
+	bool accepts_overlap;    /* a script-like resource may run twice until its stop succeeds */
+	struct command standby;  /* checks that a standby could start a script; may be unset */
+	uint64_t memory_max;     /* the memory limit of a process resource, in bytes; 0: none */
+	uint16_t tasks_max;      /* the most processes and threads of a process resource; 0: any */
+	bool tells_ready;        /* a process resource reports by itself when it is up */
+	struct span ready_delay; /* a process resource counts as up only this much later */
 
-	/* ocf; replicated has parameters as well */
+	/* Fields for type = ocf; type = replicated uses `parameters` as well. */
 	char agent[CONFIG_AGENT_BYTES];
 	struct agent_options parameters;
 	uint16_t status_depth;
-	/* service */
+	/* Fields for type = service. */
 	char unit[CONFIG_UNIT_BYTES];
 	struct command start_parameters;
 	struct span restart_grace; /* 0: not set, see service.h */
-	struct command watch; /* runs in place of `status` while it is up; ends when it fails */
+	struct command watch; /* replaces `status` while the resource is up; exits on failure */
 	struct span watch_timeout;
-	/* follow: a service that another system starts and stops, and so is not in `unit` */
+	/* For type = follow: the service that another system starts and stops. */
 	char followed_unit[CONFIG_UNIT_BYTES];
-	/* dns */
-	char record[CONFIG_HOST_BYTES]; /* lower case, without the final dot */
-	char target[CONFIG_HOST_BYTES]; /* a name or comma-separated addresses; "": the node's */
-	char server[CONFIG_HOST_BYTES]; /* comma-separated, for dns_servers_read */
+	/* Fields for type = dns. */
+	char record[CONFIG_HOST_BYTES]; /* the DNS name, in lower case without the final dot */
+	char target[CONFIG_HOST_BYTES]; /* a name, or comma-separated addresses; "": the node's */
+	char server[CONFIG_HOST_BYTES]; /* comma-separated name servers; see dns_servers_read */
 	struct span ttl;
-	char tsig_key[CONFIG_PATH_BYTES]; /* one of both signs, or none */
+	char tsig_key[CONFIG_PATH_BYTES]; /* signs updates; excludes `keytab`; may be "" */
 	char keytab[CONFIG_PATH_BYTES];
-	/* route: one of both is set; see route.h */
+	/* For type = route: exactly one of the two is set; see route.h. */
 	char route[CONFIG_ROUTE_BYTES], rule[CONFIG_ROUTE_BYTES];
-	/* health_port */
+	/* For type = health_port: the TCP port. */
 	uint16_t port;
-	/* replicated */
-	char driver[CONFIG_PATH_BYTES]; /* a name or an absolute path */
-	uint16_t copies, min_copies;    /* as in setup_role, like the next */
+	/* Fields for type = replicated. */
+	char driver[CONFIG_PATH_BYTES]; /* the driver's name or absolute path */
+	uint16_t copies, min_copies;    /* the target and minimum size of the in-sync set */
 	struct span max_lag;
 	struct driver_peers peers;
 };
@@ -251,15 +251,15 @@ static_assert(CONFIG_PLACES_MAX + CONFIG_RESOURCES_MAX <= (int)IDENTITIES_TOTAL_
 
 struct config_role {
 	uint8_t resource_count;
-	uint8_t resources[CONFIG_ROLE_RESOURCES_MAX]; /* indexes, started in this order */
-	struct command notify;                        /* overrides that of the cluster */
-	slot_set optional;                            /* the role survives their failure */
-	struct command hook;                          /* no words: that of the cluster */
-	struct span hook_timeout;                     /* 0: likewise */
+	uint8_t resources[CONFIG_ROLE_RESOURCES_MAX]; /* indexes of resources, in start order */
+	struct command notify;    /* overrides the notify command of the cluster */
+	slot_set optional;        /* the resources whose failure the role survives */
+	struct command hook;      /* the role's hook; no words: the cluster's hook applies */
+	struct span hook_timeout; /* 0: the cluster's hook_timeout applies */
 
-	struct command notify_state; /* runs when this node enters another state in it */
+	struct command notify_state; /* runs when this node's state in the role changes */
 
-	char spn[CONFIG_HOST_BYTES]; /* "HTTP/app.example.org"; "": none */
+	char spn[CONFIG_HOST_BYTES]; /* the Kerberos name, "HTTP/app.example.org"; "": none */
 };
 
 extern const char COMMAND_SELF[];
@@ -268,22 +268,22 @@ enum config_early { EARLY_AUTO, EARLY_YES, EARLY_NO };
 
 /* One way to power a node off. */
 struct config_fence {
-	char name[FENCE_NAME_BYTES];    /* of the section: "beta", "beta 2" */
-	uint8_t member;                 /* whom: index of members */
-	uint8_t turn;                   /* 1: tried first */
-	char agent[CONFIG_PATH_BYTES];  /* the name of a program, or its absolute path */
-	struct span timeout;            /* for the agent, including verification */
-	bool verify;                    /* ask whether the node is off */
-	enum config_early early_status; /* ask about a silent node before fencing it */
-	char user[NAME_BYTES];          /* runs the agent; "": the daemon's user */
-	struct agent_options options;   /* passed to the agent */
+	char name[FENCE_NAME_BYTES]; /* the name of the section: "beta", "beta 2" */
+	uint8_t member;              /* the node to fence, as an index into members */
+	uint8_t turn; /* the agent's position among those of the node; 1 is tried first */
+	char agent[CONFIG_PATH_BYTES];  /* the agent's program name or absolute path */
+	struct span timeout;            /* the time limit of the agent, including verification */
+	bool verify;                    /* after fencing, ask the agent whether the node is off */
+	enum config_early early_status; /* ask the agent about a silent node before fencing */
+	char user[NAME_BYTES];          /* the user that runs the agent; "": the daemon's user */
+	struct agent_options options;   /* the options passed to the agent */
 	struct command secret_files;    /* further options, "NAME=/path" each */
 };
 
 /* A value that a resource has on one node only; see local.h. */
 struct config_local {
-	uint8_t resource, member, row; /* row of schema.h */
-	uint16_t value;                /* its place in local_values */
+	uint8_t resource, member, row; /* indexes; `row` is the key's row in schema.h */
+	uint16_t value;                /* the offset of the value's text in config.local_values */
 	unsigned line;
 };
 
@@ -292,9 +292,9 @@ enum { PROBE_KINDS = PROBE_PING + 1 };
 
 /* A health check of a resource; see probe.h. */
 struct config_probe {
-	uint8_t resource; /* whose: index of resources */
+	uint8_t resource; /* the probed resource, as an index into config.resources */
 	enum probe_kind kind;
-	struct command words; /* behind the kind */
+	struct command words; /* the words that follow the kind in the probe's line */
 };
 
 /* Something that should be the same on all nodes of a role. Exactly one subject is set: file, glob,
@@ -307,88 +307,88 @@ struct config_match {
 	struct command command;
 	struct command secret_files; /* variables of the command, "NAME=/path" each */
 	char version[CONFIG_PATH_BYTES];
-	char file_version[CONFIG_PATH_BYTES]; /* a program or library with a version resource */
+	char file_version[CONFIG_PATH_BYTES]; /* a program or library with version info */
 	char certificate[CONFIG_PATH_BYTES];
-	uint8_t compare;                         /* set of match_part; 0: the fingerprint */
-	char private_key[CONFIG_PATH_BYTES];     /* of the certificate; "": it is not checked */
-	char registry[CONFIG_PATH_BYTES];        /* a value or a key, "HKLM\KEY\NAME" */
+	uint8_t compare; /* the parts to compare, a set of match_part; 0: the fingerprint */
+	char private_key[CONFIG_PATH_BYTES];     /* the certificate's key file; "": not checked */
+	char registry[CONFIG_PATH_BYTES];        /* a registry value or key, "HKLM\KEY\NAME" */
 	char service_account[CONFIG_PATH_BYTES]; /* a Windows service whose account is compared */
 	char user[NAME_BYTES]; /* runs the command, or must be able to read the key */
-	struct span interval;  /* between runs */
-	uint16_t warn_days;    /* before the certificate ends */
-	bool differs;          /* it must differ between nodes */
+	struct span interval;  /* the time between two comparisons */
+	uint16_t warn_days;    /* warn this many days before the certificate expires */
+	bool differs;          /* the subject must differ between nodes instead of matching */
 	bool binds;            /* a node that disagrees cannot own the role */
 };
 
-/* For features that a host may lack. */
+/* Whether to use a feature that a host may lack. */
 enum config_use { USE_OFF, USE_AUTO, USE_REQUIRED };
 enum config_escalate { ESCALATE_NONE, ESCALATE_REBOOT };
 
 struct config {
 	char cluster[NAME_BYTES];
-	char digest_key[CONFIG_DIGEST_KEY_BYTES]; /* "": none; see digest.h */
-	uint64_t local_digest;  /* of the file's meaning, with its private values */
-	char group[NAME_BYTES]; /* may change things, besides root; "": none */
-	uint16_t port;          /* of members that set none */
-	uint8_t dscp;           /* of datagrams, 0 to 63 */
-	uint16_t min_voters;    /* as in `setup` */
-	bool two_node;          /* with fences and no third vote: setup.is_pair */
+	char digest_key[CONFIG_DIGEST_KEY_BYTES]; /* keys the digests; "": none; see digest.h */
+	uint64_t local_digest;  /* a hash of the parsed file, including its private values */
+	char group[NAME_BYTES]; /* the group that may give commands besides root; "": none */
+	uint16_t port;          /* the UDP port of members that set none */
+	uint8_t dscp;           /* the DSCP value of datagrams, 0 to 63 */
+	uint16_t min_voters;    /* the key min_voters, which is copied to `setup` */
+	bool two_node;          /* with fence agents and no third vote, this sets setup.is_pair */
 	enum config_use watchdog;
 	char watchdog_device[CONFIG_PATH_BYTES];
-	struct span watchdog_timeout; /* 0: the longest that fits */
-	enum config_use gate;         /* of packets */
+	struct span watchdog_timeout; /* 0: the longest timeout that fits the timing */
+	enum config_use gate;         /* whether to use the packet gate */
 	struct command notify;        /* runs for each notable event */
-	char notify_user[NAME_BYTES]; /* as whom; "": as the daemon */
-	struct span notify_timeout;   /* it is killed after this */
+	char notify_user[NAME_BYTES]; /* runs notify and hook; "": the default account */
+	struct span notify_timeout;   /* a notify command is killed after this time */
 	struct command hook;          /* see hook_command; runs as notify_user */
 	struct span hook_timeout;
 	struct command secret_files; /* variables of every notify and hook, "NAME=/path" each */
-	/* The commands of retired roles keep the values of their own file: the starter permits no
-	 * other combination. */
+	/* The commands of retired roles keep the user and secret files of their old file: the
+	 * starter permits no other combination. */
 	char retired_notify_user[NAME_BYTES];
 	struct command retired_secret_files;
 	bool recording;                /* record the member's input, for `replay` */
-	enum config_escalate escalate; /* when a release does not finish in time */
-	bool accepts_overlap;          /* of every resource */
+	enum config_escalate escalate; /* what a node does when a release does not finish in time */
+	bool accepts_overlap;          /* accept_overlap applies to every resource */
 	struct span clock_warn;        /* tolerated wall clock offset; 0: CLOCK_WARN_MS */
-	struct span clock_refuse;      /* beyond this it yields its roles; 0: never */
-	struct setup setup; /* what proto/ needs; setup.members[i] belongs to members[i] */
+	struct span clock_refuse; /* the clock offset at which a node yields its roles; 0: never */
+	struct setup setup;       /* what proto/ needs; setup.members[i] belongs to members[i] */
 	struct config_member members[MEMBERS_MAX];
 	struct config_role roles[ROLES_MAX]; /* roles[i] belongs to setup.roles[i] */
 	uint8_t local_count;
 	uint16_t local_length;
 	struct config_local locals[CONFIG_LOCALS_MAX];
-	char local_values[CONFIG_LOCAL_BYTES]; /* each with its zero */
+	char local_values[CONFIG_LOCAL_BYTES]; /* the zero-terminated per-node values */
 	uint8_t resource_count;
 	struct config_resource resources[CONFIG_RESOURCES_MAX];
 	uint8_t fence_count;
 	struct config_fence fences[CONFIG_FENCES_MAX];
 	uint8_t probe_count;
-	struct config_probe probes[CONFIG_PROBES_MAX]; /* in the order of the file */
+	struct config_probe probes[CONFIG_PROBES_MAX]; /* all probes, in file order */
 	uint8_t match_count;
 	struct config_match matches[CONFIG_MATCHES_MAX];
 };
 
-/* Whether the role fails with the resource at this position in its list. */
+/* Returns true if the role fails when the resource at this position in its list fails. */
 static inline bool config_is_critical(const struct config *config, uint8_t role, uint8_t place)
 {
 	const struct config_role *of = &config->roles[role];
 	return config->resources[of->resources[place]].critical && (of->optional >> place & 1) == 0;
 }
 
-/* The address that the member's own host has on this path. A NAT may map the address by which the
- * others know the member to it. */
+/* Returns the address that the member's own host has on this path. A NAT may map the address by
+ * which the other members know the member to this local address. */
 static inline const struct address *config_local_address(const struct config_member *member,
                                                          uint8_t path)
 {
 	return path < member->listen_count ? &member->listen[path] : &member->addresses[path];
 }
 
-/* `to` must be all zero. Unused parts are not touched, so they take up no memory. */
+/* Copies a configuration into `to`, which must be all zero. Unused parts take up no memory. */
 void config_copy(struct config *to, const struct config *from);
 
-/* The command that a role waits for before it starts and after it stops: its own, else that of the
- * cluster. It has no words if neither is set. */
+/* Returns the command that a role waits for before it starts and after it stops: the role's own
+ * hook, else the cluster's. The command has no words if neither is set. */
 const struct command *hook_command(const struct config *config, uint8_t role);
-/* The time limit of one run; 0 if the role has no hook. */
+/* Returns the time limit for one run of the role's hook, or 0 if the role has no hook. */
 struct span hook_limit(const struct config *config, uint8_t role);

@@ -73,15 +73,16 @@ static uint64_t digest_command(const struct config_resource *resource,
 	struct digest hash;
 	digest_begin(&hash);
 	digest_write(&hash, command->words, command->length);
-	/* With the terminators, so that the boundaries count. */
+	/* The strings are hashed with their terminating zeros, so that their boundaries count. */
 	digest_write(&hash, resource->user, strlen(resource->user) + 1);
 	digest_write(&hash, resource->directory, strlen(resource->directory) + 1);
 	digest_write(&hash, resource->environment.words, resource->environment.length);
 	digest_write(&hash, resource->parameters.bytes, resource->parameters.length);
-	/* With their number, or a forged record could pass a variable off as a file. */
+	/* The number of secret files is hashed too, or a forged run record could pass a variable
+	 * off as a file. */
 	digest_write(&hash, resource->secret_files.words, resource->secret_files.length);
 	digest_write(&hash, (const char *)&resource->secret_files.word_count, 1);
-	return digest_end(&hash) >> 1; /* fits a signed number */
+	return digest_end(&hash) >> 1; /* 63 bits, so that the digest fits a signed number */
 }
 
 uint64_t digest_program(const struct config_resource *resource)
@@ -167,7 +168,8 @@ uint32_t digest_public_identity(const struct config *config, const struct config
 {
 	struct digest hash;
 	if (type_key(resource->type, "environment") == NULL || type_at(resource->type)->is_inert)
-		return digest_identity(resource); /* an address, a unit or a name */
+		/* the identity is an address, a unit or a name, and is not private */
+		return digest_identity(resource);
 	digest_begin(&hash);
 	digest_write(&hash, resource->start.words, strlen(resource->start.words) + 1);
 	digest_write(&hash, resource->user, strlen(resource->user) + 1);
@@ -182,7 +184,7 @@ uint32_t digest_name(const struct config_resource *resource)
 	return (uint32_t)name_id(resource->name);
 }
 
-/* At most two for each resource, so there is room. */
+/* Adds an identity to the role. There is always room, because a resource has at most two. */
 static void add_identity(struct setup_role *role, uint32_t id)
 {
 	(void)identities_add(&role->identities, &(struct identities){.count = 1, .ids = {id}});
@@ -222,7 +224,8 @@ void digest_identities(struct config *config)
 	}
 }
 
-/* A resource of a later role that differs only in private values; NULL: there is none. */
+/* Returns a resource of a later role that differs from resource `index` only in private values, or
+ * NULL if there is none. */
 static const struct config_resource *find_twin(const struct config *config, const uint32_t *ids,
                                                uint8_t role, uint8_t index)
 {

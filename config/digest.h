@@ -3,11 +3,11 @@
  * Short hashes that identify resources, whatever they are called. For the digests of whole files
  * and roles see print.h.
  *
- * Whoever has a digest of a command can test guesses at a password in it. So private values
- * (redact.h) enter what leaves the host only through digest_keyed. Its key is `digest_key` in the
- * file itself, so that only those who could read the values have it. The key of a pair of members
- * would not do: the other member has it, and a third cannot compare two such digests, as a voter
- * must. Without a key, private values are left out.
+ * Anyone who has the digest of a command can test guesses at a password in the command. So private
+ * values (redact.h) leave the host only through digest_keyed. The key for that is `digest_key` in
+ * the file itself, so only users who could read the values have the key. The key of a pair of
+ * members would not do: the other member has that key, and a third member cannot compare two such
+ * digests, as a voter must. Without a key, private values are left out.
  */
 #pragma once
 
@@ -17,7 +17,8 @@
 
 #include "config/config.h"
 
-/* A digest in the making. digest_write takes it as `context`, to serve as a sink. */
+/* A digest that is being computed. digest_write takes it as `context`, so it can serve as a
+ * sink. */
 struct digest {
 	crypto_generichash_state state;
 };
@@ -25,47 +26,49 @@ void digest_begin(struct digest *hash);
 void digest_write(void *context, const char *text, size_t length);
 uint64_t digest_end(struct digest *hash);
 
-/* For field.c. */
+/* Parses the value of the key `digest_key`; called by field.c. */
 enum code parse_digest_key(const char *text, char *key, struct error *error);
-/* What other hosts may know in place of a digest of private values. 0 without a digest_key. */
+/* Returns a keyed hash of a digest of private values, which other hosts may see in place of that
+ * digest. Returns 0 if the file has no digest_key. */
 uint32_t digest_keyed(const struct config *config, uint64_t digest);
 
-/* Of raw text, including comments. */
+/* Returns the digest of raw text, including any comments in it. */
 uint64_t digest_bytes(const char *text, size_t length);
-/* What the resource is, regardless of its name and settings. Its type chooses one of the digests
- * below. */
+/* Returns a digest of what the resource is, regardless of its name and settings. The resource type
+ * chooses the digest function. */
 uint32_t digest_identity(const struct config_resource *resource);
-/* The same for other hosts. Without a digest_key, commands that differ only in private values are
- * the same. */
+/* Returns the identity digest of the resource in the form that other hosts may see. Without a
+ * digest_key, commands that differ only in private values get the same digest. */
 uint32_t digest_public_identity(const struct config *config,
                                 const struct config_resource *resource);
-/* A resource that keeps its name stays the same when its command changes. */
+/* Returns the digest of the resource's name, by which a resource stays the same when its command
+ * changes. */
 uint32_t digest_name(const struct config_resource *resource);
-/* Fills setup.roles[i].identities with the last two. Something that one file has in two roles is
- * meant to run twice, so the role's name becomes part of its identity. What runs everywhere
- * has none. */
+/* Fills setup.roles[i].identities with the public identity and the name digest of each resource. A
+ * resource that one file has in two roles is meant to run twice, so the role's name becomes part of
+ * its identity. A resource that runs everywhere has no identity. */
 void digest_identities(struct config *config);
-/* CODE_INVALID: without a digest_key, different commands of two roles would pass for one that is
- * meant to run twice, and voters would not recognize either in a third role. A daemon must not use
- * such a file. Call it before local_apply. */
+/* Returns CODE_INVALID if, for lack of a digest_key, different commands of two roles would pass for
+ * one command that is meant to run twice. Voters would then recognize neither command in a third
+ * role, so a daemon must not use such a file. Call this before local_apply. */
 enum code digest_check_identities(const struct config *config, struct error *error);
-/* Of the start command with its user, directory and environment. If this changes, the resource must
- * be restarted; all other settings can change while it runs. */
+/* Returns the digest of the start command with its user, directory and environment. If this digest
+ * changes, the resource must be restarted; all other settings can change while it runs. */
 uint64_t digest_program(const struct config_resource *resource);
-/* The same for the stop command. */
+/* Returns the digest of the stop command with its user, directory and environment. */
 uint64_t digest_stop(const struct config_resource *resource);
-/* The same for the status command. */
+/* Returns the digest of the status command with its user, directory and environment. */
 uint64_t digest_status(const struct config_resource *resource);
-/* Of the name of a unit. */
+/* Returns the digest of the resource's unit name. */
 uint64_t digest_unit(const struct config_resource *resource);
-/* Of what it follows. */
+/* Returns the digest of the service, address or command that a `follow` resource follows. */
 uint64_t digest_follow(const struct config_resource *resource);
 uint64_t digest_by_name(const struct config_resource *resource);
-/* Of the DNS name, without its target. */
+/* Returns the digest of the resource's DNS name, without its target. */
 uint64_t digest_record(const struct config_resource *resource);
-/* Of the virtual address, without its interface. */
+/* Returns the digest of the virtual address, without its interface. */
 uint64_t digest_address(const struct config_resource *resource);
-/* A locally administered unicast MAC address (IEEE 802) for the resource: the same on every member,
- * different between clusters. */
+/* Derives a locally administered unicast MAC address (IEEE 802) for the resource. The address is
+ * the same on every member, and differs between clusters. */
 void digest_station(uint64_t cluster, const struct config_resource *resource,
                     uint8_t station[STATION_BYTES]);

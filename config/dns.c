@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Parses and checks resources of type `dns`. A name leads to one node, so it belongs to one
- * resource of one role; two owners would keep taking it from each other.
+ * Parses and checks resources of type `dns`. A DNS name leads to one node, so the name belongs to
+ * one resource of one role; two owners would keep taking the name from each other.
  */
 #include "config/dns.h"
 
@@ -14,13 +14,15 @@
 #include "config/value.h"
 
 enum {
-	LABEL_MAX = 63, /* characters: RFC 1035 */
-	/* How a command is divided between record, target, server and key, and its fixed words. */
+	LABEL_MAX = 63, /* the most characters in a DNS label (RFC 1035) */
+	/* The bytes of a command are divided between its fixed words and the values from the file:
+	 * record, target, server and key. */
 	OWN_WORDS_BYTES = 64 + SPAN_TEXT_BYTES,
 	FREE_WORDS_BYTES = CONFIG_COMMAND_BYTES - OWN_WORDS_BYTES - ADDRESS_TEXT_BYTES,
 };
 
-/* An action is a query, an update and another query, at each server if need be. */
+/* The time limit of a DNS action: a query, an update and another query, at each server if
+ * necessary. */
 static const struct span ACT_TIME = {30 * 1000000000LL};
 
 static const char SMALL[] = "abcdefghijklmnopqrstuvwxyz";
@@ -33,7 +35,7 @@ static char small(char c)
 	return at == NULL ? c : SMALL[at - LARGE];
 }
 
-/* The length of the label at `text`, or 0. */
+/* Returns the length of the DNS label at `text`, or 0 if there is no valid label. */
 static size_t label_length(const char *text)
 {
 	size_t length = 0;
@@ -43,7 +45,8 @@ static size_t label_length(const char *text)
 	return length <= LABEL_MAX && text[0] != '-' ? length : 0;
 }
 
-/* At least two labels, and the last not a number, which would be a mistyped address. */
+/* Returns true for a full host name. It needs at least two labels, and the last must not be a
+ * number, which would be a mistyped address. */
 static bool is_host(const char *text)
 {
 	unsigned labels = 0;
@@ -97,7 +100,7 @@ enum code dns_spn(const char *text, char spn[CONFIG_HOST_BYTES], struct error *e
 	return CODE_OK;
 }
 
-/* Counts the addresses, and sets *is_there if `text` is among them. */
+/* Counts the addresses in the list `target`, and sets *is_there if `text` is among them. */
 static unsigned count_targets(const char *target, const char *text, bool *is_there)
 {
 	unsigned count = 0;
@@ -118,7 +121,7 @@ static bool begins_with_address(const char *target)
 	return address_read(first, &address);
 }
 
-/* Adds an address, or the single name that may replace them. */
+/* Adds an item to the list `target`, which holds either addresses or a single host name. */
 static enum code add_target(const char *text, char target[CONFIG_HOST_BYTES], struct error *error)
 {
 	static_assert(DNS_TARGETS_MAX * ADDRESS_TEXT_BYTES <= CONFIG_HOST_BYTES, "they have room");
@@ -249,7 +252,7 @@ enum code dns_servers(const char *text, char list[CONFIG_HOST_BYTES], struct err
 	return code;
 }
 
-/* The size of the words that come from the file. */
+/* Returns the total length of the command words that come from the configuration file. */
 static size_t bytes_of(const struct config_resource *resource)
 {
 	return strlen(resource->record) + strlen(resource->target) + strlen(resource->server) +
@@ -290,7 +293,7 @@ void dns_add_commands(struct config_resource *resource, const struct config_memb
 		address_format(&self->addresses[0], own);
 	if (resource->record[0] == '\0' || resource->server[0] == '\0' || *target == '\0' ||
 	    bytes_of(resource) > FREE_WORDS_BYTES)
-		return; /* refused, or not for this host */
+		return; /* a key was refused, or the commands are not for this host */
 	act_on(resource, target, "start", &resource->start);
 	act_on(resource, target, "stop", &resource->stop);
 	act_on(resource, target, "status", &resource->status);

@@ -11,11 +11,12 @@
 #include "proto/base/error.h"
 
 enum {
-	DNS_TARGETS_MAX = 4,                        /* addresses of one name */
-	DNS_SERVER_BYTES = ADDRESS_TEXT_BYTES + 10, /* "[ADDRESS]:PORT" */
+	DNS_TARGETS_MAX = 4, /* the most addresses for one DNS name */
+	/* the size of a server as text, "[ADDRESS]:PORT" */
+	DNS_SERVER_BYTES = ADDRESS_TEXT_BYTES + 10,
 	DNS_SERVERS_MAX = 4,
 	DNS_PORT = 53,
-	DNS_SILENCE_S = 2, /* that a server has for answering a query */
+	DNS_SILENCE_S = 2, /* the seconds that a name server has to answer a query */
 };
 
 struct dns_server {
@@ -34,13 +35,14 @@ enum code dns_host(const char *text, char host[CONFIG_HOST_BYTES], struct error 
 enum code dns_spn(const char *text, char spn[CONFIG_HOST_BYTES], struct error *error);
 /* Parses comma-separated addresses or one name, and removes blanks. */
 enum code dns_targets(const char *text, char target[CONFIG_HOST_BYTES], struct error *error);
-/* "10.0.0.53", "10.0.0.53:5353", "2001:db8::53", "[2001:db8::53]:5353" */
+/* Parses the address and optional port of a name server: "10.0.0.53", "10.0.0.53:5353",
+ * "2001:db8::53" or "[2001:db8::53]:5353". */
 enum code dns_server(const char *text, struct address *address, uint16_t *port,
                      struct error *error);
 void dns_server_text(const struct dns_server *server, char out[DNS_SERVER_BYTES]);
 /* Parses comma-separated servers. */
 enum code dns_servers_read(const char *text, struct dns_servers *servers, struct error *error);
-/* The same, into their canonical text. */
+/* Parses comma-separated name servers, and writes the list in canonical form. */
 enum code dns_servers(const char *text, char list[CONFIG_HOST_BYTES], struct error *error);
 
 void dns_add_commands(struct config_resource *resource, const struct config_member *self);

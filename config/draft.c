@@ -35,7 +35,7 @@ struct section *draft_section_at(struct draft *draft, unsigned line)
 	return NULL;
 }
 
-/* "" for [cluster], and for a section whose name was refused. */
+/* Returns the name of a section; "" for [cluster], and for a section whose name was refused. */
 static const char *draft_name(const struct draft *draft, const struct section *section)
 {
 	const struct config *config = draft->config;
@@ -67,7 +67,7 @@ void draft_title(const struct draft *draft, const struct section *section,
 
 /* Section headers. */
 
-/* Nodes and witnesses share their names and their limit. */
+/* Adds a node or a witness and returns its index. Both kinds share one name space and one limit. */
 static uint8_t add_member(struct config *config, const char *name, bool is_node)
 {
 	struct setup_member *member = &config->setup.members[config->setup.member_count];
@@ -139,7 +139,8 @@ static const struct group {
     [SECTION_MATCH] = {1 << SECTION_MATCH, CONFIG_MATCHES_MAX, "matches", add_match},
 };
 
-/* SECTIONS if no kind is even similar. */
+/* Returns the section kind named `word`. For an unknown word, reports an error and returns the most
+ * similar kind, or SECTIONS if none is similar. */
 static int kind_of(struct draft *draft, unsigned line, const char *word)
 {
 	struct guess guess = guess_of(word);
@@ -160,7 +161,8 @@ static int kind_of(struct draft *draft, unsigned line, const char *word)
 	return kind;
 }
 
-/* "beta", or "beta 2" for a node's second agent. The node is resolved by outline_finish. */
+/* Parses the name of a [fence] section: "beta", or "beta 2" for a node's second agent.
+ * outline_finish resolves the node. */
 static enum code read_fence_name(const char *text, char name[FENCE_NAME_BYTES], struct error *error)
 {
 	char node[NAME_BYTES], word[CONFIG_LINE_BYTES];
@@ -182,7 +184,7 @@ static enum code read_fence_name(const char *text, char name[FENCE_NAME_BYTES], 
 	return code;
 }
 
-/* On failure reports the name and leaves `name` empty. */
+/* Parses the name in a section header. On failure, reports an error and leaves `name` empty. */
 static bool read_name(struct draft *draft, struct section *section, const char *text,
                       char name[FENCE_NAME_BYTES])
 {
@@ -230,7 +232,7 @@ unsigned draft_count(const struct draft *draft, unsigned kinds)
 	return count;
 }
 
-/* Reports a section that exists already and returns false. */
+/* Returns false, and reports an error, if a section of this name already exists. */
 static bool is_new(struct draft *draft, const struct section *section, const char *name)
 {
 	char title[SECTION_TITLE_BYTES];
@@ -275,7 +277,8 @@ void outline_section(struct draft *draft, unsigned line, const char *inside)
 	}
 }
 
-/* Reports an unknown node and returns NO_MEMBER. */
+/* Returns the index of the node called `name`. If there is no such node, reports an error and
+ * returns NO_MEMBER. */
 static uint8_t find_node(struct draft *draft, struct section *section, const char *name)
 {
 	const struct setup *setup = &draft->config->setup;

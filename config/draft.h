@@ -16,31 +16,32 @@ enum {
 
 struct section {
 	enum section_kind kind;
-	uint8_t index; /* in members, roles, resources, fences or matches of the config */
+	uint8_t index; /* the index in the config's members, roles, resources, fences or matches */
 	uint8_t variant;
-	bool stray; /* its header was refused: keys are checked, but not required */
+	bool stray; /* the header was refused, so keys are checked but not required */
 	bool refused[ROWS_MAX];
 	unsigned line;
-	unsigned key_lines[ROWS_MAX]; /* 0: not set */
+	unsigned key_lines[ROWS_MAX]; /* the line of each key; 0: the key is not set */
 };
 
 struct draft {
 	struct config *config;
-	const struct public_key *self; /* NULL: no member in particular */
+	const struct public_key *self; /* the public key of this host; NULL: no particular member */
 	struct findings *findings;
-	bool may_lack_id; /* a witness */
+	bool may_lack_id; /* a passive witness may lack its `id` key */
 	bool is_partial;  /* a header was refused: skip the rules with RULE_COUNTS */
 	unsigned section_count;
-	struct section sections[]; /* room for all of the text, DRAFT_SECTIONS_MAX at most */
+	/* sized for the sections of the text, at most DRAFT_SECTIONS_MAX */
+	struct section sections[];
 };
 
-/* The line of a key, or of its section when it is not set. */
+/* Returns the line of a key, or the line of its section if the key is not set. */
 unsigned draft_line(const struct section *section, const struct row *row);
 bool draft_refused(const struct section *section, const struct row *row);
 void draft_refuse(struct section *section, const struct row *row);
-/* The section at this line, or NULL. */
+/* Returns the section whose header is at this line, or NULL. */
 struct section *draft_section_at(struct draft *draft, unsigned line);
-/* "[node alpha]" */
+/* The size of a section title such as "[node alpha]". */
 enum { SECTION_TITLE_BYTES = FENCE_NAME_BYTES + 12 };
 void draft_title(const struct draft *draft, const struct section *section,
                  char out[SECTION_TITLE_BYTES]);
@@ -54,5 +55,5 @@ void outline_section(struct draft *draft, unsigned line, const char *inside);
 
 /* Resolves references between headers, after the last one. */
 void outline_finish(struct draft *draft);
-/* The number of sections of these kinds, a bit for each. */
+/* Returns the number of sections whose kind is in `kinds`, which has a bit for each kind. */
 unsigned draft_count(const struct draft *draft, unsigned kinds);

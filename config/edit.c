@@ -17,7 +17,7 @@
 
 static_assert((int)CUT_OFF_WHY_BYTES <= (int)ERROR_TEXT_BYTES, "the reason fits");
 
-/* Sets the reason, and returns true. */
+/* Formats the reason for an objection into verdict->why, and returns true. */
 __attribute__((format(__printf__, 2, 3))) static bool object(struct edit_verdict *verdict,
                                                              const char *format, ...)
 {
@@ -44,7 +44,8 @@ static bool has_role(const struct config *config, uint64_t id)
 
 enum likeness { BY_NAME, BY_IDENTITY };
 
-/* The resource of the role with this id that is like `wanted`; NULL: there is none. */
+/* Returns the resource of the role with id `role` that matches `wanted` by name or by identity, or
+ * NULL if there is none. */
 static const struct config_resource *find_in(const struct config *config, uint64_t role,
                                              const struct config_resource *wanted, enum likeness by)
 {
@@ -74,7 +75,8 @@ static uint64_t find_receivers(const struct config *before, const struct config 
 	return roles;
 }
 
-/* The name is tried first, because two resources may have the same command. */
+/* Resources are matched by name before identity, because two resources may have the same
+ * command. */
 uint64_t edit_successors(const struct config *before, uint8_t index, const struct config *after)
 {
 	const uint64_t id = before->setup.roles[index].id;
@@ -95,7 +97,8 @@ uint64_t edit_successors(const struct config *before, uint8_t index, const struc
 
 /* --- members and votes */
 
-/* A passive witness cannot be given votes = 0 first: it goes when the others can do without it. */
+/* Returns true if removing `member` would lose a vote that is needed. A passive witness cannot be
+ * given votes = 0 first, so it may be removed when the other voters can do without it. */
 static bool is_vote_at_stake(const struct edit *edit, uint8_t member)
 {
 	return set_has(edit->voting, member) &&
@@ -124,8 +127,9 @@ static bool cuts_off(const struct edit *edit, struct edit_verdict *verdict)
 	return false;
 }
 
-/* The votes for a node that has left the file expire, as nobody can fence it any more. A vote that
- * has outlasted its promise waits for fencing, whatever the new file says. */
+/* Objects if removing a node would let a role start without fencing. The votes for a node that has
+ * left the file expire, because no member can fence that node any more. A vote that has outlasted
+ * its promise waits for fencing, whatever the new file says. */
 static bool skips_fencing(const struct edit *edit, struct edit_verdict *verdict)
 {
 	const struct setup *before = &edit->before->setup, *after = &edit->after->setup;
@@ -151,8 +155,8 @@ static bool skips_fencing(const struct edit *edit, struct edit_verdict *verdict)
 	return false;
 }
 
-/* The reservation key that fence_scsi or fence_mpath removes to fence this member. "": the agent
- * derives it. NULL: the member has no such agent. */
+/* Returns the reservation key that fence_scsi or fence_mpath removes to fence the member. Returns
+ * "" if the agent derives the key, and NULL if the member has no such agent. */
 static const char *reservation_key(const struct config *config, uint64_t member)
 {
 	for (uint8_t i = 0; i < config->fence_count; i++) {
@@ -191,7 +195,8 @@ static bool changes_reservation_key(const struct edit *edit, struct edit_verdict
 	return false;
 }
 
-/* A renamed role would stop under its old name, and get no majority under the new one. */
+/* Objects to new roles for which the passive witness has no room, if its vote is needed. A renamed
+ * role would stop under its old name, and get no majority under the new name. */
 static bool outgrows_witness(const struct edit *edit, struct edit_verdict *verdict)
 {
 	const struct setup *before = &edit->before->setup, *after = &edit->after->setup;
@@ -221,7 +226,8 @@ static bool lists_retired_key(const struct edit *edit, struct edit_verdict *verd
 
 /* --- resources that could run twice */
 
-/* Whether a role of `after` has the same unit or status command, under any name. */
+/* Returns true if a role of `after` has a resource, under any name, with the same unit or status
+ * command as `stray`. */
 static bool can_find(const struct config *after, const struct config_resource *stray)
 {
 	uint64_t (*const digest)(const struct config_resource *) =
@@ -252,7 +258,8 @@ static bool forgets_stray(const struct edit *edit, struct edit_verdict *verdict)
 	return false;
 }
 
-/* Voters know a command by its name or by its keyed digest, so one of the two has to stay. */
+/* Objects if a resource changes its name and role together with the digest_key. Voters know a
+ * command by its name or by its keyed digest, so one of the two has to stay. */
 static bool loses_identity(const struct edit *edit, struct edit_verdict *verdict)
 {
 	const struct config *before = edit->before, *after = edit->after;
@@ -278,7 +285,7 @@ static bool loses_identity(const struct edit *edit, struct edit_verdict *verdict
 
 /* --- replicated data */
 
-/* NULL: the role has no replicated resource. */
+/* Returns the replicated resource of the role, or NULL if the role has none. */
 static const struct config_resource *data_of(const struct config *config, uint8_t role)
 {
 	const uint8_t index =
@@ -312,7 +319,7 @@ static bool drops_current_copies(const struct edit *edit, struct edit_verdict *v
 	return false;
 }
 
-/* The name of another role that gets the seeded data of this role of `before`; NULL: none. */
+/* Returns the name of another role that gets the seeded data of role `old` of `before`, or NULL. */
 static const char *find_receiver_of_data(const struct edit *edit, uint8_t old)
 {
 	const struct config_resource *data = data_of(edit->before, old);
@@ -329,9 +336,10 @@ static const char *find_receiver_of_data(const struct edit *edit, uint8_t old)
 	return NULL;
 }
 
-/* If the data got another role, the old role would go from node to node while the members switch,
- * and nothing would tell on which to seed the new one. If the data got another place, the primary
- * would restart without it, and after a rollback the old place would lack the newest writes. */
+/* Objects to moving the data of a role that is not stopped. If the data got another role, the old
+ * role would go from node to node while the members switch, and nothing would show on which node to
+ * seed the new role. If the data got another location, the primary would restart without the data,
+ * and after a rollback the old location would lack the newest writes. */
 static bool moves_data_in_use(const struct edit *edit, struct edit_verdict *verdict)
 {
 	for (uint8_t r = 0; r < edit->before->setup.role_count; r++) {
@@ -358,8 +366,9 @@ static bool moves_data_in_use(const struct edit *edit, struct edit_verdict *verd
 	return false;
 }
 
-/* A member must not copy the in-sync set to the new name: its own may be outdated, and the voters
- * of the new role would not correct it. */
+/* Objects if seeded data moves to another role. A member must not copy the in-sync set to the new
+ * role name: the member's own set may be outdated, and the voters of the new role would not correct
+ * it. */
 static bool loses_in_sync_set(const struct edit *edit, struct edit_verdict *verdict)
 {
 	for (uint8_t r = 0; r < edit->before->setup.role_count; r++) {
@@ -376,8 +385,8 @@ static bool loses_in_sync_set(const struct edit *edit, struct edit_verdict *verd
 
 /* --- what is stopped stays stopped, and what is up stays up */
 
-/* The new roles that continue a stopped role which the edit removes. *of_started gets the roles
- * that continue a started one. */
+/* Returns the new roles that continue a stopped role which the edit removes. Stores the roles that
+ * continue a started role in *of_started. */
 static uint64_t find_renamed_stopped(const struct edit *edit, uint64_t *of_started)
 {
 	uint64_t roles = 0;
@@ -394,8 +403,9 @@ static uint64_t find_renamed_stopped(const struct edit *edit, uint64_t *of_start
 	return roles;
 }
 
-/* A name that has had an owner keeps its own record. If it has an owner now, an operator has
- * started it since the first member switched. */
+/* Objects if renaming a stopped role would start its resources. A role name that has had an owner
+ * keeps its own record. If the new role has an owner now, an operator has started it since the
+ * first member switched. */
 static bool loses_stop(const struct edit *edit, struct edit_verdict *verdict)
 {
 	uint64_t of_started;
@@ -414,8 +424,9 @@ static bool loses_stop(const struct edit *edit, struct edit_verdict *verdict)
 	return false;
 }
 
-/* In a maintenance of the cluster, a role without an owner starts only if its name is new, and only
- * on the node that ran its resources; see proto/policy/candidacy.c. */
+/* Returns true if cluster maintenance would keep role `r` down. During maintenance, a role without
+ * an owner starts only if its name is new, and only on the node that ran its resources; see
+ * proto/policy/candidacy.c. */
 static bool waits_for_maintenance(const struct edit *edit, uint8_t old, uint8_t r)
 {
 	const struct setup *after = &edit->after->setup;
@@ -462,7 +473,8 @@ static bool causes_outage(const struct edit *edit, struct edit_verdict *verdict)
 	return false;
 }
 
-/* Only the owner can tell, because another resource of the role may provide the program. */
+/* Objects if a running resource gets a program that this host lacks. Only the owner can judge that,
+ * because another resource of the role may provide the program. */
 static bool lacks_program(const struct edit *edit, struct edit_verdict *verdict)
 {
 	for (uint8_t i = 0; i < edit->after->resource_count; i++)
@@ -485,9 +497,10 @@ static bool lacks_program(const struct edit *edit, struct edit_verdict *verdict)
 
 /* --- the order of the members; see proto/explain/reload_order.h */
 
-/* Why a member has to wait: something that is up there. */
+/* The reason why a member has to wait with switching: a resource that is up on that member. */
 struct delay {
-	const char *resource, *role; /* that has it up */
+	/* the names of the resource and of the role in which it is up */
+	const char *resource, *role;
 	struct order_wait wait;
 };
 
@@ -501,8 +514,9 @@ static void view_roles(struct order_role *view, const struct edit_role *roles,
 	}
 }
 
-/* A command or a name that two roles have is no identity of either (digest.h). If one of them gives
- * it up, it has not moved to the other. */
+/* Returns true if the resource `identity` of the role makes the member wait. A command or a name
+ * that two roles have is an identity of neither role (digest.h). If one role gives such a resource
+ * up, the resource has not moved to the other role. */
 static bool waits_for(struct order_view then, struct order_view now, uint8_t role,
                       uint32_t identity, struct delay *delay)
 {
@@ -512,7 +526,8 @@ static bool waits_for(struct order_view then, struct order_view now, uint8_t rol
 	       order_waits_for(then, now, from->id, identity, &delay->wait);
 }
 
-/* Whether after->self has to wait, supposing that the members in `switched` have gone ahead. */
+/* Returns true if the member after->self has to wait, assuming that the members in `switched` have
+ * already switched to the new file. */
 static bool has_to_wait(const struct edit *edit, const struct setup *after, uint32_t switched,
                         struct delay *delay)
 {
@@ -564,7 +579,8 @@ static bool is_too_early(const struct edit *edit, struct edit_verdict *verdict)
 	              is_same ? "" : moves, owner, moves);
 }
 
-/* Lets each member switch as soon as it may, and objects if one never may. */
+/* Simulates each member switching to the new file as soon as it may, and objects if some member
+ * never may. */
 static bool is_deadlock(const struct edit *edit, struct edit_verdict *verdict)
 {
 	struct setup after = edit->after->setup;

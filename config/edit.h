@@ -9,7 +9,7 @@
 #include "config/config.h"
 #include "proto/base/error.h"
 
-/* The objections to an edit, as bits, in the order in which they are looked for. */
+/* The objections to an edit, as bits, in the order in which they are checked. */
 enum edit_objection {
 	EDIT_ACCEPTED = 0,
 	/* A member would be cut off, a resource could run twice, or data could be lost. */
@@ -17,43 +17,47 @@ enum edit_objection {
 	/* The edit discards an in-sync set or a `stop`, or brings a retired key back. */
 	EDIT_NEEDS_FORCE = 2,
 	EDIT_TOO_EARLY = 4, /* another member has to switch first */
-	EDIT_DEADLOCK = 8,  /* in every order, some member would switch too early */
+	EDIT_DEADLOCK = 8,  /* in whatever order the members switch, one would be too early */
 	/* A resource that is up, and that the edit keeps, would be left without a node. */
 	EDIT_OUTAGE = 16,
-	EDIT_NO_PROGRAM = 32, /* such a resource could not be restarted on this node */
-	/* What keeps a single member from switching now. */
+	/* a resource that is up and is kept could not be restarted on this node */
+	EDIT_NO_PROGRAM = 32,
+	/* The mask of the objections that keep a single member from switching now. */
 	EDIT_OF_MEMBER = 63 & ~EDIT_DEADLOCK,
 };
 
-/* What the cluster has under the name of a role. Members are given by their ids; 0: none. */
+/* The cluster's current state for one role name. Members are given by their ids; 0 means none. */
 struct edit_role {
 	uint64_t owner;
-	uint64_t holder;  /* of this member's vote */
+	uint64_t holder;  /* the member that holds this member's vote for the role */
 	uint16_t in_sync; /* a bit for each member of `before` whose copy is in sync */
 	bool is_promised; /* the promise to the holder has not expired */
 	bool has_owner_switched;
-	bool had_owner; /* at any time */
+	bool had_owner; /* the role has had an owner at some time */
 	bool is_up, is_stopped, is_seeded;
 };
 
 /* An edit and its circumstances. A fact that is unknown is 0, and causes no objection. */
 struct edit {
 	const struct config *before, *after; /* borrowed */
-	char self[NAME_BYTES];               /* the name under which this member has its state */
-	/* These have a bit for each member of `before`. */
-	uint16_t heard; /* this member counts if it hears another */
+	char self[NAME_BYTES]; /* the name under which this member has stored its state */
+	/* The sets `heard`, `voting` and `paused` have a bit for each member of `before`. */
+	uint16_t heard; /* the members that are heard, including this member if it hears another */
 	uint16_t voting;
 	uint16_t paused;
 	uint32_t
-	    switched; /* a bit for each member of `after` that has another file than this one */
+	    switched; /* a bit for each member of `after` whose file differs from this member's */
 	bool has_spare_vote;    /* more voters are heard than a majority needs */
-	bool is_in_maintenance; /* the whole cluster */
-	unsigned witness_room;  /* for how many new roles a passive witness can vote */
+	bool is_in_maintenance; /* the whole cluster is in maintenance */
+	unsigned witness_room;  /* the number of new roles for which a passive witness can vote */
 	struct edit_role had[ROLES_MAX], have[ROLES_MAX]; /* the roles of `before` and of `after` */
 	uint64_t unplaced; /* a bit for each role of `after` that no node could start */
-	bool is_stray[CONFIG_RESOURCES_MAX];      /* the resources of `before`, on this host */
-	bool lacks_program[CONFIG_RESOURCES_MAX]; /* the resources of `after`, on this host */
-	struct error retired_key;                 /* names one that `after` lists */
+	/* for each resource of `before`: it is a stray on this host */
+	bool is_stray[CONFIG_RESOURCES_MAX];
+	/* for each resource of `after`: its program is missing on this host */
+	bool lacks_program[CONFIG_RESOURCES_MAX];
+	/* an error that names a retired key which `after` lists, if any */
+	struct error retired_key;
 };
 
 struct edit_verdict {
@@ -68,6 +72,6 @@ struct edit_verdict {
 /* Returns the first objection of the kinds in `objections`. */
 struct edit_verdict edit_judge(const struct edit *edit, unsigned objections);
 
-/* The roles of `after`, a bit each, in which role `index` of `before` continues: the role of the
- * same name, and those that get a resource which it loses. */
+/* Returns the roles of `after`, a bit each, in which role `index` of `before` continues: the role
+ * of the same name, and the roles that get a resource which the old role loses. */
 uint64_t edit_successors(const struct config *before, uint8_t index, const struct config *after);

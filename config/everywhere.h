@@ -7,11 +7,11 @@
 
 #include "config/config.h"
 
-enum { EVERYWHERE_MAX = 32 }; /* in one file */
+enum { EVERYWHERE_MAX = 32 }; /* the most resources with everywhere = yes in one file */
 enum { EVERYWHERE_EPOCH = 1 };
 #define EVERYWHERE_ROLE "everywhere"
 
-/* Whether the name is EVERYWHERE_ROLE. No [role] can have it. */
+/* Returns true if the name is EVERYWHERE_ROLE, which no [role] section can have. */
 bool everywhere_is_role(const char *name);
-/* Whether a role of this node lists such a resource. */
+/* Returns true if a role of this node lists a resource with everywhere = yes. */
 bool everywhere_is_used(const struct config *config);

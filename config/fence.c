@@ -79,7 +79,8 @@ bool fence_is_same_outlet(const struct config_fence *a, const struct config_fenc
 	       strcmp(fence_plug(a), fence_plug(b)) == 0;
 }
 
-/* Such an agent reports a machine as off that has just migrated to another host. */
+/* Returns true if the agent has the option missing_as_off. Such an agent reports a virtual machine
+ * as off that has just migrated to another host. */
 static bool calls_missing_off(const struct config_fence *fence)
 {
 	const char *name = NULL, *value = NULL;
@@ -90,9 +91,9 @@ static bool calls_missing_off(const struct config_fence *fence)
 	return false;
 }
 
-/* These ask the management controller of a physical machine for its chassis power. Hypervisor
- * agents may report a paused machine as off, outlet agents see only one power supply, and for
- * storage agents "off" is not about power. */
+/* Returns true for the agents that ask the management controller of a physical machine for its
+ * chassis power. Hypervisor agents may report a paused machine as off, outlet agents see only one
+ * power supply, and for storage agents "off" is not about power. */
 static bool reads_chassis_power(const char *name)
 {
 	static const char *const families[] = {"fence_ipmilan", "fence_redfish", "fence_ilo",
@@ -137,7 +138,8 @@ const struct config_fence *fences_for_status(const struct config *config, uint8_
 	return first;
 }
 
-/* Usually enough for a management controller to cut the power. */
+/* The default fencing delay, which is usually enough for a management controller to cut the
+ * power. */
 enum { DELAY_MS = 5000 };
 
 static bool is_pair(const struct config *config)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The table of value kinds, with the parsers and printers of the general ones. Those that belong to
- * one section are in that section's file.
+ * The table of value kinds, with the parsers and printers of the general kinds. The parsers and
+ * printers that belong to one section are in that section's file.
  */
 #include "config/field.h"
 
@@ -72,7 +72,8 @@ static enum code take_switch(const struct field *field, void *at, const char *te
 	return code;
 }
 
-/* Only sets the variant. The three values that follow from it are printed instead. */
+/* Parses `timing`, which only sets the section's variant. The preset is not printed; the heartbeat,
+ * lease and release that follow from it are. */
 static enum code take_timing(const struct field *field, void *at, const char *text,
                              struct error *error)
 {
@@ -181,7 +182,7 @@ static enum code take_negated_bool(const struct field *field, void *at, const ch
 	return code;
 }
 
-/* "yes" is the same as no key. */
+/* Prints only "no", because "yes" is the same as leaving the key out. */
 static bool format_negated_bool(const void *at, const struct config *config, struct text *out)
 {
 	(void)config;
@@ -206,7 +207,7 @@ static enum code take_number(const struct field *field, void *at, const char *te
 	return code;
 }
 
-/* 0 is "not set". */
+/* Prints a number. Returns false for 0, which means that the key is not set. */
 static bool format_number(const void *at, const struct config *config, struct text *out)
 {
 	char text[8];
@@ -301,7 +302,7 @@ static enum code take_seconds(const struct field *field, void *at, const char *t
 	return CODE_OK;
 }
 
-/* 0 is "not set". */
+/* Prints a duration. Returns false for 0, which means that the key is not set. */
 static bool format_span_if_set(const void *at, const struct config *config, struct text *out)
 {
 	const struct span *span = at;
@@ -311,7 +312,7 @@ static bool format_span_if_set(const void *at, const struct config *config, stru
 static const char size_units[] = "KMG";
 enum { SIZE_DIGITS_MAX = 9 };
 
-/* Parses "512M"; 0 if invalid. */
+/* Parses a size such as "512M" into bytes. Returns 0 if the text is invalid. */
 static uint64_t size_of(const char *text)
 {
 	const size_t digits = strspn(text, "0123456789");
@@ -379,7 +380,7 @@ static enum code take_failovers(const struct field *field, void *at, const char 
 	return value_times(text, &role->failovers, &role->failover_window, error);
 }
 
-/* None is "not set". */
+/* Prints failover_limit. Returns false for `none`, which counts as not set. */
 static bool format_failovers(const void *at, const struct config *config, struct text *out)
 {
 	const struct setup_role *role = at;
@@ -504,17 +505,19 @@ static bool format_command(const void *at, const struct config *config, struct t
 	return command_format(at, out);
 }
 
-/* `at` is the field of the row in struct config. Parameters and probes have several lines for one
- * row; load.c and print.c handle them. */
+/* How each kind of value is parsed and printed. `at` is the key's field in struct config.
+ * Parameters and probes have several lines for one row; load.c and print.c handle them. */
 static const struct kind {
-	const char *what; /* for the manual and for messages; NULL: the words of the choice */
+	/* describes the value for the manual and for messages; NULL: list the words of the
+	 * choice */
+	const char *what;
 	enum code (*take)(const struct field *field, void *at, const char *text,
 	                  struct error *error);
 	bool (*format)(const void *at, const struct config *config, struct text *out);
 	bool is_list; /* `take` is called once for each item */
-	/* Of a choice, instead of `format`: the index of its word. */
+	/* For a choice, replaces `format`: returns the index of the chosen word. */
 	unsigned (*get)(const void *at);
-	/* Of a string, instead of `take` and `format`. The empty string is "not set". */
+	/* For a string, replaces `take` and `format`. The empty string means "not set". */
 	enum code (*parse)(const char *text, char *at, struct error *error);
 } kinds[VALUES] = {
     [VALUE_BOOL] = {"yes or no", take_bool, format_bool, .is_list = false},
@@ -611,7 +614,8 @@ static bool take(const struct field *field, const char *text)
 	return false;
 }
 
-/* Each item between commas, without the blanks around it. */
+/* Parses each item of a comma-separated list, without the blanks around the item. Returns false if
+ * any item is refused. */
 static bool take_items(const struct field *field, const char *text)
 {
 	bool good = true;

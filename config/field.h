@@ -12,17 +12,18 @@
 struct field {
 	const struct row *row;
 	struct config *config;
-	uint8_t index;    /* of the section among those of its kind */
-	uint8_t *variant; /* of the section; set by the keys that choose it */
+	uint8_t index;    /* the index of the section among the sections of its kind */
+	uint8_t *variant; /* the section's variant, which the keys `type` and `timing` set */
 	unsigned line;
 	struct findings *findings;
 };
 
-/* False if the value was refused; the reasons are then among the findings. The names of members,
- * roles and resources must be in place, because lists refer to them. */
+/* Parses the value of a key into the configuration. Returns false, and adds findings, if the value
+ * is refused. The names of members, roles and resources must be in place, because lists refer to
+ * them. */
 bool field_parse(const struct field *field, const char *text);
 
-/* Appends the value as the file would have it. False if it is not set. */
+/* Appends the value of a key as the file would have it. Returns false if the key is not set. */
 bool field_format(const struct row *row, const struct config *config, uint8_t index,
                   struct text *out);
 

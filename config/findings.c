@@ -19,7 +19,8 @@ static void remove_at(struct findings *findings, unsigned at)
 		findings->items[at] = findings->items[at + 1];
 }
 
-/* Makes room by dropping the last warning, or for an error of an earlier line the last error. */
+/* Makes room for a finding by dropping the last warning or, for an error in an earlier line, the
+ * last error. Returns false if the new finding is not to be kept. */
 static bool make_room(struct findings *findings, bool is_error, unsigned line)
 {
 	if (findings->count < FINDINGS_MAX)
@@ -38,7 +39,8 @@ static bool make_room(struct findings *findings, bool is_error, unsigned line)
 	return true;
 }
 
-/* A slot after the findings of the same line, or NULL if this one is not kept. */
+/* Returns the entry for a new finding, after the other findings of the same line, or NULL if the
+ * new finding is not kept. */
 static struct finding *place(struct findings *findings, bool is_error, unsigned line)
 {
 	if (!make_room(findings, is_error, line))

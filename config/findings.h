@@ -12,15 +12,15 @@
 enum { FINDINGS_MAX = 64, FINDING_BYTES = 320 };
 
 struct finding {
-	bool is_error;            /* false: a warning, the configuration is usable */
-	unsigned line;            /* 0: of the whole file */
+	bool is_error; /* false: the finding is a warning, and the configuration is usable */
+	unsigned line; /* the line number; 0: the finding is about the whole file */
 	char text[FINDING_BYTES]; /* what was found, and what was expected */
 };
 
 struct findings {
 	unsigned errors;
 	unsigned warnings;
-	unsigned count; /* entries below; more than FINDINGS_MAX are counted, not kept */
+	unsigned count; /* the entries in `items`; findings beyond FINDINGS_MAX are only counted */
 	struct finding items[FINDINGS_MAX];
 };
 
@@ -29,7 +29,7 @@ void findings_error(struct findings *findings, unsigned line, const char *format
 void findings_warning(struct findings *findings, unsigned line, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
 
-/* "file:line: error: text" without newline. */
+/* Formats a finding as "file:line: error: text", without a newline. */
 void finding_format(const struct finding *finding, const char *file, char *out, size_t size);
 
 /* What a rule found, as text for the placeholders of its sentence. */
@@ -37,10 +37,11 @@ void finding_format(const struct finding *finding, const char *file, char *out, 
 enum { EVIDENCE_MAX = 3, EVIDENCE_BYTES = 240 };
 
 struct evidence {
-	char text[EVIDENCE_MAX][EVIDENCE_BYTES]; /* {x}, {y}, {z} */
+	char text[EVIDENCE_MAX][EVIDENCE_BYTES]; /* the texts for {x}, {y} and {z} */
 };
 
-/* Each appends an item to the list for `slot`. Items that do not fit are dropped. */
+/* These functions append an item to the list for the placeholder `slot`: 'x', 'y' or 'z'. Items
+ * that do not fit are dropped. */
 void evidence_add(struct evidence *evidence, char slot, const char *item);
 void evidence_number(struct evidence *evidence, char slot, unsigned number);
 void evidence_span(struct evidence *evidence, char slot, struct span span);

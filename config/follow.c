@@ -22,7 +22,8 @@ static bool follows_not_one_thing(const struct subject *on, struct evidence *evi
 	return resource->type == RESOURCE_FOLLOW && count != 1;
 }
 
-/* The value for all nodes identifies the resource, and decides what kind of thing is followed. */
+/* Detects a per-node address or service without a value for all nodes. That common value identifies
+ * the resource, and decides what kind of thing is followed. */
 static bool local_value_stands_alone(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_resource *resource = resource_of(on);
@@ -39,7 +40,8 @@ static bool local_value_stands_alone(const struct subject *on, struct evidence *
 	return false;
 }
 
-/* The role would wait for a service that only its own start brings up. */
+/* Detects a role that follows a service which the role itself starts: the role would wait
+ * forever. */
 static bool follows_own_service(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;

@@ -7,8 +7,8 @@
 #include "config/config.h"
 #include "config/rules.h"
 
-/* For resource_type.c. */
+/* The rules for resources of type `follow`, which resource_type.c refers to. */
 extern const struct rule follow_rules[];
 
-/* Sets `follows` of each role that has a critical resource of this type. */
+/* Sets `follows` in each role that has a critical resource of type `follow`. */
 void follow_mark_roles(struct config *config);

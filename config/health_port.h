@@ -7,10 +7,11 @@
 #include "config/config.h"
 #include "config/rules.h"
 
-/* `action` is "serve", or "try", which only opens the port and closes it again. */
+/* Builds the command for a health port. `action` is "serve", or "try", which only opens the port
+ * and closes it again. */
 void health_port_command(const struct config_resource *resource, const char *action,
                          struct command *command);
-/* See add_commands in resource_type.h. */
+/* Fills in the built-in commands of a health port; see add_commands in resource_type.h. */
 void health_port_add_commands(struct config_resource *resource, const struct config_member *self);
 
 extern const struct rule health_port_rules[];

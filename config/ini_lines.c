@@ -33,12 +33,12 @@ struct reading {
 	const struct lines_user *user;
 	const char *text; /* what has not been read yet */
 	const char *end;
-	unsigned number;              /* of the line below */
-	char line[CONFIG_LINE_BYTES]; /* trimmed, without its comment */
-	const char *rest;             /* the part of it not yet passed to inih, or NULL */
+	unsigned number;              /* the number of the current line */
+	char line[CONFIG_LINE_BYTES]; /* the current line, trimmed and without its comment */
+	const char *rest;             /* the part of `line` not yet passed to inih, or NULL */
 	bool in_pieces;
-	const char *comment; /* of that line; NULL: none */
-	char key[KEY_BYTES]; /* "": no entry under way */
+	const char *comment; /* the comment of the current line; NULL: none */
+	char key[KEY_BYTES]; /* the key of the entry being read; "": none */
 	char value[CONFIG_LINE_BYTES];
 };
 
@@ -68,7 +68,8 @@ static const uint8_t *skip_printable(const uint8_t *at, const uint8_t *end)
 	const uint64_t each = UINT64_MAX / 0xff;
 	for (uint64_t word; end - at >= (ptrdiff_t)sizeof word; at += sizeof word) {
 		memcpy(&word, at, sizeof word);
-		/* One of the two terms sets the top bit of the lowest other byte. */
+		/* If a byte is not printable, one of the two terms sets the top bit of the lowest
+		 * such byte. */
 		if ((((word + each) | (word - each * ' ')) & each * 0x80) != 0)
 			break;
 	}
@@ -96,7 +97,8 @@ static bool is_text(const struct reading *reading, const char *line, size_t leng
 	return true;
 }
 
-/* Reads the next line into reading->line, empty if it is refused. False at the end. */
+/* Reads the next line into reading->line, which is left empty if the line is refused. Returns false
+ * at the end of the text. */
 static bool take_line(struct reading *reading)
 {
 	if (reading->text == reading->end)
@@ -159,7 +161,7 @@ static void take_header(struct reading *reading)
 	reading->user->section(reading->user->context, reading->number, inside);
 }
 
-/* True for `key = value`, which goes to inih. All other lines are handled here. */
+/* Returns true for a `key = value` line, which goes to inih. Handles all other lines itself. */
 static bool is_entry(struct reading *reading)
 {
 	char *line = reading->line;
@@ -188,7 +190,8 @@ static bool is_entry(struct reading *reading)
 	return true;
 }
 
-/* The next piece for inih: at most `room` characters, with guards if it is not the whole line. */
+/* Writes the next piece of the line for inih: at most `room` characters, with guard characters if
+ * the piece is not the whole line. */
 static void hand_piece(struct reading *reading, char *out, size_t room)
 {
 	bool first = reading->rest == reading->line;
@@ -221,7 +224,7 @@ static void end_entry(struct reading *reading)
 	*reading->key = '\0';
 }
 
-/* inih's fgets. */
+/* The reader function that inih calls in place of fgets. */
 static char *next_line(char *out, int size, void *stream)
 {
 	struct reading *reading = stream;
@@ -238,17 +241,19 @@ static char *next_line(char *out, int size, void *stream)
 	return out;
 }
 
-/* inih's handler: once for each piece of a line. */
+/* The handler that inih calls once for each piece of a line. */
 static int take_piece(void *stream, const char *section, const char *key, const char *value)
 {
 	struct reading *reading = stream;
 	(void)section;
 	bool first = *reading->key == '\0';
 	if (!first && strcmp(key, reading->key) != 0)
-		return 0; /* built without continuation lines: it took a piece for a new key */
+		/* an inih built without continuation lines took the piece for a new key */
+		return 0;
 	if (first) {
 		const size_t size = strlen(key) + 1;
-		assert(size <= sizeof reading->key); /* is_entry has seen to it */
+		/* is_entry has checked the length of the key */
+		assert(size <= sizeof reading->key);
 		memcpy(reading->key, key, size);
 		*reading->value = '\0';
 	}
@@ -279,7 +284,8 @@ bool lines_are_utf16(const char *text, size_t length)
 
 bool lines_read(const char *text, size_t length, const struct lines_user *user)
 {
-	static const char mark[] = "\xef\xbb\xbf"; /* some editors put it before UTF-8 */
+	/* the byte order mark, which some editors put before UTF-8 */
+	static const char mark[] = "\xef\xbb\xbf";
 	struct reading reading;
 	memset(&reading, 0, sizeof reading);
 	reading.user = user;

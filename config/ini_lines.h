@@ -13,19 +13,20 @@
 
 struct lines_user {
 	void *context;
-	/* Text between the brackets. */
+	/* Called for each section header, with the text between the brackets. */
 	void (*section)(void *context, unsigned line, const char *inside);
-	/* The value may be empty. All strings are valid only during the call. NULL if only sections
-	 * and faults are wanted. */
+	/* Called for each `key = value` line. The value may be empty. All strings are valid only
+	 * during the call. May be NULL if only sections and faults are wanted. */
 	void (*entry)(void *context, unsigned line, const char *key, const char *value);
-	/* The trailing comment of the next entry, if it has one. */
+	/* Called before `entry` with the trailing comment of that entry, if it has one. */
 	void (*comment)(void *context, unsigned line, const char *text);
-	/* NULL: faulty lines are skipped silently. */
+	/* Called for each faulty line. If this is NULL, faulty lines are skipped silently. */
 	void (*fault)(void *context, unsigned line, const char *text);
 };
 
 /* Detects UTF-16, with or without a byte order mark. Such a text cannot be read. */
 bool lines_are_utf16(const char *text, size_t length);
 
-/* False: inih was built without multi-line entries, and a line needed them. */
+/* Reads the text and calls the callbacks of `user`. Returns false if inih was built without
+ * multi-line entries, and a line needed them. */
 bool lines_read(const char *text, size_t length, const struct lines_user *user);

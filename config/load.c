@@ -69,9 +69,10 @@ static bool comment_hides_command(const struct row *row, unsigned line,
 /* The state of the second pass. */
 struct pass {
 	struct draft *draft;
-	struct section *section; /* NULL: before the first, or in one that was refused */
+	/* the current section; NULL before the first, or if its header was refused */
+	struct section *section;
 	bool in_section;
-	struct excerpt comment; /* of the next entry; "": none */
+	struct excerpt comment; /* the trailing comment of the next entry; "": none */
 };
 
 static void outline_fault(void *context, unsigned line, const char *text)
@@ -107,18 +108,19 @@ static void offer_keys(struct guess *guess, enum section_kind kind)
 		guess_offer(guess, row->key);
 }
 
-/* The nearest key counts as refused, so that it is not reported as missing, too. */
+/* Reports an unknown key. The most similar key is marked as refused, so that it is not also
+ * reported as missing. */
 static void unknown_key(struct pass *pass, unsigned line, const char *key)
 {
 	struct guess guess = guess_of(key);
 	char sentence[GUESS_SENTENCE_BYTES], title[SECTION_TITLE_BYTES];
 	if (pass->draft->findings->errors >= FINDINGS_MAX) {
-		pass->draft->findings->errors++; /* not kept, so not worth a guess */
+		pass->draft->findings->errors++; /* the error is not kept, so skip the suggestion */
 		return;
 	}
 	offer_keys(&guess, pass->section->kind);
 	guess_sentence(&guess, sentence);
-	if (strstr(sentence, "...") != NULL) /* too many for one line */
+	if (strstr(sentence, "...") != NULL) /* the keys are too many for one line */
 		snprintf(sentence, sizeof sentence, "failoverd.ini(5) lists the keys");
 	draft_title(pass->draft, pass->section, title);
 	findings_error(pass->draft->findings, line, "there is no key '%s' in %s; %s", key, title,
@@ -143,7 +145,8 @@ static void fence_option(struct pass *pass, unsigned line, const char *key, cons
 		findings_error(findings, line, "%s", error.text);
 		return;
 	}
-	if (strcmp(key, "off") == 0 || strcmp(key, "is_off") == 0) { /* of agent = command */
+	if (strcmp(key, "off") == 0 || strcmp(key, "is_off") == 0) {
+		/* these options of agent = command are commands */
 		struct command command;
 		struct error doubt;
 		if (value_command_doubted(value, &command, &doubt, &error) != CODE_OK)
@@ -158,7 +161,7 @@ static void fence_option(struct pass *pass, unsigned line, const char *key, cons
 		                 guess.best);
 }
 
-/* param.NAME, where the file chooses NAME. */
+/* Stores a key of the form param.NAME, where the file chooses NAME. */
 static void parameter(struct pass *pass, unsigned line, const char *key, const char *value)
 {
 	struct section *section = pass->section;
@@ -410,7 +413,8 @@ static enum code load(const char *text, size_t length, const struct public_key *
 	address_list_expand(config);
 	replicated_complete(config);
 	config->setup.has_watchdog = config->watchdog == USE_REQUIRED;
-	/* With three members, it would cost the owner what it saves the others. */
+	/* With three members, keeping heartbeats in step would cost the owner as much as it saves
+	 * the others. */
 	config->setup.keeps_step = config->setup.member_count > 3;
 	config->setup.config_digest = digest_config(config, FOR_OTHERS);
 	config->local_digest = digest_config(config, FOR_THIS_HOST);

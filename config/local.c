@@ -40,8 +40,9 @@ static uint8_t find_node(const struct draft *draft, unsigned line, const char *k
 	return NO_MEMBER;
 }
 
-/* Keys that identify a resource must be the same on all nodes: mutual exclusion depends on them.
- * For an address that depends on the type, which is known only in local_check. */
+/* Returns true if the key may have per-node values. Keys that identify a resource must be the same
+ * on all nodes, because mutual exclusion depends on them. Whether `address` is such a key depends
+ * on the resource type, which is known only in local_check. */
 static bool may_differ(const struct row *row)
 {
 	static const char *const keys[] = {"mac",        "port",    "driver",    "copies",
@@ -64,7 +65,7 @@ static bool parse(struct config *config, const struct config_local *local, unsig
 	                            .line = line,
 	                            .findings = findings};
 	struct config_resource *resource = &config->resources[local->resource];
-	/* The list of a node replaces that of all, to which parsing would append. */
+	/* A per-node list replaces the list for all nodes, to which parsing would append. */
 	if (field.row->value == VALUE_INTERFACES)
 		resource->track = (struct config_interfaces){.count = 0};
 	if (field.row->value == VALUE_NETWORKS) {
@@ -149,7 +150,7 @@ void local_check(struct draft *draft)
 		else if (type == RESOURCE_REPLICATED && strcmp(row->key, "critical") == 0)
 			findings_error(draft->findings, local->line,
 			               "critical: a replicated resource is critical on all nodes");
-		local->line = 0; /* the text is gone soon */
+		local->line = 0; /* line numbers mean nothing once the file's text is gone */
 	}
 }
 
@@ -199,7 +200,8 @@ const struct config_local *local_next(const struct config *config, uint8_t resou
 
 /* Rules for keys that each node needs, whether the value is for all nodes or for that one. */
 
-/* The host need not have an address in a VLAN, and every interface is in the link-local network. */
+/* Detects an address that needs the key `interface` and lacks it. The host need not have an address
+ * in a VLAN, and every interface is in the link-local network. */
 static bool interface_cannot_be_found(const struct subject *on, struct evidence *evidence)
 {
 	struct config *config = on->draft->config;

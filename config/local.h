@@ -11,17 +11,20 @@
 #include "config/field.h"
 #include "config/rules.h"
 
-/* Parses `key` as KEY.NODE; false if it has another form. Mistakes become findings. */
+/* Takes a key of the form KEY.NODE, and returns false if the key has another form. Mistakes become
+ * findings. */
 bool local_take(struct draft *draft, const struct section *section, unsigned line, const char *key,
                 const char *value);
-/* Checks these keys against the resource types, once those are known. */
+/* Checks the per-node keys against the resource types, once the types are known. */
 void local_check(struct draft *draft);
-/* Applies the values for setup.self, on a host that is to run the roles. */
+/* Applies the per-node values for setup.self, on a host that is to run the roles. */
 void local_apply(struct config *config);
-/* The resource with the values for `member`. *config is left as it was. */
+/* Copies the resource to *out, with the per-node values for `member` applied. *config is left as it
+ * was. */
 void local_resolve(struct config *config, uint8_t resource, uint8_t member,
                    struct config_resource *out);
-/* Iterates over the values of a resource: NULL before the first and after the last. */
+/* Iterates over the per-node values of a resource. Pass NULL to get the first value; returns NULL
+ * after the last. */
 const struct config_local *local_next(const struct config *config, uint8_t resource,
                                       const struct config_local *before);
 
