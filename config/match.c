@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Parses and checks [match] sections. A match names its role and not the other way round, so it is
- * no part of the role's digest: members whose files differ only in matches still move the role
- * between them.
+ * Parses and checks [match] sections. A match names its role and not the other way round, so the
+ * match is not part of the role's digest: members whose files differ only in matches still move the
+ * role between them.
  */
 #include "config/match.h"
 
@@ -12,7 +12,7 @@
 #include "config/suggest.h"
 #include "config/value.h"
 
-enum { KEY_PATHS_MAX = CONFIG_COMMAND_BYTES - 64 /* for the other words */ };
+enum { KEY_PATHS_MAX = CONFIG_COMMAND_BYTES - 64 /* the rest of the command */ };
 
 enum code take_match_role(const struct field *field, void *at, const char *text,
                           struct error *error)
@@ -35,7 +35,8 @@ bool format_match_role(const void *at, const struct config *config, struct text 
 	return true;
 }
 
-/* Ignores case, and takes either slash, as PowerShell does. NULL: it begins otherwise. */
+/* Returns the text after `prefix`, or NULL if the text does not begin with it. Ignores case and
+ * accepts either slash, as PowerShell does. */
 static const char *after(const char *text, const char *prefix)
 {
 	for (; *prefix != '\0'; text++, prefix++)
@@ -44,8 +45,9 @@ static const char *after(const char *text, const char *prefix)
 	return text;
 }
 
-/* Accepts the hive as reg.exe, PowerShell and the address bar of regedit spell it, and stores the
- * first of these spellings. The other hives belong to a user, or are views of this one. */
+/* Parses a registry path. Accepts the HKLM hive as reg.exe, PowerShell and the address bar of
+ * regedit spell it, and stores the spelling of reg.exe. The other hives belong to a user, or are
+ * views of HKLM. */
 enum code parse_registry(const char *text, char *at, struct error *error)
 {
 	static const char *const spellings[] = {"hklm/", "hklm:/", "hkey_local_machine/",

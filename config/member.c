@@ -96,7 +96,7 @@ bool format_member_keys(const void *at, const struct config *config, struct text
 	return member->key_count > 0;
 }
 
-/* Parses "2" or "4-7". */
+/* Parses a processor number such as "2", or a range such as "4-7". */
 static bool read_range(const char *text, uint32_t *first, uint32_t *last)
 {
 	char begin[4] = "";
@@ -238,8 +238,8 @@ static bool self_is_unknown(const struct subject *on, struct evidence *evidence)
 	return true;
 }
 
-/* Compares with the member that has the most, so that a node is reported once. Witnesses are
- * exempt: most have a single network. */
+/* Detects a node with fewer addresses than the member that has the most, so that each node is
+ * reported once. Witnesses are exempt: most have a single network. */
 static bool has_fewer_addresses(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;

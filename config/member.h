@@ -19,7 +19,7 @@ bool format_member_addresses(const void *at, const struct config *config, struct
 bool format_member_listen(const void *at, const struct config *config, struct text *out);
 bool format_member_keys(const void *at, const struct config *config, struct text *out);
 
-/* Adds a processor or a range to a uint64_t. */
+/* Parses a processor number or a range, and adds it to the uint64_t set at `at`. */
 enum code take_cpus(const struct field *field, void *at, const char *text, struct error *error);
 
 bool format_cpus(const void *at, const struct config *config, struct text *out);

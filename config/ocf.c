@@ -14,7 +14,8 @@
 
 static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789";
 
-/* Skips a plain file name, which `end` must follow. */
+/* Returns the end of the plain file name at `text`, or NULL unless the character `end` follows the
+ * name. */
 static const char *skip_name(const char *text, char end)
 {
 	size_t length = strspn(text, letters);
@@ -85,7 +86,7 @@ void ocf_add_commands(struct config_resource *resource, const struct config_memb
 {
 	(void)self;
 	if (resource->agent[0] == '\0')
-		return; /* refused */
+		return; /* the key `agent` was refused */
 	set_command(&resource->start, resource->agent, "start");
 	set_command(&resource->stop, resource->agent, "stop");
 	set_command(&resource->status, resource->agent, "monitor");
@@ -94,7 +95,8 @@ void ocf_add_commands(struct config_resource *resource, const struct config_memb
 
 /* Agents that do nothing, or refuse to, unless one of their instances is promoted. */
 static const struct {
-	const char *agent, *parameter, *value; /* parameter NULL: always */
+	/* a NULL parameter: the agent always needs promotion */
+	const char *agent, *parameter, *value;
 } promotable[] = {
     {"ocf:linbit:drbd", NULL, NULL},
     {"ocf:heartbeat:drbd", NULL, NULL},
@@ -148,7 +150,7 @@ static bool is_address(const struct subject *on, struct evidence *evidence)
 	       strcmp(resource->agent, "ocf:heartbeat:IPaddr") == 0;
 }
 
-/* File systems that only one host may have mounted. */
+/* Returns true if the resource mounts a file system that only one host at a time may mount. */
 static bool is_for_one(const struct config_resource *resource)
 {
 	static const char *const types[] = {"ext2", "ext3",  "ext4", "xfs",
@@ -168,7 +170,8 @@ bool ocf_is_on_drbd(const struct config *config, uint8_t role,
 	       strncmp(device, "/dev/drbd", strlen("/dev/drbd")) == 0;
 }
 
-/* Unmounting kills programs and writes what is cached, which may take longer than `release`. */
+/* Detects a file system that two nodes could have mounted at once. Unmounting kills programs and
+ * flushes the cache, which may take longer than `release`. */
 static bool is_mounted_twice(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
@@ -204,7 +207,7 @@ const struct rule ocf_rules[] = {
 
 /* Meta-data. The reader goes from tag to tag and skips text, comments and declarations. */
 
-/* The rest of the text, or one tag. */
+/* A range of the meta-data: the unread rest of the text, or one tag. */
 struct piece {
 	const char *at, *end;
 };
@@ -228,7 +231,7 @@ static bool begins_with(const struct piece *piece, const char *word)
 	return (size_t)(piece->end - piece->at) >= length && memcmp(piece->at, word, length) == 0;
 }
 
-/* Advances past the next `word`; false if there is none. */
+/* Advances past the next occurrence of `word`. Returns false if there is none. */
 static bool skip_to(struct piece *piece, const char *word)
 {
 	for (; piece->at < piece->end; piece->at++)
@@ -239,7 +242,8 @@ static bool skip_to(struct piece *piece, const char *word)
 	return false;
 }
 
-/* The inside of the next tag. A '>' in quotes does not end it. */
+/* Stores the inside of the next XML tag in *tag, or returns false if there is none. A '>' in quotes
+ * does not end a tag. */
 static bool next_tag(struct piece *text, struct piece *tag)
 {
 	while (skip_to(text, "<")) {
@@ -275,10 +279,10 @@ static bool is_word(struct piece piece, const char *word)
 	return (size_t)(piece.end - piece.at) == strlen(word) && begins_with(&piece, word);
 }
 
-/* The value of an attribute; empty where the tag has none. */
+/* Returns the value of the attribute `name`, or an empty piece if the tag has no such attribute. */
 static struct piece attribute(struct piece tag, const char *name)
 {
-	(void)take_word(&tag); /* of the element */
+	(void)take_word(&tag); /* skip the element name */
 	while (tag.at < tag.end) {
 		skip_blanks(&tag);
 		struct piece word = take_word(&tag), value;
@@ -311,7 +315,7 @@ static unsigned take_digits(struct piece *text)
 	return number;
 }
 
-/* Parses "20s", "20" or "2min". Anything else is no advice. */
+/* Parses a duration such as "20s", "20" or "2min". Anything else gives 0, which means no advice. */
 static struct span span_of(struct piece text)
 {
 	static const struct {
@@ -340,7 +344,8 @@ static void take_parameter(struct ocf_metadata *metadata, struct piece tag)
 	    is_word(required, "1") || is_word(required, "true");
 }
 
-/* <content> belongs to the preceding parameter. */
+/* Reads a <content> tag, which belongs to the preceding parameter. A default makes that parameter
+ * optional. */
 static void take_content(struct ocf_metadata *metadata, struct piece tag)
 {
 	const struct piece value = attribute(tag, "default");
@@ -348,7 +353,7 @@ static void take_content(struct ocf_metadata *metadata, struct piece tag)
 		metadata->parameters[metadata->parameter_count - 1].is_required = false;
 }
 
-/* Monitors of the promoted state do not apply. */
+/* Takes the advised times from a monitor action. Monitors of the promoted state are ignored. */
 static void take_monitor(struct ocf_metadata *metadata, struct piece tag, unsigned wanted)
 {
 	const struct piece role = attribute(tag, "role");

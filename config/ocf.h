@@ -15,16 +15,17 @@
 /* Where agents and their libraries are installed. */
 #define OCF_ROOT "/usr/lib/ocf"
 
-enum { OCF_PARAMETERS_MAX = 48 }; /* half as many again as any in resource-agents has */
+enum { OCF_PARAMETERS_MAX = 48 }; /* 1.5 times the most that any agent in resource-agents has */
 
-/* "ocf:heartbeat:Filesystem" */
+/* Parses an OCF agent name such as "ocf:heartbeat:Filesystem". */
 enum code ocf_agent(const char *text, char agent[CONFIG_AGENT_BYTES], struct error *error);
 
-/* Inserts a parameter. CODE_INVALID: bad name. CODE_EXISTS: duplicate. CODE_TOO_LARGE: too many. */
+/* Inserts a parameter. Returns CODE_INVALID for a bad name, CODE_EXISTS for a duplicate, and
+ * CODE_TOO_LARGE if there are too many. */
 enum code ocf_parameter(struct agent_options *parameters, const char *name, const char *value,
                         struct error *error);
 
-/* For resource_type.h. */
+/* Fills in the commands that call the OCF agent; see add_commands in resource_type.h. */
 void ocf_add_commands(struct config_resource *resource, const struct config_member *self);
 /* Whether the agent uses the DRBD device of this role, of which each node has its own copy. */
 bool ocf_is_on_drbd(const struct config *config, uint8_t role,
@@ -32,26 +33,27 @@ bool ocf_is_on_drbd(const struct config *config, uint8_t role,
 
 extern const struct rule ocf_rules[];
 
-/* An agent's XML meta-data (ra-api-1.dtd): its parameters, its advised time-outs, and whether it
- * can be promoted. */
+/* An agent's XML meta-data (ra-api-1.dtd): its parameters, its advised timeouts, and whether it can
+ * be promoted. */
 
 enum {
-	METADATA_BYTES = 64 * 1024,   /* five times what the longest of resource-agents has */
-	METADATA_PARAMETERS_MAX = 96, /* three times as many */
+	METADATA_BYTES = 64 * 1024,   /* five times the longest meta-data in resource-agents */
+	METADATA_PARAMETERS_MAX = 96, /* three times the most of any agent in resource-agents */
 };
 
 struct ocf_metadata {
 	unsigned parameter_count;
 	struct {
 		char name[OPTION_NAME_BYTES];
-		bool is_required; /* and has no default */
+		bool is_required; /* the parameter is required and has no default */
 	} parameters[METADATA_PARAMETERS_MAX];
-	struct action_times advised; /* 0: nothing */
-	unsigned depth;              /* of the monitor that this advice is for */
-	bool is_promotable;          /* it has an action `promote` */
+	/* the times that the agent advises; 0 where it gives no advice */
+	struct action_times advised;
+	unsigned depth;     /* the depth of the monitor action that `advised` is taken from */
+	bool is_promotable; /* the agent has a `promote` action */
 };
 
-/* Never fails: skips what it does not understand and what exceeds the limits. Of several monitors
- * it takes the deepest that is not deeper than `depth`. */
+/* Parses an agent's meta-data. Never fails: skips what it does not understand and what exceeds the
+ * limits. Of several monitor actions it takes the deepest that is not deeper than `depth`. */
 void ocf_metadata_read(const char *text, size_t length, unsigned depth,
                        struct ocf_metadata *metadata);

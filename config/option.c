@@ -13,8 +13,8 @@
 
 const char OPTION_PASSWORD_FILE[] = "password_file";
 
-/* The daemon chooses the action. `option` is an old name for `action`; current agents ignore it and
- * fall back to a reboot. */
+/* Option names that the file must not set, because the daemon chooses the action. `option` is an
+ * old name for `action`; current agents ignore it and fall back to a reboot. */
 static const char *const reserved[] = {"action", "option"};
 
 bool option_next(const struct agent_options *options, const char **name, const char **value)

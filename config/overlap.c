@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Compares what it takes to end a resource with what the configuration provides for that.
+ * Compares what it takes to stop a resource with what the configuration provides for the stop.
  */
 #include "config/overlap.h"
 
@@ -13,17 +13,19 @@
 
 enum { RELEASE_MAX_MS = 10 * 60 * 1000, GUARD_GRACE_MS = 100 };
 
-/* The shortest `release` that covers a stop. The guard waits for a quarter of `release`, and at
- * least for GUARD_GRACE_MS, before it replaces a hung worker. */
+/* Returns the shortest `release`, in milliseconds, that covers a stop of this length. The guard
+ * waits for a quarter of `release`, and at least for GUARD_GRACE_MS, before it replaces a hung
+ * worker. */
 static int64_t covering_release_ms(struct span stop)
 {
 	const int64_t ms = stop.ns / 1000000;
-	if (ms == 0) /* only the agent knows its time-out */
+	if (ms == 0) /* only the agent knows the stop timeout */
 		return INT64_MAX;
 	return ms + (ms / 3 > GUARD_GRACE_MS ? ms / 3 : GUARD_GRACE_MS);
 }
 
-/* A role of the resource that another node can take over without fencing, or NULL. */
+/* Returns the name of a role that lists the resource and that another node can take over without
+ * fencing, or NULL. */
 static const char *find_unfenced_role(const struct config *config,
                                       const struct config_resource *resource)
 {

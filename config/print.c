@@ -27,7 +27,7 @@ struct printer {
 	void *context;
 	bool omits_defaults;
 	enum audience audience;
-	const char *section; /* the name of the one that is being written */
+	const char *section; /* the name of the section that is being written */
 };
 
 static void write_text(const struct printer *printer, const char *text)
@@ -46,7 +46,8 @@ static void write_header(const struct printer *printer, enum section_kind kind, 
 	write_text(printer, "]\n");
 }
 
-/* Ends a line. `redacted` NULL: nothing in the value is hidden. */
+/* Writes " = value" and ends the line. `redacted` replaces the value, or is NULL if nothing in the
+ * value is hidden. */
 static void write_rest(struct printer *printer, const struct config *config, const char *value,
                        const char *redacted)
 {
@@ -56,7 +57,8 @@ static void write_rest(struct printer *printer, const struct config *config, con
 		char tag[sizeof " #12345678"];
 		struct digest hash;
 		digest_begin(&hash);
-		/* Or it would show which sections have the same password. */
+		/* The section name is hashed too, or the tag would show which sections have the
+		 * same password. */
 		digest_write(&hash, printer->section, strlen(printer->section) + 1);
 		digest_write(&hash, value, strlen(value));
 		(void)snprintf(tag, sizeof tag, " #%08" PRIx32,
@@ -223,7 +225,7 @@ uint32_t digest_role(const struct config *config, uint8_t role, enum audience au
 
 struct buffer {
 	char *out;
-	size_t size, length; /* length includes what did not fit */
+	size_t size, length; /* `length` includes the text that did not fit */
 };
 
 static void buffer_write(void *context, const char *text, size_t length)
@@ -250,7 +252,7 @@ enum code config_print(const struct config *config, char *out, size_t size, size
 
 /* Redaction. */
 
-/* The key of a parameter and its value. */
+/* A printed line has room for the key of a parameter and its value. */
 enum { LINE_BYTES = 2 * CONFIG_LINE_BYTES };
 
 struct lister {

@@ -17,7 +17,8 @@ struct sink {
 	void *context;
 };
 
-/* CODE_TOO_LARGE if it does not fit. *length excludes the terminating zero. */
+/* Prints the configuration into `out`. Returns CODE_TOO_LARGE if the text does not fit. *length
+ * excludes the terminating zero. */
 enum code config_print(const struct config *config, char *out, size_t size, size_t *length,
                        struct error *error);
 
@@ -26,15 +27,17 @@ enum code config_print(const struct config *config, char *out, size_t size, size
 void config_list_redacted(const struct config *config,
                           void (*take)(void *context, const char *line), void *context);
 
-/* Whether it has private values that other members cannot compare, for lack of a digest_key. */
+/* Returns true if the configuration has private values that other members cannot compare, for lack
+ * of a digest_key. */
 bool config_lacks_digest_key(const struct config *config);
 
-/* FOR_OTHERS: private values count only as config_list_redacted shows them. */
+/* Who may see a digest. With FOR_OTHERS, private values count only as config_list_redacted shows
+ * them. */
 enum audience { FOR_THIS_HOST, FOR_OTHERS };
 
 /* Hashes of the printed form, by which members notice that their files differ. Order of keys,
  * comments and blanks do not count. Neither do keys at their default, so a version that adds a key
  * computes the same digests for a file that does not use it. */
 uint64_t digest_config(const struct config *config, enum audience audience);
-/* Of one role and its resources. */
+/* Returns the digest of one role and its resources. */
 uint32_t digest_role(const struct config *config, uint8_t role, enum audience audience);

@@ -17,8 +17,8 @@
 enum {
 	OPTIONS_MAX = 2,
 	DAYS_MAX = 3650,
-	KIND_BYTES = 16,    /* longer is no kind */
-	COMMAND_BYTES = 41, /* for the fixed words of our own command */
+	KIND_BYTES = 16,    /* no probe kind has a longer name */
+	COMMAND_BYTES = 41, /* room for the fixed words of the built-in probe command */
 };
 
 static const char name_signs[] =
@@ -31,13 +31,13 @@ static bool is_host(const char *host, bool has_brackets)
 	struct address address;
 	if (has_brackets)
 		return address_read(host, &address) && address.family == ADDRESS_IPV6;
-	/* Only digits and dots: an address, perhaps mistyped. */
+	/* A host of only digits and dots is an address, perhaps a mistyped one. */
 	if (strspn(host, "0123456789.") == strlen(host))
 		return address_read(host, &address);
 	return strspn(host, name_signs) == strlen(host);
 }
 
-/* A `port` of 0 means that the text must have one. */
+/* Parses HOST[:PORT]. `port` is the default port; 0 means that the text must give a port. */
 static enum code take_place(const char *text, uint16_t port, struct probe_question *question,
                             struct error *error)
 {
@@ -78,7 +78,8 @@ static enum code take_endpoint(const char *text, struct probe_question *question
 	return take_place(text, 0, question, error);
 }
 
-/* Any user of the host can list the arguments of a process, including the URL. */
+/* Parses a probe's URL. A user name or password is refused, because any user of the host can list
+ * the arguments of a process. */
 static enum code take_url(const char *text, struct probe_question *question, struct error *error)
 {
 	static const struct {
@@ -151,7 +152,8 @@ static enum code take_certificate(const char *text, struct probe_question *quest
 	return value_path(text, path, error);
 }
 
-/* Anybody might answer for a group, and the host itself for 0.0.0.0. */
+/* Returns false for multicast addresses, for which any host might answer, and for 0.0.0.0, for
+ * which the local host might answer. */
 static bool is_one_host(const struct address *address)
 {
 	static const uint8_t unspecified[ADDRESS_BYTES];
@@ -215,14 +217,14 @@ static enum code check_zones(const struct ping_targets *targets, struct error *e
 static const struct kind {
 	const char *word;
 	const char *form;
-	/* NULL: the words are a command. */
+	/* the syntax, for error messages */
 	enum code (*target)(const char *text, struct probe_question *question, struct error *error);
 	struct option {
-		const char *word; /* NULL: there are no more */
+		const char *word; /* the option's name; NULL ends the list */
 		enum code (*take)(const char *text, struct probe_question *question,
 		                  struct error *error);
 	} options[OPTIONS_MAX];
-	bool has_list; /* of targets, up to the first option */
+	bool has_list; /* the kind takes a list of targets, up to the first option */
 } kinds[PROBE_KINDS] = {
     [PROBE_TCP] = {"tcp", "tcp HOST:PORT", take_endpoint, {{0}}, false},
     [PROBE_HTTP] = {"http",
@@ -250,7 +252,7 @@ static const struct kind {
                     true},
 };
 
-/* "tcp", "http", ... */
+/* Returns the name of a probe kind, such as "tcp" or "http". */
 static const char *probe_word(enum probe_kind kind)
 {
 	return kinds[kind].word;
@@ -382,9 +384,9 @@ const struct config_probe *probe_next(const struct config *config, uint8_t resou
 	return probe < config->probes + config->probe_count ? probe : NULL;
 }
 
-/* A resource may hang just after it has answered. Then one interval passes, and `fall` runs time
- * out back to back: the default fits all that into `fall` intervals. It does not cut a run to less
- * than a second, which a busy host may need to start a process. */
+/* A resource may hang just after it has answered a probe. Then one interval passes, and `fall` runs
+ * time out back to back: the default timeout fits all that into `fall` intervals. The default does
+ * not cut a run to less than a second, which a busy host may need to start a process. */
 struct span probe_time_limit(const struct config_resource *resource)
 {
 	const struct span interval = resource->probe_interval, second = span_ms(1000);
@@ -439,7 +441,8 @@ static bool lease_has_no_probe(const struct subject *on, struct evidence *eviden
 	       probe_next(config, on->a->index, NULL) == NULL;
 }
 
-/* Two runs may be needed between two successes, and one more may fail. */
+/* With probe_lease, several probe intervals must fit into the lease: two runs may be needed between
+ * two successes, and one more may fail. */
 static bool probes_are_too_slow(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
@@ -451,8 +454,9 @@ static bool probes_are_too_slow(const struct subject *on, struct evidence *evide
 	       span_times(resource->probe_interval, LEASE_PROBES).ns > lease.ns;
 }
 
-/* Otherwise an answer could be in time for its probe but too late for the lease. The default
- * time-out is no longer than the interval. */
+/* With probe_lease, interval plus timeout must be shorter than the lease, or an answer could be in
+ * time for its probe but too late for the lease. The default timeout is no longer than the
+ * interval. */
 static bool probe_outlasts_lease(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
@@ -464,7 +468,8 @@ static bool probe_outlasts_lease(const struct subject *on, struct evidence *evid
 	       span_plus(resource->probe_interval, resource->probe_timeout).ns >= lease.ns;
 }
 
-/* Successes are an interval apart; the first may come right after the delays. */
+/* Detects a start_timeout that expires before the probes can succeed probe_rise times. Successes
+ * are an interval apart; the first may come right after the delays. */
 static bool start_is_too_slow(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;

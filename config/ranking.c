@@ -8,9 +8,9 @@
 #include "config/probe.h"
 #include "config/resource_type.h"
 
-/* The longest time between the moments at which two nodes notice the same change. One may begin a
- * run at once and get its answers without delay. The other has just begun one, and each of its runs
- * takes the whole time-out. */
+/* Returns the longest time between the moments at which two nodes notice the same change. One node
+ * may begin a probe run at once and get its answers without delay. The other node has just begun a
+ * run, and each of its runs takes the whole timeout. */
 static struct span skew_of(const struct config_resource *resource)
 {
 	const struct span interval = resource->probe_interval, limit = probe_time_limit(resource);
@@ -20,13 +20,15 @@ static struct span skew_of(const struct config_resource *resource)
 	return span_plus(span_plus(interval, limit), span_times(overrun, runs));
 }
 
-/* From the start of a change until the last run that is needed to notice it begins, at least. */
+/* Returns the least time from a change until the start of the last of the `runs` probe runs that
+ * are needed to notice the change. */
 static struct span delay_of(const struct config_resource *resource, uint16_t runs)
 {
 	return span_times(resource->probe_interval, runs - 1);
 }
 
-/* Nodes may have different values, so the slowest is compared with the fastest. */
+/* Returns the penalty_wait of resource `index` in the role. Nodes may have different probe
+ * settings, so the slowest node is compared with the fastest. */
 static struct span wait_for(struct config *config, const struct setup_role *role, uint8_t index)
 {
 	int64_t first[2] = {INT64_MAX, INT64_MAX}, last[2] = {0, 0}, wait = 0;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the protocol needs to know of the probes of the node.
+ * Derives what the protocol needs to know about the probes that rank or bar nodes.
  */
 #pragma once
 

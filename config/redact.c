@@ -55,7 +55,8 @@ bool redact_value(enum value_kind kind, const char *value, struct text *out)
 	return true;
 }
 
-/* A URL with a user or a password has been refused. */
+/* Appends an HTTP probe with its query and expected text hidden, and returns true if it has either.
+ * A URL with a user or a password has already been refused. */
 static bool add_request(const struct command *words, struct text *out)
 {
 	const size_t length = strcspn(words->words, "?#");
@@ -89,16 +90,19 @@ bool redact_probe(const struct config_probe *probe, struct text *out)
 /* --- other text. All is marked before anything is replaced, because values may overlap. */
 
 enum {
-	PART_MIN = sizeof STARS, /* so text never grows; shorter ones are in every sentence */
-	INNER_MIN = 8,           /* a shorter part counts only as a word of its own */
+	/* the shortest text that is hidden: text never grows, and shorter matches are in every
+	 * sentence */
+	PART_MIN = sizeof STARS,
+	INNER_MIN = 8, /* a part shorter than this counts only as a word of its own */
 };
 
 struct search {
-	char *text; /* is cut off where the marks end */
+	char *text; /* the text to redact, which is truncated to the size of `is_marked` */
 	bool is_marked[CONFIG_LINE_BYTES];
 };
 
-/* Or the end of the value. */
+/* Returns true for a character that separates the parts of a value, and for the terminating
+ * zero. */
 static bool is_separator(char c)
 {
 	return strchr(" \t=:,;<>|&()'\"@?#", c) != NULL;
@@ -117,7 +121,8 @@ static bool begins_part(const char *value, size_t at)
 	return value[at] != ' ' && (at == 0 || is_separator(value[at - 1]) || follows_option);
 }
 
-/* How much of `text` repeats whole parts of `value`, or their beginning if it was cut off there. */
+/* Returns how many characters at the start of `text` repeat whole parts of `value`, or the
+ * beginning of a part if the text was cut off there. */
 static size_t repeated_length(const char *text, const char *value)
 {
 	size_t length = 0;
@@ -127,7 +132,8 @@ static size_t repeated_length(const char *text, const char *value)
 	return length;
 }
 
-/* Keys such as "stop" and "status" are common arguments, and words of our own sentences. */
+/* Returns true if a short match is probably chance: it lies inside a word, or is a resource key.
+ * Keys such as "stop" and "status" are common arguments, and also words of our own messages. */
 static bool is_coincidence(const char *text, size_t at, size_t length)
 {
 	char word[INNER_MIN] = "";
@@ -175,7 +181,7 @@ static void mark_resource(struct search *search, const struct config_resource *r
 	mark_options(search, &resource->parameters);
 	mark_value(search, resource->peers.secret);
 	if (type_at(resource->type)->add_commands != NULL)
-		return; /* its arguments are ours */
+		return; /* failoverd builds these commands, so their arguments are not private */
 	mark_arguments(search, &resource->start);
 	mark_arguments(search, &resource->stop);
 	mark_arguments(search, &resource->status);

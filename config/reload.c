@@ -131,7 +131,8 @@ bool cut_off_is_dropped(const struct config *before, const struct config *after,
 /* Retired roles. Their resources are appended, because the new file may use their names for
  * others. */
 
-/* Keeps the earlier nodes that are still members. */
+/* Converts the role's node indexes from `before` to `setup`. Drops this member, and the nodes that
+ * are no longer members. */
 static void translate_nodes(const struct setup *setup, const struct setup *before,
                             struct setup_role *role)
 {
@@ -145,7 +146,8 @@ static void translate_nodes(const struct setup *setup, const struct setup *befor
 	}
 }
 
-/* Needs are resources of the same role, which are consecutive from `first`. */
+/* Converts the indexes in resource->needs. The needed resources belong to the same role, whose
+ * resources are now consecutive from `first`. */
 static void translate_needs(struct config_resource *resource, const struct config_role *from,
                             uint8_t first)
 {
@@ -153,7 +155,8 @@ static void translate_needs(struct config_resource *resource, const struct confi
 		uint8_t place = 0;
 		while (from->resources[place] != resource->needs[i])
 			place++;
-		assert(place < from->resource_count); /* role.c sees to that */
+		/* role.c has checked that the role lists every need */
+		assert(place < from->resource_count);
 		resource->needs[i] = (uint8_t)(first + place);
 	}
 }
@@ -182,7 +185,7 @@ static void take_resources(struct config *config, const struct config *before,
 	}
 }
 
-/* Whether `role` is `other`, or is with it, directly or not. */
+/* Returns true if `role` is `other`, or follows `other` through a chain of `with` keys. */
 static bool leads_to(const struct setup *setup, uint8_t role, uint8_t other)
 {
 	for (uint8_t r = 0; role != other && r < setup->role_count; r++)
@@ -191,8 +194,8 @@ static bool leads_to(const struct setup *setup, uint8_t role, uint8_t other)
 	return role == other;
 }
 
-/* A role that the file has dropped still stops before the role that it was with. The two may come
- * from different files, which must not result in a circle. */
+/* Restores the `with` of roles that the file has dropped, so that such a role still stops before
+ * its leader. The two roles may come from different files, which must not result in a cycle. */
 static void restore_leaders(struct setup *setup, const struct setup *before)
 {
 	for (uint8_t f = 0; f < before->role_count; f++)
@@ -227,11 +230,11 @@ bool config_retire(struct config *config, const struct config *before, uint8_t i
 		translate_nodes(setup, &before->setup, role);
 		setup->role_count++;
 	}
-	/* Last, and each member once, so there is room. */
+	/* This member is appended as the last node. No member is listed twice, so there is room. */
 	role->nodes[role->node_count++] = setup->self;
 	role->fails_back = false;
-	/* These are indexes into the other setup. Constraints of other roles against it are kept by
-	 * those. */
+	/* The old constraints are indexes into the old setup, so the new ones are used. Other roles
+	 * keep their own constraints against this role. */
 	role->never_with = present.never_with;
 	role->avoid = present.avoid;
 	role->with = present.with;

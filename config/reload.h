@@ -23,10 +23,10 @@ bool cut_off_is(const struct config *before, const struct config *after, uint8_t
 bool cut_off_loses_state(const struct config *before, const struct config *after, const char *self,
                          char why[CUT_OFF_WHY_BYTES]);
 
-/* What the cluster loses with a member. */
+/* What the cluster would lose if a member were removed. */
 struct cut_off_stake {
-	bool may_vote; /* and its vote would be missed */
-	bool owns;     /* a role */
+	bool may_vote; /* the member may vote, and its vote would be missed */
+	bool owns;     /* the member owns a role */
 };
 
 /* Whether `after` renames `member` (an index into `before`), or removes it although something is at
@@ -36,8 +36,8 @@ bool cut_off_is_dropped(const struct config *before, const struct config *after,
 
 /*
  * Keeps role `index` of `before` in `config` as a retired role (setup_role.retired), for a member
- * that still runs it but may no longer own it. It retains its hook and, if they fit, its resources.
- * If `config` has a role of that name for other nodes, it keeps those nodes. Does nothing if
- * `config` lists setup.self for the role. False if there is no room.
+ * that still runs the role but may no longer own it. The role retains its hook and, if they fit,
+ * its resources. If `config` has a role of that name for other nodes, those nodes are kept. Does
+ * nothing if `config` lists setup.self for the role. Returns false if there is no room.
  */
 bool config_retire(struct config *config, const struct config *before, uint8_t index);

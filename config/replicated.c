@@ -45,7 +45,8 @@ bool replicated_is_drbd(const struct config *config, uint8_t role)
 	       strcmp(config->resources[index].driver, "drbd") == 0;
 }
 
-/* One of the drivers that come with failoverd, wherever it is installed. */
+/* Returns true if the resource uses the bundled driver `name`, wherever that driver is
+ * installed. */
 static bool has_driver(const struct config_resource *resource, const char *name)
 {
 	const char *slash = strrchr(resource->driver, '/');
@@ -115,7 +116,8 @@ const char *replicated_place(const struct config_resource *resource)
 	return "";
 }
 
-/* NULL: it has another driver, or names one by its path. */
+/* Returns the bundled driver that the resource uses, or NULL if the resource has another driver or
+ * names its driver by a path. */
 static const struct shipped *find_shipped(const struct config_resource *resource)
 {
 	for (size_t i = 0; i < sizeof shipped / sizeof *shipped; i++)
@@ -219,7 +221,8 @@ static bool has_unknown_parameter(const struct subject *on, struct evidence *evi
 	return false;
 }
 
-/* A replica is seen to have caught up only by a later status. */
+/* max_lag must exceed two status intervals, because only a later status shows that a replica has
+ * caught up. */
 static bool lag_cannot_be_measured(const struct subject *on, struct evidence *evidence)
 {
 	const struct span least = span_times(resource_of(on)->status_interval, 2);
@@ -234,7 +237,7 @@ static const struct setup_role *role_of(const struct subject *on)
 	return &on->draft->config->setup.roles[on->a->index];
 }
 
-/* The place of `b` in `a`; -1: it is not there. */
+/* Returns the position of resource `b` in role `a`, or -1 if the role does not list it. */
 static int place_of(const struct subject *on)
 {
 	const struct config_role *role = &on->draft->config->roles[on->a->index];
@@ -319,7 +322,8 @@ static bool follows_another(const struct subject *on, struct evidence *evidence)
 	return is_first(on) && role_of(on)->with != 0;
 }
 
-/* A resource without `needs` stops after all that follow it in the role. */
+/* Detects a role whose address would stop before the driver has paused PgBouncer. A resource
+ * without `needs` stops after all resources that follow it in the role. */
 static bool loses_address_before_pause(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;

@@ -8,25 +8,30 @@
 #include "config/config.h"
 #include "config/rules.h"
 
-/* The index of the role's replicated resource; CONFIG_RESOURCES_MAX: it has none. */
+/* Returns the index of the role's replicated resource, or CONFIG_RESOURCES_MAX if the role has
+ * none. */
 uint8_t replicated_of(const struct config *config, uint8_t role);
 /* Whether the role's data is on DRBD, so that each node mounts a disk of its own. */
 bool replicated_is_drbd(const struct config *config, uint8_t role);
-/* Whether the positions of the role's copies are bytes. Those of a directory are times. */
+/* Returns true if the positions of the role's copies count bytes. With the directory driver,
+ * positions are times. */
 bool replicated_counts_bytes(const struct config *config, uint8_t role);
 /* How many nodes the role of `resource` has. */
 unsigned replicated_node_count(const struct config_resource *resource);
-/* The parameter's value that says where its data is, borrowed; "": none does, or the driver is not
- * one of ours. */
+/* Returns the value of the driver parameter that says where the resource's data is, borrowed from
+ * the resource. Returns "" if no such parameter is set, or if the driver does not come with
+ * failoverd. */
 const char *replicated_place(const struct config_resource *resource);
-/* The driver of `resource` with that verb. A run record is enough to define the resource. */
+/* Builds the command that calls the driver of `resource` with `verb`. A resource read from a run
+ * record has enough information for this. */
 void replicated_command(const struct config_resource *resource, const char *verb,
                         struct command *command);
-/* Fills in `peers` of these resources, and what the protocol needs to know of their roles. */
+/* Fills in `peers` of the replicated resources, and what the protocol needs to know about their
+ * roles. */
 void replicated_complete(struct config *config);
 
-/* For field.c. */
+/* Parses the key `driver`, a name or an absolute path; called by field.c. */
 enum code replicated_parse_driver(const char *text, char *driver, struct error *error);
-/* For resource_type.h. */
+/* Fills in the commands that call the driver; see add_commands in resource_type.h. */
 void replicated_add_commands(struct config_resource *resource, const struct config_member *self);
 extern const struct rule replicated_rules[];

@@ -117,8 +117,8 @@ static const struct type types[RESOURCE_TYPES] = {
                                   {"directory", OPTIONAL},
                                   {"environment", OPTIONAL}},
                          .defaults = {{"status_interval", "1s"}}},
-    /* A silent name server is no reason to move a role. It is retried at least every five seconds,
-     * which never exhausts these restarts. */
+    /* A silent name server is no reason to move a role. The update is retried at least every five
+     * seconds, which never exhausts the default restart limit of this type. */
     [RESOURCE_DNS] = {.word = "dns",
                       .is_in_background = true,
                       .identity = digest_record,
@@ -150,7 +150,8 @@ static const struct type types[RESOURCE_TYPES] = {
                               .rules = health_port_rules,
                               .keys = {{"port", REQUIRED}, {"user", OPTIONAL}},
                               .defaults = {{"stop_timeout", "1s"}, {"restart_dependents", "no"}}},
-    /* A replica takes over faster than a primary recovers. */
+    /* A failed primary is not restarted by default, because a replica takes over faster than a
+     * primary recovers. */
     [RESOURCE_REPLICATED] = {.word = "replicated",
                              .identity = digest_program,
                              .add_commands = replicated_add_commands,
@@ -227,17 +228,18 @@ const char *type_default(enum resource_type type, const char *key)
 	return NULL;
 }
 
-/* Advice comes from a foreign program, so it is clamped. */
+/* Advised times come from a foreign program, so they are clamped. */
 
 enum {
 	FALLBACK_TIMEOUT_MS = 60 * 1000,
 	FALLBACK_INTERVAL_MS = 10 * 1000,
-	/* The narrowest bounds that the keys have. */
+	/* Advised times are limited to the narrowest bounds that the corresponding keys have. */
 	ADVICE_MS_MIN = 100,
 	ADVICE_MS_MAX = 3600 * 1000,
 };
 
-/* A unit may extend its time-outs repeatedly. */
+/* The upper bound for the timeouts of a unit is a year, because a unit may extend its timeouts
+ * repeatedly. */
 static const struct span UNIT_MAX = {365 * 24 * 3600 * 1000000000LL};
 
 static struct span choose(struct span set, struct span advised, int64_t fallback_ms,

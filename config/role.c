@@ -52,7 +52,8 @@ void constraints_complete(struct setup *setup)
 {
 	const struct span patience = span_ms(AFTER_TIMEOUT_MS);
 	for (uint8_t r = 0; r < setup->role_count; r++) {
-		/* Only with `after`: on its own the key draws a warning. */
+		/* Only a role with `after` gets the default: after_timeout on its own draws a
+		 * warning. */
 		if (setup->roles[r].after != 0 && setup->roles[r].after_timeout.ns == 0)
 			setup->roles[r].after_timeout = patience;
 		for (uint8_t o = 0; o < setup->role_count; o++) {
@@ -125,7 +126,7 @@ static bool role_influences_nothing(const struct subject *on, struct evidence *e
 	return role_of(on)->with == 0 && role_of(on)->lacks_influence;
 }
 
-/* The role that it is colocated with, or ROLES_MAX. */
+/* Returns the role that `role` is colocated with, or ROLES_MAX. */
 static uint8_t leader_of(const struct setup *setup, uint8_t role)
 {
 	for (uint8_t r = 0; r < setup->role_count; r++)
@@ -134,7 +135,8 @@ static uint8_t leader_of(const struct setup *setup, uint8_t role)
 	return ROLES_MAX;
 }
 
-/* Records the leader, and those of its nodes that the role lacks. True if they share a node. */
+/* Records the role's leader as {x}, and the leader's nodes that the role lacks as {y}. Returns true
+ * if the two roles share a node, or if there is no leader. */
 static bool compare_nodes(const struct subject *on, struct evidence *evidence, bool *has_all)
 {
 	const struct setup *setup = &on->draft->config->setup;
@@ -195,7 +197,8 @@ static bool role_fits_nowhere(const struct subject *on, struct evidence *evidenc
 	return role->load > most;
 }
 
-/* The role at the end of its chain of `with`. Another rule reports cycles. */
+/* Returns the role at the end of the chain of `with` keys from `role`. Another rule reports
+ * cycles. */
 static uint8_t root_of(const struct setup *setup, uint8_t role)
 {
 	for (uint8_t i = 0; i < setup->role_count; i++) {
@@ -217,7 +220,8 @@ static bool roles_follow_and_exclude(const struct subject *on, struct evidence *
 	return true;
 }
 
-/* With one node for both, one of them is always down. */
+/* Detects two never_with roles that have the same single node, so that one of them is always
+ * down. */
 static bool roles_exclude_each_other(const struct subject *on, struct evidence *evidence)
 {
 	const struct setup *setup = &on->draft->config->setup;
@@ -229,7 +233,8 @@ static bool roles_exclude_each_other(const struct subject *on, struct evidence *
 	return true;
 }
 
-/* The role that its with_replica names, which is recorded as evidence; NULL: it has none. */
+/* Returns the role that the subject's with_replica names, and records it as evidence. Returns NULL
+ * if the key is not set. */
 static const struct setup_role *source_of(const struct subject *on, struct evidence *evidence)
 {
 	const uint64_t named = role_of(on)->with_replica;
@@ -271,7 +276,8 @@ static bool reader_has_no_copy(const struct subject *on, struct evidence *eviden
 	return source != NULL;
 }
 
-/* The followers of both roles count, because they move with them. */
+/* Detects never_with or avoid between a with_replica role and its source. The followers of both
+ * roles count, because followers move with their leaders. */
 static bool reader_repels_source(const struct subject *on, struct evidence *evidence)
 {
 	const struct setup *setup = &on->draft->config->setup;
@@ -286,7 +292,8 @@ static bool reader_repels_source(const struct subject *on, struct evidence *evid
 	return (repelled & family) != 0;
 }
 
-/* Where capacity is short, a role that is up gives way only to a higher priority. */
+/* Detects a with_replica role that would not give way to its source. Where capacity is short, a
+ * role that is up gives way only to a higher priority. */
 static bool reader_outranks_source(const struct subject *on, struct evidence *evidence)
 {
 	const struct setup *setup = &on->draft->config->setup;
@@ -306,8 +313,9 @@ static bool hook_is_missing(const struct subject *on, struct evidence *evidence)
 	       hook_command(config, on->a->index)->word_count == 0;
 }
 
-/* The gate drops only packets of the address. A virtual MAC address also sends others, from which
- * switches would learn the wrong port. */
+/* Records the first resource of the role that the packet gate cannot silence. The gate drops only
+ * packets of the IP address. A virtual MAC address also sends other packets, from which switches
+ * would learn the wrong port. */
 static void note_unsilenced(const struct config *config, uint8_t role, struct evidence *evidence)
 {
 	char text[NAME_BYTES + 64];
@@ -462,7 +470,8 @@ static bool node_is_single(const struct subject *on, struct evidence *evidence)
  * two nodes in every second cluster.
  */
 
-/* Roles with the same first node get different second ones, so that they spread when it fails. */
+/* Lists all nodes for the role, in an order that depends on `turn`. Roles with the same first node
+ * get different second nodes, so that the roles spread out when that node fails. */
 static void deal(struct setup_role *role, const uint8_t *nodes, uint8_t count, unsigned turn)
 {
 	role->node_count = count;
@@ -480,14 +489,15 @@ void spread_roles(struct setup *setup)
 			nodes[count++] = i;
 	for (uint8_t r = 0; r < setup->role_count && count > 0; r++) {
 		struct setup_role *role = &setup->roles[r];
-		/* A role that is with another does not choose its node, and takes no turn. */
+		/* A role that follows another role does not choose its node, and takes no turn. */
 		if (role->node_count == 0)
 			deal(role, nodes, count,
 			     (role->with | role->with_replica) == 0 ? turn++ : 0);
 	}
 }
 
-/* Such a role would move whenever an earlier role is removed from the file. */
+/* Detects failback without a `nodes` key. Such a role would move whenever an earlier role is
+ * removed from the file. */
 static bool role_has_no_home(const struct subject *on, struct evidence *evidence)
 {
 	(void)evidence;
@@ -543,7 +553,7 @@ bool format_needs(const void *at, const struct config *config, struct text *out)
 	return resource->has_needs;
 }
 
-/* Its direct needs. */
+/* Returns the positions of the resources that the resource at `place` needs directly. */
 static slot_set needs_directly(const struct config *config, const struct config_role *role,
                                uint8_t place)
 {
@@ -595,7 +605,8 @@ static const char *name_at(const struct config *config, const struct config_role
 	return config->resources[role->resources[place]].name;
 }
 
-/* The first of its needs that is not in the role, or NULL. */
+/* Returns the name of the first resource that the resource at `place` needs and the role lacks, or
+ * NULL. */
 static const char *find_foreign(const struct config *config, const struct config_role *role,
                                 uint8_t place)
 {
@@ -606,7 +617,8 @@ static const char *find_foreign(const struct config *config, const struct config
 	return NULL;
 }
 
-/* Another resource in a cycle with `place`, or `place` itself if there is none. */
+/* Returns the position of another resource in a dependency cycle with `place`, or `place` itself if
+ * there is none. */
 static uint8_t find_opposite(const struct config *config, uint8_t role, uint8_t place)
 {
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++)

@@ -16,7 +16,8 @@ bool format_other_roles(const void *at, const struct config *config, struct text
 /* Makes never_with and avoid symmetric, and sets the default of after_timeout. */
 void constraints_complete(struct setup *setup);
 
-/* `at` is a struct setup_role for nodes, a struct config_role for resources. */
+/* These functions parse and print the lists of a role, for field.c. `at` is a struct setup_role for
+ * nodes, and a struct config_role for resources. */
 enum code take_role_node(const struct field *field, void *at, const char *text,
                          struct error *error);
 
@@ -37,13 +38,14 @@ void spread_roles(struct setup *setup);
 enum code take_need(const struct field *field, void *at, const char *text, struct error *error);
 bool format_needs(const void *at, const struct config *config, struct text *out);
 
-/* The positions, as bits, that the resource at `place` needs directly or indirectly. Without a
- * `needs` key it needs all that precede it. */
+/* Returns the positions, as bits, of the resources that the resource at `place` needs directly or
+ * indirectly. A resource without a `needs` key needs all that precede it. */
 slot_set needs_of(const struct config *config, uint8_t role, uint8_t place);
-/* The places, as bits, whose restart in place stops the resource at `place` before and starts it
- * afterwards. That in turn restarts its own dependents. A resource that is not critical restarts a
- * critical one only if that names it in `needs`. */
+/* Returns the positions, as bits, of the resources whose restart in place also restarts the
+ * resource at `place`: that resource stops before them and starts after them, and in turn restarts
+ * its own dependents. A non-critical resource restarts a critical one only if the critical one
+ * names it in `needs`. */
 slot_set needs_restarted_by(const struct config *config, uint8_t role, uint8_t place);
 
 extern const struct rule role_rules[];
-extern const struct rule everywhere_rules[]; /* in everywhere.c */
+extern const struct rule everywhere_rules[]; /* defined in everywhere.c */

@@ -67,7 +67,7 @@ static bool read_device(const char *word, void *at)
 	       value_interface(word, at, NULL) == CODE_OK;
 }
 
-/* The three names stand for `first` and the numbers after it. */
+/* Looks `word` up among three names, which stand for `first` and the two numbers after it. */
 static bool read_name(const char *word, const char *const names[3], uint32_t first, uint32_t *at)
 {
 	for (uint32_t i = 0; i < 3; i++)
@@ -162,7 +162,8 @@ static const struct keyword {
 struct reader {
 	const char *rest;
 	char word[CONFIG_ROUTE_BYTES];
-	bool is_set[sizeof(struct route_entry)]; /* by the offset of a field */
+	/* the fields already set, indexed by their offset */
+	bool is_set[sizeof(struct route_entry)];
 };
 
 static bool next_word(struct reader *reader)
@@ -193,7 +194,7 @@ static enum code begin_hop(struct route_entry *entry, struct error *error)
 	return CODE_OK;
 }
 
-/* The destination of a route needs no keyword. */
+/* Reads one keyword with its value. The destination of a route needs no keyword. */
 static enum code read_keyword(struct reader *reader, struct route_entry *entry, struct error *error)
 {
 	if (!entry->is_rule && strcmp(reader->word, "nexthop") == 0)
@@ -261,7 +262,7 @@ static const char *find_gap_of_hops(const struct route_entry *entry)
 	return NULL;
 }
 
-/* Returns what the entry lacks, or NULL. */
+/* Returns a description of what the route or rule lacks, or NULL if it is complete. */
 static const char *find_gap(const struct reader *reader, const struct route_entry *entry)
 {
 	const bool is_forwarded = entry->action == ROUTE_UNICAST || entry->action == ROUTE_LOCAL;
@@ -294,8 +295,8 @@ enum code route_read(const char *text, struct route_entry *entry, struct error *
 	if (entry->table.number == 0 && entry->table.name[0] == '\0')
 		entry->table.number = entry->action == ROUTE_LOCAL ? TABLE_LOCAL : TABLE_MAIN;
 	code = find_family(entry, error);
-	/* Linux would merge an IPv6 route of its default metric with that of the host, and send
-	 * half of the flows each way. */
+	/* The metric defaults to 1, because Linux would merge an IPv6 route that has the kernel's
+	 * default metric with the host's own route, and send half of the flows each way. */
 	if (!entry->is_rule && entry->family == ADDRESS_IPV6 && entry->priority == 0)
 		entry->priority = 1;
 	return code;
@@ -329,7 +330,7 @@ bool route_text(const struct config_resource *resource, char text[ROUTE_TEXT_BYT
 	return words[0] != '\0' && strcmp(words, NONE) != 0;
 }
 
-/* Stores the words with one blank between them. */
+/* Checks a route or rule, and stores its words with one blank between them. */
 static enum code parse(const char *what, const char *text, char *out, struct error *error)
 {
 	struct route_entry entry;
@@ -358,7 +359,8 @@ enum code route_parse_rule(const char *text, char *out, struct error *error)
 
 /* --- rules of the configuration */
 
-/* The stop of either resource would remove the route of both. */
+/* Detects two resources with the same route. Stopping either resource would remove the route of
+ * both. */
 static bool routes_are_the_same(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_resource *all = on->draft->config->resources;

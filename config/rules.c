@@ -13,7 +13,8 @@
 
 struct trial {
 	const struct rule *rule;
-	const struct row *rows[RULE_KEYS_MAX]; /* of its keys; NULL: not looked up yet */
+	/* the rows of the rule's keys; NULL: not looked up yet */
+	const struct row *rows[RULE_KEYS_MAX];
 	struct subject on;
 };
 
@@ -59,7 +60,8 @@ static bool can_be_tried(struct trial *trial)
 	return true;
 }
 
-/* Prefers the later section to the earlier, and a key to its section. 0 is the whole file. */
+/* Returns the line at which to report a breach, or 0 for the whole file. Prefers the later section
+ * to the earlier, and a key to its section. */
 static unsigned blamed_line(struct trial *trial)
 {
 	const struct section *section = trial->on.b != NULL ? trial->on.b : trial->on.a;
@@ -78,7 +80,7 @@ static unsigned blamed_line(struct trial *trial)
 	return section == NULL ? 0 : section->line;
 }
 
-/* The sentence with its {a}, {b}, {x}, {y}, {z} filled in. */
+/* Writes the rule's sentence with {a}, {b}, {x}, {y} and {z} filled in. */
 static void fill(const struct trial *trial, const struct evidence *evidence, struct text *out)
 {
 	char title[SECTION_TITLE_BYTES];
@@ -122,7 +124,8 @@ static void try_rule(struct trial *trial, const struct section *a, const struct 
 		findings_warning(findings, blamed_line(trial), "%s", sentence.bytes);
 }
 
-/* `only` restricts resources to one type; NULL allows all. */
+/* Returns true if the section is valid and of one of `kinds`. `only` restricts resources to one
+ * type; NULL allows all types. */
 static bool is_among(unsigned kinds, const enum resource_type *only, const struct section *section)
 {
 	if ((kinds >> section->kind & 1) == 0 || section->stray)

@@ -13,7 +13,7 @@
 enum {
 	RULE_WARNING = 0,
 	RULE_ERROR = 1 << 0,
-	/* Depends on all sections together, so it is skipped if a header was refused. */
+	/* The rule depends on all sections together, so it is skipped if a header was refused. */
 	RULE_COUNTS = 1 << 1,
 };
 enum { RULE_KEYS_MAX = 8 };
@@ -21,7 +21,7 @@ enum { RULE_KEYS_MAX = 8 };
 /* The sections that a rule is applied to. */
 struct subject {
 	const struct draft *draft;
-	const struct section *a, *b; /* NULL if the rule takes fewer */
+	const struct section *a, *b; /* NULL if the rule takes fewer sections */
 };
 
 static inline const struct config_member *member_of(const struct draft *draft,
@@ -31,27 +31,27 @@ static inline const struct config_member *member_of(const struct draft *draft,
 }
 
 struct rule {
-	unsigned traits; /* RULE_ERROR, RULE_COUNTS */
+	unsigned traits; /* a set of RULE_ERROR and RULE_COUNTS */
 	bool (*is_broken)(const struct subject *on, struct evidence *evidence);
 	/* Sets of section kinds. The rule applies to each section of `a` with each of `b`; if the
 	 * sets are equal, to each pair once, with `b` the later. With no set it applies to the
 	 * file. */
 	unsigned a, b;
-	/* The keys that it checks. The first one that the file sets gives the line. If one was
-	 * refused, the rule is skipped. */
+	/* The keys that the rule checks. The finding gets the line of the first key that the file
+	 * sets. If one of the keys was refused, the rule is skipped. */
 	struct {
 		enum section_kind kind;
 		const char *key;
 	} keys[RULE_KEYS_MAX];
-	const char *sentence; /* {a} and {b} are the titles of the sections */
+	const char *sentence; /* the message, in which {a} and {b} stand for the section titles */
 };
 
-/* Adds a finding for each breach of `rules`, whose last row has no sentence. With `only`, resources
- * of other types are left out. */
+/* Adds a finding for each breach of `rules`, whose last row has no sentence. If `only` is not NULL,
+ * resources of other types are left out. */
 void config_rules_apply(const struct draft *draft, const struct rule *rules,
                         const enum resource_type *only);
 
-/* For rules about a resource `a`; {x} names the roles. */
+/* Returns true if several roles list the resource `a`, and records their names as {x}. */
 static inline bool is_in_several_roles(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;

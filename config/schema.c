@@ -12,10 +12,11 @@
 #include "config/resource_type.h"
 
 enum {
-	/* For every resource. A row with only IN_RESOURCE is for the types that name it. */
+	/* Marks a key that every resource has. A row with only IN_RESOURCE is for the types that
+	 * name the key. */
 	IN_ANY_TYPE = IN_RESOURCE | 1 << SECTIONS,
 
-	/* Strides. */
+	/* The values of row.stride: the distance between the fields of consecutive sections. */
 	ONCE = 0,
 	MEMBER = sizeof(struct config_member),
 	SETUP_MEMBER = sizeof(struct setup_member),
@@ -41,7 +42,7 @@ static const char *const auto_words[] = {"auto", "yes", "no", NULL};
 static const char *const compare_words[] = {"fingerprint", "subject", "issuer", "public_key", NULL};
 static const char *const mismatch_words[] = {"warn", "not_ready", NULL};
 
-/* Sorted by kind of section; nodes and witnesses share their rows. */
+/* The rows are sorted by kind of section; nodes and witnesses share their rows. */
 static const struct row rows[] = {
     {"name", IN_CLUSTER, VALUE_NAME, true, offsetof(struct config, cluster), ONCE,
      .help = "the name of the cluster"},
@@ -507,7 +508,7 @@ const char *row_default(const struct row *row, unsigned variant)
 
 enum { ALL_SECTIONS = (1 << SECTIONS) - 1 };
 
-/* The first row of the group that contains those of `kind`. */
+/* Returns the first row of the group of rows that contains the keys of section `kind`. */
 static const struct row *first_near(enum section_kind kind)
 {
 	const unsigned least = 1U << (kind == SECTION_WITNESS ? SECTION_NODE : kind);

@@ -22,7 +22,7 @@ enum section_kind {
 };
 enum { SECTIONS = SECTION_MATCH + 1 };
 
-/* Sets of them. */
+/* Sets of section kinds. */
 enum {
 	IN_CLUSTER = 1 << SECTION_CLUSTER,
 	IN_NODE = 1 << SECTION_NODE,
@@ -34,25 +34,25 @@ enum {
 	IN_MATCH = 1 << SECTION_MATCH,
 };
 
-/* Each has a row in field.c, which parses and prints it. */
+/* Each kind of value has a row in field.c, which parses and prints the value. */
 enum value_kind {
-	/* For any key. */
+	/* These kinds can serve any key. */
 	VALUE_BOOL,
-	VALUE_NEGATED_BOOL, /* yes or no, in a bool that is set by "no" */
-	VALUE_SWITCH,       /* one of two words, in a bool */
-	VALUE_CHOICE,       /* one of the words, in an enum */
-	VALUE_NUMBER,       /* uint16_t */
-	VALUE_SIZE,         /* uint64_t */
+	VALUE_NEGATED_BOOL, /* yes or no, stored in a bool that is true for "no" */
+	VALUE_SWITCH,       /* one of two words, stored in a bool */
+	VALUE_CHOICE,       /* one of the row's words, stored in an enum */
+	VALUE_NUMBER,       /* a number, stored in a uint16_t */
+	VALUE_SIZE,         /* a size in bytes, stored in a uint64_t */
 	VALUE_SPAN,
-	VALUE_SECONDS, /* a span in whole seconds */
+	VALUE_SECONDS, /* a duration in whole seconds */
 	VALUE_NAME,
 	VALUE_ACCOUNT,
 	VALUE_PATH,
 	VALUE_COMMAND,
 	VALUE_SECRET_FILES,
-	VALUE_ROLE, /* another role, in a set */
+	VALUE_ROLE, /* the name of another role, stored as a set of roles */
 	VALUE_ROLES,
-	/* For one key each. */
+	/* Each of the remaining kinds serves one particular key. */
 	VALUE_TIMING,
 	VALUE_DSCP,
 	VALUE_DIGEST_KEY,
@@ -108,18 +108,20 @@ static_assert((int)WITNESS_TYPES <= (int)PRESETS, "a row has a default for each 
 
 struct row {
 	const char *key;
-	unsigned sections; /* set of section_kind */
+	unsigned sections; /* the sections that have the key, a bit for each section_kind */
 	enum value_kind value;
-	/* Not for typed rows, see resource_type.h. For a witness, only if it is a host. */
+	/* The key must be set. This does not apply to keys of particular resource types (see
+	 * resource_type.h), and applies to a witness only if it is a host. */
 	bool required;
-	size_t offset; /* in struct config, for the first section of its kind */
-	size_t stride; /* to the field of the next section */
-	/* By preset; NULL is the same as the first. The first NULL: no default. Spell them as they
-	 * are printed: a digest omits a value that equals its default. */
+	size_t offset; /* the field's offset in struct config, for the first section of its kind */
+	size_t stride; /* the distance to the same field of the next section */
+	/* The default for each preset. A NULL entry means the same as the first entry; if the first
+	 * is NULL, the key has no default. Spell defaults as they are printed: a digest omits a
+	 * value that equals its default. */
 	const char *defaults[PRESETS];
-	const char *const *words; /* of a choice, ending in NULL */
-	const char *otherwise;    /* describes its absence, if it has no default */
-	const char *low, *high;   /* bounds, as the file would write them */
+	const char *const *words; /* the words of a choice, ending in NULL */
+	const char *otherwise; /* describes what applies if the key is not set and has no default */
+	const char *low, *high; /* the bounds of the value, as the file would write them */
 	const char *help;
 };
 
@@ -128,7 +130,8 @@ enum { ROWS_MAX = 192 };
 size_t schema_count(void);
 const struct row *schema_row(size_t index);
 size_t row_index(const struct row *row);
-/* Iterates over the rows of one kind of section: NULL before the first and after the last. */
+/* Iterates over the rows of one kind of section. Pass NULL to get the first row; returns NULL after
+ * the last. */
 const struct row *row_next(enum section_kind kind, const struct row *row);
 
 /* The names of sections, presets and other choices. */
@@ -143,13 +146,14 @@ static inline bool row_is_in(const struct row *row, enum section_kind kind)
 	return (row->sections >> kind & 1) != 0;
 }
 
-/* Whether only some resource types have it. */
+/* Returns true if only some resource types have the key. */
 bool row_is_typed(const struct row *row);
 bool row_has_type(const struct row *row, enum resource_type type);
 bool row_is_required(const struct row *row, unsigned variant);
-/* NULL: none. May be TYPE_ADVISED or TYPE_OF_UNIT. */
+/* Returns the key's default for this variant, or NULL if it has none. The result may be
+ * TYPE_ADVISED or TYPE_OF_UNIT. */
 const char *row_default(const struct row *row, unsigned variant);
-/* NULL if `kind` has no such key. */
+/* Returns the row of `key`, or NULL if sections of this kind have no such key. */
 const struct row *row_find(enum section_kind kind, const char *key);
 /* The part of `key` that the file chooses, such as "device" in "param.device"; NULL if the row has
  * none. */

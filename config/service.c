@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Parses and checks resources of type `service`. Names follow systemd.unit(5), less the unit types
- * that cannot be resources; or they are those of Windows.
+ * Parses and checks resources of type `service`. A name is a Windows service name, or follows
+ * systemd.unit(5), except for the unit types that cannot be resources.
  */
 #include "config/service.h"
 
@@ -13,11 +13,11 @@
 #include "config/text.h"
 #include "config/value.h"
 
-/* One watch lasts 30 s, plus the grace period if the unit is restarting, and systemd may be slow to
- * answer. The next one starts at once. */
+/* The timeout of a watch command. One watch lasts 30 s, plus the grace period if the unit is
+ * restarting, and systemd may be slow to answer. The next watch starts at once. */
 static const struct span WATCH_TIME = {60 * 1000000000LL};
 static const struct span WATCH_INTERVAL = {100 * 1000000LL};
-/* For one query. */
+/* The timeout of one status query. */
 static const struct span STATUS_TIME = {30 * 1000000000LL};
 
 enum { PARAMETERS_MAX = 12, PARAMETERS_BYTES = 200 };
@@ -30,7 +30,8 @@ static bool ends_in(const char *text, const char *end)
 	return length > rest && strcmp(text + length - rest, end) == 0;
 }
 
-/* The guard could not kill these, or what they start would outlive their stop. */
+/* Returns true for unit types other than services. The guard could not kill such units, or what
+ * they start would outlive their stop. */
 static bool is_of_other_kind(const char *name)
 {
 	static const char *const kinds[] = {".mount", ".socket", ".timer",     ".target", ".path",
@@ -41,7 +42,8 @@ static bool is_of_other_kind(const char *name)
 	return false;
 }
 
-/* Such a name is no path, pattern or option on any system, and needs no escapes between quotes. */
+/* Returns true for an acceptable Windows service name: one that is not a path, pattern or option on
+ * any system, and needs no escapes between quotes. */
 static bool is_windows_name(const char *text)
 {
 	for (const char *at = text; *at != '\0'; at++)
@@ -177,14 +179,14 @@ uint32_t unit_fold(const char **at)
 		uint32_t first, last, to;
 	} ranges[] = {
 	    {'A', 'Z', 'a'},          /* ASCII: capitals */
-	    {0, 0x7f, 0},             /* the rest */
+	    {0, 0x7f, 0},             /* the rest of ASCII */
 	    {0xc0, 0xde, 0xe0},       /* Latin-1: capitals */
-	    {0xdf, 0xfe, 0xdf},       /* small letters */
+	    {0xdf, 0xfe, 0xdf},       /* Latin-1: lower case */
 	    {0x391, 0x3a9, 0x3b1},    /* Greek: capitals */
-	    {0x3c2, 0x3c2, 0x3c3},    /* the final sigma */
-	    {0x3b1, 0x3c9, 0x3b1},    /* small letters */
+	    {0x3c2, 0x3c2, 0x3c3},    /* Greek: the final sigma */
+	    {0x3b1, 0x3c9, 0x3b1},    /* Greek: lower case */
 	    {0x410, 0x42f, 0x430},    /* Cyrillic: capitals */
-	    {0x430, 0x44f, 0x430},    /* small letters */
+	    {0x430, 0x44f, 0x430},    /* Cyrillic: lower case */
 	    {0x590, 0x109f, 0x590},   /* Hebrew to Myanmar */
 	    {0x3000, 0x9fff, 0x3000}, /* Chinese and Japanese */
 	    {0xac00, 0xd7ff, 0xac00}, /* Korean */
@@ -212,7 +214,8 @@ bool unit_may_be_same(const char *one, const char *other)
 	return *rest == '\0' || strcmp(rest, SERVICE) == 0;
 }
 
-/* Each resource would stop the unit under the other. */
+/* Detects two resources with the same unit. Each resource would stop the unit while the other needs
+ * it. */
 static bool units_are_the_same(const struct subject *on, struct evidence *evidence)
 {
 	const char *one = on->draft->config->resources[on->a->index].unit;

@@ -9,28 +9,31 @@
 #include "config/rules.h"
 #include "proto/base/error.h"
 
-/* Names that begin with these are sites and application pools of IIS. */
+/* Unit names with these prefixes stand for IIS sites and application pools. */
 #define UNIT_IIS_SITE "iis-site:"
 #define UNIT_IIS_POOL "iis-pool:"
 
-/* Where restart_grace is not set. */
+/* The grace period that applies if restart_grace is not set. */
 static const struct span UNIT_GRACE = {60 * 1000000000LL};
 
-/* Adds a missing suffix: "nginx" becomes "nginx.service", on every system, so that members agree.
- * A name that only Windows can have, such as MSSQL$LEDGER, stays as it is. */
+/* Parses a unit name and adds a missing suffix: "nginx" becomes "nginx.service", on every system,
+ * so that members agree. A name that only Windows can have, such as MSSQL$LEDGER, stays as it
+ * is. */
 enum code unit_parse(const char *text, char unit[CONFIG_UNIT_BYTES], struct error *error);
-/* Reads a character of a name, and returns the same number for all that Windows may take for it. */
+/* Reads one character of a service name and advances *at. Returns the same number for all
+ * characters that Windows may treat as equal. */
 uint32_t unit_fold(const char **at);
 /* Whether two names may be one service on some host. Every member gets the same answer. */
 bool unit_may_be_same(const char *one, const char *other);
-/* As value_words, within what fits into the start command. */
+/* Parses start_parameters as value_words does, and refuses more than fits into the start
+ * command. */
 enum code unit_parse_parameters(const char *text, struct command *words, struct error *doubt,
                                 struct error *error);
-/* The command for the action "start" or "await", with the start parameters. */
+/* Builds the command for the action "start" or "await", with the start parameters. */
 void unit_start_command(struct command *command, const struct config_resource *resource,
                         const char *action);
-/* The mount unit of a directory, as systemd-escape --path names it. False: the path is not
- * absolute, or too long. */
+/* Writes the name of the mount unit for a directory, as systemd-escape --path does. Returns false
+ * if the path is not absolute, or is too long. */
 bool unit_of_mount(const char *directory, char unit[CONFIG_UNIT_BYTES]);
 void unit_add_commands(struct config_resource *resource, const struct config_member *self);
 

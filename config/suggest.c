@@ -13,8 +13,9 @@ static unsigned least(unsigned a, unsigned b)
 	return a < b ? a : b;
 }
 
-/* Both are shorter than GUESS_WORD_BYTES. Keeps three rows of the table. The minimum of a row never
- * decreases, so the search stops once it reaches `enough`. */
+/* Returns the edit distance between `a` and `b`, which are both shorter than GUESS_WORD_BYTES.
+ * Keeps three rows of the table. The minimum of a row never decreases, so the search stops once the
+ * minimum reaches `enough`. */
 static unsigned distance(const char *a, size_t a_length, const char *b, size_t b_length,
                          unsigned enough)
 {
@@ -82,7 +83,8 @@ static void list_name(struct guess *guess, const char *name, size_t length)
 			list_add(guess, comma, strlen(comma));
 		list_add(guess, name, length);
 	} else if (used > 0 && guess->list[used - 1] != '.') {
-		list_add(guess, ending, strlen(ending)); /* each name has left room for it */
+		/* each name has left room for the ellipsis */
+		list_add(guess, ending, strlen(ending));
 	}
 }
 
@@ -92,7 +94,7 @@ void guess_offer(struct guess *guess, const char *name)
 	if (length == 0)
 		return; /* a section whose name was refused */
 	list_name(guess, name, length);
-	/* The difference in length is a lower bound, too. */
+	/* The difference in length is also a lower bound of the edit distance. */
 	if (typed >= GUESS_WORD_BYTES || length >= GUESS_WORD_BYTES ||
 	    (typed > length ? typed - length : length - typed) >= guess->distance ||
 	    strange_letters(guess, name) >= guess->distance)

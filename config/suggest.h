@@ -12,19 +12,20 @@
 enum { GUESS_WORD_BYTES = 48, GUESS_LIST_BYTES = 176, GUESS_SENTENCE_BYTES = 192 };
 
 struct guess {
-	const char *word;            /* borrowed from the caller of guess_of */
-	size_t typed, listed;        /* the lengths of `word` and `list` */
-	uint64_t letters;            /* of `word`, as a set in which some share a bit */
-	unsigned distance;           /* edit distance of `best` */
-	char best[GUESS_WORD_BYTES]; /* "": nothing is near */
+	const char *word;     /* borrowed from the caller of guess_of */
+	size_t typed, listed; /* the lengths of `word` and `list` */
+	uint64_t letters;  /* the letters of `word`, as a set in which some letters share a bit */
+	unsigned distance; /* the edit distance from `word` to `best` */
+	char best[GUESS_WORD_BYTES]; /* the nearest word so far; "": none is near */
 	char list[GUESS_LIST_BYTES]; /* the words offered, as far as they fit */
 };
 
 struct guess guess_of(const char *word);
 void guess_offer(struct guess *guess, const char *name);
 
-/* "did you mean 'address'?", or "known are a, b, c", or "none is defined". */
+/* Writes a hint for an error message: "did you mean 'address'?", a list of the known words, or
+ * "none is defined". */
 void guess_sentence(const struct guess *guess, char out[GUESS_SENTENCE_BYTES]);
 
-/* CODE_INVALID: the word names no section of the kind `what`. */
+/* Returns CODE_INVALID, with a message that the word names no section of the kind `what`. */
 enum code guess_refuse_section(const struct guess *guess, const char *what, struct error *error);

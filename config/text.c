@@ -62,7 +62,8 @@ void text_append_item(char *out, size_t size, const char *separator, const char 
 size_t plain_character(const uint8_t *at, const uint8_t *end)
 {
 	static const struct {
-		uint8_t first, last, low, high; /* lead bytes; bounds of the second byte */
+		/* the ranges of the lead byte and of the second byte */
+		uint8_t first, last, low, high;
 		uint8_t length;
 	} forms[] = {
 	    {0x00, 0x7f, 0x00, 0x00, 1}, {0xc2, 0xdf, 0x80, 0xbf, 2}, {0xe0, 0xe0, 0xa0, 0xbf, 3},
@@ -114,7 +115,7 @@ void plain_make(char *text)
 	uint8_t *at = (uint8_t *)text;
 	const uint8_t *end = at + strlen(text);
 	while (at < end) {
-		if (*at >= ' ' && *at <= '~') { /* nearly all */
+		if (*at >= ' ' && *at <= '~') { /* nearly all characters are printable ASCII */
 			at++;
 			continue;
 		}

@@ -15,8 +15,8 @@
 #include "config/text.h"
 
 enum {
-	SPAN_DIGITS_MAX = 10,   /* so that no unit below can overflow 64 bits */
-	SPAN_HOURS_MAX = 10000, /* about a year: more is a typo */
+	SPAN_DIGITS_MAX = 10,   /* the most digits in a duration, so that 64 bits cannot overflow */
+	SPAN_HOURS_MAX = 10000, /* about a year: a longer duration is a typo */
 	WINDOW_HOURS_MAX = 24,
 };
 
@@ -33,7 +33,7 @@ struct excerpt excerpt_of(const char *text)
 	}
 	length = sizeof excerpt.text - sizeof "...";
 	while (length > 0 && ((uint8_t)text[length] & 0xc0) == 0x80)
-		length--; /* not in the middle of a character */
+		length--; /* do not cut in the middle of a UTF-8 character */
 	memcpy(excerpt.text, text, length);
 	memcpy(excerpt.text + length, "...", sizeof "...");
 	return excerpt;
@@ -59,7 +59,8 @@ static const struct unit *unit_of(const char *word)
 	return NULL;
 }
 
-/* Parses digits only, few enough for the caller's arithmetic. */
+/* Converts `length` digits to a number. The caller ensures that they are few enough not to
+ * overflow. */
 static int64_t number_of(const char *text, size_t length)
 {
 	int64_t number = 0;
@@ -303,7 +304,7 @@ static bool starts_with(const struct address *address, const uint8_t *prefix, si
 	return memcmp(address->bytes, prefix, length) == 0;
 }
 
-/* Why a valid address cannot belong to a member or role, or NULL. */
+/* Returns the reason why a valid address cannot belong to a member or role, or NULL if it can. */
 static const char *unusable(const struct address *address)
 {
 	static const uint8_t zeros[16] = {0};
@@ -323,7 +324,8 @@ static const char *unusable(const struct address *address)
 	return NULL;
 }
 
-/* A role's address comes with an interface; a member's does not. */
+/* Returns the reason to refuse a link-local address, or NULL for other addresses. A role's address
+ * comes with an interface; a member's address does not. */
 static const char *needs_interface(const struct address *address)
 {
 	return address->family == ADDRESS_IPV6 && address->bytes[0] == 0xfe &&
@@ -354,7 +356,7 @@ enum code value_address(const char *text, struct address *address, struct error 
 	return CODE_OK;
 }
 
-/* A number from 1 to `most`, or 0. */
+/* Parses a prefix length from 1 to `most`. Returns 0 if the text is invalid. */
 static uint8_t prefix_of(const char *text, unsigned most)
 {
 	unsigned prefix = 0;
@@ -434,7 +436,7 @@ enum code value_network(const char *text, struct address *address, uint8_t *pref
 	return CODE_OK;
 }
 
-/* The text is not quoted: it may be a secret key in the wrong place. */
+/* The error messages do not quote the text, which may be a secret key in the wrong place. */
 enum code value_key(const char *text, struct public_key *key, struct error *error)
 {
 	struct public_key found;
@@ -455,8 +457,9 @@ enum code value_key(const char *text, struct public_key *key, struct error *erro
 		return error_set(error, CODE_INVALID,
 		                 "this is not the base64 of a public key; expected what `failoverd "
 		                 "keygen` prints");
-	/* A secret key has the same length, but random bytes are a valid point only one time in 16,
-	 * and `keygen` makes no secret key that is. */
+	/* A secret key has the same length as a public key, but random bytes are a valid curve
+	 * point only one time in 16, and `keygen` never makes a secret key that is a valid
+	 * point. */
 	if (crypto_core_ed25519_is_valid_point(found.bytes) == 0)
 		return error_set(error, CODE_INVALID,
 		                 "this is not a public key; if it is the content of node.key, it "

@@ -14,42 +14,46 @@ struct excerpt {
 };
 struct excerpt excerpt_of(const char *text);
 
-/* A number with a unit: us, ms, s, m or min, h; "0" needs none. "2" is refused: say 2s. */
+/* Parses a duration: a number with the unit us, ms, s, m, min or h. Only "0" needs no unit. */
 enum code value_span(const char *text, struct span *span, struct error *error);
 enum code value_address(const char *text, struct address *address, struct error *error);
-/* "10.0.0.100/24", "2001:db8::5/64" */
+/* Parses an address with its prefix length, such as "10.0.0.100/24" or "2001:db8::5/64". */
 enum code value_network(const char *text, struct address *address, uint8_t *prefix,
                         struct error *error);
-/* Letters, digits, '-', '_', '.', '@'; starts with a letter or digit; shorter than NAME_BYTES. */
+/* Parses a name of letters, digits, '-', '_', '.' and '@' that starts with a letter or digit and is
+ * shorter than NAME_BYTES. */
 enum code value_identifier(const char *text, char name[NAME_BYTES], struct error *error);
-/* A user or group of the system. */
+/* Parses the name of a user or group of the system. */
 enum code value_account(const char *text, char name[NAME_BYTES], struct error *error);
 enum code value_interface(const char *text, char name[CONFIG_INTERFACE_BYTES], struct error *error);
 /* Whether the text begins with /, C:\ or C:/. Every member reads the file, whatever its system. */
 bool value_is_absolute(const char *text);
 enum code value_path(const char *text, char path[CONFIG_PATH_BYTES], struct error *error);
-/* The name of a program, or its absolute path. */
+/* Parses the name of a program, or its absolute path. */
 enum code value_agent(const char *text, char agent[CONFIG_PATH_BYTES], struct error *error);
-enum code value_bool(const char *text, bool *value, struct error *error); /* yes, no */
+enum code value_bool(const char *text, bool *value, struct error *error); /* parses yes or no */
 enum code value_number(const char *text, uint32_t low, uint32_t high, uint32_t *value,
                        struct error *error);
 enum code value_key(const char *text, struct public_key *key, struct error *error);
-/* "3/15m": three within 15 minutes; "0" or "none" */
+/* Parses a rate limit such as "3/15m", three within 15 minutes. "0" and "none" give a count of
+ * 0. */
 enum code value_times(const char *text, uint8_t *times, struct span *window, struct error *error);
-/* A code point of RFC 2474, 2597 or 3246 by its name, or as a number. */
+/* Parses a DSCP code point, given as a number or by its name in RFC 2474, 2597 or 3246. */
 enum code value_dscp(const char *text, uint8_t *dscp, struct error *error);
-/* "INT" or "SIGINT": a signal that asks a program to end. Written without SIG. */
+/* Parses the name of a signal that asks a program to exit, such as "INT" or "SIGINT", and stores it
+ * without SIG. */
 enum code value_signal(const char *text, char name[CONFIG_SIGNAL_BYTES], struct error *error);
 
-/* CODE_TOO_LARGE: "there are more than 4 addresses". */
+/* Returns CODE_TOO_LARGE, with a message such as "there are more than 4 addresses". */
 enum code value_too_many(size_t limit, const char *what, struct error *error);
 
-/* Text forms; the constants give the sizes, with the terminating zero. */
+/* The buffer sizes for values as text, including the terminating zero. */
 enum { SPAN_TEXT_BYTES = 32, KEY_TEXT_BYTES = 48, DSCP_WORD_BYTES = 8 };
-void span_text(struct span span, char out[SPAN_TEXT_BYTES]);             /* "200ms", "2s", "15m" */
-void key_format(const struct public_key *key, char out[KEY_TEXT_BYTES]); /* base64 */
-void dscp_text(uint8_t dscp, char out[DSCP_WORD_BYTES]); /* "CS6", "EF", "AF41", "63" */
-/* span_text as a value. Unless it is stored, its text lasts to the end of the expression. */
+void span_text(struct span span, char out[SPAN_TEXT_BYTES]); /* writes "200ms", "2s", "15m" */
+void key_format(const struct public_key *key, char out[KEY_TEXT_BYTES]); /* writes base64 */
+void dscp_text(uint8_t dscp, char out[DSCP_WORD_BYTES]); /* writes "CS6", "EF", "AF41", "63" */
+/* The result of span_text, returned by value. Unless the struct is stored, the text is valid only
+ * to the end of the expression. */
 struct span_string {
 	char text[SPAN_TEXT_BYTES];
 };

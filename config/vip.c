@@ -31,7 +31,8 @@ static bool address_list_has(const struct config_resource *resource, const struc
 	return false;
 }
 
-/* The name of the resource for more[turn - 1]. The base name must be short enough. */
+/* Writes the name of the resource that is added for more[turn - 1]. The base name must be short
+ * enough. */
 static void address_list_name(const struct config_resource *resource, uint8_t turn,
                               char out[NAME_BYTES])
 {
@@ -48,7 +49,8 @@ static void give_station(struct config *config, uint8_t index)
 		digest_station(config->setup.name_hash, resource, resource->station);
 }
 
-/* Only the first address has probes; they check the whole resource. */
+/* Fills in resource `index` for a further address of resource `whole`. Only the first address has
+ * probes; they check the whole resource. */
 static void fill(struct config *config, uint8_t index, uint8_t whole, uint8_t turn)
 {
 	const struct config_resource *from = &config->resources[whole];
@@ -90,8 +92,8 @@ static void expand_role(const struct config *config, struct config_role *role)
 	}
 }
 
-/* Whatever needs the resource needs all of its addresses. Those of a role fit; a resource in no
- * role, which never starts, may need more. */
+/* Makes every resource that needs `whole` also need its added resource `index`. The needs within a
+ * role always fit; a resource in no role, which never starts, may have too many. */
 static void add_need(struct config *config, uint8_t whole, uint8_t index)
 {
 	for (uint8_t i = 0; i < config->resource_count; i++) {
@@ -282,7 +284,8 @@ static bool list_role_has_too_many(const struct subject *on, struct evidence *ev
 	return count > CONFIG_ROLE_RESOURCES_MAX;
 }
 
-/* Reported for the first role that does not fit. */
+/* Detects more than CONFIG_PLACES_MAX resources in all roles together, at the first role that does
+ * not fit. */
 static bool places_are_too_many(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
@@ -295,7 +298,8 @@ static bool places_are_too_many(const struct subject *on, struct evidence *evide
 	return count > CONFIG_PLACES_MAX && before <= CONFIG_PLACES_MAX;
 }
 
-/* Reported for the first resource that does not fit. */
+/* Detects that address lists exceed CONFIG_RESOURCES_MAX, at the first resource that does not
+ * fit. */
 static bool list_are_too_many(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;

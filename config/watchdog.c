@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Computes and checks the time-out of a watchdog.
+ * Computes and checks the timeout of a watchdog.
  */
 #include "config/watchdog.h"
 
@@ -9,8 +9,8 @@
 #include "config/value.h"
 
 static const struct span SECOND = {1000000000};
-/* How late a device may fire, whatever its time-out. 2 % of the time-out is added: twice the drift
- * allowed between members. */
+/* How late a watchdog device may fire, whatever its timeout. 2 % of the timeout is added: twice the
+ * drift allowed between members. */
 static const struct span TICK = {100000000};
 static const int64_t RATE_DIVISOR = 50;
 
@@ -19,13 +19,13 @@ static struct span whole_seconds(int64_t ns)
 	return (struct span){ns < 0 ? 0 : ns - ns % SECOND.ns};
 }
 
-/* The longest time-out that can still be fed in time. */
+/* Returns the longest timeout with which the watchdog can still be fed in time. */
 static struct span longest_by_lease(struct timing timing)
 {
 	return whole_seconds(timing.lease.ns + timing.release.ns / 2 - timing.heartbeat.ns);
 }
 
-/* The longest time-out that resets in time even if the device is late. */
+/* Returns the longest timeout that resets the host in time even if the device fires late. */
 static struct span longest_by_release(struct timing timing)
 {
 	return whole_seconds((timing.release.ns / 2 - TICK.ns) * RATE_DIVISOR);

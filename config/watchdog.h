@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Chooses a watchdog time-out for the timing of a cluster, so that a hung owner is reset before
+ * Chooses a watchdog timeout for the timing of a cluster, so that a hung owner is reset before
  * another may start; daemon/enforce/watchdog_rules.h has the picture.
  *
- * A time-out fits if
+ * A timeout fits if
  * - it is in whole seconds, because devices count in them;
  * - timeout <= lease + release/2 - heartbeat: a confirmation that arrives a heartbeat late can
  *   still feed the device before lease end + release/2 - timeout;
@@ -19,8 +19,8 @@
 #include "proto/base/error.h"
 #include "proto/base/setup.h"
 
-/* Checks `wanted`, in whole seconds, or for 0 finds the longest time-out that fits. On CODE_INVALID
- * the message says what to change. */
+/* Checks the timeout `wanted`, in whole seconds, or finds the longest timeout that fits if `wanted`
+ * is 0. On CODE_INVALID the message says what to change. */
 enum code watchdog_fit(struct timing timing, struct span wanted, struct span *timeout,
                        struct error *error);
 

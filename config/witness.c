@@ -25,7 +25,7 @@ enum {
 static const struct witness_key {
 	const char *name;
 	unsigned had_by, needed_by;
-	const char *with; /* a key that it requires, or NULL */
+	const char *with; /* another key that this key requires, or NULL */
 } witness_keys[] = {
     {"address", HOST, 0, NULL},
     {"listen", HOST, 0, NULL},
@@ -53,7 +53,7 @@ bool witness_accepts_key(enum witness_type type, const char *key)
 	return true;
 }
 
-/* Also records the type as {y}. */
+/* Returns true if the section is a passive witness. Also records the witness type as {y}. */
 static bool is_passive(const struct subject *on, const struct section *section,
                        struct evidence *evidence)
 {
@@ -130,7 +130,8 @@ static bool witness_has_spare_url(const struct subject *on, struct evidence *evi
 	return member->type == WITNESS_S3 && member->store.url_count > 1;
 }
 
-/* Records the URLs with plain HTTP beyond loopback as {x}. A name may resolve to anything. */
+/* Returns true if a URL uses plain HTTP to other than a loopback address, and records such URLs as
+ * {x}. A host name counts, because it may resolve to anything. */
 static bool has_open_url(const struct config_store *store, struct evidence *evidence)
 {
 	static const char plain[] = "http://";
@@ -151,7 +152,8 @@ static bool witness_lacks_tls(const struct subject *on, struct evidence *evidenc
 	return !store->allows_http && has_open_url(store, evidence);
 }
 
-/* S3 signs its requests, so its password is never sent. */
+/* Detects an etcd password that is sent over plain HTTP. S3 signs its requests, so an S3 password
+ * is never sent. */
 static bool witness_password_is_open(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_member *member = member_of(on->draft, on->a);
@@ -184,7 +186,8 @@ uint64_t witness_member_id(const struct config *config, uint8_t member)
 {
 	char name[NAME_BYTES + CONFIG_WITNESS_ID_BYTES];
 	const char *store = config->members[member].store.id;
-	/* Longer than any name, so that no other member has this id. */
+	/* With the store id, the string is longer than any member name, so no other member has this
+	 * id. */
 	(void)snprintf(name, sizeof name, "%s%s%s", config->setup.members[member].name,
 	               store[0] == '\0' ? "" : "@", store);
 	return name_id(name);

@@ -7,8 +7,8 @@
 #include "config/field.h"
 #include "config/rules.h"
 
-/* The id of a member on the wire. That of a passive witness includes the id of its store, so
- * members whose files name different stores have different voters. */
+/* Returns the id of a member on the wire. The id of a passive witness includes the id of its store,
+ * so members whose files name different stores have different voters. */
 uint64_t witness_member_id(const struct config *config, uint8_t member);
 
 /* Whether a witness of this type may have that key of its section. */
@@ -16,10 +16,10 @@ bool witness_accepts_key(enum witness_type type, const char *key);
 
 /* The path or the first URL of the store, for messages. */
 const char *witness_place(const struct config_store *store);
-/* Whether it is a directory that is named as //server/share, with either slash. */
+/* Returns true if the store is a directory named as //server/share, with either kind of slash. */
 bool witness_is_unc(const struct config_store *store);
 
-/* For field.c. */
+/* These functions parse and print the keys of a [witness] section, for field.c. */
 enum code parse_witness_id(const char *text, char *id, struct error *error);
 enum code take_witness_url(const struct field *field, void *at, const char *text,
                            struct error *error);
