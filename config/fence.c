@@ -138,8 +138,8 @@ const struct config_fence *fences_for_status(const struct config *config, uint8_
 	return first;
 }
 
-/* The default fencing delay, which is usually enough for a management controller to cut the
- * power. */
+/* The fencing delay between two nodes without a third vote. It is usually enough for a management
+ * controller to cut the power. */
 enum { DELAY_MS = 5000 };
 
 static bool is_pair(const struct config *config)

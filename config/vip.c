@@ -354,8 +354,6 @@ const struct rule address_rules[] = {
     {.sentence = NULL},
 };
 
-/* Whether an address of this member is in the resource's network. A host prefix matches none. */
-
 bool address_is_in_network(const struct config_resource *resource, const struct address *address)
 {
 	if (address->family != resource->address.family)

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Only the owner knows when a set is committed. Any member with a quorum knows the last committed
- * set or a later one, and what each voter has stored. So a copy is called in sync if the newest set
- * has it, and so do those of a majority. That stays true while only the floor or the epoch changes.
+ * Works out the condition of each copy. Only the owner knows when an in-sync set is committed. Any
+ * member with a quorum knows the last committed set or a later one, and what each voter has stored.
+ * So a copy is called in sync if the newest set includes it, and the sets stored by a majority do
+ * too. That stays true while only the floor or the epoch changes.
  */
 #include "proto/explain/copies_view.h"
 
@@ -13,7 +14,7 @@
 #include "proto/replica/in_sync.h"
 #include "proto/state/peers.h"
 
-/* What the sources say, apart from the reports of the copies themselves. */
+/* The inputs from which the view of a role's copies is built, including this node's own report. */
 struct sources {
 	const struct member *m;
 	uint8_t role;
@@ -32,7 +33,8 @@ static const struct record *stored_by(const struct sources *from, uint8_t voter)
 	return heard->known ? &heard->report.record : NULL;
 }
 
-/* Whether a majority has stored a set with this node; or one without it, at the newest epoch. */
+/* With `has_it`, returns true if a majority of voters has stored an in-sync set with `node`.
+ * Otherwise returns true if a majority has stored a set without `node` at the newest epoch. */
 static bool majority_agrees(const struct sources *from, uint8_t node, bool has_it)
 {
 	const struct member *m = from->m;
@@ -70,7 +72,8 @@ static enum role_phase phase_of(const struct sources *from, uint8_t node)
 	                              : m->peers[node].roles[from->role].report.phase;
 }
 
-/* NULL: there is no primary, or it says nothing of that node. */
+/* Returns the primary's report about the replica on `node`, or NULL if there is no primary or no
+ * such report. */
 static const struct replica_report *seen_by_primary(const struct sources *from, uint8_t primary,
                                                     uint8_t node)
 {
@@ -116,7 +119,8 @@ bool copy_is_seen(const struct copy_view *copy)
 	       (copy->fault == FAULT_BROKEN && copy->data != 0);
 }
 
-/* A copy with the role's data that has yet to start has its ticket only for a rewind. */
+/* Returns true if the report asks for a rebuild. A copy that has the role's data and has yet to
+ * start has its ticket only for a rewind. */
 static bool asks_for_rebuild(const struct copies_view *view, const struct copy_report *report)
 {
 	const bool is_to_start = report->state == COPY_STOPPED || report->state == COPY_BROKEN;
@@ -145,13 +149,14 @@ static enum copy_condition condition_of(const struct sources *from, const struct
 		                                             : CONDITION_UNKNOWN;
 	if (copy->is_in_set && !has_lost_data && majority_agrees(from, copy->member, true))
 		return CONDITION_IN_SYNC;
-	/* A primary may list a replica for minutes after that one has lost its power. */
+	/* A primary may list a replica as connected for minutes after the replica has lost
+	 * power. */
 	if (copy->is_connected && !has_lost_data && copy->fault != FAULT_UNREACHABLE)
 		return !copy->is_in_set && copy->lag.ns <= role->max_lag.ns &&
 		               set_size(view->last_set) >= role->copies
 		           ? CONDITION_FOLLOWING
 		           : CONDITION_CATCHING_UP;
-	/* A void set does not count, but its members may well be current. */
+	/* A void in-sync set does not count, but its members may well be current. */
 	return set_has(view->last_set, copy->member) && !has_lost_data ? CONDITION_UNKNOWN
 	                                                               : CONDITION_STALE;
 }
@@ -193,7 +198,7 @@ static void view_primary(const struct sources *from, struct copies_view *view)
 	view->has_unheard_owner = role.is_phase_unknown;
 }
 
-/* R3 of in_sync.c, and min_copies. */
+/* Works out what writes are waiting for: missing replicas (rule R3 of in_sync.c), or min_copies. */
 static void view_waiting(const struct sources *from, struct copies_view *view)
 {
 	uint8_t receiving = 1;
@@ -231,7 +236,8 @@ bool member_view_copies(const struct member *m, uint8_t r, struct instant now,
 	for (uint8_t i = 0; i < in_sync_count(set); i++)
 		view->last_set |= member_bit(member_index(m, set->members[i]));
 	for (uint8_t i = 0; i < role->node_count && i < COPIES_MAX; i++) {
-		/* Only this daemon still lists itself, in order to release the role. */
+		/* Only this daemon still lists itself as a node of a retired role, in order to
+		 * release the role. */
 		if (role->retired && role->nodes[i] == m->setup->self)
 			continue;
 		const struct copy_view copy = view_copy(&from, view, role->nodes[i]);

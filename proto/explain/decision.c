@@ -419,7 +419,7 @@ static void request_refused(const struct words *w, char *out, size_t size)
 
 static void incarnation_taken(const struct words *w, char *out, size_t size)
 {
-	/* Once or twice is a disk that was lost or put back. */
+	/* One or two higher incarnations are explained by a disk that was lost or restored. */
 	if (w->decision->count > 2)
 		snprintf(
 		    out, size,
@@ -438,7 +438,7 @@ static void incarnation_taken(const struct words *w, char *out, size_t size)
 static const struct sentence {
 	const char *word;
 	enum log_level level;
-	const char *text; /* for expand(); NULL: `write` makes it */
+	const char *text; /* a template for expand(); NULL: `write` produces the sentence */
 	void (*write)(const struct words *words, char *out, size_t size);
 } sentences[DECISIONS] = {
     [DECISION_JOINED] = {"joined", LEVEL_INFO, .write = joined},

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Decisions as data, and the only place with their English: what was decided, why, on which
- * evidence. The log, the scenario tests and the simulator print the same line.
+ * Decisions as data, and the only place with their English text: what was decided, why, and on
+ * which evidence. The log, the scenario tests and the simulator print the same line. The comment on
+ * each kind says what the fields of struct decision hold.
  */
 #pragma once
 
@@ -14,126 +15,179 @@
 #include "proto/wire/heartbeat.h"
 
 enum decision_kind {
-	DECISION_JOINED,     /* epoch: incarnation; span: abstains this long; detail: has_kept */
-	DECISION_STATE_LOST, /* no stored state: relearning */
+	/* This member joined as incarnation `epoch`, and abstains for `span`. `detail` is 1 if it
+	 * has kept the promises and roles of its previous incarnation. */
+	DECISION_JOINED,
+	DECISION_STATE_LOST, /* this member has no stored state, and is relearning */
 	DECISION_FORMED,
 	DECISION_ABSTENTION_OVER,
-	DECISION_PEER_HEARD,     /* peer; epoch: its incarnation */
-	DECISION_PEER_SILENT,    /* peer; span: since last heard */
-	DECISION_PEER_LEAVING,   /* peer */
-	DECISION_PEER_ONE_WAY,   /* peer: heard, but does not hear us */
-	DECISION_CONFIG_DIFFERS, /* peer has another configuration */
-	DECISION_QUORUM_SEEN,    /* count of voters heard, of total */
+	DECISION_PEER_HEARD,     /* `peer` is reachable, as incarnation `epoch` */
+	DECISION_PEER_SILENT,    /* `peer` is unreachable; it was last heard `span` ago */
+	DECISION_PEER_LEAVING,   /* `peer` is shutting down */
+	DECISION_PEER_ONE_WAY,   /* `peer` is heard, but does not hear this member */
+	DECISION_CONFIG_DIFFERS, /* `peer` has a different configuration */
+	DECISION_QUORUM_SEEN,    /* there is a quorum: `count` of `total` voters are heard */
 	DECISION_QUORUM_LOST,
-	DECISION_SEEKING,    /* role, epoch, count: rank */
-	DECISION_WITHDRAWN,  /* role, epoch, count: votes it had, of total */
-	DECISION_TAKEN,      /* role, epoch, count: votes, of total; span: lease */
-	DECISION_UP,         /* role, epoch; span: since taken */
-	DECISION_GRANTED,    /* role, epoch, peer: to whom; span: promise */
-	DECISION_REFUSED,    /* role, epoch, peer: whom; detail: enum refusal_reason below */
-	DECISION_LEASE_OVER, /* role, epoch; span: since the last majority */
-	DECISION_STALLED,    /* role, epoch; span: since the resources last proved that they work */
-	DECISION_RELEASING,  /* role, epoch; detail: enum release_reason below; peer: target;
-	                     other: where an operator typed the move */
-	DECISION_RELEASED,   /* role, epoch; span: release took; peer: successor */
-	DECISION_FAILED_HERE, /* role, epoch; count: failures; span: back-off */
-	DECISION_UNFIT,       /* role; detail: enum unfit */
-	DECISION_FIT,         /* role */
-	DECISION_WANTED,      /* role, detail: enum wanted; peer: asked by */
-	DECISION_PAUSED,      /* peer: asked by */
+	DECISION_SEEKING, /* this node requests votes for `role` at `epoch`; `count` is its rank */
+	/* This node withdrew from the election for `role` at `epoch`, with `count` of `total`
+	 * votes. */
+	DECISION_WITHDRAWN,
+	/* This node acquired `role` at `epoch` with `count` of `total` votes; `span` is the
+	 * lease. */
+	DECISION_TAKEN,
+	DECISION_UP,      /* `role` is up at `epoch`, `span` after it was acquired */
+	DECISION_GRANTED, /* voted for `peer` to own `role` at `epoch`, promised for `span` */
+	/* This member refused `peer` its vote for `role` at `epoch`; `detail` is an enum
+	 * refusal_reason. */
+	DECISION_REFUSED,
+	/* The lease of `role` at `epoch` expired; `span` is the time since the last majority. */
+	DECISION_LEASE_OVER,
+	/* The lease of `role` at `epoch` expired because the resources have not proved for `span`
+	 * that they work. */
+	DECISION_STALLED,
+	/* This node begins to release `role` at `epoch` to `peer`. `detail` is an enum
+	 * release_reason; `other` is the member on which an operator typed the move. */
+	DECISION_RELEASING,
+	/* This node released `role` at `epoch` to its successor `peer`; the release took `span`. */
+	DECISION_RELEASED,
+	/* `role` failed here at `epoch`; `count` is the number of failures, `span` the back-off. */
+	DECISION_FAILED_HERE,
+	DECISION_UNFIT, /* this node cannot own `role`; `detail` is an enum unfit */
+	DECISION_FIT,   /* this node can own `role` */
+	/* An operator on `peer` started or stopped `role`; `detail` is an enum wanted. */
+	DECISION_WANTED,
+	DECISION_PAUSED, /* an operator on `peer` paused this node */
 	DECISION_RESUMED,
-	DECISION_CLEARED,           /* role, peer: where it was typed */
-	DECISION_REQUEST_REFUSED,   /* role, peer: asked by, detail: enum verdict */
-	DECISION_INCARNATION_TAKEN, /* epoch: new incarnation, heard of a higher one of ours;
-	                           count: how often in a row, less than a minute apart */
-	DECISION_EPOCHS_RESERVED,   /* epoch: end */
-	DECISION_SHARED,     /* role, epoch: what the file adds to it may be up in another role */
-	DECISION_OWNER_SEEN, /* role, epoch, peer: new owner */
-	DECISION_PAUSE_NOTICED,   /* span: gap between two steps longer than half a lease */
-	DECISION_UNOWNED,         /* role is wanted and unclaimed; span: so long; detail: enum
-	                 obstacle; total: 1 if this node would take over in an armed cluster */
-	DECISION_FENCING,         /* role, peer: the target; epoch: its incarnation; span: limit */
-	DECISION_FENCED,          /* peer, epoch: its incarnation, span: took */
-	DECISION_FENCE_FAILED,    /* peer, count: failures in a row, span: back-off */
-	DECISION_FENCE_CANCELLED, /* peer */
-	DECISION_FREED_BY_OFF,    /* role, epoch: of the grant, peer: to whom, other: who reports
-	                 it; count: 1 sooner than any node is fenced */
-	DECISION_NOT_OFF, /* peer was confirmed to be off, and is heard in the same incarnation */
-	DECISION_CALLED_OFF,     /* peer says that this member was off, and it was not */
-	DECISION_CLOCK_STOOD,    /* span: by how much the other clocks advanced meanwhile */
-	DECISION_LEASE_SHORT,    /* role, epoch: its lease ended early; span: back-off */
-	DECISION_TOO_FAR,        /* span: lease; the voters answer too slowly for it */
-	DECISION_NEAR_ENOUGH,    /* they do not any more */
-	DECISION_PROMISE_LAPSED, /* span: the longest promise that may still be in force */
-	DECISION_CLOCK_SLEWED,   /* detail: 1 fast, 0 slow; count: ppm, beyond the allowed drift */
-	DECISION_CLOCK_STEADY,   /* the same, within it again */
-	/* role, epoch; not proven down span after the lease; peer: where, if not here */
+	DECISION_CLEARED, /* an operator on `peer` cleared the failures of `role` */
+	/* A request from `peer` about `role` was refused; `detail` is an enum verdict. */
+	DECISION_REQUEST_REFUSED,
+	/* This member heard of a higher incarnation of itself, and continues as incarnation
+	 * `epoch`. `count` says how often in a row that has happened, less than a minute apart. */
+	DECISION_INCARNATION_TAKEN,
+	DECISION_EPOCHS_RESERVED, /* the epochs up to `epoch` are being reserved on disk */
+	/* A resource that the file adds to `role`, at `epoch`, may still be up in another role. */
+	DECISION_SHARED,
+	DECISION_OWNER_SEEN,    /* `peer` is the new owner of `role` at `epoch` */
+	DECISION_PAUSE_NOTICED, /* the gap `span` between two steps exceeded half a lease */
+	/* `role` should run, but has been unclaimed for `span`. `detail` is an enum obstacle;
+	 * `total` is 1 if this node would take over outside cluster maintenance. */
+	DECISION_UNOWNED,
+	/* This node is fencing incarnation `epoch` of `peer` for `role`; `span` is the time
+	 * limit. */
+	DECISION_FENCING,
+	DECISION_FENCED, /* incarnation `epoch` of `peer` was fenced, which took `span` */
+	/* Fencing `peer` has failed `count` times in a row; `span` is the back-off. */
+	DECISION_FENCE_FAILED,
+	DECISION_FENCE_CANCELLED, /* `peer` no longer needs to be fenced */
+	/* The vote for `role` granted to `peer` at `epoch` is free, because `other` reports that
+	 * `peer` is off. `count` is 1 if that is sooner than any node is fenced. */
+	DECISION_FREED_BY_OFF,
+	DECISION_NOT_OFF,    /* `peer` was confirmed off, but is heard in the same incarnation */
+	DECISION_CALLED_OFF, /* `peer` wrongly reports that this member was off */
+	/* this host's clock stood still while other clocks advanced by `span` */
+	DECISION_CLOCK_STOOD,
+	/* The lease of `role` at `epoch` expired soon after it was won; `span` is the back-off. */
+	DECISION_LEASE_SHORT,
+	DECISION_TOO_FAR,     /* the voters answer too slowly for the lease of `span` */
+	DECISION_NEAR_ENOUGH, /* the voters answer fast enough for the lease again */
+	/* longer promises have expired; at most `span` is still in force */
+	DECISION_PROMISE_LAPSED,
+	/* This host's clock is slewed beyond the allowed drift, by `count` ppm. `detail` is 1 if
+	 * the clock runs fast, and 0 if it runs slow. */
+	DECISION_CLOCK_SLEWED,
+	DECISION_CLOCK_STEADY, /* the clock's rate is within the allowed drift again */
+	/* `role` at `epoch` is not proven down, `span` after its lease expired. `peer` is the node
+	 * where it may still run, unless that is this node. */
 	DECISION_MAY_RUN,
-	/* count: number of the path; peer: to whom, NO_MEMBER: to all; span: for so long */
+	/* Network path number `count` to `peer` has been silent for `span`. A `peer` of NO_MEMBER
+	 * means all members. */
 	DECISION_PATH_SILENT,
-	DECISION_PATH_HEARD,              /* likewise; is heard again */
-	DECISION_PROVEN_DOWN,             /* role, peer: where it might have run until now */
-	DECISION_DISBELIEVED,             /* role or 0, epoch, peer: who says it */
-	DECISION_INCARNATION_DISBELIEVED, /* epoch: of this member, peer: who alone says it */
-	DECISION_LEFT_OUT,                /* peer: of whom there would be too much to say */
-	DECISION_UNLISTED,       /* role, peer: claims it, although it is not among its nodes */
-	DECISION_TOO_MANY_ROLES, /* peer: of whom no more than count are taken up */
-	DECISION_WAITS,          /* role, constraint: what for; span: so long at most */
-	DECISION_WAITED,         /* the same; it starts without */
-	DECISION_HELD,           /* role, epoch: kept without a majority, as configured */
-	DECISION_DISARMED,       /* peer: where it was typed; span: for so long; text: why */
-	DECISION_ARMED,          /* peer: where it was typed; NO_MEMBER: the time has passed */
-	/* peer: the passive witness; see passive.c */
-	DECISION_WITNESS_NEEDED, /* role, epoch: members alone are no majority for its lease */
-	DECISION_WITNESS_SPARE,  /* role, epoch: they are again */
-	DECISION_WITNESS_EMPTY,  /* it has no votes; count: 1 it had some */
-	DECISION_WITNESS_VOTES,  /* it has votes that are the newest */
-	DECISION_FLAPS, /* role, count: failovers in a row; span: until the next one at least */
-	DECISION_QUARANTINED, /* peer, which may be this member; count: dropouts; span: so long */
-	DECISION_QUARANTINE_CLEARED, /* peer, likewise */
-	DECISION_RECORD_DISBELIEVED, /* role, peer: who has a newer record too often */
-	/* peer: whose fence agent was asked for its status; see power_status.c */
-	DECISION_FOUND_OFF, /* epoch: its incarnation; other: who asked; span: since last heard */
-	DECISION_STATUS_WORKS, /* it said "on" in a test; span: took */
-	DECISION_STATUS_FAILS, /* it did not; count: 1 it said "off" */
-	/* See membership.c. epoch: its number; count: voters; detail: enum change_kind, none if
-	 * several; peer: who was added or removed; total: 1 the file gives that one a vote */
+	DECISION_PATH_HEARD,  /* path number `count` to `peer`, or to all members, works again */
+	DECISION_PROVEN_DOWN, /* `role` is confirmed down on `peer`, where it might have run */
+	DECISION_DISBELIEVED, /* an `epoch` that `peer` reports for `role` (or 0) is not believed */
+	/* Only `peer` reports incarnation `epoch` of this member, so the report is not believed. */
+	DECISION_INCARNATION_DISBELIEVED,
+	DECISION_LEFT_OUT, /* `peer` changes its reports too often for all changes to be logged */
+	DECISION_UNLISTED, /* `peer` claims `role`, but is not among the role's nodes */
+	/* `peer` claims over `count` unknown roles; the rest are ignored */
+	DECISION_TOO_MANY_ROLES,
+	DECISION_WAITS,  /* the start of `role` waits for `constraint`, for at most `span` */
+	DECISION_WAITED, /* `role` has waited `span` for `constraint`, and starts regardless */
+	DECISION_HELD,   /* `role` is kept at `epoch` without a majority, as configured */
+	/* An operator on `peer` began cluster maintenance for `span`; `text` is the reason. */
+	DECISION_DISARMED,
+	/* An operator on `peer` ended cluster maintenance, or its time ran out if `peer` is
+	 * NO_MEMBER. */
+	DECISION_ARMED,
+	/* In the next four decisions, `peer` is the passive witness; see passive.c. */
+	DECISION_WITNESS_NEEDED, /* the lease of `role` at `epoch` needs the witness's vote */
+	DECISION_WITNESS_SPARE,  /* the members alone are a majority for `role` at `epoch` again */
+	DECISION_WITNESS_EMPTY,  /* the witness holds no votes; `count` is 1 if it had some */
+	DECISION_WITNESS_VOTES,  /* the witness holds the newest votes */
+	/* `role` has failed over `count` times in a row, and may not fail over again for at least
+	 * `span`. */
+	DECISION_FLAPS,
+	/* `peer`, which may be this member, is in quarantine for `span` after `count` dropouts. */
+	DECISION_QUARANTINED,
+	DECISION_QUARANTINE_CLEARED, /* `peer`, which may be this member, is out of quarantine */
+	DECISION_RECORD_DISBELIEVED, /* `peer` reports a newer record of `role` too often */
+	/* In the next three decisions, the fence agent of `peer` was asked for the power status;
+	 * see power_status.c. */
+	/* incarnation `epoch` of `peer`, silent for `span`, is off; `other` asked */
+	DECISION_FOUND_OFF,
+	DECISION_STATUS_WORKS, /* in a test, the fence agent reported "on" after `span` */
+	DECISION_STATUS_FAILS, /* a test did not report "on"; `count` is 1 if it reported "off" */
+	/* The voters changed to generation `epoch`, which has `count` voters; see membership.c.
+	 * `detail` is an enum change_kind, or none for several changes. `peer` was added or
+	 * removed, and `total` is 1 if the file gives `peer` a vote. */
 	DECISION_GENERATION,
-	DECISION_FORCED, /* peer: where; count: its number; detail: 1 others are off; text: why */
+	/* Quorum was forced on `peer`. `count` is the number of the force, `detail` is 1 if the
+	 * other members were declared off, and `text` is the reason. */
+	DECISION_FORCED,
 	DECISION_FORCE_OPEN,
-	DECISION_FORCE_CONTESTED, /* peer: where it was typed */
-	/* peer: the partner; see two_node.c */
-	DECISION_FENCE_DELAYED, /* span: for so long */
+	DECISION_FORCE_CONTESTED, /* the quorum forced on `peer` waits for all members */
+	/* In the next three decisions, `peer` is the other node of a two-node cluster; see
+	 * two_node.c. */
+	DECISION_FENCE_DELAYED, /* fencing `peer` is delayed by `span` */
 	DECISION_FENCE_BARRED,
 	DECISION_PARTNER_FORGOT,
-	DECISION_ALONE,            /* peer: the other node of two */
-	DECISION_ALONE_NOT_STORED, /* detail: 1 this node is silent meanwhile */
-	DECISION_DEFERRED,   /* role, epoch; detail: enum release_reason that maintenance blocks */
-	DECISION_RESTARTING, /* role, epoch, peer: where it was typed; detail: 1 it is a reload */
-	DECISION_PENALTY,    /* role; count: the new one; text: the probes that fail */
-	DECISION_PENALTY_GONE, /* role */
-	/* role, epoch, peer: whose copy; count: members of the set now, of total; see in_sync.c */
+	DECISION_ALONE, /* this node continues without `peer`, the other node of two */
+	/* This node cannot store that it continues alone; `detail` is 1 if it is silent
+	 * meanwhile. */
+	DECISION_ALONE_NOT_STORED,
+	/* Maintenance defers the release of `role` at `epoch`; `detail` is the enum
+	 * release_reason. */
+	DECISION_DEFERRED,
+	/* An operator on `peer` restarts `role` at `epoch` in place; `detail` is 1 for a reload. */
+	DECISION_RESTARTING,
+	/* this node's penalty for `role` is now `count`; `text` names the failing probes */
+	DECISION_PENALTY,
+	DECISION_PENALTY_GONE, /* this node no longer has a penalty for `role` */
+	/* The copy of `role` on `peer` joined the in-sync set at `epoch`. The set now has `count`
+	 * of `total` copies; see in_sync.c. */
 	DECISION_IN_SYNC,
-	DECISION_STALE,       /* detail: enum stale_reason */
-	DECISION_SEEDED,      /* role, epoch, peer: where it was typed */
-	DECISION_DATA_LOSS,   /* likewise */
-	DECISION_ROLLED_BACK, /* role */
+	/* the copy on `peer` left the in-sync set; `detail` is an enum stale_reason */
+	DECISION_STALE,
+	DECISION_SEEDED,      /* an operator on `peer` seeded `role` at `epoch` */
+	DECISION_DATA_LOSS,   /* an operator on `peer` accepted data loss for `role` at `epoch` */
+	DECISION_ROLLED_BACK, /* this node's copy of `role` has less data than it had */
 };
 enum { DECISIONS = DECISION_ROLLED_BACK + 1 };
 
-/* Why a voter did not grant (DECISION_REFUSED). */
+/* Why a voter refused its vote (DECISION_REFUSED). */
 enum refusal_reason {
-	REFUSED_PROMISED, /* the grant to another is still in force */
+	REFUSED_PROMISED, /* the vote granted to another node is still in force */
 	REFUSED_ABSTAINING,
 	REFUSED_RELEARNING,
 	REFUSED_OLD_EPOCH,
 	REFUSED_OLD_RECORD,
-	REFUSED_NOT_STORED, /* epoch or longest promise is not on this disk yet */
-	REFUSED_SHARED,     /* promised to another that has some of it in another role */
+	REFUSED_NOT_STORED, /* the epoch or the longest promise is not on this voter's disk yet */
+	/* one of the role's resources is promised to another node in another role */
+	REFUSED_SHARED,
 };
 enum { REFUSAL_REASONS = REFUSED_SHARED + 1 };
 
-/* Why an owner gives up (DECISION_RELEASING). */
+/* Why an owner releases a role (DECISION_RELEASING). */
 enum release_reason {
 	RELEASE_MOVE,
 	RELEASE_STOP,
@@ -141,56 +195,56 @@ enum release_reason {
 	RELEASE_UNFIT,
 	RELEASE_LEAVE,
 	RELEASE_FAILBACK,
-	RELEASE_RESTARTED,  /* the daemon came back and its lease was over */
-	RELEASE_RETIRED,    /* the configuration does not let this member own it any more */
-	RELEASE_NETWORK,    /* see client_path.c */
-	RELEASE_CONSTRAINT, /* decision.constraint */
-	RELEASE_PENALTY,    /* another node has a lower one */
+	RELEASE_RESTARTED,  /* the daemon came back after its lease had expired */
+	RELEASE_RETIRED,    /* the configuration no longer lets this member own the role */
+	RELEASE_NETWORK,    /* clients cannot reach this node; see client_path.c */
+	RELEASE_CONSTRAINT, /* another role is in the way; decision.constraint says which */
+	RELEASE_PENALTY,    /* another node has a lower penalty */
 };
 enum { RELEASE_REASONS = RELEASE_PENALTY + 1 };
 
-/* What keeps this node from seeking a role; the first that applies. */
+/* What keeps this node from requesting votes for a role. The first obstacle that applies counts. */
 enum obstacle {
 	OBSTACLE_NONE,
-	OBSTACLE_UNWANTED,   /* stopped by an operator */
-	OBSTACLE_DISARMED,   /* failover is suspended, and this node did not own it last */
-	OBSTACLE_UNFIT,      /* enum unfit says why */
-	OBSTACLE_CONSTRAINT, /* another role does not let it */
-	OBSTACLE_DISK,       /* epoch, record or promise is not stored here yet */
-	OBSTACLE_RELEASING,  /* its resources are not down here yet */
+	OBSTACLE_UNWANTED,   /* an operator has stopped the role */
+	OBSTACLE_DISARMED,   /* failover is suspended, and this node was not the last owner */
+	OBSTACLE_UNFIT,      /* this node is not fit for the role; enum unfit says why */
+	OBSTACLE_CONSTRAINT, /* another role does not allow the role on this node */
+	OBSTACLE_DISK,       /* the epoch, record or promise is not on this node's disk yet */
+	OBSTACLE_RELEASING,  /* the role's resources are not down on this node yet */
 	OBSTACLE_ABSTAINING,
 	OBSTACLE_RELEARNING,
-	OBSTACLE_PROMISED,  /* this node's own vote is promised to another */
-	OBSTACLE_CLAIMED,   /* a reachable node claims it */
-	OBSTACLE_SHARED,    /* something of it may be up in another role, as another file has it */
+	OBSTACLE_PROMISED,  /* this node's own vote is promised to another node */
+	OBSTACLE_CLAIMED,   /* another reachable node claims the role */
+	OBSTACLE_SHARED,    /* one of the resources may be up in another role, under another file */
 	OBSTACLE_QUORUM,    /* too few voters are reachable */
-	OBSTACLE_VOTES,     /* enough are reachable, but their votes are promised */
-	OBSTACLE_SUCCESSOR, /* another was named to go first */
+	OBSTACLE_VOTES,     /* enough voters are reachable, but their votes are promised */
+	OBSTACLE_SUCCESSOR, /* another node was named as the successor, and goes first */
 	OBSTACLE_BOOT,      /* a preferred node may still be booting */
-	/* The last owner has to be off first: */
-	OBSTACLE_FENCING,      /* this node sees to it */
-	OBSTACLE_FENCE_TURN,   /* a better one should */
-	OBSTACLE_FENCE_FAILED, /* this node could not, and waits before it tries again */
-	OBSTACLE_NO_FENCE,     /* this node has no way to */
-	OBSTACLE_FLAPPING,     /* it was lost too often; see flapping.c */
-	OBSTACLE_RETRIED,      /* by its last owner, as it fails here too; see retry.c */
+	/* In the next four cases, the last owner has to be powered off first. */
+	OBSTACLE_FENCING,      /* this node is fencing the last owner */
+	OBSTACLE_FENCE_TURN,   /* a higher-ranked node should fence the last owner */
+	OBSTACLE_FENCE_FAILED, /* this node failed to fence the last owner, and waits to retry */
+	OBSTACLE_NO_FENCE,     /* this node has no way to fence the last owner */
+	OBSTACLE_FLAPPING,     /* the role has failed over too often; see flapping.c */
+	OBSTACLE_RETRIED,      /* the role fails here too, so its last owner retries; see retry.c */
 	OBSTACLE_RESERVED,     /* other roles have to reach their nodes first */
 };
 enum { OBSTACLES = OBSTACLE_RESERVED + 1 };
 
-/* Never NULL. */
+/* Returns a description of the obstacle, never NULL. */
 const char *obstacle_text(enum obstacle obstacle);
-/* What an operator can do about one that does not end by itself; else NULL. */
+/* Returns what an operator can do about an obstacle that does not end by itself, or else NULL. */
 const char *obstacle_remedy(enum obstacle obstacle);
 
 enum log_level { LEVEL_ERROR, LEVEL_WARNING, LEVEL_INFO, LEVEL_DEBUG };
 
 struct decision {
 	enum decision_kind kind;
-	uint64_t role; /* id; 0: none */
+	uint64_t role; /* the id of the role; 0: none */
 	uint64_t epoch;
-	uint8_t peer;  /* NO_MEMBER: none */
-	uint8_t other; /* likewise, where the kind names one */
+	uint8_t peer;  /* the index of the member concerned; NO_MEMBER: none */
+	uint8_t other; /* the index of a second member, for the kinds that name one */
 	uint8_t detail;
 	uint32_t count;
 	uint32_t total;
@@ -203,13 +257,13 @@ enum { DECISION_TEXT_BYTES = 256 };
 
 enum log_level decision_level(const struct decision *decision);
 
-/* Writes one line without newline, at most `size` bytes with the zero. */
+/* Writes the decision as one line without a newline, in at most `size` bytes including the zero. */
 void decision_format(const struct setup *setup, const struct decision *decision, char *out,
                      size_t size);
 
-/* Decisions and their reasons as words for programs: for the journal, notices and commands of
- * resources. Administrators filter by them, so no word changes its meaning, and none is used again
- * for something else. Never NULL. */
+/* These functions return decisions and their reasons as words for programs: for the journal,
+ * notices and the commands of resources. Administrators filter by these words, so no word changes
+ * its meaning, and none is reused for something else. The result is never NULL. */
 const char *decision_word(enum decision_kind kind);
 const char *refused_vote_word(enum refusal_reason reason);
 const char *obstacle_word(enum obstacle obstacle);

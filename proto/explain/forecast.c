@@ -40,7 +40,7 @@ static uint16_t listed_nodes(const struct setup_role *role)
 
 /* --- uncertainty */
 
-/* As reported by `listener`, which this member must hear. */
+/* Returns true if `listener` reports that it hears `speaker`. This member must hear `listener`. */
 static bool hears(const struct forecast *f, uint8_t listener, uint8_t speaker)
 {
 	const struct member *m = f->member;
@@ -48,7 +48,8 @@ static bool hears(const struct forecast *f, uint8_t listener, uint8_t speaker)
 	                                  : m->peers[listener].hears[speaker] != 0;
 }
 
-/* This member does not reach it, but another member or the passive witness shows that it runs. */
+/* Returns true if this member does not reach `node`, but another member or the passive witness
+ * shows that the node is running. */
 static bool is_hidden(const struct forecast *f, uint8_t node)
 {
 	const struct member *m = f->member;
@@ -70,7 +71,8 @@ static void doubt(struct forecast_role *role, uint8_t deaf, uint8_t unheard)
 	role->unheard = unheard;
 }
 
-/* `listed` may get the roles of a scope; `deciding` have one of them, or are ready for one. */
+/* Marks *out as uncertain if a link between the nodes involved is broken. The `listed` nodes may
+ * get the roles of a scope; the `deciding` nodes own one of those roles, or are ready for one. */
 static void find_broken_link(const struct forecast *f, uint16_t listed, uint16_t deciding,
                              struct forecast_role *out)
 {
@@ -85,8 +87,9 @@ static void find_broken_link(const struct forecast *f, uint16_t listed, uint16_t
 	}
 }
 
-/* Each node reads the passive witness at its own pace, so no rank decides who sees first that the
- * vote of a lost owner has run out there. An owner renews that vote only if a link is broken. */
+/* Returns true if several nodes may race for the vote of the passive witness. Each node reads the
+ * witness at its own pace, so no rank decides which node first sees that the vote of a lost owner
+ * has run out there. An owner renews that vote only if a link is broken. */
 static bool may_race_for_witness(const struct forecast *f, uint8_t r)
 {
 	const struct member *m = f->member;
@@ -96,8 +99,9 @@ static bool may_race_for_witness(const struct forecast *f, uint8_t r)
 	       m->peers[witness].roles[r].report.holder == m->setup->members[f->roles[r].owner].id;
 }
 
-/* An owner that lives on without a majority, which another node has, releases the role at its own
- * time. A voter that misses that keeps its vote until the promise ends. */
+/* Marks *out as uncertain if the owner survives without a majority while another node has one. Such
+ * an owner releases the role in its own time, and a voter that misses the release keeps its vote
+ * until the promise ends. */
 static void find_lost_voter(const struct forecast *f, uint8_t r, uint16_t down,
                             struct forecast_role *out)
 {
@@ -124,8 +128,8 @@ static void find_broken_link_of(const struct forecast *f, uint8_t owner, struct 
 	}
 }
 
-/* A passive witness does not report whom it hears. So nodes that no member here reaches may be
- * alive, and make a majority with it. */
+/* Marks *out as uncertain if unreachable nodes could form a majority with the passive witness. The
+ * witness does not report whom it hears, so nodes that no member here reaches may be alive. */
 static void find_rival_side(const struct forecast *f, uint16_t listed, uint16_t down,
                             struct forecast_role *out)
 {
@@ -145,7 +149,7 @@ static void find_rival_side(const struct forecast *f, uint16_t listed, uint16_t 
 		doubt(out, m->setup->self, node);
 }
 
-/* Marks the roles of `scope` if any of them needs a node, and the outcome is open. */
+/* Marks the roles of `scope` as uncertain if any of them needs a node and the outcome is open. */
 static void judge_scope(struct forecast *f, uint64_t scope, uint16_t down, bool is_takeover)
 {
 	const struct schedule *s = &f->schedule;
@@ -165,7 +169,7 @@ static void judge_scope(struct forecast *f, uint64_t scope, uint16_t down, bool 
 		if (is_takeover && role->next == NO_MEMBER)
 			find_rival_side(f, listed_nodes(&s->setup->roles[r]), down, &verdict);
 		if (role->owner == NO_MEMBER)
-			gone = 0; /* a hidden node may have it, and lose it */
+			gone = 0; /* a hidden node may own the role, and lose it */
 		if (role->owner == NO_MEMBER || role->next != role->owner)
 			f->touched |= scope;
 	}
@@ -178,15 +182,16 @@ static void judge_scope(struct forecast *f, uint64_t scope, uint16_t down, bool 
 
 /* --- a step */
 
-/* Corrects the input where other nodes know more than this member does. */
+/* Corrects the scheduler's input for role `r` where other nodes know more than this member does. */
 static void complete(struct forecast *f, uint8_t r)
 {
 	struct schedule *s = &f->schedule;
 	struct role_view view;
 	s->constraints[r] = (struct constraint){CONSTRAINT_NONE, 0};
-	if (s->setup->roles[r].retired) /* it is this member that has the old definition */
+	if (s->setup->roles[r].retired) /* this member is the one with the old definition */
 		s->candidates[r].mismatch = 0;
-	if (s->setup->roles[r].copies > 0) /* a node may not know yet that it has left the set */
+	/* a node may not know yet that it has left the in-sync set */
+	if (s->setup->roles[r].copies > 0)
 		s->candidates[r].ready &= copy_set_members(f->member, r);
 	if (s->nodes[r] != NO_MEMBER)
 		return;
@@ -225,7 +230,8 @@ void forecast_assume_stop(struct forecast *f, uint8_t r)
 	scheduler_evict(&f->schedule, r);
 }
 
-/* A node reports only the first reason why it is unfit, so any other is unknown here. */
+/* Assumes that `node` is no longer unfit for `reason`. A node reports only the first reason why it
+ * is unfit, so any further reason is unknown here. */
 static void assume_mended(struct forecast *f, uint8_t r, uint8_t node, enum unfit reason)
 {
 	const struct setup_role *role = &f->schedule.setup->roles[r];
@@ -273,7 +279,8 @@ static void open_step(struct forecast *f)
 		                                     .unready = NO_MEMBER};
 }
 
-/* A follower starts after its leader, so their waits overlap. */
+/* Records in *out which other role the start of role `r` waits for, and how long. A follower starts
+ * after its leader, so their waits overlap. */
 static void add_wait(const struct schedule *s, uint8_t r, struct forecast_role *out)
 {
 	const struct constraint after = scheduler_waits_for(s, r);
@@ -306,7 +313,7 @@ static void close_step(struct forecast *f, uint16_t down, bool is_takeover)
 	}
 }
 
-/* The roles that have just got a node are up by the time of the next move. */
+/* Marks the roles that have just got a node as up, which they are by the time of the next move. */
 static void settle(struct schedule *s)
 {
 	for (uint8_t r = 0; r < s->setup->role_count; r++)
@@ -314,7 +321,8 @@ static void settle(struct schedule *s)
 			s->stickiness.up |= role_bit(r);
 }
 
-/* Those of `nodes` that nothing but their copy keeps from a role with `with_replica`. */
+/* Returns the members of `nodes` that are kept from role `r`, which has `with_replica`, only by the
+ * state of their copy. */
 static uint16_t barred_by_copy(const struct forecast *f, uint8_t r, uint16_t nodes)
 {
 	uint16_t barred = 0;
@@ -327,7 +335,8 @@ static uint16_t barred_by_copy(const struct forecast *f, uint8_t r, uint16_t nod
 	return barred & nodes;
 }
 
-/* The primary of `source` has moved, which changes the nodes for the roles with its replicas. */
+/* Updates the candidates for the roles that run with a replica of `source`, after the primary of
+ * `source` has moved. */
 static void follow_primary(struct forecast *f, uint8_t source)
 {
 	struct schedule *s = &f->schedule;
@@ -342,8 +351,9 @@ static void follow_primary(struct forecast *f, uint8_t source)
 	}
 }
 
-/* Without a primary only the in-sync set is current. Another replica keeps the role if one of the
- * set is left to be promoted. */
+/* Updates the candidates for a with_replica role whose source loses its primary. Without a primary,
+ * only the in-sync set is current. Another replica keeps the role if a member of the set is left to
+ * be promoted. */
 static void lose_primary(struct forecast *f, uint8_t r, uint16_t down)
 {
 	struct schedule *s = &f->schedule;
@@ -356,7 +366,8 @@ static void lose_primary(struct forecast *f, uint8_t r, uint16_t down)
 		scheduler_evict(s, r);
 }
 
-/* Those of `nodes` that would get the votes for the role. *why is of the first that would not. */
+/* Returns the members of `nodes` that would get the votes for the role. *why describes the first
+ * node that would not. */
 static uint16_t electable(const struct forecast *f, uint8_t r, uint16_t nodes, uint16_t down,
                           struct forecast_role *why)
 {
@@ -376,7 +387,7 @@ static uint16_t electable(const struct forecast *f, uint8_t r, uint16_t nodes, u
 	return nodes;
 }
 
-/* Moves each family whose follower can run only on another node, as its owner will. */
+/* Moves each family whose follower can run only on another node, as the family's owner would. */
 static void reunite(struct forecast *f, uint16_t down)
 {
 	struct schedule *s = &f->schedule;
@@ -389,7 +400,8 @@ static void reunite(struct forecast *f, uint16_t down)
 	}
 }
 
-/* A member with a broken link reaches fewer voters than another node may. */
+/* Returns the most votes that any surviving member could get. This member may have a broken link,
+ * and reach fewer voters than another node does. */
 static uint8_t count_best_majority(const struct forecast *f, uint16_t down)
 {
 	uint8_t most = count_voters(f->member, down, f->now);
@@ -400,8 +412,8 @@ static uint8_t count_best_majority(const struct forecast *f, uint16_t down)
 	return most;
 }
 
-/* Roles that need no fencing take their nodes first. The others are placed again once their owner
- * is off, and find those there. */
+/* Runs the scheduler as a takeover would: roles that need no fencing take their nodes first. The
+ * other roles are placed again once their owner is off, and find the first roles already there. */
 static void take_over(struct schedule *s)
 {
 	const struct stickiness stickiness = s->stickiness;
@@ -481,7 +493,8 @@ void forecast_failure(struct forecast *f, uint16_t down)
 	close_step(f, down, true);
 }
 
-/* The owner waits for a named target whose copy receives from it. */
+/* Returns true if the copy on `target` is stale but receives from the primary. In a move, the owner
+ * waits for such a named target to catch up. */
 static bool will_catch_up(const struct forecast *f, uint8_t r, uint8_t target)
 {
 	struct copies_view view;
@@ -524,8 +537,8 @@ bool forecast_move(struct forecast *f, uint8_t r, uint8_t target)
 	return moves;
 }
 
-/* After a move that has failed: a role that has to give way on the other nodes stops, as it would
- * if its node were lost. */
+/* Called after a failed move. Stops a role that has to give way on all other nodes, as would happen
+ * if its node were lost, and returns true if so. */
 static bool stop_outranked(struct forecast *f, uint8_t r)
 {
 	struct schedule *s = &f->schedule;
@@ -581,7 +594,8 @@ bool forecast_gives_way(const struct forecast *f, uint8_t r)
 
 /* --- every single failure */
 
-/* Another node would take the role if the system that it follows moved there. */
+/* Returns true if one of `others` would take the role once the system that the role follows moved
+ * there. */
 static bool awaits_other_system(const struct forecast *f, uint8_t r, uint16_t others)
 {
 	for (uint8_t p = 0; p < f->schedule.setup->member_count; p++) {
@@ -594,8 +608,9 @@ static bool awaits_other_system(const struct forecast *f, uint8_t r, uint16_t ot
 	return false;
 }
 
-/* The role has one fit node by design. A role that goes down with its leader, or waits for a role
- * that goes down, is covered by that role's forecast. */
+/* Returns true if the role's outage after the loss of `failed` needs no warning, as when the role
+ * has only one fit node by design. A role that goes down with its leader, or waits for a role that
+ * goes down, is covered by that role's forecast. */
 static bool is_by_design(const struct forecast *f, uint8_t r, uint8_t failed)
 {
 	const struct setup *setup = f->schedule.setup;

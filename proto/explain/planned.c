@@ -13,13 +13,14 @@
 #include "proto/policy/scheduler.h"
 #include "proto/state/peers.h"
 
-/* A former primary has to start again as a replica before it can connect. */
+/* The time that replicas get to reconnect after planned work. A former primary has to start again
+ * as a replica before it can connect. */
 enum { RECONNECT_MS = 10000 };
 
 /* What a node, which may be this member, says of a role. */
 struct said {
 	bool is_fresh;
-	bool is_troubled; /* its lease has expired, or its stop has failed */
+	bool is_troubled; /* the node's lease has expired, or its stop has failed */
 	bool is_placed;
 	enum claim_state claim;
 	enum role_phase phase;
@@ -106,7 +107,8 @@ static void begin(struct planned_role *role, const struct member *m, uint8_t r,
 
 /* --- a release */
 
-/* A follower that is down or has a penalty can make its leader move. */
+/* Returns false if a follower of role `r` is down or has a penalty, which can make the leader
+ * move. */
 static bool are_followers_well(const struct planned *planned, const struct member *m, uint8_t r)
 {
 	for (uint8_t f = 0; f < m->setup->role_count; f++) {
@@ -120,8 +122,8 @@ static bool are_followers_well(const struct planned *planned, const struct membe
 	return true;
 }
 
-/* `said`: the first report in which the node no longer holds the role. A node that was silent
- * before it may have lost its lease. */
+/* Returns true if a release looks like a planned move. `said` is the first report in which the node
+ * no longer holds the role. A node that was silent before that report may have lost its lease. */
 static bool is_moved(const struct planned *planned, const struct member *m, uint8_t r,
                      const struct said *said)
 {
@@ -131,11 +133,12 @@ static bool is_moved(const struct planned *planned, const struct member *m, uint
 	    (said->claim != CLAIM_RELEASING && said->successor == 0) ||
 	    (!role->is_up && role->work == PLANNED_NONE))
 		return false;
-	if (said->unfit == UNFIT_CONSTRAINT) /* see has_leader_failed */
+	/* a follower moves with its leader; see has_leader_failed */
+	if (said->unfit == UNFIT_CONSTRAINT)
 		return scheduler_leader(m->setup, r) != ROLES_MAX;
 	if (said->unfit == UNFIT_PAUSED)
 		return true;
-	/* A primary that is being demoted cannot be promoted. */
+	/* UNFIT_STALE is normal here: a primary that is being demoted cannot be promoted. */
 	if (said->unfit != UNFIT_NOT && said->unfit != UNFIT_STALE)
 		return false;
 	if (role->is_asked || said->is_placed)
@@ -157,7 +160,8 @@ static void note_holding(struct planned_role *role, const struct said *said)
 		role->work = PLANNED_NONE;
 }
 
-/* False: the node no longer holds the role. */
+/* Updates the role from the report of the node that held it. Returns false if that node no longer
+ * holds the role. */
 static bool follow_holder(struct planned *planned, const struct member *m, uint8_t r)
 {
 	struct planned_role *role = &planned->roles[r];
@@ -201,7 +205,7 @@ static bool has_leader_failed(const struct planned *planned, const struct member
 	       planned->roles[leader].work == PLANNED_NONE;
 }
 
-/* Whether a role that has to be up first is still on its planned way. */
+/* Returns true if planned work is still under way on a role that has to be up before role `r`. */
 static bool waits_for_other(const struct planned *planned, const struct member *m, uint8_t r)
 {
 	const uint8_t leader = scheduler_leader(m->setup, r);
@@ -210,7 +214,8 @@ static bool waits_for_other(const struct planned *planned, const struct member *
 	       (after.kind != CONSTRAINT_NONE && planned->roles[after.role].work != PLANNED_NONE);
 }
 
-/* Whether the hand-over has failed: the old owner has named no successor, or that one is gone. */
+/* Returns true if the handover has failed: the old owner has named no successor, or the successor
+ * is gone. */
 static bool lacks_successor(struct planned_role *role, const struct member *m,
                             const struct said *said)
 {
@@ -222,7 +227,8 @@ static bool lacks_successor(struct planned_role *role, const struct member *m,
 	return next == NO_MEMBER || (next != m->setup->self && !peer_is_fresh(m, next, m->now));
 }
 
-/* The time-outs of the resources limit a stop and a start. */
+/* Ends planned work that has failed or stalled. The deadline is extended during a stop or a start,
+ * because the timeouts of the resources limit those. */
 static void follow_work(struct planned *planned, const struct member *m, uint8_t r)
 {
 	struct planned_role *role = &planned->roles[r];
@@ -254,7 +260,7 @@ static void follow_role(struct planned *planned, const struct member *m, uint8_t
 		begin(role, m, r, PLANNED_START);
 }
 
-/* A follower restarts with its leader. */
+/* Returns true if a restart is requested for the role or for a role that it follows. */
 static bool is_restarting(const struct member *m, uint8_t r, struct instant now)
 {
 	while (r != ROLES_MAX && !request_is_pending(m, r, REQUEST_RESTART, now))
@@ -272,7 +278,7 @@ static bool has_any_request(const struct member *m)
 
 /* --- replicas after the work */
 
-/* Whether a member of the in-sync set is not connected, and none has anything worse. */
+/* Returns true if a member of the in-sync set is not connected, and no member has a worse fault. */
 static bool lacks_only_connections(const struct member *m, uint8_t r, struct instant now)
 {
 	struct copies_view view;

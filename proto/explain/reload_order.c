@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What this member would drop and another one not yet start would be up nowhere in between.
+ * Decides which member has to reload first. A resource that this member drops before another member
+ * starts it would be up nowhere in between.
  */
 #include "proto/explain/reload_order.h"
 
 #include <stddef.h>
 
-/* The role that has it; role_count: none. */
+/* Returns the index of the role that has the resource `identity`, or role_count if none has. */
 static uint8_t role_with(const struct setup *setup, uint32_t identity)
 {
 	uint8_t role = 0;
@@ -24,7 +25,8 @@ static bool is_behind(struct order_view view, uint8_t role, uint8_t self, struct
 	return owner != NO_MEMBER && owner != self && !view.roles[role].has_read_another;
 }
 
-/* The role `from` leaves this member whole, for a node that has it in the file before. */
+/* Returns true if the whole role `from` leaves this member, for another node that the old file
+ * lists for the role. */
 static bool is_handed_over(const struct setup *before, const struct setup *after, uint64_t from)
 {
 	const uint8_t was = setup_role_of(before, from), is = setup_role_of(after, from);
@@ -32,8 +34,9 @@ static bool is_handed_over(const struct setup *before, const struct setup *after
 	       (is == after->role_count || !setup_role_lists(&after->roles[is], after->self));
 }
 
-/* By the file before, the role or something of it is for other nodes. Members with that file
- * ignore the claim until a second member has the new one (peer_limits.c). */
+/* Returns true if the old file reserves the role `gets`, or one of its resources, for other nodes.
+ * Members with the old file ignore this member's claim until a second member has the new file
+ * (peer_limits.c). */
 static bool is_for_others(const struct setup *before, const struct setup *after,
                           const struct setup_role *gets)
 {
@@ -47,7 +50,8 @@ static bool is_for_others(const struct setup *before, const struct setup *after,
 	return false;
 }
 
-/* The best other node of the role, unless one of them has the new file. */
+/* Sets wait->owner to the best other node of the role. Returns false if there is no other node, or
+ * if one of them already has the new file. */
 static bool waits_for_node(struct order_view after, struct order_wait *wait)
 {
 	wait->moves = NULL;

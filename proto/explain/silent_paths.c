@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Networks between members of which one went dead while others carry on. Nothing depends on it, as
- * every page goes over all paths; but the next fault would be an outage, so it is logged: once for
- * a network on which no member is heard, and otherwise once for each member.
+ * Detects that one network between members is dead while others work. Nothing depends on this, as
+ * every page goes over all paths. But the next fault would be an outage, so the dead network is
+ * logged: once for a network on which no member is heard, and otherwise once for each member.
  */
 #include "proto/explain/silent_paths.h"
 
@@ -26,7 +26,8 @@ uint8_t silent_paths_between(const struct member *m, uint8_t peer)
 	return ours < theirs ? ours : theirs;
 }
 
-/* A member that is not heard at all is reported as that. */
+/* Returns true if the paths to member `p` are checked one by one. A member that is not heard at all
+ * is reported as unreachable instead. */
 static bool is_looked_at(const struct member *m, uint8_t p)
 {
 	return p != m->setup->self && silent_paths_between(m, p) > 1 &&
@@ -44,8 +45,8 @@ static void look(struct step *step, uint8_t now[MEMBERS_MAX])
 	}
 }
 
-/* Of at least two members that have the path: none is heard on it. It stays dead until one is,
- * however few are left. */
+/* Returns true if at least two members have the path and none is heard on it. The path stays dead
+ * until some member is heard on it, however few members are left. */
 static bool is_dead(const struct member *m, const uint8_t now[MEMBERS_MAX], uint8_t path)
 {
 	bool was_dead = (m->dead_paths >> path & 1) != 0;
@@ -76,7 +77,7 @@ static void log_path(struct step *step, const uint8_t now[MEMBERS_MAX], uint8_t 
 	if (dead != was_dead)
 		log_change(step, dead, path, NO_MEMBER);
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		/* What was said of the network was said of no single member. */
+		/* A line about the whole network does not count as a line about this member. */
 		bool is_logged = !was_dead && (m->peers[p].silent_paths & bit) != 0;
 		bool is = (now[p] & bit) != 0;
 		if (!dead && is != is_logged && is_looked_at(m, p))
@@ -94,7 +95,7 @@ void silent_paths_update(struct step *step)
 		return;
 	look(step, now);
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		/* A member that is gone altogether takes what was said of its paths with it. */
+		/* The silent paths of a member that is gone altogether are forgotten. */
 		if (!is_looked_at(m, p))
 			m->peers[p].silent_paths = 0;
 		changed |= now[p] != m->peers[p].silent_paths;
@@ -103,7 +104,8 @@ void silent_paths_update(struct step *step)
 		m->paths_changed_at = INSTANT_NEVER;
 		return;
 	}
-	/* A network dies for all members within a heartbeat or two, which makes one line. */
+	/* A network dies for all members within a heartbeat or two, so wait that long and log one
+	 * line. */
 	if (m->paths_changed_at.ns == INSTANT_NEVER.ns)
 		m->paths_changed_at = step->now;
 	struct span patience = span_times(m->timing.heartbeat, 2);

@@ -8,7 +8,7 @@
 
 #include "proto/state/step.h"
 
-/* Notes what changed; after peers_update. */
+/* Logs the paths that have fallen silent or work again. Call it after peers_update. */
 void silent_paths_update(struct step *step);
-/* Paths that both this member and the peer have. */
+/* Returns the number of paths that both this member and the peer have. */
 uint8_t silent_paths_between(const struct member *m, uint8_t peer);

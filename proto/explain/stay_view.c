@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Asks the scheduler what the owner of a family asks it (failback.c), and puts the answer in words.
+ * Asks the scheduler the same question as the owner of a family does (failback.c), and puts the
+ * answer in words.
  */
 #include "proto/explain/stay_view.h"
 
@@ -14,7 +15,7 @@
 #include "proto/policy/scheduler.h"
 #include "proto/state/disarm.h"
 
-/* What holds a family back that the scheduler would move. */
+/* Checks whether maintenance or a back-off holds back a family that the scheduler would move. */
 static void add_waits(const struct member *m, struct instant now, struct stay_view *view)
 {
 	const struct instant until = failback_family_stays_until(m, view->leader);

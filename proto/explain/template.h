@@ -7,7 +7,7 @@
 #include <stddef.h>
 
 struct template_part {
-	const char *name; /* with its braces: "{role}" */
+	const char *name; /* the placeholder with its braces: "{role}" */
 	const char *value;
 };
 

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A member yields only to one whose version is near, and that one never yields: two cannot wait for
- * each other.
+ * Compares the versions of members. A member yields only to a member whose version is near, and
+ * such a member never yields, so two members cannot wait for each other.
  */
 #include "proto/explain/version_skew.h"
 
 #include <stddef.h>
 #include <string.h>
 
-/* The number at *text, which then is behind it and the dot; -1: there is none. */
+/* Parses the number at *text, and advances *text past the number and its dot. Returns -1 if there
+ * is no number. */
 static int32_t take_number(const char **text)
 {
 	enum { DIGITS_MAX = 6 };
@@ -35,7 +36,7 @@ bool version_is_older(const char *a, const char *b)
 }
 
 struct minor_version {
-	int32_t major, minor; /* -1: unknown */
+	int32_t major, minor; /* -1 if the version is unknown */
 };
 
 static struct minor_version minor_of(const char *text)
@@ -49,7 +50,8 @@ static struct minor_version minor_of(const char *text)
 	return version;
 }
 
-/* By more than one minor version. Any 0.x may turn out to be the last before 1.0. */
+/* Returns true if `a` is more than one minor version behind `b`. Any 0.x may turn out to be the
+ * last version before 1.0. */
 static bool is_far_behind(struct minor_version a, struct minor_version b)
 {
 	return a.major != b.major ? a.major < b.major - (b.minor == 0) : a.minor < b.minor - 1;
@@ -84,7 +86,8 @@ void version_judge(const char *const versions[MEMBERS_MAX], enum version_standin
 		out[i] = standing_of(minors, i);
 }
 
-/* What is up here is not handed to a node where it has just failed. */
+/* Returns true if the candidate owns the role or could take it. A role that is up here is not
+ * handed to a node where it has just failed. */
 static bool can_have_it(const struct candidate_view *candidate, const struct role_view *view)
 {
 	if (candidate->member == view->owner)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What people want to know of a member. Reads, never changes.
+ * Builds the views of a member's state for display. Only reads the state, and never changes it.
  */
 #include "proto/explain/view.h"
 
@@ -120,7 +120,8 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	view->relearning = peer->relearning;
 	view->abstaining = peer->abstaining;
 	view->leaving = peer->leaving;
-	/* It says so of itself only when its roles are down. */
+	/* A peer sets its own `leaving` flag only once its roles are down, so check its role
+	 * reports too. */
 	for (uint8_t r = 0; r < m->role_count && view->heard; r++)
 		view->leaving |=
 		    peer->roles[r].known && peer->roles[r].report.unfit == UNFIT_LEAVING;
@@ -140,7 +141,8 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	view_earlier_contact(&peer->earlier, now, view);
 }
 
-/* A vote has no phase, and what the owner said last may be long out of date. */
+/* Describes an owner that is known only from another member's vote. A vote has no phase, and the
+ * owner's last report may be long out of date. */
 static void view_unheard_owner(const struct member *m, uint8_t r, struct role_view *view)
 {
 	view->epoch = m->peers[view->shown_by].roles[r].report.granted;
@@ -148,7 +150,6 @@ static void view_unheard_owner(const struct member *m, uint8_t r, struct role_vi
 	view->owner_phase = PHASE_STARTING;
 }
 
-/* The known owner of the role: by its own fresh report, or by the passive witness. */
 /* The node that `voter` hears and has promised its newest vote to, if this member does not reach
  * that node; else NO_MEMBER. */
 static uint8_t unheard_holder(const struct member *m, uint8_t r, uint8_t voter, struct instant now)
@@ -257,7 +258,7 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 	if (owner == NO_MEMBER)
 		retry_at = instant_later(retry_at, retry_left_until(m, r, member, failed_at, now));
 	struct constraint constraint = {CONSTRAINT_NONE, 0};
-	/* It may not know yet that it has left the set. */
+	/* The node may not know yet that it has left the in-sync set. */
 	if (standing.unfit == UNFIT_NOT && m->setup->roles[r].copies > 0 &&
 	    !set_has(copy_set_members(m, r), member))
 		standing.unfit = UNFIT_STALE;

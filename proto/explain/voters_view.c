@@ -13,7 +13,8 @@
 #include "proto/voters/proposal.h"
 #include "proto/voters/two_node.h"
 
-/* A member that returns needs a moment to follow. */
+/* Returns true if member `p` has been heard with other voters for more than a lease. A member that
+ * returns needs a moment to catch up. */
 static bool is_apart(const struct member *m, uint8_t p, struct instant now)
 {
 	return !peer_same_voters(m, p) && peer_is_heard(m, p, now) &&
@@ -39,7 +40,8 @@ static void view_members(const struct member *m, struct instant now, struct memb
 	view->spare = count > view->needed ? (uint8_t)(count - view->needed) : 0;
 }
 
-/* A member without a vote has no wish of its own. */
+/* Counts the members that want *change. A member without a vote wants no change of its own, so an
+ * empty *change is replaced by the first that a peer wants. */
 static uint8_t count_supporters(const struct member *m, struct instant now, struct change *change)
 {
 	uint8_t count = change->kind != CHANGE_NONE;
@@ -64,7 +66,8 @@ static uint16_t lost_voters(const struct member *m, struct instant now)
 	return lost;
 }
 
-/* Of the voters that there are, or may be decided, none on a host has its state. */
+/* Returns true if all voters on hosts have lost their state, counting the voters that result from
+ * the `accepted` change. */
 static bool have_forgotten(const struct member *m, uint16_t lost, struct change accepted)
 {
 	const uint8_t w = setup_passive(m->setup);
@@ -74,7 +77,8 @@ static bool have_forgotten(const struct member *m, uint16_t lost, struct change 
 	       voters.count;
 }
 
-/* A member that wants no change yet does not say which voters its file has. */
+/* Returns a member whose file is known to name other voters, or NO_MEMBER. A member that wants no
+ * change yet does not report which voters its file has. */
 static uint8_t known_dissenter(const struct member *m, struct instant now)
 {
 	const uint8_t first = proposal_dissenter(m, now);
@@ -173,8 +177,8 @@ static bool claims_nothing(const struct member *m, uint8_t r, uint8_t p, struct 
 	return peer_is_fresh(m, p, now) && m->peers[p].roles[r].report.claim == CLAIM_NONE;
 }
 
-/* A passive witness does not report whom it hears. A node that reaches it frees the vote there well
- * within a lease. */
+/* Returns true if `voter` seems not to hear `holder`. A passive witness does not report whom it
+ * hears, but a node that reaches the witness frees its vote there well within a lease. */
 static bool is_cut_off(const struct member *m, uint8_t r, uint8_t voter, uint8_t holder,
                        struct instant now)
 {

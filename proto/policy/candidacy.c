@@ -27,14 +27,15 @@
 
 /*
  * Members switch to a new file one at a time. Without a wait, a role that the file adds would start
- * on the node that switched first, and stay there. Only a role that interrupts nothing waits: not
- * one that has had an owner, and not one that takes resources over from a role of this node.
+ * on the node that switched first, and stay there. A role waits only if that interrupts nothing:
+ * not if the role has had an owner, or takes resources over from a role of this node.
  */
 
 enum {
-	/* An operator may reload one node only. */
+	/* The longest wait for the preferred node, because an operator may reload one node only. */
 	WAIT_MAX_MS = 30000,
-	/* Beyond a lease, for the preferred node to restart its daemon and acquire the role. */
+	/* The time beyond a lease that the preferred node gets to restart its daemon and acquire
+	 * the role. */
 	GRACE_MS = 1000,
 };
 
@@ -69,7 +70,8 @@ static bool preferred_has_other_file(const struct member *m, uint8_t r, struct i
 	return false;
 }
 
-/* Whether this node leaves the role to another for now. Call it in every step without a claim. */
+/* Returns true if this node leaves a newly added role to a preferred node for now. Call it in every
+ * step without a claim. */
 static bool added_holds_back(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -84,14 +86,15 @@ static bool added_holds_back(struct step *step, uint8_t r)
 	return !step_reached(step, role->added_until);
 }
 
-/* A follower comes along, however its leader got here. */
+/* Returns true if this node owns the leader of role `r`. A follower comes along, however its leader
+ * got here. */
 static bool owns_its_leader(const struct member *m, uint8_t r)
 {
 	const uint8_t leader = r < m->setup->role_count ? scheduler_leader(m->setup, r) : ROLES_MAX;
 	return leader != ROLES_MAX && m->roles[leader].claim.state == CLAIM_HOLDING;
 }
 
-/* A host forgets this when it reboots. */
+/* Returns true if this node was the role's last owner. A host forgets that when it reboots. */
 static bool was_last_owner(const struct role *role)
 {
 	return role->claim.won > 0 && role->claim.won >= role->voter.seen;
@@ -117,7 +120,8 @@ static bool disarm_holds_back(const struct step *step, uint8_t r)
 	       !was_renamed_here(step->m, r);
 }
 
-/* Someone wants an owner: to run the role, or to write down what an operator decided. */
+/* Returns true if this node should become the owner: to run the role (*to_run), or to record what
+ * an operator decided. */
 static bool has_reason(const struct step *step, uint8_t r, bool *to_run)
 {
 	const struct member *m = step->m;
@@ -144,7 +148,8 @@ static enum obstacle why_not(const struct step *step, uint8_t r)
 	                                                       : OBSTACLE_UNFIT;
 }
 
-/* Only to run it is a node switched off, not to write down what an operator decided. */
+/* Returns true if this node would acquire the role in order to run it. Only that justifies fencing
+ * a node; recording an operator's decision does not. */
 static bool runs_it_if_it_can(const struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -154,8 +159,9 @@ static bool runs_it_if_it_can(const struct step *step, uint8_t r)
 	         request_is_pending(m, r, REQUEST_START, step->now)));
 }
 
-/* However late it is, and whatever the voters remember: a fenced role starts only when its last
- * owner has let go or is off. If that falls silent, it is fenced (fence.c). */
+/* Returns true if member `p` is the last owner of a fenced role and is still heard. Whatever the
+ * time and whatever the voters remember, such a role starts only when its last owner has released
+ * it or is off. If that owner falls silent, it is fenced (fence.c). */
 static bool is_awaited(const struct member *m, uint8_t r, uint8_t p, struct instant now)
 {
 	const struct peer_role_report *heard = &m->peers[p].roles[r];
@@ -186,17 +192,19 @@ static bool others_claim(struct step *step, uint8_t r)
 	return false;
 }
 
-/* A vote is asked for half a heartbeat before it comes free: a voter that hears a candidate by then
- * grants at that instant, and no way to it and back is lost. */
+/* Returns true from half a heartbeat before a vote comes free, which is when the vote is requested.
+ * A voter that has heard the candidate by then grants at that instant, and no round trip is
+ * lost. */
 static bool is_free_soon(struct step *step, struct instant free_at)
 {
 	return step_reached(step,
 	                    instant_minus(free_at, span_divided(step->m->timing.heartbeat, 2)));
 }
 
-/* A member with a longer lease counts as reachable for that long. If this node has gone deaf
- * meanwhile, it would get votes of which it never hears, again and again, and block all other
- * nodes. So after a claim it asks only those that it has heard since, or lately. */
+/* Returns true if voter `p` has been heard neither recently nor since this node's last claim, and
+ * so should not be asked. A member with a longer lease counts as reachable for that long. If this
+ * node has gone deaf meanwhile, it would get votes of which it never hears, again and again, and
+ * block all other nodes. */
 static bool may_be_unheard(const struct member *m, uint8_t r, uint8_t p, struct instant now)
 {
 	const struct instant heard_at = m->peers[p].heard_at;
@@ -205,7 +213,8 @@ static bool may_be_unheard(const struct member *m, uint8_t r, uint8_t p, struct 
 	       instant_before(heard_at, instant_minus(now, m->timing.lease));
 }
 
-/* To ask a majority that is promised would only disturb. */
+/* Returns an obstacle unless a majority of the votes is free, or soon will be. Asking voters whose
+ * votes are promised would only disturb them. */
 static enum obstacle votes_of_others(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
@@ -240,7 +249,8 @@ static enum obstacle own_vote(struct step *step, uint8_t r)
 	return free ? OBSTACLE_NONE : OBSTACLE_PROMISED;
 }
 
-/* After a release that named a successor the others hold back for a moment. */
+/* Returns true while this node holds back for a moment because a release named another node as the
+ * successor. */
 static bool successor_goes_first(struct step *step, uint8_t r)
 {
 	const struct role *role = &step->m->roles[r];
@@ -248,8 +258,9 @@ static bool successor_goes_first(struct step *step, uint8_t r)
 	       !step_reached(step, role->successor_until);
 }
 
-/* A node that has returned since the target was last heard has to watch the votes for a whole lease
- * before it may ask. The others do not wait for that. Afterwards it has its turn again. */
+/* Returns this node's rank for fencing `target`. A node that has returned since the target was last
+ * heard has to watch the votes for a whole lease before it may ask for fencing. The other nodes do
+ * not wait for such a node, which gets its turn back afterwards. */
 static uint8_t rank_for(struct step *step, uint8_t r, uint8_t target)
 {
 	const struct member *m = step->m;
@@ -267,10 +278,11 @@ static uint8_t rank_for(struct step *step, uint8_t r, uint8_t target)
 	return rank;
 }
 
-/* The best node asks when it was so for a heartbeat, in which all who can be reached have spoken
- * again: a machine that was paused with its clock believes for a moment what was true before. Each
- * further one asks when the one before it must have failed. One that failed is unfit until it may
- * ask again, so the next moves up. */
+/* Returns true when it is this node's turn to fence. The best node fences once it has been the best
+ * for a heartbeat, in which all reachable members have spoken again: a machine that was paused with
+ * its clock believes for a moment what was true before. Each further node fences when the previous
+ * node must have failed. A node that failed is unfit until it may try again, so the next node moves
+ * up. */
 static bool is_its_turn(struct step *step, uint8_t r, struct span limit)
 {
 	struct role *role = &step->m->roles[r];
@@ -282,8 +294,8 @@ static bool is_its_turn(struct step *step, uint8_t r, struct span limit)
 	return step_reached(step, instant_plus(role->fence_since, wait));
 }
 
-/* What keeps this member from seeking a role that it wants to run, when nothing does but votes, or
- * `obstacle` is NONE. */
+/* Returns the obstacle, including the need to fence, for a role that this member wants to run.
+ * Fencing is considered only if `obstacle` is OBSTACLE_NONE or concerns the votes. */
 static enum obstacle fence_obstacle(struct step *step, uint8_t r, enum obstacle obstacle)
 {
 	struct member *m = step->m;
@@ -326,7 +338,7 @@ static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 	const struct member *m = step->m;
 	if (!has_reason(step, r, to_run))
 		return why_not(step, r);
-	/* An agent at work is not disturbed by a write that does not take long. */
+	/* A running fence agent is not cancelled for a disk write, which does not take long. */
 	bool disk_is_late = !claim_is_stored(m, r);
 	if (disk_is_late && !is_fencing(m))
 		return OBSTACLE_DISK;
@@ -363,8 +375,8 @@ static bool would_take_over(struct step *step, uint8_t r)
 	       fitness_of(m, r, step->now) == UNFIT_NOT && rank_own(step, r) == 0;
 }
 
-/* A role that should run and does not is a thing to explain: once for each reason, and not faster
- * than reasons can flicker. */
+/* Logs why a role that should run has no owner: once for each reason, and at a limited rate,
+ * because reasons can flicker. */
 static void explain(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
@@ -399,8 +411,9 @@ static void explain(struct step *step, uint8_t r)
 	                                 .constraint = constraint});
 }
 
-/* The best node at once, each further one half a heartbeat later, so that usually one node seeks; a
- * command for a role that is not running waits for the owner's answer to arrive first. */
+/* Returns how long this node waits before it requests votes. The best node asks at once, and each
+ * further node half a heartbeat later, so that usually only one node asks. A command for a role
+ * that is not running waits an extra heartbeat for the owner's answer to arrive first. */
 static struct span turn(struct step *step, uint8_t r, bool to_run)
 {
 	const struct member *m = step->m;
@@ -412,8 +425,8 @@ static struct span turn(struct step *step, uint8_t r, bool to_run)
 	return to_run ? delay : span_plus(delay, m->timing.heartbeat);
 }
 
-/* At a cold start all members may vote again at about the same moment; the role should not go to
- * the node that was a millisecond early. */
+/* Returns true if a better node may still be starting. At a cold start all members may vote again
+ * at about the same moment, and the role should not go to the node that was a millisecond early. */
 static bool better_is_still_starting(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -424,8 +437,8 @@ static bool better_is_still_starting(struct step *step, uint8_t r)
 	return rank_awaits_node(step, r);
 }
 
-/* The scheduler may keep this node for a role that needs longer to get here. If that role does not
- * come, the nodes disagree on something, and this one does not wait for ever. */
+/* Returns true while the scheduler keeps this node for another role that needs longer to get here.
+ * If that role does not come, the nodes disagree on something, so the wait is limited. */
 static bool waits_for_other_roles(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -463,14 +476,13 @@ bool candidacy_is_due(struct step *step, uint8_t r)
 	struct claim *claim = &role->claim;
 	bool to_run = false;
 	if (role->record.wanted == WANTED_STARTED)
-		(void)(step_reached(step,
-		                    role->retry_at) && /* be woken when the back-off is over */
+		(void)(step_reached(step, role->retry_at) && /* wake up when the back-off ends */
 		       step_reached(step, role->fence_retry_at) &&
 		       step_reached(step, role->lease_retry_at));
 	role->obstacle = obstacle_of(step, r, &to_run);
 	bool is_successor = fitness_is_successor(step, r);
 	bool is_added = added_holds_back(step, r);
-	/* A wait for a better node is of no use to a role that can only come here. */
+	/* Waiting for a better node is of no use to a role that can only come to this node. */
 	const bool has_choice = !is_successor && !owns_its_leader(step->m, r);
 	if (role->obstacle == OBSTACLE_NONE && has_choice &&
 	    (is_added || better_is_still_starting(step, r) || penalty_holds_back(step, r)))

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When a node without a claim requests votes.
+ * Decides when a node without a claim requests votes for a role.
  */
 #pragma once
 
@@ -9,17 +9,18 @@
 
 #include "proto/state/step.h"
 
-/* After the memory of the previous daemon was taken over: finds the roles that may be new. */
+/* Finds the roles that a reload may have added. Call it after the memory of the previous daemon was
+ * taken over. */
 void added_begin(struct member *m);
 
 bool candidacy_is_due(struct step *step, uint8_t role);
-/* A peer's `report` on the role is about to replace `before`. */
+/* Called when a peer's `report` on the role is about to replace the earlier report `before`. */
 void candidacy_hear(struct step *step, uint8_t role, const struct peer_role_report *before,
                     const struct role_report *report);
 
 /*
- * Whether candidacy_is_due need not be asked: another node claims the role, and the step has only
- * renewed a statement, while nothing was due before the next heartbeat. `sim --sealed` makes each
- * such step both ways, and compares.
+ * Returns true if the call to candidacy_is_due can be skipped: another node claims the role, the
+ * step has only renewed a statement, and nothing was due before the next heartbeat. `sim --sealed`
+ * runs each such step both ways, and compares the results.
  */
 bool candidacy_is_unchanged(const struct step *step, uint8_t r);

@@ -44,7 +44,8 @@ void client_path_hear(struct step *step, uint8_t sender, const struct heartbeat 
 	}
 }
 
-/* Whether a member other than the two hears `who` on the path. *with: how many could. */
+/* Returns true if a third member, other than this member and `who`, hears `who` on the path.
+ * Otherwise *with is the number of third members that could. */
 static bool is_heard(const struct member *m, uint8_t who, uint8_t path, struct instant now,
                      uint8_t *with)
 {

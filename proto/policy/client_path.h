@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether clients on the network of a role's address can reach this member, by which members hear
- * it there.
+ * Judges whether clients on the network of a role's address can reach this member, from which other
+ * members hear it on that network.
  */
 #pragma once
 
@@ -10,7 +10,7 @@
 
 #include "proto/state/step.h"
 
-/* What the newest page of this peer says of the others. */
+/* Records which members the sender hears on which paths, from the sender's newest page. */
 void client_path_hear(struct step *step, uint8_t sender, const struct heartbeat *page);
-/* After a page: tracks since when this member is unheard on a network of the role. */
+/* Tracks since when this member has been unheard on a network of the role. Call it after a page. */
 void client_path_update(struct step *step, uint8_t role);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Carries commands out: as the owner of the role they are about, or as the node they are about.
- * Says no before anything stops, and yes to a stop or start only when a majority of disks holds it.
- * How commands and answers travel is in request.c.
+ * Carries out commands, as the owner of the role or as the node that a command is about. A refusal
+ * comes before anything stops. A stop or start is confirmed only when a majority of disks holds it.
+ * request.c describes how commands and answers travel.
  */
 #include "proto/policy/command.h"
 
@@ -22,9 +22,9 @@
 
 /*
  * A restart or a reload travels as any other request, but is answered only when the resources have
- * carried it out. Until then it is repeated in the heartbeats of the member that asked, so the
- * owner remembers the last one of each role. It would not after a restart of its daemon; therefore
- * a request names the incarnation that it is meant for.
+ * carried it out. Until then the requester repeats the request in its heartbeats, so the owner
+ * remembers the last such request of each role. The owner forgets that when its daemon restarts;
+ * therefore a request names the incarnation that it is meant for.
  */
 
 static void answer_restart(struct step *step, uint8_t r)
@@ -45,15 +45,16 @@ static void finish_restart(struct step *step, uint8_t r, enum verdict verdict)
 	answer_restart(step, r);
 }
 
-/* As the owner of the role, for a request without an answer. VERDICT_ACCEPTED: it is under way,
- * and will be answered here. Any other verdict is for the caller to give. */
+/* Begins a restart or reload on the role's owner, for a request that has no answer yet.
+ * VERDICT_ACCEPTED means that it is under way and will be answered here. The caller has to send any
+ * other verdict. */
 static enum verdict restart_begin(struct step *step, uint8_t r, const struct asked *asked)
 {
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
 	const struct request *request = asked->request;
 	if (role->restart.requester == asked->requester && role->restart.request == request->id) {
-		if (!role->restart.active) /* the answer expired while its receiver was cut off */
+		if (!role->restart.active) /* the answer expired while the requester was cut off */
 			answer_restart(step, r);
 		return VERDICT_ACCEPTED;
 	}
@@ -61,7 +62,7 @@ static enum verdict restart_begin(struct step *step, uint8_t r, const struct ask
 		return VERDICT_SUPERSEDED;
 	if (role->restart.active)
 		return VERDICT_BUSY;
-	/* A restart is the way to mend a role that has failed during maintenance. */
+	/* A restart is the way to fix a role that has failed during maintenance. */
 	if (role->phase != PHASE_UP && !role->claim.policy.failure_due)
 		return VERDICT_NOT_UP;
 	role->restart = (struct operation){.active = true,
@@ -204,13 +205,13 @@ static void set_wanted(struct step *step, uint8_t r, const struct asked *asked)
 	struct role *role = &step->m->roles[r];
 	enum wanted wanted = asked->request->kind == REQUEST_STOP ? WANTED_STOPPED : WANTED_STARTED;
 	if (role->claim.state == CLAIM_RELEASING || record_is_last(&role->record))
-		return; /* the next owner will do it */
+		return; /* the next owner will carry out the command */
 	if (role->operation.active) {
 		give_verdict(step, asked, VERDICT_BUSY, 0, 0);
 		return;
 	}
 	bool already = role->record.wanted == wanted;
-	/* A decision of a later owner is known already: this one must not write over it. */
+	/* This owner must not overwrite a later owner's decision that is already known. */
 	if (role->record.epoch > role->claim.epoch ||
 	    (!already && !record_is_followed(&role->record, asked->request->follows))) {
 		give_verdict(step, asked, VERDICT_SUPERSEDED, 0, 0);
@@ -226,12 +227,13 @@ static void set_wanted(struct step *step, uint8_t r, const struct asked *asked)
 		                            .detail = (uint8_t)wanted,
 		                            .peer = member_index(step->m, asked->requester)});
 	} else if (wanted == WANTED_STARTED && role->phase == PHASE_DOWN) {
-		role->failures = 0; /* an operator says: try again */
+		role->failures = 0; /* an operator's start means: retry now */
 		role->retry_at = step->now;
 	}
 }
 
-/* Nothing is given up while a copy with every acknowledged write can run. */
+/* Judges a request to seed the role or to accept data loss. No data is given up while a copy with
+ * every acknowledged write can run. */
 static enum verdict judge_seed(const struct step *step, uint8_t r, const struct request *request)
 {
 	const struct member *m = step->m;
@@ -254,9 +256,9 @@ static enum verdict judge_seed(const struct step *step, uint8_t r, const struct 
 	return m->paused ? VERDICT_PAUSED : VERDICT_ACCEPTED;
 }
 
-/* That the voters know of no data does not prove that there is none: they may have lost their
- * state. So a plain seed has to see every other copy. Refuses the request unless it only has to
- * wait for a driver. */
+/* Returns true if seeding would overwrite no other copy. The voters may know of no data only
+ * because they have lost their state, so a plain seed has to see every other copy. Otherwise
+ * refuses the request, unless it only has to wait for a driver. */
 static bool seed_replaces_nothing(struct step *step, uint8_t r, const struct asked *asked)
 {
 	const struct seed_obstacles found = copy_seed_obstacles(step->m, r, step->now);
@@ -268,7 +270,7 @@ static bool seed_replaces_nothing(struct step *step, uint8_t r, const struct ask
 	return nodes == 0 && found.pending == 0;
 }
 
-/* The target acquires the role for it. */
+/* Carries out a seed request. The target node acquires the role for that purpose. */
 static void seed(struct step *step, uint8_t r, const struct asked *asked)
 {
 	struct role *role = &step->m->roles[r];
@@ -294,7 +296,8 @@ static void restart(struct step *step, uint8_t r, const struct asked *asked)
 		give_verdict(step, asked, verdict, 0, step->m->self_id);
 }
 
-/* The shell of an owner sends no request for its own roles, so in that case the role has moved. */
+/* Judges a maintenance request. An owner's shell sends no request for its own roles, so a request
+ * from this member means that the role has moved. */
 static enum verdict judge_maintenance(const struct member *m, uint8_t r, uint8_t requester,
                                       const struct request *request)
 {
@@ -304,15 +307,16 @@ static enum verdict judge_maintenance(const struct member *m, uint8_t r, uint8_t
 		return VERDICT_SUPERSEDED;
 	if (role->claim.state != CLAIM_HOLDING || role->phase == PHASE_DOWN)
 		return VERDICT_NOT_UP;
-	/* The file here may lack the resource. */
+	/* The requester's file differs, so the file here may lack the named resource. */
 	if (maintenance_order_of(request->target).resource != 0 &&
 	    m->peers[requester].config_differs)
 		return VERDICT_MISMATCH;
 	return VERDICT_ACCEPTED;
 }
 
-/* The answer says how much of the role was in maintenance before. A request comes again if its
- * answer has expired, and must not undo a later command then. */
+/* Carries out a maintenance request. The answer says how much of the role was in maintenance
+ * before. A request comes again if its answer has expired, and must not then undo a later
+ * command. */
 static void maintain(struct step *step, uint8_t r, const struct asked *asked)
 {
 	struct member *m = step->m;
@@ -320,7 +324,8 @@ static void maintain(struct step *step, uint8_t r, const struct asked *asked)
 	const enum verdict verdict = judge_maintenance(m, r, requester, asked->request);
 	if (verdict == VERDICT_ACCEPTED &&
 	    m->peers[requester].maintained_for != asked->request->id) {
-		/* The requester repeats it, so it can wait for a step with fewer effects. */
+		/* The requester repeats the request, so it can wait for a step with fewer
+		 * effects. */
 		if (step->out->count >= EFFECTS_MAX - ACTS_MAX)
 			return;
 		m->peers[requester].maintained_for = asked->request->id;
@@ -345,7 +350,8 @@ static void carry_out_as_owner(struct step *step, const struct asked *asked)
 		restart(step, r, asked);
 	else if (asked->request->kind == REQUEST_MAINTAIN)
 		maintain(step, r, asked);
-	else if (role->claim.is_held) /* no majority could store it, or vote for another owner */
+	/* no majority could store the command, or vote for another owner */
+	else if (role->claim.is_held)
 		give_verdict(step, asked, VERDICT_HELD, 0, m->self_id);
 	else if (asked->request->kind == REQUEST_MOVE)
 		move(step, r, asked);
@@ -431,8 +437,9 @@ static void set_paused(struct step *step, const struct asked *asked)
 		toggle_paused(step, asked->requester);
 }
 
-/* An operator says that the cause is mended: the node may try the role again at once. It is on disk
- * with the next snapshot; a crash before that only brings the count back. */
+/* Clears a role's failures because an operator says that the cause is fixed: the node may try the
+ * role again at once. The change reaches the disk with the next snapshot; a crash before that only
+ * brings the count back. */
 static void clear_failures(struct step *step, const struct asked *asked)
 {
 	struct member *m = step->m;
@@ -469,7 +476,8 @@ static void command_copy(struct step *step, const struct asked *asked)
 		give_verdict(step, asked, verdict, 0, step->m->self_id);
 }
 
-/* A change that the disk has refused is taken back: a command that fails leaves no trace. */
+/* Answers a pause or resume once the disk has stored or refused it. A refused change is taken back,
+ * so a command that fails leaves no trace. */
 static void finish_pausing(struct step *step)
 {
 	struct member *m = step->m;
@@ -524,7 +532,8 @@ static void command_carry_out(struct step *step, const struct asked *asked)
 	}
 }
 
-/* Carrying out may answer and so drop entries of the local table: go from its end. */
+/* Carries out this member's requests and those of its peers. The local table is walked from its
+ * end, because answering a request removes its entry. */
 static void carry_out_all(struct step *step)
 {
 	struct member *m = step->m;
@@ -543,7 +552,8 @@ static void carry_out_all(struct step *step)
 	}
 }
 
-/* Commands whose record a majority has stored meanwhile are done. */
+/* Answers the commands that have completed, such as those whose record a majority has now
+ * stored. */
 static void finish_all(struct step *step)
 {
 	struct member *m = step->m;

@@ -10,7 +10,7 @@
 #include "proto/policy/request.h"
 #include "proto/state/step.h"
 
-/* EVENT_RESTARTED. */
+/* Handles EVENT_RESTARTED: answers the restart or reload of the role with `verdict`. */
 void restart_ended(struct step *step, uint8_t role, enum verdict verdict);
 
 void command_update(struct step *step);

@@ -34,7 +34,8 @@ static enum verdict judge_reload(const struct member *m, uint8_t r)
 	return status->can_reload ? VERDICT_ACCEPTED : VERDICT_UNSUPPORTED;
 }
 
-/* A rebuild replaces another command, because it is the remedy for a restart that never ends. */
+/* Judges a request for the local copy. A rebuild replaces any other pending command, because it is
+ * the remedy for a restart that never ends. */
 static enum verdict judge(const struct step *step, uint8_t r, const struct request *request)
 {
 	const struct member *m = step->m;
@@ -83,7 +84,8 @@ enum verdict copy_command_begin(struct step *step, const struct asked *asked)
 	return VERDICT_ACCEPTED;
 }
 
-/* A replica may replay for a long time before it reports that it runs. */
+/* Finishes a command once the driver's status shows the outcome of the copy's start. A replica may
+ * replay for a long time before it reports that it runs. */
 static void hear_of_start(struct step *step, struct copy_command *command,
                           const struct copy_status *status)
 {
@@ -114,8 +116,9 @@ void copy_command_hear(struct step *step, uint8_t r, const struct copy_status *s
 		finish(step, command, VERDICT_ACCEPTED);
 }
 
-/* A copy that is still in the set has to take over from a lost primary. A copy that has left the
- * set waits for the primary, so that a reload of the daemon there does not undo a long rebuild. */
+/* A copy that is still in the in-sync set has to take over from a lost primary. A copy that has
+ * left the set waits for the primary, so that a reload of the daemon there does not undo a long
+ * rebuild. */
 void copy_command_update(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;

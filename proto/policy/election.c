@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Leader election for one role: when this member requests votes for a role, when it starts the
- * role, and when it hands it over. Only asks: lease/claim.c decides what is allowed. So the choices
- * here affect availability, not safety.
+ * role, and when it hands the role over. This file only makes requests; lease/claim.c decides what
+ * is allowed. So the choices here affect availability, not safety.
  */
 #include "proto/policy/election.h"
 
@@ -32,7 +32,7 @@
 /* --- a role that a reload has taken from this node (setup_role.retired): it is still up here, and
  * is handed over as in a move */
 
-/* This member could take another role that has something of this one. */
+/* Returns true if this member could acquire another role that shares a resource with role `r`. */
 static bool sharing_has_successor(const struct member *m, uint8_t r, struct instant now)
 {
 	for (uint8_t o = 0; o < m->setup->role_count; o++)
@@ -43,15 +43,16 @@ static bool sharing_has_successor(const struct member *m, uint8_t r, struct inst
 	return false;
 }
 
-/* Any that could take it now. Its file may say something else of the role: to have it run there is
- * better than not at all, and the file of this member says nothing of it. */
+/* Returns a node that could take the retired role now, or NO_MEMBER. That node's file may define
+ * the role differently, but running the role there is better than not running it, and this member's
+ * file no longer defines the role. */
 static uint8_t successor_of(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct setup_role *role = &m->setup->roles[r];
-	/* It may have another name in the file. */
+	/* The role may have another name in the new file. */
 	if (sharing_has_successor(m, r, now))
 		return m->setup->self;
-	/* The others have the new definition, so rank_best_other names none of them. */
+	/* The other nodes have the new definition, so rank_best_other names none of them. */
 	uint8_t best =
 	    role->with == 0 ? rank_next(m, r, m->setup->self, now) : rank_best_other(m, r, now);
 	for (uint8_t i = 0; i < role->node_count && best == NO_MEMBER; i++)
@@ -61,14 +62,16 @@ static uint8_t successor_of(const struct member *m, uint8_t r, struct instant no
 	return best;
 }
 
-/* What voters promised to the process before this one ends by time only (voter.c): the release
- * frees their votes only after a majority has renewed them for this process. */
+/* Returns true if a release would free the votes. What voters promised to the previous daemon
+ * process ends only by expiry (voter.c), so a release frees their votes only after a majority has
+ * renewed them for this process. */
 static bool votes_can_come_free(const struct member *m, uint8_t r)
 {
 	return !instant_before(m->roles[r].claim.confirmed_at, m->joined_at);
 }
 
-/* The first node that is heard after a reload need not be the one that the plan named. */
+/* Returns true once all nodes of the role have been heard, or the wait for them is over. The first
+ * node that is heard after a reload need not be the one that the plan named. */
 static bool knows_nodes(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -79,15 +82,16 @@ static bool knows_nodes(struct step *step, uint8_t r)
 	return true;
 }
 
-/* By then every member that is there was heard, and has answered. */
+/* Returns true a lease after this member joined. By then every running member has been heard, and
+ * has answered. */
 static bool has_looked_around(struct step *step)
 {
 	const struct member *m = step->m;
 	return m->persisted > 0 && step_reached(step, instant_plus(m->joined_at, m->timing.lease));
 }
 
-/* Whether a role that was up before this daemon began can be released to a known successor that can
- * have it at once; after a lease it is in any case. */
+/* Returns true if a role that was up before this daemon started can be released to a known
+ * successor that can acquire it at once. After a lease, the role is released in any case. */
 static bool retire_may_begin(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -99,8 +103,8 @@ static bool retire_may_begin(struct step *step, uint8_t r)
 	        (knows_nodes(step, r) && rank_best_other(m, r, step->now) != NO_MEMBER));
 }
 
-/* The daemon has just begun: for a lease it waits to hear of a node that can take the role, for
- * nothing is stopped before it is known where it goes. Without one, the role stops. */
+/* Begins to release the role to `successor`, and logs why. The resources are stopped now unless a
+ * follower of the role has to stop first. */
 static void begin_release(struct step *step, uint8_t r, enum release_reason reason,
                           uint64_t successor, uint8_t asked_on, struct constraint constraint)
 {
@@ -120,7 +124,7 @@ static void begin_release(struct step *step, uint8_t r, enum release_reason reas
 		claim_stop(step, r);
 }
 
-/* `successor`: a member id, or 0. */
+/* Begins to release the role for `reason`. `successor` is a member id, or 0 for none. */
 static void election_release(struct step *step, uint8_t r, enum release_reason reason,
                              uint64_t successor)
 {
@@ -135,7 +139,9 @@ static void election_release(struct step *step, uint8_t r, enum release_reason r
 	begin_release(step, r, reason, successor, NO_MEMBER, constraint);
 }
 
-/* Holds a role that is retired, under a lease: gives it up as soon as it is known to whom. */
+/* Releases a retired role that this member holds under a lease, as soon as the successor is known.
+ * The daemon has just started, and waits up to a lease to hear of a node that can take the role, so
+ * that nothing stops before it has a place to go. Without such a node, the role stops. */
 static void retire_update(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -148,12 +154,13 @@ static void retire_update(struct step *step, uint8_t r)
 	                 best == NO_MEMBER ? 0 : m->setup->members[best].id);
 }
 
-/* The failures of a role are forgiven after it was up for as long as FORGIVEN. */
+/* The failures of a role are forgotten after the role has been up for FORGIVEN_S seconds. */
 enum { FORGIVEN_S = 900, FAILURES_MAX = 100 };
 
 /* --- seeking */
 
-/* A vote for a fenced role looks free until it is on disk (record.c). */
+/* Returns true if a majority may still be writing its votes for this node to disk. A vote for a
+ * fenced role looks free until it is on disk (record.c). */
 static bool votes_may_be_storing(const struct member *m, uint8_t r, struct instant now)
 {
 	uint8_t votes = 0;
@@ -171,8 +178,9 @@ static bool votes_may_be_storing(const struct member *m, uint8_t r, struct insta
 	return m->setup->roles[r].fences && votes >= quorum_of(m->voters.count);
 }
 
-/* It waits for disks as long as for a passive witness. Otherwise two nodes would take turns for
- * ever, each giving up before the votes for it are written. */
+/* Returns true if the election has timed out. A candidate waits for the voters' disks as long as
+ * for a passive witness. Otherwise two nodes would take turns forever, each giving up before its
+ * votes are written. */
 static bool is_out_of_time(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -218,7 +226,7 @@ void election_seek(struct step *step, uint8_t r)
 		seek(step, r);
 }
 
-/* The randomized election timeout. */
+/* Withdraws from the election, and sets a randomized delay before the next attempt. */
 static void withdraw(struct step *step, uint8_t r)
 {
 	const struct span heartbeat = step->m->timing.heartbeat;
@@ -229,7 +237,7 @@ static void withdraw(struct step *step, uint8_t r)
 	step->m->roles[r].claim.policy.seek_after = instant_plus(step->now, backoff);
 }
 
-/* Its resources are down there, as it says itself. */
+/* Returns true if `peer` itself reports that the role's resources are down there. */
 static bool has_released(const struct member *m, uint8_t r, uint8_t peer)
 {
 	const struct peer_role_report *heard = &m->peers[peer].roles[r];
@@ -289,7 +297,8 @@ void election_move(struct step *step, uint8_t r, uint64_t successor, uint8_t ask
 
 static void release_to_best(struct step *step, uint8_t r, enum release_reason reason)
 {
-	/* While failover is suspended, only what an operator has done displaces a role. */
+	/* While failover is suspended, a role goes to another node only as the result of an
+	 * operator's action. */
 	bool hands_over = reason == RELEASE_LEAVE || reason == RELEASE_CONSTRAINT ||
 	                  !disarm_is_on(step->m, step->now);
 	uint8_t best = hands_over ? rank_best_other(step->m, r, step->now) : NO_MEMBER;
@@ -301,7 +310,8 @@ static void release_to_best(struct step *step, uint8_t r, enum release_reason re
 	election_release(step, r, reason, best == NO_MEMBER ? 0 : step->m->setup->members[best].id);
 }
 
-/* What an owner whose resources are down does: start them, or let the role go. */
+/* Decides what an owner does while the role's resources are down: start them, or release the
+ * role. */
 static void holding_down(struct step *step, uint8_t r)
 {
 	enum unfit unfit;
@@ -310,11 +320,11 @@ static void holding_down(struct step *step, uint8_t r)
 	if (in_sync_cannot_commit(m, r)) {
 		release_to_best(step, r, RELEASE_UNFIT);
 	} else if (role->operation.active) {
-		/* command.c finishes it when a majority has stored it. */
+		/* command.c finishes the operation when a majority has stored it. */
 	} else if (request_is_pending(m, r, REQUEST_STOP, step->now) ||
 	           request_wants_owner(m, r, step->now)) {
-		/* Taken to write down what an operator decided: command.c begins that in the next
-		 * step, which the write of the confirmed record brings about. */
+		/* The role was acquired to record an operator's decision. command.c begins that in
+		 * the next step, which the write of the confirmed record triggers. */
 	} else if (role->record.wanted == WANTED_STOPPED) {
 		election_release(step, r, RELEASE_STOP, 0);
 	} else if ((unfit = fitness_of(m, r, step->now)) != UNFIT_NOT) {
@@ -344,7 +354,8 @@ static void release_failed(struct step *step, uint8_t r)
 	release_to_best(step, r, RELEASE_FAILED);
 }
 
-/* A copy that falls behind is a failure, which moves nothing while failover is suspended. */
+/* Returns true if a constraint forces the role off this node. A copy that falls behind counts as a
+ * failure, which moves nothing while failover is suspended. */
 static bool is_displaced(const struct member *m, uint8_t r, struct instant now)
 {
 	const enum constraint_kind kind = placement_forbids(m, r, m->setup->self).kind;
@@ -365,7 +376,8 @@ static void holding_update(struct step *step, uint8_t r)
 		release_failed(step, r);
 	else if (role->phase == PHASE_DOWN)
 		holding_down(step, r);
-	else if (copy_is_unfit(m, r, step->now)) /* a reload has given it replicated data */
+	/* a reload has added replicated data to the role */
+	else if (copy_is_unfit(m, r, step->now))
 		release_to_best(step, r, RELEASE_UNFIT);
 	else if ((!role->resources_fit || client_path_is_cut_off(m, r, step->now)) &&
 	         !disarm_is_on(m, step->now) && !maintenance_defers(step, r, lack))
@@ -408,8 +420,8 @@ void election_released(struct step *step, uint8_t r)
 	if (claim->forced || claim->reason == RELEASE_FAILED || claim->reason == RELEASE_UNFIT ||
 	    claim->reason == RELEASE_NETWORK)
 		flapping_lose(role, claim->epoch);
-	/* Another node tries first. An operator's stop says nothing against this node, so the next
-	 * start goes to the best node, however soon it comes. */
+	/* After a release, another node tries first. An operator's stop says nothing against this
+	 * node, so the next start goes to the best node, however soon that start comes. */
 	struct span pause = span_times(heartbeat, 2);
 	pause = span_plus(pause, step_jitter(step, pause));
 	const bool was_stopped = claim->reason == RELEASE_STOP && !claim->forced;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The policy for one role that lists this member.
+ * The election policy for one role that lists this member as a node.
  */
 #pragma once
 
@@ -9,11 +9,13 @@
 
 #include "proto/state/step.h"
 
-/* In every step, before claim_renew: requests votes if it is this member's turn. */
+/* Requests votes if it is this member's turn. Call it in every step, before claim_renew. */
 void election_seek(struct step *step, uint8_t role);
-/* After claim_renew: acquires, withdraws, starts or releases. */
+/* Acquires the role, withdraws, starts the role or releases it, as due. Call it after
+ * claim_renew. */
 void election_update(struct step *step, uint8_t role);
-/* After claim_released. */
+/* Records a finished release, and sets the pause before the next candidacy. Call it after
+ * claim_released. */
 void election_released(struct step *step, uint8_t role);
 /* Hands the role over to `successor`, a member id or 0, for an operator on the member
  * `asked_on`. */

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When an owner hands its role back to a preferred node that can own it again. Never where an
- * operator moved the role to: a person who works on the preferred node would get it back in the
- * midst of that. And later each time to a node that does not keep it, such as one that reboots over
- * and over: each return is an outage, and so is each loss.
+ * Decides when an owner hands its role back to a preferred node that can own the role again. A role
+ * never fails back from the node to which an operator moved it: a person who works on the preferred
+ * node would get the role back in the middle of that work. Failback to a node that does not keep
+ * the role, such as a node that reboots over and over, comes later each time: each return is an
+ * outage, and so is each loss.
  *
- * An owner hands a role to a node with a lower penalty (penalty.c) in the same way. That lowers the
- * penalty of the role, and failback never raises it, so the two do not undo each other.
+ * An owner hands a role to a node with a lower penalty (penalty.c) in the same way. That move
+ * lowers the penalty of the role, and failback never raises it, so the two do not undo each other.
  *
- * It also hands a role over when a follower with `influence` can run only elsewhere. The other two
- * moves take every running follower along and avoid nodes on which one has failed, so neither
- * undoes this one.
+ * An owner also hands a role over when a follower with `influence` can run only elsewhere. The
+ * other two moves take every running follower along and avoid nodes on which a follower has failed,
+ * so neither undoes this move.
  */
 #include "proto/policy/failback.h"
 
@@ -26,12 +27,14 @@
 #include "proto/state/peers.h"
 
 enum {
-	/* A node that loses the role again so soon after it got it back ... */
+	/* A return has not lasted if the node loses the role again within this time. */
 	LASTING_S = 30 * 60,
-	/* ... gets it back only after this time, twice as long each time, up to LASTING. */
+	/* The wait before the next failback after a return that did not last. It doubles each time,
+	 * up to LASTING_S. */
 	FIRST_S = 30,
 	RETURNS_MAX = 7,
-	/* In this time every node has reported a fault that hit all of them at once. */
+	/* Within this many heartbeats, every node has reported a fault that hit all nodes at
+	 * once. */
 	SETTLING_HEARTBEATS = 2,
 };
 
@@ -44,7 +47,8 @@ static void count_return(uint8_t *returns, struct instant left_at, struct instan
 		(*returns)++;
 }
 
-/* By an operator, or by failback from a node that is as good: that has a back-off of its own. */
+/* Returns true if this node got the role through an operator, or by failback from a node with the
+ * same penalty. Failback has a back-off of its own. */
 static bool is_given_back(const struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -78,7 +82,8 @@ static struct span wait_of(struct span wait, uint8_t returns)
 	return wait.ns > least.ns ? wait : least;
 }
 
-/* The preferred node may look as good only because it has yet to notice what the owner has. */
+/* Returns how long a preferred node must be ready before the role fails back. That node may look as
+ * good as the owner only because it has yet to notice a probe failure that the owner has seen. */
 static struct span failback_wait(const struct member *m, uint8_t r)
 {
 	struct span wait = m->setup->roles[r].failback;
@@ -95,7 +100,8 @@ static bool may_hand_over(const struct step *step, uint8_t r, enum release_reaso
 	       !maintenance_blocks(m, r, m->setup->self, reason);
 }
 
-/* The time may include midnight, as from 22:00 to 04:00. */
+/* Returns true if `minute` is within failback_between. The window may include midnight, as from
+ * 22:00 to 04:00. */
 static bool is_time_for_it(const struct setup_role *role, uint16_t minute)
 {
 	uint16_t from = role->failback_from, to = role->failback_to;
@@ -122,7 +128,8 @@ static uint64_t influential_followers(const struct member *m, uint8_t r)
 	return roles;
 }
 
-/* Whether one of these followers has failed on `node`; with `is_often`, whether it is broken. */
+/* Returns true if a follower with influence has failed on `node`. With `is_often`, the follower
+ * must have failed so often that it counts as broken. */
 static bool has_follower_failed(const struct member *m, uint8_t r, uint8_t node, bool is_often)
 {
 	for (uint64_t left = influential_followers(m, r); left != 0; left &= left - 1) {
@@ -134,7 +141,7 @@ static bool has_follower_failed(const struct member *m, uint8_t r, uint8_t node,
 	return false;
 }
 
-/* The other roles that the role avoids, or one of its followers that is here. */
+/* Returns the other roles that role `r`, or one of its followers on this node, avoids. */
 static uint64_t avoided_roles(const struct member *m, uint8_t r)
 {
 	const uint64_t family =
@@ -148,7 +155,7 @@ static uint64_t avoided_roles(const struct member *m, uint8_t r)
 	return roles & ~family;
 }
 
-/* Those of `roles` whose family chooses its node before `r` does. */
+/* Returns the members of `roles` whose family chooses its node before role `r` does. */
 static uint64_t placed_earlier(const struct member *m, uint64_t roles, uint8_t r)
 {
 	for (uint64_t left = roles; left != 0; left &= left - 1) {
@@ -160,10 +167,10 @@ static uint64_t placed_earlier(const struct member *m, uint64_t roles, uint8_t r
 }
 
 /*
- * The nodes that the role prefers to this one: those that it lists earlier, and those without a
- * role that it avoids. Of two roles that avoid each other only the later one moves away. So every
- * role moves because of earlier ones alone: the first comes to rest, then the second, and so on. If
- * both moved, they would meet on the next node, for ever.
+ * Returns the nodes that the role prefers to this node: those that the role lists earlier, and
+ * those without a role that it avoids. Of two roles that avoid each other, only the later role
+ * moves away. So every role moves only because of earlier roles: the first comes to rest, then the
+ * second, and so on. If both roles moved, they would meet on the next node, forever.
  */
 static uint16_t preferred_nodes(const struct member *m, uint8_t r, struct instant now)
 {
@@ -187,7 +194,8 @@ static uint16_t preferred_nodes(const struct member *m, uint8_t r, struct instan
 	return nodes == 0 ? 0 : nodes & rank_targets(m, r, now);
 }
 
-/* A leader stops only after its followers, and the others would be down while it waits for one. */
+/* Returns true if a role of the family is being released. A leader stops only after its followers,
+ * and the other followers would be down while the leader waits for that one. */
 static bool has_stopping_follower(const struct member *m, uint8_t r)
 {
 	for (uint64_t left = scheduler_family(m->setup, r); left != 0; left &= left - 1)
@@ -196,7 +204,8 @@ static bool has_stopping_follower(const struct member *m, uint8_t r)
 	return false;
 }
 
-/* No other role is stopped for a failback, and no follower loses its retries. */
+/* Returns the best of `nodes` for a failback that stops no other role and costs no follower its
+ * retries, or NO_MEMBER. */
 static uint8_t harmless_target(const struct member *m, uint8_t r, uint16_t nodes,
                                struct instant now)
 {
@@ -230,8 +239,9 @@ static bool would_make_way(const struct member *m, uint64_t roles, uint8_t r, ui
 	return true;
 }
 
-/* `avoid` counts more than the order of `nodes`. So a role that is by itself returns to an avoided
- * role only if that one then leaves, as when the two change places. */
+/* Removes from `nodes` the nodes with an avoided role that would stay there. `avoid` counts more
+ * than the order of the key `nodes`. So a role that is by itself returns to the node of an avoided
+ * role only if that role then leaves, as when the two change places. */
 static uint16_t uncrowded_nodes(const struct member *m, uint8_t r, uint16_t nodes,
                                 struct instant now)
 {
@@ -265,7 +275,7 @@ uint8_t failback_target(struct step *step, uint8_t r)
 	nodes = uncrowded_nodes(m, r, nodes, step->now);
 	const uint8_t target = harmless_target(m, r, nodes, step->now);
 	if (target ==
-	    NO_MEMBER) /* the wait begins again, so the scheduler does not run each step */
+	    NO_MEMBER) /* restart the wait, so that the scheduler does not run in each step */
 		role->better_since = instant_plus(step->now, m->timing.lease);
 	else
 		role->returned_at = step->now;
@@ -318,7 +328,8 @@ uint8_t failback_better_node(struct step *step, uint8_t r)
 	return target;
 }
 
-/* Whether a follower is down here, and none is on its way up or down. */
+/* Returns true if a follower with influence is down here, and no follower is being acquired or
+ * released. */
 static bool misses_follower(const struct member *m, uint8_t r)
 {
 	bool misses = false;
@@ -331,7 +342,8 @@ static bool misses_follower(const struct member *m, uint8_t r)
 	return misses && !has_stopping_follower(m, r);
 }
 
-/* A follower that is being stopped would gain nothing. */
+/* Returns the node to which the family should move so that *follower can run, or NO_MEMBER. A
+ * follower that is being stopped would gain nothing, and is ignored. */
 static uint8_t reuniting_target(const struct member *m, uint8_t r, struct instant now,
                                 uint8_t *follower)
 {

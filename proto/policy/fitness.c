@@ -21,7 +21,8 @@ static enum unfit trouble_of(const struct member *m, uint8_t r, struct instant n
 	const struct role *role = &m->roles[r];
 	if (client_path_is_cut_off(m, r, now))
 		return UNFIT_NETWORK;
-	/* Nothing is handed to it either. */
+	/* A node on which the role may still run is unfit, so the role is not handed to that node
+	 * either. */
 	if (role->claim.may_run)
 		return UNFIT_FAILED;
 	bool backs_off =
@@ -52,12 +53,14 @@ enum unfit fitness_of(const struct member *m, uint8_t r, struct instant now)
 		return UNFIT_RESOURCE;
 	if (trouble != UNFIT_NOT)
 		return trouble;
-	/* Last, so that a peer that hears this knows that nothing else is in the way. */
+	/* Constraints are checked last, so a peer that hears UNFIT_CONSTRAINT knows that nothing
+	 * else is in the way. */
 	bool is_free = placement_forbids(m, r, m->setup->self).kind == CONSTRAINT_NONE;
 	return is_free ? UNFIT_NOT : UNFIT_CONSTRAINT;
 }
 
-/* No primary is fenced for the sake of a role that reads from its replica. */
+/* Roles with with_replica do not count: no primary is fenced for the sake of a role that reads from
+ * its replica. */
 bool fitness_has_use(const struct member *m, struct instant now)
 {
 	for (uint8_t r = 0; r < m->setup->role_count; r++)

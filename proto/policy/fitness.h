@@ -5,13 +5,14 @@
 #pragma once
 
 #include "proto/state/step.h"
-/* The owner before has named this member, a moment ago. */
+/* Returns true if the previous owner has just named this member as its successor. */
 bool fitness_is_successor(const struct step *step, uint8_t role);
-/* UNFIT_NOT: it is fit. */
+/* Returns why this member cannot run the role now, or UNFIT_NOT if it can. */
 enum unfit fitness_of(const struct member *m, uint8_t role, struct instant now);
-/* Whether it owns a role, or is fit for one. */
+/* Returns true if this member owns a role, or is fit for one. */
 bool fitness_has_use(const struct member *m, struct instant now);
 
-/* For so long clients must be unable to reach it before it gives a role up; see client_path.c. */
+/* Clients must be unable to reach this member for this many heartbeats before it gives a role up;
+ * see client_path.c. */
 enum { DOUBT_HEARTBEATS = 4 };
 bool client_path_is_cut_off(const struct member *m, uint8_t role, struct instant now);

@@ -2,12 +2,12 @@
 /*
  * A service that no node can keep for long goes round and round, and each failover is an outage for
  * its clients. So a role with failover_limit = 10/1h fails over ten times in a row at most, and
- * then once in six minutes: it moves more slowly, and is never given up.
+ * then once in six minutes: the role moves more slowly, and is never given up.
  *
- * What counts is the loss of an owner: it is silent, or it released the role because that could not
- * run there. Whatever an operator or a daemon does in order is neither counted nor delayed, and the
- * last owner may always try again. Each node counts for itself, by what it hears, and begins
- * with none after a reboot. Safety does not depend on it.
+ * What counts is the loss of an owner: the owner is silent, or it released the role because the
+ * role could not run there. An orderly move by an operator or a daemon is neither counted nor
+ * delayed, and the last owner may always try again. Each node counts for itself, by what it hears,
+ * and starts from zero after a reboot. Safety does not depend on this limit.
  */
 #include "proto/policy/flapping.h"
 
@@ -22,7 +22,8 @@ void flapping_lose(struct role *role, uint64_t epoch)
 		role->lost_epoch = epoch;
 }
 
-/* An owner that is silent now counts as lost, also if it is back before another takes the role. */
+/* Returns true if the role's last owner was lost. An owner that is silent now counts as lost, even
+ * if it is back before another node takes the role. */
 static bool is_lost(const struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
@@ -46,7 +47,7 @@ static struct span each(const struct setup_role *setup)
 	return span_divided(setup->failover_window, setup->failovers);
 }
 
-/* From then on the role may fail over again. */
+/* Returns the time from which the role may fail over again. */
 static struct instant free_at(const struct member *m, uint8_t r)
 {
 	const struct setup_role *setup = &m->setup->roles[r];
@@ -68,7 +69,7 @@ void flapping_see_owner(struct step *step, uint8_t r, uint64_t owner)
 	if (!is_limited(m, r) || role->last_owner == owner || !is_lost(step, r))
 		return;
 	const struct setup_role *setup = &m->setup->roles[r];
-	/* Where it is empty, that node knew of fewer. */
+	/* The allowance may already be used up, if the new owner knew of fewer failovers. */
 	(void)rate_limit_take(&role->failovers_full_at, step->now, each(setup), setup->failovers);
 	const struct span wait = flapping_wait(m, r, step->now);
 	if (wait.ns > 0 && owner == m->self_id)

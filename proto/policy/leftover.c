@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Finds leftovers in the reports of other members. To believe such a report gives its sender
- * neither a vote nor an epoch. A liar can only keep a role down, as it can with `stop`.
+ * Finds orphaned resources in the reports of other members. Believing such a report gives its
+ * sender neither a vote nor an epoch. A liar can only keep a role down, as it can with `stop`.
  */
 #include "proto/policy/leftover.h"
 
 #include "proto/state/peers.h"
 
-/* peer_limits.c removes the claim of a witness or an unlisted node, and keeps phase and resources.
- * The other member may know the resources under the name of another role. */
+/* Returns true if member `p` reports, without a claim, that it is stopping resources of role `r`.
+ * peer_limits.c removes the claim of a witness or an unlisted node, and keeps the phase and the
+ * resources. Member `p` may know the resources under the name of another role. */
 static bool is_stopping_without_claim(struct step *step, uint8_t r, uint8_t p)
 {
 	const struct member *m = step->m;
@@ -24,8 +25,9 @@ static bool is_stopping_without_claim(struct step *step, uint8_t r, uint8_t p)
 	return false;
 }
 
-/* A member without room for the role of its leftover can only report that it has a stray. That may
- * belong to any role that has had an owner, and that the member's file seems to lack. */
+/* Returns true if member `p` may run an orphan of role `r` that it cannot name. A member without
+ * room for the orphan's role can only report that it has a stray. That stray may belong to any role
+ * that has had an owner, and that the member's file seems to lack. */
 static bool has_unnamed_leftover(struct step *step, uint8_t r, uint8_t p)
 {
 	const struct member *m = step->m;
@@ -42,7 +44,7 @@ bool leftover_hinders(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	const struct role *role = &m->roles[r];
-	/* A handover adds no copy, and to wait would turn a move into an outage. */
+	/* A handover adds no running copy, and waiting would turn a move into an outage. */
 	if (role->successor == m->self_id && role->noted_owner_epoch <= role->handed_epoch &&
 	    instant_before(step->now, role->successor_until))
 		return false;

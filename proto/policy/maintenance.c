@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * While an operator works on a role, its owner does not give it up on its own initiative. The same
- * holds for the roles that it follows, as their release would take it along. Maintenance of single
- * resources blocks only the moves that are a matter of placement: a failure of another resource
- * still counts.
+ * While an operator works on a role, the owner does not give the role up on its own initiative. Nor
+ * does the owner give up the role's leaders, as their release would take the role along.
+ * Maintenance of single resources blocks only the moves that are a matter of placement: a failure
+ * of another resource still counts.
  *
- * Maintenance is part of the claim and ends with it. It does not block an operator's command, a
- * shutdown or the end of the lease. The shell keeps its time, and reports each change.
+ * Maintenance is part of the claim and ends with the claim. Maintenance does not block an
+ * operator's command, a shutdown or the end of the lease. The shell keeps track of the maintenance
+ * time, and reports each change.
  */
 #include "proto/policy/maintenance.h"
 
@@ -63,7 +64,7 @@ static enum maintained maintained_at(const struct member *m, uint8_t r, uint8_t 
 	return heard->report.maintenance_s != 0 ? MAINTAINED_ROLE : MAINTAINED_RESOURCES;
 }
 
-/* Directly or through others. */
+/* Returns true if role `r` is `leader`, or follows `leader` directly or through other roles. */
 static bool follows(const struct setup *setup, uint8_t r, uint8_t leader)
 {
 	for (uint8_t i = 0; r != ROLES_MAX && r != leader && i < setup->role_count; i++)
@@ -89,7 +90,7 @@ bool maintenance_defers(struct step *step, uint8_t r, enum release_reason reason
 {
 	struct member *m = step->m;
 	struct claim *claim = &m->roles[r].claim;
-	/* A role cannot stay without the one that it follows. */
+	/* Even in maintenance, a role cannot stay without the role that it follows. */
 	const bool defers = maintenance_blocks(m, r, m->setup->self, reason) &&
 	                    placement_forbids(m, r, m->setup->self).kind != CONSTRAINT_WITH;
 	if (defers && !claim->policy.deferral_noted)

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How often this member speaks, and whether the others answer it in time. A lease lives on answers:
- * each confirms what the claimant said a moment before, and counts from then. So a voter answers as
- * often as the claimant sends, even if its own file says less; and a node that is further from a
- * majority than half its lease does not try.
+ * Decides how often this member sends heartbeats, and whether the others answer in time. A lease
+ * depends on answers: each answer confirms what the claimant sent a moment before, and counts from
+ * then. So a voter answers as often as the claimant sends, even if the voter's own file sets a
+ * slower heartbeat. A node whose round trip to a majority exceeds half its lease does not try to
+ * acquire roles.
  */
 #include "proto/policy/pace.h"
 
@@ -14,27 +15,29 @@
 #include "proto/wire/sent.h"
 
 enum {
-	/* Of its own heartbeats a member has to know when it sent them for so long: others answer
-	 * one with the next of theirs, and the first may be lost. */
+	/* A member has to remember the sending times of this many of its own heartbeats: other
+	 * members answer a heartbeat with their next one, and the first answer may be lost. */
 	REMEMBERED_HEARTBEATS = 4,
-	/* A lease with less left than so many heartbeats is asked for in so many parts of that. */
+	/* When fewer than ENOUGH_HEARTBEATS remain of a lease, its renewal is requested LAST_TRIES
+	 * times within the remaining time. */
 	ENOUGH_HEARTBEATS = 2,
 	LAST_TRIES = 4,
-	/* A lease is lost soon within so many promises; so many such losses in a row make the wait
-	 * longer, up to eight promises: a role that can be run now and then is better than none. */
+	/* A lease is short-lived if it is lost within SHORT_REIGN_PROMISES promises. Up to
+	 * SHORT_REIGNS_MAX such losses in a row double the wait, to at most eight promises: a role
+	 * that runs now and then is better than none. */
 	SHORT_REIGN_PROMISES = 2,
 	SHORT_REIGNS_MAX = 3,
-	/* Heartbeats before their time, in a row: more than the changes of a takeover of all roles.
-	 */
+	/* The most early heartbeats in a row: more than the changes in a takeover of all roles. */
 	HURRIES = 2 * ROLES_MAX,
-	/* So many pages each member can check at once if all speak at the same time. For each
-	 * further one changes are collected for so long, which is a few times what a check takes.
-	 */
+	/* Each member can verify CHECKED_AT_ONCE pages at once if all members send at the same
+	 * time. For each further page, changes are collected for CHECK_US, which is a few times
+	 * what verifying a page takes. */
 	CHECKED_AT_ONCE = 4,
 	CHECK_US = 250,
 	/* The fastest heartbeat that a file may have. */
 	FASTEST_MS = 2,
-	/* Parts of a heartbeat: by one the leader is early, and the others by one at most. */
+	/* To keep step, the leading member sends 1/LEAD_PARTS of a heartbeat early, and the others
+	 * at most 1/FOLLOW_PARTS early. */
 	LEAD_PARTS = 64,
 	FOLLOW_PARTS = 4,
 };
@@ -44,15 +47,16 @@ static struct span at_least(struct span span, struct span least)
 	return span.ns > least.ns ? span : least;
 }
 
-/* A vote in force, whose holder waits for it to be repeated. */
+/* Returns true if this member's vote for the role is in force, so its holder waits for renewals. */
 static bool is_awaited(const struct role *role, struct instant now)
 {
 	return role->voter.holder != 0 && instant_before(now, role->voter.until);
 }
 
-/* What is left of a lease may be no more than this member's heartbeat: it was won by a file with a
- * faster timing, or answers were lost. Then it is asked for more often, some ten times at most
- * until it is renewed or over. */
+/* Returns the heartbeat interval that this member's own leases need. The rest of a lease may be no
+ * longer than this member's heartbeat, if the lease was won under a file with a faster timing, or
+ * answers were lost. Then renewal is requested more often, some ten times at most until the lease
+ * is renewed or over. */
 static struct span needed_for_leases(const struct member *m, struct instant now)
 {
 	struct span needed = m->timing.heartbeat;
@@ -68,9 +72,10 @@ static struct span needed_for_leases(const struct member *m, struct instant now)
 	return at_least(needed, span_ms(PACE_LEAST_MS));
 }
 
-/* A holder may lie, and then all voters speak as fast as this. So below PACE_LEAST_MS they go only
- * as far as leaves each receiver twice CHECK_US for a page: with the hurries that is still within
- * what it checks of one member (admission.c). */
+/* Returns the shortest heartbeat interval that a vote holder can impose. A holder may lie, and then
+ * all voters send this fast. So below PACE_LEAST_MS the interval still leaves each receiver twice
+ * CHECK_US for a page: even with early heartbeats, that is within what a receiver accepts from one
+ * member (admission.c). */
 static struct span fastest_for_others(const struct member *m)
 {
 	const struct span checked =
@@ -79,7 +84,8 @@ static struct span fastest_for_others(const struct member *m)
 	                                              : span_ms(PACE_LEAST_MS);
 }
 
-/* Any faster, and the log of sent pages would not reach back far enough. */
+/* Returns the shortest heartbeat interval at which the log of sent pages reaches back far
+ * enough. */
 static struct span fastest_remembered(const struct member *m)
 {
 	const struct span logged = span_times(m->timing.heartbeat, REMEMBERED_HEARTBEATS);
@@ -87,11 +93,11 @@ static struct span fastest_remembered(const struct member *m)
 }
 
 /*
- * The voter bears the cost: while a member with `wan` votes for an owner with `fast`, it sends 50
- * heartbeats a second to every member instead of one. So it is for as long as that promise only,
- * and there are two limits. One is for what a peer may declare. The other is for the log of what
- * was sent, which is of a fixed size: if it went round before the answers to this member's own
- * claims were there, they would not count.
+ * A voter sends as often as the holder of its vote, and bears the cost: while a member with `wan`
+ * votes for an owner with `fast`, the voter sends 50 heartbeats a second to every member instead of
+ * one. So the faster pace lasts only as long as that promise, and has two limits. One limits what a
+ * peer may declare. The other protects the log of sent pages, which has a fixed size: if the log
+ * wrapped before the answers to this member's own claims arrived, those answers would not count.
  */
 struct span pace_of(const struct member *m, struct instant now)
 {
@@ -114,7 +120,8 @@ struct span pace_of(const struct member *m, struct instant now)
 	return pace.ns < m->timing.heartbeat.ns ? pace : m->timing.heartbeat;
 }
 
-/* The holder of all votes in force; NO_MEMBER: there is none, or more than one. */
+/* Returns the member that holds all of this member's votes in force, or NO_MEMBER if there is no
+ * holder or more than one. */
 static uint8_t leader_of(const struct member *m, struct instant now)
 {
 	uint64_t holder = 0;
@@ -129,14 +136,15 @@ static uint8_t leader_of(const struct member *m, struct instant now)
 }
 
 /*
- * To wake up costs more than all that is done then. So members keep step: one that hears the leader
- * shortly before its own heartbeat is due sends that at once, and the pages of all arrive together.
- * The leader is a little faster than the others, which is how it finds them and stays ahead.
+ * Waking up costs more than all the work that is done then. So members keep step: a member that
+ * hears the leader shortly before its own heartbeat is due sends the heartbeat at once, and the
+ * pages of all members arrive together. The leader is a little faster than the others, so that it
+ * catches up with them and stays ahead.
  *
- * A heartbeat is only ever early by this, and by a quarter at most, so safety does not depend on
- * it. How many losses a lease survives does: the leader is answered at once, but the page of a
- * follower crosses those of the voters, and is answered a whole heartbeat later. So there is no
- * leader while a second member needs answers.
+ * Keeping step only ever makes a heartbeat early, by a quarter at most, so safety does not depend
+ * on it. The number of losses that a lease survives does: the leader is answered at once, but the
+ * page of a follower crosses the pages of the voters, and is answered a whole heartbeat later. So
+ * there is no leader while a second member needs answers.
  */
 struct span pace_in_step(const struct member *m, struct instant now)
 {
@@ -153,8 +161,8 @@ struct span pace_in_step(const struct member *m, struct instant now)
 	return follows ? soonest : pace;
 }
 
-/* Every receiver checks every page, so with many members, or many roles that take several pages,
- * changes in quick succession are sent together. */
+/* Returns how long changes are collected before they are sent together. Every receiver verifies
+ * every page, so this time grows with the number of members and of pages. */
 static struct span collected_for(const struct member *m)
 {
 	int checks = m->page_count * (m->setup->member_count - 1);
@@ -162,9 +170,10 @@ static struct span collected_for(const struct member *m)
 }
 
 /*
- * A change is sent at once, with two limits: that, and how often in a row. Each page may ask for a
- * vote, and no other member dictates how often: so many at once, and then as often as the fastest
- * preset; SENT_MAX counts on that, and what the others check of one member (admission.c).
+ * A change is sent at once, with two limits: the collection time, and the number of early
+ * heartbeats in a row. Each page may ask for a vote, and no other member may dictate how often:
+ * HURRIES pages go at once, and then as many as the fastest preset sends. SENT_MAX relies on that
+ * limit, and so does the rate that other members accept from one member (admission.c).
  */
 bool pace_may_hurry(struct step *step)
 {
@@ -176,7 +185,7 @@ bool pace_may_hurry(struct step *step)
 	       rate_limit_take(&step->m->hurries_full_at, step->now, each, HURRIES);
 }
 
-/* The shortest recent round trip; 0: none was measured. */
+/* Returns the shortest recent round trip to the peer, or 0 if none was measured. */
 static struct span quickest(const struct peer *peer)
 {
 	struct span least = {0};
@@ -189,10 +198,10 @@ static struct span quickest(const struct peer *peer)
 }
 
 /*
- * An answer is there after a round trip and a heartbeat of each side, and a heartbeat is a quarter
- * of a lease at most: so a lease can be held with voters whose round trip is half of it. It goes by
- * the shortest of many, because a machine that stalled for a while is not far away. A peer that was
- * not measured yet counts as near.
+ * An answer arrives after a round trip and a heartbeat of each side, and a heartbeat is a quarter
+ * of a lease at most. So a lease can be held with voters whose round trip is half the lease. The
+ * shortest of many round trips counts, because a machine that stalled for a while is not far away.
+ * A peer that was not measured yet counts as near.
  */
 bool pace_is_near(const struct member *m, uint8_t p)
 {
@@ -212,7 +221,8 @@ bool pace_holds_lease(const struct member *m, struct instant now)
 	return near >= needed || reachable < needed;
 }
 
-/* The voter that completes a majority decides, after the nearest one has failed. */
+/* The round trip that counts is that of the voter which completes a majority after the nearest
+ * voter has failed. */
 struct span pace_distance(const struct member *m, struct instant now)
 {
 	const uint8_t needed =
@@ -248,10 +258,10 @@ void pace_update(struct step *step)
 }
 
 /*
- * A lease that ends soon after it was won would be won and lost over and over, and each time the
- * role starts and is killed: where answers come too late, or too many are lost. The votes are not
- * the reason, so others may try at once; this node waits for a promise, and for twice as long each
- * further time. It is forgiven when it kept a lease for longer than that.
+ * Where answers come too late or too many are lost, a lease would be won and lost over and over,
+ * and each time the role would start and be killed. The votes are not the reason, so other nodes
+ * may try at once. This node waits for the length of a promise, and twice as long each further
+ * time. The wait is reset once the node has kept a lease for longer.
  */
 void pace_lease_lost(struct step *step, uint8_t r)
 {

@@ -20,7 +20,8 @@
 #include "proto/policy/read_only.h"
 #include "proto/policy/scheduler.h"
 
-/* A probe that takes longer to answer at a cold start is likely to fail. */
+/* The longest wait for probe results at a cold start. A probe that takes longer is likely to
+ * fail. */
 enum { COLD_START_MS = 2000 };
 
 void penalty_begin(struct member *m, uint8_t r)
@@ -31,13 +32,15 @@ void penalty_begin(struct member *m, uint8_t r)
 	role->ranking.awaited_since = INSTANT_NEVER;
 }
 
-/* The wait of the whole role stands in for one that is not known. */
+/* Returns `wait`, limited to the penalty_wait of the whole role, which also replaces an unknown
+ * wait. */
 static struct span bounded(struct span wait, const struct setup_role *role)
 {
 	return wait.ns > 0 && wait.ns < role->penalty_wait.ns ? wait : role->penalty_wait;
 }
 
-/* If all entries are in use, the one that ends first takes this rise as well. */
+/* Records a rise of the penalty, and when other nodes must have noticed it. If all entries are in
+ * use, the entry that ends first takes this rise as well. */
 static void add_rise(struct ranking *ranking, uint16_t weight, struct span wait, struct instant now)
 {
 	struct penalty_rise *entry = &ranking->rises[0];
@@ -51,8 +54,9 @@ static void add_rise(struct ranking *ranking, uint16_t weight, struct span wait,
 	entry->noticed_by = instant_later(entry->noticed_by, instant_plus(now, wait));
 }
 
-/* The probe that has begun to fail is the quickest if only the shortest wait has changed. Otherwise
- * it is taken to be the slowest. No rise has to wait longer than the slowest probe that fails. */
+/* Records a change of this node's penalty to `sum`. The probe that has begun to fail is the
+ * quickest if only the shortest wait has changed; otherwise it is taken to be the slowest. No rise
+ * has to wait longer than the slowest probe that fails. */
 static void note_change(struct step *step, uint8_t r, uint16_t sum, struct penalty_waits waits)
 {
 	const struct setup_role *setup = &step->m->setup->roles[r];
@@ -147,8 +151,8 @@ struct instant penalty_fell_at(const struct peer_role_report *before,
 	                                                                  : now;
 }
 
-/* What `node` reports of the role was true at this time or later. It was made after the page that
- * it echoes, and the report of a node that is reachable is at most a lease old. */
+/* Returns the earliest time at which `node` can have made its report on the role. The report was
+ * made after the page that it echoes, and the report of a reachable node is at most a lease old. */
 static struct instant reported_at(const struct member *m, uint8_t r, uint8_t node,
                                   struct instant now)
 {
@@ -184,7 +188,8 @@ void penalty_taken(struct member *m, uint8_t r, bool is_placed)
 	memset(role->ranking.seen, 0, sizeof role->ranking.seen);
 }
 
-/* A restart of a daemon is no change, so the last known penalty of each node is remembered. */
+/* The last known penalty of each node is remembered, so that a daemon restart does not count as a
+ * change. */
 bool penalty_is_ignored(struct member *m, uint8_t r)
 {
 	const struct setup_role *setup = &m->setup->roles[r];
@@ -204,7 +209,8 @@ bool penalty_is_ignored(struct member *m, uint8_t r)
 	return role->claim.policy.ignores_penalties;
 }
 
-/* Whether a node that is there may turn out to be better, or is and may soon vote again. */
+/* Returns true if a reachable node may turn out to have a better rank, or has one and may soon vote
+ * again. */
 static bool may_be_outranked(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct setup_role *role = &m->setup->roles[r];
@@ -224,7 +230,8 @@ static bool may_be_outranked(const struct member *m, uint8_t r, struct instant n
 	return own == PENALTY_UNKNOWN;
 }
 
-/* Only while this member has seen no owner: no takeover waits. */
+/* A node waits for probe results only while it has seen no owner of the role, so a takeover never
+ * waits. */
 bool penalty_holds_back(struct step *step, uint8_t r)
 {
 	struct role *role = &step->m->roles[r];

@@ -28,7 +28,8 @@
 #include "proto/policy/request.h"
 #include "proto/policy/scheduler.h"
 
-/* A role gets one retry at the expense of other roles. */
+/* After this many failures on a node, a role is broken there. So a role gets one retry at the
+ * expense of other roles. */
 enum { BROKEN_FAILURES = 2 };
 
 void placement_begin(struct member *m)
@@ -84,7 +85,8 @@ static bool has_waited(const struct member *m, uint8_t r)
 	    m->now, instant_plus(m->roles[r].claim.since, m->setup->roles[r].after_timeout));
 }
 
-/* An owner that is to start it, and not only to write something down or to let it go. */
+/* Returns true if the owner `member` is going to start the role, and does not own it only to record
+ * a command or to release it. */
 static bool is_to_run(const struct member *m, uint8_t r, uint8_t member)
 {
 	if (member != m->setup->self)
@@ -96,7 +98,7 @@ static bool is_to_run(const struct member *m, uint8_t r, uint8_t member)
 	        (placement_starts_after(m, r).kind == CONSTRAINT_NONE || has_waited(m, r)));
 }
 
-/* The first of `roles` that `is_so`; ROLES_MAX: none. */
+/* Returns the first of `roles` for which the predicate `is_so` holds, or ROLES_MAX. */
 static uint8_t first_of(const struct member *m, uint64_t roles, uint8_t r, uint8_t member,
                         bool (*is_so)(const struct member *m, uint8_t r, uint8_t other,
                                       uint8_t member))
@@ -113,7 +115,8 @@ static bool is_owned_elsewhere(const struct member *m, uint8_t r, uint8_t other,
 	return claim_at(m, other, member) != CLAIM_HOLDING;
 }
 
-/* An owner gives way only to another owner; a node without a claim, to any claim. */
+/* Returns true if role `other` competes with role `r` for the node `member`. An owned role gives
+ * way only to another owned role; a role without a claim gives way to any claim. */
 static bool competes(const struct member *m, uint8_t r, uint8_t other, uint8_t member)
 {
 	const enum claim_state claim = claim_at(m, other, member);
@@ -164,7 +167,8 @@ static struct constraint conflict_of_claims(const struct member *m, uint8_t r, u
 	return scheduler_conflict(setup, m->order, &stickiness, member, rivals, r);
 }
 
-/* Only a node itself judges its copy, so that is the constraint which its claims do not explain. */
+/* Only a node itself judges its copy. So a constraint that a peer reports, and that its claims do
+ * not explain, must be the state of its copy. */
 struct constraint placement_forbids(const struct member *m, uint8_t r, uint8_t member)
 {
 	const struct constraint conflict = conflict_of_claims(m, r, member);
@@ -210,8 +214,8 @@ struct constraint placement_starts_after(const struct member *m, uint8_t r)
 	                          : (struct constraint){CONSTRAINT_AFTER, other};
 }
 
-/* This role does not wait forever for one that stays down, and losing the other later is
- * no reason to stop it. */
+/* Returns the `after` constraint that the role's start still waits for. The role does not wait
+ * forever for a role that stays down, and losing that role later is no reason to stop. */
 static struct constraint waits_for_others(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -231,7 +235,8 @@ static struct constraint waits_for_others(struct step *step, uint8_t r)
 	return is_over ? (struct constraint){CONSTRAINT_NONE, 0} : after;
 }
 
-/* Counts all that is not down yet, including what is on its way out. */
+/* Returns a constraint if this node lacks the capacity to start role `r`. Counts every role that is
+ * not down yet, including roles that are stopping. */
 static struct constraint lacks_capacity(const struct member *m, uint8_t r)
 {
 	const struct setup *setup = m->setup;

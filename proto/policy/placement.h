@@ -13,23 +13,27 @@
 
 /* Fixes the order in which a new member decides about its roles; see scheduler_order. */
 void placement_begin(struct member *m);
-/* Those before `role` in it, as a set. */
+/* Returns the set of roles that come before `role` in the scheduler's order. */
 uint64_t placement_earlier(const struct member *m, uint8_t role);
 
-/* What keeps `role` of setup from `member`, as far as that member's claims show. This member
- * decides by it about itself alone; of others it only explains what they say. */
+/* Returns the constraint that keeps `role`, an index in the setup, from `member`, as far as that
+ * member's claims show. This member acts on the result only for itself; for other members the
+ * result only explains what they report. */
 struct constraint placement_forbids(const struct member *m, uint8_t role, uint8_t member);
-/* A role that is up nowhere, and after which `role` starts. */
+/* Returns a constraint that names a role which `role` starts after and which is up nowhere, or
+ * CONSTRAINT_NONE. */
 struct constraint placement_starts_after(const struct member *m, uint8_t role);
 /* What a role that this member owns waits for before its resources start. Logs a wait that may be
  * long, and one that times out. */
 struct constraint placement_waits_for(struct step *step, uint8_t role);
-/* Whether a role is up here that is only where `role` is: it is stopped before. */
+/* Returns true if a follower of `role` is up on this node, and so has to stop before `role`
+ * does. */
 bool placement_is_needed(const struct member *m, uint8_t role);
-/* Whether `member` has any claim to `role`, as it last said. */
+/* Returns true if `member` has any claim to `role`, according to its last report. */
 bool placement_is_claimed(const struct member *m, uint8_t role, uint8_t member);
-/* Adds how firmly `role` holds `member`, which claims it. */
+/* Adds to *to how firmly `role` holds its place on `member`, which claims the role. */
 void placement_add_stickiness(const struct member *m, uint8_t role, uint8_t member,
                               struct stickiness *to);
-/* Whether `role` has failed on `member` so often that no other role is stopped for it there. */
+/* Returns true if `role` has failed on `member` so often that no other role is stopped to make room
+ * for it there. */
 bool placement_is_broken(const struct member *m, uint8_t role, uint8_t member);

@@ -18,15 +18,18 @@
 #include "proto/wire/wire.h"
 
 enum {
-	/* A fault and its repair are two dropouts. This many are a pattern. */
+	/* The number of dropouts that begins a quarantine. A fault and its repair are two dropouts;
+	 * three are a pattern. */
 	THRESHOLD = 3,
 	FIRST_MS = 30 * 1000,
 	LONGEST_MS = 30 * 60 * 1000,
 	/* Dropouts are forgotten after this time without another. */
 	REMEMBERED_MS = 60 * 60 * 1000,
-	/* Reports end earlier, so that they do not remind a member that has just forgotten. */
+	/* Dropouts are reported for a shorter time than they are remembered, so that a report does
+	 * not remind a member that has just forgotten them. */
 	REPORTED_MS = REMEMBERED_MS - 60 * 1000,
-	/* Lines about one node at once, whatever a member with a stolen key reports. */
+	/* The most log lines about one node in a burst, whatever a member with a stolen key
+	 * reports. */
 	LINES_BURST = 8,
 };
 
@@ -49,7 +52,7 @@ static void adopt(struct step *step, uint8_t node, const struct dropout_report *
 	dropouts->counter = report->counter;
 	dropouts->count = report->count;
 	dropouts->at = instant_minus(step->now, span_ms(report->ago_ms));
-	dropouts->presence = PRESENCE_UNKNOWN; /* this return is not counted a second time */
+	dropouts->presence = PRESENCE_UNKNOWN; /* the node's return is not counted a second time */
 	m->next_dropouts = node;
 	const struct span left = quarantine_left(m, node, step->now);
 	if ((left.ns == 0 && !was_on) ||
@@ -79,7 +82,8 @@ bool quarantine_clear(struct step *step)
 	return was_on;
 }
 
-/* The counter wraps around (RFC 1982), so that it cannot be used up. */
+/* Returns true if the report is newer than the known dropouts. The counter wraps around (RFC 1982),
+ * so that it cannot be used up. */
 static bool is_newer(const struct dropout_report *report, const struct dropouts *than)
 {
 	if (report->counter == than->counter)
@@ -101,7 +105,8 @@ void quarantine_hear(struct step *step, uint8_t sender, const struct heartbeat *
 	struct dropouts *known = &m->peers[node].dropouts;
 	if (is_newer(report, known))
 		adopt(step, node, report);
-	else if (report->counter == known->counter) /* it ends for all by the fastest clock */
+	/* the fastest clock ends the quarantine for all members */
+	else if (report->counter == known->counter)
 		known->at =
 		    instant_earlier(known->at, instant_minus(step->now, span_ms(report->ago_ms)));
 }
@@ -114,7 +119,7 @@ void quarantine_fill_page(struct member *m, struct instant now, struct heartbeat
 		const int64_t ago_ms = instant_since(now, dropouts->at).ns / 1000000;
 		if (dropouts->counter == 0 || ago_ms >= REPORTED_MS)
 			continue;
-		/* The second head is that of the identities, for which page.c keeps room. */
+		/* The second section header is for the identities, for which page.c keeps room. */
 		if (wire_bytes(page) + 2 * WIRE_SECTION_BYTES + WIRE_DROPOUTS_BYTES >
 		    WIRE_BODY_BYTES)
 			return;
@@ -127,8 +132,9 @@ void quarantine_fill_page(struct member *m, struct instant now, struct heartbeat
 	}
 }
 
-/* Of two members with a bad link between them, neither knows which one is at fault. A passive
- * witness does not report whom it hears. */
+/* Returns true if a majority of the voters has lost contact with `node`. Of two members with a bad
+ * link between them, neither knows which is at fault. A passive witness does not report whom it
+ * hears. */
 static bool is_missed_by_majority(const struct member *m, uint8_t node, struct instant now)
 {
 	uint8_t votes = 0;
@@ -140,7 +146,8 @@ static bool is_missed_by_majority(const struct member *m, uint8_t node, struct i
 	return votes >= quorum_of(m->voters.count);
 }
 
-/* The fault may be here or everywhere, or an operator is working on the node or the network. */
+/* Returns true if the peer's absence is not a dropout: the fault may be here or everywhere, or an
+ * operator is working on the node or the network. */
 static bool is_excused(const struct member *m, const struct peer *peer, struct instant now)
 {
 	return !m->quorum_seen || peer->leaving || peer->paused || disarm_is_on(m, now);
@@ -173,7 +180,7 @@ static void observe(struct step *step, uint8_t node)
 	}
 }
 
-/* What ends by time needs no wake-up: the next heartbeat is one. */
+/* No timer is set for dropouts that expire, because the next heartbeat wakes the member anyway. */
 void quarantine_update(struct step *step)
 {
 	struct member *m = step->m;

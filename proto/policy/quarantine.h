@@ -9,13 +9,14 @@
 
 #include "proto/state/step.h"
 
-/* How much longer `node`, which may be this member, is in quarantine; 0: it is not. */
+/* Returns how much longer `node`, which may be this member, is in quarantine, or 0 if it is not. */
 struct span quarantine_left(const struct member *m, uint8_t node, struct instant now);
-/* Adopts what a fresh page reports if it is newer; after peers_receive. */
+/* Adopts the dropout count in a fresh page if that count is newer. Call it after peers_receive. */
 void quarantine_hear(struct step *step, uint8_t sender, const struct heartbeat *page);
-/* Counts the nodes that have returned; after peers_update. */
+/* Counts a dropout for each node that has returned. Call it after peers_update. */
 void quarantine_update(struct step *step);
-/* An operator trusts this node: its dropouts are forgotten. True: it was in quarantine. */
+/* Forgets this node's dropouts at an operator's request. Returns true if the node was in
+ * quarantine. */
 bool quarantine_clear(struct step *step);
-/* Adds the report about one node, each in turn, if the page has room. */
+/* Adds the dropout report about one node to the page, if there is room. The nodes take turns. */
 void quarantine_fill_page(struct member *m, struct instant now, struct heartbeat *page);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the scheduler makes of the heartbeats: its input as this member knows it, and the rank of
- * each node for a role. Every node computes this from the same heartbeats; when two disagree, both
- * seek and one of them gets the majority. A latecomer (rejoin.c) ranks as if it were not ready.
+ * Turns the heartbeats into the scheduler's input as this member knows it, and into the rank of
+ * each node for a role. Every node computes this from the same heartbeats; when two nodes disagree,
+ * both request votes and one of them gets the majority. A latecomer (rejoin.c) ranks as if it were
+ * not ready.
  */
 #include "proto/policy/rank.h"
 
@@ -27,7 +28,8 @@ static const struct setup_role *setup_role_at(const struct member *m, uint8_t r)
 	return r < m->setup->role_count ? &m->setup->roles[r] : NULL;
 }
 
-/* Place in `nodes`; node_count when it is not there. */
+/* Returns the member's position in the role's `nodes`, or node_count if the member is not
+ * listed. */
 static uint8_t place_of(const struct setup_role *role, uint8_t member)
 {
 	for (uint8_t i = 0; i < role->node_count; i++)
@@ -58,13 +60,14 @@ static struct standing reported_standing(const struct member *m, uint8_t r, uint
 	if (!standing.known)
 		return standing;
 	const struct setup_role *role = setup_role_at(m, r);
-	/* A node needs its own vote to own a role, so a role handed to it would stay down. */
+	/* A node needs its own vote to own a role, so a role handed to a node that may not vote
+	 * would stay down. */
 	const struct peer *peer = &m->peers[member];
 	bool is_mute = peer->abstaining || peer->relearning;
 	standing.unfit =
 	    heard->report.unfit == UNFIT_NOT && is_mute ? UNFIT_MUTE : heard->report.unfit;
-	/* One that counts with other voters gets no vote from those of this member: a role handed
-	 * to it would stay down, and come back. */
+	/* A node that counts with other voters gets no vote from this member's voters: a role
+	 * handed to that node would stay down, and come back. */
 	standing.has_other_voters = !peer_same_voters(m, member);
 	standing.mismatch = (role != NULL && heard->report.definition != role->definition) ||
 	                    standing.has_other_voters;
@@ -97,7 +100,7 @@ bool rank_can_take_over(struct standing standing)
 
 /* --- the input of the scheduler */
 
-/* What `member` claims, if it has said so lately. */
+/* Returns the claim of `member` to the role, or CLAIM_NONE if its report is not fresh. */
 static enum claim_state fresh_claim(const struct member *m, uint8_t r, uint8_t member,
                                     struct instant now)
 {
@@ -110,7 +113,7 @@ static enum claim_state fresh_claim(const struct member *m, uint8_t r, uint8_t m
 	           : CLAIM_NONE;
 }
 
-/* Where a role that no node claims is all the same, or is about to be. */
+/* Returns the successor to which an unclaimed role is being handed over, or NO_MEMBER. */
 static uint8_t expected_on(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct role *role = &m->roles[r];
@@ -122,7 +125,8 @@ static uint8_t expected_on(const struct member *m, uint8_t r, struct instant now
 	return NO_MEMBER;
 }
 
-/* Adds the nodes that are releasing the role to *releasing. */
+/* Records in the schedule which node has role `r`, and adds the nodes that are releasing the role
+ * to *releasing. */
 static void locate(const struct member *m, uint8_t r, struct instant now, struct schedule *s,
                    uint16_t *releasing)
 {
@@ -159,12 +163,13 @@ static uint8_t lost_owner(const struct member *m, uint8_t r, struct instant now)
 	           : NO_MEMBER;
 }
 
-/* Whether `node` could get the votes now that `lost` is gone. All nodes count the same takeovers,
- * so once failover_limit no longer holds this one back, a report that it does is out of date. */
+/* Returns true if `node` could get the votes now that the owner `lost` is gone. All nodes count the
+ * same takeovers, so once failover_limit no longer holds this member back, a peer's report of that
+ * limit is out of date. */
 static bool is_electable(const struct member *m, uint8_t r, uint8_t node, uint8_t lost,
                          struct instant now)
 {
-	if (lost == NO_MEMBER) /* as is the case once it has been fenced */
+	if (lost == NO_MEMBER) /* there is also no lost owner once it has been fenced */
 		return !readiness_lacks_stored_votes(m, r, node);
 	const enum readiness readiness =
 	    readiness_to_acquire(m, r, node, lost, member_bit(lost), now);
@@ -179,8 +184,9 @@ static bool is_retrying(struct standing standing)
 	       standing.unfit == UNFIT_LEASE || unfit_is_transient(standing.unfit);
 }
 
-/* A node that reports a constraint is left to the scheduler, unless the scheduler cannot see the
- * reason: a role that is still stopping there, another configuration, or the state of a copy. */
+/* Collects what the nodes report about the role. A node that reports a constraint is left to the
+ * scheduler, unless the scheduler cannot see the reason: a role that is still stopping there,
+ * another configuration, or the state of a copy. */
 static struct candidates candidates_of(const struct member *m, uint8_t r, uint16_t opaque,
                                        struct instant now)
 {
@@ -262,7 +268,7 @@ static struct span patience_with(const struct member *m, uint8_t r, uint8_t node
 	const struct standing standing = rank_standing(m, r, node, now);
 	const struct span abstention = span_times(timing_promise(m->timing), 2);
 	if (!standing.reachable || !standing.known)
-		return m->setup->boot_wait; /* it may still be booting */
+		return m->setup->boot_wait; /* the node may still be booting */
 	if (standing.failures > 0 || !unfit_is_transient(standing.unfit))
 		return (struct span){0};
 	return abstention.ns > m->setup->boot_wait.ns ? abstention : m->setup->boot_wait;
@@ -285,9 +291,10 @@ uint16_t rank_starting_nodes(struct step *step, uint8_t r)
 	return nodes;
 }
 
-/* The starting nodes that count as ready, so that no other role leaves its own best node to `r`
- * meanwhile. A silent node may never come, so only one counts that is listed before all `ready`
- * ones. A follower goes with its leader, whatever it lists first. */
+/* Returns the starting nodes that count as ready for role `r`, so that no other role gives up its
+ * own best node to `r` meanwhile. A silent node may never come, so it counts only if it is listed
+ * before all `ready` nodes. A follower goes with its leader, whichever node the follower lists
+ * first. */
 static uint16_t expected_nodes(struct step *step, uint8_t r, uint16_t ready)
 {
 	const struct setup_role *role = &step->m->setup->roles[r];
@@ -305,7 +312,8 @@ static uint16_t expected_nodes(struct step *step, uint8_t r, uint16_t ready)
 
 /* --- its results */
 
-/* As if `r` had no node. */
+/* Runs the scheduler as if role `r` had no node, and the nodes in `without` were not ready for
+ * it. */
 static void schedule_again(const struct member *m, uint8_t r, uint16_t without, struct instant now,
                            struct schedule *s)
 {
@@ -339,7 +347,7 @@ bool rank_is_better(const struct member *m, uint8_t r, uint8_t a, uint8_t b, str
 {
 	struct schedule s;
 	if (setup_role_at(m, r) == NULL)
-		return a < b; /* only heard of: any fixed order will do */
+		return a < b; /* the role is known only from peers: any fixed order will do */
 	schedule_again(m, r, 0, now, &s);
 	return cost_of(m, &s, r, a) < cost_of(m, &s, r, b);
 }
@@ -353,8 +361,8 @@ uint8_t rank_best_of(const struct member *m, uint8_t r, uint16_t nodes, struct i
 	return best;
 }
 
-/* The scheduler has given this node to another role, or has given the role to a node that another
- * one has to leave first. */
+/* Returns true if the scheduler has given this node to another role, or has given role `r` to a
+ * node that another role has to leave first. */
 static bool must_wait(const struct member *m, const struct schedule *s, uint8_t r)
 {
 	const uint8_t node = s->nodes[r], self = m->setup->self;
@@ -365,8 +373,8 @@ static bool must_wait(const struct member *m, const struct schedule *s, uint8_t 
 }
 
 /* Runs the scheduler as if the nodes that are still starting had come. Returns the roles that have
- * to wait for the outcome: those that go to such a node, and those that would have to leave this
- * one to another role if it did not come. */
+ * to wait for the outcome: the roles that go to a starting node, and the roles that would have to
+ * leave this node to another role if the starting node did not come. */
 static uint64_t schedule_with_starting_nodes(struct step *step, struct schedule *s)
 {
 	const struct member *m = step->m;

@@ -19,7 +19,7 @@ enum { DELAY_MAX_MS = 5000 };
 enum currency {
 	CURRENCY_STALE,
 	CURRENCY_DOUBTFUL, /* the role may stay for read_only_delay, but may not start */
-	CURRENCY_ENOUGH,   /* the copy stays current, but does not become so */
+	CURRENCY_ENOUGH,   /* a current copy stays current, but a stale copy stays stale */
 	CURRENCY_CURRENT,
 };
 
@@ -38,9 +38,10 @@ struct span read_only_delay(const struct setup *setup, uint8_t r)
 	return setup->roles[source].max_lag.ns < most.ns ? setup->roles[source].max_lag : most;
 }
 
-/* A synchronous replica has on disk all that it has received, so a lower `durable` shows what it
- * has yet to apply. That lag is measured with a mark, as in progress.c. The newest bytes may be
- * half a record, which cannot be applied, so a mark is overdue only when more has arrived. */
+/* Tracks how far the local replica lags in applying what it has received. A synchronous replica has
+ * on disk all that it has received, so a lower `durable` shows what it has yet to apply. That lag
+ * is measured with a mark, as in progress.c. The newest bytes may be half a record, which cannot be
+ * applied, so a mark is overdue only when more has arrived. */
 static void track_replay(struct read_only *own, const struct copy_status *status,
                          struct span max_lag)
 {
@@ -68,8 +69,8 @@ static void track_replay(struct read_only *own, const struct copy_status *status
 	own->marked_at = status->asked_at;
 }
 
-/* A primary counts the lag from its own first status, so after its reload only the floor shows that
- * a replica is far behind. */
+/* Judges whether the local replica is current. A primary counts the lag from its own first status,
+ * so after the primary's reload only the floor shows that a replica is far behind. */
 static enum currency judge_replica(const struct member *m, uint8_t source, enum replay_lag replay)
 {
 	const struct role *data = &m->roles[source];
@@ -95,7 +96,7 @@ static enum currency judge_copy(const struct member *m, uint8_t source, enum rep
 	const enum copy_state state = data->replication.status.state;
 	if (!copy_is_here(m, source) || copy_set_members(m, source) == 0)
 		return CURRENCY_STALE;
-	if (state == COPY_UNKNOWN) /* as after a reload */
+	if (state == COPY_UNKNOWN) /* the driver has not reported yet, as after a reload */
 		return CURRENCY_ENOUGH;
 	if (state == COPY_PRIMARY && data->phase != PHASE_DOWN && copy_is_current(m, source))
 		return CURRENCY_CURRENT;
@@ -106,7 +107,8 @@ static enum currency judge_copy(const struct member *m, uint8_t source, enum rep
 	return judge_replica(m, source, replay);
 }
 
-/* The back-off is for replicas that do not last. A new primary starts without one. */
+/* Resets the role's back-off when the local copy becomes or ceases to be the primary. The back-off
+ * is meant for replicas that do not last. */
 static void note_primary(struct role *role, bool is_primary)
 {
 	if (role->read_only.is_primary != is_primary) {

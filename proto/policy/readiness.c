@@ -2,7 +2,8 @@
 /*
  * Only a node itself knows which voters it reaches, and whether its disk, its fence agent and its
  * access to the passive witness work. So each node reports that in its regular heartbeats, and all
- * members judge it by that report, as it does itself. Safety does not depend on any of this.
+ * members, including the node itself, judge the node by that report. Safety does not depend on any
+ * of this.
  */
 #include "proto/policy/readiness.h"
 
@@ -29,7 +30,8 @@ static uint8_t size_of(uint16_t set)
 
 /* --- the report of this member */
 
-/* See voter_terms. */
+/* Returns true if this member has to write to its disk before it can grant a vote; see
+ * voter_terms. */
 static bool must_write_to_vote(const struct member *m)
 {
 	bool must = m->longest_on_disk.ns < m->longest_promise.ns ||
@@ -53,7 +55,8 @@ static bool would_vote(const struct member *m, uint8_t p, struct instant now)
 	const struct peer *peer = &m->peers[p];
 	if (p == m->setup->self)
 		return !m->abstaining && !m->relearning && !peer->readiness.cannot_vote;
-	/* After a reload it takes a moment to reach the others again, which is no alarm. */
+	/* After a reload it takes a moment to reach the other members again, which is no cause for
+	 * alarm. */
 	if (!peer_counts(m, p, now))
 		return !m->abstaining &&
 		       instant_before(
@@ -177,8 +180,9 @@ static uint16_t failing_disks(const struct member *m)
 	return members;
 }
 
-/* The other voters store their vote for a fenced role (record.c). A copy is promoted only when a
- * majority has stored an in-sync set of the new epoch (in_sync.c). */
+/* Judges whether `node` could win the election, given the voters' disks. The other voters store
+ * their vote for a fenced role (record.c). A copy is promoted only when a majority has stored an
+ * in-sync set of the new epoch (in_sync.c). */
 static enum readiness judge_election(const struct member *m, uint8_t r, uint8_t node, uint16_t down)
 {
 	const struct setup_role *role = &m->setup->roles[r];
@@ -226,7 +230,8 @@ enum readiness readiness_to_acquire(const struct member *m, uint8_t r, uint8_t n
 	return set_has(down, owner) || (goes_alone && said == READINESS_FENCE) ? said : READY;
 }
 
-/* Voters that would elect no new owner still renew the vote that they have given. */
+/* Counts the voters that would elect no new owner, but still renew the vote that they have given to
+ * `owner`. */
 static uint8_t count_renewers(const struct member *m, uint8_t r, uint8_t owner, uint16_t down,
                               struct instant now)
 {
@@ -271,8 +276,9 @@ enum readiness readiness_to_keep(const struct member *m, uint8_t r, uint8_t owne
 	                   down);
 }
 
-/* A report lags behind the links that it describes. While those come up, as at a cold start, a node
- * must not lose its rank because this member has heard of them first. */
+/* Returns true if `node` has reported too few voters for a whole lease. A report lags behind the
+ * links that it describes. While links come up, as at a cold start, a node must not lose its rank
+ * because this member has heard of the links first. */
 static bool lacks_quorum(const struct member *m, uint8_t node)
 {
 	const struct peer *peer = &m->peers[node];

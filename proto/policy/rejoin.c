@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * No vote is given beyond the epochs and the promise that the voter's disk knows of, and both are
- * stored ahead. But a member that returns may need more: it has leapt over all the epochs that it
- * had reserved before its host restarted (epochs.c), or it has a longer lease than those that were
- * there. If it returns after an owner was lost, the takeover would wait for the disks of a
- * majority.
+ * stored ahead. But a member that returns may need more: it has skipped all the epochs that it had
+ * reserved before its host restarted (epochs.c), or it has a longer lease than the members that
+ * stayed. If such a latecomer returns after an owner was lost, the takeover would wait for the
+ * disks of a majority.
  *
- * So the owner goes first. Until its pages have that epoch and that promise, too, the others only
- * store them: they keep their own epochs, rank the latecomer last, and ignore its request for
- * votes. That holds while they are a majority without it and without the last owner, and have a
- * node that is ready. It ends two promises after that owner was last heard, in case the node does
- * not ask after all.
+ * So the owner goes first. Until the owner's pages have the latecomer's epoch and promise too, the
+ * other members only store those values: they keep their own epochs, rank the latecomer last, and
+ * ignore its request for votes. That holds while they are a majority without the latecomer and
+ * without the last owner, and have a node that is ready. The deferral ends two promises after the
+ * last owner was last heard, in case the ready node does not ask after all.
  *
  * Why that is safe: a voter may refuse any request. Epochs of owners grow because each voter grants
  * only above its own `top`, not because it knows what others have seen. A member that is unsure of
@@ -24,10 +24,11 @@
 
 enum { PATIENCE_PROMISES = 2 };
 
-/* Every member has reserved at least half a block beyond what it has seen, and beyond the first
+/* Returns true if voters would have to write to disk before they could vote for this peer. Every
+ * member has reserved at least half a block of epochs beyond what it has seen, and beyond the first
  * epoch of its generation. Only a node that may own the role asks for a promise. A request counts
- * by its own epoch: the sender may have heard of a higher one since, and votes that it has already
- * would be lost to the others. */
+ * by its own epoch: the sender may have heard of a higher epoch since, and the votes that it
+ * already has would be lost to the other nodes. */
 static bool needs_disks(const struct member *m, const struct role *role,
                         const struct peer_role_report *heard)
 {
@@ -38,7 +39,8 @@ static bool needs_disks(const struct member *m, const struct role *role,
 	       (report->is_candidate && heard->promise.ns > role->owner_stored.ns);
 }
 
-/* Nothing has to be written before it votes, or asks for votes, at the next epoch. */
+/* Returns true if member `p` has nothing to write before it votes, or requests votes, at the next
+ * epoch. */
 static bool is_in_step(const struct member *m, uint8_t r, uint8_t p, struct instant now)
 {
 	const struct role *role = &m->roles[r];
@@ -53,7 +55,8 @@ static bool is_in_step(const struct member *m, uint8_t r, uint8_t p, struct inst
 	       peer->unsure_epoch == 0 && !needs_disks(m, role, &peer->roles[r]);
 }
 
-/* A node may leap in the middle of an attempt, after a split vote. It keeps its votes. */
+/* Returns true if member `p` has voted for `seeker` in the current election. A node may skip epochs
+ * in the middle of an attempt, after a split vote, and then keeps its votes. */
 static bool has_voted_for(const struct member *m, uint8_t r, uint8_t p, uint8_t seeker)
 {
 	const struct role *role = &m->roles[r];
@@ -78,7 +81,8 @@ static bool can_do_without(const struct member *m, uint8_t r, uint8_t latecomer,
 	       is_in_step(m, r, m->setup->self, now);
 }
 
-/* The role has an owner that may be lost, or is. One that was stopped or handed over has not. */
+/* Returns true if the role's owner is lost or may be lost. That does not apply to a role that was
+ * stopped or handed over. */
 static bool may_be_taken_over(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct role *role = &m->roles[r];
@@ -108,7 +112,7 @@ bool rejoin_hear(struct step *step, uint8_t r, uint8_t peer, const struct heartb
 	                    can_do_without(m, r, peer, step->now);
 	if (!heard->is_put_off)
 		return false;
-	/* A claim that is not fresh is neither waited for nor granted. */
+	/* Expire the peer's report: a claim that is not fresh is neither waited for nor granted. */
 	heard->fresh_until = instant_earlier(heard->fresh_until, step->now);
 	if (heard->report.top > m->peers[peer].needed_epoch)
 		m->peers[peer].needed_epoch = heard->report.top;

@@ -9,8 +9,9 @@
 
 #include "proto/state/step.h"
 
-/* The newest report of `peer` on the role has arrived on `page`. True if the role is decided
- * without that member for now. */
+/* Called when the newest report of `peer` on the role has arrived on `page`. Returns true if the
+ * role's election proceeds without that peer for now. */
 bool rejoin_hear(struct step *step, uint8_t role, uint8_t peer, const struct heartbeat *page);
-/* Whether that still holds: a hand-over ends it, and so does time. */
+/* Returns true while the role's election still proceeds without `peer`. A handover ends the
+ * deferral, and so does a timeout. */
 bool rejoin_is_deferred(const struct member *m, uint8_t role, uint8_t peer, struct instant now);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Commands. The member on which a command was typed repeats the request in its heartbeats until the
- * one that can carry it out answers: the owner of the role, or the node that is paused or resumed.
- * That member repeats the answer until the request is gone. Nothing is sent twice, so nothing is
- * done twice.
+ * Transports commands. The member on which a command was typed repeats the request in its
+ * heartbeats until the member that can carry it out answers: the owner of the role, or the node
+ * that is paused or resumed. That member repeats the answer until the request is gone. Nothing is
+ * sent twice, so nothing is done twice.
  */
 #include "proto/policy/request.h"
 
@@ -30,8 +30,9 @@ static bool is_accepted_move(const struct request *request, const struct answer 
 	       answer->verdict == VERDICT_ACCEPTED;
 }
 
-/* Not for an accepted move: the successor would have to check that page before the votes that it
- * waits for. It forgets the request by itself (answer_other). */
+/* Returns true if an answered request is withdrawn by an immediate heartbeat. An accepted move is
+ * not: the successor would have to verify that page before the votes that it waits for. The
+ * successor forgets the request by itself (answer_other). */
 static bool is_taken_back_at_once(const struct member *m, const struct request *request,
                                   const struct answer *answer)
 {
@@ -92,8 +93,9 @@ bool request_is_answered(const struct member *m, const struct asked *asked)
 	return false;
 }
 
-/* The epoch that a move is meant for, so that it cannot hit the next owner by mistake; 0: nobody
- * owns the role. *incarnation is that of the owner. */
+/* Returns the owner's epoch, for which a move is meant, so that the move cannot hit the next owner
+ * by mistake. Returns 0 if no node owns the role. Stores the owner's incarnation in
+ * *incarnation. */
 static uint64_t owner_epoch(const struct step *step, uint8_t r, uint32_t *incarnation)
 {
 	const struct member *m = step->m;
@@ -125,7 +127,8 @@ uint64_t incarnation_follows(uint32_t incarnation)
 	return (uint64_t)incarnation + 1;
 }
 
-/* Returns 0 if the target is unreachable. */
+/* Returns the `follows` value for a request to the current incarnation of `target`, or 0 if the
+ * target is unreachable. */
 static uint64_t target_follows(const struct step *step, uint8_t target)
 {
 	const struct member *m = step->m;
@@ -169,9 +172,9 @@ static uint64_t follows(const struct step *step, const struct request *request)
 	return 0;
 }
 
-/* A daemon that has just started knows neither the owners, nor what operators decided meanwhile,
- * nor which members are there: a command waits for a moment. No wake-up is needed for its end, as
- * the next heartbeat is one. */
+/* Returns true while commands have to wait because this daemon has just started. Such a daemon
+ * knows neither the owners, nor what operators decided meanwhile, nor which members are running.
+ * The end of the wait needs no timer, because the next heartbeat wakes the member. */
 static bool looks_around(const struct step *step)
 {
 	const struct member *m = step->m;
@@ -195,7 +198,8 @@ static void refuse_own(struct step *step, uint8_t i, enum verdict verdict)
 	drop_own(m, i);
 }
 
-/* From now on it is part of the heartbeats. */
+/* Completes request `i`, which from now on is part of this member's heartbeats, or refuses it at
+ * once. */
 static void form(struct step *step, uint8_t i)
 {
 	struct member *m = step->m;
@@ -274,7 +278,8 @@ bool requests_are_fresh(const struct member *m, uint8_t peer, struct instant now
 	       instant_before(now, m->peers[peer].requests_fresh_until);
 }
 
-/* `target` 0: any. */
+/* Returns true if the request has this kind, role and target. A `target` of 0 matches any
+ * target. */
 static bool asks_for(const struct request *request, enum request_kind kind, uint64_t role,
                      uint64_t target)
 {
@@ -339,11 +344,13 @@ static void forget_answers(struct step *step)
 			i++;
 			continue;
 		}
-		m->owed[i] = m->owed[--m->owed_count]; /* that is no news */
+		/* dropping an answer needs no early heartbeat */
+		m->owed[i] = m->owed[--m->owed_count];
 	}
 }
 
-/* A restart may take long, but is not waited for once the daemon that had it is gone. */
+/* Returns true if the daemon that was to carry out the request is gone. A restart may take long,
+ * but is no longer waited for then. */
 static bool is_orphaned(const struct step *step, const struct own_request *own)
 {
 	const enum request_kind kind = own->request.kind;

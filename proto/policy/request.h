@@ -15,17 +15,19 @@ struct asked {
 };
 void request_submit(struct step *step, const struct event *event);
 void request_hear_answers(struct step *step, const struct heartbeat *page);
-/* False while a daemon that has just started waits to hear the others: no command is carried out
- * then. Otherwise sends what was typed meanwhile. */
+/* Returns false while a daemon that has just started waits to hear the other members; no command is
+ * carried out then. Otherwise sends the requests that were typed meanwhile, and returns true. */
 bool request_release_held(struct step *step);
 /* Times out requests, and forgets answers that have arrived. */
 void request_expire(struct step *step);
-/* Some reachable member asks for `kind` on this role. */
+/* Returns true if some reachable member has a request of this kind for the role. */
 bool request_is_pending(const struct member *m, uint8_t role, enum request_kind kind,
                         struct instant now);
-/* Of a role of the setup: some member asks to seed it from the copy of this node. */
+/* Returns true if some member asks to seed the role, an index in the setup, from this node's
+ * copy. */
 bool request_seeds_here(const struct member *m, uint8_t role, struct instant now);
-/* That, or to start it: the operator is waiting, so nothing else is waited for. */
+/* Returns true if some member asks to start the role, or to seed it from this node's copy. An
+ * operator is waiting then, so other waits are skipped. */
 bool request_wants_owner(const struct member *m, uint8_t role, struct instant now);
 void request_answer(struct step *step, const struct answer *answer);
 bool request_is_answered(const struct member *m, const struct asked *asked);
@@ -33,6 +35,6 @@ bool request_is_answered(const struct member *m, const struct asked *asked);
 uint64_t restart_follows(uint64_t epoch, uint32_t incarnation);
 /* The `follows` of a request that is meant for this incarnation of its target. It is never 0. */
 uint64_t incarnation_follows(uint32_t incarnation);
-/* Whether the requests of a peer count. A later page without them may be fresh when they have long
- * been withdrawn. */
+/* Returns true if the peer's requests are recent enough to count. A later page without the requests
+ * may be fresh when they have long been withdrawn. */
 bool requests_are_fresh(const struct member *m, uint8_t peer, struct instant now);

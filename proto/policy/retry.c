@@ -37,7 +37,7 @@ void retry_on_arrival(struct step *step, uint8_t r)
 
 bool retry_is_shared(const struct member *m, uint8_t r, uint8_t peer)
 {
-	/* A role that is with another does not choose its node. */
+	/* A role that follows another role does not choose its node. */
 	return peer != NO_MEMBER && peer != m->setup->self &&
 	       m->roles[r].failures >= RETRY_SHARED_FAILURES &&
 	       m->peers[peer].roles[r].report.failures >= RETRY_SHARED_FAILURES &&

@@ -21,7 +21,7 @@ static_assert(ROLES_MAX <= 64, "the followers of a role fit COST_SPLITS");
 
 static const struct constraint UNCONSTRAINED = {CONSTRAINT_NONE, 0};
 
-/* Of a set that is not empty. */
+/* Returns the lowest index in the set, which must not be empty. */
 static uint8_t first(uint64_t set)
 {
 	return (uint8_t)__builtin_ctzll(set);
@@ -41,7 +41,8 @@ uint8_t scheduler_head(const struct setup *setup, uint8_t r)
 	return r;
 }
 
-/* `r` and the roles that follow it; with `needs_influence`, only through roles that have that. */
+/* Returns `r` and the roles that follow it. With `needs_influence`, only chains of roles that have
+ * `influence` count. */
 static uint64_t gather_followers(const struct setup *setup, uint8_t r, bool needs_influence)
 {
 	uint64_t family = role_bit(r);
@@ -103,7 +104,8 @@ static void append_with_followers(struct ordering *o, uint8_t r)
 			append_with_followers(o, follower);
 }
 
-/* The configuration allows no circle of `with`. Families may wait for each other all the same. */
+/* Appends the family of `r` to the order, after the families that it waits for. The configuration
+ * allows no cycle of `with`, but families may still wait for each other. */
 static void visit_family(struct ordering *o, uint8_t r)
 {
 	if (set_has(o->visited, r))
@@ -155,7 +157,8 @@ static bool all_fit(const struct contention *c, uint64_t roles)
 	return scheduler_all_fit(c->setup, c->node, roles);
 }
 
-/* A follower never ranks above its leader, which it needs. */
+/* Returns the precedence of role `r` on the node; higher wins. A follower never ranks above its
+ * leader, which it needs. */
 static uint32_t precedence_of(const struct contention *c, uint8_t r)
 {
 	const struct stickiness *s = c->stickiness;
@@ -167,7 +170,7 @@ static uint32_t precedence_of(const struct contention *c, uint8_t r)
 	return own < limit ? own : limit;
 }
 
-/* Returns how many there are. */
+/* Writes `roles` to `sorted`, highest precedence first, and returns their number. */
 static uint8_t sort_by_precedence(const struct contention *c, uint64_t roles,
                                   uint8_t sorted[ROLES_MAX])
 {
@@ -190,8 +193,8 @@ static uint8_t sort_by_precedence(const struct contention *c, uint64_t roles,
 	return count;
 }
 
-/* What keeps `r` from joining `kept`, which have the given load. For lack of capacity a newcomer is
- * blamed, if there is one. */
+/* Returns what keeps role `r` from joining the roles in `kept`, which have the given load. A lack
+ * of capacity is blamed on a role that is not up yet, if there is one. */
 static struct constraint conflict_with(const struct contention *c, uint8_t r, uint64_t kept,
                                        unsigned load)
 {
@@ -209,7 +212,7 @@ static struct constraint conflict_with(const struct contention *c, uint8_t r, ui
 	return (struct constraint){CONSTRAINT_CAPACITY, first(newcomers != 0 ? newcomers : kept)};
 }
 
-/* Those of `roles` that can stay. why[r] is set for each of the others. */
+/* Returns the members of `roles` that can stay on the node. Sets why[r] for each other role. */
 static uint64_t winners(const struct contention *c, uint64_t roles, struct constraint *why)
 {
 	if (all_fit(c, roles))
@@ -242,18 +245,19 @@ struct constraint scheduler_conflict(const struct setup *setup, const uint8_t *o
 
 /* --- one family on one node */
 
-/* What one call works with. */
+/* The working state of one call of the scheduler. */
 struct run {
 	struct schedule *s;
 	uint64_t on[MEMBERS_MAX];
-	uint64_t only[MEMBERS_MAX]; /* roles that need a node, and for which no other is ready */
-	uint64_t moving;            /* in a planned move: these must all arrive */
-	uint64_t placed;            /* roles that have a node */
+	/* for each node, the unplaced roles that have no other ready node */
+	uint64_t only[MEMBERS_MAX];
+	uint64_t moving; /* the roles that must all arrive in a planned move */
+	uint64_t placed; /* roles that have a node */
 };
 
 struct offer {
 	uint32_t cost;
-	struct constraint constraint; /* with COST_EXCLUDED or COST_SPLITS */
+	struct constraint constraint; /* the cause of COST_EXCLUDED or COST_SPLITS */
 };
 
 static struct contention contention_for(const struct run *run, uint8_t node)
@@ -261,7 +265,8 @@ static struct contention contention_for(const struct run *run, uint8_t node)
 	return (struct contention){run->s->setup, run->s->order, &run->s->stickiness, node};
 }
 
-/* Whether one of `others` could join `before` on the node, and could not join `after`. */
+/* Returns true if one of the roles in `others` could share the node with the roles in `before`, but
+ * not with the roles in `after`. */
 static bool shuts_out(const struct contention *c, uint64_t others, uint64_t before, uint64_t after)
 {
 	struct constraint why[ROLES_MAX];
@@ -289,7 +294,7 @@ static unsigned own_costs(const struct run *run, uint64_t family, uint8_t node)
 	return cost;
 }
 
-/* The members of a family that can try for a node. */
+/* Returns the roles of a family that can compete for the node. */
 static uint64_t applicants(const struct run *run, uint64_t family, uint8_t node)
 {
 	const struct contention c = contention_for(run, node);
@@ -306,7 +311,8 @@ static uint64_t applicants(const struct run *run, uint64_t family, uint8_t node)
 	return able;
 }
 
-/* A broken role ranks below everything that is there. */
+/* Returns what keeps the broken role `r` from a node that has `roles`. A broken role ranks below
+ * every role that is there. */
 static struct constraint conflict_of_broken(const struct contention *c, uint8_t r, uint64_t roles)
 {
 	unsigned load = 0;
@@ -351,7 +357,8 @@ static void sum_penalties(const struct schedule *s, uint64_t family, uint16_t su
 			    penalty_add(sums[node], s->candidates[first(family)].penalties[node]);
 }
 
-/* Only the order of the penalties matters, and that takes fewer bits than their sum. */
+/* Returns a cost for each node that has a lower penalty than `node`. Only the order of the
+ * penalties matters, and that takes fewer bits than their sum. */
 static unsigned penalty_cost(const struct setup_role *role, const uint16_t *sums, uint8_t node)
 {
 	unsigned cost = 0;
@@ -378,7 +385,7 @@ void scheduler_evict(struct schedule *s, uint8_t r)
 		s->nodes[first(left)] = NO_MEMBER;
 }
 
-/* Gives the node those of `roles` that can stay, and evicts the rest. */
+/* Assigns to the node those of `roles` that can stay there, and evicts the rest. */
 static void assign(struct run *run, uint8_t node, uint64_t roles)
 {
 	struct schedule *s = run->s;
@@ -453,7 +460,8 @@ static bool place(struct run *run, uint8_t r, uint16_t targets, unsigned fatal)
 	return best != NO_MEMBER;
 }
 
-/* A follower gets its node with its leader, and needs no turn of its own but for the costs. */
+/* Sets the costs for the followers of `r`. A follower gets its node with its leader, so every other
+ * node counts as excluded. */
 static void rate_followers(struct run *run, uint8_t r)
 {
 	struct schedule *s = run->s;
@@ -463,8 +471,9 @@ static void rate_followers(struct run *run, uint8_t r)
 			s->costs[first(left)][node] = node == s->nodes[r] ? 0 : COST_EXCLUDED;
 }
 
-/* A displaced role may leave room for one that has had its turn, so the round is repeated. Each
- * repetition needs a role that lost its node to one of higher precedence, so this ends. */
+/* Places every role that needs a node. A displaced role may leave room for a role that has had its
+ * turn, so the round is repeated. Each repetition needs a role that lost its node to a role of
+ * higher precedence, so the loop ends. */
 static void place_all(struct run *run)
 {
 	struct schedule *s = run->s;
@@ -490,7 +499,8 @@ void scheduler_run(struct schedule *s)
 	place_all(&run);
 }
 
-/* The roles of `coming` count as if they had a node. */
+/* Returns CONSTRAINT_AFTER if role `r` or a leader of it would wait for a role without a node. The
+ * roles in `coming` count as if they had a node. */
 static struct constraint waits_for(const struct schedule *s, uint8_t r, uint64_t coming)
 {
 	for (; r != ROLES_MAX; r = scheduler_leader(s->setup, r)) {
@@ -532,7 +542,7 @@ bool scheduler_gives_way(const struct schedule *s, uint8_t r)
 	return false;
 }
 
-/* As scheduler_move, but only those of `needed` that run now have to arrive. */
+/* Moves a family as scheduler_move does, but only the running roles in `needed` have to arrive. */
 static bool move_family(struct schedule *s, uint8_t r, uint16_t targets, uint64_t needed)
 {
 	const struct stickiness stickiness = s->stickiness;
@@ -571,14 +581,15 @@ static bool move_family(struct schedule *s, uint8_t r, uint16_t targets, uint64_
 
 /* --- a family that moves for the sake of a follower */
 
-/* 0, 1, or 2 for any greater number. */
+/* Returns the role's number of failures on the node: 0, 1, or 2 for any greater number. */
 static unsigned failures_on(const struct candidates *candidates, uint8_t node)
 {
 	return (unsigned)set_has(candidates->failed, node) + set_has(candidates->broken, node);
 }
 
-/* A follower that will be retried where it is needs a node on which it has failed less often. So a
- * follower that fails everywhere moves its family at most twice to each node, and then never. */
+/* Returns true if a follower has a better chance on node `to` than on node `from`. A follower that
+ * will be retried where it is needs a node on which it has failed less often. So a follower that
+ * fails everywhere moves its family at most twice to each node, and then never again. */
 static bool has_better_chance(const struct candidates *candidates, uint8_t from, uint8_t to)
 {
 	return !set_has(candidates->broken, to) &&
@@ -609,7 +620,7 @@ static uint64_t missing_followers(const struct schedule *s, uint8_t r)
 	return down;
 }
 
-/* The missing followers that the node of `r` will try again. */
+/* Returns the followers of `r` that are down, and that the node of `r` will try again. */
 static uint64_t retried_followers(const struct schedule *s, uint8_t r)
 {
 	uint64_t roles = set_has(s->paused, s->nodes[r]) ? 0 : missing_followers(s, r);
@@ -647,8 +658,8 @@ bool scheduler_move(struct schedule *s, uint8_t r, uint16_t targets)
 	return moves;
 }
 
-/* What the nodes say against a move of the family of `r` to `node` for `follower`. A node whose
- * probes have no result, as after a reload, only seems to be ready. */
+/* Returns what the nodes' reports say against moving the family of `r` to `node` for the sake of
+ * `follower`. A node whose probes have no result, as after a reload, only seems to be ready. */
 static enum stay_reason judge_node(const struct schedule *s, uint8_t r, uint8_t follower,
                                    uint8_t node)
 {
@@ -665,8 +676,8 @@ static enum stay_reason judge_node(const struct schedule *s, uint8_t r, uint8_t 
 	return set_has(s->quarantined, node) ? STAY_QUARANTINE : STAY_PENDING;
 }
 
-/* The change from `before` to `after` may stop only roles that matter less than `follower`, and
- * take no role with influence to a node on which it is broken. */
+/* Checks that the change from `before` to `after` stops only roles with a lower priority than
+ * `follower`, and takes no role with influence to a node on which that role is broken. */
 static struct stay judge_harm(const struct schedule *before, const struct schedule *after,
                               uint8_t head, uint8_t follower)
 {
@@ -686,7 +697,8 @@ static struct stay judge_harm(const struct schedule *before, const struct schedu
 	return (struct stay){STAY_PENDING, node, UNCONSTRAINED};
 }
 
-/* What keeps the family of `r` from a node against which nothing speaks. */
+/* Returns what keeps the family of `r` from moving for `follower` even to a suitable node, or
+ * STAY_PENDING if nothing does. */
 static enum stay_reason judge_hold(const struct schedule *s, uint8_t r, uint8_t follower)
 {
 	if (!set_has(scheduler_influencers(s->setup, r), follower))

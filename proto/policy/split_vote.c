@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A split vote: two nodes that request votes at the same time may each get some, and a voter grants
- * an epoch only once. So one gives way as soon as it hears of the other, and the other then asks
- * again at the next epoch: that costs two round trips. If both give way, or neither, because they
- * do not know the same of each other, they try again after a random delay. Safety rests on the
- * voters alone.
+ * an epoch only once. So one node gives way as soon as it hears of the other, and the other then
+ * asks again at the next epoch, which costs two round trips. If both give way, or neither does,
+ * because their knowledge of each other differs, they try again after a random delay. Safety rests
+ * on the voters alone.
  *
- * Two that do not hear each other learn of the split from the voters. They know nothing of each
- * other's rank. The lower epoch gives way, since the other node cannot tell a vote at that epoch
- * from one for a former owner; at the same epoch their ids are the tie-break. One gives way only if
- * it cannot win this epoch any more: a voter that lies about its vote gains no more than by
- * refusing it.
+ * Two nodes that do not hear each other learn of the split from the voters, and know nothing of
+ * each other's rank. The node with the lower epoch gives way, since the other node cannot
+ * distinguish a vote at that epoch from a vote for a former owner; at the same epoch their ids are
+ * the tie-break. A node gives way only if it cannot win this epoch any more, so a voter that lies
+ * about its vote gains no more than by refusing the vote.
  */
 #include "proto/policy/split_vote.h"
 
@@ -21,7 +21,8 @@
 #include "proto/policy/rank.h"
 #include "proto/state/peers.h"
 
-/* What another node of the role says of it now; NULL: nothing. */
+/* Returns the fresh report on the role from `p`, another of the role's nodes, or NULL if there is
+ * none. */
 static const struct role_report *report_of(const struct step *step, uint8_t r, uint8_t p)
 {
 	const struct peer_role_report *heard = &step->m->peers[p].roles[r];
@@ -31,8 +32,8 @@ static const struct role_report *report_of(const struct step *step, uint8_t r, u
 	return &heard->report;
 }
 
-/* Where their definitions of the role differ, each of two nodes ranks itself first. Then the
- * digests decide, which both know. */
+/* Returns true if node `p` takes precedence over this node. If their definitions of the role
+ * differ, each node ranks itself first, so the digests decide, which both nodes know. */
 static bool goes_first(const struct step *step, uint8_t r, uint8_t p)
 {
 	const struct member *m = step->m;
@@ -45,8 +46,8 @@ static bool goes_first(const struct step *step, uint8_t r, uint8_t p)
 	return rank_is_better(m, r, p, m->setup->self, step->now);
 }
 
-/* The node to which a voter has given this epoch or a later one, if that is another one and is not
- * heard here; else 0. */
+/* Returns the id of the node to which `voter` has granted this epoch or a later one, if that is
+ * another node and is not heard here. Otherwise returns 0. */
 static uint64_t unheard_rival(const struct step *step, uint8_t r, uint8_t voter)
 {
 	const struct member *m = step->m;
@@ -105,9 +106,10 @@ bool split_vote_is_lost(const struct step *step, uint8_t r)
 }
 
 /*
- * A voter that settles in a generation (handover.c) counts every epoch that it has seen as used,
- * also that of a request which waits for its vote. Pages do not say so, but then the vote is free
- * and not given. While it is still promised, the next epoch could be spent in the same way.
+ * Returns true if voter `p` seems to count this member's epoch as used. A voter that settles in a
+ * generation (handover.c) counts every epoch that it has seen as used, including the epoch of a
+ * request that waits for its vote. Pages do not report that, but the vote is then free and yet not
+ * given. While the vote is still promised, the next epoch could be spent in the same way.
  */
 static bool is_passed_over_by(const struct step *step, uint8_t r, uint8_t p)
 {
@@ -124,7 +126,8 @@ static bool is_passed_over_by(const struct step *step, uint8_t r, uint8_t p)
 	       !m->peers[p].relearning && report->holder == 0 && report->top >= role->claim.epoch;
 }
 
-/* A voter that has rebooted may skip its reserved epochs only when it hears the request. */
+/* Returns true if voter `p` has skipped past this member's epoch. A voter that has rebooted may
+ * skip its reserved epochs only when it hears the request. */
 static bool has_skipped_epoch(const struct step *step, uint8_t r, uint8_t p)
 {
 	const struct member *m = step->m;
@@ -134,7 +137,8 @@ static bool has_skipped_epoch(const struct step *step, uint8_t r, uint8_t p)
 	       report->top > m->roles[r].claim.epoch && report->top <= m->roles[r].voter.seen;
 }
 
-/* A far higher epoch may have to wait for disks (rejoin.c), so it is the last resort. */
+/* Returns true if the voters that have not skipped this member's epoch are too few for a majority.
+ * A far higher epoch may have to wait for disks (rejoin.c), so it is the last resort. */
 static bool lacks_majority_at_epoch(const struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -148,9 +152,10 @@ static bool lacks_majority_at_epoch(const struct step *step, uint8_t r)
 static bool has_spent_epoch(const struct step *step, uint8_t r, uint8_t p)
 {
 	const struct claim *claim = &step->m->roles[r].claim;
-	/* Fresh or not: a rival may be deferred (rejoin.c) by the time that it withdraws. */
+	/* The report counts even if it is not fresh: a rival may be deferred (rejoin.c) by the time
+	 * that it withdraws. */
 	const struct role_report *report = &step->m->peers[p].roles[r].report;
-	/* This member's own place stands for the rivals that it does not hear. */
+	/* This member's own index stands for the rivals that this member does not hear. */
 	if (p == step->m->setup->self && claim->policy.was_split && !is_split(step, r))
 		return true;
 	return (report->is_candidate && report->claim == CLAIM_NONE &&
@@ -159,7 +164,8 @@ static bool has_spent_epoch(const struct step *step, uint8_t r, uint8_t p)
 	       (has_skipped_epoch(step, r, p) && lacks_majority_at_epoch(step, r));
 }
 
-/* Each counts once in an attempt, or a liar could keep this member from waiting for its votes. */
+/* Each member counts once in an attempt, or a liar could keep this member from waiting for its
+ * votes. */
 bool split_vote_spent_epoch(struct step *step, uint8_t r)
 {
 	struct claim_policy *policy = &step->m->roles[r].claim.policy;

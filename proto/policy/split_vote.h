@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Nodes that request votes for a role at the same time. Only for a claim that is seeking.
+ * Resolves split votes, in which several nodes request votes for a role at the same time. Call
+ * these functions only while this member is seeking the role.
  */
 #pragma once
 
@@ -9,10 +10,12 @@
 
 #include "proto/state/step.h"
 
-/* In every step, before the other two. */
+/* Tracks whether the vote is split. Call it in every step, before split_vote_is_lost and
+ * split_vote_spent_epoch. */
 void split_vote_update(struct step *step, uint8_t role);
-/* Another node owns the role, or seeks it and takes precedence. */
+/* Returns true if another node owns the role, or requests votes for it and takes precedence. */
 bool split_vote_is_lost(const struct step *step, uint8_t role);
-/* Another node has requested this epoch, or a later one, and has given way. If that node is not
- * heard here, the voters show it. True once for each such node in an attempt. */
+/* Returns true if another node has requested this member's epoch, or a later one, and has given
+ * way. If that node is not heard here, the voters' reports show the request. Returns true once for
+ * each such node in an attempt. */
 bool split_vote_spent_epoch(struct step *step, uint8_t role);
