@@ -9,7 +9,7 @@
 
 enum {
 	MIN_VOTERS_DEFAULT = 3,
-	/* a printed configuration shows this timeout even if the command is not set */
+	/* A printed configuration shows this timeout even if the command is not set. */
 	TIMEOUT_DEFAULT_MS = 60000,
 	LEASE_HEARTBEATS = 4, /* the shortest lease, in heartbeats: three in a row may be lost */
 	SHORT_LEASE_MS = 200,

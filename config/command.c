@@ -55,7 +55,7 @@ struct scan {
 	const char *shell;     /* the first shell syntax found, or NULL */
 	const char *suspect;   /* the first thing a shell would expand, or NULL */
 	const char *lookalike; /* what the first look-alike character resembles, or NULL */
-	/* a backslash was dropped before an ordinary character, as in a Windows path */
+	/* A backslash was dropped before an ordinary character, as in a Windows path. */
 	bool lost_backslash;
 };
 

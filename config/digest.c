@@ -168,7 +168,7 @@ uint32_t digest_public_identity(const struct config *config, const struct config
 {
 	struct digest hash;
 	if (type_key(resource->type, "environment") == NULL || type_at(resource->type)->is_inert)
-		/* the identity is an address, a unit or a name, and is not private */
+		/* The identity is an address, a unit or a name, and is not private. */
 		return digest_identity(resource);
 	digest_begin(&hash);
 	digest_write(&hash, resource->start.words, strlen(resource->start.words) + 1);

@@ -12,7 +12,7 @@
 
 enum {
 	DNS_TARGETS_MAX = 4, /* the most addresses for one DNS name */
-	/* the size of a server as text, "[ADDRESS]:PORT" */
+	/* The size of a server as text, "[ADDRESS]:PORT". */
 	DNS_SERVER_BYTES = ADDRESS_TEXT_BYTES + 10,
 	DNS_SERVERS_MAX = 4,
 	DNS_PORT = 53,

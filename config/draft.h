@@ -31,7 +31,7 @@ struct draft {
 	bool may_lack_id; /* a passive witness may lack its `id` key */
 	bool is_partial;  /* a header was refused: skip the rules with RULE_COUNTS */
 	unsigned section_count;
-	/* sized for the sections of the text, at most DRAFT_SECTIONS_MAX */
+	/* Sized for the sections of the text, at most DRAFT_SECTIONS_MAX. */
 	struct section sections[];
 };
 

@@ -499,7 +499,7 @@ static bool lacks_program(const struct edit *edit, struct edit_verdict *verdict)
 
 /* The reason why a member has to wait with switching: a resource that is up on that member. */
 struct delay {
-	/* the names of the resource and of the role in which it is up */
+	/* The names of the resource and of the role in which it is up. */
 	const char *resource, *role;
 	struct order_wait wait;
 };

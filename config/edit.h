@@ -20,7 +20,7 @@ enum edit_objection {
 	EDIT_DEADLOCK = 8,  /* in whatever order the members switch, one would be too early */
 	/* A resource that is up, and that the edit keeps, would be left without a node. */
 	EDIT_OUTAGE = 16,
-	/* a resource that is up and is kept could not be restarted on this node */
+	/* A resource that is up and is kept could not be restarted on this node. */
 	EDIT_NO_PROGRAM = 32,
 	/* The mask of the objections that keep a single member from switching now. */
 	EDIT_OF_MEMBER = 63 & ~EDIT_DEADLOCK,
@@ -52,11 +52,11 @@ struct edit {
 	unsigned witness_room;  /* the number of new roles for which a passive witness can vote */
 	struct edit_role had[ROLES_MAX], have[ROLES_MAX]; /* the roles of `before` and of `after` */
 	uint64_t unplaced; /* a bit for each role of `after` that no node could start */
-	/* for each resource of `before`: it is a stray on this host */
+	/* For each resource of `before`: it is a stray on this host. */
 	bool is_stray[CONFIG_RESOURCES_MAX];
-	/* for each resource of `after`: its program is missing on this host */
+	/* For each resource of `after`: its program is missing on this host. */
 	bool lacks_program[CONFIG_RESOURCES_MAX];
-	/* an error that names a retired key which `after` lists, if any */
+	/* An error that names a retired key which `after` lists, if any. */
 	struct error retired_key;
 };
 

@@ -508,8 +508,8 @@ static bool format_command(const void *at, const struct config *config, struct t
 /* How each kind of value is parsed and printed. `at` is the key's field in struct config.
  * Parameters and probes have several lines for one row; load.c and print.c handle them. */
 static const struct kind {
-	/* describes the value for the manual and for messages; NULL: list the words of the
-	 * choice */
+	/* Describes the value for the manual and for messages; NULL: list the words of the
+	 * choice. */
 	const char *what;
 	enum code (*take)(const struct field *field, void *at, const char *text,
 	                  struct error *error);

@@ -248,11 +248,11 @@ static int take_piece(void *stream, const char *section, const char *key, const 
 	(void)section;
 	bool first = *reading->key == '\0';
 	if (!first && strcmp(key, reading->key) != 0)
-		/* an inih built without continuation lines took the piece for a new key */
+		/* An inih built without continuation lines took the piece for a new key. */
 		return 0;
 	if (first) {
 		const size_t size = strlen(key) + 1;
-		/* is_entry has checked the length of the key */
+		/* is_entry has checked the length of the key. */
 		assert(size <= sizeof reading->key);
 		memcpy(reading->key, key, size);
 		*reading->value = '\0';
@@ -284,7 +284,7 @@ bool lines_are_utf16(const char *text, size_t length)
 
 bool lines_read(const char *text, size_t length, const struct lines_user *user)
 {
-	/* the byte order mark, which some editors put before UTF-8 */
+	/* The byte order mark, which some editors put before UTF-8. */
 	static const char mark[] = "\xef\xbb\xbf";
 	struct reading reading;
 	memset(&reading, 0, sizeof reading);

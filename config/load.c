@@ -69,7 +69,7 @@ static bool comment_hides_command(const struct row *row, unsigned line,
 /* The state of the second pass. */
 struct pass {
 	struct draft *draft;
-	/* the current section; NULL before the first, or if its header was refused */
+	/* The current section; NULL before the first, or if its header was refused. */
 	struct section *section;
 	bool in_section;
 	struct excerpt comment; /* the trailing comment of the next entry; "": none */
@@ -146,7 +146,7 @@ static void fence_option(struct pass *pass, unsigned line, const char *key, cons
 		return;
 	}
 	if (strcmp(key, "off") == 0 || strcmp(key, "is_off") == 0) {
-		/* these options of agent = command are commands */
+		/* These options of agent = command are commands. */
 		struct command command;
 		struct error doubt;
 		if (value_command_doubted(value, &command, &doubt, &error) != CODE_OK)

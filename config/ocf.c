@@ -95,7 +95,7 @@ void ocf_add_commands(struct config_resource *resource, const struct config_memb
 
 /* Agents that do nothing, or refuse to, unless one of their instances is promoted. */
 static const struct {
-	/* a NULL parameter: the agent always needs promotion */
+	/* A NULL parameter: the agent always needs promotion. */
 	const char *agent, *parameter, *value;
 } promotable[] = {
     {"ocf:linbit:drbd", NULL, NULL},

@@ -47,7 +47,7 @@ struct ocf_metadata {
 		char name[OPTION_NAME_BYTES];
 		bool is_required; /* the parameter is required and has no default */
 	} parameters[METADATA_PARAMETERS_MAX];
-	/* the times that the agent advises; 0 where it gives no advice */
+	/* The times that the agent advises; 0 where it gives no advice. */
 	struct action_times advised;
 	unsigned depth;     /* the depth of the monitor action that `advised` is taken from */
 	bool is_promotable; /* the agent has a `promote` action */

@@ -217,7 +217,7 @@ static enum code check_zones(const struct ping_targets *targets, struct error *e
 static const struct kind {
 	const char *word;
 	const char *form;
-	/* the syntax, for error messages */
+	/* The syntax, for error messages. */
 	enum code (*target)(const char *text, struct probe_question *question, struct error *error);
 	struct option {
 		const char *word; /* the option's name; NULL ends the list */

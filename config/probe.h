@@ -15,7 +15,7 @@ enum {
 	PROBE_HOST_BYTES = 254, /* the longest name in DNS, with its zero */
 	PING_TARGETS_MAX = 8,
 	PING_TARGET_BYTES = ADDRESS_TEXT_BYTES + CONFIG_INTERFACE_BYTES,
-	/* the longest probe is "ping ADDRESS... interface NAME" */
+	/* The longest probe is "ping ADDRESS... interface NAME". */
 	PROBE_WORDS_MAX = PING_TARGETS_MAX + 2,
 };
 
@@ -23,7 +23,7 @@ struct ping_targets {
 	unsigned count;
 	struct ping_target {
 		struct address address;
-		/* the outgoing interface; "": the routes decide */
+		/* The outgoing interface; "": the routes decide. */
 		char interface[CONFIG_INTERFACE_BYTES];
 	} items[PING_TARGETS_MAX];
 };
@@ -42,7 +42,7 @@ struct probe_question {
 	uint32_t days;     /* the days for which the certificate must remain valid */
 	const char *path;
 	struct span newer; /* the file must have changed within this time */
-	/* the certificate that the key must match; NULL: in the key's file */
+	/* The certificate that the key must match; NULL: in the key's file. */
 	const char *certificate;
 	struct ping_targets targets;
 };

@@ -90,8 +90,8 @@ bool redact_probe(const struct config_probe *probe, struct text *out)
 /* --- other text. All is marked before anything is replaced, because values may overlap. */
 
 enum {
-	/* the shortest text that is hidden: text never grows, and shorter matches are in every
-	 * sentence */
+	/* The shortest text that is hidden: text never grows, and shorter matches are in every
+	 * sentence. */
 	PART_MIN = sizeof STARS,
 	INNER_MIN = 8, /* a part shorter than this counts only as a word of its own */
 };

@@ -155,7 +155,7 @@ static void translate_needs(struct config_resource *resource, const struct confi
 		uint8_t place = 0;
 		while (from->resources[place] != resource->needs[i])
 			place++;
-		/* role.c has checked that the role lists every need */
+		/* role.c has checked that the role lists every need. */
 		assert(place < from->resource_count);
 		resource->needs[i] = (uint8_t)(first + place);
 	}

@@ -162,7 +162,7 @@ static const struct keyword {
 struct reader {
 	const char *rest;
 	char word[CONFIG_ROUTE_BYTES];
-	/* the fields already set, indexed by their offset */
+	/* The fields already set, indexed by their offset. */
 	bool is_set[sizeof(struct route_entry)];
 };
 

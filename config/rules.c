@@ -13,7 +13,7 @@
 
 struct trial {
 	const struct rule *rule;
-	/* the rows of the rule's keys; NULL: not looked up yet */
+	/* The rows of the rule's keys; NULL: not looked up yet. */
 	const struct row *rows[RULE_KEYS_MAX];
 	struct subject on;
 };

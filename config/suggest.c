@@ -83,7 +83,7 @@ static void list_name(struct guess *guess, const char *name, size_t length)
 			list_add(guess, comma, strlen(comma));
 		list_add(guess, name, length);
 	} else if (used > 0 && guess->list[used - 1] != '.') {
-		/* each name has left room for the ellipsis */
+		/* Each name has left room for the ellipsis. */
 		list_add(guess, ending, strlen(ending));
 	}
 }

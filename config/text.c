@@ -62,7 +62,7 @@ void text_append_item(char *out, size_t size, const char *separator, const char 
 size_t plain_character(const uint8_t *at, const uint8_t *end)
 {
 	static const struct {
-		/* the ranges of the lead byte and of the second byte */
+		/* The ranges of the lead byte and of the second byte. */
 		uint8_t first, last, low, high;
 		uint8_t length;
 	} forms[] = {

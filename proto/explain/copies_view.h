@@ -50,8 +50,8 @@ struct copy_view {
 	enum copy_state state;
 	uint32_t data;
 	bool has_kept;
-	/* the copy's position in the role's data, or in any data if the role has none; 0:
-	 * unknown */
+	/* The copy's position in the role's data, or in any data if the role has none; 0:
+	 * unknown. */
 	uint64_t position;
 	/* The remaining fields are what the primary reports about this copy. */
 	bool is_connected;
@@ -71,7 +71,7 @@ struct copies_view {
 	bool has_unheard_owner;
 	uint8_t primary;  /* the node with the primary; NO_MEMBER: none is known */
 	uint16_t in_sync; /* the nodes whose copies are in sync, including the primary */
-	/* the members of the newest in-sync set, even if that set does not count */
+	/* The members of the newest in-sync set, even if that set does not count. */
 	uint16_t last_set;
 	uint16_t missing;  /* writes wait until these nodes connect or leave the in-sync set */
 	bool lacks_copies; /* writes wait because fewer than min_copies copies receive them */

@@ -80,17 +80,17 @@ enum decision_kind {
 	DECISION_FENCE_FAILED,
 	DECISION_FENCE_CANCELLED, /* `peer` no longer needs to be fenced */
 	/* The vote for `role` granted to `peer` at `epoch` is free, because `other` reports that
-	 * `peer` is off. `count` is 1 if that is sooner than any node is fenced. */
+	 * `peer` is off. `count` is 1 if the report came sooner than fencing could have. */
 	DECISION_FREED_BY_OFF,
 	DECISION_NOT_OFF,    /* `peer` was confirmed off, but is heard in the same incarnation */
 	DECISION_CALLED_OFF, /* `peer` wrongly reports that this member was off */
-	/* this host's clock stood still while other clocks advanced by `span` */
+	/* This host's clock stood still while other clocks advanced by `span`. */
 	DECISION_CLOCK_STOOD,
 	/* The lease of `role` at `epoch` expired soon after it was won; `span` is the back-off. */
 	DECISION_LEASE_SHORT,
 	DECISION_TOO_FAR,     /* the voters answer too slowly for the lease of `span` */
 	DECISION_NEAR_ENOUGH, /* the voters answer fast enough for the lease again */
-	/* longer promises have expired; at most `span` is still in force */
+	/* Longer promises have expired; at most `span` is still in force. */
 	DECISION_PROMISE_LAPSED,
 	/* This host's clock is slewed beyond the allowed drift, by `count` ppm. `detail` is 1 if
 	 * the clock runs fast, and 0 if it runs slow. */
@@ -109,7 +109,7 @@ enum decision_kind {
 	DECISION_INCARNATION_DISBELIEVED,
 	DECISION_LEFT_OUT, /* `peer` changes its reports too often for all changes to be logged */
 	DECISION_UNLISTED, /* `peer` claims `role`, but is not among the role's nodes */
-	/* `peer` claims over `count` unknown roles; the rest are ignored */
+	/* `peer` claims over `count` unknown roles; the rest are ignored. */
 	DECISION_TOO_MANY_ROLES,
 	DECISION_WAITS,  /* the start of `role` waits for `constraint`, for at most `span` */
 	DECISION_WAITED, /* `role` has waited `span` for `constraint`, and starts regardless */
@@ -131,12 +131,12 @@ enum decision_kind {
 	DECISION_QUARANTINED,
 	DECISION_QUARANTINE_CLEARED, /* `peer`, which may be this member, is out of quarantine */
 	DECISION_RECORD_DISBELIEVED, /* `peer` reports a newer record of `role` too often */
-	/* In the next three decisions, the fence agent of `peer` was asked for the power status;
-	 * see power_status.c. */
-	/* incarnation `epoch` of `peer`, silent for `span`, is off; `other` asked */
+	/* Member `other` asked the fence agent of `peer`, which had been silent for `span`, and
+	 * found incarnation `epoch` powered off; see power_status.c. */
 	DECISION_FOUND_OFF,
-	DECISION_STATUS_WORKS, /* in a test, the fence agent reported "on" after `span` */
-	DECISION_STATUS_FAILS, /* a test did not report "on"; `count` is 1 if it reported "off" */
+	DECISION_STATUS_WORKS, /* a test of the fence agent of `peer` gave "on" after `span` */
+	/* A test of the fence agent of `peer` did not give "on"; `count` is 1 if it gave "off". */
+	DECISION_STATUS_FAILS,
 	/* The voters changed to generation `epoch`, which has `count` voters; see membership.c.
 	 * `detail` is an enum change_kind, or none for several changes. `peer` was added or
 	 * removed, and `total` is 1 if the file gives `peer` a vote. */
@@ -160,13 +160,13 @@ enum decision_kind {
 	DECISION_DEFERRED,
 	/* An operator on `peer` restarts `role` at `epoch` in place; `detail` is 1 for a reload. */
 	DECISION_RESTARTING,
-	/* this node's penalty for `role` is now `count`; `text` names the failing probes */
+	/* This node's penalty for `role` is now `count`; `text` names the failing probes. */
 	DECISION_PENALTY,
 	DECISION_PENALTY_GONE, /* this node no longer has a penalty for `role` */
 	/* The copy of `role` on `peer` joined the in-sync set at `epoch`. The set now has `count`
 	 * of `total` copies; see in_sync.c. */
 	DECISION_IN_SYNC,
-	/* the copy on `peer` left the in-sync set; `detail` is an enum stale_reason */
+	/* The copy on `peer` left the in-sync set; `detail` is an enum stale_reason. */
 	DECISION_STALE,
 	DECISION_SEEDED,      /* an operator on `peer` seeded `role` at `epoch` */
 	DECISION_DATA_LOSS,   /* an operator on `peer` accepted data loss for `role` at `epoch` */
@@ -182,7 +182,7 @@ enum refusal_reason {
 	REFUSED_OLD_EPOCH,
 	REFUSED_OLD_RECORD,
 	REFUSED_NOT_STORED, /* the epoch or the longest promise is not on this voter's disk yet */
-	/* one of the role's resources is promised to another node in another role */
+	/* One of the role's resources is promised to another node in another role. */
 	REFUSED_SHARED,
 };
 enum { REFUSAL_REASONS = REFUSED_SHARED + 1 };

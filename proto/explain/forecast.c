@@ -190,7 +190,7 @@ static void complete(struct forecast *f, uint8_t r)
 	s->constraints[r] = (struct constraint){CONSTRAINT_NONE, 0};
 	if (s->setup->roles[r].retired) /* this member is the one with the old definition */
 		s->candidates[r].mismatch = 0;
-	/* a node may not know yet that it has left the in-sync set */
+	/* A node may not know yet that it has left the in-sync set. */
 	if (s->setup->roles[r].copies > 0)
 		s->candidates[r].ready &= copy_set_members(f->member, r);
 	if (s->nodes[r] != NO_MEMBER)

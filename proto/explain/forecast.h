@@ -36,14 +36,14 @@ struct forecast_role {
 struct forecast {
 	const struct member *member; /* borrowed */
 	struct instant now;
-	/* the voters that some member would reach; the size of a majority */
+	/* The voters that some member would reach; the size of a majority. */
 	uint8_t voters, needed;
 	bool is_disarmed; /* the last step was a failure, and failover is suspended */
 	uint16_t down;    /* the members that failed in the last step */
 	uint64_t touched; /* the roles whose placement some step has put in question */
 	uint64_t vacated; /* the roles that a drain stops, since they give way on all other nodes */
 	uint64_t exempt;  /* roles that get a node even while failover is suspended */
-	/* the forecast for each role, by index in setup.roles */
+	/* The forecast for each role, by index in setup.roles. */
 	struct forecast_role roles[ROLES_MAX];
 	struct schedule schedule;
 };

@@ -133,7 +133,7 @@ static bool is_moved(const struct planned *planned, const struct member *m, uint
 	    (said->claim != CLAIM_RELEASING && said->successor == 0) ||
 	    (!role->is_up && role->work == PLANNED_NONE))
 		return false;
-	/* a follower moves with its leader; see has_leader_failed */
+	/* A follower moves with its leader; see has_leader_failed. */
 	if (said->unfit == UNFIT_CONSTRAINT)
 		return scheduler_leader(m->setup, r) != ROLES_MAX;
 	if (said->unfit == UNFIT_PAUSED)

@@ -55,7 +55,7 @@ struct membership_view {
 	uint16_t unheard;      /* the members of `awaited` that are not reachable */
 	struct span probation; /* how long a member must be reachable to get its vote */
 	uint16_t apart;        /* members that have long been heard in another generation */
-	/* members declared off for the last forced quorum, and unheard since */
+	/* Members declared off for the last forced quorum, and unheard since. */
 	uint16_t left_behind;
 	bool is_contested;      /* the forced voters need every member; see force.c */
 	bool has_foreign_store; /* the passive witness holds votes of another cluster */
@@ -85,7 +85,7 @@ enum force_risk {
 	RISK_NONE,
 	RISK_MAJORITY,  /* the other members may be a majority, or hold roles without one */
 	RISK_UNSETTLED, /* the other members may be a majority of the previous generation */
-	/* the others may be a majority of the next generation, which `who` has accepted or is in */
+	/* The others may be a majority of the next generation, which `who` has accepted or is in. */
 	RISK_PENDING,
 	RISK_FORGOTTEN, /* the member `who` has lost its state */
 };

@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * An owner that is heard on one network, but not on the network of its address, keeps its votes
- * while no client reaches it: a cable with carrier at a dead port of a switch, a wrong VLAN. The
- * others know, and say in each echo on which paths they hear it. It hands over what has its address
- * there, as when its interface has no carrier, if all of this holds for four heartbeats:
+ * while no client reaches it: a cable with carrier at a dead switch port, or a wrong VLAN. The
+ * other members know, and say in each echo on which paths they hear the owner. The owner hands over
+ * the roles with an address in that network, as when its interface has no carrier, if both of these
+ * hold for four heartbeats:
  *
- *   - some member that has an address in that network is heard, and none of them hears this one
- *     there: by its own word, for a lease;
- *   - another node could take the role now, and a third member hears it there.
+ *   - some member that has an address in that network is heard, and every such member reports that
+ *     it has not heard the owner there for a lease;
+ *   - another node could take the role now, and a third member hears that node there.
  *
- * So two members alone never decide which of them is deaf, a network that is dead for all moves
- * nothing, and who takes the role is one for whom the same does not hold. If that node goes away,
- * this one is fit again. Safety does not depend on any of this.
+ * So two members alone never decide which of them is deaf, a network that is dead for all members
+ * moves nothing, and the role goes to a node that is not cut off itself. If that node goes away,
+ * the former owner is fit again. Safety does not depend on any of this.
  */
 #include "proto/policy/client_path.h"
 

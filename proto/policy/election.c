@@ -376,7 +376,7 @@ static void holding_update(struct step *step, uint8_t r)
 		release_failed(step, r);
 	else if (role->phase == PHASE_DOWN)
 		holding_down(step, r);
-	/* a reload has added replicated data to the role */
+	/* A reload has added replicated data to the role. */
 	else if (copy_is_unfit(m, r, step->now))
 		release_to_best(step, r, RELEASE_UNFIT);
 	else if ((!role->resources_fit || client_path_is_cut_off(m, r, step->now)) &&

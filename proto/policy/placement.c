@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * How a node enforces the constraints between roles. The scheduler (scheduler.c) says which node
- * should have a role, but nodes may disagree on that. Each knows its own
- * claims, and does not seek what they forbid. So a hard constraint needs no agreement:
+ * should have a role, but nodes may disagree on that. Each node knows its own claims, and does not
+ * seek a role that those claims forbid. So a hard constraint needs no agreement:
  *
- *   - A role is not sought while this node has a claim to one that it never runs with, from the
- *     first request for votes until the resources are down.
- *   - Two such claims can meet all the same: the file was changed while both were up, one was won
- *     only to write down what an operator decided, or it has a higher priority than what is there.
- *     Then one of them outranks the other, in an order without ties, so exactly one of them goes.
- *     Nothing is stopped for a role before this node owns that and would start it.
- *   - No resource starts before those of the other role are down.
+ *   - A node does not seek a role while it claims another role that never runs with the first. A
+ *     claim lasts from the first request for votes until the resources are down.
+ *   - Two such claims can still meet: the file was changed while both roles were up, one role was
+ *     acquired only to record an operator's decision, or the new role has a higher priority. Then
+ *     one role outranks the other, in an order without ties, so exactly one of them leaves.
+ *     Nothing is stopped for a role before this node owns that role and would start it.
+ *   - No resource of a role starts before the resources of the conflicting role are down.
  *
- * What does not fit into the capacity of a node is handled as roles that never share one.
+ * Roles that together exceed the capacity of a node are handled as roles that never share a node.
  *
- * A role that is only with another one is sought by the owner of that, in the same step in which it
- * became the owner, and starts after it. When the other goes, for whatever reason, this one cannot
- * be here any more, and its resources are down before those of the other are asked to stop.
+ * A follower (`with`) is sought by the owner of its leader, in the same step in which that node
+ * became the owner, and starts after the leader. When the leader leaves, for whatever reason, the
+ * follower cannot stay, and its resources are down before the leader's are asked to stop.
  *
  * A node reports a constraint in its heartbeats like any other reason why it cannot own a role, and
  * another node takes the role.

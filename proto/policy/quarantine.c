@@ -105,7 +105,7 @@ void quarantine_hear(struct step *step, uint8_t sender, const struct heartbeat *
 	struct dropouts *known = &m->peers[node].dropouts;
 	if (is_newer(report, known))
 		adopt(step, node, report);
-	/* the fastest clock ends the quarantine for all members */
+	/* The fastest clock ends the quarantine for all members. */
 	else if (report->counter == known->counter)
 		known->at =
 		    instant_earlier(known->at, instant_minus(step->now, span_ms(report->ago_ms)));

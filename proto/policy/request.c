@@ -344,7 +344,7 @@ static void forget_answers(struct step *step)
 			i++;
 			continue;
 		}
-		/* dropping an answer needs no early heartbeat */
+		/* Dropping an answer needs no early heartbeat. */
 		m->owed[i] = m->owed[--m->owed_count];
 	}
 }

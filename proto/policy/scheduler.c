@@ -249,7 +249,7 @@ struct constraint scheduler_conflict(const struct setup *setup, const uint8_t *o
 struct run {
 	struct schedule *s;
 	uint64_t on[MEMBERS_MAX];
-	/* for each node, the unplaced roles that have no other ready node */
+	/* For each node, the unplaced roles that have no other ready node. */
 	uint64_t only[MEMBERS_MAX];
 	uint64_t moving; /* the roles that must all arrive in a planned move */
 	uint64_t placed; /* roles that have a node */

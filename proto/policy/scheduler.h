@@ -30,10 +30,10 @@ struct stickiness {
 struct candidates {
 	uint16_t fit;   /* the nodes that could run the role, other roles aside */
 	uint16_t ready; /* the fit nodes that could also acquire the role now */
-	/* nodes that define the role differently: fit for a takeover, not a move */
+	/* Nodes that define the role differently: fit for a takeover, not a move. */
 	uint16_t mismatch;
 	uint16_t failed; /* the nodes on which the role has failed */
-	/* nodes where the role failed so often that no other role is stopped for it */
+	/* Nodes where the role failed so often that no other role is stopped for it. */
 	uint16_t broken;
 	uint16_t retrying; /* the nodes that are not ready, but will try the role after a wait */
 	uint16_t penalties[MEMBERS_MAX];
@@ -44,7 +44,7 @@ struct candidates {
 enum cost {
 	COST_UNFIT = 1 << 23, /* the node is unfit; always set together with COST_NOT_READY */
 	COST_NOT_READY = 1 << 22,
-	/* another role that is on the node, or goes there, excludes the role */
+	/* Another role that is on the node, or goes there, excludes the role. */
 	COST_EXCLUDED = 1 << 21,
 	COST_MISMATCH = 1 << 20,
 	COST_SPLITS = 63 << 14, /* counts the followers that could not run on the node */
