@@ -231,12 +231,13 @@ static enum code check_word(const struct scan *scan, const char *word, struct er
 		                 "key 'environment'",
 		                 (int)strcspn(word, "=") + 1, word);
 	if (scan->command.word_count == 0 && !scan->is_list && !value_is_absolute(word))
-		return error_set(error, CODE_INVALID,
-		                 word[0] != '\0' && word[1] == ':'
-		                     ? "'%s' is not an absolute path; write C:/DIRECTORY/PROGRAM, "
-		                       "or put it in single quotes, which keep a backslash"
-		                     : "'%s' is not an absolute path; commands are not looked up",
-		                 excerpt_of(word).text);
+		return error_set(
+		    error, CODE_INVALID,
+		    word[0] != '\0' && word[1] == ':'
+			? "'%s' is not an absolute path; write C:/DIRECTORY/PROGRAM, "
+			  "or put it in single quotes, which keep a backslash"
+			: "'%s' is not an absolute path; commands are not looked up in PATH",
+		    excerpt_of(word).text);
 	return CODE_OK;
 }
 
@@ -351,7 +352,8 @@ static enum code check_variable(const struct command *list, const char *word, bo
 		                 excerpt_of(word).text);
 	for (; other != word; other += strlen(other) + 1)
 		if (strncmp(other, word, length + 1) == 0)
-			return error_set(error, CODE_INVALID, "'%s' sets a name twice",
+			return error_set(error, CODE_INVALID,
+			                 "'%s' sets a variable that is already set",
 			                 excerpt_of(word).text);
 	return CODE_OK;
 }

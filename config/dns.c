@@ -124,7 +124,8 @@ static bool begins_with_address(const char *target)
 /* Adds an item to the list `target`, which holds either addresses or a single host name. */
 static enum code add_target(const char *text, char target[CONFIG_HOST_BYTES], struct error *error)
 {
-	static_assert(DNS_TARGETS_MAX * ADDRESS_TEXT_BYTES <= CONFIG_HOST_BYTES, "they have room");
+	static_assert(DNS_TARGETS_MAX * ADDRESS_TEXT_BYTES <= CONFIG_HOST_BYTES,
+	              "the addresses fit into the target");
 	struct address address;
 	char item[ADDRESS_TEXT_BYTES];
 	bool is_there = false;
@@ -240,7 +241,8 @@ enum code dns_servers_read(const char *text, struct dns_servers *servers, struct
 
 enum code dns_servers(const char *text, char list[CONFIG_HOST_BYTES], struct error *error)
 {
-	static_assert(DNS_SERVERS_MAX * DNS_SERVER_BYTES <= CONFIG_HOST_BYTES, "they have room");
+	static_assert(DNS_SERVERS_MAX * DNS_SERVER_BYTES <= CONFIG_HOST_BYTES,
+	              "the servers fit into the list");
 	char item[DNS_SERVER_BYTES];
 	struct dns_servers servers;
 	const enum code code = dns_servers_read(text, &servers, error);
@@ -263,7 +265,8 @@ static_assert(sizeof "failoverd internal dns status --server --ttl --tsig-key" +
                       4 <=
                   OWN_WORDS_BYTES,
               "the commands below fit");
-static_assert((int)FREE_WORDS_BYTES >= (int)CONFIG_HOST_BYTES, "and so does every name");
+static_assert((int)FREE_WORDS_BYTES >= (int)CONFIG_HOST_BYTES,
+              "every host name fits into a command");
 
 static void act_on(const struct config_resource *resource, const char *target, const char *act,
                    struct command *command)
@@ -378,7 +381,7 @@ const struct rule dns_rules[] = {
      .sentence = "{a}: with critical = yes a name server that does not answer can stop the role"},
     {RULE_WARNING, misses_last_server, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "start_timeout"}, {SECTION_RESOURCE, "server"}},
-     .sentence = "{a}: if servers are silent, the last is not reached within start_timeout; allow "
-                 "at least {x}s"},
+     .sentence = "{a}: if name servers do not answer, the last one is not tried within "
+                 "start_timeout; allow at least {x}s"},
     {.sentence = NULL},
 };

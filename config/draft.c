@@ -174,8 +174,8 @@ static enum code read_fence_name(const char *text, char name[FENCE_NAME_BYTES], 
 	if (code == CODE_OK && *number != '\0' &&
 	    value_number(number, 2, CONFIG_NODE_FENCES_MAX, &turn, NULL) != CODE_OK)
 		code = error_set(error, CODE_INVALID,
-		                 "'%s' follows the node; expected nothing for its first agent, and "
-		                 "2 to %d for those that are tried after it",
+		                 "unexpected '%s' after the node name; expected nothing for the "
+		                 "node's first agent, or 2 to %d for further agents",
 		                 excerpt_of(number).text, CONFIG_NODE_FENCES_MAX);
 	if (code == CODE_OK && turn == 1)
 		snprintf(name, FENCE_NAME_BYTES, "%s", node);

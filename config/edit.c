@@ -148,8 +148,8 @@ static bool skips_fencing(const struct edit *edit, struct edit_verdict *verdict)
 			    (after->roles[r].fences || !role->is_promised))
 				return object(
 				    verdict,
-				    "%s may still run %s, and the new file lacks it, so the role "
-				    "would start without fencing: make sure that %s is off",
+				    "%s may still run %s, and the new file lacks that node, so the "
+				    "role would start without fencing: make sure that %s is off",
 				    name, before->roles[old].name, name);
 	}
 	return false;
@@ -358,10 +358,11 @@ static bool moves_data_in_use(const struct edit *edit, struct edit_verdict *verd
 			    "stop %s`, and afterwards seed it on a node that was in sync",
 			    receiver, then->name, role->name);
 		if (now != NULL && strcmp(replicated_place(then), replicated_place(now)) != 0)
-			return object(verdict,
-			              "the new file has another place for the data of %s: if that "
-			              "is intended, first `failoverd stop %s`, and move the data",
-			              now->name, role->name);
+			return object(
+			    verdict,
+			    "the new file has another location for the data of %s: if that is "
+			    "intended, first `failoverd stop %s`, and move the data",
+			    now->name, role->name);
 	}
 	return false;
 }
@@ -450,10 +451,11 @@ static bool stops_successor(const struct edit *edit, uint8_t old, uint8_t r,
 		              "their new role was `failoverd stop %s`",
 		              from, to);
 	if (waits_for_maintenance(edit, old, r))
-		return object(verdict,
-		              "resources of %s would be stopped, because no node takes their new "
-		              "role %s while the cluster is in maintenance: end that first",
-		              from, to);
+		return object(
+		    verdict,
+		    "resources of %s would be stopped, because no node takes their new role %s "
+		    "while the cluster is in maintenance: end the maintenance first",
+		    from, to);
 	if (!set_has(edit->unplaced, r))
 		return false;
 	verdict->unplaced = r;

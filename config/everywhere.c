@@ -91,11 +91,11 @@ const struct rule everywhere_rules[] = {
      .keys = {{SECTION_ROLE, "resources"},
               {SECTION_RESOURCE, "needs"},
               {SECTION_RESOURCE, "everywhere"}},
-     .sentence = "in {a}, '{x}' runs on every node, but needs '{y}', which runs only on the "
-                 "owner; list it first, or set its key 'needs'"},
+     .sentence = "in {a}, '{x}' runs on every node, but needs '{y}', which runs only on the owner; "
+                 "list '{x}' first, or set its key 'needs'"},
     {RULE_ERROR, is_probed_while_down, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "probe_standby"}, {SECTION_RESOURCE, "everywhere"}},
-     .sentence = "{a} runs on every node, and its probes with it; remove probe_standby"},
+     .sentence = "{a} runs on every node, and so do its probes; remove probe_standby"},
     {RULE_ERROR, is_one_too_many, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "everywhere"}},
      .sentence = "{a}: at most {x} resources can have everywhere = yes"},
     {RULE_ERROR, leaves_no_role, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "everywhere"}},

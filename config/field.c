@@ -440,7 +440,7 @@ static enum code take_hours(const struct field *field, void *at, const char *tex
 	if (is_right)
 		return CODE_OK;
 	role->failback_from = role->failback_to = 0;
-	return error_set(error, CODE_INVALID, "'%s' is not a time of day, such as 22:00-04:30",
+	return error_set(error, CODE_INVALID, "'%s' is not a time range, such as 22:00-04:30",
 	                 excerpt_of(text).text);
 }
 

@@ -68,11 +68,11 @@ const struct rule follow_rules[] = {
      .keys = {{SECTION_RESOURCE, "command"},
               {SECTION_RESOURCE, "address"},
               {SECTION_RESOURCE, "service"}},
-     .sentence = "{a} follows a service, an address or what a command finds; expected exactly one "
-                 "of the keys service, address and command"},
+     .sentence = "{a} must follow a service, an address or the result of a command; expected "
+                 "exactly one of the keys service, address and command"},
     {RULE_ERROR, local_value_stands_alone, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "address"}, {SECTION_RESOURCE, "service"}},
-     .sentence = "{a} sets {x} only for single nodes; set it without the name of a node as well"},
+     .sentence = "{a} sets {x} only for individual nodes; also set {x} without a node name"},
     {RULE_ERROR, follows_own_service, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "service"}},
      .sentence =
          "{a} follows the service that {x} starts in the same role, so the role could never "

@@ -124,7 +124,8 @@ bool local_take(struct draft *draft, const struct section *section, unsigned lin
 			return true;
 		}
 	if (!may_differ(row))
-		findings_error(draft->findings, line, "%s: this key is the same on all nodes", key);
+		findings_error(draft->findings, line, "%s: this key must be the same on all nodes",
+		               key);
 	else if (*value == '\0')
 		findings_error(draft->findings, line, "%s: there is no value", key);
 	else
@@ -145,11 +146,12 @@ void local_check(struct draft *draft)
 			               row->key);
 		else if (row->value == VALUE_NETWORKS && type_at(type)->is_address)
 			findings_error(draft->findings, local->line,
-			               "%s.%s: this key is the same on all nodes", row->key,
+			               "%s.%s: this key must be the same on all nodes", row->key,
 			               config->setup.members[local->member].name);
 		else if (type == RESOURCE_REPLICATED && strcmp(row->key, "critical") == 0)
-			findings_error(draft->findings, local->line,
-			               "critical: a replicated resource is critical on all nodes");
+			findings_error(
+			    draft->findings, local->line,
+			    "critical: a replicated resource must be critical on all nodes");
 		local->line = 0; /* line numbers mean nothing once the file's text is gone */
 	}
 }

@@ -203,6 +203,7 @@ const struct rule match_rules[] = {
      .keys = {{SECTION_MATCH, "private_key"}, {SECTION_MATCH, "certificate"}},
      .sentence = "{a} has a private_key, which needs a certificate in a file; remove that key"},
     {RULE_ERROR, glob_is_in_directory, .a = IN_MATCH, .keys = {{SECTION_MATCH, "glob"}},
-     .sentence = "the glob of {a} has * or ? in a directory; only the last part of the path may"},
+     .sentence = "the glob of {a} has * or ? in a directory; wildcards are allowed only in the "
+                 "last part of the path"},
     {.sentence = NULL},
 };

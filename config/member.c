@@ -276,6 +276,6 @@ const struct rule member_rules[] = {
     {RULE_ERROR, member_ids_are_shared, .a = IN_MEMBER, .b = IN_MEMBER,
      .sentence = "the names of {a} and {b} have the same hash; rename one of them"},
     {RULE_WARNING, has_fewer_addresses, .a = IN_NODE, .keys = {{SECTION_NODE, "address"}},
-     .sentence = "only {x} of the {y} paths of '{z}' lead to {a}, which has fewer addresses"},
+     .sentence = "{a} has fewer addresses than '{z}', so only {x} of {y} network paths lead to it"},
     {.sentence = NULL},
 };

@@ -200,7 +200,7 @@ const struct rule ocf_rules[] = {
                  "use type = replicated, see failoverd-replication(7)"},
     {RULE_WARNING, is_address, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "agent"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a}: use type = vip instead of the agent {x}: such an address is silent as soon "
+     .sentence = "{a}: use type = vip instead of the agent {x}: a vip address is silenced as soon "
                  "as the lease expires, even if the daemon hangs"},
     {.sentence = NULL},
 };

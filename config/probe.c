@@ -60,7 +60,8 @@ static enum code take_place(const char *text, uint16_t port, struct probe_questi
 		return error_set(error, CODE_INVALID, "'%s' is neither an address nor a host name",
 		                 excerpt_of(question->host).text);
 	if (*rest != '\0' && *rest != ':')
-		return error_set(error, CODE_INVALID, "'%s' follows the host; expected a port",
+		return error_set(error, CODE_INVALID,
+		                 "unexpected '%s' after the host; expected a port",
 		                 excerpt_of(rest).text);
 	if (*rest == '\0' && port == 0)
 		return error_set(error, CODE_INVALID,
@@ -217,7 +218,7 @@ static enum code check_zones(const struct ping_targets *targets, struct error *e
 static const struct kind {
 	const char *word;
 	const char *form;
-	/* The syntax, for error messages. */
+	/* The syntax, for error messages. `target` is NULL if the words are a command. */
 	enum code (*target)(const char *text, struct probe_question *question, struct error *error);
 	struct option {
 		const char *word; /* the option's name; NULL ends the list */

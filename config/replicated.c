@@ -357,8 +357,8 @@ const struct rule replicated_rules[] = {
                  "seem to lag; expected more than {x}"},
     {RULE_ERROR, is_in_several_roles, .a = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a} is in the roles {x}, but its primary is on the owner of one; let the "
-                 "others follow that role by the key 'with'"},
+     .sentence = "{a} is in the roles {x}, but can have only one primary; list it in one role, and "
+                 "let the others follow that role by the key 'with'"},
     {RULE_ERROR, is_second, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "type"}, {SECTION_ROLE, "resources"}},
      .sentence = "{b}: {a} already has the replicated resource '{x}'; give each a role of its own"},
@@ -372,7 +372,7 @@ const struct rule replicated_rules[] = {
      .keys = {{SECTION_RESOURCE, "min_copies"},
               {SECTION_ROLE, "nodes"},
               {SECTION_ROLE, "resources"}},
-     .sentence = "{b}: min_copies is more than {a} has nodes; expected at most {x}"},
+     .sentence = "{b}: min_copies exceeds the number of nodes of {a}; expected at most {x}"},
     {RULE_ERROR, is_beyond_drbd, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "min_copies"},
               {SECTION_ROLE, "nodes"},
@@ -381,7 +381,7 @@ const struct rule replicated_rules[] = {
     {RULE_ERROR, has_too_many_resources, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}},
      .sentence = "{b} is replicated, so {a} can have at most {x} resources and addresses; move "
-                 "some to a role that is with it"},
+                 "some to a role that follows it by the key 'with'"},
     {RULE_ERROR, is_one_role_too_many, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}},
      .sentence = "{b}: at most {x} roles can have a replicated resource"},
@@ -395,7 +395,7 @@ const struct rule replicated_rules[] = {
                  "list '{x}' first"},
     {RULE_WARNING, follows_another, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "resources"}},
-     .sentence = "{a} is down while '{x}' is on a node whose copy of {b} is not in sync; rather "
-                 "let '{x}' be with it"},
+     .sentence = "{a} is down while '{x}' is on a node whose copy of {b} is not in sync; set the "
+                 "key 'with' in '{x}' instead"},
     {.sentence = NULL},
 };

@@ -528,7 +528,8 @@ enum code take_need(const struct field *field, void *at, const char *text, struc
 	struct guess guess = guess_of(text);
 	const bool is_none = strcmp(text, NONE) == 0;
 	if (resource->has_needs && (is_none || resource->need_count == 0))
-		return error_set(error, CODE_INVALID, "none cannot be combined with others");
+		return error_set(error, CODE_INVALID,
+		                 "'none' cannot be combined with resource names");
 	resource->has_needs = true;
 	if (is_none)
 		return CODE_OK;
@@ -643,10 +644,9 @@ static bool needs_are_impossible(const struct subject *on, struct evidence *evid
 		                 ? foreign
 		                 : name_at(config, role, find_opposite(config, on->a->index, i)));
 		evidence_add(evidence, 'z',
-		             foreign != NULL
-		                 ? "which is not one of its resources"
-		                 : "which needs it; one without a key 'needs' needs all "
-		                   "that precede it");
+		             foreign != NULL ? "which is not one of its resources"
+		                             : "which needs it in turn; a resource without the key "
+		                               "'needs' needs all that precede it");
 		return true;
 	}
 	return false;
@@ -657,14 +657,15 @@ const struct rule role_rules[] = {
      .sentence = "the names of {a} and {b} have the same hash; rename one of them"},
     {RULE_ERROR, role_needs_itself, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "after"}, {SECTION_ROLE, "with_replica"}},
-     .sentence = "{a} needs itself, by way of {x}; remove one of these keys"},
+     .sentence =
+         "{a} needs itself, by way of {x}; remove a with, with_replica or after from this cycle"},
     {RULE_ERROR, roles_follow_and_exclude, .a = IN_ROLE, .b = IN_ROLE,
      .keys = {{SECTION_ROLE, "never_with"}, {SECTION_ROLE, "with"}},
-     .sentence = "{a} and {b} never share a node, and both are on the node of '{x}'; remove with "
-                 "or never_with"},
+     .sentence = "{a} and {b} must never share a node, but both must run on the node of '{x}'; "
+                 "remove with or never_with"},
     {RULE_ERROR, role_cannot_follow, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "nodes"}},
-     .sentence = "{a} runs only with '{x}', and has none of its nodes; expected {y}"},
+     .sentence = "{a} runs only with '{x}', but shares no node with that role; expected {y}"},
     {RULE_ERROR, source_has_no_data, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with_replica"}, {SECTION_ROLE, "resources"}},
      .sentence = "{a} runs with a replica of '{x}', which has no replicated resource"},
@@ -673,7 +674,8 @@ const struct rule role_rules[] = {
      .sentence = "{a} runs with a replica of '{x}', so it cannot have {y}"},
     {RULE_ERROR, reader_has_no_copy, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with_replica"}, {SECTION_ROLE, "nodes"}},
-     .sentence = "{a} runs with a replica of '{x}', and has none of its nodes; expected {y}"},
+     .sentence =
+         "{a} runs with a replica of '{x}', but shares no node with that role; expected {y}"},
     {RULE_ERROR, reader_repels_source, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with_replica"},
               {SECTION_ROLE, "never_with"},
@@ -688,13 +690,14 @@ const struct rule role_rules[] = {
                  "higher priority"},
     {RULE_ERROR, role_has_no_home, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "failback"}, {SECTION_ROLE, "nodes"}},
-     .sentence = "{a} has failback, but prefers no node; add the key nodes, best first"},
+     .sentence = "{a} has failback, but prefers no node; add the key 'nodes', with the preferred "
+                 "node first"},
     {RULE_ERROR, role_outranks_leader, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "priority"}, {SECTION_ROLE, "with"}},
      .sentence = "{a} runs only with '{x}', and has a higher priority; expected at most {y}"},
     {RULE_ERROR, role_fits_nowhere, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "load"}, {SECTION_ROLE, "nodes"}, {SECTION_NODE, "capacity"}},
-     .sentence = "{a} has a load of {x}, and none of its nodes a capacity above {y}"},
+     .sentence = "{a} has a load of {x}, but none of its nodes has a capacity above {y}"},
     {RULE_ERROR, needs_are_impossible, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "needs"}},
      .sentence = "in {a}, '{x}' needs '{y}', {z}"},
@@ -725,8 +728,8 @@ const struct rule role_rules[] = {
      .sentence = "{a} is down while '{x}' is on {y}, which is not among its nodes"},
     {RULE_WARNING, roles_exclude_each_other, .a = IN_ROLE, .b = IN_ROLE,
      .keys = {{SECTION_ROLE, "never_with"}, {SECTION_ROLE, "nodes"}},
-     .sentence = "{a} and {b} never run at the same time: '{x}' is the only node of both, and they "
-                 "never share one"},
+     .sentence = "{a} and {b} never run at the same time: '{x}' is the only node of both, and "
+                 "never_with keeps them apart"},
     {RULE_WARNING | RULE_COUNTS, resource_is_unlisted, .a = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}}, .sentence = "{a} is in no role; nothing will start it"},
     {.sentence = NULL},

@@ -111,7 +111,7 @@ void guess_sentence(const struct guess *guess, char out[GUESS_SENTENCE_BYTES])
 	if (*guess->best != '\0')
 		snprintf(out, GUESS_SENTENCE_BYTES, "did you mean '%s'?", guess->best);
 	else if (*guess->list != '\0')
-		snprintf(out, GUESS_SENTENCE_BYTES, "known are %s", guess->list);
+		snprintf(out, GUESS_SENTENCE_BYTES, "expected one of %s", guess->list);
 	else
 		snprintf(out, GUESS_SENTENCE_BYTES, "none is defined");
 }

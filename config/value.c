@@ -279,8 +279,8 @@ enum code value_dscp(const char *text, uint8_t *dscp, struct error *error)
 		}
 	}
 	return error_set(error, CODE_INVALID,
-	                 "'%s' is not a code point; expected one such as CS6, EF or AF41, or a "
-	                 "number from 0 to 63",
+	                 "'%s' is not a DSCP code point; expected one such as CS6, EF or AF41, or "
+	                 "a number from 0 to 63",
 	                 excerpt_of(text).text);
 }
 
@@ -311,7 +311,7 @@ static const char *unusable(const struct address *address)
 	static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff};
 	const uint8_t *bytes = address->bytes;
 	if (starts_with(address, zeros, sizeof zeros))
-		return "means any address";
+		return "is the wildcard address";
 	if (address->family == ADDRESS_IPV4) {
 		if (bytes[0] >= 224)
 			return bytes[0] < 240 ? "is a multicast address" : "is a reserved address";
@@ -320,7 +320,7 @@ static const char *unusable(const struct address *address)
 	if (bytes[0] == 0xff)
 		return "is a multicast address";
 	if (starts_with(address, mapped, sizeof mapped))
-		return "is an IPv4 address in disguise; write it as IPv4";
+		return "is an IPv4-mapped address; write it as IPv4";
 	return NULL;
 }
 
@@ -448,7 +448,7 @@ enum code value_key(const char *text, struct public_key *key, struct error *erro
 		                 "shared file; expected the public key");
 	if (length != KEY_CHARACTERS)
 		return error_set(error, CODE_INVALID,
-		                 "%zu characters are not a public key; expected the %d that "
+		                 "a public key cannot have %zu characters; expected the %d that "
 		                 "`failoverd keygen` prints",
 		                 length, KEY_CHARACTERS);
 	int failed = sodium_base642bin(found.bytes, sizeof found.bytes, text, length, NULL,

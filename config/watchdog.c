@@ -47,19 +47,18 @@ static enum code refuse_lease(struct timing timing, struct error *error)
 static enum code refuse_timeout(struct span timeout, struct span longest, struct error *error)
 {
 	return error_set(error, CODE_INVALID,
-	                 "a time-out of %s resets a host too late, when another may have started; "
-	                 "at most %s (lease + release/2 - heartbeat) is allowed",
+	                 "a timeout of %s resets a host too late, when another node may have taken "
+	                 "over; at most %s (lease + release/2 - heartbeat) is allowed",
 	                 span_string(timeout).text, span_string(longest).text);
 }
 
 static enum code refuse_release(struct timing timing, struct span timeout, struct error *error)
 {
-	return error_set(
-	    error, CODE_INVALID,
-	    "a release of %s leaves too little room for a watchdog of %s that is late; "
-	    "at least %s is needed",
-	    span_string(timing.release).text, span_string(timeout).text,
-	    span_string(least_release(timeout)).text);
+	return error_set(error, CODE_INVALID,
+	                 "a release of %s is too short if a watchdog with a timeout of %s fires "
+	                 "late; at least %s is needed",
+	                 span_string(timing.release).text, span_string(timeout).text,
+	                 span_string(least_release(timeout)).text);
 }
 
 enum code watchdog_fit(struct timing timing, struct span wanted, struct span *timeout,

@@ -198,8 +198,8 @@ enum code parse_witness_id(const char *text, char *id, struct error *error)
 	if (strlen(text) != CONFIG_WITNESS_ID_BYTES - 1 ||
 	    strspn(text, hex_digits) != CONFIG_WITNESS_ID_BYTES - 1)
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is not an identity; expected the %d hexadecimal digits that "
-		                 "`failoverd witness init` prints",
+		                 "'%s' is not a witness id; expected the %d hexadecimal digits "
+		                 "that `failoverd witness init` prints",
 		                 excerpt_of(text).text, CONFIG_WITNESS_ID_BYTES - 1);
 	for (size_t i = 0; i < CONFIG_WITNESS_ID_BYTES; i++)
 		id[i] = text[i] >= 'A' && text[i] <= 'F' ? (char)(text[i] - 'A' + 'a') : text[i];
@@ -251,7 +251,7 @@ enum code parse_login(const char *text, char *at, struct error *error)
 	if (strlen(text) >= CONFIG_LOGIN_BYTES || text[strcspn(text, " \t")] != '\0')
 		return error_set(
 		    error, CODE_INVALID,
-		    "'%s' is not a name; expected at most %d characters without blanks",
+		    "'%s' is not a login name; expected at most %d characters without blanks",
 		    excerpt_of(text).text, CONFIG_LOGIN_BYTES - 1);
 	memcpy(at, text, strlen(text) + 1);
 	return CODE_OK;
@@ -274,14 +274,14 @@ const struct rule witness_rules[] = {
      .sentence = "{a} has a login, which needs a path such as \\\\server\\share; a mounted share "
                  "has the login of its mount"},
     {RULE_ERROR, witness_has_spare_url, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "url"}},
-     .sentence = "{a} has {x} URLs; an object store has one"},
+     .sentence = "{a} has {x} URLs; an object store takes only one"},
     {RULE_ERROR, witness_lacks_tls, .a = IN_WITNESS,
      .keys = {{SECTION_WITNESS, "url"}, {SECTION_WITNESS, "allow_http"}},
-     .sentence = "{a} uses {x}, so anybody on the path could give a role two owners; use https, "
-                 "or set allow_http = yes"},
+     .sentence = "{a} uses {x}, so anyone on the network path could give a role two owners; use "
+                 "https, or set allow_http = yes"},
     {RULE_ERROR, passive_witness_is_idle, .a = IN_WITNESS,
      .keys = {{SECTION_WITNESS, "votes"}, {SECTION_WITNESS, "type"}},
-     .sentence = "{a} has type = {y} and no vote; remove the section, or votes = 0"},
+     .sentence = "{a} has type = {y} and no vote; remove the section, or remove votes = 0"},
     {RULE_ERROR, passive_witnesses_are_many, .a = IN_WITNESS, .b = IN_WITNESS,
      .keys = {{SECTION_WITNESS, "type"}},
      .sentence = "{a} and {b} are both passive; only one such witness is allowed"},
@@ -295,6 +295,6 @@ const struct rule witness_rules[] = {
     {RULE_WARNING, witness_password_is_open, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "url"}},
      .sentence = "{a} sends its password to {x}, where others can read it in transit; use https"},
     {RULE_WARNING, witness_is_idle, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "votes"}},
-     .sentence = "{a} has no vote, and a witness does nothing else"},
+     .sentence = "{a} has no vote, so it has no effect: a witness only votes"},
     {.sentence = NULL},
 };

@@ -33,7 +33,7 @@ static const char *refusal_text(uint8_t reason)
 	    [REFUSED_ABSTAINING] = "this member abstains: its earlier promises are unknown",
 	    [REFUSED_RELEARNING] = "this member has no state and was not admitted yet",
 	    [REFUSED_OLD_EPOCH] = "the epoch is not above those granted before",
-	    [REFUSED_SHARED] = "a resource of it is promised to another node in another role",
+	    [REFUSED_SHARED] = "one of its resources is promised to another node in another role",
 	    [REFUSED_OLD_RECORD] = "the candidate has not seen the latest command or in-sync set",
 	    [REFUSED_NOT_STORED] = "this member has not stored on disk what a vote needs",
 	};
@@ -88,8 +88,8 @@ const char *obstacle_text(enum obstacle obstacle)
 	    [OBSTACLE_RELEARNING] = "it has no state and was not admitted yet",
 	    [OBSTACLE_PROMISED] = "its own vote is promised to another node",
 	    [OBSTACLE_CLAIMED] = "another node claims it",
-	    [OBSTACLE_SHARED] =
-		"a resource of it may still be up in another role, as configured on another node",
+	    [OBSTACLE_SHARED] = "one of its resources may still be up in another role, as "
+				"configured on another node",
 	    [OBSTACLE_QUORUM] = "too few voters are reachable",
 	    [OBSTACLE_VOTES] = "the other voters have promised or withhold their votes",
 	    [OBSTACLE_BOOT] = "a preferred node may still be booting or reloading",
@@ -171,12 +171,12 @@ static void write_stale(const struct words *w, char *out, size_t size)
 {
 	static const char *const texts[STALE_REASONS] = {
 	    [STALE_NOT] = "it was left out",
-	    [STALE_REMOVED] = "it is no node of the role any more",
+	    [STALE_REMOVED] = "the role no longer lists the node",
 	    [STALE_UNREACHABLE] = "the node is unreachable",
 	    [STALE_LEAVING] = "the node is shutting down",
-	    [STALE_DAMAGED] = "it is broken, or not the data that it was",
+	    [STALE_DAMAGED] = "it is broken, or no longer has the same data",
 	    [STALE_DIVERGED] = "it cannot follow the primary",
-	    [STALE_UNAWAITED] = "the primary was found not to wait for it",
+	    [STALE_UNAWAITED] = "the primary turned out not to wait for it",
 	    [STALE_DISCONNECTED] = "it is not connected to the primary",
 	    [STALE_LAGGING] = "it lags by more than max_lag",
 	    [STALE_SURPLUS] = "enough other copies are in sync",
@@ -326,7 +326,7 @@ static void write_witness_empty(const struct words *w, char *out, size_t size)
 
 	snprintf(out, size,
 	         "%s %s: it votes after a minute with a majority of members that have their state; "
-	         "without them it takes force-quorum",
+	         "without them, use force-quorum",
 	         w->peer, why);
 }
 
@@ -504,8 +504,7 @@ static const struct sentence {
 	"{role}: continues from the copy on this node, requested on {peer}: writes that only "
 	"other copies have are lost; those copies are kept aside"},
     [DECISION_ROLLED_BACK] = {"copy-rolled-back", LEVEL_ERROR, .text =
-	"{role}: the copy on this node has less than it had, as after a restore from a backup: "
-	"it is not promoted"},
+	"{role}: the copy on this node has less data than before, as after a restore from a backup: it is not promoted"},
     [DECISION_WANTED] = {"wanted", LEVEL_WARNING, .write = write_wanted},
     [DECISION_PAUSED] = {"paused", LEVEL_WARNING, .text =
 	"paused, requested on {peer}: acquires no roles"},
@@ -564,7 +563,7 @@ static const struct sentence {
 	"{peer} is powered off: no heartbeat for {span}, and its fence agent confirms it to "
 	"{other}"},
     [DECISION_STATUS_WORKS] = {"fence-status-works", LEVEL_INFO, .text =
-	"the fence agent of {peer} reports it on after {span}"},
+	"the fence agent of {peer} reports it on, and took {span} to answer"},
     [DECISION_STATUS_FAILS] = {"fence-status-fails", LEVEL_WARNING, .write = write_status_fails},
     [DECISION_LEFT_OUT] = {"member-noisy", LEVEL_ERROR, .text =
 	"{peer} changes what it reports all the time: only one line a second about it is logged; "
@@ -573,8 +572,7 @@ static const struct sentence {
 	"{role}: {peer} claims it, but is not among its nodes here, nor in a configuration that a"
 	" second member has: ignored"},
     [DECISION_TOO_MANY_ROLES] = {"too-many-roles", LEVEL_ERROR, .text =
-	"{peer} claims more than {count} roles that no other member has: the others get no vote "
-	"here until a second node or this member has read the same configuration"},
+	"{peer} claims more than {count} roles that no other member has: the rest get no vote here until a second node or this member has read the same configuration"},
     [DECISION_WAITS] = {"waiting", LEVEL_INFO, .text =
 	"{role}: {constraint}: waiting for at most {span}"},
     [DECISION_WAITED] = {"waited", LEVEL_WARNING, .text =
@@ -606,10 +604,9 @@ static const struct sentence {
 	"the forced quorum is open: all its voters were heard, and their earlier promises are "
 	"over"},
     [DECISION_FORCE_CONTESTED] = {"force-contested", LEVEL_ERROR, .text =
-	"the forced quorum of {peer} waits for all members: they may have a majority that it does"
-	" not know of; or switch them off and force it again"},
+	"the forced quorum of {peer} waits for all members, which may have a majority of their own; connect them, or switch them off and force the quorum again"},
     [DECISION_FENCE_DELAYED] = {"fence-delayed", LEVEL_WARNING, .text =
-	"fencing {peer} in {span}: if it is only cut off, its turn may come first"},
+	"fencing {peer} in {span}: if it is only cut off, it may fence this node first"},
     [DECISION_FENCE_BARRED] = {"fence-barred", LEVEL_ERROR, .text =
 	"not fencing {peer}: it may have continued without this node; waiting for it (if it is "
 	"off and stays off: force-quorum --others-are-off)"},

@@ -96,8 +96,8 @@ START_TEST(a_node_stays_in_the_file_until_it_is_fenced)
 	      "[role web]\nnodes = alpha\nresources = app\n" APP);
 	edit.had[0].holder = name_id("gamma");
 	assert_refused(EDIT_UNSAFE,
-	               "gamma may still run web, and the new file lacks it, so the role would "
-	               "start without fencing: make sure that gamma is off");
+	               "gamma may still run web, and the new file lacks that node, so the role "
+	               "would start without fencing: make sure that gamma is off");
 }
 END_TEST
 
@@ -193,8 +193,9 @@ START_TEST(seeded_data_moves_only_while_its_role_is_stopped)
 {
 	begin(GAMMA DB DATA "param.path = /srv/a\n", GAMMA DB DATA "param.path = /srv/b\n");
 	edit.had[0].is_seeded = true;
-	assert_refused(EDIT_UNSAFE, "the new file has another place for the data of data: if that "
-	                            "is intended, first `failoverd stop db`, and move the data");
+	assert_refused(EDIT_UNSAFE,
+	               "the new file has another location for the data of data: if "
+	               "that is intended, first `failoverd stop db`, and move the data");
 	edit.had[0].is_stopped = true;
 	assert_accepted();
 }
@@ -225,7 +226,7 @@ START_TEST(a_role_that_is_up_must_be_able_to_start_under_its_new_name)
 	edit.have[0].had_owner = true;
 	assert_refused(EDIT_OUTAGE,
 	               "resources of web would be stopped, because no node takes their new role "
-	               "shop while the cluster is in maintenance: end that first");
+	               "shop while the cluster is in maintenance: end the maintenance first");
 	edit.have[0].is_stopped = true;
 	assert_refused(EDIT_OUTAGE, "resources of web would be stopped, because the last command "
 	                            "for their new role was `failoverd stop shop`");

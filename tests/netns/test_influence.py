@@ -59,7 +59,7 @@ def test_why_on_another_member_knows_the_back_off_of_a_family_that_came_back(mak
         cluster.must("w1", "clear", "server", old)
     break_server(cluster, tmp_path)
 
-    reason = "ip stays on alpha without server: it came back lately, and moves to beta in "
+    reason = "ip stays on alpha without server: it came back recently, and moves to beta in "
     wait_for_text(cluster, reason, "why", "server")
 
 

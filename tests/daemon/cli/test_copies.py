@@ -323,7 +323,7 @@ def test_a_new_worker_knows_what_the_copy_had_on_disk(pair):
     os.kill(worker := beta.worker, signal.SIGSTOP)
     pair.says(beta, "")
     os.kill(worker, signal.SIGKILL)
-    until(lambda: "has less than it had" in beta.log, "the older data is recognized")
+    until(lambda: "has less data than before" in beta.log, "the older data is recognized")
 
 
 def test_a_reload_says_that_min_copies_will_stop_the_writes(pair):
