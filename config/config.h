@@ -15,7 +15,7 @@
 #include "proto/base/setup.h"
 #include "proto/wire/auth.h"
 
-/* Limits. */
+/* The limits of a configuration, and the sizes of its strings. */
 
 enum {
 	CONFIG_RESOURCES_MAX = 128,     /* resources in the whole file: two for each role */
@@ -23,19 +23,19 @@ enum {
 	CONFIG_PLACES_MAX = 1024,       /* entries in the resource lists of all roles together */
 	CONFIG_ADDRESSES_MAX = 64,      /* addresses of one resource; each counts as a resource */
 	CONFIG_COMMAND_BYTES = 512,     /* the size of a command with all its words */
-	CONFIG_WORDS_MAX = 32,          /* words of one command */
+	CONFIG_WORDS_MAX = 32,          /* the most words in one command */
 	DSCP_MAX = 63,
 	DSCP_DEFAULT = 48,           /* the default code point is CS6, network control */
 	CONFIG_SIGNAL_BYTES = 8,     /* the size of a signal name; see value_signal */
 	CONFIG_INTERFACE_BYTES = 48, /* fits a Windows GUID in braces; Linux needs 15 characters */
-	CONFIG_TRACKED_MAX = 8,      /* interfaces in one `track` */
+	CONFIG_TRACKED_MAX = 8,      /* the most interfaces in one `track` key */
 	CONFIG_PATH_BYTES = 256,
 	CONFIG_ROUTE_BYTES = 240,
 	CONFIG_AGENT_BYTES = 96,        /* the size of an agent name, "ocf:PROVIDER:NAME" */
-	CONFIG_UNIT_BYTES = 256,        /* UNIT_NAME_MAX of systemd */
+	CONFIG_UNIT_BYTES = 256,        /* the size of a unit name: systemd's UNIT_NAME_MAX */
 	CONFIG_HOST_BYTES = 254,        /* a full host name without the final dot (RFC 1035) */
 	CONFIG_FILE_BYTES = 256 * 1024, /* a larger configuration file is refused */
-	CONFIG_TIMES_MAX = 32,          /* restarts or failovers in one window */
+	CONFIG_TIMES_MAX = 32,          /* the most restarts or failovers in one window */
 	CONFIG_LINE_BYTES = 4096,       /* a line of the file; fits the longest list of addresses */
 	CONFIG_FENCES_MAX = 32,         /* fence agents of all nodes together */
 	CONFIG_NODE_FENCES_MAX = 4,     /* fence agents of one node, tried one after the other */
@@ -222,7 +222,7 @@ struct config_resource {
 	/* Fields for type = service. */
 	char unit[CONFIG_UNIT_BYTES];
 	struct command start_parameters;
-	struct span restart_grace; /* 0: not set, see service.h */
+	struct span restart_grace; /* the key restart_grace; 0: not set, see service.h */
 	struct command watch; /* replaces `status` while the resource is up; exits on failure */
 	struct span watch_timeout;
 	/* For type = follow: the service that another system starts and stops. */
@@ -337,7 +337,7 @@ struct config {
 	char watchdog_device[CONFIG_PATH_BYTES];
 	struct span watchdog_timeout; /* 0: the longest timeout that fits the timing */
 	enum config_use gate;         /* whether to use the packet gate */
-	struct command notify;        /* runs for each notable event */
+	struct command notify;        /* the command that runs for each notable event */
 	char notify_user[NAME_BYTES]; /* runs notify and hook; "": the default account */
 	struct span notify_timeout;   /* a notify command is killed after this time */
 	struct command hook;          /* see hook_command; runs as notify_user */

@@ -65,7 +65,7 @@ void draft_title(const struct draft *draft, const struct section *section,
 	         *name == '\0' ? "" : " ", name);
 }
 
-/* Section headers. */
+/* The rest of this file reads section headers. */
 
 /* Adds a node or a witness and returns its index. Both kinds share one name space and one limit. */
 static uint8_t add_member(struct config *config, const char *name, bool is_node)

@@ -29,7 +29,7 @@
 #include "config/vip.h"
 #include "config/witness.h"
 
-/* Choices. */
+/* Parsers and printers for choices among words. */
 
 /* Finds `text` among `words`, which end in NULL. */
 static enum code choose(const char *text, const char *const words[], uint8_t *choice,
@@ -191,7 +191,7 @@ static bool format_negated_bool(const void *at, const struct config *config, str
 	return *(const bool *)at;
 }
 
-/* Numbers and durations. */
+/* Parsers and printers for numbers and durations. */
 
 static enum code take_number(const struct field *field, void *at, const char *text,
                              struct error *error)
@@ -455,7 +455,7 @@ static bool format_hours(const void *at, const struct config *config, struct tex
 	return from != to;
 }
 
-/* Commands. */
+/* Parsers and printers for commands. */
 
 static enum code take_command(const struct field *field, void *at, const char *text,
                               struct error *error)

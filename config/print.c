@@ -250,7 +250,7 @@ enum code config_print(const struct config *config, char *out, size_t size, size
 	return CODE_OK;
 }
 
-/* Redaction. */
+/* Printing with private values redacted. */
 
 /* A printed line has room for the key of a parameter and its value. */
 enum { LINE_BYTES = 2 * CONFIG_LINE_BYTES };

@@ -24,7 +24,7 @@ enum {
 static const char name_signs[] =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.";
 
-/* Values. */
+/* Parsers for the operands and options of probes. */
 
 static bool is_host(const char *host, bool has_brackets)
 {
@@ -213,7 +213,7 @@ static enum code check_zones(const struct ping_targets *targets, struct error *e
 	return CODE_OK;
 }
 
-/* Kinds. */
+/* The table of probe kinds. */
 
 static const struct kind {
 	const char *word;

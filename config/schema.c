@@ -27,7 +27,8 @@ enum {
 	MATCH = sizeof(struct config_match),
 };
 
-/* The words of choices, in the order of their enums; those of a switch are false and true. */
+/* The words of each choice, in the order of its enum. The two words of a switch stand for false and
+ * true. */
 static const char *const preset_words[] = {"lan", "fast", "ultra", "wan", NULL};
 static const char *const use_words[] = {"off", "auto", "required", NULL};
 static const char *const escalate_words[] = {"none", "reboot", NULL};

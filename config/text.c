@@ -57,7 +57,7 @@ void text_append_item(char *out, size_t size, const char *separator, const char 
 	text_append(out, size, "%s%s", out[0] != '\0' ? separator : "", item);
 }
 
-/* Sanitizing. */
+/* Sanitizing of untrusted text. */
 
 size_t plain_character(const uint8_t *at, const uint8_t *end)
 {

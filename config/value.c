@@ -293,8 +293,8 @@ enum code value_too_many(size_t limit, const char *what, struct error *error)
  * start does not start when DNS is what failed. */
 
 enum {
-	KEY_CHARACTERS = 44,    /* base64 of 32 bytes with its padding */
-	SECRET_CHARACTERS = 88, /* base64 of 64 bytes */
+	KEY_CHARACTERS = 44,    /* the length of a public key: 32 bytes in padded base64 */
+	SECRET_CHARACTERS = 88, /* the length of a secret key: 64 bytes in base64 */
 	BITS_V4 = 32,
 	BITS_V6 = 128,
 };

@@ -13,7 +13,8 @@
 #include "config/resource_type.h"
 #include "config/value.h"
 
-/* Added resources follow those of the file, so existing indexes stay valid. */
+/* The resources added for further addresses come after the resources of the file, so existing
+ * indexes stay valid. */
 
 uint8_t address_list_added(const struct config_resource *resource)
 {

@@ -504,7 +504,8 @@ static const struct sentence {
 	"{role}: continues from the copy on this node, requested on {peer}: writes that only "
 	"other copies have are lost; those copies are kept aside"},
     [DECISION_ROLLED_BACK] = {"copy-rolled-back", LEVEL_ERROR, .text =
-	"{role}: the copy on this node has less data than before, as after a restore from a backup: it is not promoted"},
+	"{role}: the copy on this node has less data than before, as after a restore from a "
+	"backup: it is not promoted"},
     [DECISION_WANTED] = {"wanted", LEVEL_WARNING, .write = write_wanted},
     [DECISION_PAUSED] = {"paused", LEVEL_WARNING, .text =
 	"paused, requested on {peer}: acquires no roles"},
@@ -572,7 +573,8 @@ static const struct sentence {
 	"{role}: {peer} claims it, but is not among its nodes here, nor in a configuration that a"
 	" second member has: ignored"},
     [DECISION_TOO_MANY_ROLES] = {"too-many-roles", LEVEL_ERROR, .text =
-	"{peer} claims more than {count} roles that no other member has: the rest get no vote here until a second node or this member has read the same configuration"},
+	"{peer} claims more than {count} roles that no other member has: the rest get no vote "
+	"here until a second node or this member has read the same configuration"},
     [DECISION_WAITS] = {"waiting", LEVEL_INFO, .text =
 	"{role}: {constraint}: waiting for at most {span}"},
     [DECISION_WAITED] = {"waited", LEVEL_WARNING, .text =
@@ -604,7 +606,8 @@ static const struct sentence {
 	"the forced quorum is open: all its voters were heard, and their earlier promises are "
 	"over"},
     [DECISION_FORCE_CONTESTED] = {"force-contested", LEVEL_ERROR, .text =
-	"the forced quorum of {peer} waits for all members, which may have a majority of their own; connect them, or switch them off and force the quorum again"},
+	"the forced quorum of {peer} waits for all members, which may have a majority of their "
+	"own; connect them, or switch them off and force the quorum again"},
     [DECISION_FENCE_DELAYED] = {"fence-delayed", LEVEL_WARNING, .text =
 	"fencing {peer} in {span}: if it is only cut off, it may fence this node first"},
     [DECISION_FENCE_BARRED] = {"fence-barred", LEVEL_ERROR, .text =

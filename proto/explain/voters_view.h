@@ -85,7 +85,7 @@ enum force_risk {
 	RISK_NONE,
 	RISK_MAJORITY,  /* the other members may be a majority, or hold roles without one */
 	RISK_UNSETTLED, /* the other members may be a majority of the previous generation */
-	/* The others may be a majority of the next generation, which `who` has accepted or is in. */
+	/* Others may be a majority of the next generation, which `who` has accepted or is in. */
 	RISK_PENDING,
 	RISK_FORGOTTEN, /* the member `who` has lost its state */
 };

@@ -111,8 +111,8 @@ static bool was_renamed_here(const struct member *m, uint8_t r)
 	return false;
 }
 
-/* While failover is suspended, only the last owner acquires a role, or a successor that it
- * named. */
+/* While failover is suspended, a role is acquired only by its last owner, or by a successor that
+ * the last owner named. */
 static bool disarm_holds_back(const struct step *step, uint8_t r)
 {
 	return disarm_is_on(step->m, step->now) && !was_last_owner(&step->m->roles[r]) &&

@@ -350,7 +350,7 @@ static void carry_out_as_owner(struct step *step, const struct asked *asked)
 		restart(step, r, asked);
 	else if (asked->request->kind == REQUEST_MAINTAIN)
 		maintain(step, r, asked);
-	/* No majority could store the command, or vote for another owner. */
+	/* A held role has no majority to store the command, or to vote for another owner. */
 	else if (role->claim.is_held)
 		give_verdict(step, asked, VERDICT_HELD, 0, m->self_id);
 	else if (asked->request->kind == REQUEST_MOVE)

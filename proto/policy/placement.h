@@ -23,8 +23,8 @@ struct constraint placement_forbids(const struct member *m, uint8_t role, uint8_
 /* Returns a constraint that names a role which `role` starts after and which is up nowhere, or
  * CONSTRAINT_NONE. */
 struct constraint placement_starts_after(const struct member *m, uint8_t role);
-/* What a role that this member owns waits for before its resources start. Logs a wait that may be
- * long, and one that times out. */
+/* Returns what a role that this member owns has to wait for before its resources start. Logs a wait
+ * that may be long, and a wait that times out. */
 struct constraint placement_waits_for(struct step *step, uint8_t role);
 /* Returns true if a follower of `role` is up on this node, and so has to stop before `role`
  * does. */

@@ -31,9 +31,11 @@ bool request_seeds_here(const struct member *m, uint8_t role, struct instant now
 bool request_wants_owner(const struct member *m, uint8_t role, struct instant now);
 void request_answer(struct step *step, const struct answer *answer);
 bool request_is_answered(const struct member *m, const struct asked *asked);
-/* The `follows` of a request that is meant for this epoch and this incarnation of its owner. */
+/* Returns the `follows` value for a request that is meant for this epoch and this incarnation of
+ * the role's owner. */
 uint64_t restart_follows(uint64_t epoch, uint32_t incarnation);
-/* The `follows` of a request that is meant for this incarnation of its target. It is never 0. */
+/* Returns the `follows` value for a request that is meant for this incarnation of the target node.
+ * The value is never 0. */
 uint64_t incarnation_follows(uint32_t incarnation);
 /* Returns true if the peer's requests are recent enough to count. A later page without the requests
  * may be fresh when they have long been withdrawn. */

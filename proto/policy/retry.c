@@ -59,7 +59,7 @@ bool retry_holds_back(struct step *step, uint8_t r)
 	const struct peer_role_report *heard = &m->peers[owner].roles[r];
 	const bool will_retry = standing.reachable && !heard->report.may_run &&
 	                        (standing.unfit == UNFIT_FAILED || standing.unfit == UNFIT_NOT);
-	/* An owner that misses its turn by a lease loses it. */
+	/* The last owner loses its turn to retry if it is more than a lease late. */
 	const struct span turn =
 	    span_plus(retry_after(&m->setup->roles[r], standing.failures), m->timing.lease);
 	return will_retry && is_within(step, heard->failed_at, turn) &&
