@@ -16,7 +16,7 @@
 enum {
 	SECOND_MS = 1000,
 	EXACT_SECONDS = 2,
-	COARSER = 8, /* any time beyond that may be late by an eighth */
+	COARSER = 8, /* the part of a lifetime beyond EXACT_SECONDS may expire an eighth late */
 };
 
 static uint32_t whole_seconds(int64_t ns)
@@ -40,44 +40,47 @@ uint32_t expiry_reaching(struct span left)
 }
 
 enum {
-	LEAST_MS = 2000, /* lease + release */
+	LEAST_MS = 2000, /* the shortest lease + release for which lifetimes are used */
 	KERNEL_EARLY_MS = 20,
-	/* Each extension wakes every program that watches addresses. Just under two heartbeats of
-	 * 200 ms, so that every second one is used. */
+	/* The interval between extensions, each of which wakes every program that watches
+	 * addresses. It is just under two heartbeats of 200 ms, so that every second heartbeat is
+	 * used. */
 	EXTEND_EVERY_MS = 350,
-	/* Without a confirmation, extend this long before the time left drops below whole seconds,
-	 * ... */
+	/* If no lease confirmation comes, a lifetime is extended this long before the time left
+	 * drops below a whole number of seconds. */
 	AHEAD_MS = 30,
-	/* ... but no later than this before the expiry, and with a pause between passes. */
+	/* A lifetime is extended no later than this before it expires. The thread also pauses
+	 * between passes. */
 	LAST_MOMENT_MS = 300,
 	PAUSE_MS = 50,
 	TRIES = 3,
 	NOBODY = -1,
-	STACK_BYTES = 256 * 1024, /* netlink answers are read on it */
+	STACK_BYTES = 256 * 1024, /* the thread reads netlink replies into its stack */
 };
 
 struct entry {
 	bool is_used;
 	uint8_t role;
 	struct network_address address;
-	struct instant ends; /* the kernel does not remove it earlier; INSTANT_PAST: not known */
+	struct instant ends; /* the earliest expiry of the address; INSTANT_PAST if unknown */
 };
 
 struct address_lifetime {
 	bool is_possible;
-	struct network *network; /* owned; the thread's */
+	struct network *network; /* owned; used only by the thread */
 	uv_thread_t thread;
-	struct lifetime_lease last[ROLES_MAX]; /* the caller's copy, to avoid the mutex */
+	/* the caller's copy of the leases, read without the mutex */
+	struct lifetime_lease last[ROLES_MAX];
 
-	uv_mutex_t mutex; /* protects the rest */
+	uv_mutex_t mutex; /* protects the fields below */
 	uv_cond_t changed, rested;
 	bool is_closing;
 	bool has_moved;        /* a lease has changed since the last pass */
-	struct instant passed; /* when that was */
+	struct instant passed; /* when the last pass was made */
 	int busy;              /* the entry that the thread is asking the kernel about */
 	struct lifetime_lease leases[ROLES_MAX];
 	struct entry entries[CONFIG_RESOURCES_MAX];
-	struct error trouble; /* CODE_OK: none */
+	struct error trouble; /* the last failure to extend; CODE_OK if there is none */
 	bool is_trouble_new;
 	struct error removal; /* the error of a removal by the thread, until it is reported */
 };
@@ -108,7 +111,8 @@ static void note_trouble(struct address_lifetime *lifetime, const struct error *
 	lifetime->trouble = *error;
 }
 
-/* Keeps the error: a later removal finds the address gone and cannot see what was lost with it. */
+/* Removes an address whose lease has ended, and saves any error: a later removal would find the
+ * address gone and could not see what was lost with it. */
 static void remove_expired(struct address_lifetime *lifetime, const struct network_address *address)
 {
 	struct error error;
@@ -119,8 +123,8 @@ static void remove_expired(struct address_lifetime *lifetime, const struct netwo
 		lifetime->removal = error;
 }
 
-/* Checks the lifetime again after the call, in case the kernel started counting late. True:
- * done. */
+/* Extends one address, then computes the lifetime again in case the kernel started counting late.
+ * Returns false if the extension must be repeated. */
 static bool extend_once(struct address_lifetime *lifetime, int i, struct lifetime_lease lease)
 {
 	const struct network_address address = lifetime->entries[i].address;
@@ -135,7 +139,8 @@ static bool extend_once(struct address_lifetime *lifetime, int i, struct lifetim
 	enum code code = network_extend(lifetime->network, &address, seconds, &error);
 	struct instant after = platform_now();
 	uv_mutex_lock(&lifetime->mutex);
-	/* The guard may have removed it at the lease end, before this request put it back. */
+	/* The guard may have removed the address at the lease end, before this request put it
+	 * back. */
 	if (instant_reached(after, lifetime->leases[lifetime->entries[i].role].end))
 		remove_expired(lifetime, &address);
 	lifetime->busy = NOBODY;
@@ -173,22 +178,22 @@ static void pass(struct address_lifetime *lifetime)
 			extend(lifetime, i);
 }
 
-/* The moment at which an extension reaches furthest; see the header. */
+/* Returns the moment at which an extension keeps the address longest; see the header. */
 static struct instant best_moment(const struct entry *entry, const struct lifetime_lease *lease,
                                   struct instant now)
 {
 	struct span whole = span_ms(SECOND_MS);
 	struct instant last = instant_minus(entry->ends, span_ms(LAST_MOMENT_MS));
-	/* The best moments are whole seconds before this one. */
+	/* The best moments to extend are a whole number of seconds before this instant. */
 	struct instant sums = instant_minus(lease->gone_by, span_ms(EXPIRY_LATE_MS));
 	int64_t before = (instant_since(sums, last).ns + whole.ns - 1) / whole.ns;
 	struct instant best = instant_minus(sums, span_times(whole, before < 1 ? 1 : before));
 	best = instant_minus(best, span_ms(AHEAD_MS));
-	/* If that moment has passed, it was missed or gained nothing. */
+	/* If the best moment has passed, it was missed or gained nothing: use the last moment. */
 	return instant_reached(now, instant_plus(best, span_ms(AHEAD_MS))) ? last : best;
 }
 
-/* When to extend the address if no confirmation comes before. */
+/* Returns when to extend the address if no lease confirmation comes first. */
 static struct instant due_of(const struct entry *entry, const struct lifetime_lease *lease,
                              struct instant now)
 {
@@ -267,7 +272,8 @@ enum code address_lifetime_open(struct address_lifetime **lifetime, bool is_poss
 		    (struct lifetime_lease){.end = INSTANT_PAST, .gone_by = INSTANT_PAST};
 		made->last[r] = made->leases[r];
 	}
-	(void)uv_mutex_init(&made->mutex); /* like the conditions: fails only without memory */
+	/* initializing a mutex or a condition fails only if memory runs out */
+	(void)uv_mutex_init(&made->mutex);
 	(void)uv_cond_init(&made->changed);
 	(void)uv_cond_init(&made->rested);
 	enum code code = is_possible ? start(made, error) : CODE_OK;
@@ -298,7 +304,8 @@ void address_lifetime_close(struct address_lifetime *lifetime)
 	free(lifetime);
 }
 
-/* The addresses that are here already are in the table, and get a lifetime in the first pass. */
+/* Starts the extending thread after the module was opened without it. Existing addresses are
+ * already in the table, and get a lifetime in the first pass. */
 static void start_late(struct address_lifetime *lifetime)
 {
 	struct error error;
@@ -332,7 +339,8 @@ static bool is_same(const struct network_address *a, const struct network_addres
 	       memcmp(a->address.bytes, b->address.bytes, sizeof a->address.bytes) == 0;
 }
 
-/* The entry of the address, or else a free one. There is room for all addresses. */
+/* Returns the table entry of the address, or else a free entry. The table has room for all
+ * addresses. */
 static struct entry *place_of(struct address_lifetime *lifetime,
                               const struct network_address *address)
 {
@@ -358,8 +366,8 @@ static void put(struct address_lifetime *lifetime, uint8_t role,
 	uv_mutex_unlock(&lifetime->mutex);
 }
 
-/* Ends the extensions of an address, and waits for one that is under way. Returns whether the
- * address was being extended. */
+/* Stops extending an address, and waits for an extension in progress. Returns whether the address
+ * was being extended. */
 static bool unlist(struct address_lifetime *lifetime, const struct network_address *address)
 {
 	blocking_begin("the renewal of an address lifetime");
@@ -393,7 +401,7 @@ enum code address_lifetime_add(struct address_lifetime *lifetime, struct network
 	const bool was_listed = unlist(lifetime, address);
 	struct instant now = platform_now();
 	uint32_t seconds = seconds_under(&lease, now);
-	/* Expiring a little late is better than never. */
+	/* If less than a second is left, use one: expiring a little late is better than never. */
 	seconds = seconds == 0 ? 1 : seconds;
 	enum code code = network_add(network, address, seconds, error);
 	if (code == CODE_OK || was_listed)
@@ -407,7 +415,7 @@ enum code address_lifetime_adopt(struct address_lifetime *lifetime, struct netwo
                                  struct error *error)
 {
 	put(lifetime, role, address, INSTANT_PAST);
-	/* An earlier incarnation with other timing may have given it a lifetime. */
+	/* An earlier incarnation with other timing may have given the address a lifetime. */
 	if (!lifetime->is_possible)
 		return network_extend(network, address, NETWORK_FOR_EVER, error);
 	return CODE_OK;

@@ -35,13 +35,16 @@
 #include "proto/base/setup.h"
 
 enum {
-	EXPIRY_LATE_MS = 400, /* how late the kernel is, for lifetimes of up to two seconds */
-	EXPIRY_SHORT_MS = 50, /* a lifetime this short of the lease end counts as reaching it */
+	/* how late the kernel may remove an address with a lifetime of up to 2 s */
+	EXPIRY_LATE_MS = 400,
+	/* a lifetime that ends this much before the lease end counts as reaching it */
+	EXPIRY_SHORT_MS = 50,
 };
 
-/* The lifetime in seconds, given the time until lease end + release; 0: too little is left. */
+/* Returns an address lifetime in seconds, given the time until lease end + release. Returns 0 if
+ * too little time is left. */
 uint32_t expiry_before(struct span left);
-/* The lifetime of a gated address, given the time until the lease end. */
+/* Returns the lifetime of a gated address in seconds, given the time until the lease end. */
 uint32_t expiry_reaching(struct span left);
 
 struct address_lifetime;
@@ -50,40 +53,42 @@ struct address_lifetime;
  * timing: lease + release of 2 s or more. */
 bool address_lifetime_is_possible(struct timing timing);
 
-/* If `is_possible` is false, addresses are added and removed without a lifetime, until a lease
- * says `is_measured`. */
+/* Starts the thread that extends lifetimes. If `is_possible` is false, addresses are added and
+ * removed without a lifetime, until a lease has `is_measured` set. */
 enum code address_lifetime_open(struct address_lifetime **lifetime, bool is_possible,
                                 struct error *error);
-/* Addresses keep their current expiry. Accepts NULL. */
+/* Stops extending lifetimes; addresses keep their current expiry. Accepts NULL. */
 void address_lifetime_close(struct address_lifetime *lifetime);
 
 /* The confirmed lease of one role. */
 struct lifetime_lease {
-	struct instant end;     /* INSTANT_PAST: it may not be up here at all */
-	struct instant gone_by; /* end + release */
-	bool is_silent_after;   /* the packet gate silences it after `end` */
+	struct instant end; /* the lease end; INSTANT_PAST if the role may not be up here at all */
+	struct instant gone_by; /* when the addresses must be gone: end + release */
+	bool is_silent_after;   /* the packet gate silences the role's addresses after `end` */
 	bool is_measured;       /* lifetimes were found to work on this host: platform/fallback.h */
 };
 
-/* Call after each change, before any address is added under the lease. Does not block. */
+/* Records a role's lease. Call this after each change of the lease, before any address is added
+ * under it. Does not block. */
 void address_lifetime_update(struct address_lifetime *lifetime, uint8_t role,
                              struct lifetime_lease lease);
 
-/* network_add, with a lifetime that is extended from then on. */
+/* Adds an address as network_add does, with a lifetime that is extended from then on. */
 enum code address_lifetime_add(struct address_lifetime *lifetime, struct network *network,
                                uint8_t role, const struct network_address *address,
                                struct error *error);
-/* The same for an address that an earlier incarnation of the daemon has added. */
+/* Starts extending the lifetime of an address that an earlier incarnation of the daemon added. */
 enum code address_lifetime_adopt(struct address_lifetime *lifetime, struct network *network,
                                  uint8_t role, const struct network_address *address,
                                  struct error *error);
-/* network_remove. When it returns, the thread does not touch the address any more. */
+/* Removes an address as network_remove does. Afterwards the extending thread no longer touches the
+ * address. */
 enum code address_lifetime_remove(struct address_lifetime *lifetime, struct network *network,
                                   const struct network_address *address, struct error *error);
 
 /* Whether the address may have expired because it was not extended in time. */
 bool address_lifetime_ran_out(struct address_lifetime *lifetime,
                               const struct network_address *address);
-/* True: since the last call, an extension has failed for a new reason, or the thread has failed to
- * remove an address whose lease had ended. *error says why. */
+/* Returns true, with the reason in *error, if since the last call an extension has failed for a new
+ * reason, or the thread has failed to remove an address whose lease had ended. */
 bool address_lifetime_trouble(struct address_lifetime *lifetime, struct error *error);

@@ -38,8 +38,8 @@ struct instant escalation_due(const struct escalation *escalation, struct span r
 	                     instant_plus(escalation->since, span_divided(release, 2)));
 }
 
-/* A reboot also ends the healthy roles of this host. And if it hangs until the lease expires, the
- * role starts elsewhere while it is still stuck here. */
+/* A reboot also stops the healthy roles of this host. And if the reboot hangs until the lease
+ * expires, the role starts elsewhere while it is still stuck here. */
 const char *escalation_objection(const struct stuck_role *role)
 {
 	const struct {
@@ -176,7 +176,8 @@ static enum code reboot_host(const struct escalator *escalator, const char *why,
                              struct error *error)
 {
 	log_write(escalator->settings.log, LEVEL_ERROR, "%s; rebooting this host", why);
-	log_defer(escalator->settings.log, false); /* the loop does not turn again */
+	/* flush the log now: the loop will not run again */
+	log_defer(escalator->settings.log, false);
 	return reboot_reason_and_reboot(escalator->path, why, error);
 }
 
@@ -247,13 +248,13 @@ void escalator_update(struct escalator *escalator)
 	const struct instant now = platform_now();
 
 	if (!escalator->is_open)
-		return; /* closed: the loop ends */
+		return; /* the escalator is closed, and the loop is ending */
 	update(escalator, now);
 	schedule(escalator, now);
 }
 
-/* Uses the wall clock, the only one that survives a reboot. A clock that was set back counts as
- * yes. */
+/* Returns whether the last reboot was recent. Uses the wall clock, the only clock that survives a
+ * reboot. If the clock was set back, the reboot counts as recent. */
 static bool was_rebooted(const struct reboot_reason *last)
 {
 	return last->known && (int64_t)time(NULL) - last->written_at < STUCK_AGAIN_S;
@@ -291,8 +292,8 @@ static const char *objection_to_reboot(const struct escalator *escalator, uint8_
 	});
 }
 
-/* The lease is not given up: to the other nodes the reboot looks like a power cut. It is tried only
- * once, because each attempt blocks the renewals. */
+/* The lease is not given up: to the other nodes the reboot looks like a power cut. The reboot is
+ * tried only once, because each attempt blocks lease renewals. */
 void escalator_stuck(struct escalator *escalator, uint8_t role)
 {
 	const struct layer_settings *settings = &escalator->settings;

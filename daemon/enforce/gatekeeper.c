@@ -18,11 +18,11 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/starter.h"
 
-/* After a rename, a retired role has the same address as a configured one, which does not start
- * before the retired one is down (retire_allows). So the address belongs to the retired role's slot
- * while that role has a claim, and to the other's from then on. */
+/* After a role is renamed, the retired role has the same address as a configured role, which does
+ * not start before the retired role is down (retire_allows). So the address belongs to the retired
+ * role's slot while that role has a claim, and to the configured role's slot from then on. */
 
-/* Iterates over the role's addresses, starting at *at; false: there are no more. */
+/* Iterates over the role's addresses, starting at *at. Returns false if there are no more. */
 static bool slots_next_address(const struct config *config, uint8_t role, uint8_t *at,
                                struct network_address *address)
 {
@@ -112,11 +112,13 @@ static bool slots_hold_gated(const struct config *config, const struct leases *l
 }
 
 enum {
-	LOOK_SOON_MS = 1000,   /* after a change of an interface, and while a gated role is held */
-	LOOK_ON_MS = 100,      /* when the interfaces do not fit into one turn of the loop */
-	TURN_MS = 5,           /* the length of such a turn */
-	TRY_AGAIN_MS = 10000,  /* after a failure */
-	LOOK_EVERY_MS = 60000, /* in case another program has removed the gate */
+	/* recheck delay after an interface changes, or while a gated role is held */
+	LOOK_SOON_MS = 1000,
+	/* delay before continuing, if one turn of the loop cannot cover all interfaces */
+	LOOK_ON_MS = 100,
+	TURN_MS = 5,           /* how long one turn of the loop may spend on attaching the gate */
+	TRY_AGAIN_MS = 10000,  /* recheck delay after a failure */
+	LOOK_EVERY_MS = 60000, /* regular recheck, in case another program has removed the gate */
 };
 
 static const struct config *config_of(const struct gatekeeper *keeper)
@@ -181,8 +183,8 @@ static void report_absence(struct gatekeeper *keeper, const struct error *error)
 		return;
 	(void)snprintf(keeper->why, sizeof keeper->why, "%s", error->text);
 	log_write(keeper->settings.log, LEVEL_WARNING,
-	          "packet gate: none: %s. Without it, addresses whose lease has expired are "
-	          "silenced when the worker or the guard removes them%s",
+	          "packet gate: not available: %s. Without it, addresses whose lease has expired "
+	          "are silenced when the worker or the guard removes them%s",
 	          keeper->why,
 	          fallback_exists() ? ""
 	          : expire          ? ", or when they expire"
@@ -193,7 +195,7 @@ static void report_absence(struct gatekeeper *keeper, const struct error *error)
 
 /* --- guarding */
 
-/* `index`: only addresses of this interface; 0: all. */
+/* Puts the role's addresses behind the gate: those on interface `index`, or all if it is 0. */
 static void guard_role(struct gatekeeper *keeper, uint8_t role, unsigned index)
 {
 	struct gatekeeper_role *known = &keeper->roles[role];
@@ -206,7 +208,7 @@ static void guard_role(struct gatekeeper *keeper, uint8_t role, unsigned index)
 		address.index = network_index(keeper->network, address.interface);
 		if (index != 0 && index != address.index)
 			continue;
-		/* Without its interface, the address cannot be up. */
+		/* A missing interface is not an error: without it, the address cannot be up. */
 		enum code code = gate_guard(
 		    keeper->gate, &address,
 		    slots_find(config_of(keeper), keeper->settings.leases, role, &address.address),
@@ -229,7 +231,8 @@ static void guard_all(struct gatekeeper *keeper, unsigned index)
 		guard_role(keeper, r, index);
 }
 
-/* A host answers for an address at every interface, so no role is silenced now. */
+/* Records that an interface lacks the gate. A host answers for an address on every interface, so no
+ * role counts as silenced now. */
 static void fail_cover(struct gatekeeper *keeper, const struct error *error)
 {
 	(void)snprintf(keeper->uncovered, sizeof keeper->uncovered, "%s", error->text);
@@ -237,7 +240,7 @@ static void fail_cover(struct gatekeeper *keeper, const struct error *error)
 	log_trouble(keeper, error->text);
 }
 
-/* An interface that has disappeared is not an error. */
+/* Attaches the gate to an interface. An interface that has disappeared is not an error. */
 static void cover(struct gatekeeper *keeper, unsigned index)
 {
 	struct network_link link;
@@ -248,7 +251,8 @@ static void cover(struct gatekeeper *keeper, unsigned index)
 		fail_cover(keeper, &error);
 }
 
-/* Continues where the last call stopped, until `until`. True: all interfaces are done. */
+/* Attaches the gate to the remaining interfaces, from where the last call stopped until the time
+ * `until`. Returns true when all interfaces are done. */
 static bool cover_others(struct gatekeeper *keeper, struct instant until)
 {
 	unsigned indexes[NETWORK_INTERFACES_MAX];
@@ -285,7 +289,7 @@ bool gatekeeper_guard_processes(struct gatekeeper *keeper, uint64_t roles,
 	return code == CODE_OK;
 }
 
-/* The retired role is down: moves its addresses to the slots of the configured roles. Avoids
+/* Moves the addresses of a retired role that is down to the slots of the configured roles. Avoids
  * guard_role, whose hooks must not be called within a step. */
 static void reassign_addresses(struct gatekeeper *keeper, uint8_t role)
 {
@@ -324,7 +328,8 @@ void gatekeeper_update(struct gatekeeper *keeper)
 		keeper->roles[r].is_retiring =
 		    config_of(keeper)->setup.roles[r].retired && end.ns != INSTANT_PAST.ns;
 	}
-	/* Only the gate keeps this host from answering beside the next owner. */
+	/* For a gated role, only the gate keeps this host from answering alongside the next owner,
+	 * so check the gate often. */
 	if (slots_hold_gated(config_of(keeper), keeper->settings.leases))
 		look_soon(keeper);
 }
@@ -333,7 +338,7 @@ static void take_over(struct gatekeeper *keeper)
 {
 	struct error error;
 	keeper->why[0] = '\0';
-	/* Close all slots until every address is in the right one. */
+	/* Close all slots until every address is in the right slot. */
 	if (slots_have_moved(config_of(keeper), keeper->settings.leases, keeper->gate)) {
 		for (unsigned slot = 0; slot < GATE_SLOTS; slot++)
 			gate_lease_end(keeper->gate, slot, INSTANT_PAST);
@@ -350,8 +355,8 @@ static void take_over(struct gatekeeper *keeper)
 	          "packet gate: active; an address is silenced when its lease expires");
 }
 
-/* An old gate of this run directory gets no lease ends and may stay closed forever. An unprivileged
- * user cannot have made a gate that it cannot see. */
+/* Removes old gates of this run directory, which get no lease ends and could stay closed forever.
+ * Denied access is ignored: an unprivileged user cannot have created a gate that it cannot see. */
 static void remove_gates(struct gatekeeper *keeper, const char *keep)
 {
 	struct error error;
@@ -510,7 +515,8 @@ static void report(const struct gatekeeper *keeper, uint8_t role, bool is_silenc
 	          is_silenced ? "behind the" : "no", release);
 }
 
-/* The first result counts as a change even without a gate: the last worker may have had one. */
+/* The first result counts as a change even without a gate, because the previous worker may have had
+ * a gate. */
 bool gated_roles_look(struct gated_roles *roles, const struct gatekeeper *keeper)
 {
 	const struct setup *setup = &keeper->settings.config->setup;

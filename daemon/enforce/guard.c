@@ -19,14 +19,14 @@
 #include "proto/base/backoff.h"
 
 enum {
-	/* Retry interval for an orphan that has not exited. */
+	/* How often to check whether the worker of an earlier guard has exited. */
 	ORPHAN_AGAIN_MS = 5,
 	/* A worker that dies this often within this time is not started again at once. */
 	DEATHS_MAX = 5,
 	DEATHS_WINDOW_S = 60,
 	PAUSE_FIRST_S = 5,
 	PAUSE_LIMIT_S = 60,
-	/* The back-off after a daemon that could not start. */
+	/* The back-off before the next start, after the daemon has failed to start. */
 	RETRY_FIRST_MS = 100,
 	RETRY_LIMIT_MS = 10000,
 	CHECK_EVERY_MS = 1000,
@@ -41,40 +41,44 @@ struct guard {
 	struct network *network;
 	struct guard_host *host;
 	struct log *log;
-	struct permits *permits;    /* NULL: it can kill no more than the worker's account can */
-	bool has_refused;           /* to kill something, and that is logged */
-	struct instant quiet_until; /* see enforce_filter */
+	/* NULL if the guard can kill no more than the worker's account can */
+	struct permits *permits;
+	bool has_refused;           /* a refusal to kill something has been logged */
+	struct instant quiet_until; /* no further failure to release is logged before this time */
 	char *const *argv, *const *reload_argv;
-	bool owes_reload;   /* until a worker is ready for it */
-	bool is_running;    /* there is a worker */
+	bool owes_reload;   /* a reload was requested, and waits until a worker is ready */
+	bool is_running;    /* a worker process exists */
 	bool has_worked;    /* a worker has been ready, or has left something up */
-	bool manager_knows; /* the service manager knows that one is ready */
-	bool is_ready;      /* the current worker has reported that */
+	bool manager_knows; /* the service manager has been told that a worker is ready */
+	bool is_ready;      /* the current worker has reported that it is ready */
 	bool is_asked_to_end;
-	bool owes_end;         /* to the next worker that is ready */
-	bool is_replacing;     /* the worker ends for another program to take over */
-	enum worker_task task; /* of the present or next worker */
+	bool owes_end; /* a shutdown request is pending: forward it once the next worker is ready */
+	bool is_replacing;     /* the worker is exiting so that another binary can take over */
+	enum worker_task task; /* the task of the current or the next worker */
 	bool is_releasing_all;
-	bool is_hurried; /* it was asked to end more than once */
+	bool is_hurried; /* the guard was asked to shut down more than once */
 	bool has_repeated_cleanup;
-	bool has_orphan;                       /* and that is logged */
-	struct instant deaths[DEATHS_MAX - 1]; /* a ring of the previous ones */
-	unsigned overdue_kills;   /* of workers in a row, while stop commands were due */
-	unsigned death;           /* next place in deaths */
-	struct span pause;        /* before the next start, while it dies too often */
-	struct instant pause_end; /* of that pause, while a worker cleans up */
-	struct instant start_at;  /* INSTANT_NEVER: it runs */
-	int64_t turned_at;        /* of the worker's loop, as last seen */
-	struct span silent;       /* since it changed, not counting suspension */
+	bool has_orphan; /* the worker of an earlier guard was found and logged */
+	/* a ring buffer of the times of earlier worker deaths */
+	struct instant deaths[DEATHS_MAX - 1];
+	unsigned overdue_kills; /* workers killed in a row because stop commands were overdue */
+	unsigned death;         /* the next index to write in `deaths` */
+	struct span pause; /* the delay before the next start, while the worker dies too often */
+	struct instant pause_end; /* when the restart delay ends; kept while a worker cleans up */
+	struct instant start_at;  /* when to start the next worker; INSTANT_NEVER while one runs */
+	int64_t turned_at;        /* when the worker's loop last ran, as of the last check */
+	struct span silent;       /* how long the worker's loop has not run, excluding suspension */
 	struct instant check_at;
-	struct instant overdue_at; /* of a worker that has missed a lease end; else INSTANT_NEVER */
+	/* when to kill a worker that has missed a lease end; else INSTANT_NEVER */
+	struct instant overdue_at;
 	struct instant manager_at; /* next keep-alive to the service manager */
 	struct last_resort last_resort;
 };
 
 /* --- the life cycle of the worker */
 
-/* The worker of an earlier guard is killed first: two must not write the same memory. */
+/* Kills the worker of an earlier guard, because two workers must not write the same shared memory.
+ * Returns true once that worker is gone. */
 static bool orphan_is_gone(struct guard *guard)
 {
 	struct shared_memory *memory = guard->memory;
@@ -118,7 +122,7 @@ static void start_worker(struct guard *guard)
 	guard->is_running = true;
 	guard->start_at = INSTANT_NEVER;
 	guard->silent = span_ms(0);
-	/* Recorded before the worker runs, so that a later guard cannot miss it. */
+	/* Record the worker's identity before it runs, so that a later guard cannot miss it. */
 	atomic_store(&guard->memory->worker_task, (uint8_t)guard->task);
 	atomic_store(&guard->memory->worker_started, worker.started);
 	atomic_store(&guard->memory->worker_pid, worker.pid);
@@ -132,8 +136,9 @@ static void start_at_once(struct guard *guard)
 	start_worker(guard);
 }
 
-/* A service manager must replace a dead guard at once, and cannot tell that from a failed start.
- * So the back-off is here. It never delays a worker that has something to adopt. */
+/* Starts the first worker, with a back-off after failed starts. The service manager cannot back
+ * off: it must replace a dead guard at once, and cannot distinguish that from a failed start. A
+ * worker that has something to adopt is never delayed. */
 static void start_first_worker(struct guard *guard)
 {
 	const uint32_t failures = atomic_load(&guard->memory->failed_starts);
@@ -152,8 +157,8 @@ static void start_first_worker(struct guard *guard)
 		          instant_since(guard->start_at, now).ns / 1000000);
 }
 
-/* The guard runs no commands, and only a command stops a script. True: a worker was started for
- * that. */
+/* Starts a worker to stop the scripts in the ledger, because that takes commands and the guard runs
+ * none. Returns true if a worker was started. */
 static bool start_cleanup(struct guard *guard)
 {
 	guard->task = WORKER_CLEANS_UP;
@@ -164,7 +169,8 @@ static bool start_cleanup(struct guard *guard)
 	return guard->is_running;
 }
 
-/* What is still up is released rather than left without a worker. */
+/* Delays the next start of the worker. Whatever is still up is released rather than left without a
+ * worker. */
 static void begin_pause(struct guard *guard)
 {
 	log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
@@ -178,9 +184,10 @@ static void begin_pause(struct guard *guard)
 	guard->pause = backoff(guard->pause, span_ms(PAUSE_LIMIT_S * 1000), 1);
 }
 
-/* After five deaths within a minute, another restart will not help. But only a worker can stop
- * services in order and spare the other nodes the wait for a promise. So one more is started to
- * hand over, unless the last one refused to start. Leases are enforced throughout. */
+/* Restarts a dead worker. After five deaths within a minute, another restart will not help. But
+ * only a worker can stop services in order and spare the other nodes the wait for a promise. So one
+ * more worker is started to hand the roles over, unless the last worker refused to start. Leases
+ * are enforced throughout. */
 static void worker_died(struct guard *guard, const char *how, bool has_refused)
 {
 	struct instant now = platform_now();
@@ -199,7 +206,7 @@ static void worker_died(struct guard *guard, const char *how, bool has_refused)
 	const bool hands_over = !has_refused && ledger_is_used(guard->memory);
 	guard->task = hands_over ? WORKER_HANDS_OVER : WORKER_RUNS;
 	log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
-	          "guard: the worker %s, and %d times within %d s%s", how, DEATHS_MAX,
+	          "guard: the worker %s, and has died %d times within %d s%s", how, DEATHS_MAX,
 	          DEATHS_WINDOW_S, hands_over ? ": handing all roles over" : "");
 	if (hands_over)
 		start_at_once(guard);
@@ -207,7 +214,8 @@ static void worker_died(struct guard *guard, const char *how, bool has_refused)
 		begin_pause(guard);
 }
 
-/* A process cannot become another program while one of its threads waits for a disk. */
+/* Executes the installed binary, unless the log's disk has stalled: a process cannot execute
+ * another program while one of its threads waits for a disk. */
 static void switch_program(struct guard *guard)
 {
 	struct error error;
@@ -236,8 +244,8 @@ static void log_unstopped(const struct guard *guard)
 			                                 : "; the next worker tries again");
 }
 
-/* A failed cleanup may have been killed, so it is repeated once. After that, the next worker stops
- * or reports what is left. */
+/* Handles the exit of a cleanup worker. A failed cleanup may have been killed, so it is repeated
+ * once. After that, the next worker stops or reports what is left. */
 static bool cleanup_ended(struct guard *guard, const struct worker_end *end, const char *how,
                           int *status)
 {
@@ -258,7 +266,8 @@ static bool cleanup_ended(struct guard *guard, const struct worker_end *end, con
 	return guard->is_asked_to_end;
 }
 
-/* True: the guard's work is done, *status is the worker's. */
+/* Handles the worker's exit. Returns true if the guard should exit too, with the worker's exit
+ * status in *status. */
 static bool worker_ended(struct guard *guard, const struct worker_end *end, int *status)
 {
 	char how[HOW_BYTES];
@@ -273,7 +282,8 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 		switch_program(guard);
 		return false;
 	}
-	/* It has left everything up, and only a worker can hand that over. */
+	/* A worker that exited to be replaced has left its roles up, and only a new worker can hand
+	 * them over. */
 	if (guard->is_replacing && !guard->is_hurried) {
 		guard->owes_end = true;
 		start_at_once(guard);
@@ -290,7 +300,7 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 		*status = end->status;
 		return true;
 	}
-	/* A second request found it not yet listening. */
+	/* A second shutdown request reached the worker before it was handling such requests. */
 	if (guard->is_asked_to_end && !guard->is_ready && end->was_asked) {
 		*status = 0;
 		return true;
@@ -308,8 +318,8 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 	return !start_cleanup(guard);
 }
 
-/* A worker that is not ready yet is releasing what an earlier one left. That has no time limit
- * unless a shutdown is waiting. */
+/* Kills a worker that hangs. A worker that is not ready yet is releasing what an earlier worker
+ * left, which has no time limit unless a shutdown is waiting. */
 static void check_worker(struct guard *guard, struct instant now)
 {
 	int64_t turned_at = atomic_load(&guard->memory->worker_turned_at);
@@ -329,10 +339,11 @@ static void check_worker(struct guard *guard, struct instant now)
 	guard_host_kill_worker(guard->host);
 }
 
-/* Only a worker can run stop commands, so one that sleeps through the end of their lease is
- * replaced while there is time for them. Its grace counts from when that is seen: this process may
- * have been paused along with it. On a slow host each new worker would be killed while it creates
- * the stop commands, so the grace doubles with each worker that is killed in a row. */
+/* Only a worker can run stop commands, so a worker that sleeps through a lease end is replaced
+ * while there is still time for the commands. The grace period starts when the guard notices,
+ * because the guard may have been paused along with the worker. On a slow host each new worker
+ * would be killed while it launches the stop commands, so the grace period doubles with each worker
+ * that is killed in a row. */
 static void check_stops(struct guard *guard, struct instant now)
 {
 	struct span grace;
@@ -412,7 +423,8 @@ static void start_reload(struct guard *guard)
 
 static void asked_to_end(struct guard *guard)
 {
-	/* Before and after, the request would kill the worker, and leave its roles to the guard. */
+	/* A worker that is not ready yet, or is being replaced, would die of the shutdown request
+	 * and leave its roles to the guard. */
 	const bool is_listening = guard->is_ready && !guard->is_replacing;
 	guard->is_hurried = guard->is_asked_to_end;
 	guard->is_asked_to_end = true;
@@ -421,7 +433,9 @@ static void asked_to_end(struct guard *guard)
 		guard_host_kill_worker(guard->host);
 	else if (guard->is_hurried || (guard->task == WORKER_RUNS && is_listening))
 		guard_host_ask_worker(guard->host);
-	else /* a worker with another task is leaving, and would force at a second request */
+	/* A worker with another task is already exiting, and a second request would force its
+	 * shutdown. */
+	else
 		guard->owes_end = guard->task == WORKER_RUNS;
 }
 
@@ -442,7 +456,7 @@ static bool may_kill(void *context, const struct ledger_entry *entry)
 	if (!guard->has_refused)
 		log_event(guard->log, EVENT_ID_GUARD, LEVEL_ERROR,
 		          "guard: resource %s: not killing what the ledger names: the daemon did "
-		          "not start that",
+		          "not start it",
 		          entry->resource);
 	guard->has_refused = true;
 	return false;
@@ -455,7 +469,7 @@ static struct instant enforce(struct guard *guard, struct instant now, bool ever
 	                          guard->log);
 }
 
-/* Does what is due at `now`, and returns when more may be due. */
+/* Enforces the leases that have expired at `now`, and returns when to check again. */
 static struct instant enforce_at(struct guard *guard, struct instant now)
 {
 	const struct instant next = enforce(guard, now, guard->is_releasing_all);
@@ -471,7 +485,7 @@ static struct instant enforce_leases(void *context)
 	return enforce_at(context, platform_now());
 }
 
-/* True: the guard's work is done. */
+/* Runs one iteration of the guard's loop. Returns true if the guard should exit. */
 static bool turn(struct guard *guard, int *status)
 {
 	struct worker_end end = {0};
@@ -503,7 +517,8 @@ static bool turn(struct guard *guard, int *status)
 	return done;
 }
 
-/* Brings everything down, without a time limit, unless asked to exit again. */
+/* Brings everything in the ledger down. Takes as long as needed, unless the guard is asked to exit
+ * again. */
 static void release_all(struct guard *guard)
 {
 	struct worker_end end;
@@ -547,7 +562,8 @@ static enum code open_guard(struct guard *guard, const struct guard_settings *se
 	return CODE_OK;
 }
 
-/* After the death of both guard and worker, which neither could log. */
+/* Logs that both the previous guard and its worker died, which neither could log, and enforces the
+ * leases that have expired since. */
 static void catch_up(struct guard *guard)
 {
 	struct shared_memory *memory = guard->memory;
@@ -563,8 +579,9 @@ static void catch_up(struct guard *guard)
 	guard_enforce_late(memory, guard->network, platform_now(), &filter, guard->log);
 }
 
-/* Expired addresses go first, or they would answer again. The permit comes before the worker of an
- * earlier guard is killed, which holds the only other one. */
+/* Takes the permit that lets addresses through the fallback filter. Expired addresses are removed
+ * first, or they would answer again. This must precede killing the worker of an earlier guard,
+ * which holds the only other permit. */
 static struct filter *permit_addresses(struct guard *guard, const char *run_dir)
 {
 	const struct instant now = platform_now(), next = enforce(guard, now, false);
@@ -572,7 +589,8 @@ static struct filter *permit_addresses(struct guard *guard, const char *run_dir)
 	return fallback_permit(run_dir, instant_earlier(next, instant_plus(now, wait)));
 }
 
-/* Blocks that stayed would silence the addresses for any other use on this host. */
+/* Removes the fallback filter if nothing is up. Blocking rules that stayed would silence the
+ * addresses for any other use on this host. */
 static void remove_filter(const struct guard *guard, struct filter *permit, const char *run_dir)
 {
 	struct error error;
@@ -617,17 +635,19 @@ enum code guard_run(const struct guard_settings *settings, int *status, struct e
 
 enum {
 	AGAIN_MS = 5,
-	/* The program is about to exit anyway. */
+	/* How long guard_release tries to release resources; the program is about to exit
+	 * anyway. */
 	RELEASE_LIMIT_S = 10,
 	WATCH_MS = 20,
 };
 
 struct release {
 	struct validation validation;
-	struct log *log; /* NULL: it could not be opened */
+	struct log *log; /* NULL if the log could not be opened */
 };
 
-/* A doubtful entry stays in the ledger, for a command that has the configuration. */
+/* Returns whether a ledger entry is safe to act on. A doubtful entry stays in the ledger, for a
+ * command that has the configuration. */
 static bool may_release(void *context, const struct ledger_entry *entry)
 {
 	const struct release *release = context;
@@ -639,8 +659,9 @@ static bool may_release(void *context, const struct ledger_entry *entry)
 	return false;
 }
 
-/* No other guard will come, and only the worker can hand its roles over. Until it has ended, leases
- * are enforced as usual, and it is killed if it hangs. */
+/* Makes an unguarded worker shut down: no other guard will come, and only the worker can hand its
+ * roles over. Until the worker has exited, leases are enforced as usual, and the worker is killed
+ * if it hangs. */
 static void shut_worker_down(struct shared_memory *memory, struct network *network,
                              const struct enforce_filter *filter, const struct worker_id *worker,
                              struct log *log)
@@ -688,7 +709,7 @@ bool guard_release(const char *run_dir)
 	char path[FILE_PATH_BYTES];
 	struct release release = {.validation = {.run_dir = run_dir}};
 	const struct enforce_filter filter = {may_release, &release, &(struct instant){0}};
-	/* Create no memory where no daemon has run. */
+	/* Do not create the shared memory if no daemon has run here. */
 	if (shared_memory_find(&memory, run_dir, &error) != CODE_OK)
 		return false;
 	const struct worker_id recorded = {atomic_load(&memory->worker_pid),

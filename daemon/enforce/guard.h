@@ -11,23 +11,25 @@
 #include "daemon/platform/guard_host.h"
 #include "proto/base/error.h"
 
-/* A healthy worker's loop turns with every heartbeat, at least once a second. The limit exceeds any
- * likely stall of the host, because killing costs more than waiting: expired leases are enforced in
- * the meantime. */
+/* The guard kills a worker whose loop has not run for this long. A healthy worker's loop runs with
+ * every heartbeat, at least once a second. The limit exceeds any likely stall of the host, because
+ * killing costs more than waiting: expired leases are enforced in the meantime. */
 enum { GUARD_HANG_LIMIT_S = 10 };
 
 struct guard_settings {
 	const char *run_dir;
-	const char *state_dir; /* for the reason of a reboot */
-	char *const *argv; /* of the worker, and of the program that takes over; NULL at the end */
-	char *const *reload_argv; /* what is run if the host asks for a reload; NULL: nothing */
+	const char *state_dir; /* where the reason for a reboot is saved */
+	char *const *argv;     /* NULL-terminated arguments of the worker, and of the next guard */
+	/* the command to run if the host asks for a reload; may be NULL */
+	char *const *reload_argv;
 };
 
-/* Runs until the worker exits on request, or without ever having been ready; *status is its exit
- * status. Fails only if the guard itself cannot start. */
+/* Runs the guard until the worker exits on request, or exits without ever having been ready.
+ * *status is the worker's exit status. Fails only if the guard itself cannot start. */
 enum code guard_run(const struct guard_settings *settings, int *status, struct error *error);
 
-/* For a program that refuses to start: shuts down an unguarded worker in `run_dir`, blocks until it
- * has exited, and brings down what would otherwise outlive its lease. Does nothing while another
- * guard runs. True: the caller now holds the lock and must stop the scripts. */
+/* Cleans up for a program that refuses to start: shuts down an unguarded worker in `run_dir`,
+ * blocks until it has exited, and brings down what would otherwise outlive its lease. Does nothing
+ * while another guard runs. Returns true if the caller now holds the lock and must stop the
+ * scripts. */
 bool guard_release(const char *run_dir);

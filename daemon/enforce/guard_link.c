@@ -9,19 +9,21 @@
 #include "daemon/platform/guard_host.h"
 
 enum {
-	/* Lets the reply to the command go out first. Then it is the interval for checking whether
-	 * the roles will outlast the replacement: other members may have to write their disks, or a
-	 * start may be in progress. The wait ends after 5 s. */
+	/* The delay before a replacement, which lets the reply to the command go out first. It is
+	 * also the interval for checking whether the roles will outlast the replacement: other
+	 * members may have to write to disk, or a start may be in progress. The wait ends after 5
+	 * s. */
 	REPLACE_AFTER_MS = 20,
 	REPLACE_LOOKS = 250,
-	/* With rare heartbeats the wait is longer: a lease grows, or stops needing the packet gate,
-	 * only with the voters' next heartbeat. */
+	/* If heartbeats are rare, a replacement waits this many heartbeats: a lease grows, or stops
+	 * needing the packet gate, only with the voters' next heartbeat. */
 	REPLACE_HEARTBEATS = 2,
-	/* A new guard kills this process at once, but a service manager waits before it starts
-	 * one. */
+	/* How long to wait for a new guard. A new guard kills this process at once, but a service
+	 * manager waits before it starts the guard. */
 	GUARD_WAIT_MS = 30000,
 	GUARD_RETRY_MS = 5000,
-	/* A guard that refuses to start has no channel to this process. */
+	/* The worker polls shared memory this often, because a guard that refuses to start has no
+	 * channel to the worker. */
 	GUARD_POLL_MS = 50,
 };
 
@@ -134,7 +136,7 @@ static void replace(uv_timer_t *timer)
 {
 	struct guard_link *link = timer->data;
 
-	/* The guard has died since the request: no process would adopt what runs. */
+	/* If the guard has died since the request, no process would adopt the running resources. */
 	if (guard_channel_is_dead(link->settings.channel)) {
 		stay(link);
 		return;

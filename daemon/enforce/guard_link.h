@@ -17,21 +17,21 @@ struct guard_channel;
 struct log;
 struct shared_memory;
 
-/* Called from the loop. */
+/* Callbacks into the worker, all called from the event loop. */
 struct guard_link_hooks {
 	void *context; /* borrowed until guard_link_close */
 	/* The guard has died. */
 	void (*orphaned)(void *context);
-	/* No new guard has come: hand over everything and leave. */
+	/* No new guard has started: the worker must hand over all roles and exit. */
 	void (*no_guard)(void *context);
-	/* This process is about to be replaced: extend the leases to cover that. False: they do not
-	 * yet; the call is repeated for a limited time. */
+	/* This process is about to be replaced: extend the leases to cover the gap. Returns false
+	 * if the leases are still too short; the call is then repeated for a limited time. */
 	bool (*prolong)(void *context);
-	/* Whether this process could exit at once; NULL: it always can. A process cannot exit while
-	 * one of its threads waits for a disk, and nobody would renew its leases meanwhile. So the
-	 * call is repeated without a limit. */
+	/* Returns whether this process could exit at once; if the hook is NULL, it always can. A
+	 * process cannot exit while one of its threads waits for a disk, and its leases would not
+	 * be renewed meanwhile. So the call is repeated without a limit. */
 	bool (*can_exit)(void *context);
-	/* The replacement is called off. */
+	/* The replacement of this process has been cancelled. */
 	void (*stay)(void *context);
 	/* The guard will start the installed binary: exit now. */
 	void (*replaced)(void *context);
@@ -40,11 +40,13 @@ struct guard_link_hooks {
 struct guard_link_settings {
 	uv_loop_t *loop; /* borrowed until guard_link_close, as is the log */
 	struct log *log;
-	/* Owned from now on; NULL: there is no guard, and nothing happens below. */
+	/* The channel to the guard, which the link takes over. If NULL, there is no guard and the
+	 * link does nothing. */
 	struct guard_channel *channel;
-	struct shared_memory *memory; /* borrowed; there is one if there is a channel */
+	struct shared_memory *memory; /* borrowed; never NULL if there is a channel */
 	bool is_managed;              /* a service manager starts the next guard */
-	char *const *argv;            /* how to start one otherwise; borrowed, NULL at the end */
+	/* starts a guard if no service manager does; borrowed, NULL-terminated */
+	char *const *argv;
 	struct span heartbeat;
 	struct guard_link_hooks hooks;
 };
@@ -54,27 +56,29 @@ struct guard_link {
 	bool is_open;
 	uv_timer_t timer;
 	bool is_replacing;
-	bool is_asked_to_end; /* by a signal or the service manager; set by the caller */
-	bool is_orphan;       /* its guard has died */
-	unsigned looks;       /* checks of whether the leases are long enough */
-	unsigned waited_ms;   /* for a new guard */
-	int64_t revived;      /* process id of the guard being started; 0: none */
+	/* a signal or the service manager requested a shutdown; set by the caller */
+	bool is_asked_to_end;
+	bool is_orphan; /* this worker's guard has died */
+	/* how often the replacement has checked whether the leases are long enough */
+	unsigned looks;
+	unsigned waited_ms; /* how long this worker has waited for a new guard */
+	int64_t revived;    /* process id of the guard being started; 0: none */
 };
 
 enum code guard_link_open(struct guard_link *link, const struct guard_link_settings *settings,
                           struct error *error);
-/* Reports that this process is ready. */
+/* Reports to the guard that this worker is ready. */
 void guard_link_ready(struct guard_link *link);
-/* A lease ends before the guard would wake up. */
+/* Wakes the guard, because a lease ends before the guard would wake up by itself. */
 void guard_link_wake_guard(struct guard_link *link);
-/* Exits soon, without releasing anything, so that the installed binary takes over. False: there is
- * no guard to start it. */
+/* Makes the worker exit soon, without releasing anything, so that the installed binary takes over.
+ * Returns false if there is no guard to start that binary. */
 bool guard_link_replace(struct guard_link *link);
-/* Calls that off, unless the guard knows of it already. */
+/* Cancels guard_link_replace, unless the guard has already been notified. */
 void guard_link_stay(struct guard_link *link);
-/* After this process has shut down, the guard executes the installed binary and starts a new
- * worker. False: there is no guard. */
+/* Asks the guard to execute the installed binary and start a new worker after this process has shut
+ * down. Returns false if there is no guard. */
 bool guard_link_restart(struct guard_link *link);
-/* Whether a guard watches. */
+/* Returns whether a guard is watching this worker. */
 bool guard_link_holds(const struct guard_link *link);
 void guard_link_close(struct guard_link *link);

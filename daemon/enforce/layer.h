@@ -14,7 +14,7 @@
 
 struct log;
 
-/* Indexed like the roles of the configuration. */
+/* The lease of each role, indexed like the roles of the configuration. */
 struct leases {
 	uint8_t count;
 	struct instant end[ROLES_MAX];  /* INSTANT_PAST: this host has no claim */
@@ -38,16 +38,20 @@ struct layer_settings {
 	const char *state_dir, *run_dir;
 	void *context;
 
-	/* These may step the member, so they are never called from a *_follow function. */
-	fitness_hook *fitness; /* a required layer is missing for the role, or is back */
+	/* The next callbacks may step the member, so they are never called from a *_follow
+	 * function. */
+	/* reports that a layer that a role requires is missing, or is back */
+	fitness_hook *fitness;
 	void (*watchdog_works)(void *context, bool works);
-	void (*gate_checked)(void *context); /* gatekeeper_silences may have changed; may be NULL */
+	/* called when the result of gatekeeper_silences may have changed; may be NULL */
+	void (*gate_checked)(void *context);
 
-	/* A lease ends before the guard would wake up. */
+	/* Wakes the guard, because a lease ends before the guard would wake up by itself. */
 	void (*wake_guard)(void *context);
 	/* Passes the role's lease on to address_lifetime_update. */
 	void (*limit_addresses)(void *context, uint8_t role, struct lifetime_lease lease);
-	/* Lists what is up of the role, for the log: "db: does not go away, app". */
+	/* Lists the role's resources that are still up, for the log: "db: does not go away,
+	 * app". */
 	void (*list_up)(void *context, uint8_t role, char *out, size_t size);
 	/* Repeats the forced release of the role. */
 	void (*kill_again)(void *context, uint8_t role);

@@ -11,39 +11,41 @@
 #include "daemon/io/log.h"
 #include "daemon/platform/network.h"
 
-/* One round at `now`: releases every entry that is due, and returns when to check again.
- * `everything`: as if every lease had expired. */
+/* Releases every ledger entry that is due at `now`, and returns when to check again. With
+ * `everything`, acts as if every lease had expired. */
 struct instant guard_enforce(struct shared_memory *memory, struct network *network,
                              struct instant now, bool everything);
 
-/* Decides on a private copy of an entry, which no other process can change before it is used. */
+/* Decides whether the guard may act on a ledger entry. The filter sees a private copy, which no
+ * other process can change before it is used. */
 struct enforce_filter {
 	bool (*allows)(void *context, const struct ledger_entry *entry);
 	void *context;
-	/* The rounds keep here until when they log no further failure. It is zero at first. */
+	/* Points to the time until which enforcement logs no further failure; initially zero. */
 	struct instant *quiet_until;
 };
-/* The same for the entries that `filter` allows; NULL: all. It logs what it has brought down and,
- * with a filter, why it cannot remove an address or kill a process. */
+/* Like guard_enforce, but only for the entries that `filter` allows (all, if it is NULL). Logs what
+ * was brought down and, with a filter, why an address cannot be removed or a process cannot be
+ * killed. */
 struct instant guard_enforce_some(struct shared_memory *memory, struct network *network,
                                   struct instant now, bool everything,
                                   const struct enforce_filter *filter, struct log *log);
-/* The first round after a time without guard and worker. It does not log as its own work what the
- * system may have done meanwhile. */
+/* Enforces expired leases for the first time after a period without guard and worker. Does not log
+ * as its own work what the operating system may have done meanwhile. */
 void guard_enforce_late(struct shared_memory *memory, struct network *network, struct instant now,
                         const struct enforce_filter *filter, struct log *log);
 
-/* Whether the worker has not run since the lease of a script, an agent or a service expired.
- * *grace: how long to wait for the worker, a quarter of `release` but more than a busy host usually
- * delays it. */
+/* Returns whether the worker has not run since the lease of a script, an agent or a service
+ * expired. Sets *grace to how long to wait for the worker: a quarter of `release`, but more than a
+ * busy host usually delays a process. */
 bool guard_misses_stop(const struct shared_memory *memory, struct instant now, struct span *grace);
 
-/* The guard's escalation state. All zero, except for the path and the log, at first. */
+/* The guard's escalation state. Initially all zero, except for the path and the log. */
 struct last_resort {
-	struct log *log;                    /* borrowed; may be NULL */
-	char path[FILE_PATH_BYTES];         /* from reboot_reason_path */
-	struct escalation roles[ROLES_MAX]; /* by place in memory->roles */
-	struct instant again_at;            /* earliest time of the next attempt */
+	struct log *log;            /* borrowed; may be NULL */
+	char path[FILE_PATH_BYTES]; /* the file for the reboot reason, from reboot_reason_path */
+	struct escalation roles[ROLES_MAX]; /* indexed like the roles in shared memory */
+	struct instant again_at;            /* earliest time of the next attempt to reboot */
 };
 
 /* Reboots this host if that is due; returns when to check again. */
