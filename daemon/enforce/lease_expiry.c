@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Enforcement of expired leases. Addresses go before processes, so that what clients see ends
- * first. The lease is read again right before each action, in case it has just been renewed.
+ * Enforcement of expired leases. Addresses are removed before processes are killed, so that what
+ * clients see ends first. The lease is read again right before each action, in case it has just
+ * been renewed.
  *
  * Nothing here waits for a disk, which may have stalled the worker: log lines are only queued, and
- * the last words before a reboot have a time limit.
+ * writing the reason for a reboot has a time limit.
  */
 #include "daemon/enforce/lease_expiry.h"
 
@@ -18,9 +19,10 @@
 #include "daemon/platform/service_manager.h"
 
 enum {
-	/* Retry interval for what did not go away. */
+	/* The retry interval for a resource that could not be brought down. */
 	STRIKE_AGAIN_MS = 5,
-	/* After a round the guard rests so many times as long as that took, within a limit. */
+	/* After a round of enforcement, the guard sleeps for this multiple of the round's duration,
+	 * up to a limit. */
 	REST_FACTOR = 4,
 	REST_LIMIT_MS = 250,
 	/* Check interval for a service that its manager may restart. */
@@ -28,7 +30,7 @@ enum {
 	GRACE_MIN_MS = 100,
 	REBOOT_AGAIN_MS = 1000,
 	LOG_AGAIN_MS = 10000,
-	LAST_LINE_MS = 50, /* for the log before a reboot */
+	LAST_LINE_MS = 50, /* how long to wait for the log before a reboot */
 	REASON_BYTES = 200,
 };
 
@@ -51,7 +53,8 @@ static bool is_due(const struct shared_memory *memory, const struct ledger_entry
 	       (round->filter == NULL || round->filter->allows(round->filter->context, entry));
 }
 
-/* A removal or a kill is retried every few milliseconds, so not each failure is logged. */
+/* Logs a failure to remove or kill a resource. Such attempts are retried every few milliseconds, so
+ * the log is rate-limited. */
 static void log_failure(const struct ledger_entry *entry, const struct error *error,
                         const struct round *round)
 {
@@ -63,14 +66,14 @@ static void log_failure(const struct ledger_entry *entry, const struct error *er
 	          entry->resource, error->text);
 }
 
-/* True: the address is on no interface of this host. */
+/* Removes the entry's address. Returns true if the address is on no interface of this host. */
 static bool removes(const struct ledger_entry *entry, struct network *network,
                     const struct round *round)
 {
 	struct error error;
 	bool is_here = true;
 	enum code code = network_remove(network, &entry->address, &error);
-	if (code == CODE_DAMAGED) /* removed, but other addresses went with it */
+	if (code == CODE_DAMAGED) /* the address is removed, but others were lost with it */
 		log_event(round->log, EVENT_ID_GUARD, LEVEL_ERROR, "guard: resource %s: %s",
 		          entry->resource, error.text);
 	if (code == CODE_OK || code == CODE_DAMAGED)
@@ -80,7 +83,8 @@ static bool removes(const struct ledger_entry *entry, struct network *network,
 	return code == CODE_OK && !is_here;
 }
 
-/* True: the route is gone. A text that is no route, such as "route none", has added nothing. */
+/* Removes the entry's route, and returns true if the route is gone. A text that describes no route,
+ * such as "route none", has added nothing. */
 static bool removes_route(const struct ledger_entry *entry, struct network *network,
                           const struct round *round)
 {
@@ -94,7 +98,7 @@ static bool removes_route(const struct ledger_entry *entry, struct network *netw
 	return false;
 }
 
-/* True: confirmed down. */
+/* Brings down what a ledger entry names. Returns true if it is confirmed down. */
 static bool bring_down(const struct ledger_entry *entry, struct network *network,
                        const struct round *round)
 {
@@ -116,7 +120,8 @@ static void mark_released(struct shared_memory *memory, size_t i, const struct l
 	                   : entry->kind == LEDGER_COMMAND ? "command killed"
 	                   : entry->kind == LEDGER_SCRIPT  ? "service killed"
 	                                                   : "processes killed";
-	/* Fails if the worker has dropped the entry meanwhile; then it was already down. */
+	/* This fails if the worker has dropped the entry meanwhile; the resource was then already
+	 * down. */
 	if (!ledger_release(memory, i, entry))
 		return;
 	if (round->is_late)
@@ -129,7 +134,8 @@ static void mark_released(struct shared_memory *memory, size_t i, const struct l
 		          round->everything ? "no worker is running" : "its lease had expired");
 }
 
-/* Returns when to retry what did not go away. */
+/* Brings down the ledger entries of one kind that are due. Returns when to retry those that are
+ * still up. */
 static struct instant enforce_kind(struct shared_memory *memory, struct network *network,
                                    const struct round *round, enum ledger_kind kind)
 {
@@ -172,7 +178,8 @@ static struct instant enforce_services(struct shared_memory *memory, const struc
 			mark_released(memory, i, &entry, round);
 		else if (!is_down && was_down)
 			ledger_revive(memory, i);
-		/* The final release has no later round. */
+		/* When releasing everything, do not recheck a service that is down: no round
+		 * follows. */
 		if (!is_down || !round->everything)
 			next = instant_earlier(
 			    next, instant_plus(platform_now(), span_ms(is_down ? RETURN_AGAIN_MS
@@ -181,8 +188,9 @@ static struct instant enforce_services(struct shared_memory *memory, const struc
 	return next;
 }
 
-/* The guard has real-time priority. Where rounds are slow, it must leave the processor to the stop
- * commands: a process that waits for a frozen device ends only after one of them. */
+/* Returns when the guard may begin its next round. The guard has real-time priority, so where
+ * rounds are slow it must leave the processor to the stop commands: a process that waits for a
+ * frozen device exits only after such a command has run. */
 static struct instant end_of_rest(struct instant began)
 {
 	const struct instant now = platform_now();
@@ -229,7 +237,8 @@ void guard_enforce_late(struct shared_memory *memory, struct network *network, s
 	(void)enforce_all(memory, network, &round);
 }
 
-/* A service counts even if killing ends it, because its manager may start it again. */
+/* Returns whether a script or service of the role may be up. A service counts even if killing stops
+ * it, because its manager may start it again. */
 static bool has_script(const struct shared_memory *memory, uint64_t role)
 {
 	struct ledger_entry entry;
@@ -289,7 +298,7 @@ struct instant last_resort_update(struct last_resort *resort, const struct share
 		const struct ledger_role *role = &memory->roles[i];
 		const uint64_t id = atomic_load(&role->id);
 		const struct instant lease_end = {atomic_load(&role->lease_end)};
-		/* Without a lease, a new worker is still cleaning up what it found. */
+		/* If the role has no lease, a new worker is still cleaning up what it found. */
 		if (id == 0 || lease_end.ns == INSTANT_PAST.ns)
 			continue;
 		const struct ledger_entry *entry = still_up(memory, id);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The shared memory, without locks: either process may stop at any instruction. An entry becomes
- * visible by one atomic store, which comes last. The guard copies it after seeing that store, and
- * accepts the copy only if the place was not reused meanwhile.
+ * visible by one atomic store, which comes last. The guard copies the entry after seeing that
+ * store, and accepts the copy only if the entry was not reused meanwhile.
  */
 #include "daemon/enforce/ledger.h"
 
@@ -35,8 +35,9 @@ static void add_identities(crypto_onetimeauth_poly1305_state *state, const struc
 	                                       count * sizeof set->ids[0]);
 }
 
-/* Runs after most steps, so it covers only what is in use. It detects torn writes, not forgery:
- * Poly1305 under a fixed key does that in a fraction of the time of a hash. */
+/* Computes the checksum of a slot. This runs after most steps, so it covers only the parts in use.
+ * The checksum detects torn writes, not forgery: Poly1305 under a fixed key does that in a fraction
+ * of the time of a hash. */
 static void checksum(const struct kept *kept, uint64_t sequence, uint8_t out[16])
 {
 	static const uint8_t key[crypto_onetimeauth_poly1305_KEYBYTES] =
@@ -85,7 +86,8 @@ static void make_new(struct shared_memory *memory, const struct boot *boot)
 	memcpy(memory->magic, MAGIC, sizeof MAGIC);
 }
 
-/* `is_cut`: the file was truncated, and the age of the rest is unknown. */
+/* Maps the memory file. *is_cut is set if the file was truncated; the age of the remaining content
+ * is then unknown. */
 static enum code map_file(const char *path, struct shared_memory **memory, bool *is_cut,
                           struct error *error)
 {
@@ -95,8 +97,9 @@ static enum code map_file(const char *path, struct shared_memory **memory, bool 
 	return code;
 }
 
-/* Creates a new file: a worker of another version may still be writing to the old one. Its process
- * id is carried over, so that two workers never run as the same member. */
+/* Replaces the memory file with a new file, because a worker of another version may still be
+ * writing to the old file. That worker's process id is carried over, so that two workers never run
+ * as the same member. */
 static enum code replace_file(const char *path, struct shared_memory **memory,
                               const struct boot *boot, struct error *error)
 {
@@ -226,7 +229,8 @@ static struct ledger_role *role_of(struct shared_memory *memory, uint64_t id)
 	return NULL;
 }
 
-/* Frees the place of a role that has left the configuration; there are as many places as roles. */
+/* Frees and returns the element of a role that has left the configuration. Such a role must exist
+ * if the table is full, because it has an element for every possible role. */
 static struct ledger_role *stalest_role(struct shared_memory *memory)
 {
 	struct ledger_role *stalest = &memory->roles[0];
@@ -248,8 +252,8 @@ bool shared_memory_set_lease(struct shared_memory *memory, uint64_t id, struct i
 	atomic_store(&role->release, release.ns);
 	atomic_store(&role->lease_end, end.ns);
 	atomic_store(&role->id, id);
-	/* Read after the stores. The guard stores this and then reads the lease ends, so at least
-	 * one process sees the other's write. */
+	/* Read the guard's wake-up time after storing the lease. The guard stores that time and
+	 * then reads the lease ends, so at least one process sees the other's write. */
 	return end.ns > INSTANT_PAST.ns && end.ns < atomic_load(&memory->guard_looks_at);
 }
 
@@ -261,7 +265,7 @@ static const struct ledger_role *find_role(const struct shared_memory *memory, u
 	return NULL;
 }
 
-/* Clamps the value: corrupt memory must not cause an overflow. */
+/* Reads a time from shared memory and clamps it: corrupt memory must not cause an overflow. */
 static int64_t read_ns(const _Atomic int64_t *ns)
 {
 	const int64_t read = atomic_load(ns);
@@ -286,7 +290,7 @@ struct instant shared_memory_end(const struct shared_memory *memory, uint64_t id
 	if (role == NULL)
 		return INSTANT_PAST;
 	struct instant end = end_of(role, kind);
-	/* The place may have been given to another role meanwhile. */
+	/* The table element may have been given to another role meanwhile. */
 	return atomic_load(&role->id) == id ? end : INSTANT_PAST;
 }
 
@@ -340,13 +344,14 @@ static void copy_content(struct ledger_entry *to, const struct ledger_entry *fro
 	memcpy(to->resource, from->resource, sizeof to->resource);
 	to->address = from->address;
 	to->child = from->child;
-	/* A faulty worker may have written anything. */
+	/* Terminate the strings: a faulty worker may have written anything. */
 	to->resource[sizeof to->resource - 1] = '\0';
 	to->address.interface[sizeof to->address.interface - 1] = '\0';
 	to->child.group[sizeof to->child.group - 1] = '\0';
 }
 
-/* Uses another place than the resource's current entry, so that one of the two survives a crash. */
+/* The new entry does not overwrite the resource's current entry if another is free, so that one of
+ * the two survives a crash. */
 bool ledger_add(struct shared_memory *memory, const struct ledger_entry *entry)
 {
 	struct ledger_entry *before =
@@ -390,7 +395,8 @@ bool ledger_read_released(const struct shared_memory *memory, size_t i, struct l
 	return read_in_state(memory, i, LEDGER_RELEASED, entry);
 }
 
-/* Only the guard sets this state, so the place holds the same entry or none. */
+/* Only the guard sets LEDGER_RELEASED, so an entry that is still in that state has not been
+ * reused. */
 void ledger_revive(struct shared_memory *memory, size_t i)
 {
 	uint32_t released = LEDGER_RELEASED;
@@ -407,14 +413,15 @@ bool ledger_release(struct shared_memory *memory, size_t i, const struct ledger_
 		return false;
 	if (atomic_load(&place->uses) == uses)
 		return true;
-	/* The place was reused at that very moment, and the new entry was not brought down. */
+	/* The entry was reused at that very moment, for a resource that was not brought down. */
 	(void)atomic_compare_exchange_strong(&place->state, &released, LEDGER_UP);
 	return false;
 }
 
 void ledger_drop(struct shared_memory *memory, enum ledger_kind kind, const char *resource)
 {
-	/* There are two if a worker died between writing the new entry and freeing the old one. */
+	/* A resource has two entries if a worker died between writing the new entry and freeing the
+	 * old. */
 	for (struct ledger_entry *entry; (entry = entry_of(memory, kind, resource)) != NULL;)
 		atomic_store(&entry->state, LEDGER_FREE);
 }

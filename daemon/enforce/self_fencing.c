@@ -18,7 +18,8 @@ void leases_read(struct leases *leases, const struct member *member, uint8_t rol
 	}
 }
 
-/* As of the last step, which has passed it on. */
+/* Returns whether address lifetimes were found to work, as of the last step, which passed the
+ * result on. */
 static bool is_measured(const struct self_fencing *self_fencing)
 {
 	return self_fencing->fallback_logged[FALLBACK_LIFETIME] == FALLBACK_ACTIVE;
@@ -48,7 +49,7 @@ static void follow_fallback(struct self_fencing *self_fencing)
 	}
 }
 
-/* The two layers in the kernel: the packet gate and the lifetimes of addresses. */
+/* Passes the leases to the two layers in the kernel: the packet gate and address lifetimes. */
 static void update_addresses(struct self_fencing *self_fencing)
 {
 	const struct layer_settings *settings = &self_fencing->settings;

@@ -33,15 +33,15 @@
 #include "proto/state/snapshot_state.h"
 
 struct self_fencing {
-	struct shared_memory *memory; /* borrowed, set before open; NULL: no guard watches */
-	struct kept kept;             /* scratch */
+	struct shared_memory *memory; /* borrowed, set before opening; NULL if there is no guard */
+	struct kept kept;             /* scratch space for the member's kept state */
 	struct layer_settings settings;
 	struct watchdog_layer watchdog;
 	struct escalator escalator;
 	struct gatekeeper gatekeeper;
 	struct gated_roles gated_roles;
-	struct fallback *fallback;  /* owned; NULL: this system has none */
-	uint8_t fallback_logged[2]; /* the last state of each of its layers */
+	struct fallback *fallback;  /* owned; NULL if this system has no fallback layers */
+	uint8_t fallback_logged[2]; /* the last logged state of each fallback layer */
 };
 
 enum code self_fencing_open(struct self_fencing *self_fencing,
@@ -49,13 +49,14 @@ enum code self_fencing_open(struct self_fencing *self_fencing,
 /* Passes the leases to all layers. Only writes to memory, except that a watchdog device may take
  * some milliseconds. */
 void self_fencing_update(struct self_fencing *self_fencing);
-/* Shows the guard that the loop is not hung. Call it in every turn. */
+/* Shows the guard that the event loop is not hung. Call this in every turn of the loop. */
 void self_fencing_turn(struct self_fencing *self_fencing);
-/* The next end of a lease in the ledger, at which the guard expects a turn; or INSTANT_NEVER. The
- * member does not know the lease of a role that an earlier worker had and this one lacks. */
+/* Returns the next lease end in the ledger, at which the guard expects the loop to run, or
+ * INSTANT_NEVER. The member cannot supply this: it does not know the lease of a role that an
+ * earlier worker had and this worker lacks. */
 struct instant self_fencing_deadline(const struct self_fencing *self_fencing);
-/* Whether all required layers cover the role. Checked before each action of a start. */
+/* Returns whether all required layers cover the role. Checked before each action of a start. */
 bool self_fencing_allow(const struct self_fencing *self_fencing, uint8_t role);
-/* Whether addresses have a lifetime here. */
+/* Returns whether addresses on this host are added with a lifetime. */
 bool self_fencing_has_lifetime(const struct self_fencing *self_fencing);
 void self_fencing_close(struct self_fencing *self_fencing);

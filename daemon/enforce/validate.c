@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Processes are checked against the system, units against the configuration.
+ * Validation of recorded processes against the running system, and of recorded systemd units
+ * against the configuration.
  */
 #include "daemon/enforce/validate.h"
 
@@ -53,10 +54,10 @@ enum code validate_target(const struct validation *validation, enum ledger_kind 
 {
 	char mark[LEDGER_MARK_BYTES];
 	if (permits_are_protected() && !is_permitted(validation->run_dir, kind, child))
-		return error_set(error, CODE_DENIED,
-		                 "resource %s: not killing what is recorded for it: the daemon did "
-		                 "not start that",
-		                 resource);
+		return error_set(
+		    error, CODE_DENIED,
+		    "resource %s: not killing what is recorded for it: the daemon did not start it",
+		    resource);
 	if (kind == LEDGER_ADDRESS || kind == LEDGER_ROUTE ||
 	    !validation_is_needed(validation->run_dir))
 		return CODE_OK;

@@ -110,7 +110,8 @@ void watchdog_feeder_close(struct watchdog_feeder *feeder)
 	}
 }
 
-/* Each feeding is a system call; a small gain between two heartbeats is not worth one. */
+/* Returns whether the lease end has moved enough to pass it on. Each feeding is a system call,
+ * which a small gain between two heartbeats does not justify. */
 static bool gains(const struct watchdog_feeder *feeder, uint8_t role, struct instant lease_end)
 {
 	const struct span gained = instant_since(lease_end, feeder->ends[role]);
@@ -186,12 +187,14 @@ static void log_late(const struct watchdog_feeder *feeder, struct span late)
 		    span_string_rounded(late).text);
 }
 
-/* Arming and disarming at once, as at startup, is not logged. */
+/* Logs that the device was armed or disarmed, unless it is disarmed right after arming, as at
+ * startup. */
 static void log_done(const struct watchdog_feeder *feeder, enum watchdog_action action,
                      struct span armed)
 {
 	if (action == WATCHDOG_ARM && owns_any(feeder))
-		log_message(feeder, LEVEL_INFO, "watchdog: armed with %s", span_string(armed).text);
+		log_message(feeder, LEVEL_INFO, "watchdog: armed with a timeout of %s",
+		            span_string(armed).text);
 	if (action == WATCHDOG_DISARM && feeder->feedings > 0)
 		log_message(feeder, LEVEL_INFO, "watchdog: disarmed: this node owns no role");
 }
@@ -282,7 +285,8 @@ static const char *obstacle(const struct watchdog_layer *layer)
 	return why == NULL ? "" : why;
 }
 
-/* The member must not be stepped from inside a step, so reports wait for the timer. */
+/* Sets the timer for the next watchdog action or report. The member must not be stepped from inside
+ * a step, so reports wait for the timer. */
 static void schedule(struct watchdog_layer *layer)
 {
 	const bool unreported = strcmp(obstacle(layer), layer->reported) != 0 ||
@@ -356,7 +360,7 @@ void watchdog_layer_update(struct watchdog_layer *layer)
 	const struct leases *leases = layer->settings.leases;
 
 	if (!layer->is_open)
-		return; /* closed: the loop ends */
+		return; /* the layer is closed, and the loop is ending */
 	for (uint8_t r = 0; r < leases->count; r++)
 		watchdog_feeder_update(&layer->feeder, r, leases->end[r], leases->release[r]);
 	watchdog_feeder_turn(&layer->feeder);

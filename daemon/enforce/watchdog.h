@@ -19,7 +19,7 @@
 #include "daemon/platform/watchdog.h"
 #include "proto/explain/decision.h" /* enum log_level */
 
-/* Receives each log line, without a newline. */
+/* The callback that receives each of the feeder's log lines, without a newline. */
 struct watchdog_feeder_hooks {
 	void *context;
 	void (*log_message)(void *context, enum log_level level, const char *line);
@@ -27,15 +27,15 @@ struct watchdog_feeder_hooks {
 
 struct watchdog_feeder_settings {
 	enum config_use use;
-	const char *device;  /* copied */
-	struct span timeout; /* wanted; 0: the longest that fits */
+	const char *device;  /* the device path; the feeder copies it */
+	struct span timeout; /* the wanted timeout; 0 for the longest that fits the lease */
 	struct timing timing;
 	struct watchdog_feeder_hooks hooks;
 };
 
 struct watchdog_feeder {
-	bool in_use;   /* it is enabled, and a time-out fits the lease */
-	bool required; /* without it nothing may be started */
+	bool in_use;   /* the watchdog is enabled, and a timeout fits the lease */
+	bool required; /* nothing may be started without a working watchdog */
 	bool proven;   /* the device has worked at least once */
 	struct span heartbeat;
 	struct watchdog_feeder_hooks hooks;
@@ -45,22 +45,23 @@ struct watchdog_feeder {
 	struct instant ends[ROLES_MAX]; /* lease ends as last passed to the rules */
 	uint64_t feedings;
 	struct instant slow_logged_at;
-	char trouble[ERROR_TEXT_BYTES]; /* why it does not work; "": it does */
+	char trouble[ERROR_TEXT_BYTES]; /* why the watchdog does not work; empty if it does */
 };
 
-/* Does not open the device yet. */
+/* Initializes the feeder. Does not open the watchdog device yet. */
 void watchdog_feeder_open(struct watchdog_feeder *feeder,
                           const struct watchdog_feeder_settings *settings);
-/* Disarms the device if no role is owned. Otherwise it keeps counting, until the next worker takes
- * it over or it resets this host. Accepts an all-zero feeder. */
+/* Disarms the device if no role is owned. Otherwise the device keeps counting, until the next
+ * worker takes it over or it resets this host. Accepts an all-zero feeder. */
 void watchdog_feeder_close(struct watchdog_feeder *feeder);
 
-/* Sets the role's lease end and release; INSTANT_PAST: the role is not owned and is fully down.
- * Does not touch the device. */
+/* Sets the role's lease end and release. A lease end of INSTANT_PAST means that the role is not
+ * owned and is fully down. Does not touch the device. */
 void watchdog_feeder_update(struct watchdog_feeder *feeder, uint8_t role, struct instant lease_end,
                             struct span release);
-/* Does what is due. The first call takes over a device that an earlier incarnation left armed, and
- * disarms it if no role is owned. That also tests the device before it is needed. */
+/* Arms, feeds or disarms the device, as due. The first call takes over a device that an earlier
+ * incarnation left armed, and disarms it if no role is owned. That also tests the device before it
+ * is needed. */
 void watchdog_feeder_turn(struct watchdog_feeder *feeder);
 /* When to call watchdog_feeder_turn again if nothing happens before. */
 struct instant watchdog_feeder_deadline(const struct watchdog_feeder *feeder);
@@ -69,7 +70,7 @@ struct instant watchdog_feeder_deadline(const struct watchdog_feeder *feeder);
 bool watchdog_feeder_works(const struct watchdog_feeder *feeder);
 /* Whether the watchdog allows the role to start. */
 bool watchdog_feeder_allows(const struct watchdog_feeder *feeder, uint8_t role);
-/* Why no role can run on this node; NULL: no obstacle. */
+/* Returns why the watchdog keeps every role from running on this node, or NULL if it does not. */
 const char *watchdog_feeder_obstacle(const struct watchdog_feeder *feeder);
 
 /* --- the layer */
@@ -79,12 +80,13 @@ struct watchdog_layer {
 	bool is_open;
 	struct watchdog_feeder feeder;
 	uv_timer_t timer;
-	char reported[ERROR_TEXT_BYTES]; /* the obstacle as last reported; "": none */
+	char reported[ERROR_TEXT_BYTES]; /* the obstacle as last reported; empty if there is none */
 	bool reported_works;
 };
 
 void watchdog_layer_open(struct watchdog_layer *layer, const struct layer_settings *settings);
-/* After each step of the member, before its effects. May block for milliseconds. */
+/* Passes the leases to the watchdog. Call this after each step of the member, before the step's
+ * effects. May block for milliseconds. */
 void watchdog_layer_update(struct watchdog_layer *layer);
-/* The handle is closed in the next turn of the loop. */
+/* Closes the watchdog layer. The timer handle is closed in the next turn of the loop. */
 void watchdog_layer_close(struct watchdog_layer *layer);

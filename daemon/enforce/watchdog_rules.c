@@ -30,8 +30,8 @@ void watchdog_init(struct watchdog *watchdog, struct span timeout, bool left_run
 	watchdog->arm_at = watchdog->disarm_at = INSTANT_PAST;
 }
 
-/* The limit has moved, so a feeding that was too late may be possible now. Retries of failures keep
- * their time. */
+/* Reconsiders feeding and arming after the reset deadline has moved: a feeding that was too late
+ * may be possible now. Retries of failures keep their time. */
 static void look_again(struct watchdog *watchdog)
 {
 	watchdog->pet_at = INSTANT_PAST;
@@ -52,7 +52,7 @@ void watchdog_released(struct watchdog *watchdog, uint8_t role)
 {
 	assert(role < ROLES_MAX);
 	watchdog->owns[role] = false;
-	look_again(watchdog); /* the others may allow more */
+	look_again(watchdog); /* the remaining roles may allow a later reset */
 }
 
 static bool owns_any(const struct watchdog *watchdog)
@@ -73,7 +73,7 @@ static bool needs_device(const struct watchdog *watchdog)
 	return owns_any(watchdog) || watchdog->left_running;
 }
 
-/* Armed before a reload that wants less. */
+/* Returns whether the device was armed before a reload that asks for a shorter timeout. */
 static bool is_too_long(const struct watchdog *watchdog)
 {
 	return watchdog->armed.ns > watchdog->timeout.ns;
@@ -89,7 +89,7 @@ static struct instant reset_limit(const struct watchdog *watchdog)
 	return limit;
 }
 
-/* The last moment at which a device with this time-out may begin to count. */
+/* Returns the last moment at which a device with this timeout may begin to count. */
 static struct instant pet_limit(const struct watchdog *watchdog, struct span timeout)
 {
 	return instant_minus(reset_limit(watchdog), timeout);
@@ -116,7 +116,7 @@ static bool may_arm(struct watchdog *watchdog, struct instant now)
 		return false;
 	if (instant_reached(pet_limit(watchdog, watchdog->timeout), now))
 		return true;
-	watchdog->arm_at = INSTANT_NEVER; /* until a majority confirms again */
+	watchdog->arm_at = INSTANT_NEVER; /* do not arm until a majority confirms again */
 	return false;
 }
 
@@ -133,7 +133,7 @@ static enum watchdog_action choose(struct watchdog *watchdog, struct instant now
 		return WATCHDOG_NOTHING;
 	if (instant_reached(pet_limit(watchdog, watchdog->armed), now))
 		return WATCHDOG_PET;
-	watchdog->pet_at = INSTANT_NEVER; /* until a majority confirms again */
+	watchdog->pet_at = INSTANT_NEVER; /* do not feed until a majority confirms again */
 	return WATCHDOG_NOTHING;
 }
 
@@ -149,7 +149,8 @@ struct watchdog_order watchdog_next(struct watchdog *watchdog, struct instant no
 	return order;
 }
 
-/* The device began to count at `now`. */
+/* Records that the device began to count at `now`, and schedules the next feeding. Returns how late
+ * this feeding was. */
 static struct span note_fed(struct watchdog *watchdog, struct instant now)
 {
 	struct instant limit = pet_limit(watchdog, watchdog->armed);
@@ -189,17 +190,19 @@ void watchdog_failed(struct watchdog *watchdog, enum watchdog_action action, str
 	case WATCHDOG_NOTHING:
 		return;
 	case WATCHDOG_ARM:
-		/* Retried even if no role is owned: a node that requires the device must learn when
-		 * it works again. */
+		/* Arming is retried even if no role is owned: a node that requires the device must
+		 * learn when it works again. */
 		watchdog->left_running = true;
 		watchdog->arm_at = instant_plus(now, RETRY);
 		return;
 	case WATCHDOG_PET:
-		/* The next confirmation retries; the device keeps counting until then. */
+		/* Feeding is retried at the next lease confirmation; the device keeps counting
+		 * until then. */
 		watchdog->pet_at = INSTANT_NEVER;
 		return;
 	case WATCHDOG_DISARM:
-		/* It is counting although no role is owned: arm it again, feed it, and retry. */
+		/* The device is counting although no role is owned: arm it again, feed it, and
+		 * retry disarming. */
 		watchdog->armed = (struct span){0};
 		watchdog->left_running = true;
 		watchdog->disarm_at = instant_plus(now, RETRY);

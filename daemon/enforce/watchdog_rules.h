@@ -35,50 +35,55 @@
 
 enum watchdog_action {
 	WATCHDOG_NOTHING,
-	WATCHDOG_ARM, /* open the device if it is not open, and set its time-out, which feeds it */
+	WATCHDOG_ARM, /* open the device if needed, and set its timeout, which also feeds it */
 	WATCHDOG_PET,
 	WATCHDOG_DISARM,
 };
 
 struct watchdog_order {
 	enum watchdog_action action;
-	/* Set once, after 60 % of the time-out without feeding; 0: no warning. */
+	/* How long the device has not been fed. Set once, as a warning, after 60 % of the timeout;
+	 * otherwise 0. */
 	struct span silent;
 };
 
 struct watchdog {
-	struct span timeout; /* wanted */
-	struct span armed;   /* what the device is armed with; 0: it is not armed */
-	bool left_running;   /* it may be counting, or is untested: arm and disarm it */
+	struct span timeout; /* the timeout to arm the device with */
+	struct span armed;   /* the timeout that the device is armed with; 0 if it is not armed */
+	bool left_running;   /* the device may be counting, or is untested: arm and disarm it */
 	bool has_warned;
 	struct instant fed;    /* when the device last began to count */
 	struct instant pet_at; /* when to feed next */
-	struct instant arm_at; /* not before: it failed, or no reset would be in time */
+	/* earliest next arming, after a failure or if a reset would be late */
+	struct instant arm_at;
 	struct instant disarm_at;
 	bool owns[ROLES_MAX];
-	struct instant reset_by[ROLES_MAX]; /* where owned: the device must have fired by then */
+	struct instant reset_by[ROLES_MAX]; /* for each owned role, by when the device must fire */
 };
 
-/* `left_running`: an earlier incarnation may have left the device counting, or it is untested. If
- * no role is owned, it is armed and disarmed at once. */
+/* Initializes the rules. `left_running` means that an earlier incarnation may have left the device
+ * counting, or that the device is untested. If no role is owned, such a device is armed and
+ * disarmed at once. */
 void watchdog_init(struct watchdog *watchdog, struct span timeout, bool left_running);
 
-/* This node owns the role until `lease_end`, as a majority just confirmed, with the `release` which
- * that heartbeat declared. Before the first start, and after each confirmation. */
+/* Records that this node owns the role until `lease_end`, as a majority just confirmed, with the
+ * `release` that the confirmed heartbeat declared. Call this before the first start, and after each
+ * confirmation. */
 void watchdog_hold(struct watchdog *watchdog, uint8_t role, struct instant lease_end,
                    struct span release);
-/* All of the role is down, and that is confirmed. */
+/* Records that all of the role is confirmed to be down. */
 void watchdog_released(struct watchdog *watchdog, uint8_t role);
-/* Whether a hang from now on resets the host in time for this role. If the watchdog is required,
- * the role does not start before that is true. */
+/* Returns whether a hang from now on resets the host in time for this role. If the watchdog is
+ * required, the role does not start until this returns true. */
 bool watchdog_covers(const struct watchdog *watchdog, uint8_t role);
 
-/* What to do now. After doing it, watchdog_done or watchdog_failed, and ask again. */
+/* Returns the next action for the device. After carrying it out, call watchdog_done or
+ * watchdog_failed, and then this function again. */
 struct watchdog_order watchdog_next(struct watchdog *watchdog, struct instant now);
-/* `after`: when the action was complete. `armed`: the time-out that the device reports, for
- * WATCHDOG_ARM. Returns how late the action was; more than 0 should be logged. */
+/* Records that an action succeeded at the time `after`. For WATCHDOG_ARM, `armed` is the timeout
+ * that the device reports. Returns how late the action was; more than 0 should be logged. */
 struct span watchdog_done(struct watchdog *watchdog, enum watchdog_action action,
                           struct instant after, struct span armed);
 void watchdog_failed(struct watchdog *watchdog, enum watchdog_action action, struct instant now);
-/* When to ask again if nothing happens before. */
+/* Returns when to call watchdog_next again if nothing happens before. */
 struct instant watchdog_deadline(const struct watchdog *watchdog);

@@ -18,15 +18,15 @@ struct blocking_monitor {
 	uv_thread_t thread;
 	_Atomic int64_t due_ns;
 
-	uv_mutex_t mutex; /* protects the rest, and is held during `work` */
+	uv_mutex_t mutex; /* protects the fields below, and is held during `work` */
 	uv_cond_t closing;
 	bool is_closing;
-	int depth;        /* of the blocking calls that the loop is in */
-	const char *what; /* of the outermost one */
+	int depth;        /* how many nested blocking calls the loop is in */
+	const char *what; /* describes the outermost blocking call */
 };
 
-/* The same functions are called by the loop, by other threads and by other programs, and only the
- * calling thread tells them apart. */
+/* The calling thread's monitor, if any. It is thread-local because the loop, other threads and
+ * other programs all call the same blocking functions. */
 static _Thread_local struct blocking_monitor *monitor_of_thread;
 
 static void change_depth(int change, const char *what)
@@ -52,8 +52,8 @@ void blocking_end(void)
 	change_depth(-1, NULL);
 }
 
-/* The loop has to be overdue twice in a row. After a pause of the whole process it is overdue once,
- * and catches up by itself. */
+/* The monitor thread: calls `work` once a blocked loop has been overdue twice in a row. After a
+ * pause of the whole process the loop is overdue once, and catches up by itself. */
 static void run_monitor(void *context)
 {
 	struct blocking_monitor *monitor = context;

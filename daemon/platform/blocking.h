@@ -12,26 +12,30 @@
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 
-/* These enclose a call that may block. They nest, and do nothing in a thread that has
- * no monitor. The caller must hold no lock, and expect the monitor's `work` to have run in between.
- * blocking_end waits for a call of `work` that is under way. `what` is a constant that
- * completes the sentence "the event loop waits for". */
+/* blocking_begin and blocking_end enclose a call that may block. They nest, and do nothing in a
+ * thread that has no monitor. The caller must hold no lock, and expect the monitor's `work` to have
+ * run in between. blocking_end waits for a call of `work` that is in progress. `what` is a constant
+ * that completes the sentence "the event loop waits for". */
 void blocking_begin(const char *what);
 void blocking_end(void);
 
 struct blocking_settings {
 	struct span grace;    /* how long the loop may be overdue before `work` is called */
-	struct span interval; /* between two calls of `work` */
-	void (*work)(void *context, const char *what); /* `what` is that of the outermost call */
-	void *context;                                 /* borrowed until blocking_monitor_close */
+	struct span interval; /* the time between two calls of `work` */
+	/* Runs while the loop is blocked; `what` describes the outermost blocking call. */
+	void (*work)(void *context, const char *what);
+	void *context; /* borrowed until blocking_monitor_close */
 };
 
 struct blocking_monitor;
 
-/* Starts the monitor of the calling thread. CODE_SYSTEM: there is no memory or no thread. */
+/* Starts the monitor of the calling thread. Returns CODE_SYSTEM if there is no memory or the
+ * monitor's thread cannot be started. */
 enum code blocking_monitor_open(struct blocking_monitor **monitor,
                                 const struct blocking_settings *settings, struct error *error);
-/* The loop is overdue unless it calls this again by `due`. Makes no system call. */
+/* Sets the time after which the loop is overdue, unless it calls this function again first. Makes
+ * no system call. */
 void blocking_monitor_expect(struct blocking_monitor *monitor, struct instant due);
-/* Waits for the monitor's thread to end. Call it from the thread that opened it. Accepts NULL. */
+/* Stops the monitor and waits for its thread to exit. Call this from the thread that opened the
+ * monitor. Accepts NULL. */
 void blocking_monitor_close(struct blocking_monitor *monitor);

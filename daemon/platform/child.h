@@ -21,38 +21,41 @@ enum {
 	CHILD_GROUP_BYTES = 256,
 	CHILD_MARK_BYTES = 64,
 	CHILD_CAUSE_BYTES = 32,
-	CHILD_INPUT_BYTES = 4096,      /* input that is passed at the start */
-	CHILD_QUEUE_BYTES = 52 * 1024, /* input that waits for a child that keeps reading */
+	CHILD_INPUT_BYTES = 4096, /* the most input that can be passed to a child at its start */
+	CHILD_QUEUE_BYTES = 52 * 1024, /* unread input that can be queued for a listening child */
 };
 
-/* PATH of programs whose configuration does not say otherwise. */
+/* The PATH variable for programs whose configuration sets no other. */
 extern const char CHILD_PATH[];
-/* Whether a program takes so long to begin that one of a takeover is better started ahead. */
+/* Whether starting a program is so slow on this system that the programs of a takeover are better
+ * started in advance. */
 extern const bool CHILD_IS_SLOW;
 
-/* Enough to find the processes of a child again, and never to mistake others for them. */
+/* Identifies a child well enough to find its processes again, and never mistake others for them. */
 struct child_id {
 	int64_t pid;
-	uint64_t started; /* distinguishes it from a later process with the same pid */
-	/* The system's name for all its descendants; "": none, so those that detach are not
-	 * found. */
+	uint64_t started; /* distinguishes the child from a later process with the same pid */
+	/* The system's name for the group of all the child's descendants. If it is empty,
+	 * descendants that detach are not found. */
 	char group[CHILD_GROUP_BYTES];
 };
 
 /*
- * Distinguishes the stop commands of a service from its other processes without asking its manager,
- * which starts them after the service was last seen up. Records and the ledger keep the mark in the
- * child_id that has the name of the service. All zero: it has no stop commands, or was not seen up.
+ * Distinguishes the stop commands of a service from its other processes without asking the service
+ * manager, which starts those commands after the service was last seen up. Run records and the
+ * ledger keep the mark in the child_id that has the name of the service. All zero means that the
+ * service has no stop commands, or was not seen up.
  */
 struct service_mark {
 	struct instant up_at;
-	int64_t main_pid; /* at that time; 0: it had none */
-	/* The stop time-out of a service that only its stop command ends; 0: killing ends it. */
+	int64_t main_pid; /* the service's main process at `up_at`; 0 if it had none */
+	/* The stop timeout of a service that only its stop command stops; 0 if killing stops it. */
 	struct span stop_limit;
-	bool is_stopping; /* its manager has begun to stop it */
+	bool is_stopping; /* the service manager has begun to stop the service */
 };
 
-/* In a child_id, `pid` has the process in 32 bits, then is_stopping, then the limit in ms. */
+/* Unpacks a service mark from a child_id, whose `pid` holds the process id in the low 32 bits, then
+ * is_stopping, then the stop limit in milliseconds. */
 static inline struct service_mark service_mark_of(const struct child_id *id)
 {
 	const bool is_valid = id->started < (uint64_t)INSTANT_NEVER.ns;
@@ -76,65 +79,72 @@ static inline bool service_mark_awaits_stop(struct service_mark mark)
 	return mark.stop_limit.ns > 0 && !mark.is_stopping;
 }
 
-/* Of the child and all that it starts, together; 0: no limit. */
+/* Limits for a child and all its descendants together; 0 means no limit. */
 struct child_limits {
 	uint64_t memory; /* bytes */
 	uint32_t tasks;  /* processes, and threads where the system counts them */
 };
 
 struct child_options {
-	/* COMMAND_SELF: this program, whatever its file holds now. */
+	/* The command to run. COMMAND_SELF runs this program, whatever its file holds now. */
 	const struct command *command;
-	/* "NAME=value", NULL-terminated. Variables that the system requires are added; a name
-	 * without a value takes the system's. */
+	/* The environment as "NAME=value" strings, NULL-terminated. Variables that the system
+	 * requires are added; a name without a value takes the system's value. */
 	const char *const *environment;
-	/* Further variables, as for child_environment_make; NULL: none. */
+	/* Further variables whose values are read from files, as for child_environment_make; may be
+	 * NULL. */
 	const struct command *secret_files;
-	const char *directory;   /* "": / */
-	const struct user *user; /* NULL: as the daemon */
+	const char *directory;   /* the working directory; empty means / */
+	const struct user *user; /* the user to run as; NULL means the daemon's user */
 	const char *name;        /* shown in the host's list of process groups */
-	const char *output_path; /* NULL: output is lost with this daemon */
-	const char *input;       /* what it reads from standard input; NULL: nothing */
-	size_t input_length;     /* at most CHILD_INPUT_BYTES */
-	bool listens; /* there is no `input`; what platform_child_write gives takes its place, and
-	               * ends when this process does */
-	struct child_limits limits; /* as far as platform_child_can_limit */
-	/* It has the rights of the daemon; only for COMMAND_SELF without a `user`. No later worker
-	 * adopts such a child, so the system kills it when this process ends. */
+	/* keeps output across a restart; if NULL, it is lost with this daemon */
+	const char *output_path;
+	const char *input;   /* the child's standard input; NULL for none */
+	size_t input_length; /* at most CHILD_INPUT_BYTES */
+	/* The child reads from platform_child_write instead of `input`. That input ends when this
+	 * process exits. */
+	bool listens;
+	struct child_limits limits; /* enforced only as far as platform_child_can_limit says */
+	/* The child keeps the daemon's rights; only for COMMAND_SELF without a `user`. No later
+	 * worker adopts such a child, so the system kills it when this process exits. */
 	bool keeps_rights;
 };
 
-enum { CHILD_VARIABLES_MAX = 128, CHILD_SECRET_BYTES = 4096 + 2 /* a line, its end and a zero */ };
+enum { CHILD_VARIABLES_MAX = 128, CHILD_SECRET_BYTES = 4096 + 2 /* line, newline and zero */ };
 
 struct child_environment {
 	const char *words[CHILD_VARIABLES_MAX + CONFIG_SECRETS_MAX + 1];
 	char secrets[CONFIG_SECRETS_MAX][CONFIG_COMMAND_BYTES + CHILD_SECRET_BYTES];
 };
 
-/* For the systems: borrows `variables`, and for each "NAME=/path" of `secret_files`, which may be
- * NULL, sets NAME to the line of that file. Blocks, and fails, as platform_secret_read does. The
- * caller wipes *made. */
+/* Builds a child's environment, for each system's implementation. Borrows `variables`, and for each
+ * "NAME=/path" of `secret_files`, which may be NULL, sets NAME to the line of that file. Blocks,
+ * and fails, as platform_secret_read does. The caller wipes *made. */
 enum code child_environment_make(struct child_environment *made, const char *const *variables,
                                  const struct command *secret_files, struct error *error);
 
 struct child_end {
-	bool known;          /* false: the rest is invalid, except that `meaning` may say why */
-	bool exited;         /* by itself, with `status` */
-	bool was_killed;     /* as by platform_child_kill, also by others */
-	bool never_began;    /* it is proven that it was killed before its program ran */
-	bool failed_to_load; /* the system could not load or initialize a library of its program */
+	bool known;       /* if false, the other fields are invalid, but `meaning` may say why */
+	bool exited;      /* the child exited by itself, with `status` */
+	bool was_killed;  /* the child was killed outright, by platform_child_kill or by others */
+	bool never_began; /* the child provably was killed before its program ran */
+	/* the system could not load or initialize one of the program's libraries */
+	bool failed_to_load;
 	int status;
-	char cause[CHILD_CAUSE_BYTES];   /* otherwise, the name of what ended it */
-	char meaning[CHILD_CAUSE_BYTES]; /* the system's words for that: "Killed" */
+	/* if the child did not exit, the name of what terminated it */
+	char cause[CHILD_CAUSE_BYTES];
+	char meaning[CHILD_CAUSE_BYTES]; /* the system's description of `cause`: "Killed" */
 };
 
-/* All are called from the loop, never from inside a platform_child_ function. */
+/* Callbacks for a child. All are called from the loop, never from inside a platform_child_
+ * function. */
 struct child_events {
 	void *context; /* borrowed until platform_child_close */
-	/* `problem` NULL: the program runs now. Else why it could not; then `ended` follows. */
+	/* Reports that the program is running, if `problem` is NULL. Otherwise `problem` says why
+	 * it could not start, and `ended` follows. */
 	void (*began)(void *context, const char *problem);
 	void (*output)(void *context, const char *bytes, size_t length);
-	/* The child itself ended; what it started may still run. */
+	/* The child itself has ended; its descendants may still run. */
 	void (*ended)(void *context, struct child_end end);
 };
 
@@ -161,23 +171,25 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
                                const struct child_options *options,
                                const struct child_events *events, struct error *error);
 
-/* Whether this host can keep such limits of children of the daemon `by`; 0: of this process. */
+/* Checks whether this host can enforce these limits for children of the daemon with the process id
+ * `by`; 0 means this process. */
 enum code platform_child_can_limit(const struct child_limits *limits, int64_t by,
                                    struct error *error);
 
 /* The record of a child that an earlier worker started during this boot. */
 struct child_before {
 	const struct child_id *id;
-	const char *mark;        /* as for platform_child_end, shorter than CHILD_MARK_BYTES */
-	const char *output_path; /* as it was started with; NULL: none */
+	const char *mark; /* as `mark` of platform_child_end; shorter than CHILD_MARK_BYTES */
+	const char *output_path; /* the output path that the child was started with, or NULL */
 };
 
 /*
- * Watches the child as if it had been started here, without affecting it. `began` is not called;
- * buffered output is delivered. If it has ended or its pid was reused, `ended` is called from the
- * loop, and what it left can be killed. Processes that may not be its own are never killed, and
- * while they exist it does not count as gone. Its end is `known` if it is our child, or the system
- * reports it to other processes too.
+ * Watches an earlier worker's child as if it had been started here, without affecting it. `began`
+ * is not called; buffered output is delivered. If the child has ended or its pid was reused,
+ * `ended` is called from the loop, and its remaining descendants can be killed. Processes that may
+ * not be the child's are never killed, and while they exist the child does not count as gone. The
+ * exit status is `known` if this process is the parent, or the system reports the status to other
+ * processes too.
  */
 enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
                                const struct child_before *before, const struct child_events *events,
@@ -185,89 +197,98 @@ enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
 const struct child_id *platform_child_id(const struct child *child);
 void platform_child_go(struct child *child);
 
-/* Sends input to a child that listens; never blocks. False: the input does not fit beside what is
- * unread (at least CHILD_QUEUE_BYTES do), or there is no reader. The child may then have received a
- * part, and must be ended. */
+/* Sends input to a child that listens; never blocks. Returns false if there is no reader, or the
+ * input does not fit beside the unread input (at least CHILD_QUEUE_BYTES fit). The child may then
+ * have received a part, and must be terminated. */
 bool platform_child_write(struct child *child, const void *bytes, size_t length);
 
-/* Whether it is the child, or a process that it started as far as that can be found. */
+/* Returns whether `pid` is the child or, as far as they can be found, one of its descendants. */
 bool platform_child_has(const struct child *child, int64_t pid);
-/* Asks the child and what it started to end, in the way that has this name in the configuration
- * (`stop_signal`, see value_signal); "": as is usual. */
+/* Asks the child and its descendants to exit. `way` is the configured `stop_signal` (see
+ * value_signal), or empty for the system's usual way. */
 void platform_child_terminate(struct child *child, const char *way);
-/* Sends the child alone the signal of that name (value_signal). False: it has ended, or this system
- * has no such signal. */
+/* Sends the named signal (see value_signal) to the child alone. Returns false if the child has
+ * ended, or this system has no such signal. */
 bool platform_child_signal(struct child *child, const char *signal);
 /* Whether a signal has suspended the process. Always false on a system without such signals. */
 bool platform_process_is_stopped(int64_t pid);
-/* Whether this system has a way of that name. */
+/* Returns whether this system supports `way` as the name of a `stop_signal`. */
 bool platform_child_knows(const char *way);
-/* True when the child and everything that can be found of it are gone. */
+/* Returns true when the child and all its descendants that can be found are gone. */
 bool platform_child_is_gone(struct child *child);
-/* Kills the child and everything that can be found of it; true when nothing is left. Killing takes
- * a moment, and what is killed may start more: call again until true. */
+/* Kills the child and all its descendants that can be found, and returns true when none is left.
+ * Killing takes a moment, and a process may start others meanwhile: call this again until it
+ * returns true. */
 bool platform_child_kill(struct child *child);
-/* No more events; the object is freed in the loop. The processes stay as they are. Only
- * Windows kills a child with `keeps_rights` here, and blocks for up to 200 ms until it ends. */
+/* Stops delivering the child's events; the object is freed in the loop. The processes keep running,
+ * except that Windows kills a child with `keeps_rights` here, and blocks for up to 200 ms until it
+ * is gone. */
 void platform_child_close(struct child *child); /* accepts NULL */
 
 /*
- * Kills what an earlier worker started during this boot. `mark` is a word of the child's
- * environment that identifies its descendants once it is gone. Blocks for at most `limit`. CODE_OK:
- * nothing is left, and *was_there says whether anything was. CODE_TIMEOUT: something does not die.
- * CODE_DENIED: a process may not be the child's; it is named and left alive.
+ * Kills a child that an earlier worker started during this boot, with its descendants. `mark` is a
+ * variable in the child's environment that identifies the descendants once the child is gone.
+ * Blocks for at most `limit`. Returns CODE_OK if nothing is left, and *was_there says whether
+ * anything was running; CODE_TIMEOUT if a process does not die; and CODE_DENIED if a process may
+ * not be the child's, which is then named in the error and left alive.
  */
 enum code platform_child_end(const struct child_id *id, const char *mark, struct span limit,
                              bool *was_there, struct error *error);
 
-/* Removes the control groups of children that were started more than `age` ago, by this daemon or
- * an earlier one, and of which nothing runs. May block; callable from any thread. */
+/* Removes the empty control groups of children that this daemon or an earlier one started more than
+ * `age` ago. May block; callable from any thread. */
 void platform_child_sweep(struct span age);
 
-/* Whether a record in `run_dir` that names `id` is borne out by the system, so that the owner of
- * that directory gains nothing by forging it: the control group is one of a resource, and the
- * process is in it, has the `mark`, belongs to that owner or to the unprivileged `user` ("": none),
- * or is gone. `mark` NULL: a worker. May block on the name service. */
+/* Returns whether the system confirms a record in `run_dir` that names `id`, so that the
+ * directory's owner gains nothing by forging the record. The control group must be a resource's.
+ * The process must be in that group, have the `mark`, belong to the directory's owner or to the
+ * unprivileged `user` (which may be empty), or be gone. A NULL `mark` means that the record names a
+ * worker. May block on the name service. */
 bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *user,
                                const char *run_dir);
 
-/* Descendants that have detached, for a program that cannot rely on control groups. */
+/* --- detached descendants, for a program that cannot rely on control groups */
 
-/* Makes the descendants of all later children findable. The caller then has to collect them. */
+/* Makes the descendants of all later children findable. The caller then has to reap them. */
 void platform_descendants_track(void);
-/* Collects the descendants that have ended. `is_watched` says whether a pid belongs to a struct
- * child, which collects its process itself. */
+/* Reaps the descendants that have ended. `is_watched` says whether a pid belongs to a struct child,
+ * which reaps its process itself. */
 void platform_descendants_collect(bool (*is_watched)(void *context, int64_t pid), void *context);
-/* Kills at least the descendants that platform_child_kill would miss. Returns true when all that it
- * kills have been collected; call it again until then. */
+/* Kills at least the descendants that platform_child_kill would miss. Returns true when all killed
+ * processes have been reaped; call this again until then. */
 bool platform_descendants_kill(void);
 
-/* Finding a program by its name. */
+/* --- finding a program by its name */
 
-/* Searches only where none but an administrator can write. False: there is none that `user` may
- * run; NULL is the user of this process. May block on the disk; callable from any thread. */
+/* Finds a program in the directories that only an administrator can write to. Returns false if
+ * there is no such program that `user` may run; NULL is the user of this process. May block on the
+ * disk; callable from any thread. */
 bool platform_find_program(const struct user *user, const char *name, char path[CONFIG_PATH_BYTES]);
 
 /* Readiness notification: a socket on which programs report that they are ready. */
 
 enum {
-	READINESS_BYTES = 4096, /* of a message; a longer one is cut */
+	READINESS_BYTES = 4096, /* the longest readiness message; longer ones are truncated */
 	READINESS_VARIABLE_BYTES = 128,
 };
 
 struct readiness_socket;
 
-/* From the loop, with a text without zeros. `pid`: of the process that sent it, which may have
- * ended; 0: not known. Its sender may wait until this returns. */
+/* Receives a readiness message, which contains no zero bytes; called from the loop. `pid` is the
+ * sending process, which may have ended, or 0 if unknown. The sender may wait until this
+ * returns. */
 typedef void (*readiness_heard)(void *context, int64_t pid, const char *text);
 
-/* Listens in the directory `path`, for those who know the variable. *readiness is NULL, or was
- * stopped; close it even after a failure. `context` is borrowed until closed. */
+/* Listens for readiness messages in the directory `path`, which programs find through
+ * readiness_variable. *readiness must be NULL or stopped; close it even after a failure. `context`
+ * is borrowed until the socket is closed. */
 enum code readiness_open(struct readiness_socket **readiness, uv_loop_t *loop, const char *path,
                          readiness_heard heard, void *context, struct error *error);
-/* The variable by which a program finds the place: "NAME=value". */
+/* Returns the environment variable, "NAME=value", by which a program finds the socket. */
 const char *readiness_variable(const struct readiness_socket *readiness);
-/* The program is gone: removes the directory. Also from `heard`. Accepts NULL. */
+/* Removes the socket's directory once the program is gone. May be called from `heard`. Accepts
+ * NULL. */
 void readiness_stop(struct readiness_socket *readiness);
-/* Unless it was stopped, the next worker listens at the same place. Else as above. */
+/* Closes the socket. Unless readiness_stop was called, the next worker listens at the same path.
+ * May be called from `heard`. Accepts NULL. */
 void readiness_close(struct readiness_socket *readiness);

@@ -31,7 +31,8 @@ void harden(char *lacking, size_t size)
 	lacking[0] = '\0';
 	if (platform_hold_memory(&error) != CODE_OK)
 		harden_lack(lacking, size, error.text);
-	/* The code that ends a lease runs for the first time when the disk may have stalled. */
+	/* Load the program now: the code that enforces a lease end first runs when the disk may
+	 * have stalled. */
 	platform_load_program();
 	if (platform_hold_processor(HOLD_GUARD, &error) != CODE_OK)
 		harden_lack(lacking, size, error.text);
@@ -52,11 +53,12 @@ static enum code check_line(const char *path, const char *line, size_t length, s
 	return CODE_OK;
 }
 
-/* `got` == `size`: there may be more. */
+/* Reduces the `got` bytes in `secret` to one checked line. If `got` equals `size`, the file may be
+ * longer. */
 static enum code take_line(const char *path, char *secret, size_t size, size_t got, size_t *length,
                            struct error *error)
 {
-	/* Editors of Windows put this before UTF-8, and show nothing of it. */
+	/* Windows editors put this invisible byte order mark before UTF-8 text. */
 	static const char mark[] = "\xef\xbb\xbf";
 	size_t end = got;
 	if (end > 0 && secret[end - 1] == '\n')
@@ -232,7 +234,7 @@ void file_directory_of(const char *path, char directory[FILE_PATH_BYTES])
 	while (length > 0 && strchr(PLATFORM_SEPARATORS, path[length - 1]) == NULL)
 		length--;
 	if (length > 1)
-		length--; /* but "/" */
+		length--; /* drop the last separator, unless the directory is "/" */
 	if (length >= FILE_PATH_BYTES)
 		length = FILE_PATH_BYTES - 1;
 	memcpy(directory, length > 0 ? path : ".", length > 0 ? length : 1);
@@ -240,9 +242,9 @@ void file_directory_of(const char *path, char directory[FILE_PATH_BYTES])
 }
 
 /*
- * Works on the open file, and never on one with a second name: the directory's owner could have put
- * a file there that is not ours to give. An unprivileged process cannot give files away and keeps
- * what it made.
+ * Changes the owner through the open file, and never of a file with a second name: the directory's
+ * owner could have linked a file there that is not ours to give away. An unprivileged process
+ * cannot give files away, and keeps what it created.
  */
 void file_keep_owner(int file, const char *path)
 {
@@ -280,7 +282,8 @@ int file_open_or_make(const char *path, int flags, int mode)
 	return file_keep_regular(platform_file_open(path, flags));
 }
 
-/* Just made: only the owner of the directory above could replace it, and gains nothing. */
+/* Gives a newly created directory to the owner of its parent. Only that owner could have replaced
+ * the directory meanwhile, and would gain nothing. */
 static void give_directory(const char *path)
 {
 	int file = platform_file_open(path, O_RDONLY | UV_FS_O_DIRECTORY);
@@ -298,12 +301,12 @@ enum code file_make_directory(const char *path, int mode, struct error *error)
 	int failed = file_stat(path, &facts) == 0 ? UV_EEXIST : platform_directory_make(path, mode);
 
 	if (failed != 0 && failed != UV_EEXIST)
-		return file_failure(error, path, "make the directory", failed);
+		return file_failure(error, path, "create the directory", failed);
 	if (failed == 0)
 		give_directory(path);
 	failed = file_stat(path, &facts);
 	if (failed != 0)
-		return file_failure(error, path, "look at the directory", failed);
+		return file_failure(error, path, "examine the directory", failed);
 	if (!S_ISDIR(facts.st_mode))
 		return error_set(error, CODE_INVALID, "%s: not a directory", path);
 	return CODE_OK;

@@ -20,7 +20,7 @@ struct connection {
 	uint16_t local_port, remote_port;
 };
 
-/* False: the host has no TCP socket, not even one that listens. Does not block. */
+/* Returns false if the host has no TCP socket, not even a listening one. Does not block. */
 bool connections_may_exist(void);
 
 /* Calls `each` for every connection whose peer may still wait for something. Blocks: about a
@@ -28,29 +28,32 @@ bool connections_may_exist(void);
 enum code connections_list(void (*each)(void *context, const struct connection *connection),
                            void *context, struct error *error);
 
-/* Where the system can, the address receives nothing from now until it is removed, but still sends.
- * So peers that are reset do not connect to this host again. Waits as network_add. */
+/* Where the system supports it, makes the address receive nothing until it is removed, while it can
+ * still send. So peers that are reset do not connect to this host again. Blocks as network_add
+ * does. */
 void connections_refuse(struct network *network, const struct address *address);
 
 /* Aborts the connections of a local address, and counts them. Their peers get a reset only while
- * the address `is_present`. On failure some are left. Blocks: some microseconds for each, and if it
- * is present, up to 10 ms for neighbours that have to be resolved. */
+ * the address `is_present`. On failure some connections are left. Blocks for some microseconds per
+ * connection and, if the address is present, up to 10 ms for neighbours that have to be
+ * resolved. */
 enum code connections_reset(const struct address *address, bool is_present, size_t *count,
                             struct error *error);
 
-/* For `check`: whether connections_reset would work for addresses of this family. CODE_OK where it
- * cannot be known. */
+/* For `check`: tests whether connections_reset would work for addresses of this family. Returns
+ * CODE_OK if that cannot be determined. */
 enum code connections_can_reset(uint8_t family, struct error *error);
 
 enum { SEGMENT_BYTES = 20 }; /* a TCP header without options */
 
 struct segment_socket;
 
-/* A raw socket that sends TCP segments from an address of this host. Waits as network_add, and up
- * to 50 ms until a new address can receive the answers. */
+/* Opens a raw socket that sends TCP segments from an address of this host. Blocks as network_add
+ * does, and up to 50 ms until a new address can receive the replies. */
 enum code segment_socket_open(struct segment_socket **socket, const struct network_address *from,
                               struct error *error);
-/* The system adds the IP header. False: it was not sent. Does not block. */
+/* Sends a TCP segment, to which the system adds the IP header. Returns false if the segment was not
+ * sent. Does not block. */
 bool segment_socket_send(struct segment_socket *socket, const struct address *to,
                          const uint8_t segment[SEGMENT_BYTES]);
 void segment_socket_close(struct segment_socket *socket); /* accepts NULL */

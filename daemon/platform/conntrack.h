@@ -11,16 +11,17 @@
 #include "config/address.h"
 #include "proto/base/error.h"
 
-/* False: the table is empty, or the system has none. Does not block. */
+/* Returns false if the connection tracking table is empty, or the system has none. Does not
+ * block. */
 bool conntrack_has_entries(void);
 
-/* The UDP flows that clients have sent to any of these addresses. */
+/* Selects the UDP flows that clients have sent to any of the `destinations`. */
 struct conntrack_filter {
 	const struct address *destinations;
 	size_t count;
 };
 
-/* Deletes the entries of those of these flows that have had no reply or whose server has gone, and
- * counts them. Blocks: some milliseconds, and a few microseconds for each entry of the table. */
+/* Deletes and counts the entries of the selected flows that have had no reply or whose server has
+ * gone. Blocks for some milliseconds, plus a few microseconds for each entry of the table. */
 enum code conntrack_delete(const struct conntrack_filter *filter, size_t *deleted,
                            struct error *error);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What silences addresses on a system that cannot have a packet gate. Neither layer acts at the
- * lease end, so neither may ever count as the gate. Nothing here logs.
+ * The two fallback layers that silence addresses on a system that cannot have a packet gate.
+ * Neither layer acts at the lease end, so neither may ever count as the gate. Nothing here logs.
  */
 #pragma once
 
@@ -13,10 +13,11 @@
 #include "proto/base/error.h"
 
 enum fallback_layer {
-	/* Drops the IP packets of the addresses once guard and worker have both ended. Not while
-	 * they are frozen, and not ARP. */
+	/* Drops the IP packets of role addresses once guard and worker have both exited. Does not
+	 * act while they are frozen, and does not drop ARP. */
 	FALLBACK_FILTER,
-	/* Lifetimes (enforce/address_lifetime.h), once a spare address has expired in time. */
+	/* Address lifetimes (enforce/address_lifetime.h), used once a spare address has been seen
+	 * to expire in time. */
 	FALLBACK_LIFETIME,
 	FALLBACK_LAYERS
 };
@@ -33,31 +34,35 @@ static inline const char *fallback_word(enum fallback_state state)
 	return state == FALLBACK_ACTIVE ? "active" : state == FALLBACK_PENDING ? "pending" : "none";
 }
 
-/* False: the functions below do nothing on this system. */
+/* Returns false if this system has no fallback layers; the other fallback functions then do
+ * nothing. */
 bool fallback_exists(void);
 
-/* The worker's side. Threads do what blocks. */
+/* The worker's side of the fallback layers. Blocking work is done in threads. */
 
 struct fallback;
 
-/* Once in a process. `guard`: its process, or 0. NULL: this node may own no address, or there is no
- * fallback or no memory. */
+/* Starts the fallback layers; call this once per process. `guard` is the guard's process id, or 0.
+ * Returns NULL if this node may own no address, the system has no fallback, or memory runs out. */
 struct fallback *fallback_open(const struct config *config, const char *run_dir, int64_t guard);
-/* Accepts NULL. `detail` may be NULL; else it gets a sentence, with CODE_OK unless the layer has
- * failed. */
+/* Returns the state of a layer; `fallback` may be NULL. `detail`, unless NULL, receives a sentence,
+ * with CODE_OK unless the layer has failed. */
 enum fallback_state fallback_state(struct fallback *fallback, enum fallback_layer layer,
                                    struct error *detail);
-/* Accepts NULL. The filter lets packets pass until the process ends. */
+/* Closes the fallback layers. The filter lets packets pass until the process exits. Accepts
+ * NULL. */
 void fallback_close(struct fallback *fallback);
-/* Whether FALLBACK_LIFETIME will be active from the start, by a measurement since the boot. */
+/* Returns whether FALLBACK_LIFETIME will be active from the start, because lifetimes have been
+ * measured since the host booted. */
 bool fallback_was_measured(const struct config *config);
 
-/* The guard's side. */
+/* The guard's side of the fallback filter. */
 
 struct filter;
 
-/* Lets packets pass while this process lives. Waits for that, but not beyond `until`. */
+/* Makes the filter let packets pass while this process lives. Waits until that takes effect, but
+ * not beyond `until`. */
 struct filter *fallback_permit(const char *run_dir, struct instant until);
-/* Ends `permit`, which may be NULL, and removes the filter of the run directory. Blocks.
- * CODE_NOT_FOUND: there was none. */
+/* Revokes `permit`, which may be NULL, and removes the filter of the run directory. Blocks. Returns
+ * CODE_NOT_FOUND if there was no filter. */
 enum code fallback_remove(struct filter *permit, const char *run_dir, struct error *error);

@@ -11,12 +11,13 @@ enum firmware_field {
 	FIRMWARE_BIOS_VERSION,
 	FIRMWARE_VENDOR,
 	FIRMWARE_PRODUCT,
-	FIRMWARE_ASSET_TAG, /* of the chassis */
+	FIRMWARE_ASSET_TAG, /* the asset tag of the chassis */
 };
 
 enum { FIRMWARE_TEXT_BYTES = 80 };
 
-/* "" if the machine does not say. Needs no privilege, and may block briefly. */
+/* Reads a firmware field into `text`, which is empty if the machine does not provide it. Needs no
+ * privilege, and may block briefly. */
 void platform_firmware(enum firmware_field field, char text[FIRMWARE_TEXT_BYTES]);
 
 /* The generation id of this virtual machine, folded into 64 bits. The hypervisor changes it at a

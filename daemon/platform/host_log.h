@@ -9,11 +9,11 @@
 #include "proto/explain/decision.h"
 
 /*
- * Administrators filter by these numbers, so none is ever used for something else: 1 to
- * EVENT_ID_MAX. failoverd-windows(7) lists them.
+ * The event numbers in the host's log, from 1 to EVENT_ID_MAX. Administrators filter by them, so a
+ * number is never reused for something else. failoverd-windows(7) lists them.
  */
 enum event_id {
-	EVENT_ID_OTHER = 1, /* whatever has no number of its own */
+	EVENT_ID_OTHER = 1, /* any event without a number of its own */
 	EVENT_ID_REFUSED = 2,
 	EVENT_ID_GUARD = 3,
 
@@ -52,19 +52,19 @@ enum event_id {
 	EVENT_ID_SEEDED = 63,
 	EVENT_ID_DATA_LOSS = 64,
 
-	EVENT_ID_MAX = 99, /* as many have a text in the program for Windows */
+	EVENT_ID_MAX = 99, /* the Windows program has a message text for each number up to this */
 };
 
-/* A line of the log, without its head. Does not block: drops it instead. From one thread at a time.
- */
+/* Writes a log line, without its prefix, to the host's log. Drops the line rather than block. Call
+ * this from one thread at a time. */
 void host_log_write(enum event_id id, enum log_level level, const char *line);
-/* Before exit: waits at most half a second for pending lines. */
+/* Waits at most half a second for pending log lines; call this before exiting. */
 void host_log_finish(void);
 
 /* Writes a line that a resource printed to the host's journal, as "failoverd/RESOURCE". Neither
- * text has a newline. May block. False: it was not written. */
+ * text has a newline. May block. Returns false if the line was not written. */
 bool host_log_output(const char *resource, int priority, const char *line);
 
-/* Call after writing a line to `out`, standard error. If the daemon opened that file itself and it
- * has grown long, rotates it. Blocks on the disk. */
+/* Rotates the log file if the daemon opened it itself and it has grown long. Call this after
+ * writing a line to `out`, which is standard error. Blocks on the disk. */
 void host_log_trim(int out);

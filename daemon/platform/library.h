@@ -11,12 +11,12 @@
 
 struct library_function {
 	const char *name;
-	void *at; /* of a pointer to it, which is set */
+	void *at; /* the address of the function pointer to set */
 };
 
-/* Loads the first of the files that there is, and finds all the functions; false: one is missing.
- * Neither PATH nor the working directory is searched. The library stays loaded until the process
- * ends. Blocks on the disk. */
+/* Loads the first of `files` that exists, and finds all the `functions` in it. Returns false if the
+ * library or a function is missing. Neither PATH nor the working directory is searched. The library
+ * stays loaded until the process exits. Blocks on the disk. */
 bool library_load(const char *const *files, size_t file_count,
                   const struct library_function *functions, size_t function_count);
 
@@ -26,7 +26,9 @@ bool library_load(const char *const *files, size_t file_count,
 enum { LIBRARY_PATH_BYTES = 160 };
 struct child_id;
 
-/* Whether this process uses one. Does not block. */
+/* Returns whether this process uses a library or program that was replaced on disk, and names the
+ * first in `file`. Does not block. */
 bool library_is_replaced_here(char file[LIBRARY_PATH_BYTES]);
-/* A process of that child or unit that uses one; 0: none that this process may inspect. Blocks. */
+/* Returns a process of the child or unit that uses a library or program that was replaced on disk,
+ * or 0 if there is none that this process may inspect. Blocks. */
 int64_t library_find_replaced(const struct child_id *child, char file[LIBRARY_PATH_BYTES]);

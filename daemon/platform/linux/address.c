@@ -1,22 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Adds, removes and finds addresses on interfaces. Every operation is idempotent, so one whose
- * answer was lost can be repeated.
+ * Adds, removes and finds addresses on interfaces. Every operation is idempotent, so an operation
+ * whose reply was lost can be repeated.
  *
- * A role's address is deprecated. That tells it from the host's own on every kernel, and keeps an
- * IPv6 address from being chosen as a source.
+ * A role's address is deprecated. That distinguishes it from the host's own addresses on every
+ * kernel, and keeps an IPv6 address from being chosen as a source.
  *
  * An IPv4 address is also a /32, and so never the primary address of the host's network, which
- * would be the source of its connections and whose removal would take the host's own address along.
- * Where no network decides, Linux takes the first address of the interface, so a role's is kept
- * behind the host's own. If the host has no address in its network, a route of lowest priority
- * leads there.
+ * would be the source of the host's connections and whose removal would take the host's own address
+ * along. Where no network decides, Linux takes the first address of the interface, so a role's
+ * address is kept behind the host's own. If the host has no address in the role's network, a route
+ * of lowest priority leads there.
  *
  * Neither is done for an address that is alone, which means that the host has no other address in
- * its network. It keeps its prefix and is not deprecated, because DHCP servers and routing daemons
- * learn the network from it. The metric ROLE_METRIC then tells it from the host's own (Linux 4.18).
- * When the host gets an address there, the role's takes the first form. It does not change back
- * while it is present: the host's own address is usually gone only for a moment.
+ * its network. Such an address keeps its prefix and is not deprecated, because DHCP servers and
+ * routing daemons learn the network from it. The metric ROLE_METRIC then distinguishes it from the
+ * host's own (Linux 4.18). When the host gets an address in that network, the role's address takes
+ * the first form. It does not change back while it is present: the host's own address is usually
+ * gone only for a moment.
  */
 #include <errno.h>
 #include <linux/if_addr.h>
@@ -29,14 +30,15 @@
 #include "daemon/platform/linux/netlink.h"
 #include "daemon/platform/linux/sockets.h"
 
-/* The host's own addresses, as opposed to those of roles. */
+/* The state of a search for the host's own addresses, as opposed to role addresses. */
 
 struct own {
 	unsigned index;
-	const struct network_address *role; /* NULL: any will do */
-	bool has;       /* one, whose network has the role's address in it and all around it */
-	bool is_passed; /* the role's address has been listed */
-	bool is_ahead;  /* and a primary address of the host after it */
+	const struct network_address *role; /* the role address; NULL matches any own address */
+	/* the host has an address whose network contains the role address's whole network */
+	bool has;
+	bool is_passed; /* the search has come to the role's address */
+	bool is_ahead;  /* the role's address is listed before a primary address of the host */
 };
 
 static bool is_equal(const struct address *a, const struct address *b)
@@ -62,14 +64,15 @@ static int look_for_own(const struct nlmsghdr *message, void *context)
 	return MNL_CB_OK;
 }
 
-/* What decides the form of a role's address. */
+/* The facts about the host's addresses that decide the form of a role's address. */
 struct company {
 	const struct network_address *role;
-	unsigned index;   /* of the interface that the role's address belongs on */
-	bool is_shared;   /* the network of another address of the host overlaps with its own */
-	bool is_single;   /* it is present as a /32, or deprecated */
-	bool is_prefixed; /* it is present in the form of an address that is alone */
-	bool is_primary;  /* and then the kernel has made the route to its network for it */
+	unsigned index; /* the interface that the role's address belongs on */
+	bool is_shared; /* the network of another address of the host overlaps the role's network */
+	bool is_single; /* the role's address is present as a /32, or deprecated */
+	bool is_prefixed; /* the role's address is present with its prefix, as when it is alone */
+	/* the prefixed address is primary, so the kernel added its network route */
+	bool is_primary;
 };
 
 /* Whether the entry is a role's address in the form that it has while it is alone. */
@@ -98,8 +101,8 @@ static int look_for_company(const struct nlmsghdr *message, void *context)
 	return MNL_CB_OK;
 }
 
-/* Whether the address is to keep its prefix. On the loopback interface, a prefix would make the
- * whole network local. */
+/* Returns whether the address is alone in its network on this host, and so keeps its prefix. Never
+ * true on the loopback interface, where a prefix would make the whole network local. */
 static bool is_alone(struct network *network, const struct network_address *address, unsigned index,
                      struct company *company)
 {
@@ -123,8 +126,8 @@ enum code network_has_own(struct network *network, unsigned index, uint8_t famil
 	                 strerror(reason));
 }
 
-/* Looks at the interface of a role's address, or at the one below where that has a link address for
- * itself. 0, or an errno. */
+/* Searches for the host's own addresses on the interface of a role's address, or on the parent
+ * interface if the role's address has its own MAC address. Returns 0 or an errno. */
 static int look_around(struct network *network, const struct network_address *address,
                        struct own *own)
 {
@@ -150,7 +153,8 @@ bool network_needs_care(struct network *network, const struct network_address *a
 	        (own.is_ahead || (!own.has && has_network(address))));
 }
 
-/* Only a host that needs it hears about routes, because a router may change thousands a second. */
+/* Subscribes to route changes. Only a host that needs them does so, because a router may change
+ * thousands of routes a second. */
 static void watch_route(struct network *network, const struct network_address *address)
 {
 	if (has_network(address))
@@ -167,7 +171,8 @@ enum { REQUEST_BYTES = 256, KEPT_MAX = 8 };
 /* The secondary IPv4 addresses of an interface. */
 struct secondaries {
 	unsigned index, count;
-	char messages[KEPT_MAX][REQUEST_BYTES] __attribute__((aligned(8))); /* of the first ones */
+	/* the netlink messages of the first KEPT_MAX addresses */
+	char messages[KEPT_MAX][REQUEST_BYTES] __attribute__((aligned(8)));
 };
 
 static int collect_secondary(const struct nlmsghdr *message, void *context)
@@ -188,7 +193,8 @@ static void list_secondaries(struct network *network, struct secondaries *all)
 	(void)netlink_each_address(network, AF_INET, all->index, collect_secondary, all);
 }
 
-/* Brings back no address that this daemon added for a role. */
+/* Sends a removal request, and adds back the secondary addresses that were lost with it, except
+ * those that this daemon added for a role. */
 static int remove_and_restore(struct network *network, struct nlmsghdr *request, unsigned index,
                               struct netlink_loss *loss)
 {
@@ -209,7 +215,8 @@ static int remove_and_restore(struct network *network, struct nlmsghdr *request,
 	return reason;
 }
 
-/* Has the kernel keep the other addresses of a network. Returns whether it will. */
+/* Makes the kernel keep the other addresses of a network when the primary is removed. Returns
+ * whether that setting is on. */
 static bool promote_secondaries(struct network *network, unsigned index)
 {
 	if (netlink_setting(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES) != 0)
@@ -219,9 +226,9 @@ static bool promote_secondaries(struct network *network, unsigned index)
 	return netlink_setting(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES) != 0;
 }
 
-/* Sends `request`, which removes the first IPv4 address of its network at the interface, so that
- * the others stay. Where they cannot be made to, it is sent all the same, they are added again, and
- * `loss` grows. Returns as netlink_ask. */
+/* Sends `request`, which removes the first IPv4 address of its network from the interface, so that
+ * the other addresses stay. If the kernel cannot be made to keep them, the request is sent anyway,
+ * they are added again, and `loss` grows. Returns what netlink_ask does. */
 static int netlink_remove_first(struct network *network, struct nlmsghdr *request, unsigned index,
                                 struct netlink_loss *loss)
 {
@@ -230,14 +237,14 @@ static int netlink_remove_first(struct network *network, struct nlmsghdr *reques
 	return netlink_ask(network, request, NULL, NULL);
 }
 
-enum { FOUND_MAX = 8, SINGLE_BITS = 32 /* of IPv4 */ };
+enum { FOUND_MAX = 8, SINGLE_BITS = 32 /* the prefix length of one IPv4 address */ };
 
 static const uint32_t FOREVER = UINT32_MAX;
 
-/* Entries of the kernel's table with one address. */
+/* A search for the entries of one address in the kernel's address table. */
 struct search {
 	const struct address *address;
-	unsigned index; /* 0: on any interface */
+	unsigned index; /* the interface to search; 0 for all */
 	unsigned count;
 	struct netlink_address found[FOUND_MAX];
 };
@@ -271,7 +278,7 @@ static enum code failure(const struct network_address *address, const char *what
 		advice = " (the daemon needs CAP_NET_ADMIN)";
 	} else if (reason == EACCES) {
 		code = CODE_DENIED;
-		advice = " (is IPv6 switched off there by disable_ipv6?)";
+		advice = " (is IPv6 disabled there by disable_ipv6?)";
 	} else if (reason == ETIMEDOUT) {
 		code = CODE_TIMEOUT;
 	} else if (reason == ENODEV || reason == ENXIO) {
@@ -304,7 +311,7 @@ static enum code interface_missing(const struct network_address *address, struct
 	return error_set(error, CODE_NOT_FOUND, "interface %s does not exist", address->interface);
 }
 
-/* The form in which the kernel has it. */
+/* Returns the address with the prefix length that it has in the kernel. */
 static struct network_address form_of(const struct network_address *address, bool keeps_prefix)
 {
 	struct network_address form = *address;
@@ -313,7 +320,8 @@ static struct network_address form_of(const struct network_address *address, boo
 	return form;
 }
 
-/* Marks the address as that of a role. Without a preferred lifetime it is deprecated. */
+/* Adds the lifetimes to a request, and marks the address as a role's. An address without a
+ * preferred lifetime is deprecated. */
 static void put_lifetimes(struct nlmsghdr *message, uint32_t seconds, bool keeps_prefix)
 {
 	const uint32_t valid = seconds == NETWORK_FOR_EVER ? FOREVER : seconds;
@@ -325,10 +333,11 @@ static void put_lifetimes(struct nlmsghdr *message, uint32_t seconds, bool keeps
 }
 
 /*
- * Linux lists the IPv4 addresses of one scope in the order in which they came, and cannot move one.
- * So this one is removed and added again. Meanwhile its twin, the same address with the peer
- * 0.0.0.0, keeps it local: no packet is refused, and routes that have it as their source stay. The
- * last step is for programs that follow the notifications and take the two for one. 0, or an errno.
+ * Moves a role's address behind the host's own. Linux lists the IPv4 addresses of one scope in the
+ * order in which they were added, and cannot reorder them, so the address is removed and added
+ * again. Meanwhile a twin, the same address with the peer 0.0.0.0, keeps it local: no packet is
+ * refused, and routes that have the address as their source stay. The last step is for programs
+ * that follow the notifications and confuse the address with its twin. Returns 0 or an errno.
  */
 static int step_behind(struct network *network, const struct network_address *address,
                        unsigned index, uint32_t seconds, bool keeps_prefix)
@@ -352,11 +361,9 @@ static int step_behind(struct network *network, const struct network_address *ad
 	return reason;
 }
 
-/* Puts an IPv4 address behind the host's own, and makes a way to its network where the host has
- * none by an address of its own. A route that is not needed must not be there: it may be for a
- * smaller network than the host's, and then the host would prefer it, and talk from the address of
- * the role.
- */
+/* Puts an IPv4 address behind the host's own, and adds a route to its network if no address of the
+ * host provides one. An unneeded route must be removed: it may be for a smaller network than the
+ * host's, and then the host would prefer it and send from the role's address. */
 static enum code fit_in(struct network *network, const struct network_address *address,
                         unsigned index, uint32_t seconds, bool is_new, struct error *error)
 {
@@ -364,7 +371,7 @@ static enum code fit_in(struct network *network, const struct network_address *a
 	int reason = look_around(network, address, &own);
 	if (reason == 0 && !own.has)
 		watch_route(network, address);
-	/* A new address has no route yet that would have to go. */
+	/* A new address has no route yet that would have to be removed. */
 	if (reason == 0 && !(is_new && own.has))
 		reason = netlink_set_route(network, address, index, !own.has);
 	if (reason != 0)
@@ -374,7 +381,7 @@ static enum code fit_in(struct network *network, const struct network_address *a
 	return reason == 0 ? CODE_OK : failure(address, "reorder", reason, error);
 }
 
-/* Adds what is not there, or changes what is. */
+/* Adds the address if it is missing, or else replaces it. Returns 0 or an errno. */
 static int put_address(struct network *network, struct nlmsghdr *message, bool *is_new)
 {
 	message->nlmsg_flags |= NLM_F_EXCL;
@@ -388,20 +395,20 @@ static int put_address(struct network *network, struct nlmsghdr *message, bool *
 }
 
 /*
- * The lease ensures that no other node has the address; duplicate address detection would only
- * delay the takeover by a second.
+ * Returns the flags for a new IPv6 address. The lease ensures that no other node has the address;
+ * duplicate address detection would only delay the takeover by a second.
  *
- * Addresses of one network share the kernel's route to it, and one that ends would take along one
- * that a router has announced to this host for longer: then the address does without. Another
- * address of ours ends about as soon, and shares.
+ * Addresses of one network share the kernel's route to it. An address that expires would take along
+ * a route that a router has announced to this host for longer, so in that case the address gets no
+ * prefix route. Another role address expires about as soon, and can share the route.
  */
 static uint32_t flags_of_new(struct network *network, const struct network_address *address,
                              unsigned index, uint32_t seconds)
 {
 	enum { ABOUT_AS_SOON = 10 };
 	struct own own;
-	/* On another interface than the host's own route, that of the kernel would compete with it.
-	 */
+	/* A prefix route on the subinterface would compete with the host's own route on the
+	 * parent. */
 	if (network_has_subinterface(address) && look_around(network, address, &own) == 0 &&
 	    own.has)
 		return IFA_F_NODAD | IFA_F_NOPREFIXROUTE;
@@ -411,7 +418,7 @@ static uint32_t flags_of_new(struct network *network, const struct network_addre
 	return IFA_F_NODAD;
 }
 
-/* Removes the prefixed form of an IPv4 address, whose /32 has been added. 0, or an errno. */
+/* Removes the prefixed form of an IPv4 address, whose /32 has been added. Returns 0 or an errno. */
 static int drop_prefix(struct network *network, const struct network_address *address,
                        unsigned index)
 {
@@ -423,7 +430,8 @@ static int drop_prefix(struct network *network, const struct network_address *ad
 	return reason == EADDRNOTAVAIL ? 0 : reason;
 }
 
-/* An IPv4 address that is alone still belongs behind the host's addresses in other networks. */
+/* Moves an IPv4 address that is alone in its network behind the host's addresses in other
+ * networks. */
 static enum code keep_behind(struct network *network, const struct network_address *address,
                              unsigned index, uint32_t seconds, struct error *error)
 {
@@ -478,8 +486,9 @@ bool network_expires(void)
 	return true;
 }
 
-/* One that is there for ever stays so: to give it an end would give one to the host's own
- * route as well (Linux 6.18 does, and one in the past). */
+/* Extends the lifetime of one entry of the address. A permanent IPv6 address stays permanent: a
+ * lifetime would make the host's own route expire as well (Linux 6.18 gives that route an expiry in
+ * the past). */
 static int extend_one(struct network *network, const struct network_address *address,
                       const struct search *search, unsigned i, uint32_t seconds)
 {
@@ -497,8 +506,8 @@ static int extend_one(struct network *network, const struct network_address *add
 	return netlink_ask(network, message, NULL, NULL);
 }
 
-/* What is asked for would add the address if it were not there; that it is, is looked up right
- * before. */
+/* The request that extends a lifetime would add a missing address, so the address is looked up
+ * right before. */
 enum code network_extend(struct network *network, const struct network_address *address,
                          uint32_t seconds, struct error *error)
 {
@@ -516,9 +525,9 @@ enum code network_extend(struct network *network, const struct network_address *
 	return reason == 0 ? CODE_OK : failure(address, "extend", reason, error);
 }
 
-/* Removing a primary address would take the others of its network along, including the host's own.
- * This file adds no primary, but an administrator may have. It is removed regardless: another node
- * may be about to take it. */
+/* Removes one entry of the address. Removing a primary address would take the others of its network
+ * along, including the host's own. This file adds no primary, but an administrator may have. The
+ * address is removed regardless: another node may be about to take it. */
 static int remove_one(struct network *network, const struct network_address *address,
                       const struct search *search, unsigned i, struct netlink_loss *loss)
 {
@@ -592,8 +601,9 @@ enum code network_is_in_place(struct network *network, const struct network_addr
 	return reason == 0 ? CODE_OK : failure(address, "look for", reason, error);
 }
 
-/* An IPv4 address on the loopback interface has its whole network in the table "local", which is
- * asked first. IPv6 has only the address itself there. */
+/* Reports the network that an IPv4 address on the loopback interface makes local. Linux puts that
+ * whole network into the table "local", which is consulted first; for IPv6 it puts only the address
+ * there. */
 static void report_swallowed(const struct address *address, unsigned index, uint8_t prefix,
                              struct network_place *place)
 {
@@ -624,11 +634,11 @@ enum code network_find(struct network *network, const struct address *address,
 	return CODE_OK;
 }
 
-/* Settings that suppress answers to neighbours. Each counts as the larger of what the interface has
- * and what "all" has. With arp_ignore 8 the kernel answers nobody, and with 2 only those in a
- * network of the interface, which a /32 does not bring. With 3 to 7 every interface answers, each
- * with its own link address. Answers from an interface of its own may leave by the one below it,
- * which rp_filter 1 refuses. (Linux, ip-sysctl.) */
+/* The addresses that a sysctl setting keeps from answering neighbours. Each setting counts as the
+ * larger of the interface's value and that of "all". With arp_ignore 8 the kernel answers no
+ * request, and with 2 only senders in a network of the interface, which a /32 does not provide.
+ * With 3 to 7 every interface answers, each with its own MAC address. Replies from a subinterface
+ * may leave by its parent, which rp_filter 1 refuses. (Linux, ip-sysctl.) */
 enum affected { AFFECTS_ALL, AFFECTS_APART, AFFECTS_STATION, AFFECTS_ALONE };
 
 static const struct obstacle {
@@ -671,7 +681,8 @@ enum code network_answers(struct network *network, const struct network_address 
 		if (i == 0 || at->number != at[-1].number) {
 			char path[sizeof "/proc/sys/net/ipv4/conf/all/" + 32];
 			snprintf(path, sizeof path, "/proc/sys/net/ipv4/conf/all/%s", at->name);
-			/* What there is not yet gets no such setting of its own. */
+			/* A subinterface that does not exist yet will not get such a setting of its
+			 * own. */
 			const bool is_made = at->affected != AFFECTS_APART || own != 0;
 			here = is_made ? netlink_setting(network, index, at->number) : 0;
 			all = netlink_read_sysctl(path);

@@ -17,7 +17,8 @@
 
 enum { REQUEST_BYTES = 64, ATTRIBUTES = 8, CHAIN_BYTES = 80 };
 
-/* The attributes of a message by their type. All that are needed here have small numbers. */
+/* The attributes of a netlink message, indexed by type. All types needed here have small
+ * numbers. */
 struct attributes {
 	const struct nlattr *of[ATTRIBUTES];
 };
@@ -96,14 +97,14 @@ enum code address_check_routes(struct network *network, const struct address *ad
 			return CODE_OK;
 	}
 	return error_set(error, CODE_EXISTS,
-	                 "the daemon would take the route to this address with protocol %d for its "
-	                 "own and delete it: give that route another protocol or metric",
+	                 "the daemon would mistake the route to this address with protocol %d for "
+	                 "its own and delete it: give that route another protocol or metric",
 	                 OWN_PROTOCOL);
 }
 
 /* --- rules */
 
-/* ip6tables-nft stores its REDIRECT as a "target". */
+/* Detects a redirect expression in a rule. ip6tables-nft stores its REDIRECT as a "target". */
 static int take_expression(const struct nlattr *attribute, void *context)
 {
 	const struct attributes expression = nested_in(attribute);
@@ -136,7 +137,8 @@ static int take_rule(const struct nlmsghdr *message, void *chain)
 	return MNL_CB_OK;
 }
 
-/* Returns 0 or an errno. Leaves `chain` as it is if no rule redirects. */
+/* Names in `chain` a chain with an IPv6 redirect rule, or leaves it unchanged if there is none.
+ * Returns 0 or an errno. */
 static int find_redirect(char chain[CHAIN_BYTES])
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
@@ -153,8 +155,8 @@ static int find_redirect(char chain[CHAIN_BYTES])
 	return reason;
 }
 
-/* A redirect takes the first address of the interface. The daemon keeps an IPv4 address behind the
- * host's own, but Linux always lists the newest IPv6 address first. */
+/* A redirect rule uses the first address of the interface. The daemon keeps an IPv4 address behind
+ * the host's own, but Linux always lists the newest IPv6 address first. */
 enum code address_check_redirects(const struct address *address, struct error *error)
 {
 	char chain[CHAIN_BYTES] = "";

@@ -29,22 +29,22 @@
 
 enum { FRAME_BYTES = 96, ANNOUNCEMENT_FORMS = 2 };
 
-/* What is said with each announcement: in each form, and the question. */
+/* The frames of one announcement: one for each form, and a probe for conflicts. */
 enum { ANNOUNCEMENT_FRAMES = ANNOUNCEMENT_FORMS + 1 };
 
 struct frame {
-	uint8_t bytes[FRAME_BYTES]; /* begins with the destination's link address */
+	uint8_t bytes[FRAME_BYTES]; /* begins with the destination MAC address */
 	size_t length;
 };
 
-/* The same as an ordinary request, from an address that the station has. */
+/* Builds an ordinary ARP request for `address` from `sender`, which is an address of this host. */
 static void frame_arp_request(struct frame *frame, const uint8_t station[6],
                               const uint8_t address[4], const uint8_t sender[4]);
 
 struct link {
 	unsigned index;
-	char name[IF_NAMESIZE]; /* now */
-	unsigned short type;    /* ARPHRD_ */
+	char name[IF_NAMESIZE]; /* the interface's current name */
+	unsigned short type;    /* the hardware type, an ARPHRD_ constant */
 	uint8_t station[6];
 };
 
@@ -56,10 +56,11 @@ enum {
 	ARP_REQUEST = 1,
 	ARP_REPLY = 2,
 	NEXT_ICMPV6 = 58,
-	HOP_LIMIT = 255, /* receivers refuse neighbour discovery with any other */
+	HOP_LIMIT = 255, /* receivers refuse neighbour discovery with any other hop limit */
 	SOLICITATION = 135,
 	ADVERTISEMENT = 136,
-	DISCOVERY_BYTES = 32, /* of either, with the option that carries a link address */
+	/* size of a solicitation or advertisement with the MAC address option */
+	DISCOVERY_BYTES = 32,
 	FLAG_ROUTER = 0x80,
 	FLAG_OVERRIDE = 0x20,
 	OPTION_SOURCE_STATION = 1,
@@ -96,15 +97,16 @@ static void put_ethernet(struct frame *frame, const uint8_t to[6], const uint8_t
 
 struct arp {
 	unsigned operation;
-	const uint8_t *sender;         /* IPv4 address */
-	const uint8_t *target_station; /* in the packet; the frame is broadcast */
+	const uint8_t *sender; /* the sender's IPv4 address */
+	/* the target MAC in the ARP packet; the frame is broadcast */
+	const uint8_t *target_station;
 };
 
 static void put_arp(struct frame *frame, const uint8_t station[6], const uint8_t address[4],
                     const struct arp *arp)
 {
 	put_ethernet(frame, EVERYBODY, station, TYPE_ARP);
-	put_half(frame, 1); /* Ethernet */
+	put_half(frame, 1); /* the hardware type is Ethernet */
 	put_half(frame, 0x0800);
 	put_byte(frame, STATION_BYTES);
 	put_byte(frame, 4);
@@ -127,7 +129,7 @@ static void frame_arp(struct frame frames[ANNOUNCEMENT_FORMS], const uint8_t sta
 	}
 }
 
-/* An ARP probe (RFC 5227): it has no sender address that neighbours could learn. */
+/* Builds an ARP probe (RFC 5227), which has no sender address that neighbours could learn. */
 static void frame_arp_probe(struct frame *frame, const uint8_t station[6], const uint8_t address[4])
 {
 	frame_arp_request(frame, station, address, (const uint8_t[4]){0});
@@ -142,8 +144,8 @@ static void frame_arp_request(struct frame *frame, const uint8_t station[6],
 }
 
 struct discovery {
-	uint8_t type, flags, option; /* the option carries the link address */
-	const uint8_t *from, *to;    /* IPv6 addresses; `to` is a group */
+	uint8_t type, flags, option; /* the option carries the MAC address */
+	const uint8_t *from, *to;    /* IPv6 addresses; `to` is a multicast group */
 };
 
 static void put_discovery(struct frame *frame, const uint8_t station[6], const uint8_t target[16],
@@ -162,13 +164,14 @@ static void put_discovery(struct frame *frame, const uint8_t station[6], const u
 	size_t message = frame->length;
 	put_byte(frame, discovery->type);
 	put_byte(frame, 0);
-	put_half(frame, 0); /* the checksum's place */
+	put_half(frame, 0); /* the checksum, filled in below */
 	put(frame, (const uint8_t[4]){discovery->flags}, 4);
 	put(frame, target, 16);
 	put_byte(frame, discovery->option);
-	put_byte(frame, 1); /* in units of eight bytes */
+	put_byte(frame, 1); /* the option's length, in units of eight bytes */
 	put(frame, station, STATION_BYTES);
-	/* The pseudo-header has both addresses, which the message follows. */
+	/* The checksum's pseudo-header includes both IPv6 addresses, which directly precede the
+	 * message. */
 	internet_checksum_put(frame->bytes + message + 2,
 	                      internet_sum(frame->bytes + addresses, frame->length - addresses) +
 	                          DISCOVERY_BYTES + NEXT_ICMPV6);
@@ -188,20 +191,21 @@ static void advertisement_form(struct frame *frame, const uint8_t station[6],
 	put_discovery(frame, station, address, &discovery);
 }
 
-/* Unsolicited neighbour advertisement with Override, to all nodes, which corrects entries that
- * exist; and to all routers, which make an entry from it (RFC 9131). */
+/* Builds two unsolicited neighbour advertisements: one with Override to all nodes, which corrects
+ * existing cache entries, and one to all routers, which create an entry from it (RFC 9131). */
 static void frame_advertisement(struct frame frames[ANNOUNCEMENT_FORMS], const uint8_t station[6],
                                 const uint8_t address[16], bool is_router)
 {
 	uint8_t router = is_router ? FLAG_ROUTER : 0;
 	advertisement_form(&frames[0], station, address, router | FLAG_OVERRIDE, 1);
-	/* Without Override, as RFC 9131 asks: it adds an entry, it never replaces one by stealth.
-	 */
+	/* The advertisement to routers has no Override, as RFC 9131 asks: it adds an entry, but
+	 * never replaces one. */
 	advertisement_form(&frames[1], station, address, router, 2);
 }
 
-/* Asks which station has the IPv6 address. The source is the station's link-local address: the
- * answer to an unspecified source goes to all nodes, which would believe it. */
+/* Builds a neighbour solicitation that asks which host has the IPv6 address. The source is the
+ * link-local address derived from our MAC address: the reply to an unspecified source goes to all
+ * nodes, which would believe it. */
 static void frame_solicitation(struct frame *frame, const uint8_t station[6],
                                const uint8_t address[16])
 {
@@ -209,7 +213,7 @@ static void frame_solicitation(struct frame *frame, const uint8_t station[6],
 	const struct discovery discovery = {
 	    .type = SOLICITATION, .option = OPTION_SOURCE_STATION, .from = from, .to = to};
 	memcpy(from + 8, station, 3);
-	from[8] ^= 2; /* RFC 4291, appendix A */
+	from[8] ^= 2; /* invert the universal/local bit (RFC 4291, appendix A) */
 	from[11] = 0xff;
 	from[12] = 0xfe;
 	memcpy(from + 13, station + 3, 3);
@@ -217,7 +221,7 @@ static void frame_solicitation(struct frame *frame, const uint8_t station[6],
 	put_discovery(frame, station, address, &discovery);
 }
 
-/* The interface that carries the address now. CODE_NOT_FOUND: there is none. */
+/* Finds the interface that carries the address now. Returns CODE_NOT_FOUND if there is none. */
 static enum code announce_find_link(struct network *network, const struct network_address *address,
                                     struct link *link, struct error *error)
 {
@@ -227,7 +231,7 @@ static enum code announce_find_link(struct network *network, const struct networ
 	request.ifr_ifindex = (int)link->index;
 	const bool is_named = ioctl(network->control, SIOCGIFNAME, &request) == 0;
 	memcpy(link->name, request.ifr_name, sizeof link->name);
-	/* Its name may have become another one's meanwhile. */
+	/* Check the index again: another interface may have taken the name meanwhile. */
 	if (!is_named || ioctl(network->control, SIOCGIFHWADDR, &request) != 0 ||
 	    network_index(network, link->name) != link->index)
 		return error_set(error, CODE_NOT_FOUND, "interface %s does not exist",
@@ -237,8 +241,8 @@ static enum code announce_find_link(struct network *network, const struct networ
 	return CODE_OK;
 }
 
-/* A router that calls itself a host in an advertisement is dropped as a router by its neighbours.
- */
+/* Returns whether the interface forwards IPv6. Neighbours stop using a router that calls itself a
+ * host in an advertisement. */
 static bool routes(const char *interface)
 {
 	char path[96], value = '0';
@@ -256,7 +260,8 @@ void network_share(struct network *network, struct guard_channel *guard)
 	network->guard = guard;
 }
 
-/* Opens their socket unless it is open. CODE_DENIED: CAP_NET_RAW is missing. */
+/* Opens the packet socket of `frames` unless it is open. Returns CODE_DENIED without
+ * CAP_NET_RAW. */
 static enum code announce_open(struct network *network, struct network_frames *frames,
                                struct error *error)
 {
@@ -271,7 +276,7 @@ static enum code announce_open(struct network *network, struct network_frames *f
 	                 errno == EPERM ? " (the daemon needs CAP_NET_RAW)" : "");
 }
 
-/* Those of the family of the address; part of `network`. */
+/* Returns the part of `network` that sends and receives frames for the address's family. */
 static struct network_frames *announce_frames(struct network *network,
                                               const struct address *address)
 {
@@ -332,8 +337,8 @@ enum code network_announce(struct network *network, const struct network_address
 	                 strerror(reason));
 }
 
-/* The address from which the kernel itself would ask. Unlike a list of the interface's addresses,
- * this does not wait for the kernel's network lock. Nothing is sent. */
+/* Finds the source address from which the kernel itself would send to `to`. Unlike listing the
+ * interface's addresses, this does not wait for the kernel's network lock. Nothing is sent. */
 static bool find_sender(const struct link *link, const struct address *to, uint8_t sender[4])
 {
 	enum { DISCARD_PORT = 9 };
@@ -356,8 +361,9 @@ static bool find_sender(const struct link *link, const struct address *to, uint8
 	return memcmp(sender, to->bytes, sizeof own.sin_addr) != 0;
 }
 
-/* No ARP probe: a host that is adding the address takes one for a conflict and gives the address up
- * (RFC 5227, section 2.1.1), and the packet gate lets none leave a host without a claim. */
+/* Sends an ordinary request rather than an ARP probe: a host that is adding the address treats a
+ * probe as a conflict and gives the address up (RFC 5227, section 2.1.1), and the packet gate lets
+ * no probe leave a host without a claim. */
 enum code network_inquire(struct network *network, const struct network_address *address)
 {
 	struct link link;
@@ -393,28 +399,29 @@ enum {
 	HEAD_BYTES = ND_TARGET + 16,
 };
 
-/* Read in one turn of the loop. */
+/* The most frames that are read in one turn of the loop. */
 enum { SIGNS_MAX = 64 };
-/* More than a socket has room for, as systems are set up. */
+/* The most stale frames to discard: more than a socket holds on usual systems. */
 enum { STALE_MAX = 4096 };
 
-/* Where a frame of a family names the address that it claims, and the station that claims it. */
+/* The offsets, in an ARP or neighbour discovery frame, of the claimed IP address and of the MAC
+ * address that claims it. */
 static const struct claim_layout {
 	uint16_t protocol;
 	uint8_t address, address_bytes, station;
 } ARP = {ETH_P_ARP, ARP_SENDER_IP, 4, ARP_SENDER_MAC}, ND = {ETH_P_IPV6, ND_TARGET, 16, SOURCE_MAC};
 
 struct network_conflicts {
-	struct network *network; /* borrowed, as is the next */
+	struct network *network; /* borrowed, as is `address` */
 	const struct network_address *address;
 	struct rival_hooks hooks;
-	struct network_conflicts *next; /* of the same family */
-	bool has_heard;                 /* not yet reported */
+	struct network_conflicts *next; /* the next watched address of the same family */
+	bool has_heard;                 /* a conflict was detected and is not yet reported */
 	uint8_t station[ETH_ALEN];
 };
 
 struct sign {
-	unsigned index; /* of the interface */
+	unsigned index; /* the interface on which the frame arrived */
 	uint8_t head[HEAD_BYTES];
 };
 
@@ -423,10 +430,10 @@ static const struct claim_layout *layout_of(const struct network_conflicts *riva
 	return rivals->address->address.family == AF_INET ? &ARP : &ND;
 }
 
-/* Hearing. */
+/* --- receiving claims */
 
-/* Two interfaces on one switch answer for each other's addresses. Checked only when there seems to
- * be a conflict. */
+/* Returns whether a MAC address belongs to this host: two interfaces on one switch answer for each
+ * other's addresses. Called only when there seems to be a conflict. */
 static bool is_own_station(const struct network *network, const uint8_t station[ETH_ALEN])
 {
 	struct if_nameindex *all = if_nameindex();
@@ -461,7 +468,8 @@ static unsigned read_signs(int fd, const struct claim_layout *layout, struct sig
 	return count;
 }
 
-/* The interface and its link address are looked up as they are at this moment. */
+/* Records a conflict if one of the frames claims the watched address for another host. The
+ * interface and its MAC address are looked up afresh. */
 static void judge(struct network_conflicts *rivals, const struct sign *signs, unsigned count)
 {
 	const struct claim_layout *layout = layout_of(rivals);
@@ -492,7 +500,8 @@ static struct network_conflicts *find_untold(const struct network_frames *frames
 	return rivals;
 }
 
-/* A hook may open and close others, so the search restarts after each. */
+/* Reads frames and reports conflicts. A hook may open and close other watches, so the search
+ * restarts after each hook. */
 static void on_readable(void *context)
 {
 	const struct network_frames *frames = context;
@@ -509,9 +518,10 @@ static void on_readable(void *context)
 	}
 }
 
-/* Opening and closing. */
+/* --- opening and closing */
 
-/* Of an IPv6 address the kernel compares the last four bytes, which keeps the program short. */
+/* Attaches the socket filter for all watched addresses. The kernel compares only the last four
+ * bytes of an IPv6 address, which keeps the program short. */
 static enum code attach_filter(const struct network_frames *frames,
                                const struct claim_layout *layout, struct error *error)
 {
@@ -530,8 +540,9 @@ static enum code attach_filter(const struct network_frames *frames,
 	return filter_attach_strict(&filter, frames->fd, error);
 }
 
-/* Bound only after the filter is attached, so it never receives anything else. Frames queued
- * earlier, or under an earlier worker, are discarded. */
+/* Starts receiving on the packet socket. The socket is bound only after the filter is attached, so
+ * it never receives other frames. Frames queued earlier, or under an earlier worker, are
+ * discarded. */
 static enum code begin(struct network_frames *frames, uv_loop_t *loop, struct error *error)
 {
 	const struct sockaddr_ll at = {.sll_family = AF_PACKET,
@@ -577,8 +588,8 @@ enum code network_conflicts_open(struct network_conflicts **rivals, struct netwo
 	return CODE_OK;
 }
 
-/* While others remain, the filter keeps the address until the next open; what it passes is
- * ignored. */
+/* While other addresses are watched, this address stays in the filter until the next open; its
+ * frames are ignored. */
 void network_conflicts_close(struct network_conflicts *rivals)
 {
 	if (rivals == NULL)
@@ -596,7 +607,7 @@ void network_conflicts_close(struct network_conflicts *rivals)
 	free(rivals);
 }
 
-/* The daemon makes the frames itself, so no setting of the host holds them back. */
+/* Always succeeds: the daemon builds the frames itself, so no host setting holds them back. */
 enum code network_can_announce(struct network *network, const struct network_address *address,
                                struct error *error)
 {
