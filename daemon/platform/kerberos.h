@@ -20,8 +20,7 @@ enum code kerberos_use_keys(const uint8_t *keytab, size_t length, struct error *
  * CODE_NOT_FOUND if no account has the name, and CODE_DENIED if the keytab lacks the SPN's key. */
 enum code kerberos_try_spn(const char *spn, const char *keytab, struct error *error);
 
-/* Finds the account, "DOMAIN\
- * ame", that has an SPN or a user principal name. Returns CODE_NOT_FOUND if no account has it, and
- * CODE_INVALID if several do. */
+/* Finds the account, "DOMAIN\name", that has an SPN or a user principal name. Returns
+ * CODE_NOT_FOUND if no account has it, and CODE_INVALID if several do. */
 enum code kerberos_account_of(const char *name, char account[KERBEROS_NAME_BYTES],
                               struct error *error);

@@ -22,10 +22,10 @@
 #include "daemon/platform/linux/starter_link.h"
 #include "daemon/platform/platform.h"
 
-/* For the daemon, and commands that stop what went wild. */
+/* Processes reserved for the daemon, and for the commands that stop a runaway resource. */
 enum { KEPT_PROCESSES = 256 };
 
-/* Whether one of the words between the commas is `word`. */
+/* Returns whether the comma-separated list `words` contains `word`. */
 static bool lists(const char *words, const char *word)
 {
 	const size_t length = strlen(word);
@@ -39,7 +39,8 @@ static bool lists(const char *words, const char *word)
 	return true;
 }
 
-/* "0::/path", or "4:memory:/path" of version 1, in /proc/PID/cgroup; `pid` 0: of this process. */
+/* Reads a process's control group from /proc/PID/cgroup, whose lines are "0::/path", or
+ * "4:memory:/path" in version 1. A `pid` of 0 means this process. */
 static bool group_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES])
 {
 	char name[48] = "/proc/self/cgroup";
@@ -64,8 +65,8 @@ static bool group_of(int64_t pid, const char *controller, char path[CHILD_PATH_B
 	return found;
 }
 
-/* "36 35 98:0 /root /mount options - cgroup2 source options"; "- cgroup source rw,memory" is of
- * version 1. */
+/* Finds the mount of a control group hierarchy in mountinfo, whose lines are "36 35 98:0 /root
+ * /mount options - cgroup2 source options", or end in "- cgroup source rw,memory" in version 1. */
 static bool mount_point(const char *controller, char root[CHILD_PATH_BYTES],
                         char mount[CHILD_PATH_BYTES])
 {
@@ -84,7 +85,7 @@ static bool mount_point(const char *controller, char root[CHILD_PATH_BYTES],
 	return found;
 }
 
-/* Without the last part, if that is where only the daemon is. */
+/* Removes the last component of `path` if it is the daemon's own subgroup. */
 static void leave_own(char path[CHILD_PATH_BYTES])
 {
 	char *last = strrchr(path, '/');
@@ -92,8 +93,9 @@ static void leave_own(char path[CHILD_PATH_BYTES])
 		*last = '\0';
 }
 
-/* Where those of children are made, in the hierarchy of version 2, or in that of this controller of
- * version 1, by the daemon `pid` (0: this one). False: there is none. */
+/* Finds the directory in which the daemon `pid` (0 for this process) creates its children's groups:
+ * in the version 2 hierarchy, or in the version 1 hierarchy of `controller`. Returns false if there
+ * is none. */
 static bool cgroup_directory_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES])
 {
 	char own[CHILD_PATH_BYTES], root[CHILD_PATH_BYTES], mount[CHILD_PATH_BYTES];
@@ -126,7 +128,7 @@ bool cgroup_top(char path[CHILD_PATH_BYTES])
 		at[-1] = '\0';
 		return true;
 	}
-	/* Outside of everything that the manager of services keeps. */
+	/* The daemon is outside every slice of the service manager, so use the mount point. */
 	return mount_point("", root, path);
 }
 
@@ -144,7 +146,7 @@ void cgroup_make(const char *name, char path[CHILD_GROUP_BYTES])
 	memcpy(path, made, (size_t)length + 1);
 }
 
-/* The text is enough: the hierarchy has no links. */
+/* Checking the text of the path is enough, because the hierarchy has no links. */
 bool cgroup_is_ours(const char *path)
 {
 	char root[CHILD_PATH_BYTES], mount[CHILD_PATH_BYTES];
@@ -183,12 +185,12 @@ uint64_t cgroup_share(void)
 		return 0;
 	char *got = fgets(line, sizeof line, file);
 	fclose(file);
-	const uint64_t all = got == NULL ? 0 : strtoull(line, NULL, 10); /* "max": 0 */
+	const uint64_t all = got == NULL ? 0 : strtoull(line, NULL, 10); /* "max" parses as 0 */
 	return all > 2 * KEPT_PROCESSES ? all - KEPT_PROCESSES : (all + 1) / 2;
 }
 
-/* The path may come from a record that root reads and another user wrote: nothing but a file of a
- * control group is opened. */
+/* Opens a file of a control group, and refuses files on any other file system: the path may come
+ * from a record that root reads and another user wrote. */
 static int open_in(const char *path, const char *file, int flags)
 {
 	char full[CHILD_GROUP_BYTES + 32];
@@ -210,7 +212,7 @@ static int open_in(const char *path, const char *file, int flags)
 	return -1;
 }
 
-/* A file of a group, of either version. */
+/* Writes `text` to a file of a control group of either version. */
 static bool cgroup_write(const char *path, const char *file, const char *text)
 {
 	int fd = open_in(path, file, O_WRONLY);
@@ -237,7 +239,7 @@ static bool cgroup_read(const char *path, const char *file, char *text, size_t s
 	return length >= 0;
 }
 
-/* Lets groups that are made there have this controller of version 2, if that is possible. */
+/* Enables a version 2 controller for the groups of children, if that is possible. */
 static void cgroup_pass_on(const char *controller)
 {
 	char directory[CHILD_PATH_BYTES], text[32];
@@ -262,7 +264,8 @@ bool cgroup_is_empty(const char *path)
 	return strstr(text, "populated 0") != NULL;
 }
 
-/* Its last part is given to no other group, so where the hierarchy is mounted does not matter. */
+/* The last component of the path is unique, so it does not matter where the hierarchy is
+ * mounted. */
 bool cgroup_has(const char *path, int64_t pid)
 {
 	char group[CHILD_PATH_BYTES];
@@ -273,7 +276,8 @@ bool cgroup_has(const char *path, int64_t pid)
 	return found != NULL && (found[strlen(name)] == '\0' || found[strlen(name)] == '/');
 }
 
-/* Kernels before 5.14. A process that forks meanwhile is caught by the next call. */
+/* Kills a group's processes one by one, for kernels before 5.14. A process that forks meanwhile is
+ * caught by the next call. */
 static void kill_each(const char *path)
 {
 	int fd = open_in(path, "cgroup.procs", O_RDONLY);
@@ -302,7 +306,8 @@ void cgroup_remove(const char *path)
 		rmdir(path);
 }
 
-/* A younger group may be empty because its child has yet to join. */
+/* Returns whether `name` is a child's group older than `age`. A younger group may be empty because
+ * its child has yet to join. */
 static bool is_older(const char *name, struct span age)
 {
 	if (fnmatch("failoverd.*.*.*", name, 0) != 0)
@@ -330,9 +335,10 @@ void platform_child_sweep(struct span age)
 }
 
 /*
- * One row for each controller. Version 2 offers a file in the groups of children once their parent
- * passes the controller on, which it can only while it has no processes of its own: that is so in
- * the first group of a host, and where the manager of services puts the daemon into CGROUP_OWN.
+ * One row for each controller. Version 2 offers a controller's files in the children's groups once
+ * the parent group enables the controller, which requires that the parent has no processes of its
+ * own. That is so in a host's root group, and where the service manager puts the daemon into
+ * CGROUP_OWN.
  */
 
 enum { NUMBER_BYTES = 24, EVENTS_BYTES = 512 };
@@ -345,7 +351,7 @@ static const struct controller {
 };
 enum { CONTROLLERS = sizeof controllers / sizeof *controllers };
 
-/* The group of that name in the hierarchy of the controller. */
+/* Builds the path of the group with the same name in the controller's version 1 hierarchy. */
 static bool twin_of(const char *group, const struct controller *controller,
                     char path[CHILD_GROUP_BYTES])
 {
@@ -406,7 +412,8 @@ static bool has_text(const char *group, const char *file, const char *wanted)
 	return cgroup_read(group, file, text, sizeof text) && strstr(text, wanted) != NULL;
 }
 
-/* This process is in another control group than that daemon, so a trial here would say nothing. */
+/* Returns whether the daemon `by` can use the controller. This process is in another control group
+ * than that daemon, so trying it here would prove nothing. */
 static bool is_offered(int64_t by, const struct controller *controller)
 {
 	char group[CHILD_PATH_BYTES];
@@ -428,11 +435,11 @@ enum code platform_child_can_limit(const struct child_limits *limits, int64_t by
 		return CODE_OK;
 	return error_set(error, CODE_UNSUPPORTED,
 	                 "this host does not let the daemon limit the memory and tasks of what it "
-	                 "starts (with systemd, that takes version 254); use type = service, with "
+	                 "starts (with systemd, that needs version 254); use type = service, with "
 	                 "MemoryMax= and TasksMax= in its unit");
 }
 
-/* "oom_kill 1" */
+/* Returns whether the group's events file counts an out-of-memory kill, as in "oom_kill 1". */
 static bool has_ended_some(const char *group, const char *file)
 {
 	static const char word[] = "oom_kill ";

@@ -2,10 +2,10 @@
 /*
  * Starts, adopts, watches and kills children with all their descendants.
  *
- * Until a child is collected, its pid, which is also the number of its session's group, cannot be
- * reused. So the group is signalled before collecting, and afterwards only if it was never seen
- * empty. An adopted child may be collected by another process at any moment, so its number is
- * verified before each signal.
+ * Until a child is reaped, its pid, which is also the id of its session's process group, cannot be
+ * reused. So the group is signalled before reaping, and afterwards only if it was never seen empty.
+ * An adopted child may be reaped by another process at any moment, so its pid is verified before
+ * each signal.
  */
 #include <assert.h>
 #include <errno.h>
@@ -35,7 +35,7 @@
 #include "daemon/platform/platform.h"
 #include "proto/base/rate_limit.h"
 
-/* In the order they are opened. */
+/* The descriptors that are watched for each child, in the order in which they are opened. */
 enum watched { WATCHED_CHANNEL, WATCHED_OUTPUT, WATCHED_END };
 enum { WATCHED = WATCHED_END + 1 };
 
@@ -43,29 +43,30 @@ struct child {
 	struct child_id id;
 	struct child_events events;
 	char program[CONFIG_COMMAND_BYTES];
-	uv_poll_t polls[WATCHED]; /* data NULL: not open */
-	int fds[WATCHED];         /* -1: there is none, as for the next */
-	int input;                /* to a child that keeps reading; else -1 */
-	unsigned references;      /* the caller's, and one of each open handle */
+	uv_poll_t polls[WATCHED]; /* `data` is NULL if the handle is not open */
+	int fds[WATCHED];         /* -1 where there is no descriptor */
+	int input;                /* writes to a listening child; else -1 */
+	unsigned references;      /* one for the caller, and one for each open handle */
 	bool is_adopted;          /* usually not a child of this process */
 	bool has_begun;
-	bool has_limits; /* cgroup.h */
+	bool has_limits; /* limits may have been set; see cgroup.h */
 	bool is_collected;
-	bool group_was_empty; /* its number may have been reused */
-	/* Unless "": only this word in its members' environment proves that the number is still its
-	 * own. */
+	bool group_was_empty; /* the process group's id may have been reused */
+	/* If not empty, only this variable in the environment of the process group's members proves
+	 * that the group id is still the child's. */
 	char mark[CHILD_MARK_BYTES];
 	bool is_closing;
 	struct child_end end;
-	uv_timer_t pause;       /* in reading its output; data NULL: there was none yet */
-	struct instant full_at; /* of the limit on those reads */
+	uv_timer_t pause;       /* pauses reading the output; `data` is NULL until first used */
+	struct instant full_at; /* when the rate limit on output reads is fully replenished */
 };
 
 enum { OUTPUT_BYTES = 4096, READS_AT_END = 16, PROBLEM_BYTES = 512 };
-/* About 2 MB a second. A child that writes more has to wait. */
+/* The rate limit on reading output: about 2 MB a second. A child that writes more has to wait. */
 enum { READS_BURST = 64, READ_EVERY_MS = 2 };
 
-/* With nothing open yet. NULL: out of memory. platform_child_close frees it. */
+/* Allocates a child with nothing open yet, which platform_child_close frees. Returns NULL if out of
+ * memory. */
 static struct child *child_new(const struct child_events *events)
 {
 	struct child *made = calloc(1, sizeof *made);
@@ -100,8 +101,8 @@ static void describe_end(const siginfo_t *info, const char *group, struct child_
 	               is_short ? "out of memory" : strsignal(info->si_status));
 }
 
-/* Its channel closes alike when its program begins and when it is killed before. The kernel knows
- * which it was until the child is collected. */
+/* Returns whether the child died before its program ran. The channel closes in the same way on exec
+ * and on an earlier death, but the kernel knows the difference until the child is reaped. */
 static bool never_began(const struct child *child)
 {
 	struct process dead;
@@ -111,13 +112,13 @@ static bool never_began(const struct child *child)
 
 static int wait_for(const struct child *child, siginfo_t *info, int flags)
 {
-	/* The pid of one that was adopted may be that of another child of ours by now. */
+	/* The pid of an adopted child may belong to another child of ours by now. */
 	return child->is_adopted
 	           ? waitid(P_PIDFD, (id_t)child->fds[WATCHED_END], info, WEXITED | WNOHANG | flags)
 	           : waitid(P_PID, (id_t)child->id.pid, info, WEXITED | WNOHANG | flags);
 }
 
-/* Collects the child if it has ended. */
+/* Reaps the child if it has ended, and returns whether it has. */
 static bool collect(struct child *child)
 {
 	if (child->is_collected)
@@ -126,7 +127,8 @@ static bool collect(struct child *child)
 	const int failed = wait_for(child, &info, WNOWAIT);
 	if (failed == 0 && info.si_pid == 0)
 		return false;
-	/* Not our child, or collected elsewhere: only the descriptor shows its end. */
+	/* If the process is not our child, or was reaped elsewhere, only its pidfd shows that it
+	 * has ended. */
 	if (failed != 0 && !has_ended(child))
 		return false;
 	child->is_collected = true;
@@ -150,7 +152,8 @@ static bool is_proven(const struct child *child)
 	return child->mark[0] == '\0' || procfs_session_is(child->id.pid, child->mark);
 }
 
-/* Number 0 only looks, and so does every other while it is not proven whom it would hit. */
+/* Signals the child's process group, and returns whether the group has members. Signal 0 only
+ * checks, and so does every other signal until the group is proven to be the child's. */
 static bool signal_group(struct child *child, int number)
 {
 	if (is_pid_reused(child))
@@ -160,7 +163,7 @@ static bool signal_group(struct child *child, int number)
 	if (starter_kill(-child->id.pid, number != 0 && is_proven(child) ? number : 0) == 0 ||
 	    errno == EPERM)
 		return true;
-	/* Held children have no session yet for a moment. */
+	/* For a moment after the fork, a held child has no session yet. */
 	if (!child->is_collected)
 		return starter_kill(child->id.pid, number) == 0;
 	child->group_was_empty = true;
@@ -207,7 +210,7 @@ static int number_of(const char *signal)
 	return 0;
 }
 
-/* The kernel makes the reader wait while the process loads a program. */
+/* Reading a process's state blocks while the process loads a program. */
 bool platform_process_is_stopped(int64_t pid)
 {
 	struct process process;
@@ -225,7 +228,7 @@ bool platform_child_knows(const char *signal)
 void platform_child_terminate(struct child *child, const char *signal)
 {
 	signal_group(child, number_of(signal));
-	/* A stopped process would not hear. */
+	/* A stopped process would not handle the signal. */
 	signal_group(child, SIGCONT);
 }
 
@@ -235,7 +238,8 @@ bool platform_child_signal(struct child *child, const char *signal)
 	return number != 0 && procfs_signal(child->id.pid, child->id.started, number);
 }
 
-/* Where this process is the init of a container, orphans of the group fall to it. */
+/* Reaps the orphans of the child's process group, which this process inherits if it is the init of
+ * a container. */
 static void collect_orphans(const struct child *child)
 {
 	siginfo_t info = {.si_pid = 1};
@@ -246,7 +250,7 @@ static void collect_orphans(const struct child *child)
 	}
 }
 
-/* Fails while it has members, as intended. */
+/* Removes the child's control group. This fails, as intended, while the group has members. */
 static void remove_group(const struct child *child)
 {
 	if (child->has_limits)
@@ -261,7 +265,7 @@ bool platform_child_is_gone(struct child *child)
 	collect_orphans(child);
 	if (!cgroup_is_empty(child->id.group))
 		return false;
-	/* The group also has members as long as some init has not collected its dead. */
+	/* The process group also has members as long as init has not reaped its zombies. */
 	if (signal_group(child, 0) && procfs_session_lives(child->id.pid))
 		return false;
 	remove_group(child);
@@ -290,7 +294,8 @@ static void read_output(struct child *child, int reads)
 	}
 }
 
-/* Empty: it has not said why it could not begin, so it did. */
+/* Reads why the child could not start its program. Leaves `problem` empty if the child reported
+ * nothing, which means that the program started. */
 static void read_problem(struct child *child, char *problem, size_t size)
 {
 	struct launch_failure failure;
@@ -343,7 +348,8 @@ static void on_end(uv_poll_t *poll, int status, int events)
 	char problem[PROBLEM_BYTES] = "";
 	(void)status;
 	(void)events;
-	/* Output is delivered before the end; but a child that has ended never began. */
+	/* Deliver the output before the exit. `began` is called here only to report a failure to
+	 * start. */
 	if (!child->has_begun)
 		read_problem(child, problem, sizeof problem);
 	if (problem[0] != '\0')
@@ -389,7 +395,7 @@ void platform_child_close(struct child *child)
 	let_go(child);
 }
 
-/* Has the loop watch the descriptor from now on. */
+/* Makes the loop watch one of the child's descriptors from now on. */
 static enum code child_watch(struct child *child, uv_loop_t *loop, enum watched what,
                              struct error *error)
 {
@@ -416,15 +422,16 @@ static enum code child_watch(struct child *child, uv_loop_t *loop, enum watched 
 const char CHILD_PATH[] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const bool CHILD_IS_SLOW = false;
 
-/* What the parent has open before there is a child; all close-on-exec. */
+/* The descriptors that the parent opens for a child before the fork; all are close-on-exec. */
 struct ends {
 	int input;
-	int output;  /* the child's */
-	int channel; /* the child's */
+	int output;  /* the child's end of the output pipe */
+	int channel; /* the child's end of the channel */
 };
 
-/* A descriptor that yields the input and then end of file, or -1 and errno. A socket has enough
- * room even when a user's many pipes have become small. */
+/* Returns a descriptor that yields the input and then end of file, or -1 and errno. A listening
+ * child gets a socket, which has enough room even when a user has so many pipes that they have
+ * become small. */
 static int open_input(struct child *child, const struct child_options *options)
 {
 	int input[2];
@@ -434,13 +441,13 @@ static int open_input(struct child *child, const struct child_options *options)
 		child->input = input[1];
 		return input[0];
 	}
-	/* A starter makes its own, from the input that it has checked. */
+	/* A starter creates the input pipe itself, from the input that it has checked. */
 	return launch_open_input(starter_pid() != 0 ? NULL : options->input, options->input_length);
 }
 
-/* A named pipe, which buffers output for the next reader. The child's end is open for reading too,
- * so writes never fail for lack of a reader. It is world-writable, in a private directory, because
- * a program that reopens /dev/stdout is another user by then. */
+/* Creates a named pipe, which buffers output for the next reader. The child's end is open for
+ * reading too, so writes never fail for lack of a reader. The pipe is world-writable, in a private
+ * directory, because a program that reopens /dev/stdout runs as another user by then. */
 static bool open_named(const char *path, int output[2])
 {
 	struct path at;
@@ -460,7 +467,7 @@ static bool open_output(const char *path, int output[2])
 {
 	if (path != NULL)
 		return open_named(path, output);
-	/* Only our end does not block: programs expect to. */
+	/* Only our end is non-blocking: programs expect their output to block. */
 	return pipe2(output, O_CLOEXEC) == 0 && fcntl(output[0], F_SETFL, O_NONBLOCK) == 0;
 }
 
@@ -490,7 +497,7 @@ static void close_ends(const struct ends *ends)
 			close(fds[i]);
 }
 
-/* Signals wait meanwhile: a handler of the daemon must not run in the child. */
+/* Forks with all signals blocked, because the daemon's handlers must not run in the child. */
 static pid_t fork_held(const struct launch *launch)
 {
 	sigset_t all, before;
@@ -550,7 +557,8 @@ static enum code start_watched(struct child *child, uv_loop_t *loop,
 		    .channel = ends.channel,
 		    .parents_channel = child->fds[WATCHED_CHANNEL],
 		};
-		/* The worker itself may be on reserved processors. */
+		/* Give the child the parent process's affinity: the worker itself may be on
+		 * reserved processors. */
 		if (sched_getaffinity(getppid(), sizeof launch.processors, &launch.processors) != 0)
 			memset(&launch.processors, 0xff, sizeof launch.processors);
 		launch_prepare(&launch, options->command);
@@ -582,7 +590,7 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 		return CODE_OK;
 	}
 	if (made->id.pid != 0) {
-		/* Held, so it has done nothing yet and dies at once. */
+		/* The child is held, so it has done nothing yet and dies at once. */
 		made->is_collected = starter_kill(made->id.pid, SIGKILL) == 0 &&
 		                     waitpid((pid_t)made->id.pid, NULL, 0) > 0;
 	}
@@ -592,12 +600,13 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 	return code;
 }
 
-/* Adoption. The process is no longer our child, so only its pid and start time identify it. Both
- * are checked after opening the descriptor, which from then on refers to that process alone. */
+/* Adoption. An adopted process is no longer our child, so only its pid and start time identify it.
+ * Both are checked after opening the pidfd, which from then on refers to that process alone. */
 
-/* For a child that ended unobserved: a descriptor that reports this in the loop's next turn. Its
- * descendants are found by control group, or else by session, whose number may have been reused: a
- * process that cannot be proven to be its own is neither killed nor taken for gone. */
+/* For a child that ended unobserved, returns a descriptor that reports the exit in the loop's next
+ * turn. The descendants are found by control group, or else by session, whose id may have been
+ * reused: a process that cannot be proven to be the child's is neither killed nor considered
+ * gone. */
 static int open_past_end(struct child *child, const char *mark)
 {
 	child->group_was_empty = child->id.group[0] != '\0';
@@ -627,13 +636,13 @@ enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->id = *before->id;
 	made->is_adopted = made->has_begun = true;
-	made->has_limits = true; /* it may have */
+	made->has_limits = true; /* unknown, so assume that it has limits */
 	enum code code = CODE_OK;
 	made->fds[WATCHED_END] = open_end(made, before->mark);
 	if (made->fds[WATCHED_END] < 0)
 		code = error_set(error, CODE_SYSTEM, "cannot watch process %lld: %s",
 		                 (long long)made->id.pid, strerror(errno));
-	/* Without it the child still runs, but its output is lost. */
+	/* If the pipe cannot be opened, the child still runs, but its output is lost. */
 	if (before->output_path != NULL)
 		made->fds[WATCHED_OUTPUT] = path_open(before->output_path, O_RDONLY, S_IFIFO);
 	if (code == CODE_OK && made->fds[WATCHED_OUTPUT] >= 0)

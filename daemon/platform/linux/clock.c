@@ -11,7 +11,8 @@
 #include <time.h>
 #include <unistd.h>
 
-/* Readings that were not interrupted take less than this; after so many the best will do. */
+/* An uninterrupted reading of the clocks takes less than READING_NS. After READINGS_MAX attempts,
+ * the best reading is used. */
 enum { READING_NS = 10000, READINGS_MAX = 5 };
 
 static const char BOOT_ID_PATH[] = "/proc/sys/kernel/random/boot_id";
@@ -19,7 +20,8 @@ static const char BOOT_ID_PATH[] = "/proc/sys/kernel/random/boot_id";
 struct instant platform_now(void)
 {
 	struct timespec now;
-	/* Fails only for a clock the kernel does not have, and it has had this one since 2.6.39. */
+	/* This fails only for a clock that the kernel lacks, and Linux has had CLOCK_BOOTTIME since
+	 * 2.6.39. */
 	int failed = clock_gettime(CLOCK_BOOTTIME, &now);
 	assert(failed == 0);
 	return (struct instant){(int64_t)now.tv_sec * 1000000000 + now.tv_nsec};
@@ -41,7 +43,7 @@ static int64_t read_clock(clockid_t clock)
 	return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
 }
 
-/* CLOCK_BOOTTIME is CLOCK_MONOTONIC and the time spent suspended, so the two are slewed alike, and
+/* CLOCK_BOOTTIME is CLOCK_MONOTONIC plus the time spent suspended, so the two are slewed alike, and
  * CLOCK_MONOTONIC_RAW stops during suspend as CLOCK_MONOTONIC does. A process that is interrupted
  * between the readings reads again. */
 struct span platform_behind(void)
@@ -66,7 +68,7 @@ static int hex_digit(char c)
 	return found == NULL ? -1 : (int)(found - digits);
 }
 
-/* "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" */
+/* Parses a boot id of the form "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx". */
 static bool parse_boot(const char *text, struct boot *boot)
 {
 	size_t digits = 0;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Drops capabilities, and installs a seccomp(2) filter. A call that is not listed fails with
- * ENOSYS, as on an old kernel: a library that has learnt a new one then falls back, where a kill
- * would take the daemon down on every host at the same upgrade.
+ * ENOSYS, as on an old kernel. A library that starts to use a new call then falls back, whereas
+ * killing the process would take the daemon down on every host at the same upgrade.
  */
 #include "daemon/platform/linux/confine.h"
 
@@ -33,8 +33,8 @@
 
 static const unsigned needed[] = {CAP_NET_ADMIN, CAP_NET_RAW,  CAP_NET_BIND_SERVICE, CAP_BPF,
                                   CAP_PERFMON,   CAP_SYS_NICE, CAP_IPC_LOCK,         CAP_SYS_BOOT};
-/* Root owns the host's files in any case, and may run the daemon in another user's directories.
- * Before Linux 5.8, the packet gate takes CAP_SYS_ADMIN. */
+/* The further capabilities that root keeps. Root owns the host's files in any case, and may run the
+ * daemon in another user's directories. Before Linux 5.8, the packet gate needs CAP_SYS_ADMIN. */
 static const unsigned needed_by_root[] = {CAP_CHOWN,  CAP_DAC_OVERRIDE, CAP_DAC_READ_SEARCH,
                                           CAP_FOWNER, CAP_SYS_PTRACE,   CAP_SYS_ADMIN};
 
@@ -58,7 +58,7 @@ static bool drop_capabilities(void)
 	for (int i = 0; i < _LINUX_CAPABILITY_U32S_3; i++) {
 		sets[i].permitted &= (uint32_t)(kept >> 32 * i);
 		sets[i].effective &= sets[i].permitted;
-		sets[i].inheritable = 0; /* and so the ambient set */
+		sets[i].inheritable = 0; /* this also clears the ambient set */
 	}
 	return syscall(SYS_capset, &header, sets) == 0;
 }
@@ -66,20 +66,20 @@ static bool drop_capabilities(void)
 /* --- system calls */
 
 enum { STEPS_MAX = 1024, ABSENT = SECCOMP_RET_ERRNO | ENOSYS };
-enum { IOCTL_TYPE = 0xff00, IOCTL_EPOLL = 0x8a00 /* not in older headers */ };
+enum { IOCTL_TYPE = 0xff00, IOCTL_EPOLL = 0x8a00 /* missing from older headers */ };
 enum {
 	NAMESPACES = CLONE_NEWNS | CLONE_NEWCGROUP | CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWUSER |
 	             CLONE_NEWPID | CLONE_NEWNET
 };
 
-/* Matches a call if the low word of that argument has `value` under `mask`. */
+/* A rule matches a system call if the low word of the given argument has `value` under `mask`. */
 struct rule {
 	unsigned call, argument;
 	uint32_t mask, value;
 };
 
 static const struct rule rules[] = {
-    {SYS_kill, 1, ~0U, 0}, /* only to see whether a process exists */
+    {SYS_kill, 1, ~0U, 0}, /* only signal 0, to see whether a process exists */
     {SYS_prlimit64, 0, ~0U, 0},
     {SYS_sched_setaffinity, 0, ~0U, 0},
     {SYS_sched_setscheduler, 0, ~0U, 0},
@@ -108,7 +108,8 @@ struct filter {
 	unsigned short count;
 };
 
-/* A comparison that fails skips `skip` steps. */
+/* Appends an instruction to the filter. If it is a comparison that fails, `skip` instructions are
+ * skipped. */
 static void add(struct filter *filter, uint16_t code, uint32_t operand, uint8_t skip)
 {
 	assert(filter->count < STEPS_MAX);
@@ -134,14 +135,14 @@ static void add_rule(struct filter *filter, struct rule rule, uint32_t verdict)
 /* The kernel names an architecture by its ELF machine, word size and byte order. */
 static uint32_t architecture(void)
 {
-	extern const ElfW(Ehdr) __ehdr_start; /* of the linker */
+	extern const ElfW(Ehdr) __ehdr_start; /* defined by the linker */
 	return __ehdr_start.e_machine | (sizeof(void *) == 8 ? __AUDIT_ARCH_64BIT : 0) |
 	       (BYTE_ORDER == LITTLE_ENDIAN ? __AUDIT_ARCH_LE : 0);
 }
 
 static void build(struct filter *filter)
 {
-	/* Under another calling convention the numbers mean other calls. */
+	/* Refuse other calling conventions, in which the same numbers mean other system calls. */
 	add_load(filter, offsetof(struct seccomp_data, arch));
 	add(filter, BPF_JMP | BPF_JEQ, architecture(), 1);
 	add(filter, BPF_JMP | BPF_JA, 1, 0);
@@ -157,7 +158,8 @@ static void build(struct filter *filter)
 	add(filter, BPF_RET, ABSENT, 0);
 }
 
-/* For all threads. A kernel or an emulator that has no filters runs the worker without. */
+/* Installs the filter for all threads. On a kernel or emulator without seccomp filters, the worker
+ * runs unfiltered. */
 static enum code install(struct filter *filter, struct error *error)
 {
 	const struct sock_fprog program = {filter->count, filter->steps};
@@ -182,7 +184,8 @@ enum code confine_begin(struct error *error)
 	return install(&filter, error);
 }
 
-/* Capabilities would have to be dropped by each thread, and the gate's maps need them. */
+/* Forbids loading BPF programs with a filter. Dropping capabilities instead would have to be done
+ * by each thread, and the gate's maps still need them. */
 enum code confine_finish(struct error *error)
 {
 	struct filter filter = {.count = 0};

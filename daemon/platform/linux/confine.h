@@ -8,9 +8,10 @@
 
 #include "proto/base/error.h"
 
-/* Confines this process, which has one thread, for good. See also confine_finish. */
+/* Permanently drops capabilities and filters the system calls of this process, which must have only
+ * one thread. See also confine_finish. */
 enum code confine_begin(struct error *error);
 
-/* The numbers of those in worker_calls.txt that this architecture has. */
+/* The numbers of the system calls in worker_calls.txt that this architecture has. */
 extern const unsigned worker_calls[];
 extern const size_t worker_call_count;

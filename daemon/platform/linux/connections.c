@@ -25,17 +25,19 @@
 #include "daemon/platform/platform.h"
 
 enum {
-	BATCH = 128, /* sockets that one system call aborts */
-	/* A list misses some sockets while others are being removed. */
+	BATCH = 128, /* how many sockets one system call aborts */
+	/* The most passes over the socket list, which misses some sockets while others are being
+	 * removed. */
 	PASSES_MAX = 4,
-	RESOLVING_MS = 10, /* for all neighbours of an address; one that is gone takes that long */
+	RESOLVING_MS = 10, /* total wait for an address's neighbours; an absent one uses it all */
 	RESOLVING_POLL_NS = 100000,
-	LOCAL_ROUTE_MS = 50, /* short, because the same threads write the state */
+	LOCAL_ROUTE_MS = 50, /* a short wait, because the same threads write the state */
 	LOCAL_ROUTE_POLL_NS = 500000,
 	SEND_BUFFER_BYTES = 16 << 20, /* segments wait here while their neighbour is resolved */
 };
 
-/* In the other states the peer has our FIN, or has sent its own and expects nothing. */
+/* The TCP states in which a peer may still be waiting. In the other states the peer has our FIN, or
+ * has sent its own and expects nothing. */
 static const uint32_t OPEN_STATES = 1U << TCP_ESTABLISHED | 1U << TCP_SYN_RECV |
                                     1U << TCP_CLOSE_WAIT | 1U << TCP_FIN_WAIT1 | 1U << TCP_LAST_ACK;
 
@@ -87,8 +89,9 @@ static int open_diag(void)
 	return socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
 }
 
-/* The older form of the request covers both families in one walk of the kernel's table, which
- * takes a quarter of a millisecond even when that is empty. Returns 0 or an errno. */
+/* Lists the open TCP sockets with the older form of the request, which covers both families in one
+ * walk of the kernel's table. A walk takes a quarter of a millisecond even if the table is empty.
+ * Returns 0 or an errno. */
 static int list_sockets(struct listing listing)
 {
 	const struct {
@@ -159,8 +162,8 @@ enum code connections_list(void (*each)(void *context, const struct connection *
  */
 
 struct resolving {
-	struct network *network;  /* owned; NULL: not needed so far */
-	struct address peer, hop; /* the last ones */
+	struct network *network;  /* owned; NULL until it is needed */
+	struct address peer, hop; /* the last peer and next hop, to skip repeats */
 	struct span waited;
 	unsigned count;
 	struct netlink_neighbour asked[BATCH];
@@ -174,7 +177,8 @@ static int take_state(const struct nlmsghdr *message, void *context)
 	return MNL_CB_STOP;
 }
 
-/* Reads its NUD_ state; or, if `state` is NULL, has the kernel resolve it. 0, or an errno. */
+/* Reads a neighbour's NUD_ state or, if `state` is NULL, makes the kernel resolve the neighbour.
+ * Returns 0 or an errno. */
 static int ask_neighbour(struct network *network, const struct netlink_neighbour *neighbour,
                          uint16_t *state)
 {
@@ -237,7 +241,7 @@ struct resetting {
 	bool tells_peers;
 	struct resolving resolving; /* at most one neighbour for each pending request */
 	int fd;
-	int reason; /* the first errno */
+	int reason; /* the errno of the first failure */
 	size_t count;
 	unsigned pending;
 	struct destroy_request {
@@ -246,7 +250,8 @@ struct resetting {
 	} requests[BATCH];
 };
 
-/* The kernel works during the send, and answers only for failures. */
+/* Sends the pending abort requests. The kernel handles them during the send, and replies only to
+ * those that fail. */
 static void flush(struct resetting *resetting)
 {
 	struct {
@@ -262,7 +267,7 @@ static void flush(struct resetting *resetting)
 		const ssize_t got = recv(resetting->fd, &answer, sizeof answer, MSG_DONTWAIT);
 		if (got < 0 && errno != ENOBUFS)
 			return;
-		/* ENOENT: it has closed meanwhile. */
+		/* ENOENT means that the connection has closed meanwhile. */
 		if (got == sizeof answer && answer.body.error != -ENOENT && resetting->reason == 0)
 			resetting->reason = -answer.body.error;
 	}
@@ -280,8 +285,8 @@ static void add_request(struct resetting *resetting, uint8_t family,
 	(void)sched_yield();
 }
 
-/* Only its FIN is unacknowledged. A reset could make the peer drop an answer that it has not read
- * yet. */
+/* Returns whether only the socket's FIN is unacknowledged. A reset could then make the peer drop a
+ * reply that it has not read yet. */
 static bool has_finished(const struct inet_diag_msg *socket)
 {
 	return (socket->idiag_state == TCP_FIN_WAIT1 || socket->idiag_state == TCP_LAST_ACK) &&
@@ -300,8 +305,9 @@ static void reset_socket(void *context, const struct inet_diag_msg *socket)
 	add_request(resetting, socket->idiag_family, &socket->id);
 }
 
-/* The kernel accepts packets by the route in the table "local", but checks the source of its own
- * against the list of addresses. The route returns when the address is added again. */
+/* Deletes the address's route in the table "local". The kernel accepts packets by that route, but
+ * checks the source of outgoing packets against the list of addresses. The route returns when the
+ * address is added again. */
 void connections_refuse(struct network *network, const struct address *address)
 {
 	char buffer[256] __attribute__((aligned(8)));
@@ -335,7 +341,8 @@ enum code connections_reset(const struct address *address, bool is_present, size
 			resetting.reason = reason;
 		const size_t found = resetting.count - *count;
 		*count = resetting.count;
-		if (found < BATCH) /* none was removed before the list had ended */
+		/* the list was complete: no socket was removed while it was read */
+		if (found < BATCH)
 			break;
 	}
 	close(resetting.fd);
@@ -343,7 +350,8 @@ enum code connections_reset(const struct address *address, bool is_present, size
 	return resetting.reason == 0 ? CODE_OK : failure("reset", resetting.reason, error);
 }
 
-/* No socket has port 0, and the kernel says whether it could abort one before it looks. */
+/* Tries to abort a socket with port 0, which cannot exist: the kernel reports whether it supports
+ * aborting before it looks the socket up. */
 enum code connections_can_reset(uint8_t family, struct error *error)
 {
 	struct resetting resetting = {.fd = open_diag()};
@@ -359,7 +367,7 @@ enum code connections_can_reset(uint8_t family, struct error *error)
 
 struct segment_socket {
 	int fd;
-	unsigned index; /* of the interface, for link-local addresses */
+	unsigned index; /* the interface, needed for link-local addresses */
 };
 
 static socklen_t fill_scoped(const struct address *address, unsigned index,
@@ -371,7 +379,8 @@ static socklen_t fill_scoped(const struct address *address, unsigned index,
 	return length;
 }
 
-/* A raw socket gets a copy of every segment for its address, unless a filter drops them. */
+/* Binds the raw socket and attaches a filter that drops everything; otherwise it would get a copy
+ * of every segment for its address. */
 static bool prepare(const struct segment_socket *socket, const struct address *from)
 {
 	const int size = SEND_BUFFER_BYTES;
@@ -384,9 +393,9 @@ static bool prepare(const struct segment_socket *socket, const struct address *f
 	return bind(socket->fd, (struct sockaddr *)&storage, length) == 0;
 }
 
-/* Linux inserts the local route of a new IPv6 address from a work queue. Until then it drops the
- * answer to a neighbour solicitation, and that client hears nothing until the next, a second
- * later. */
+/* Waits for the local route of a new IPv6 address, which Linux inserts from a work queue. Until
+ * then Linux drops the reply to a neighbour solicitation, and that client gets nothing until the
+ * next solicitation, a second later. */
 static void await_local_route(struct network *network, const struct address *address,
                               unsigned index)
 {

@@ -20,13 +20,14 @@ enum { REQUEST_BYTES = 1024 };
 
 struct sweep {
 	const struct conntrack_filter *filter;
-	struct network lister, deleter; /* only their sockets for requests are open */
+	struct network lister, deleter; /* only their request sockets are open */
 	struct flow_targets *targets;   /* owned */
 	size_t deleted;
-	int reason; /* of the last deletion that failed, or 0 */
+	int reason; /* the errno of the last failed deletion, or 0 */
 };
 
-/* Asking netlink instead would load the kernel's modules on a host that tracks nothing. */
+/* Reads a sysctl, because asking netlink would load kernel modules on a host that tracks
+ * nothing. */
 bool conntrack_has_entries(void)
 {
 	return netlink_read_sysctl("/proc/sys/net/netfilter/nf_conntrack_count") != 0;
@@ -45,7 +46,8 @@ static int take_sought(const struct nlattr *attribute, void *context)
 	return MNL_CB_OK;
 }
 
-/* Both return NULL if there is no such attribute. `nest` may be NULL. */
+/* Returns the nested attribute of this type, or NULL if there is none, like find_outer. `nest` may
+ * be NULL. */
 static const struct nlattr *find_inner(const struct nlattr *nest, uint16_t type)
 {
 	struct sought sought = {.type = type};
@@ -84,7 +86,8 @@ static bool matches(const struct conntrack_filter *filter, const struct nlmsghdr
 	return false;
 }
 
-/* Replies come from the server, so the source of their tuple is the translated destination. */
+/* Returns whether a flow has had no reply or its server has gone. Replies come from the server, so
+ * the source of the reply tuple is the translated destination. */
 static bool is_stale(struct sweep *sweep, const struct nlmsghdr *message)
 {
 	const struct nfgenmsg *body = mnl_nlmsg_get_payload(message);
@@ -115,7 +118,8 @@ static struct nlmsghdr *begin(void *buffer, uint16_t type, uint16_t flags, uint8
 	return message;
 }
 
-/* A request without a tuple would flush the whole table, so it is sent only if all parts fit. */
+/* Deletes a listed entry if it matches and is stale. A request without a tuple would flush the
+ * whole table, so the request is sent only if all its parts fit. */
 static int delete_if_matching(const struct nlmsghdr *message, void *context)
 {
 	static const uint16_t names[] = {CTA_TUPLE_ORIG, CTA_ZONE, CTA_ID};

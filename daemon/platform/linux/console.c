@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Linux has no remote shell that works without keys or a choice of the account, so the operator
- * names the command.
+ * The operator's session on Linux. Linux has no remote shell that works without keys or a choice of
+ * account, so the operator names the remote command.
  */
 #include "daemon/platform/console.h"
 
@@ -47,8 +47,8 @@ void console_user(char *user, size_t size)
 	platform_user_name(user, size);
 }
 
-/* Every user can list the arguments of the browser. So it gets the name of a file that only this
- * user can read, and that leads on to the address. */
+/* Writes a private HTML file that redirects to `url`. The browser gets the file's name instead of
+ * the URL, because every user can list the browser's arguments. */
 static enum code write_redirect(const char *url, char path[FILE_PATH_BYTES], struct error *error)
 {
 	static const char ending[] = ".html";
@@ -107,7 +107,7 @@ enum code console_open_browser(uv_loop_t *loop, const char *url, char redirect[F
 	return file_failure(error, program, "run", failed);
 }
 
-/* A terminal outlives its commands. */
+/* Does nothing, because a terminal outlives its commands. */
 void console_keep_window(void)
 {
 }

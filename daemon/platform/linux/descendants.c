@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Finds the descendants of this process without a control group. A subreaper inherits its orphaned
- * descendants, so the chain of parents leads to it even from a server that has detached.
+ * descendants, so the chain of parents leads to this process even from a server that has detached.
  */
 #include <dirent.h>
 #include <signal.h>
@@ -29,7 +29,8 @@ void platform_descendants_collect(bool (*is_watched)(void *context, int64_t pid)
 	}
 }
 
-/* Every child that we start has its own session. One in our session was inherited from a shell. */
+/* Returns whether the process descends from a child that we started. Each such child has its own
+ * session; a process in our session was inherited from a shell. */
 static bool is_descendant(struct process process)
 {
 	while (process.parent != getpid())
@@ -38,7 +39,7 @@ static bool is_descendant(struct process process)
 	return process.session != getsid(0);
 }
 
-/* Returns whether there is any descendant. */
+/* Signals every descendant, and returns whether there is any. */
 static bool signal_descendants(int signal)
 {
 	DIR *all = opendir("/proc");
@@ -57,7 +58,7 @@ static bool signal_descendants(int signal)
 	return has_any;
 }
 
-/* All are stopped first, so that none can react to the death of another. */
+/* All descendants are stopped first, so that none can react to the death of another. */
 bool platform_descendants_kill(void)
 {
 	return !signal_descendants(SIGSTOP) || !signal_descendants(SIGKILL);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Each job is a thread that empties its own copy of a socket. So the socket is empty at its last
- * close, whichever thread or child that falls to.
+ * Each discard job is a thread that empties its own copy of a socket. So the socket is empty at its
+ * last close, whichever thread or child performs that close.
  */
 #include "daemon/platform/linux/discard.h"
 
@@ -28,7 +28,7 @@ struct job {
 };
 
 struct discarder {
-	atomic_uint references; /* the owner's, and one of each thread */
+	atomic_uint references; /* one for the owner, and one for each thread */
 	struct job jobs[DISCARD_JOBS_MAX];
 };
 
@@ -57,7 +57,7 @@ static void drop_bytes(int fd)
 	ssize_t got;
 	do
 		got = recv(fd, bytes, sizeof bytes, MSG_DONTWAIT);
-	while (got > 0 || (got < 0 && errno == ECONNRESET)); /* which is reported once */
+	while (got > 0 || (got < 0 && errno == ECONNRESET)); /* ECONNRESET is reported only once */
 }
 
 static void drop_connections(int listener)
@@ -82,7 +82,8 @@ static void *run_job(void *context)
 
 /* --- in the loop */
 
-/* With signals blocked: one that went to a thread that waits would not reach the loop. */
+/* Starts a job's thread with signals blocked: a signal that went to a waiting thread would not
+ * reach the loop. */
 static void start_job(struct job *job)
 {
 	pthread_attr_t attributes;
@@ -152,7 +153,7 @@ ssize_t discard_peek(int fd, void *bytes, size_t size)
 {
 	struct iovec room = {bytes, size};
 	struct msghdr message = {.msg_iov = &room, .msg_iovlen = 1};
-	/* Otherwise a peek would pass over out-of-band data, which a read then drops. */
+	/* Without SO_OOBINLINE a peek would skip out-of-band data, which a read then drops. */
 	if (setsockopt(fd, SOL_SOCKET, SO_OOBINLINE, &(int){1}, sizeof(int)) != 0)
 		return -1;
 	const ssize_t length = recvmsg(fd, &message, MSG_PEEK | MSG_DONTWAIT);
@@ -167,7 +168,8 @@ void discard_datagram(struct discarder *discarder, int fd)
 	add_job(discarder, fd, drop_datagram);
 }
 
-/* An ordinary request that was not read is not worth a thread. */
+/* Empties a stream socket. An ordinary unread request is read right here, because it is not worth a
+ * thread. */
 static void discard_stream(struct discarder *discarder, int fd)
 {
 	char bytes[CHUNK_BYTES];
@@ -190,7 +192,8 @@ static void discard_connections(struct discarder *discarder, int listener)
 	add_job(discarder, listener, drop_connections);
 }
 
-/* If a thread removed the datagram during a peek, the last reference would be the loop's. */
+/* Empties a datagram socket. It peeks only if no job is running: if a thread removed the datagram
+ * during a peek, the loop would hold the last reference. */
 static void discard_datagrams(struct discarder *discarder, int fd)
 {
 	(void)shutdown(fd, SHUT_RD);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Linux has no client for dynamic updates: nsupdate(1) does that.
+ * Linux has no built-in client for dynamic DNS updates; nsupdate(1) is used instead.
  */
 #include "daemon/platform/dns_client.h"
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Linux needs no fallback: it has the packet gate, and its lifetimes are known to work.
+ * Linux needs no fallback layers: it has the packet gate, and its address lifetimes are known to
+ * work.
  */
 #include "daemon/platform/fallback.h"
 

@@ -59,8 +59,9 @@ static bool descend(struct path *path, const char *name)
 	return !is_link || stranger == 0 || facts.st_uid == stranger;
 }
 
-/* The usual way has no link at all, and the kernel can walk it in one call, which a takeover waits
- * for. False, with *path as it was: take it step by step. */
+/* Resolves the directory in one system call, which works in the usual case of a path without links
+ * and saves time in a takeover. Returns false, with *path unchanged, if the path must be resolved
+ * step by step. */
 static bool descend_at_once(struct path *path)
 {
 	const struct open_how how = {.flags = O_PATH | O_DIRECTORY | O_CLOEXEC,
@@ -105,7 +106,7 @@ bool path_resolve(struct path *path, const char *text)
 	}
 }
 
-/* Returns an errno, or 0. */
+/* Returns the errno for which the file must not be opened, or 0 if it may be. */
 static int objection(const struct path *path, const struct stat *facts, mode_t type)
 {
 	if ((facts->st_mode & S_IFMT) != type)
@@ -114,8 +115,8 @@ static int objection(const struct path *path, const struct stat *facts, mode_t t
 	return is_foreign && type != S_IFDIR && facts->st_nlink > 1 ? ELOOP : 0;
 }
 
-/* Checks before, because opening a device may have an effect, and after, because the file may have
- * been swapped. */
+/* Checks the file before opening it, because opening a device may have an effect, and again
+ * afterwards, because the file may have been swapped. */
 static int open_checked(const struct path *path, int flags, mode_t type)
 {
 	const bool follows = flags == O_RDONLY && path->stranger == 0;
@@ -142,7 +143,7 @@ int path_open(const char *text, int flags, mode_t type)
 	return fd;
 }
 
-/* A socket opens only with O_PATH, which fchmod(2) refuses. */
+/* Works through /proc/self/fd, because a socket opens only with O_PATH, which fchmod(2) refuses. */
 bool path_share_socket(const char *text, gid_t group, mode_t mode)
 {
 	char name[32];
@@ -169,12 +170,12 @@ const struct platform_places *platform_places(void)
 	    .run_dir = "/run/failoverd",
 	    .users = "/etc/passwd",
 	    .groups = "/etc/group",
-	    .boot_empties_run_dir = true, /* file-hierarchy(7) */
+	    .boot_empties_run_dir = true, /* see file-hierarchy(7) */
 	};
 	return &places;
 }
 
-/* Closes `path`, and turns the result of a system call into one of libuv. */
+/* Closes `path`, and converts the result of a system call to libuv's convention. */
 static int finish(struct path *path, int result)
 {
 	path_close(path);
@@ -230,7 +231,8 @@ uint64_t platform_file_number(const char *path)
 	return lstat(path, &facts) == 0 ? facts.st_ino : 0;
 }
 
-/* FAT, FUSE, overlays and network file systems may change inode numbers at each mount. */
+/* Returns whether the file system has stable inode numbers. FAT, FUSE, overlays and network file
+ * systems may change them at each mount. */
 static bool keeps_inode_numbers(const char *path)
 {
 	static const uint32_t types[] = {EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC,
@@ -257,7 +259,7 @@ struct file_identity platform_file_identity(const char *path)
 	return identity;
 }
 
-/* Returns 0 if the type is unknown. */
+/* Returns the type of the path's file system, or 0 if it is unknown. */
 static uint32_t file_system_of(const char *path)
 {
 	struct statfs facts;
@@ -295,7 +297,7 @@ int platform_file_rename(const char *from, const char *to)
 	return give_name(from, to, false);
 }
 
-/* A reader excludes nobody. */
+/* Never asks for a retry: on Linux a reader cannot exclude others from a file. */
 bool platform_file_wait(int failed, struct instant began)
 {
 	(void)failed;
@@ -339,8 +341,8 @@ int platform_sync_name(const char *path, const char *directory)
 	return failed;
 }
 
-/* File systems without second names (FAT, some SMB servers) know how to rename without replacing,
- * and NFS, which does not, has second names. */
+/* Tries a hard link first. File systems without hard links (FAT, some SMB servers) can rename
+ * without replacing; NFS cannot, but has hard links. */
 int platform_file_claim(const char *from, const char *to)
 {
 	const int failed = platform_file_link(from, to);
@@ -364,11 +366,11 @@ enum writers platform_writers(const char *path, const char **advice)
 
 /* Secrets. The file is checked through its descriptor, so what was checked is what is read. */
 
-/* As whom the unit of systemd runs: both its user and its group. */
+/* The name of both the user and the group that the systemd unit runs as. */
 static const char UNIT_NAME[] = "failoverd";
 
-/* The group of the daemon: that of this process, or that of the unit if root or another user runs a
- * command. */
+/* Returns whether `group` is the daemon's: this process's group, or the systemd unit's if root or
+ * another user runs a command. */
 static bool is_daemons_group(gid_t group)
 {
 	gid_t units;
@@ -376,7 +378,8 @@ static bool is_daemons_group(gid_t group)
 	       (credentials_group(UNIT_NAME, &units, NULL) == CODE_OK && group == units);
 }
 
-/* The user of the daemon, likewise. It may own its own secret. */
+/* Returns whether `owner` is the daemon's user: this process's user or the systemd unit's. That
+ * user may own its own secret. */
 static bool is_daemons_user(uid_t owner)
 {
 	struct user unit;
@@ -384,8 +387,9 @@ static bool is_daemons_user(uid_t owner)
 	                              owner == credentials_of(&unit).user);
 }
 
-/* systemd's credential directory admits only root and the unit. The access control list for the
- * unit's user shows up as a right of root's group. */
+/* Returns whether the path is in systemd's credential directory, which admits only root and the
+ * unit. There, the access control list for the unit's user shows up as a permission of root's
+ * group. */
 static bool is_credential(const char *path)
 {
 	static const char all[] = "/run/credentials/";
@@ -436,7 +440,7 @@ static enum code check_file(const char *path, int fd, struct error *error)
 	return judge(path, &facts, error);
 }
 
-/* Reads one byte more than fits, if there is one; negative: errno. */
+/* Reads until `size` bytes are read or the file ends. Returns the length, or -1 with errno. */
 static ssize_t read_all(int fd, char *bytes, size_t size)
 {
 	size_t length = 0;
@@ -527,8 +531,8 @@ enum code platform_shared_open(const char *path, size_t size, void **memory, boo
 	if (fd < 0)
 		return file_failure(error, path, "open", fd);
 	*is_cut = fstat(fd, &info) != 0 || info.st_size < (off_t)size;
-	/* Allocate now: a full file system must not kill the worker at a later store. A longer file
-	 * belongs to another version, as its layout shows. */
+	/* Allocate the space now: a full file system must not kill the worker at a later store. A
+	 * longer file belongs to another version, as its layout shows. */
 	int failed = posix_fallocate(fd, 0, (off_t)size);
 	void *mapped = MAP_FAILED;
 	if (failed == 0) {
@@ -555,7 +559,7 @@ enum code platform_shared_find(const char *path, size_t size, void **memory, str
 	if (fd >= 0)
 		close(fd);
 	if (mapped == MAP_FAILED)
-		return error_set(error, CODE_NOT_FOUND, "%s: nothing that can be used", path);
+		return error_set(error, CODE_NOT_FOUND, "%s: missing or not usable", path);
 	*memory = mapped;
 	return CODE_OK;
 }

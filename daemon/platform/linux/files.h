@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Paths through directories of other users. Root runs commands in the directories of the daemon,
- * whose user can put a link under any name there at any moment. Allocates nothing.
+ * Safe paths through other users' directories. Root runs commands in the daemon's directories,
+ * where the daemon's user can put a link under any name at any moment. Allocates nothing.
  */
 #pragma once
 
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* The arguments for openat(2) and its relatives. */
+/* A resolved path: the arguments for openat(2) and its relatives. */
 struct path {
 	int directory;
 	const char *name; /* points into the text of the path */
@@ -19,12 +19,14 @@ struct path {
  * directory of that user. Returns false with errno, ELOOP for any other link. Call path_close
  * either way. */
 bool path_resolve(struct path *path, const char *text);
-/* Keeps errno. */
+/* Closes the path's directory. Preserves errno. */
 void path_close(struct path *path);
 
 /* Opens an existing file of this `type` (S_IFREG, ...), and never waits. Follows a symbolic link
- * only to read, and never a stranger's. Returns the descriptor, or -1 with errno: ELOOP for a link,
- * including a stranger's hard link to a file of another user, and ENXIO for another type. */
+ * only to read, and never as root in another user's directory. Returns the descriptor, or -1 with
+ * errno: ELOOP for a link, including a hard link in such a directory to a file that the directory's
+ * owner does not own, and ENXIO for another type. */
 int path_open(const char *text, int flags, mode_t type);
-/* Sets the group (-1: unchanged) and the mode of a bound socket. Returns false with errno. */
+/* Sets the mode of a bound socket, and its group unless `group` is -1. Returns false with errno on
+ * failure. */
 bool path_share_socket(const char *text, gid_t group, mode_t mode);

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Leaves `text` empty if the file cannot be read. */
+/* Reads the first line of a file. Leaves `text` empty if the file cannot be read. */
 static void read_line(const char *path, char text[FIRMWARE_TEXT_BYTES])
 {
 	FILE *file = fopen(path, "re");
@@ -40,7 +40,8 @@ bool platform_system_uuid(uint8_t uuid[FIRMWARE_UUID_BYTES])
 	return failed == 0 && length == FIRMWARE_UUID_BYTES;
 }
 
-/* The kernel's own driver does not show the id. QEMU also offers it as a firmware file. */
+/* The kernel's own driver does not expose the generation id, so read the firmware file that QEMU
+ * also offers. */
 uint64_t platform_vm_generation(void)
 {
 	enum { ID_OFFSET = 40 };

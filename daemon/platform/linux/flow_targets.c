@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A server of this host has gone if no socket has its port. A neighbour has gone if it does not
- * answer for its link address, or if the bridge has no port for that address. The bridge forgets a
+ * A server on this host has gone if no socket has its port. A neighbour has gone if it does not
+ * answer address resolution, or if the bridge has no port for its MAC address. The bridge forgets a
  * container at once, whereas the neighbour cache needs up to a minute. Nothing is known about a
  * server behind a router.
  */
@@ -23,7 +23,7 @@ enum whereabouts { TARGET_LOCAL, TARGET_ELSEWHERE, TARGET_GONE };
 
 struct flow_targets {
 	struct network *network; /* owned */
-	unsigned count;          /* of the findings so far; a new one replaces the oldest */
+	unsigned count;          /* results cached so far; a new result replaces the oldest */
 	struct {
 		struct address address;
 		enum whereabouts whereabouts;
@@ -81,7 +81,7 @@ static int take_station(const struct nlattr *attribute, void *context)
 	return MNL_CB_OK;
 }
 
-/* The answer is one message without an end. */
+/* Reads a neighbour entry, and stops: the reply is a single message without an end marker. */
 static int take_entry(const struct nlmsghdr *message, void *context)
 {
 	const struct ndmsg *body = mnl_nlmsg_get_payload(message);
@@ -103,7 +103,8 @@ static struct nlmsghdr *begin(void *buffer, uint8_t family, unsigned index)
 	return message;
 }
 
-/* An interface that is no bridge answers with another error. */
+/* Returns whether the bridge has no forwarding entry for the MAC address. An interface that is not
+ * a bridge replies with another error than ENOENT. */
 static bool bridge_lacks(struct network *network, unsigned bridge, const uint8_t *station,
                          uint16_t vlan)
 {
@@ -117,8 +118,9 @@ static bool bridge_lacks(struct network *network, unsigned bridge, const uint8_t
 	return netlink_ask(network, message, take_entry, &entry) == ENOENT;
 }
 
-/* A steady sender keeps the entry of an absent neighbour incomplete. A missing entry shows nothing:
- * after a takeover, conntrackd supplies flows that have not passed this host yet. */
+/* Returns whether a neighbour is known to be absent. A steady sender keeps an absent neighbour's
+ * cache entry incomplete. A missing entry proves nothing: after a takeover, conntrackd supplies
+ * flows that have not passed this host yet. */
 static bool neighbour_is_gone(struct network *network, const struct address *address,
                               unsigned index)
 {
@@ -133,7 +135,8 @@ static bool neighbour_is_gone(struct network *network, const struct address *add
 	        bridge_lacks(network, index, entry.station, DEFAULT_VLAN));
 }
 
-/* A target without a route may have one in the table that a rule selects for its clients. */
+/* Determines where a target is. A target without a route does not count as gone: it may have a
+ * route in the table that a rule selects for its clients. */
 static enum whereabouts look_for(struct network *network, const struct address *address)
 {
 	unsigned index = 0;

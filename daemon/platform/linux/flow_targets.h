@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Tells whether the server that a UDP flow was sent to has gone. The packet filter cannot be asked
- * where it would send the flow now, so this is the only sign that an answered flow is stale.
+ * Finds out whether the server that a UDP flow was sent to has gone. The packet filter cannot be
+ * asked where it would send the flow now, so this is the only sign that an answered flow is stale.
  */
 #pragma once
 
@@ -10,13 +10,14 @@
 
 #include "config/address.h"
 
-/* Remembers its findings, so it serves one pass over the flows. */
+/* A cache of which servers have gone, valid for one pass over the flows. */
 struct flow_targets;
 
-/* NULL: out of memory or descriptors. */
+/* Returns NULL if memory or descriptors run out. */
 struct flow_targets *flow_targets_open(void);
 void flow_targets_close(struct flow_targets *targets); /* accepts NULL */
 
-/* False if in doubt. Blocks for a few requests to the kernel. */
+/* Returns whether the UDP server at this address and port has gone; false if in doubt. Blocks for a
+ * few requests to the kernel. */
 bool flow_target_is_gone(struct flow_targets *targets, const struct address *address,
                          uint16_t port);

@@ -8,13 +8,14 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* What the kernel resets when the user changes. */
+/* The process state that the kernel resets when the file system user changes. */
 struct fsuid_saved {
 	struct __user_cap_data_struct rights[_LINUX_CAPABILITY_U32S_3];
 	int death_signal;
 };
 
-/* False and errno: nothing has changed. */
+/* Starts accessing files as `user` and `group`. On failure, returns false with errno and changes
+ * nothing. */
 bool fsuid_enter(struct fsuid_saved *saved, uid_t user, gid_t group);
-/* Keeps errno. */
+/* Undoes fsuid_enter. Preserves errno. */
 void fsuid_leave(const struct fsuid_saved *saved);

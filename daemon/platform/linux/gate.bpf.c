@@ -18,10 +18,10 @@
 #include "daemon/platform/linux/gate_layout.h"
 
 enum {
-	VLAN_TAGS_MAX = 2, /* inside the frame; one more may lie beside it */
+	VLAN_TAGS_MAX = 2, /* inside the frame; one more tag may be in the packet's metadata */
 	VLAN_TAG_BYTES = 4,
 
-	ARP_BYTES = 28, /* of an Ethernet and an IPv4 address each */
+	ARP_BYTES = 28, /* the size of an ARP packet for Ethernet and IPv4 */
 	ARP_PROTOCOL = 2,
 	ARP_SENDER = 14,
 	ARP_TARGET = 24,
@@ -34,8 +34,8 @@ enum {
 	IPV6_SOURCE = 8,
 	IPV6_DESTINATION = 24,
 	IPV6_BYTES = 40,
-	/* RFC 8200 has one of each kind, and one kind twice: more than these are no honest packet.
-	 */
+	/* RFC 8200 allows one extension header of each kind, and one kind twice. A packet with more
+	 * is not legitimate. */
 	EXTENSIONS_MAX = 8,
 
 	NEXT_HOP_BY_HOP = 0,
@@ -50,7 +50,7 @@ enum {
 	NEIGHBOUR_ADVERTISEMENT = 136,
 	NEIGHBOUR_TARGET = 8,
 
-	TCP_LENGTH = 12, /* of the header; the flags follow */
+	TCP_LENGTH = 12, /* offset of the TCP header length; the flags follow */
 	TCP_FIN_OR_RST = 0x05,
 
 	LOOPBACK_INDEX = 1,
@@ -75,8 +75,9 @@ struct {
 	__type(value, struct gate_entry);
 } addresses SEC(".maps");
 
-/* Whether the address is guarded and its lease is over, or nothing here has a claim to it and this
- * host itself `speaks` for it; counts if so. */
+/* Returns whether to drop a packet for this address, and counts the drop. A packet is dropped if
+ * the address is guarded and its lease has expired, or if this host has no claim to the address but
+ * itself `speaks` for it. */
 static __always_inline bool is_closed(const struct gate_key *key, bool speaks)
 {
 	struct gate_entry *entry = bpf_map_lookup_elem(&addresses, key);
@@ -95,8 +96,8 @@ static __always_inline bool is_closed(const struct gate_key *key, bool speaks)
 	return true;
 }
 
-/* Forwarded packets have an ingress interface: a router may pass on the owner's traffic. ARP and
- * neighbour discovery are never forwarded. */
+/* Returns whether this host originated the packet. Forwarded packets have an ingress interface: a
+ * router may pass on the owner's traffic. ARP and neighbour discovery are never forwarded. */
 static __always_inline bool is_own(const struct __sk_buff *skb, enum direction way)
 {
 	return way == LEAVING && skb->ingress_ifindex == 0;
@@ -114,7 +115,8 @@ static __always_inline bool is_unspecified(const struct gate_key *key)
 	return (key->words[0] | key->words[1]) == 0;
 }
 
-/* Replies, announcements and probes all claim the address. */
+/* Returns whether to drop an ARP packet. Replies, announcements and probes all claim the
+ * address. */
 static __always_inline bool is_closed_arp(struct __sk_buff *skb, uint32_t at, enum direction way)
 {
 	uint8_t arp[ARP_BYTES];
@@ -151,7 +153,8 @@ static __always_inline bool is_closed_neighbour(struct __sk_buff *skb, uint32_t 
 	       is_closed(&target, true);
 }
 
-/* The length of an extension header of this kind; 0: it may not precede ICMPv6. */
+/* Returns the length of an extension header of this kind, or 0 if the kind may not precede
+ * ICMPv6. */
 static __always_inline uint32_t extension_length(uint8_t kind, uint8_t units)
 {
 	if (kind == NEXT_AUTHENTICATION)
@@ -159,14 +162,14 @@ static __always_inline uint32_t extension_length(uint8_t kind, uint8_t units)
 	if (kind == NEXT_HOP_BY_HOP || kind == NEXT_ROUTING || kind == NEXT_DESTINATION ||
 	    kind == NEXT_MOBILITY)
 		return (units + 1U) * 8;
-	/* Includes fragments: all hosts ignore fragmented neighbour discovery. */
+	/* This includes fragment headers: all hosts ignore fragmented neighbour discovery. */
 	return 0;
 }
 
 static __always_inline bool is_closed_ipv6(struct __sk_buff *skb, uint32_t at, enum direction way)
 {
 	struct gate_key key, source;
-	uint8_t next[2]; /* kind of the next header; length of the present one */
+	uint8_t next[2]; /* the kind of the next header, and the length of the current one */
 	if (bpf_skb_load_bytes(skb, at + IPV6_SOURCE, &source, sizeof source) != 0 ||
 	    bpf_skb_load_bytes(skb, at + IPV6_DESTINATION, &key, sizeof key) != 0 ||
 	    bpf_skb_load_bytes(skb, at + IPV6_NEXT, next, 1) != 0)
@@ -184,7 +187,8 @@ static __always_inline bool is_closed_ipv6(struct __sk_buff *skb, uint32_t at, e
 			return false;
 		at += extension_length(kind, next[1]);
 	}
-	/* If it asks for a guarded address, the answer does not leave. */
+	/* Let a packet with too many headers pass: if it asks for a guarded address, the reply is
+	 * dropped. */
 	return false;
 }
 
@@ -222,7 +226,7 @@ int failoverd_out(struct __sk_buff *skb)
 	return judge(skb, LEAVING);
 }
 
-/* Processes. */
+/* --- processes */
 
 struct {
 	__uint(type, BPF_MAP_TYPE_CGROUP_STORAGE);
@@ -230,7 +234,7 @@ struct {
 	__type(value, struct gate_group);
 } groups SEC(".maps");
 
-/* 0: none of these roles has a claim here. */
+/* Returns the latest lease end of these roles, or 0 if none of them has a claim here. */
 static __always_inline int64_t last_lease_end(uint64_t roles)
 {
 	int64_t last = 0;
@@ -244,8 +248,8 @@ static __always_inline int64_t last_lease_end(uint64_t roles)
 	return last;
 }
 
-/* A server that sees the connection end frees its locks for the next owner. Here a packet begins
- * with its IP header. */
+/* Returns whether the packet is a TCP FIN or RST without data: a server that sees the connection
+ * end frees its locks for the next owner. In this program a packet begins with its IP header. */
 static __always_inline bool only_ends_connection(struct __sk_buff *skb)
 {
 	uint8_t ip[IPV4_PROTOCOL + 1], tcp[2];

@@ -35,13 +35,15 @@ enum { CLOCK_LINE_BYTES = 128 };
 struct gate {
 	char directory[PIN_PATH_BYTES];
 	struct gate_load load;   /* owned */
-	struct gate_slot *slots; /* mapped */
-	int64_t clock_offset_ns; /* what this process' boot clock is ahead of the host's */
-	/* What this worker asked for; the rest is from earlier ones. */
+	struct gate_slot *slots; /* the kernel's map of slots, mapped into memory */
+	int64_t clock_offset_ns; /* how far this process's boot clock is ahead of the host's */
+	/* The addresses and interfaces that this worker asked for; any others in the gate are from
+	 * earlier workers. */
 	size_t guarded_count, covered_count;
 	struct gate_key guarded[GATE_ADDRESSES_MAX];
 	unsigned covered[GATE_INTERFACES_MAX];
-	bool stands[GATE_INTERFACES_MAX]; /* at this one, as far as is known */
+	/* the gate is believed to be attached to this interface */
+	bool stands[GATE_INTERFACES_MAX];
 };
 
 static size_t page_bytes(void)
@@ -49,7 +51,8 @@ static size_t page_bytes(void)
 	return (size_t)sysconf(_SC_PAGESIZE);
 }
 
-/* In a time namespace the clock of this process is not the one the kernel's program reads. */
+/* Returns the offset of this process's boot clock. In a time namespace, that clock differs from the
+ * clock that the BPF program reads. */
 static int64_t clock_offset(void)
 {
 	char line[CLOCK_LINE_BYTES];
@@ -96,7 +99,8 @@ static struct gate_hooks hooks_of(const struct gate *gate)
 	};
 }
 
-/* A gate of another version whose maps are of another shape cannot be taken over. */
+/* Loads the gate over an existing gate. A gate of another version whose maps have another layout
+ * cannot be taken over, so it is removed first. */
 static enum code load_over(struct gate *gate, struct error *error)
 {
 	enum code code = gate_load(&gate->load, gate->directory, error);
@@ -128,8 +132,8 @@ enum code gate_open(struct gate **gate, const char *name, struct error *error)
 		code = gate_reattach(&hooks, error);
 	}
 	if (code != CODE_OK) {
-		/* Their lease ends are no longer renewed, and an owner's processes must not be
-		 * silenced. */
+		/* Unpin the programs: the lease ends of guarded processes are no longer renewed,
+		 * and an owner's processes must not be silenced. */
 		(void)pin_unlink_programs(made->directory, NULL);
 		gate_close(made);
 		return code;
@@ -148,7 +152,8 @@ void gate_close(struct gate *gate)
 	free(gate);
 }
 
-/* Where the interface is among those covered, or behind them. */
+/* Returns the interface's position in the list of covered interfaces, or the list's length if it is
+ * missing. */
 static size_t cover_of(const struct gate *gate, unsigned index)
 {
 	size_t i = 0;
@@ -157,7 +162,8 @@ static size_t cover_of(const struct gate *gate, unsigned index)
 	return i;
 }
 
-/* Interfaces come and go with containers; their numbers do not come back soon. */
+/* Drops deleted interfaces from the covered list. Interfaces come and go with containers, and their
+ * indexes are not reused soon. */
 static void forget_gone(struct gate *gate)
 {
 	char name[IF_NAMESIZE];
@@ -210,7 +216,8 @@ static struct gate_key key_of(const struct address *address)
 	return key;
 }
 
-/* The key's index among this worker's, or their count. */
+/* Returns the key's index among the addresses that this worker guards, or their count if it is
+ * missing. */
 static size_t place_of(const struct gate *gate, const struct gate_key *key)
 {
 	size_t i = 0;
@@ -225,7 +232,7 @@ static enum code put_address(struct gate *gate, const struct gate_key *key, unsi
 	struct gate_entry entry;
 	size_t place = place_of(gate, key);
 	if (place == GATE_ADDRESSES_MAX)
-		return error_set(error, CODE_TOO_LARGE, "it supports at most %d addresses",
+		return error_set(error, CODE_TOO_LARGE, "the gate supports at most %d addresses",
 		                 GATE_ADDRESSES_MAX);
 	bool is_known = bpf_map_lookup_elem(gate->load.addresses, key, &entry) == 0;
 	if (!is_known || entry.slot != slot) {
@@ -241,7 +248,8 @@ static enum code put_address(struct gate *gate, const struct gate_key *key, unsi
 	return CODE_OK;
 }
 
-/* The address first: where its interface is missing, it is guarded at the others. */
+/* The address is recorded first, so that it is guarded on the other interfaces even if its own is
+ * missing. */
 enum code gate_guard(struct gate *gate, const struct network_address *address, unsigned slot,
                      struct error *error)
 {
@@ -291,7 +299,7 @@ static enum code take_address(struct gate *gate, const struct gate_key *key, str
 {
 	if (bpf_map_delete_elem(gate->load.addresses, key) == 0 || errno == ENOENT)
 		return CODE_OK;
-	return error_set(error, CODE_SYSTEM, "the packet gate continues to guard an address: %s",
+	return error_set(error, CODE_SYSTEM, "cannot remove an address from the packet gate: %s",
 	                 strerror(errno));
 }
 
@@ -325,12 +333,13 @@ void gate_lease_end(struct gate *gate, unsigned slot, struct instant end)
 {
 	assert(slot < GATE_SLOTS);
 	int64_t until = end.ns - gate->clock_offset_ns;
-	/* Zero and less would mean that nothing ends. */
+	/* Store at least 1: zero and negative values mean that there is no lease end. */
 	__atomic_store_n(&gate->slots[slot].until, until > 0 ? until : 1, __ATOMIC_RELEASE);
 }
 
-/* Sockets outlive their process and the claim. After an orderly stop they may send what is left.
- * After a lease has expired, a retransmission would arrive behind the writes of the next owner. */
+/* Permanently silences the slot's processes if its lease has expired. Sockets outlive their process
+ * and the claim. After an orderly stop they may send what is left, but after a lease has expired, a
+ * retransmission would arrive after the next owner's writes. */
 static void fence_if_expired(struct gate *gate, unsigned slot)
 {
 	const int64_t now = platform_now().ns - gate->clock_offset_ns;
@@ -375,7 +384,8 @@ uint64_t gate_dropped_for(const struct gate *gate, const struct address *address
 
 enum { HASH_BYTES = 16, HASH_SHOWN = 4, ENDING_BYTES = HASH_SHOWN * 2 + 2 };
 
-/* "-" and a few digits; the same for every spelling of a directory that is there. */
+/* Builds the ending of a gate's name: "-" and a few digits, which are the same for every spelling
+ * of an existing run directory. */
 static void ending_of(const char *run_dir, char ending[ENDING_BYTES])
 {
 	struct stat network = {.st_ino = 0};
@@ -398,7 +408,8 @@ void gate_name(const char *cluster, const char *run_dir, char name[GATE_NAME_BYT
 	char ending[ENDING_BYTES];
 	ending_of(run_dir, ending);
 	int length = snprintf(name, GATE_NAME_BYTES, "%.*s%s", NAME_BYTES, cluster, ending);
-	/* The file system takes no dots; the cluster's name has no others that it refuses. */
+	/* The BPF file system allows no dots in names; it accepts all other characters of a cluster
+	 * name. */
 	for (int i = 0; i < length && i < GATE_NAME_BYTES - 1; i++)
 		if (strchr("-_", name[i]) == NULL && !isalnum((unsigned char)name[i]))
 			name[i] = '_';
@@ -410,14 +421,15 @@ enum code gate_remove(const char *name, struct error *error)
 	enum code code = pin_directory(name, directory, error);
 	if (code == CODE_OK)
 		code = gate_detach(directory, NULL, 0, error);
-	/* Whatever remains is found by its file on the next attempt. */
+	/* Keep the pinned files after a failure, so that the next attempt finds what is still
+	 * attached. */
 	return code == CODE_OK ? pin_remove(directory, error) : code;
 }
 
 struct sweep {
 	const char *keep;
 	unsigned *removed;
-	enum code code; /* of the last failure */
+	enum code code; /* the code of the last failure */
 };
 
 static enum code remove_one(void *context, const char *name, struct error *error)

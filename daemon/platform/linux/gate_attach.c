@@ -30,16 +30,16 @@
 #include "daemon/platform/linux/gate_load.h"
 #include "daemon/platform/linux/netlink.h"
 
-/* Before Linux 6.6: a classic filter, which stays until it is removed. Ours has a handle of its own
- * at the first priority, which others share. Each function returns 0 or an errno; a missing
- * interface counts as success for a removal. */
+/* Before Linux 6.6 the gate is a classic filter, which stays until it is removed. The filter has
+ * its own handle at the first priority, which other filters share. Each filter function returns 0
+ * or an errno; a missing interface counts as success for a removal. */
 
 enum { FILTER_PRIORITY = 1, FILTER_HANDLE = 0xfa110, REQUEST_BYTES = 128 };
 
 static struct bpf_tc_hook tc_hook_at(unsigned index, enum bpf_tc_attach_point point)
 {
 	struct bpf_tc_hook hook;
-	/* A daemon that finds the program loaded has yet to silence the library. */
+	/* A daemon that found the program already loaded has not silenced libbpf yet. */
 	(void)libbpf_set_print(NULL);
 	memset(&hook, 0, sizeof hook);
 	hook.sz = sizeof hook;
@@ -63,7 +63,7 @@ static struct bpf_tc_opts ours(void)
 	return options;
 }
 
-/* Filters need a queueing discipline; *made: this call created it. */
+/* Creates the queueing discipline that filters need. Sets *made if it did not exist before. */
 static int gate_filter_make_room(unsigned index, bool *made)
 {
 	struct bpf_tc_hook hook = tc_hook_at(index, BPF_TC_INGRESS | BPF_TC_EGRESS);
@@ -72,7 +72,8 @@ static int gate_filter_make_room(unsigned index, bool *made)
 	return result == -EEXIST ? 0 : -result;
 }
 
-/* Puts the program before others, replacing ours atomically. */
+/* Attaches the program as a filter before all others, atomically replacing the gate's old
+ * filter. */
 static int gate_filter_put(unsigned index, enum gate_filter_place place, int program)
 {
 	struct bpf_tc_hook hook = tc_hook_at(index, point_of(place));
@@ -82,7 +83,8 @@ static int gate_filter_put(unsigned index, enum gate_filter_place place, int pro
 	return -bpf_tc_attach(&hook, &options);
 }
 
-/* No such interface, discipline or filter: there is nothing to take away. */
+/* Returns whether the errno means that the interface, queueing discipline or filter does not exist,
+ * so there is nothing to remove. */
 static bool is_gone(int reason)
 {
 	return reason == ENODEV || reason == ENOENT || reason == EINVAL;
@@ -116,7 +118,7 @@ static int look_for_filters(struct network *network, unsigned index, uint32_t pl
 	return netlink_ask(network, message, one_found, found);
 }
 
-/* Removes the discipline that we made, unless it has gained other filters. */
+/* Removes the queueing discipline that the gate created, unless it has gained other filters. */
 static int gate_filter_give_back_room(unsigned index)
 {
 	struct network *network = NULL;
@@ -136,7 +138,7 @@ static int gate_filter_give_back_room(unsigned index)
 
 enum { DIRECTIONS = 2 };
 
-/* Of newer kernel headers than some we build with; parts of the kernel's interface for ever. */
+/* Constants of the kernel's stable interface that some of the headers we build with lack. */
 enum { LINK_AT_INGRESS = 46, LINK_AT_EGRESS = 47, LINK_BEFORE_ALL = 1 << 3 };
 
 static const struct {
@@ -153,7 +155,7 @@ static enum code failure(const char *what, unsigned index, int reason, struct er
 	char name[IF_NAMESIZE] = "that is gone";
 	(void)if_indextoname(index, name);
 	return error_set(error, reason == EPERM ? CODE_DENIED : CODE_SYSTEM,
-	                 "cannot %s the packet gate at interface %s: %s", what, name,
+	                 "cannot %s the packet gate on interface %s: %s", what, name,
 	                 strerror(reason));
 }
 
@@ -164,7 +166,7 @@ static int open_link(const char *directory, struct pin pin)
 	return bpf_obj_get(path);
 }
 
-/* The link's interface; 0: it is gone. */
+/* Returns the index of the link's interface, or 0 if the interface is gone. */
 static unsigned link_index(int link)
 {
 	struct bpf_link_info info;
@@ -186,7 +188,8 @@ static bool link_stands(const char *directory, struct pin pin)
 	return stands;
 }
 
-/* 0, or an errno; EINVAL: this kernel has no such links. */
+/* Attaches and pins a program as a link. Returns 0 or an errno; EINVAL means that this kernel has
+ * no such links. */
 static int attach_link(const struct gate_hooks *hooks, unsigned way, unsigned index)
 {
 	const struct pin pin = {ways[way].link, index};
@@ -201,7 +204,7 @@ static int attach_link(const struct gate_hooks *hooks, unsigned way, unsigned in
 	                           (enum bpf_attach_type)ways[way].link_place, &options);
 	if (link < 0)
 		return errno;
-	/* One there is of an interface that had this number before. */
+	/* An existing pin belongs to an earlier interface with the same index. */
 	(void)pin_unlink(hooks->directory, pin, NULL);
 	pin_path(hooks->directory, pin, path);
 	int reason = bpf_obj_pin(link, path) == 0 ? 0 : errno;
@@ -216,7 +219,8 @@ static int make_mark(const struct gate_hooks *hooks, struct pin pin)
 	return bpf_obj_pin(hooks->mark, path) == 0 || errno == EEXIST ? 0 : errno;
 }
 
-/* The mark is made first: a filter without one would never be removed. */
+/* Attaches a program as a classic filter. The marker file is created first: a filter without a
+ * marker would never be removed. */
 static int attach_filter(const struct gate_hooks *hooks, unsigned way, unsigned index)
 {
 	const struct pin qdisc = {PIN_QDISC, index}, filter = {ways[way].filter, index};
@@ -328,7 +332,8 @@ enum code gate_detach(const char *directory, const unsigned *keep, size_t keep_c
 {
 	struct pin_list list;
 	enum code code = pin_list(directory, &list, error);
-	/* In the order of the kinds: the room is given back after the filters left it. */
+	/* Follow the order of the kinds, so that the queueing discipline is removed after its
+	 * filters. */
 	for (unsigned kind = 0; kind < PIN_KINDS; kind++) {
 		for (size_t i = 0; i < list.count; i++) {
 			const struct pin pin = list.pins[i];
@@ -346,7 +351,7 @@ enum code gate_detach(const char *directory, const unsigned *keep, size_t keep_c
 	return code;
 }
 
-/* Only where packets begin with an Ethernet header does the program find what it looks for. */
+/* The gate's program works only on interfaces whose packets begin with an Ethernet header. */
 enum code gate_can_attach(unsigned index, struct error *error)
 {
 	struct ifreq request;
@@ -367,8 +372,9 @@ enum code gate_can_attach(unsigned index, struct error *error)
 	return CODE_OK;
 }
 
-/* Control groups. The files are named like those of programs, so a version with another program
- * removes them: it would not renew these lease ends, and would silence a service that it owns. */
+/* Control groups. Their pinned links are named like pinned programs, so a version with another
+ * program removes them: that version would not renew their lease ends, and the links would silence
+ * a service that it owns. */
 
 enum { NUMBER_BYTES = 24 };
 
@@ -381,7 +387,8 @@ static void path_of(const char *directory, uint64_t id, char path[PIN_PATH_BYTES
 	pin_program_path(directory, way, number, path);
 }
 
-/* 0, or a negative errno, as libbpf has it. */
+/* Attaches the program to the control group and pins the link, unless the pin exists. Returns 0, or
+ * a negative errno as libbpf does. */
 static int link_once(int program, int group, const char *path)
 {
 	if (access(path, F_OK) == 0)
@@ -406,7 +413,7 @@ enum code gate_group_attach(const struct gate_load *load, const char *directory,
 		                 "this kernel has no BPF for control groups (CONFIG_CGROUP_BPF)");
 	if (fstat(group, &facts) != 0)
 		return error_set(error, CODE_SYSTEM, "its control group: %s", strerror(errno));
-	/* With 64 bits the inode is the group's id, which no later group gets. */
+	/* On a 64-bit system the inode number is the group's id, which no later group gets. */
 	key.cgroup_inode_id = facts.st_ino;
 	path_of(directory, key.cgroup_inode_id, path);
 	int failed = link_once(load->program_group, group, path);
@@ -417,7 +424,7 @@ enum code gate_group_attach(const struct gate_load *load, const char *directory,
 	                               strerror(-failed));
 }
 
-/* The id of the next group that has a file; 0: there is none. */
+/* Returns the id of the next control group that has a pinned link, or 0 if there are no more. */
 static uint64_t next_id(DIR *stream, const char *directory)
 {
 	char path[PIN_PATH_BYTES];

@@ -14,23 +14,26 @@ struct gate_key {
 	uint64_t words[2];
 };
 
-/* One role. Lies in a page that gate.c maps and writes without a system call. */
+/* The gate's state for one role. It lies in a page that gate.c maps and writes without a system
+ * call. */
 struct gate_slot {
-	/* CLOCK_BOOTTIME of the host in ns; from then on nothing passes. 0: all does. Negative:
-	 * this host's own packets for the address are dropped, all else passes. */
+	/* The lease end, in nanoseconds of the host's CLOCK_BOOTTIME; from then on no packet
+	 * passes. If it is 0, all packets pass. If it is negative, this host's own packets for the
+	 * address are dropped and all others pass. */
 	int64_t until;
 	uint64_t dropped;
 };
 
-/* One address. */
+/* The gate's state for one guarded address. */
 struct gate_entry {
 	uint32_t slot;
 	uint32_t reserved;
 	uint64_t dropped;
 };
 
-/* One control group. The kernel keeps it for as long as the group has processes or sockets. */
+/* The gate's state for one control group. The kernel keeps it for as long as the group has
+ * processes or sockets. */
 struct gate_group {
-	uint64_t slots;     /* a bit for each role that it runs for */
-	uint64_t is_fenced; /* counts while none of them has a claim here */
+	uint64_t slots;     /* a bit for each role that the group runs for */
+	uint64_t is_fenced; /* silences the group while none of its roles has a claim here */
 };

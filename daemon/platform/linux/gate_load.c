@@ -27,11 +27,12 @@ static const char home[] = "/sys/fs/bpf/failoverd";
 static const char advice[] = "mount one on the host, before the daemon starts: "
 			     "mount -t bpf bpf /sys/fs/bpf";
 
-static const char PROGRAM_PREFIX[] = "program-"; /* how the names of programs begin */
+static const char PROGRAM_PREFIX[] = "program-"; /* begins the file names of pinned programs */
 
 enum { BPF_FILE_SYSTEM = (int)0xcafe4a11, ATTEMPTS = 10 };
 
-/* The file system forbids dots in names, so interfaces appear by index. */
+/* The name prefixes of pinned files. The BPF file system forbids dots in names, so interfaces
+ * appear by index. */
 static const char *const names[PIN_KINDS] = {
     [PIN_LINK_IN] = "link-in-",       [PIN_LINK_OUT] = "link-out-", [PIN_FILTER_IN] = "filter-in-",
     [PIN_FILTER_OUT] = "filter-out-", [PIN_QDISC] = "qdisc-",
@@ -43,14 +44,15 @@ static bool is_bpf(const char *path)
 	return statfs(path, &facts) == 0 && (int)facts.f_type == BPF_FILE_SYSTEM;
 }
 
-/* The unit of systemd is shown nothing of the file system but our home. */
+/* Returns whether a BPF file system is mounted. The systemd unit sees only failoverd's own
+ * directory in it. */
 static bool is_mounted(void)
 {
 	return is_bpf(home) || is_bpf(root);
 }
 
-/* Whether two paths lead to the same thing. Where the first process may not be looked at, nothing
- * is known, and it is taken to be so. */
+/* Returns whether two paths lead to the same file. If process 1 may not be inspected, they are
+ * assumed to. */
 static bool is_same(const char *mine, const char *of_first_process)
 {
 	struct stat here, there;
@@ -69,7 +71,8 @@ static enum code not_lasting(struct error *error)
 
 enum code pin_probe(struct error *error)
 {
-	/* First: what is above it may be an empty directory that the unit of systemd is shown. */
+	/* Check failoverd's directory first: in the systemd unit, its parent may be just an empty
+	 * directory. */
 	if (is_bpf(home))
 		return is_same(home, "/proc/1/root/sys/fs/bpf/failoverd") ? CODE_OK
 		                                                          : not_lasting(error);
@@ -126,7 +129,8 @@ enum code pin_each_gate(const char *ending,
 	return code;
 }
 
-/* The process that removes the last gate removes this directory, too, which may be now. */
+/* Creates the gate's directory and its parent, with retries: another process may be removing the
+ * last gate, and with it the parent. */
 static bool make_directories(const char *directory)
 {
 	for (int i = 0; i < ATTEMPTS; i++) {
@@ -162,7 +166,7 @@ enum code pin_prepare(const char *directory, struct error *error)
 	return CODE_OK;
 }
 
-/* Those whose names begin so. */
+/* Removes the directory's files whose names begin with `start`. */
 static enum code remove_files(const char *directory, DIR *stream, const char *start,
                               struct error *error)
 {
@@ -190,7 +194,8 @@ enum code pin_remove(const char *directory, struct error *error)
 	if (code == CODE_OK && rmdir(directory) != 0)
 		code = error_set(error, CODE_SYSTEM, "cannot remove %s: %s", directory,
 		                 strerror(errno));
-	/* Other gates may live there; and one that another user made for the daemon stays. */
+	/* Try to remove the parent, which may hold other gates. A parent that another user created
+	 * for the daemon stays. */
 	struct stat owner;
 	if (stat(home, &owner) == 0 && owner.st_uid == geteuid())
 		(void)rmdir(home);
@@ -261,10 +266,11 @@ enum code pin_list(const char *directory, struct pin_list *list, struct error *e
 enum { LOG_BYTES = 1 << 20, REASON_BYTES = 160, MAPS_MAX = 8 };
 
 static const char way_in[] = "in", way_out[] = "out", way_group[] = "group";
-/* This map belongs to its program, and is kept and replaced with it. */
+/* The map of control groups belongs to its program, and is kept and replaced with that program. */
 static const char groups[] = "groups";
 
-/* What the kernel said against the program: the line before its statistics, the last of its log. */
+/* Extracts why the kernel rejected the program: the last line of the verifier's log before the
+ * statistics. */
 static void last_words(char *log, char reason[REASON_BYTES])
 {
 	const char *last = "";
@@ -291,7 +297,8 @@ static enum code refused(int reason, char *log, struct error *error)
 	                 strerror(reason), words);
 }
 
-/* True: there is none yet, or one of the shape of `map`. */
+/* Returns true if no map is pinned at `path` yet, or the pinned map has the same layout as
+ * `map`. */
 static bool fits(const struct bpf_map *map, const char *path)
 {
 	struct bpf_map_info info;
@@ -320,7 +327,7 @@ static enum code place_maps(struct bpf_object *object, const char *directory, st
 		(void)snprintf(path, sizeof path, "%s/%s", directory, bpf_map__name(map));
 		if (!fits(map, path))
 			return error_set(error, CODE_DAMAGED,
-			                 "%s is not as this version creates it", path);
+			                 "%s has a different layout than this version uses", path);
 		if (bpf_map__set_pin_path(map, path) != 0)
 			return error_set(error, CODE_SYSTEM, "%s: %s", path, strerror(errno));
 	}
@@ -354,7 +361,7 @@ static enum code take(const struct bpf_object *object, struct gate_load *load, s
 	return CODE_OK;
 }
 
-/* What an earlier worker loaded. */
+/* --- reusing what an earlier worker loaded */
 
 static int obtain(const char *path)
 {
@@ -398,7 +405,8 @@ static bool is_used_by(int map, int program)
 	return false;
 }
 
-/* False: not all of it is there, or it does not belong together. */
+/* Opens the pinned maps and programs. Returns false if some are missing, or they do not belong
+ * together. */
 static bool obtain_all(const char *directory, struct gate_load *load)
 {
 	*load = (struct gate_load){
@@ -419,10 +427,12 @@ static bool obtain_all(const char *directory, struct gate_load *load)
 	return false;
 }
 
-/* For the next worker, which otherwise merely has to load them again. */
+/* Pins the programs for the next worker. If that fails, the next worker merely has to load them
+ * again. */
 static void leave_programs(const char *directory, const struct gate_load *load)
 {
-	/* Last come those without which the next worker reloads everything. */
+	/* Pin the ingress and egress programs last: without them, the next worker reloads
+	 * everything. */
 	const struct {
 		const char *way;
 		int fd;
@@ -439,7 +449,7 @@ static void leave_programs(const char *directory, const struct gate_load *load)
 	}
 }
 
-/* Loading. */
+/* --- loading */
 
 static void leave_out_groups(struct bpf_object *object)
 {
@@ -462,7 +472,7 @@ static enum code load_fresh(struct gate_load *load, const char *directory, bool 
 	options.object_name = "failoverd";
 	options.kernel_log_buf = log;
 	options.kernel_log_size = LOG_BYTES;
-	/* It would write to standard error, where only the log writes. */
+	/* libbpf would write to standard error, which is reserved for the log. */
 	(void)libbpf_set_print(NULL);
 	struct bpf_object *object = bpf_object__open_mem(program, length, &options);
 	enum code code = CODE_OK;

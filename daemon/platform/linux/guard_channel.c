@@ -28,7 +28,8 @@ static const char NAME[] = "FAILOVERD_KEPT_SOCKETS";
 
 enum { NUMBER_BYTES = 12, NO_PACKET_SOCKET = -1 };
 
-/* 0: it is not bound. */
+/* Returns the protocol that a packet socket is bound to: 0 if it is unbound, and NO_PACKET_SOCKET
+ * for any other descriptor. */
 static int protocol_of(int fd)
 {
 	struct sockaddr_ll at = {0};
@@ -38,7 +39,7 @@ static int protocol_of(int fd)
 	return ntohs(at.sll_protocol);
 }
 
-/* False: it is no socket of IPv4 or IPv6. */
+/* Gets a socket's local address. Returns false if it is not an IPv4 or IPv6 socket. */
 static bool port_of(int fd, struct sockaddr_storage *at)
 {
 	memset(at, 0, sizeof *at);
@@ -71,7 +72,8 @@ void kept_sockets_inherit(struct kept_sockets *sockets)
 		const long fd = strtol(text, &rest, 10);
 		if (fd <= STDERR_FILENO || fd > INT_MAX)
 			break;
-		/* What is closed on exec was not inherited, or is in the list already. */
+		/* A descriptor that is close-on-exec was not inherited, or is in the list
+		 * already. */
 		if ((protocol_of((int)fd) != NO_PACKET_SOCKET || is_port((int)fd)) &&
 		    fcntl((int)fd, F_GETFD) == 0 && fcntl((int)fd, F_SETFD, FD_CLOEXEC) == 0)
 			sockets->fds[sockets->count++] = (int)fd;
@@ -88,7 +90,8 @@ void kept_sockets_add(struct kept_sockets *sockets, int fd)
 		(void)close(fd);
 }
 
-/* The caller owns it; -1: there is none. */
+/* Removes the socket that is bound to `at` from the list, and returns it for the caller to own.
+ * Returns -1 if there is none. */
 static int take_port(struct kept_sockets *sockets, const struct sockaddr_storage *at)
 {
 	struct sockaddr_storage its;
@@ -123,8 +126,9 @@ static int take_bound(struct kept_sockets *sockets, uint16_t protocol)
 	return -1;
 }
 
-/* One that is bound to the protocol or to none: to change that takes a grace period, too. It may
- * have frames of an earlier time. The caller owns it; -1: there is none. */
+/* Takes from the list a packet socket that is bound to the protocol or unbound; rebinding would
+ * take an RCU grace period, too. The socket may hold old frames, and the caller owns it. Returns -1
+ * if there is none. */
 static int kept_sockets_take(struct kept_sockets *sockets, uint16_t protocol)
 {
 	const int fd = take_bound(sockets, protocol);
@@ -139,19 +143,19 @@ void kept_sockets_close(struct kept_sockets *sockets)
 
 struct guard_channel {
 	int fd;
-	struct watch *watch; /* owned; NULL: none, or not any more */
+	struct watch *watch; /* owned; NULL while the guard is not being watched */
 	void (*gone)(void *context);
 	void *context;             /* borrowed */
-	struct kept_sockets spare; /* of earlier workers, and not in use yet */
-	struct kept_sockets ports; /* that this worker has used */
+	struct kept_sockets spare; /* sockets from earlier workers that are not in use yet */
+	struct kept_sockets ports; /* the UDP sockets that this worker has used */
 };
 
-/* Room for what goes with a word. */
+/* A control message buffer for the one descriptor that can accompany a message. */
 struct one_descriptor {
 	_Alignas(struct cmsghdr) char bytes[CMSG_SPACE(sizeof(int))];
 };
 
-/* The file may be replaced while this process runs: then its name has an ending. */
+/* If the file was replaced while this process runs, the kernel appends " (deleted)" to its name. */
 bool guard_channel_program(char path[PATH_MAX])
 {
 	static const char ENDING[] = " (deleted)";
@@ -166,8 +170,8 @@ bool guard_channel_program(char path[PATH_MAX])
 	return true;
 }
 
-/* The mask is made empty rather than what it was: a program that this one became has it from there
- * full. */
+/* Empties the signal mask rather than restoring it: a guard that was executed by an earlier guard
+ * inherits a full mask. */
 void guard_channel_unblock_signals(void)
 {
 	sigset_t none;
@@ -184,9 +188,9 @@ struct guard_channel *guard_channel_open(bool *is_managed)
 		return NULL;
 	long number = strtol(text, &rest, 10);
 	bool sound = rest != text && *rest == '\0' && number > 2 && number < 1024;
-	/* Not the name of the link through which it was started. */
+	/* Set the process name, which would otherwise be that of the link /proc/self/exe. */
 	(void)prctl(PR_SET_NAME, "failoverd", 0, 0, 0);
-	/* None of these is for what this process starts. */
+	/* The children of this process must not inherit the guard's variables. */
 	const char *tunables = getenv(GUARD_TUNABLES_NAME);
 	if (tunables != NULL && strcmp(tunables, GUARD_TUNABLES) == 0)
 		(void)unsetenv(GUARD_TUNABLES_NAME);
@@ -288,7 +292,7 @@ int guard_channel_packet_socket(struct guard_channel *channel, uint16_t protocol
 	int fd = channel == NULL ? -1 : kept_sockets_take(&channel->spare, protocol);
 	if (fd >= 0)
 		return fd;
-	/* Protocol 0: it receives nothing until it is bound. */
+	/* With protocol 0, the socket receives nothing until it is bound. */
 	fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (fd >= 0 && channel != NULL)
 		send_socket(channel, GUARD_WORD_KEEP, fd);

@@ -30,25 +30,26 @@
 #include "daemon/platform/linux/guard_channel.h"
 #include "daemon/platform/linux/procfs.h"
 
-enum { MANAGER_OWED_MAX = 2 }; /* a reload begins and ends */
+enum { MANAGER_OWED_MAX = 2 }; /* the beginning and the end of a reload */
 
 struct manager {
-	int fd; /* -1: there is no manager */
-	struct span
-	    interval; /* how often it wants to hear that the guard is alive; 0: it does not */
-	/* What it could not take yet, oldest first. */
+	int fd;               /* -1 if there is no service manager */
+	struct span interval; /* how often the manager expects a keep-alive; 0 if never */
+	/* The notifications that the manager could not accept yet, oldest first. */
 	enum manager_word owed[MANAGER_OWED_MAX];
 	unsigned owed_count;
 };
 
-/* Does not block. What a busy manager cannot take is kept for it, except MANAGER_ALIVE. */
+/* Notifies the service manager without blocking. A notification that a busy manager cannot accept
+ * is queued, except MANAGER_ALIVE. */
 static void manager_notify(struct manager *manager, enum manager_word word);
 
 /* sd_notify(3): datagrams to a socket that the environment names. */
 
 enum { WORDS_BYTES = 64 };
 
-/* Set for the program that a reload makes of this one: the manager has not heard of the reload. */
+/* An environment variable for the program that the guard executes in a reload. It means that the
+ * service manager has not been notified of the reload yet. */
 static const char RELOADING_NAME[] = "FAILOVERD_RELOADING";
 
 int guard_host_connect_manager(void)
@@ -70,7 +71,8 @@ int guard_host_connect_manager(void)
 	return fd;
 }
 
-/* A third of what the manager waits, so that two lost words do no harm. */
+/* Returns the keep-alive interval: a third of the service manager's timeout, so that two lost
+ * notifications do no harm. */
 static struct span wanted_interval(void)
 {
 	const char *text = getenv("WATCHDOG_USEC"), *pid = getenv("WATCHDOG_PID");
@@ -79,7 +81,7 @@ static struct span wanted_interval(void)
 	return (struct span){(int64_t)(strtoull(text, NULL, 10) / 3 * 1000)};
 }
 
-/* Finds the manager by the environment of this process. */
+/* Finds the service manager through the environment of this process. */
 static void manager_open(struct manager *manager)
 {
 	manager->fd = guard_host_connect_manager();
@@ -102,7 +104,7 @@ static bool manager_is_there(const struct manager *manager)
 	return manager->fd >= 0;
 }
 
-/* By the time the manager distinguishes one reload from another. */
+/* Appends the current time, by which the service manager distinguishes one reload from another. */
 static void add_time(char *text, size_t size)
 {
 	struct timespec now;
@@ -143,27 +145,29 @@ static void manager_notify(struct manager *manager, enum manager_word word)
 			(void)deliver(manager, word);
 		return;
 	}
-	/* A reload that begins and an end overtake what was said before. */
+	/* The beginning of a reload or of a shutdown supersedes the queued notifications. */
 	if (word != MANAGER_READY || manager->owed_count == MANAGER_OWED_MAX)
 		manager->owed_count = 0;
 	manager->owed[manager->owed_count++] = word;
 	manager_catch_up(manager);
 }
 
-/* What is to be polled for POLLOUT before manager_catch_up; -1: nothing is owed. */
+/* Returns the descriptor to poll for POLLOUT before manager_catch_up, or -1 if no notification is
+ * queued. */
 static int manager_owed_fd(const struct manager *manager)
 {
 	return manager->owed_count > 0 ? manager->fd : -1;
 }
 
-/* Before this process becomes another program, which calls manager_open. */
+/* Passes a queued reload notification on to the program that this process is about to execute,
+ * which calls manager_open. */
 static void manager_hand_on(const struct manager *manager)
 {
 	if (manager->owed_count > 0 && manager->owed[0] == MANAGER_RELOADING)
 		(void)setenv(RELOADING_NAME, "1", 1);
 }
 
-/* Removes the manager's variables from the environment: they are not for the worker or for
+/* Removes the service manager's variables from the environment: they are not for the worker or for
  * services. */
 static void manager_hide(void)
 {
@@ -174,18 +178,19 @@ static void manager_hide(void)
 
 enum {
 	EXIT_NOT_RUN = 127,
-	/* After an unexpected failure: do not spin at real-time priority. */
+	/* The pause after an unexpected failure, so that the guard does not spin at real-time
+	 * priority. */
 	FAILED_PAUSE_NS = 5000000,
 };
 
 struct guard_host {
 	int timer;
 	int signals;
-	int channel;  /* our end; -1: no worker */
-	pid_t worker; /* 0: none */
+	int channel;  /* the guard's end of the channel; -1 without a worker */
+	pid_t worker; /* 0 if there is no worker */
 	bool ready;
 	struct manager manager;
-	struct kept_sockets sockets; /* of its workers */
+	struct kept_sockets sockets; /* the sockets kept for workers */
 	char program[PATH_MAX];      /* the file this program was started from */
 };
 
@@ -239,7 +244,8 @@ void guard_host_close(struct guard_host *host)
 	free(host);
 }
 
-/* Until exec this process shares the guard's lock, which must not outlive the guard. */
+/* Waits for the guard's go-ahead, and exits if the guard has died: until exec this process shares
+ * the guard's lock, which must not outlive the guard. */
 static void wait_for_go(int channel)
 {
 	char go;
@@ -264,13 +270,15 @@ static void become_worker(const struct guard_host *host, int channel, char *cons
 		(void)setenv(GUARD_MANAGED_NAME, "1", 1);
 	if (getenv(GUARD_TUNABLES_NAME) == NULL)
 		(void)setenv(GUARD_TUNABLES_NAME, GUARD_TUNABLES, 1);
-	/* Not the file: after an upgrade that would be another program than its guard. */
+	/* Execute the running binary, not the installed file, which after an upgrade differs from
+	 * the guard's. */
 	execv("/proc/self/exe", argv);
 	_exit(EXIT_NOT_RUN);
 }
 
-/* A worker asks for that itself, but only after it has been linked and has read its files. As an
- * ordinary process of a busy host it would wait for a processor many times until then. */
+/* Gives a new worker the guard's real-time priority. The worker raises its own priority, but only
+ * after it has been linked and has read its files. Until then it would often wait for a processor
+ * on a busy host. */
 static void share_priority(pid_t worker)
 {
 	struct sched_param place;
@@ -278,7 +286,7 @@ static void share_priority(pid_t worker)
 		(void)sched_setscheduler(worker, SCHED_RR, &place);
 }
 
-/* The child reads the program, so the guard waits for nothing. */
+/* The child loads the program from disk, so the guard never waits and need not run `duty`. */
 enum code guard_host_spawn(struct guard_host *host, char *const argv[],
                            const struct guard_duty *duty, struct worker_id *worker,
                            struct error *error)
@@ -306,7 +314,8 @@ enum code guard_host_spawn(struct guard_host *host, char *const argv[],
 	host->channel = ends[0];
 	host->worker = pid;
 	host->ready = false;
-	/* Not collected before guard_host_wait: it is there, dead or alive. */
+	/* The worker is not reaped before guard_host_wait, so its /proc entry exists even if it has
+	 * died. */
 	(void)procfs_look(pid, &facts);
 	*worker = (struct worker_id){pid, facts.started};
 	return CODE_OK;
@@ -328,7 +337,7 @@ static void describe_end(const siginfo_t *info, struct worker_end *end)
 	(void)snprintf(end->cause, sizeof end->cause, "signal %d", info->si_status);
 }
 
-/* Collects the worker, and the dead of the resources that fell to this process. */
+/* Reaps the worker and orphaned resource processes. */
 static unsigned collect(struct guard_host *host, struct worker_end *end)
 {
 	unsigned wake = 0;
@@ -357,7 +366,8 @@ static unsigned read_signals(struct guard_host *host, struct worker_end *end)
 	return wake | collect(host, end);
 }
 
-/* All of it: what the worker said last must be known when its end is. */
+/* Reads all pending messages, so that the worker's last message is known by the time its exit
+ * is. */
 static unsigned read_channel(struct guard_host *host)
 {
 	char word;
@@ -372,13 +382,13 @@ static unsigned read_channel(struct guard_host *host)
 		if (word == GUARD_WORD_REPLACE)
 			wake |= WAKE_WORKER_REPLACE;
 		if (word != GUARD_WORD_READY || host->ready)
-			continue; /* GUARD_WORD_LOOK: to be awake is all it takes */
+			continue; /* GUARD_WORD_LOOK only serves to wake the guard */
 		host->ready = true;
 		wake |= WAKE_WORKER_READY;
 	}
 	if (got < 0 && (errno == EAGAIN || errno == EINTR))
 		return wake;
-	/* The worker is gone; the signal reports how. */
+	/* The worker is gone; SIGCHLD reports how it ended. */
 	close(host->channel);
 	host->channel = -1;
 	return wake;
@@ -389,7 +399,7 @@ unsigned guard_host_wait(struct guard_host *host, struct instant until, struct w
 	struct itimerspec spec = {
 	    .it_value = {.tv_sec = until.ns / 1000000000, .tv_nsec = until.ns % 1000000000}};
 	if (until.ns <= 0)
-		spec.it_value = (struct timespec){0, 1}; /* at once; zero would disarm */
+		spec.it_value = (struct timespec){0, 1}; /* expire at once; zero would disarm */
 	if (until.ns >= INSTANT_NEVER.ns)
 		spec.it_value = (struct timespec){0, 0};
 	(void)timerfd_settime(host->timer, TFD_TIMER_ABSTIME, &spec, NULL);
@@ -425,8 +435,8 @@ void guard_host_kill_worker(struct guard_host *host)
 		(void)kill(host->worker, SIGKILL);
 }
 
-/* Only then its sockets are closed: a process whose first thread is dead may have another one that
- * is on its way out and holds them. */
+/* Returns whether all threads of the process have exited, which is when its sockets close. A
+ * process whose first thread is dead may have another thread that still holds them. */
 static bool every_thread_ended(int64_t pid)
 {
 	struct pollfd end = {procfs_open(pid), POLLIN, 0};
@@ -436,7 +446,8 @@ static bool every_thread_ended(int64_t pid)
 	return ended;
 }
 
-/* The ledger may name any process. Root validates it beforehand. */
+/* Returns whether the process can be a worker; the ledger may name any process. Root has validated
+ * the ledger beforehand. */
 static bool may_be_worker(int64_t pid)
 {
 	static const char words[] = "failoverd\0run";
@@ -444,7 +455,7 @@ static bool may_be_worker(int64_t pid)
 	       procfs_runs(pid, words, sizeof words);
 }
 
-/* A zombie, too. */
+/* Looks up the recorded worker process; a zombie counts as found. */
 static bool find_worker(const struct worker_id *worker, struct process *facts)
 {
 	return worker->pid > 1 && procfs_look(worker->pid, facts) &&
@@ -462,7 +473,7 @@ bool guard_host_worker_lives(const struct worker_id *worker)
 
 bool guard_host_end_orphan(const struct worker_id *worker, struct error *error)
 {
-	(void)error; /* the worker has the guard's account, or the guard is root */
+	(void)error; /* the kill cannot be refused: the guard is root or has the worker's account */
 	struct process facts;
 	if (!find_worker(worker, &facts))
 		return true;
@@ -474,7 +485,7 @@ bool guard_host_end_orphan(const struct worker_id *worker, struct error *error)
 
 enum code guard_host_renew(struct guard_host *host, char *const argv[], struct error *error)
 {
-	/* Signals stay blocked and wait for the new program. */
+	/* Signals stay blocked, so the new program receives those that are pending. */
 	manager_hand_on(&host->manager);
 	kept_sockets_hand_on(&host->sockets);
 	execv(host->program, argv);
@@ -493,8 +504,8 @@ struct span guard_host_manager_interval(const struct guard_host *host)
 	return host->manager.interval;
 }
 
-/* A group's number is not given to others while the group has members, so it is this child's if its
- * leader is this child, or gone. */
+/* A process group's id is not reused while the group has members, so the group is this child's if
+ * its leader is this child, or is gone. */
 bool guard_host_strike(const struct child_id *id, struct error *error)
 {
 	struct process leader;
@@ -503,9 +514,9 @@ bool guard_host_strike(const struct child_id *id, struct error *error)
 		cgroup_kill(id->group);
 	bool has_leader = procfs_look(id->pid, &leader);
 	if (has_leader && leader.started != id->started)
-		return group_gone; /* the number has been reused */
-	/* Of another user, and not killed for lack of the right to: it lives, and must not be taken
-	 * for gone. */
+		return group_gone; /* the pid has been reused */
+	/* EPERM means that the group belongs to another user: it is alive, and must not be
+	 * considered gone. */
 	const int failed = kill(-(pid_t)id->pid, SIGKILL) == 0 ? 0 : errno;
 	const bool signalled = failed == 0 || failed == EPERM;
 	if (failed == EPERM && id->group[0] == '\0')

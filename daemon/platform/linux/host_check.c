@@ -24,7 +24,7 @@
 enum { RIGHT_CAPABILITIES = 3, LIST_BYTES = 96 };
 
 struct capability {
-	const char *name; /* NULL: no more */
+	const char *name; /* NULL ends the list */
 	unsigned number;
 };
 
@@ -40,8 +40,8 @@ static const struct capability needed[RIGHTS][RIGHT_CAPABILITIES + 1] = {
     [RIGHT_REBOOT] = {{"CAP_SYS_BOOT", CAP_SYS_BOOT}},
 };
 
-/* In a user namespace that an ordinary user made, root is the only user there is, whatever its
- * capabilities (user_namespaces(7)). */
+/* Returns whether the process is in a user namespace that an ordinary user created. There, root is
+ * the only user, whatever its capabilities (user_namespaces(7)). */
 static bool has_fixed_groups(int64_t pid)
 {
 	char path[48] = "/proc/self/setgroups", word[8] = "";
@@ -114,13 +114,14 @@ enum code platform_check_groups(struct error *error)
 }
 
 /*
- * Time daemons that slew the clock by more than promises allow for. Of those in use only chrony
- * does; ntpd and systemd-timesyncd leave it to the kernel, which slews by 0.05 %.
+ * Time daemons that slew the clock by more than promises allow for. Of the common daemons only
+ * chrony does; ntpd and systemd-timesyncd leave slewing to the kernel, which slews by 0.05 %.
  */
 
 enum { PATH_BYTES = 320 };
 
-/* Parts per million; 0: the file does not say. */
+/* Returns the maxslewrate in a chrony configuration file, in parts per million, or 0 if it is not
+ * set. */
 static double limit_in(const char *path)
 {
 	char line[512];

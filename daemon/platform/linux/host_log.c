@@ -9,7 +9,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-/* A line of the log and the fields around it. */
+/* Room for a journal entry: a log line and the fields around it. */
 enum { ENTRY_BYTES = 1024 };
 
 void host_log_write(enum event_id id, enum log_level level, const char *line)
@@ -23,8 +23,8 @@ void host_log_finish(void)
 {
 }
 
-/* The native protocol of the journal, which adds the unit of the sender. Output is rate-limited, so
- * a socket for each line is cheap enough. */
+/* Uses the journal's native protocol; the journal adds the sender's unit. Output is rate-limited,
+ * so a socket for each line is cheap enough. */
 bool host_log_output(const char *resource, int priority, const char *line)
 {
 	static const struct sockaddr_un journal = {.sun_family = AF_UNIX,

@@ -22,7 +22,7 @@ struct reply {
 	bool has_enough;
 };
 
-/* libcurl stops when this returns less than it was given. */
+/* Receives a piece of the response body. libcurl stops when this returns less than it was given. */
 static size_t on_body(char *bytes, size_t size, size_t count, void *context)
 {
 	struct reply *reply = context;
@@ -45,15 +45,16 @@ static void set_file(const struct http *http, CURLoption option, const char *pat
 		(void)http->libcurl.set(http->curl, option, path);
 }
 
-/* What is the same for all requests. */
+/* Sets the libcurl options that are the same for all requests. */
 static void prepare(const struct http *http)
 {
 	const struct http_settings *settings = &http->settings;
 	const struct libcurl *libcurl = &http->libcurl;
 	CURL *curl = http->curl;
 
-	/* libcurl repeats a request if a kept connection turns out to be closed, but 7.88 counts
-	 * its limit of five repeats per handle. This clears the count and keeps the connections. */
+	/* libcurl repeats a request if a kept connection turns out to be closed, but version 7.88
+	 * counts its limit of five repeats per handle. A reset clears the count and keeps the
+	 * connections. */
 	libcurl->reset(curl);
 	(void)libcurl->set(curl, CURLOPT_USERAGENT, "failoverd");
 	(void)libcurl->set(curl, CURLOPT_PROXY, "");
@@ -67,7 +68,8 @@ static void prepare(const struct http *http)
 		(void)libcurl->set(curl, CURLOPT_SSL_VERIFYPEER, 0L);
 		(void)libcurl->set(curl, CURLOPT_SSL_VERIFYHOST, 0L);
 	} else {
-		/* HTTP/2 brings a witness nothing, but a probed server may speak nothing else. */
+		/* A witness gains nothing from HTTP/2. Probes may use it, because a probed server
+		 * may speak nothing else. */
 		(void)libcurl->set(curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
 	}
 }
@@ -99,7 +101,8 @@ void http_close(struct http *http)
 	free(http);
 }
 
-/* The method comes last: a body changes it. */
+/* Sets the body, method and URL. The method is set after the body, because setting a body changes
+ * the method. */
 static void set_request(const struct http *http, const struct http_request *request)
 {
 	const struct libcurl *libcurl = &http->libcurl;
@@ -115,7 +118,8 @@ static void set_request(const struct http *http, const struct http_request *requ
 	(void)libcurl->set(curl, CURLOPT_URL, request->url);
 }
 
-/* NULL where there is none; *fits false: out of memory. */
+/* Returns the request's headers as a libcurl list, or NULL if there are none. Clears *fits if
+ * memory runs out. */
 static struct curl_slist *make_headers(const struct http *http, const struct http_request *request,
                                        bool *fits)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The entity tag of an answer (RFC 9110, section 8.8.3). Pure.
+ * Parses the entity tag of an HTTP response (RFC 9110, section 8.8.3). Pure.
  */
 #pragma once
 
@@ -9,6 +9,6 @@
 
 #include "daemon/platform/http.h"
 
-/* Takes the tag, with its quotes, from a line of the head of an answer. False: it is another line,
- * or the tag does not fit; then `tag` stays as it is. */
+/* Extracts the entity tag, with its quotes, from a response header line. Returns false, and leaves
+ * `tag` unchanged, if the line is another header or the tag does not fit. */
 bool http_tag_read(const char *line, size_t length, char tag[HTTP_TAG_BYTES]);

@@ -26,7 +26,8 @@ bool platform_is_witness_only(void)
 	char path[PATH_BYTES];
 	struct stat facts;
 
-	/* The first drop-in of that name counts; an empty one, or /dev/null, masks the others. */
+	/* The first drop-in with this name applies; an empty one, or /dev/null, masks the
+	 * others. */
 	for (size_t i = 0; i < sizeof places / sizeof *places; i++) {
 		(void)snprintf(path, sizeof path,
 		               "%s/systemd/system/failoverd.service.d/witness.conf", places[i]);
@@ -63,7 +64,7 @@ enum code platform_check_boot(const char *state_dir, struct error *error)
 	enum code code = CODE_UNSUPPORTED;
 
 	if (state == NULL)
-		return error_set(error, code, "no unit of systemd is known to run this daemon");
+		return error_set(error, code, "no systemd unit is known to run this daemon");
 	state[strcspn(state, "\n")] = '\0';
 	code = strcmp(state, "enabled") == 0
 	           ? CODE_OK
@@ -75,7 +76,7 @@ enum code platform_check_boot(const char *state_dir, struct error *error)
 	return code;
 }
 
-/* SIGTERM ends it. */
+/* Does nothing: on Linux, the service manager's SIGTERM terminates the program. */
 void platform_run_as_service(void)
 {
 }
@@ -122,7 +123,8 @@ static enum code refuse(const char *path, const char *who, const char *remedy, s
 	                 remedy, path);
 }
 
-/* By the mode: in the unit's sandbox, access(2) finds everything read-only. */
+/* Checks who can write to `path` by its mode, because in the unit's sandbox access(2) finds
+ * everything read-only. */
 static enum code check_writers(const char *path, bool is_separated, struct error *error)
 {
 	struct stat facts;
@@ -140,7 +142,7 @@ static enum code check_writers(const char *path, bool is_separated, struct error
 	return CODE_OK;
 }
 
-/* Overwrites `path`. */
+/* Checks who can write to `path` and to each of its parent directories. Overwrites `path`. */
 static enum code check_upwards(char *path, bool is_separated, struct error *error)
 {
 	enum code code;
@@ -151,7 +153,8 @@ static enum code check_upwards(char *path, bool is_separated, struct error *erro
 	return code;
 }
 
-/* Both a link and its target can be replaced. */
+/* Checks both the given path and the resolved path, because both a link and its target can be
+ * replaced. */
 enum code platform_check_config_path(const char *path, struct error *error)
 {
 	const bool is_separated = permits_are_protected();
