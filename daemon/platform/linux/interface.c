@@ -2,8 +2,8 @@
 /*
  * Network interfaces: their state, their sysctl settings, and the routes around an address.
  *
- * IPv4 settings go through netlink, because a sandbox may make /proc/sys read-only; those of IPv6
- * cannot.
+ * IPv4 settings go through netlink, because a sandbox may make /proc/sys read-only. IPv6 settings
+ * cannot be set through netlink.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -27,16 +27,16 @@ static int take_link(const struct nlmsghdr *message, void *context)
 {
 	if (message->nlmsg_type == RTM_NEWLINK)
 		(void)netlink_read_link(message, context);
-	/* An answer to such a question is one message without an end. */
+	/* The reply to this request is a single message without an end marker. */
 	return MNL_CB_STOP;
 }
 
-/* The search for the interface that is in a network. */
+/* The state of a search for the interface that has an address in a given network. */
 struct in_network {
 	struct address network;
 	uint8_t prefix;
-	unsigned index; /* of the best interface so far */
-	int rank;       /* the bits that its network is known to share with the one sought */
+	unsigned index; /* the best interface so far */
+	int rank;       /* the prefix bits that the best interface shares with the sought network */
 };
 
 static int rank_interface(const struct nlmsghdr *message, void *context)
@@ -54,7 +54,8 @@ static int rank_interface(const struct nlmsghdr *message, void *context)
 	return MNL_CB_OK;
 }
 
-/* `text` has the form "10.0.0.0/24". */
+/* Returns the index of the interface in the network `text`, such as "10.0.0.0/24", or 0 if there is
+ * none. */
 static unsigned index_in_network(struct network *network, const char *text)
 {
 	char head[ADDRESS_TEXT_BYTES];
@@ -73,7 +74,7 @@ unsigned network_index(struct network *network, const char *interface)
 	struct ifreq request;
 	if (strchr(interface, '/') != NULL)
 		return index_in_network(network, interface);
-	/* The first characters of a longer name could be another one's. */
+	/* Do not truncate a long name: the result could be another interface's name. */
 	if (strlen(interface) >= sizeof request.ifr_name)
 		return 0;
 	memset(&request, 0, sizeof request);
@@ -147,7 +148,7 @@ enum code network_interfaces(struct network *network, unsigned *indexes, size_t 
 	return CODE_OK;
 }
 
-/* The ports of a bridge. In a container the uplink is a veth, too, but is seldom called so. */
+/* --- the ports of a bridge. A container's uplink is a veth too, but is seldom named so. */
 
 enum uplink_odds { ODDS_NONE, ODDS_VETH_BY_NAME, ODDS_VETH, ODDS_CARD };
 
@@ -159,7 +160,7 @@ struct ports {
 };
 
 struct sought_kind {
-	uint16_t type; /* IFLA_INFO_ */
+	uint16_t type; /* an IFLA_INFO_ attribute type */
 	const char *kind;
 	bool is_found;
 };
@@ -218,7 +219,7 @@ bool network_hides_uplink(struct network *network, unsigned index, struct networ
 enum { PATH_BYTES = 96 };
 
 struct setting {
-	unsigned number; /* IPV4_DEVCONF_ */
+	unsigned number; /* an IPV4_DEVCONF_ constant */
 	uint32_t value;
 };
 
@@ -250,7 +251,7 @@ static int take_settings(const struct nlmsghdr *message, void *context)
 {
 	if (message->nlmsg_type == RTM_NEWLINK)
 		(void)mnl_attr_parse(message, sizeof(struct ifinfomsg), take_families, context);
-	/* An answer to such a question is one message without an end. */
+	/* The reply to this request is a single message without an end marker. */
 	return MNL_CB_STOP;
 }
 
@@ -285,7 +286,7 @@ int netlink_set(struct network *network, unsigned index, unsigned number, uint32
 	return netlink_ask(network, message, NULL, NULL);
 }
 
-/* A number of /proc/sys; 0 where there is none. */
+/* Returns the number in a file of /proc/sys, or 0 if it cannot be read. */
 uint32_t netlink_read_sysctl(const char *path)
 {
 	unsigned value = 0;
@@ -322,15 +323,15 @@ int netlink_ignore_routers(unsigned index)
 	return reason;
 }
 
-/* Routes: how long the host itself is on a link, and the route from an address to its network if
- * there is no other. */
+/* Routes: how long the host's own route to a link lasts, and the route from a role's address to its
+ * network if the host has no other. */
 
 enum { TICKS_OF_A_SECOND = 100 /* USER_HZ */ };
 
 struct route {
 	unsigned index;
 	bool has_gateway;
-	uint8_t gateway[ADDRESS_BYTES]; /* zeros if it is of another family */
+	uint8_t gateway[ADDRESS_BYTES]; /* zeros if the gateway is of another family */
 	uint32_t seconds;
 };
 
@@ -357,11 +358,11 @@ static int take_route(const struct nlmsghdr *message, void *context)
 	const struct rtmsg *body = mnl_nlmsg_get_payload(message);
 	if (message->nlmsg_type == RTM_NEWROUTE && body->rtm_type == RTN_UNICAST)
 		mnl_attr_parse(message, sizeof *body, take_route_attribute, context);
-	/* An answer to such a question is one message without an end. */
+	/* The reply to this request is a single message without an end marker. */
 	return MNL_CB_STOP;
 }
 
-/* The neighbour to ask for differs from the address in every bit behind the prefix. */
+/* Queries the route to a neighbour that differs from the address in every bit after the prefix. */
 uint32_t netlink_on_link_for(struct network *network, const struct network_address *address,
                              unsigned index)
 {
@@ -377,7 +378,7 @@ uint32_t netlink_on_link_for(struct network *network, const struct network_addre
 	struct rtmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
 	body->rtm_family = AF_INET6;
 	body->rtm_dst_len = ADDRESS_BYTES * 8;
-	body->rtm_flags = RTM_F_FIB_MATCH; /* the route itself: only that knows its end */
+	body->rtm_flags = RTM_F_FIB_MATCH; /* only the matching route has the expiry time */
 	mnl_attr_put(message, RTA_DST, sizeof neighbour, neighbour);
 	mnl_attr_put_u32(message, RTA_OIF, index);
 	if (netlink_ask(network, message, take_route, &route) != 0 || route.index != index ||
@@ -386,7 +387,7 @@ uint32_t netlink_on_link_for(struct network *network, const struct network_addre
 	return route.seconds;
 }
 
-/* `from` may be NULL, and `index` 0. */
+/* Queries the kernel's route to `to`. `from` may be NULL, and `index` 0. Returns 0 or an errno. */
 static int ask_route(struct network *network, const struct address *from, const struct address *to,
                      unsigned index, struct route *route)
 {
@@ -446,7 +447,8 @@ enum code network_route(struct network *network, const struct address *from,
 	return error_set(error, CODE_NOT_FOUND, "no route: %s", strerror(reason));
 }
 
-/* A route that names the address as its source is removed by the kernel together with it. */
+/* Adds or deletes the route to an IPv4 address's network. The route names the address as its
+ * source, so the kernel removes it together with the address. */
 static int set_route(struct network *network, const struct network_address *address, unsigned index,
                      bool is_wanted, bool is_of_prefix)
 {
@@ -460,7 +462,7 @@ static int set_route(struct network *network, const struct network_address *addr
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
 	message->nlmsg_type = is_wanted ? RTM_NEWROUTE : RTM_DELROUTE;
 	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
-	/* Several addresses of one network have one such route each. */
+	/* Append, because several addresses of one network each have such a route. */
 	if (is_wanted)
 		message->nlmsg_flags |= NLM_F_CREATE | NLM_F_APPEND;
 	struct rtmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
@@ -475,7 +477,8 @@ static int set_route(struct network *network, const struct network_address *addr
 	mnl_attr_put_u32(message, RTA_OIF, index);
 	mnl_attr_put_u32(message, RTA_PRIORITY, is_of_prefix ? ROLE_METRIC : BEHIND_ALL_OTHERS);
 	int reason = netlink_ask(network, message, NULL, NULL);
-	/* Without a link there are no routes; it is added with the link. */
+	/* ENETDOWN is no error: a link that is down has no routes, and the route is added when the
+	 * link comes up. */
 	return reason == (is_wanted ? EEXIST : ESRCH) || reason == ENETDOWN ? 0 : reason;
 }
 
@@ -491,8 +494,8 @@ int netlink_restore_prefix_route(struct network *network, const struct network_a
 	return set_route(network, address, index, true, true);
 }
 
-/* Writes the request and returns its length. The kernel deletes the first route that matches, so a
- * protocol number of its own sets this one apart. */
+/* Writes a request for a "throw" route, and returns its length. The kernel deletes the first route
+ * that matches, so the route has its own protocol number. */
 static size_t put_throw_route(void *buffer, uint16_t type, uint16_t flags,
                               const struct address *address)
 {
@@ -510,13 +513,14 @@ static size_t put_throw_route(void *buffer, uint16_t type, uint16_t flags,
 	return message->nlmsg_len;
 }
 
-/* Linux does it itself for IPv4, and after duplicate address detection, which is skipped.
+/* Only IPv6 needs this. Linux flushes the cache itself for IPv4, and after duplicate address
+ * detection, which the daemon skips.
  *
  * Sockets look their route up again when the table has changed on the way to their peer. A "throw"
  * route is such a change, and harmless while the address is local. Left behind, it would make the
  * next owner unreachable, and it cannot expire (findings/ipv6-throw-route-ignores-expires.sh). So
- * one datagram adds and deletes it: the kernel handles both within the system call, even if this
- * process is stopped or killed. The next netlink_ask discards any error reply. */
+ * one datagram adds and deletes the route: the kernel handles both within the system call, even if
+ * this process is stopped or killed. The next netlink_ask discards any error reply. */
 void network_flush_route_cache(struct network *network, const struct address *address)
 {
 	if (address->family != AF_INET6)

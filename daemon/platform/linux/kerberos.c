@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Uses the GSS-API (RFC 2744) of the library that nsupdate(1) needs anyway. It is loaded on demand,
- * and only by a helper that ends after one call, so its objects are not released.
+ * Uses the GSS-API (RFC 2744) of the library that nsupdate(1) needs anyway. The library is loaded
+ * on demand, and only by a helper that exits after one call, so its objects are not released.
  */
 #include "daemon/platform/kerberos.h"
 
@@ -17,7 +17,7 @@
 enum code kerberos_use_keys(const uint8_t *keytab, size_t length, struct error *error)
 {
 	char path[32];
-	const int file = memfd_create("keytab", 0); /* children inherit it */
+	const int file = memfd_create("keytab", 0); /* without close-on-exec: children inherit it */
 	(void)snprintf(path, sizeof path, "/proc/self/fd/%d", file);
 	if (file >= 0 && write(file, keytab, length) == (ssize_t)length &&
 	    setenv("KRB5_CLIENT_KTNAME", path, 1) == 0)
@@ -73,7 +73,8 @@ enum code kerberos_try_spn(const char *spn, const char *keytab, struct error *er
 	if (!library_load(&file, 1, functions, sizeof functions / sizeof *functions))
 		return error_set(error, CODE_UNSUPPORTED, "%s is not installed", file);
 	(void)setenv("KRB5_KTNAME", keytab, 1);
-	(void)setenv("KRB5RCACHETYPE", "none", 1); /* the ticket never leaves this process */
+	/* no replay cache: the ticket never leaves this process */
+	(void)setenv("KRB5RCACHETYPE", "none", 1);
 	if (gss.import(&minor, &text, NULL, &name) != 0 ||
 	    gss.init(&minor, NULL, &client, name, NULL, 0, 0, NULL, NULL, NULL, &ticket, NULL,
 	             NULL) != 0)
@@ -89,9 +90,8 @@ enum code kerberos_account_of(const char *name, char account[KERBEROS_NAME_BYTES
                               struct error *error)
 {
 	*account = '\0';
-	return error_set(
-	    error, CODE_UNSUPPORTED,
-	    "the role has no resource with a keytab; try `kvno -k KEYTAB %s` with that "
-	    "of its service",
-	    name);
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "the role has no resource with a keytab; try `kvno -k KEYTAB %s` with the "
+	                 "keytab of its service",
+	                 name);
 }

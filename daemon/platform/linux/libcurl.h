@@ -24,9 +24,10 @@ struct libcurl {
 	time_t (*date)(const char *text, const time_t *unused);
 };
 
-/* The library stays loaded until this process ends. CODE_UNSUPPORTED:
- * this host has none. */
+/* Loads libcurl, which stays loaded until this process exits. Returns CODE_UNSUPPORTED if this host
+ * has no libcurl. */
 enum code libcurl_load(struct libcurl *curl, struct error *error);
-/* What went wrong: the details if libcurl gave any, else the words of the code. */
+/* Sets *error to libcurl's `details` if there are any, and otherwise to the description of
+ * `code`. */
 enum code libcurl_fail(const struct libcurl *curl, CURLcode code, const char *details,
                        struct error *error);

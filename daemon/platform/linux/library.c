@@ -16,7 +16,7 @@ bool library_load(const char *const *files, size_t file_count,
 	for (size_t i = 0; i < file_count && failed != 0; i++) {
 		failed = uv_dlopen(files[i], &library);
 		if (failed != 0)
-			uv_dlclose(&library); /* frees the reason */
+			uv_dlclose(&library); /* frees libuv's error message */
 	}
 	for (size_t i = 0; i < function_count && failed == 0; i++) {
 		void *found = NULL;

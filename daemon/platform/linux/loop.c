@@ -20,7 +20,7 @@
 
 struct watch {
 	uv_poll_t poll;
-	int fd; /* to be closed in the end; -1: none */
+	int fd; /* the descriptor to close when the watch is freed, or -1 */
 	void (*readable)(void *context);
 	void *context;
 };
@@ -76,7 +76,7 @@ void watch_close(struct watch *watch)
 		end(watch, -1);
 }
 
-/* The same, and closes the descriptor in the loop. */
+/* Like watch_close, but also closes the descriptor, later in the loop. */
 static void watch_close_all(struct watch *watch)
 {
 	uv_os_fd_t fd = -1;
@@ -86,19 +86,20 @@ static void watch_close_all(struct watch *watch)
 	end(watch, fd);
 }
 
-/* A timerfd on the lease clock, which counts suspend. */
+/* A timerfd on the lease clock, which keeps counting during suspend. */
 
 enum { NS_PER_S = 1000000000 };
 
 struct wakeup {
-	int fd; /* of the watch */
+	int fd; /* the timerfd that `watch` watches */
 	struct watch *watch;
-	struct instant at; /* it is set to ring then; INSTANT_NEVER: it is not */
+	struct instant at; /* when the timer expires; INSTANT_NEVER if it is disarmed */
 	void (*ring)(void *context);
 	void *context;
 };
 
-/* There is nothing to read if the timer was set again after it expired. */
+/* Handles an expired timer. There is nothing to read if the timer was set again after it
+ * expired. */
 static void on_expired(void *context)
 {
 	struct wakeup *wakeup = context;
@@ -119,13 +120,14 @@ enum code wakeup_open(struct wakeup **wakeup, uv_loop_t *loop, void (*ring)(void
 	made->fd = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
 	if (made->fd < 0) {
 		free(made);
-		return error_set(error, CODE_SYSTEM, "no timer: %s", strerror(errno));
+		return error_set(error, CODE_SYSTEM, "cannot create a timer: %s", strerror(errno));
 	}
 	const int failed = watch_open(&made->watch, loop, made->fd, on_expired, made);
 	if (failed != 0) {
 		(void)close(made->fd);
 		free(made);
-		return error_set(error, CODE_SYSTEM, "no timer: %s", uv_strerror(failed));
+		return error_set(error, CODE_SYSTEM, "cannot create a timer: %s",
+		                 uv_strerror(failed));
 	}
 	*wakeup = made;
 	return CODE_OK;
@@ -133,7 +135,7 @@ enum code wakeup_open(struct wakeup **wakeup, uv_loop_t *loop, void (*ring)(void
 
 void wakeup_set(struct wakeup *wakeup, struct instant at)
 {
-	struct itimerspec spec = {{0, 0}, {0, 0}}; /* which disarms it */
+	struct itimerspec spec = {{0, 0}, {0, 0}}; /* all zero disarms the timer */
 	if (at.ns == wakeup->at.ns)
 		return;
 	if (at.ns < INSTANT_NEVER.ns) {
@@ -141,7 +143,7 @@ void wakeup_set(struct wakeup *wakeup, struct instant at)
 		spec.it_value.tv_sec = (time_t)(ns / NS_PER_S);
 		spec.it_value.tv_nsec = (long)(ns % NS_PER_S);
 	}
-	/* Fails only for what is no timer or no time. */
+	/* This fails only for an invalid timer or time. */
 	(void)timerfd_settime(wakeup->fd, TFD_TIMER_ABSTIME, &spec, NULL);
 	wakeup->at = at;
 }
@@ -170,9 +172,9 @@ struct host_requests {
 	void (*asked)(void *context, enum host_request request);
 	void *context; /* borrowed */
 	unsigned count;
-	unsigned open; /* handles that are not closed yet */
+	unsigned open; /* how many handles are not closed yet */
 	struct handle {
-		struct host_requests *requests; /* the owner */
+		struct host_requests *requests; /* the object that owns this handle */
 		enum host_request request;
 		uv_signal_t signal;
 	} handles[SIGNALS];
@@ -246,9 +248,11 @@ void host_requests_close(struct host_requests *requests)
  * sockets. */
 
 enum {
-	/* A halted processor wakes up within this time; not if its caches were switched off. */
+	/* The wake-up latency to request. A halted processor wakes up within this time, but not a
+	 * processor whose caches were switched off. */
 	WAKE_LIMIT_US = 20,
-	/* About the way to a neighbour and back, and what the kernel's documentation advises. */
+	/* How long to busy-poll: about the round trip to a neighbour, and what the kernel's
+	 * documentation advises. */
 	BUSY_POLL_US = 50,
 };
 
@@ -257,17 +261,18 @@ static const char DEVICE[] = "/dev/cpu_dma_latency";
 /* struct epoll_params and EPIOCSPARAMS of Linux 6.9, which older headers lack. */
 struct polling {
 	uint32_t busy_poll_us;
-	uint16_t budget; /* 0: the kernel's */
+	uint16_t budget; /* 0 for the kernel's default */
 	uint8_t is_preferred, padding;
 };
 static const unsigned long SET_POLLING = _IOW(0x8a, 1, struct polling);
 
 struct latency {
-	int device; /* -1: not allowed */
-	int poll;   /* of the loop; borrowed */
+	int device; /* the PM QoS device; -1 if it may not be opened */
+	int poll;   /* the loop's epoll descriptor; borrowed */
 };
 
-/* An older kernel polls according to net.core.busy_poll. */
+/* Sets busy polling on an epoll descriptor. An older kernel ignores this and polls according to
+ * net.core.busy_poll. */
 static void set_polling(int poll, uint32_t busy_poll_us)
 {
 	const struct polling polling = {.busy_poll_us = busy_poll_us};
@@ -309,7 +314,7 @@ void latency_release(struct latency *latency)
 	free(latency);
 }
 
-/* Without a number written to it, the open file asks for nothing. */
+/* Only opens the PM QoS device, which requests nothing until a number is written to it. */
 enum code latency_probe(struct error *error)
 {
 	int device = -1;

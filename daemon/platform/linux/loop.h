@@ -13,5 +13,5 @@ struct watch;
  * close the watch. Returns 0, or a libuv error and leaves `fd` unchanged. */
 int watch_open(struct watch **watch, uv_loop_t *loop, int fd, void (*readable)(void *context),
                void *context);
-/* Accepts NULL. The descriptor stays open. */
+/* Stops watching; the descriptor stays open. Accepts NULL. */
 void watch_close(struct watch *watch);

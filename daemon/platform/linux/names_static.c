@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * For a static program only: users, groups and hosts come from files and the DNS. The modules that
- * /etc/nsswitch.conf names belong to the C library of the host, and would bring it along: two C
- * libraries in one process crash.
+ * /etc/nsswitch.conf names belong to the host's C library and would load it, and a process with two
+ * C libraries crashes.
  */
 #include <nss.h>
 #include <stddef.h>

@@ -29,13 +29,13 @@
 
 enum {
 	ANSWER_MS = 1000,
-	/* A dump that changes under way is asked for again this often. */
+	/* How often a dump is attempted if the table changes while it is being read. */
 	DUMP_TRIES = 5,
 	NEWS_BUFFER_BYTES = 1 << 20,
 };
 
-/* Not in the headers of older systems; the kernel answers more than asked when it knows them not.
- */
+/* The socket option for strict checking, which older headers lack. Without it, the kernel replies
+ * with more than was requested. */
 enum { STRICT_CHECK = 12 };
 
 static struct mnl_socket *open_requests(void)
@@ -52,8 +52,9 @@ static struct mnl_socket *open_requests(void)
 	return socket;
 }
 
-/* A routing daemon may add and withdraw a million routes. The kernel drops those notifications, so
- * that they neither occupy the loop nor crowd out the others. Filters load in network order. */
+/* Makes the kernel drop the route notifications of routing daemons, which may add and withdraw a
+ * million routes. They would occupy the loop and crowd out other notifications. BPF filters load
+ * values in network byte order. */
 static void ignore_routing_daemons(int fd)
 {
 	enum { PROTOCOL_BGP = 186 /* Older headers lack RTPROT_BGP. */ };
@@ -138,7 +139,7 @@ void network_close(struct network *network)
 	free(network);
 }
 
-/* The rest of an abandoned answer must not be taken for the next one. */
+/* Discards the rest of an abandoned reply, so that it is not mistaken for the next reply. */
 static void forget_answers(int fd)
 {
 	char buffer[64];
@@ -177,13 +178,13 @@ static int read_answer(struct network *network, mnl_cb_t each, void *context)
 				return failed;
 			continue;
 		}
-		if (length < 0) /* ENOBUFS: the answer itself was lost */
+		if (length < 0) /* ENOBUFS means that the reply was lost */
 			return errno == ENOBUFS ? ETIMEDOUT : errno;
 		int more =
 		    mnl_cb_run(buffer, (size_t)length, network->sequence, port, each, context);
 		if (more == MNL_CB_STOP)
 			return 0;
-		if (more < 0 && errno != EPROTO) /* EPROTO: a part of an older answer */
+		if (more < 0 && errno != EPROTO) /* EPROTO means a part of an older reply */
 			return errno == 0 ? EIO : errno;
 	}
 }
@@ -194,8 +195,8 @@ int netlink_ask(struct network *network, struct nlmsghdr *request, mnl_cb_t each
 	for (int i = 0; i < DUMP_TRIES && result == EINTR; i++) {
 		forget_answers(mnl_socket_get_fd(network->requests));
 		request->nlmsg_seq = ++network->sequence;
-		/* The kernel takes its network lock within these calls, even on a socket that does
-		 * not block. */
+		/* These calls may block on the kernel's network lock, even on a non-blocking
+		 * socket. */
 		blocking_begin("the kernel's network lock");
 		result = mnl_socket_sendto(network->requests, request, request->nlmsg_len) < 0
 		             ? errno
@@ -256,8 +257,9 @@ bool netlink_read_address(const struct nlmsghdr *message, struct netlink_address
 	                                    .is_marked = number_in(table[IFA_RT_PRIORITY], 0) ==
 	                                                 ROLE_METRIC};
 	memcpy(address->local.bytes, mnl_attr_get_payload(local), width);
-	/* The scope of an IPv6 address marks it as link-local; that of an IPv4 address is whatever
-	 * was set. Late in a DHCP lease the host's own may be deprecated, and is still used. */
+	/* The scope of an IPv6 address marks it as link-local; the scope of an IPv4 address is
+	 * whatever was set. Late in a DHCP lease the host's own address may be deprecated, and is
+	 * still used. */
 	const bool may_be_of_role = body->ifa_family == AF_INET6 || body->ifa_prefixlen == 32;
 	address->is_own = body->ifa_scope < RT_SCOPE_LINK && !address->is_marked &&
 	                  !(may_be_of_role && (address->flags & IFA_F_DEPRECATED) != 0);
@@ -275,8 +277,8 @@ bool netlink_share_prefix(const struct address *a, const struct address *b, unsi
 static int take_part(const struct nlattr *attribute, void *context)
 {
 	struct network_link *link = context;
-	/* A part of a VRF receives for itself: a VRF is a table of routes, not a device that frames
-	 * go through. */
+	/* A member of a VRF receives frames itself: a VRF is a routing table, not a device that
+	 * frames go through. */
 	if (mnl_attr_get_type(attribute) == IFLA_INFO_SLAVE_KIND &&
 	    mnl_attr_validate(attribute, MNL_TYPE_STRING) >= 0)
 		link->is_part = strncmp(mnl_attr_get_str(attribute), "vrf",
@@ -319,8 +321,8 @@ bool netlink_read_link(const struct nlmsghdr *message, struct network_link *link
 {
 	const struct ifinfomsg *body = mnl_nlmsg_get_payload(message);
 	memset(link, 0, sizeof *link);
-	/* A bridge sends news of its ports under its own family; they are not about the interface.
-	 */
+	/* A bridge sends notifications about its ports under its own family; they are not about the
+	 * interface. */
 	if (body->ifi_family != AF_UNSPEC)
 		return false;
 	mnl_attr_parse(message, sizeof *body, take_link_attribute, link);
@@ -332,16 +334,17 @@ bool netlink_read_link(const struct nlmsghdr *message, struct network_link *link
 	return link->interface[0] != '\0';
 }
 
-/* Notifications. No state is kept: a loss is reported, and listeners look again. */
+/* Notifications. No state is kept: a loss of notifications is reported, and listeners then check
+ * again. */
 
-/* Reads of one turn: a host that makes a thousand containers must not keep the loop from its lease.
- */
+/* The most notification reads in one turn of the loop: a host that creates a thousand containers
+ * must not keep the loop from renewing leases. */
 enum { READS_PER_TURN = 16 };
 
 struct network_listener {
 	void (*heard)(void *context, const struct network_change *change);
-	void *context;           /* borrowed, as is the next */
-	struct network *network; /* NULL: not watched */
+	void *context;           /* borrowed, as is `network` */
+	struct network *network; /* NULL if the network is not watched */
 	struct watch *watch;
 };
 
@@ -392,8 +395,9 @@ static int take_route_attribute(const struct nlattr *attribute, void *context)
 	return MNL_CB_OK;
 }
 
-/* A route that another one replaces has no notification of its own. That of a new IPv4 route has
- * NLM_F_EXCL if the route has no equals, and NLM_F_APPEND if it is behind them. */
+/* Parses a route notification. A route that another replaces gets no notification of its own. The
+ * notification of a new IPv4 route has NLM_F_EXCL if there is no equivalent route, and NLM_F_APPEND
+ * if the new route comes after them. */
 static bool read_route(const struct nlmsghdr *message, struct network_change *change)
 {
 	const struct rtmsg *body = mnl_nlmsg_get_payload(message);
@@ -488,7 +492,7 @@ enum code network_listen(struct network_listener **listener, struct network *net
 	return CODE_OK;
 }
 
-/* There is no poll to stop: netlink reports it when messages were lost. */
+/* Does nothing: Linux does not poll for changes, because netlink reports lost messages. */
 void network_listener_rest(struct network_listener *listener)
 {
 	(void)listener;

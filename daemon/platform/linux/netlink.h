@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The inside of struct network: a socket for requests, one for notifications, and two for frames.
+ * The internals of struct network: a socket for requests, one for notifications, and two for
+ * frames.
  */
 #pragma once
 
@@ -15,7 +16,7 @@ enum { NETLINK_BUFFER_BYTES = 32768 };
 /* The protocol of the route that network_flush_route_cache adds and deletes. The kernel has
  * assigned no RTPROT_ name to it. */
 enum { OWN_PROTOCOL = 250 };
-/* The protocol of the routes and rules of roles, which has no name either. */
+/* The protocol number of roles' routes and rules. The kernel has assigned no RTPROT_ name to it. */
 enum { ROLE_PROTOCOL = 251 };
 /* The metric of the daemon's routes. */
 static const uint32_t BEHIND_ALL_OTHERS = UINT32_MAX;
@@ -23,70 +24,74 @@ static const uint32_t BEHIND_ALL_OTHERS = UINT32_MAX;
 static const uint32_t ROLE_METRIC = UINT32_MAX - 1;
 
 /*
- * The packet socket of an address family, for announcements and rivals. Not one for each address:
- * they are slow to close, one after the other (guard_channel.h).
+ * The packet socket of an address family, for announcements and conflict detection. Addresses share
+ * it because packet sockets are slow to close, one after the other (guard_channel.h).
  */
 struct network_frames {
-	int fd;                           /* -1: not opened yet, or not allowed */
-	struct network_conflicts *rivals; /* the first of a list; each is owned by who opened it */
-	struct watch *watch;              /* owned; NULL: the list is empty */
+	int fd;                           /* -1 if the socket is not open yet, or not allowed */
+	struct network_conflicts *rivals; /* a list of watches, each owned by its opener */
+	struct watch *watch;              /* owned; NULL while no address is watched */
 };
 
 struct network {
 	struct mnl_socket *requests;
-	struct mnl_socket *news; /* NULL: deaf */
-	int control;             /* any socket, for questions by ioctl */
+	struct mnl_socket *news; /* receives notifications; NULL if unsubscribed */
+	int control;             /* any socket, for ioctl queries */
 	struct network_frames arp, ipv6;
-	struct guard_channel *guard; /* borrowed; NULL: none has a copy of those */
+	struct guard_channel *guard; /* borrowed; NULL if no guard keeps the packet sockets */
 	uint32_t sequence;
 };
 
-/* Sends `request` and reads its whole answer, `each` for each message of it (may be NULL). Waits at
- * most a second. 0, or an errno: ETIMEDOUT when the kernel did not answer, which leaves open
- * whether it acted. */
+/* Sends `request` and reads the whole reply, calling `each` (which may be NULL) for each message.
+ * Waits at most a second. Returns 0 or an errno; ETIMEDOUT means that the kernel did not reply, and
+ * may or may not have acted. */
 int netlink_ask(struct network *network, struct nlmsghdr *request, mnl_cb_t each, void *context);
 
-/* Has the listener, if there can be one, hear this RTNLGRP_ group as well. 0, or an errno. */
+/* Subscribes the notification socket, if there is one, to this RTNLGRP_ group as well. Returns 0 or
+ * an errno. */
 int netlink_subscribe(struct network *network, int group);
 
-/* Asks for the addresses of a family on the interface, or on all (0). Old kernels answer for all
- * interfaces, so `each` has to look. Returns as netlink_ask; an interface that is gone has none. */
+/* Lists the addresses of a family on the interface, or on all interfaces if `index` is 0. Old
+ * kernels reply for all interfaces, so `each` has to check the index. Returns what netlink_ask
+ * does; an interface that is gone has no addresses. */
 int netlink_each_address(struct network *network, uint8_t family, unsigned index, mnl_cb_t each,
                          void *context);
 
-/* For mnl_attr_parse of a message about an address; the context is an array of IFA_MAX + 1
- * `const struct nlattr *`, all NULL. */
+/* The mnl_attr_parse callback for a message about an address. The context is an array of IFA_MAX +
+ * 1 `const struct nlattr *`, initially all NULL. */
 int netlink_take_ifa(const struct nlattr *attribute, void *context);
 
-/* Parses a message about an interface; false: it is about something else. */
+/* Parses a message about an interface. Returns false if the message is about something else. */
 bool netlink_read_link(const struct nlmsghdr *message, struct network_link *link);
 
-/* What network_interfaces collects. */
+/* The list of interfaces that network_interfaces collects. */
 struct netlink_interfaces {
-	unsigned *indexes; /* NETWORK_INTERFACES_MAX */
+	unsigned *indexes; /* has room for NETWORK_INTERFACES_MAX indexes */
 	size_t count;
 };
 
-/* The IPv4 setting of the interface with this IPV4_DEVCONF_ number; 0 if it cannot be read. */
+/* Returns the interface's IPv4 setting with this IPV4_DEVCONF_ number, or 0 if it cannot be
+ * read. */
 uint32_t netlink_setting(struct network *network, unsigned index, unsigned number);
-/* 0, or an errno. */
+/* Sets the interface's IPv4 setting with this IPV4_DEVCONF_ number. Returns 0 or an errno. */
 int netlink_set(struct network *network, unsigned index, unsigned number, uint32_t value);
-/* The number in a file of /proc/sys; 0 if it cannot be read. */
+/* Returns the number in a file of /proc/sys, or 0 if it cannot be read. */
 uint32_t netlink_read_sysctl(const char *path);
-/* The interface takes no address and no route that a router announces. 0, or an errno: it still
- * does. */
+/* Makes the interface ignore the addresses and routes that routers announce. Returns 0, or an errno
+ * if the interface still accepts them. */
 int netlink_ignore_routers(unsigned index);
 
-/* The interface that the address belongs on, if it is there and up as far as it is the address's
- * own; 0: absent. */
+/* Returns the index of the interface that the address belongs on, or 0 if it is absent. A
+ * subinterface that is the address's own counts only if it is up. */
 unsigned netlink_place(struct network *network, const struct network_address *address);
-/* Makes what is missing of it above the interface of its name; *place is 0 when that one is absent.
- * Codes as network_add. */
+/* Creates the missing subinterfaces for the address above its named interface, and returns the
+ * address's interface in *place. *place is 0 if the named interface is absent. Returns the same
+ * codes as network_add. */
 enum code netlink_make_place(struct network *network, const struct network_address *address,
                              unsigned *place, struct error *error);
-/* Whether the address has a link address for itself. */
+/* Returns whether the address has its own MAC address. */
 bool netlink_has_station(const struct network_address *address);
-/* Switches off the address's private link address. Returns 0 or an errno. */
+/* Switches off the address's own MAC address. Returns 0 or an errno. */
 int netlink_silence(struct network *network, const struct network_address *address);
 int netlink_is_silent(struct network *network, const struct network_address *address, bool *is);
 
@@ -95,53 +100,54 @@ struct netlink_loss {
 	unsigned lost, restored;
 };
 
-/* For how many seconds the host still reaches the neighbours of an IPv6 address over the interface
- * without a gateway; 0: it does not, or for ever. */
+/* Returns for how many more seconds the host reaches an IPv6 address's neighbours over the
+ * interface without a gateway. Returns 0 if it does not reach them, or if the route never
+ * expires. */
 uint32_t netlink_on_link_for(struct network *network, const struct network_address *address,
                              unsigned index);
 
-/* *link is the interface on which `to` is a neighbour; 0: it is behind a gateway. Unless `index` is
- * 0, only that interface counts, and what has no route there is taken for a neighbour. Returns 0,
- * or why there is no route. */
+/* Sets *link to the interface on which `to` is a neighbour, or to 0 if `to` is behind a gateway.
+ * Unless `index` is 0, only that interface counts, and an address without a route there counts as a
+ * neighbour. Returns 0, or an errno that says why there is no route. */
 int netlink_link_to(struct network *network, const struct address *to, unsigned index,
                     unsigned *link);
 
 struct netlink_neighbour {
 	struct address address;
-	unsigned index; /* of its interface */
+	unsigned index; /* the neighbour's interface */
 };
 
-/* Whether packets to the address stay on this host; `index` may be 0. */
+/* Returns whether packets to the address stay on this host; `index` may be 0. */
 bool netlink_is_local(struct network *network, const struct address *address, unsigned index);
 
-/* Replaces a destination, whose index may be 0, by the neighbour that gets its packets. False:
- * there is none. */
+/* Replaces the destination in *hop, whose index may be 0, with the neighbour that gets its packets.
+ * Returns false if there is no such neighbour. */
 bool netlink_next_hop(struct network *network, const struct address *from,
                       struct netlink_neighbour *hop);
 
-enum { LOOPBACK_INDEX = 1 }; /* in every network namespace (Linux, net/core/dev.c) */
+enum { LOOPBACK_INDEX = 1 }; /* the same in every network namespace (Linux, net/core/dev.c) */
 
 /* An entry of the kernel's table of addresses. */
 struct netlink_address {
 	struct address local;
-	unsigned index; /* of its interface */
+	unsigned index; /* the address's interface */
 	uint8_t prefix;
-	uint32_t flags; /* IFA_F_ */
-	bool has_peer;  /* false for the peer 0.0.0.0 only */
-	bool is_marked; /* it has the metric ROLE_METRIC */
-	bool is_own;    /* it is one of the host's own; see network_has_own */
+	uint32_t flags; /* IFA_F_ constants */
+	bool has_peer;  /* false only if the peer is 0.0.0.0 */
+	bool is_marked; /* the address has the metric ROLE_METRIC */
+	bool is_own;    /* the address is the host's own; see network_has_own */
 };
 
-/* Parses a message about an IP address; false: it is about something else. */
+/* Parses a message about an IP address. Returns false if the message is about something else. */
 bool netlink_read_address(const struct nlmsghdr *message, struct netlink_address *address);
 /* Whether two addresses have the same family, and the same first `bits` bits. */
 bool netlink_share_prefix(const struct address *a, const struct address *b, unsigned bits);
 
-/* Has the network of an IPv4 address be reached from it over the interface, behind all other ways,
- * or not any more. The route goes with the address, too. 0, or an errno. */
+/* Adds or deletes a route of lowest priority from an IPv4 address to its network over the
+ * interface. The kernel also removes the route with the address. Returns 0 or an errno. */
 int netlink_set_route(struct network *network, const struct network_address *address,
                       unsigned index, bool is_wanted);
-/* Adds the route that the kernel makes for an IPv4 address with its prefix, in case another program
- * has deleted it. 0, or an errno. */
+/* Adds the route that the kernel creates for an IPv4 address with its prefix, in case another
+ * program has deleted it. Returns 0 or an errno. */
 int netlink_restore_prefix_route(struct network *network, const struct network_address *address,
                                  unsigned index);

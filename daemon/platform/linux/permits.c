@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The file of permits. It lies in a directory of the daemon's account, so its name proves nothing.
- * Its owner and mode do: the account cannot make a file that belongs to root, and root gives the
+ * Its owner and mode do: the account cannot create a file that belongs to root, and root gives the
  * sticky bit to no other file that the account could move there.
  */
 #include "daemon/platform/permits.h"
@@ -26,7 +26,7 @@
 
 enum {
 	PERMITS_MAX = 4096,  /* twice what the largest configuration needs */
-	SESSIONS_MAX = 1024, /* at a time; any others are known by their control groups */
+	SESSIONS_MAX = 1024, /* recorded at a time; any others are known by their control groups */
 	MODE = S_ISVTX | 0600,
 };
 
@@ -34,18 +34,19 @@ static const char NAME[] = "permits";
 
 struct entry {
 	struct permit permit;
-	uint32_t generation; /* in which it was added last; 0: unused, like all that follow */
-	uint32_t term;       /* enum permit_term */
+	/* when the permit was last added; 0 marks the end of the used entries */
+	uint32_t generation;
+	uint32_t term; /* enum permit_term */
 };
 
 struct session {
-	int64_t pid; /* 0: unused, like all that follow */
+	int64_t pid; /* 0 marks the end of the used sessions */
 	uint64_t started;
 };
 
 struct permits {
 	struct boot boot;
-	uint32_t generation; /* counts the workers */
+	uint32_t generation; /* incremented for each worker */
 	struct entry entries[PERMITS_MAX];
 	struct session sessions[SESSIONS_MAX];
 };
@@ -84,7 +85,8 @@ static int open_trusted(const char *path)
 	return fd;
 }
 
-/* Root has no capability to write in the run directory here, so the file is made in another. */
+/* Creates the permits file, owned by root. Root has no capability to write in the run directory
+ * here, so the file is created in a temporary directory and moved. */
 static bool make_trusted(const char *path)
 {
 	char place[FILE_PATH_BYTES + sizeof ".XXXXXX"];
@@ -108,7 +110,7 @@ static bool make_trusted(const char *path)
 	return reason == 0;
 }
 
-/* NULL and errno. */
+/* Maps the permits file if it is trustworthy. Returns NULL with errno on failure. */
 static struct permits *map_trusted(const char *path)
 {
 	const int fd = open_trusted(path);
@@ -171,7 +173,7 @@ void permits_expire(struct permits *permits)
 	permits->generation++;
 }
 
-/* Its place, or else the one that it would take. */
+/* Returns the index of the permit's entry, or else the index at which it would be added. */
 static size_t place_of(const struct permits *permits, struct permit permit)
 {
 	size_t oldest = 0;
@@ -219,8 +221,9 @@ bool permits_have_unit(const struct permits *permits, const char *unit)
 	return permits_have(permits, permit_of_unit(unit));
 }
 
-/* --- processes. Either of two proofs will do, because a process may leave its session, a login
- * manager may move it out of its control group, and a host may have no such groups. */
+/* --- processes. Either the session or the control group proves that a process is ours, because a
+ * process may leave its session, a login manager may move it out of its control group, and a host
+ * may have no such groups. */
 
 static bool exists(int64_t pid)
 {
@@ -284,7 +287,7 @@ bool permits_have_child(const struct permits *permits, const struct child_id *id
 	struct process leader;
 	if (id->pid <= 1 || (id->group[0] != '\0' && !cgroup_is_ours(id->group)))
 		return false;
-	/* A pid that was reused is never signalled. */
+	/* A reused pid is harmless, because it is never signalled. */
 	return (procfs_look(id->pid, &leader) && leader.started != id->started) ||
 	       (permits_have_process(permits, id->pid) && permits_have_process(permits, -id->pid));
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * ICMP echo, ARP and neighbour solicitation on raw sockets. Without them a process could do too
- * little: many hosts let no group open an ICMP socket, and the kernel's neighbour cache calls a
- * dead gateway reachable for up to 45 seconds. What arrives is only compared with what is expected.
+ * ICMP echo, ARP and neighbour solicitation on raw sockets. Unprivileged methods are not enough:
+ * many hosts let no group open an ICMP socket, and the kernel's neighbour cache calls a dead
+ * gateway reachable for up to 45 seconds. Received packets are only compared with what is expected.
  */
 #include "daemon/platform/linux/ping.h"
 
@@ -29,7 +29,7 @@ enum {
 	SOLICITATION = 135,
 	ADVERTISEMENT = 136,
 	FLAG_SOLICITED = 0x40,
-	HEAD_BYTES = 8, /* of any of those; the token or the target follows */
+	HEAD_BYTES = 8, /* the size of an ICMP header; the token or the target follows */
 	TOKEN_BYTES = 8,
 	ECHO_BYTES = HEAD_BYTES + TOKEN_BYTES,
 	ARP_SENDER = ETH_HLEN + 14,
@@ -44,7 +44,7 @@ static const struct {
                          [PING_ICMPV6] = {AF_INET6, IPPROTO_ICMPV6},
                          [PING_ARP] = {AF_PACKET, 0}};
 
-/* No configured command can have these words: its first is an absolute path. */
+/* No configured command can match, because its first word is an absolute path. */
 bool ping_is_command(const char *const *words)
 {
 	const char *const ours[] = {COMMAND_SELF, "internal", "probe", "--", "ping"};
@@ -54,7 +54,8 @@ bool ping_is_command(const char *const *words)
 	return true;
 }
 
-/* The filter is locked, so the socket can never be made to read other traffic. */
+/* Restricts a packet socket to ARP replies. The filter is locked, so the socket can never be made
+ * to read other traffic. */
 static bool hear_arp_replies(int fd)
 {
 	static const uint8_t reply[] = {0x08, 0x06, 0, 1, 0x08, 0, ETH_ALEN, 4, 0, 2};
@@ -96,13 +97,14 @@ static int inherited(unsigned kind)
 
 struct ping {
 	const struct ping_targets *targets;
-	struct network *network; /* owned, with the socket for ARP */
+	struct network *network; /* owned, together with its ARP socket */
 	struct pollfd sockets[PING_SOCKETS];
-	int reasons[PING_SOCKETS];  /* errno of those that are -1 */
-	uint8_t token[TOKEN_BYTES]; /* tells our echoes from those of other runs */
+	int reasons[PING_SOCKETS];  /* the errno for each socket that could not be opened */
+	uint8_t token[TOKEN_BYTES]; /* distinguishes our echoes from those of other runs */
 };
 
-/* Run by hand, or by a daemon without CAP_NET_RAW, it takes what it can get. */
+/* Uses the inherited sockets. If the probe was run by hand, or by a daemon without CAP_NET_RAW, it
+ * opens whichever sockets it can. */
 static void open_sockets(struct ping *ping)
 {
 	for (unsigned i = 0; i < PING_SOCKETS; i++)
@@ -130,7 +132,8 @@ static int send_to(int fd, const struct address *to, unsigned index, const uint8
 	                                                                                     : 0;
 }
 
-/* `index` 0: by any interface. The kernel fills in the checksum of ICMPv6. */
+/* Sends an echo request over the interface `index`, or any interface if it is 0. The kernel fills
+ * in the ICMPv6 checksum. */
 static int send_echo(const struct ping *ping, const struct address *to, unsigned index)
 {
 	const bool is_ipv4 = to->family == ADDRESS_IPV4;
@@ -140,7 +143,8 @@ static int send_echo(const struct ping *ping, const struct address *to, unsigned
 	uint8_t message[ECHO_BYTES] = {is_ipv4 ? ECHO4 : ECHO6};
 	if (fd < 0)
 		return ping->reasons[kind];
-	memcpy(message + 4, ping->token, 2); /* the identifier, by which NAT tells senders apart */
+	/* the identifier, by which NAT distinguishes senders */
+	memcpy(message + 4, ping->token, 2);
 	memcpy(message + HEAD_BYTES, ping->token, TOKEN_BYTES);
 	internet_checksum_put(message + 2, internet_sum(message, sizeof message));
 	if (setsockopt(fd, is_ipv4 ? IPPROTO_IP : IPPROTO_IPV6,
@@ -150,7 +154,7 @@ static int send_echo(const struct ping *ping, const struct address *to, unsigned
 	return send_to(fd, to, index, message, sizeof message);
 }
 
-/* RFC 4861, section 4.3. */
+/* Sends a neighbour solicitation (RFC 4861, section 4.3). */
 static bool solicit(const struct ping *ping, const struct address *target, unsigned index)
 {
 	enum { OPTION = HEAD_BYTES + ADDRESS_BYTES };
@@ -167,7 +171,8 @@ static bool solicit(const struct ping *ping, const struct address *target, unsig
 	       send_to(fd, &group, index, message, sizeof message) == 0;
 }
 
-/* A gateway is not asked for what lies behind it: with proxy ARP it would answer for the dead. */
+/* Sends an echo request, and an ARP request or solicitation if the target is a neighbour. A target
+ * behind a gateway gets no ARP request: with proxy ARP the gateway would answer for a dead host. */
 static int ask(const struct ping *ping, const struct ping_target *target)
 {
 	const struct address *to = &target->address;
@@ -176,7 +181,8 @@ static int ask(const struct ping *ping, const struct ping_target *target)
 	if (is_bound && index == 0)
 		return ENODEV;
 	struct network_address neighbour = {.address = *to};
-	/* Without a route by that interface, IPv6 may send the echo by another. */
+	/* Check the route first: without a route over that interface, IPv6 may send the echo over
+	 * another. */
 	int reason = netlink_link_to(ping->network, to, index, &neighbour.index);
 	if (reason == 0)
 		reason = send_echo(ping, to, index);
@@ -192,7 +198,7 @@ static enum code ask_all(const struct ping *ping, struct error *error)
 {
 	enum code code = CODE_SYSTEM;
 	char text[PING_TARGET_BYTES];
-	/* Backwards, so that the error is about the first. */
+	/* Iterate backwards, so that the error names the first target. */
 	for (unsigned i = ping->targets->count; i-- > 0;) {
 		const struct ping_target *target = &ping->targets->items[i];
 		const int reason = ask(ping, target);
@@ -201,7 +207,7 @@ static enum code ask_all(const struct ping *ping, struct error *error)
 			code = CODE_OK;
 		else if (reason == EACCES && ping->sockets[PING_ARP].fd < 0)
 			(void)error_set(error, CODE_DENIED,
-			                "cannot ping %s: socket: %s; that takes CAP_NET_RAW, or a "
+			                "cannot ping %s: socket: %s; it needs CAP_NET_RAW, or a "
 			                "group in the sysctl net.ipv4.ping_group_range",
 			                text, strerror(EPERM));
 		else
@@ -229,8 +235,8 @@ static bool is_echo(const struct ping *ping, const uint8_t *message, uint8_t typ
 	return message[0] == type && memcmp(message + HEAD_BYTES, ping->token, TOKEN_BYTES) == 0;
 }
 
-/* Only an answer to this host counts: what a target says unasked does not show that it hears us.
- * What is missing of a short packet reads as zeros. */
+/* Reads a packet, and returns whether it is a reply to this host: an unsolicited packet does not
+ * show that the target hears us. The missing part of a short packet reads as zeros. */
 static bool read_answer(const struct ping *ping, unsigned kind)
 {
 	uint8_t packet[PACKET_BYTES] = {0};

@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sockets of the probe `ping`, which are opened for it before its process loses its rights.
+ * The sockets of the `ping` probe, which are opened before the probe's process drops its
+ * privileges.
  */
 #pragma once
 
 #include <stdbool.h>
 
 enum { PING_ICMP, PING_ICMPV6, PING_ARP, PING_SOCKETS };
-/* The probe inherits them in that order, from this descriptor on. */
+/* The ping probe inherits its sockets in the order PING_ICMP, PING_ICMPV6, PING_ARP, starting at
+ * this descriptor. */
 enum { PING_FIRST_FD = 3 };
 
-/* Whether these words, NULL-terminated, are the command of such a probe. */
+/* Returns whether the NULL-terminated `words` are the command line of a ping probe. */
 bool ping_is_command(const char *const *words);
-/* A close-on-exec socket of that kind, or -1 and errno. Safe between fork and exec. */
+/* Opens a close-on-exec socket of this kind, or returns -1 with errno. Safe between fork and
+ * exec. */
 int ping_open_socket(unsigned kind);

@@ -19,7 +19,7 @@
 #include "daemon/platform/linux/guard_channel.h"
 #include "daemon/platform/linux/sockets.h"
 
-/* Returns 0 or an errno. */
+/* Binds a reservation socket and passes it to the service manager. Returns 0 or an errno. */
 static int reserve(int manager, uint8_t family, uint16_t port)
 {
 	const int fd = socket(family, SOCK_DGRAM | SOCK_CLOEXEC, 0);

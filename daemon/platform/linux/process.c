@@ -28,9 +28,10 @@
 #include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/process.h"
 
-/* Locks belong to the open file description: the kernel drops one however its process ends, and it
- * can be tested without being taken. It does not say who has such a lock, so the holder also takes
- * a traditional one on another byte: fcntl(2). */
+/* The two locked bytes of a lock file. The real lock belongs to the open file description: the
+ * kernel drops it however the process ends, and it can be tested without being taken. The kernel
+ * does not report who holds such a lock, so the holder also takes a traditional lock on another
+ * byte: fcntl(2). */
 enum { LOCKED_BYTE, HOLDER_BYTE };
 
 static struct flock lock_of(off_t byte)
@@ -43,7 +44,7 @@ enum code platform_open_standard(struct error *error)
 	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++) {
 		if (fcntl(fd, F_GETFD) != -1)
 			continue;
-		/* The lowest free number is this one: those below are open. */
+		/* open returns this descriptor, because all lower descriptors are open. */
 		if (open("/dev/null", O_RDWR) != fd)
 			return error_set(
 			    error, CODE_SYSTEM,
@@ -61,7 +62,7 @@ char **platform_words(int *count, char **given)
 
 void platform_no_core_dumps(void)
 {
-	/* Not the resource limit, which the services would inherit. */
+	/* Use prctl rather than the resource limit, which the services would inherit. */
 	(void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
 }
 
@@ -79,8 +80,8 @@ bool platform_outlive_readers(bool outlive)
 	return signal(SIGPIPE, outlive ? SIG_IGN : SIG_DFL) == SIG_IGN;
 }
 
-/* Children are found before their parent ends and orphans them, and are signalled after it, so that
- * a shell does not go on to its next command. */
+/* Children are found before their parent exits and orphans them. They are signalled after the
+ * parent, so that a shell does not continue with its next command. */
 void platform_end_family(int pid)
 {
 	enum { FAMILY_MAX = 256 };
@@ -106,8 +107,8 @@ uint64_t platform_own_user(void)
 	return geteuid();
 }
 
-/* As platform_lock_holder. The number in the file is that in the holder's PID namespace; the kernel
- * gives that in ours, or 0. */
+/* Returns the lock holder as platform_lock_holder does. The pid in the file is valid in the
+ * holder's PID namespace; the kernel reports the pid in ours, or 0. */
 static long holder_of(int fd)
 {
 	struct flock lock = lock_of(HOLDER_BYTE);
@@ -152,11 +153,11 @@ enum code platform_lock(const char *path, struct error *error)
 		(void)close(opened);
 		return code;
 	}
-	/* The pid is informative; the lock holds without it. */
+	/* Recording the pid is only informative; the lock holds without it. */
 	(void)fcntl(opened, F_SETLK, &holder);
 	if (ftruncate(opened, 0) != 0 || write(opened, text, (size_t)length) != length)
 		(void)lseek(opened, 0, SEEK_SET);
-	return CODE_OK; /* open until this process ends */
+	return CODE_OK; /* the lock file stays open until this process exits */
 }
 
 enum code platform_become(const char *program, char *const argv[], struct error *error)
@@ -239,7 +240,7 @@ void platform_spare_from_oom(void)
 	(void)close(fd);
 }
 
-/* It must not end the worker before that listens to it. */
+/* Ignores SIGXCPU, which must not terminate the worker before the worker handles it. */
 static void survive_limit(void)
 {
 	struct sigaction now;
@@ -249,18 +250,19 @@ static void survive_limit(void)
 
 enum code platform_hold_processor(enum hold_rank rank, struct error *error)
 {
-	/* The lowest: above every ordinary process, below those that asked for more. The same for
-	 * the guard and the worker: the kernel spins while another process looks at /proc of a
-	 * process that is being collected (shrink_dcache_parent). A guard before its worker was
-	 * seen to wait so for the worker on the same processor, which never ran again. */
+	/* Use the lowest real-time priority: above every ordinary process, below processes that
+	 * asked for more. The guard and the worker get the same priority, because the kernel spins
+	 * while another process reads /proc of a process that is being reaped
+	 * (shrink_dcache_parent). A guard of higher priority was seen to spin like that, waiting
+	 * for a worker on the same processor that never ran again. */
 	const struct sched_param place = {.sched_priority = 1};
-	/* The worker's threads wait for each other, and libuv does so in a loop: one that is in
-	 * front would keep the one it waits for from running. */
+	/* The worker's threads inherit the policy. They wait for each other, and libuv does so in a
+	 * loop, so a thread of higher priority would starve the thread that it waits for. */
 	const int policy = rank == HOLD_GUARD ? SCHED_RR | SCHED_RESET_ON_FORK : SCHED_RR;
 	struct rlimit limit;
 	if (rank == HOLD_WORKER)
 		survive_limit();
-	/* Of the two only the soft one: a child that inherits it may raise it again. */
+	/* Lower only the soft limit, so that a child that inherits it may raise it again. */
 	if (getrlimit(RLIMIT_RTTIME, &limit) == 0 && limit.rlim_max > COMPUTING_LIMIT_US) {
 		limit.rlim_cur = COMPUTING_LIMIT_US;
 		(void)setrlimit(RLIMIT_RTTIME, &limit);
@@ -289,11 +291,11 @@ enum code platform_choose_processors(uint64_t processors, struct error *error)
 			CPU_SET(i, &set);
 	if (sched_setaffinity(0, sizeof set, &set) == 0)
 		return CODE_OK;
-	return error_set(error, CODE_INVALID, "it uses any processor (`cpus`: %s)",
+	return error_set(error, CODE_INVALID, "it may run on any processor (`cpus`: %s)",
 	                 strerror(errno));
 }
 
-/* Not in the headers of older systems; kernels before 5.14 refuse it. */
+/* MADV_POPULATE_READ, which older headers lack; kernels before 5.14 refuse it. */
 enum { POPULATE_READ = 22 };
 
 static int load_object(struct dl_phdr_info *object, size_t size, void *context)
@@ -321,14 +323,15 @@ void platform_work_in_background(void)
 	platform_let_processor_go();
 }
 
-/* Pages straight from the kernel. calloc could return used memory, which it would have to clear,
- * and so to touch, from end to end. */
+/* Large tables take pages straight from the kernel. calloc could return used memory, which it would
+ * have to clear, and so touch, from end to end. */
 
 enum {
 	TABLE_BYTES = 12 * 1024,
-	/* The status of a large cluster needs this much, and may be asked for again and again. */
+	/* How much freed memory the heap keeps for reuse. The status of a large cluster needs this
+	 * much, and may be requested repeatedly. */
 	REUSED_BYTES = 4 * 1024 * 1024,
-	HEAP_STEP_BYTES = 128 * 1024, /* as glibc has it */
+	HEAP_STEP_BYTES = 128 * 1024, /* glibc's default */
 };
 
 void *platform_pages_take(size_t size)
@@ -337,7 +340,8 @@ void *platform_pages_take(size_t size)
 	                   MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 	if (pages == MAP_FAILED)
 		return NULL;
-	/* A huge page would fill the gaps. Where there are none, this fails and does no harm. */
+	/* A huge page would also occupy the untouched parts. Without huge page support, this call
+	 * fails harmlessly. */
 	(void)madvise(pages, size, MADV_NOHUGEPAGE);
 	return pages;
 }
@@ -357,8 +361,8 @@ static bool are_new_pages_locked(void)
 	return is_locked;
 }
 
-/* malloc_trim returns free pages below the last block with MADV_DONTNEED, which fails for locked
- * pages: madvise(2). So the heap is unlocked meanwhile. Code and stacks stay locked. */
+/* Returns free heap pages to the kernel. malloc_trim does that with MADV_DONTNEED, which fails for
+ * locked pages (madvise(2)), so the heap is unlocked meanwhile. Code and stacks stay locked. */
 static void trim_heap(void)
 {
 	const uintptr_t end = (uintptr_t)sbrk(0);
@@ -373,8 +377,8 @@ static void trim_heap(void)
 }
 #endif
 
-/* By itself, glibc takes from the heap whatever is smaller than the largest block that was freed:
- * mallopt(3). */
+/* Sets fixed thresholds. By default, glibc takes from the heap any block smaller than the largest
+ * block that was freed: mallopt(3). */
 void platform_pages_for_tables(bool is_wanted)
 {
 #ifdef __GLIBC__

@@ -47,8 +47,8 @@ bool procfs_look(int64_t pid, struct process *process)
 	unsigned flags;
 	if (read_file(pid, "stat", text, sizeof text) <= 0)
 		return false;
-	/* "pid (name) state parent group session ... flags(9) ... started(22) ..."; a name may
-	 * contain anything. */
+	/* The format is "pid (name) state parent group session ... flags(9) ... started(22) ...",
+	 * and a name may contain anything. */
 	const char *rest = strrchr(text, ')');
 	if (rest == NULL ||
 	    sscanf(rest,
@@ -64,7 +64,7 @@ bool procfs_look(int64_t pid, struct process *process)
 
 uintptr_t procfs_heap_start(void)
 {
-	enum { NAME_FIELD = 2, START_BRK_FIELD = 47 }; /* proc(5) */
+	enum { NAME_FIELD = 2, START_BRK_FIELD = 47 }; /* field numbers from proc(5) */
 	char text[STAT_BYTES];
 	const char *at =
 	    read_file(getpid(), "stat", text, sizeof text) > 0 ? strrchr(text, ')') : NULL;
@@ -82,7 +82,7 @@ void procfs_describe(uint32_t pid, char *text, size_t size)
 		return;
 	if (length > 0)
 		name[strcspn(name, "\n")] = '\0';
-	/* A process may call itself anything. */
+	/* Replace unprintable characters: a process may give itself any name. */
 	for (ssize_t i = 0; i < length && name[i] != '\0'; i++)
 		name[i] = name[i] < ' ' || name[i] > '~' ? '?' : name[i];
 	(void)snprintf(text, size, length > 0 ? "process %" PRIu32 " (%s)" : "process %" PRIu32,
@@ -107,7 +107,7 @@ bool procfs_user(int64_t pid, uint32_t *user)
 	return true;
 }
 
-/* 0: not known. */
+/* Returns the most recently assigned pid, or 0 if it is unknown. */
 static int64_t last_pid(void)
 {
 	int64_t pid = 0;
@@ -143,14 +143,14 @@ bool procfs_session_lives(int64_t session)
 {
 	DIR *all = opendir("/proc");
 	if (all == NULL)
-		return true; /* nothing is known */
+		return true; /* unknown, so assume that the session is alive */
 	bool lives = false;
 	for (const struct dirent *entry = readdir(all); entry != NULL && !lives;
 	     entry = readdir(all)) {
 		struct process process;
 		int64_t pid = strtoll(entry->d_name, NULL, 10);
 		/* getsid is a thousand times cheaper than reading a file, and there may be
-		 * thousands. */
+		 * thousands of processes. */
 		if (pid > 1 && getsid((pid_t)pid) == session)
 			lives = procfs_look(pid, &process) && process.state != 'Z' &&
 			        process.state != 'X';

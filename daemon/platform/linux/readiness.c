@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The socket of sd_notify(3). With a message may come descriptors: systemd-notify(1) waits until
- * the other end of a pipe is closed (BARRIER=1), and so stays a process that can be looked at.
+ * The socket of sd_notify(3). A message may carry descriptors: systemd-notify(1) waits until the
+ * other end of a pipe is closed (BARRIER=1), and so stays alive long enough to be inspected.
  *
- * A program may change its user before it reports, so the mode of the socket cannot keep strangers
- * out. Its name does: it is random, in a directory that only the daemon can list.
+ * A program may change its user before it reports, so the socket's mode cannot keep other users
+ * out. The socket's name does: it is random, in a directory that only the daemon can list.
  */
 #include "daemon/platform/child.h"
 
@@ -30,10 +30,11 @@
 #include "proto/base/rate_limit.h"
 
 enum {
-	/* So many messages at once, then one each millisecond. A faster sender has to wait. */
+	/* The rate limit: this many messages at once, then one each millisecond. A faster sender
+	 * has to wait. */
 	BURST = 16,
 	PAUSE_MS = 10,
-	/* 72 bits, in base64: the path of a socket is short. */
+	/* The random name has only 72 bits, in base64, because a socket path must be short. */
 	SECRET_BYTES = 9,
 	SECRET_LENGTH = 12,
 	PATH_BYTES = sizeof((struct sockaddr_un *)0)->sun_path,
@@ -42,15 +43,16 @@ enum {
 static_assert(sizeof "NOTIFY_SOCKET=" + PATH_BYTES <= READINESS_VARIABLE_BYTES,
               "each path has room");
 
-/* The name under which a socket was bound is in /proc/net/unix, for all to read. */
+/* The socket is bound under this name and then renamed, because every user can read the bound name
+ * in /proc/net/unix. */
 static const char FIRST_NAME[] = "new";
 
 struct readiness_socket {
 	uv_timer_t pause;
 	struct discarder *discarder; /* owned */
-	int fd;                      /* -1: stopped */
-	struct watch *watch;         /* owned; NULL: stopped or pausing */
-	struct instant full_at;      /* of the rate limit */
+	int fd;                      /* -1 if the socket is stopped */
+	struct watch *watch;         /* owned; NULL while stopped or pausing */
+	struct instant full_at;      /* when the rate limit is fully replenished */
 	readiness_heard heard;
 	void *context;
 	char variable[READINESS_VARIABLE_BYTES];
@@ -108,7 +110,7 @@ static void on_readable(void *context)
 	if (!peek(readiness->fd, &arrival))
 		return;
 	readiness->heard(readiness->context, arrival.pid, arrival.text);
-	if (readiness->watch != watch) /* it was stopped meanwhile */
+	if (readiness->watch != watch) /* the callback has stopped the socket */
 		return;
 	if (arrival.has_descriptors)
 		discard_datagram(readiness->discarder, readiness->fd);
@@ -123,13 +125,13 @@ static void resume(uv_timer_t *pause)
 		pause_reading(readiness);
 }
 
-/* --- the socket; these fail with errno */
+/* --- the socket; these functions set errno on failure */
 
 static DIR *open_directory(const char *path)
 {
 	struct path at;
 	if (path_resolve(&at, path)) {
-		(void)unlinkat(at.directory, at.name, 0); /* anything but a directory */
+		(void)unlinkat(at.directory, at.name, 0); /* removes anything but a directory */
 		(void)mkdirat(at.directory, at.name, 0700);
 	}
 	path_close(&at);
@@ -143,7 +145,8 @@ static DIR *open_directory(const char *path)
 	return directory;
 }
 
-/* That of an earlier worker, if there is one: its program may still run. */
+/* Chooses the socket's secret name. An earlier worker's name is reused if there is one, because
+ * that worker's program may still run. */
 static void choose_name(DIR *directory, char name[SECRET_LENGTH + 1])
 {
 	uint8_t secret[SECRET_BYTES];

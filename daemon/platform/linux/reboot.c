@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * reboot(2), and the magic key of the kernel where that hangs. What may block is done by a child,
- * which inherits nothing but one end of a pipe: it holds up neither this process, nor the
- * watchdog, nor a lock.
+ * Reboots with reboot(2), or with the kernel's magic SysRq key if that hangs. Whatever may block is
+ * done by a child that inherits only one end of a pipe, so that it holds up neither this process,
+ * nor the watchdog, nor a lock.
  */
 #include "daemon/platform/watchdog.h"
 
@@ -21,16 +21,17 @@
 
 enum { REPLY_FD = 3, DESCRIPTORS = 1024, NS_PER_MS = 1000000 };
 
-/* The descriptors of the parent would live on with a child that hangs. */
+/* Closes the inherited descriptors, which a hung child would otherwise keep open. */
 static void close_all_but_reply(void)
 {
 	if (syscall(SYS_close_range, REPLY_FD + 1, ~0U, 0U) == 0)
 		return;
-	for (int fd = REPLY_FD + 1; fd < DESCRIPTORS; fd++) /* before Linux 5.9 */
+	for (int fd = REPLY_FD + 1; fd < DESCRIPTORS; fd++) /* the fallback before Linux 5.9 */
 		close(fd);
 }
 
-/* Runs `work` in a child and waits for its errno. CODE_TIMEOUT: it is still running. */
+/* Runs `work` in a child and waits for its errno. Returns CODE_TIMEOUT if the child is still
+ * running after `limit`. */
 static enum code delegate(int (*work)(const void *what), const void *what, struct span limit,
                           int *reason)
 {
@@ -102,7 +103,8 @@ static int reboot_orderly(const void *what)
 	return reboot(RB_AUTOBOOT) == 0 ? 0 : errno;
 }
 
-/* In a container the key would reset the host below it. */
+/* Returns whether this process is in a container, where the SysRq key would reset the underlying
+ * host. */
 static bool is_container(void)
 {
 	static const char initial[] = "pid:[4026531836]";
@@ -126,7 +128,7 @@ enum code platform_reboot_now(struct error *error)
 	int reason = 0;
 	enum code code = delegate(reboot_orderly, NULL, span_ms(PLATFORM_REBOOT_MS), &reason);
 	if (code == CODE_SYSTEM && reason != EPERM)
-		reason = reboot_orderly(NULL); /* no child could be made */
+		reason = reboot_orderly(NULL); /* no child could be created */
 	if (!is_container() && press_key())
 		return CODE_OK;
 	if (code == CODE_TIMEOUT)

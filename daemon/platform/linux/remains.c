@@ -19,20 +19,20 @@ enum { PAUSE_NS = 2000000 };
 
 enum remains {
 	REMAINS_NONE,
-	REMAINS_KILLED,  /* look again */
+	REMAINS_KILLED,  /* something was killed; check again */
 	REMAINS_UNKNOWN, /* something of unknown origin remains */
 };
 
 struct hunt {
 	const struct child_id *id;
 	const char *mark;
-	bool is_ours;    /* the session: the child itself was seen in it */
-	int64_t unknown; /* pid */
+	bool is_ours;    /* the session is the child's: the child itself was seen in it */
+	int64_t unknown; /* the pid of a process of unknown origin */
 };
 
-/* Kills the members of the child's session. A session's number is not reused while it has members,
- * so once the child was seen alive they are all its own. If it is gone and its pid is free, they
- * are unless the number was reused and freed again; the mark decides. */
+/* Kills the members of the child's session. A session id is not reused while the session has
+ * members, so once the child was seen alive, all members are the child's. If the child is gone and
+ * its pid is free, the id may have been reused and freed again; then the mark decides. */
 static enum remains kill_session(struct hunt *hunt)
 {
 	enum remains result = REMAINS_NONE;
@@ -66,7 +66,7 @@ static enum remains kill_remains(struct hunt *hunt)
 		result = REMAINS_KILLED;
 	}
 	bool has_leader = procfs_look(hunt->id->pid, &leader);
-	/* Its pid was reused, so its session has no members left. */
+	/* The child's pid was reused, so its session has no members left. */
 	if (has_leader && leader.started != hunt->id->started)
 		return result;
 	hunt->is_ours = hunt->is_ours || has_leader;
@@ -109,7 +109,7 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
 	}
 }
 
-/* Records that may be forged. */
+/* --- records that may be forged */
 
 static bool is_running(int64_t pid)
 {
@@ -121,7 +121,8 @@ struct proofs {
 	uid_t writer, user;
 };
 
-/* The mark alone is not enough: servers that set their process title overwrite it. */
+/* Returns whether a process provably belongs to the recorded child. The mark alone is not enough:
+ * servers that set their process title overwrite it. */
 static bool is_member_proven(int64_t pid, const struct child_id *id, const struct proofs *proofs)
 {
 	static const char worker[] = "failoverd\0run";
@@ -131,7 +132,8 @@ static bool is_member_proven(int64_t pid, const struct child_id *id, const struc
 	                             : procfs_has_word(pid, proofs->mark));
 }
 
-/* Without a leader to vouch for them, each member of its session or process group needs proof. */
+/* Returns whether every member of the child's session or process group is proven. Each needs its
+ * own proof when there is no leader to vouch for them. */
 static bool are_members_proven(const struct child_id *id, const struct proofs *proofs)
 {
 	bool are_proven = true;
@@ -166,7 +168,7 @@ bool platform_child_is_genuine(const struct child_id *id, const char *mark, cons
 		return false;
 	const struct proofs proofs = {mark, directory.st_uid,
 	                              unprivileged_or(user, directory.st_uid)};
-	/* A pid that was reused is never signalled. */
+	/* A reused pid is harmless, because it is never signalled. */
 	if (procfs_look(id->pid, &leader) &&
 	    (leader.started != id->started || is_member_proven(id->pid, id, &proofs)))
 		return true;

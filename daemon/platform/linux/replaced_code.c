@@ -14,8 +14,9 @@
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/fsuid.h"
 
-/* Closes `maps`, which may be NULL. Some programs load code from a temporary file that they delete.
- * For those, a deleted file counts only if it was the system's, or if its name exists again. */
+/* Finds mapped code whose file was deleted, and closes `maps`, which may be NULL. Some programs
+ * load code from a temporary file that they delete. So with `may_be_temporary`, a deleted file
+ * counts only if it was below /usr, or if its name exists again. */
 static bool find_in_maps(FILE *maps, bool may_be_temporary, char file[LIBRARY_PATH_BYTES])
 {
 	char line[2 * LIBRARY_PATH_BYTES];
@@ -41,7 +42,7 @@ bool library_is_replaced_here(char file[LIBRARY_PATH_BYTES])
 	return find_in_maps(fopen("/proc/self/maps", "re"), false, file);
 }
 
-/* Without CAP_SYS_PTRACE, only the user of a process can open its maps. */
+/* Opens a process's maps as that process's user: without CAP_SYS_PTRACE, no other user can. */
 static FILE *open_maps(int64_t pid)
 {
 	char path[64];

@@ -46,7 +46,8 @@ enum code routes_follow(struct network *network, struct error *error)
 	return CODE_OK;
 }
 
-/* Each line of the file has a number and a name. Returns 0 if none has this name. */
+/* Looks up a routing table's number in a file whose lines each have a number and a name. Returns 0
+ * if the name is not there. */
 static uint32_t find_table_in(const char *path, const char *name)
 {
 	char line[LINE_BYTES], *rest;
@@ -94,8 +95,9 @@ enum code routes_resolve(char text[ROUTE_TEXT_BYTES], struct error *error)
 		                 entry.table.name);
 	return route_number_table(text, number)
 	           ? CODE_OK
-	           : error_set(error, CODE_TOO_LARGE,
-	                       "too long with the number of its table; shorten it");
+	           : error_set(
+			 error, CODE_TOO_LARGE,
+			 "too long once the table name is replaced by its number; shorten it");
 }
 
 static unsigned find_interface(struct network *network, const char *device,
@@ -170,7 +172,8 @@ static void put_route(struct nlmsghdr *message, const struct route_entry *entry,
 	mnl_attr_nest_end(message, metrics);
 }
 
-/* False: the interface of a next hop does not exist, and the request names none for it. */
+/* Adds the next hops to a request. Returns false if the interface of a next hop does not exist; the
+ * request then names no interface for that hop. */
 static bool put_hops(struct network *network, struct nlmsghdr *message,
                      const struct route_entry *entry)
 {
@@ -217,12 +220,13 @@ static void put_rule(struct nlmsghdr *message, const struct route_entry *entry)
 	mnl_attr_put_u32(message, FRA_FWMASK, entry->mark.mask);
 }
 
-/* Returns 0 or an errno. A route whose interface was renamed is removed from any interface. */
+/* Adds or removes a route or rule. Returns 0 or an errno. A route whose interface was renamed is
+ * removed from any interface. */
 static int change(struct network *network, const struct route_entry *entry, bool adds)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
-	/* The kernel would take the table 0 for the main one, or for any. */
+	/* The kernel would treat table 0 as the main table, or as any table. */
 	if (entry->table.number == 0)
 		return ENOENT;
 	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
@@ -275,7 +279,8 @@ enum code routes_add(struct network *network, const struct route_entry *entry, b
 	                 entry->is_rule ? "rule" : "route", explain(reason));
 }
 
-/* A kernel without the address family, or without rules, has no such entry. */
+/* Succeeds on a kernel without the address family, or without rules, which cannot have the
+ * entry. */
 enum code routes_remove(struct network *network, const struct route_entry *entry, bool *was_present,
                         struct error *error)
 {

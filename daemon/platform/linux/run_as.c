@@ -31,10 +31,10 @@
 #include "daemon/platform/linux/users.h"
 #include "daemon/platform/run_as.h"
 
-/* As whom the unit of systemd runs. */
+/* The user that the systemd unit runs as. */
 static const char UNIT_USER[] = "failoverd";
 
-/* What the unit has, where none runs that could be asked. */
+/* The capabilities of the systemd unit, for when there is no running daemon to inspect. */
 static const unsigned unit_rights[] = {CAP_NET_ADMIN, CAP_NET_RAW,  CAP_BPF,
                                        CAP_PERFMON,   CAP_SYS_NICE, CAP_IPC_LOCK,
                                        CAP_SETUID,    CAP_SETGID,   CAP_KILL};
@@ -50,7 +50,7 @@ static bool rights_of(int pid, struct rights *rights)
 	return syscall(SYS_capget, &header, rights->sets) == 0;
 }
 
-/* What is allowed and held. */
+/* Limits this process's capabilities to those that it holds and the daemon is allowed. */
 static void limit_rights(int64_t guard)
 {
 	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
@@ -77,7 +77,8 @@ static bool become(const struct identity *who)
 
 enum { STATUS_LINE_BYTES = 1024 };
 
-/* What follows `key` in /proc/PID/status; `pid` 0: of this process. NULL: no such line. */
+/* Returns what follows `key` in /proc/PID/status, or NULL if there is no such line. A `pid` of 0
+ * means this process. */
 static const char *status_of(int64_t pid, const char *key, char line[STATUS_LINE_BYTES])
 {
 	char path[64] = "/proc/self/status";
@@ -92,7 +93,8 @@ static const char *status_of(int64_t pid, const char *key, char line[STATUS_LINE
 	return is_found ? line + strlen(key) : NULL;
 }
 
-/* A unit may have more groups than its user. */
+/* Takes the supplementary groups from the running guard, because a unit may have more groups than
+ * its user. */
 static void take_groups(int64_t guard, struct identity *who)
 {
 	char line[STATUS_LINE_BYTES], *end = NULL;
@@ -107,7 +109,8 @@ static void take_groups(int64_t guard, struct identity *who)
 	}
 }
 
-/* The user of the running daemon, or else of the unit; false: there is none. */
+/* Finds the systemd unit's user. Returns false if that user does not exist, or the running daemon
+ * has another. */
 static bool find_user(int64_t guard, struct user *user)
 {
 	char path[64];
@@ -118,7 +121,7 @@ static bool find_user(int64_t guard, struct user *user)
 	return guard <= 0 || (stat(path, &facts) == 0 && facts.st_uid == credentials_of(user).user);
 }
 
-/* True: its mounts are ours now, or were. */
+/* Enters the guard's mount namespace. Returns true if this process is in it now, or already was. */
 static bool join_mounts(int64_t guard)
 {
 	char path[64];
@@ -190,7 +193,7 @@ enum privilege platform_privilege_of(const char *path)
 	                                                          : PRIVILEGE_NONE;
 }
 
-/* In a child: a user cannot be left again. */
+/* Runs `ask` in a child process, because a change of user cannot be undone. */
 bool platform_as_user(const struct user *user, void (*ask)(void *data), void *data, size_t size)
 {
 	if (user == NULL) {
@@ -223,7 +226,7 @@ bool platform_as_user(const struct user *user, void (*ask)(void *data), void *da
 struct attempt {
 	const char *path;
 	enum use use;
-	int reason; /* errno */
+	int reason; /* the errno of the attempt */
 };
 
 static void try_use(void *data)
@@ -269,12 +272,12 @@ enum code platform_check_group(const char *name, struct error *error)
 
 enum { WORDS_MAX = 192, WORD_BYTES = 512, UNIT_BYTES = 64, PATIENCE_S = 5 };
 
-/* systemd's own exit codes for what it could not start begin here. */
+/* The first exit code that systemd itself uses when it cannot start a program. */
 enum { CODES_OF_SYSTEMD = 200 };
 
 static const char FILE_VARIABLE[] = "FAILOVERD_SANDBOX_FILE";
 
-/* How a key of the unit begins that counts here. */
+/* The prefixes of the unit file keys that are copied to the sandbox. */
 static const char *const keys[] = {
     "User=",
     "Group=",
@@ -308,7 +311,8 @@ static const char *const keys[] = {
     "EnvironmentFile=",
 };
 
-/* Restart=, RestartSec=, RestartPreventExitStatus= begin like one of them. */
+/* Returns whether a unit file line is copied to the sandbox. Restart=, RestartSec= and
+ * RestartPreventExitStatus= are not, although they begin like Restrict. */
 static bool counts(const char *line)
 {
 	if (strncmp(line, "Restart", 7) == 0 && strncmp(line, "Restrict", 8) != 0)
@@ -319,7 +323,8 @@ static bool counts(const char *line)
 	return false;
 }
 
-/* What platform_become_daemon takes from the daemon that runs, and needs the rights of root for. */
+/* Returns whether a unit file line concerns what platform_become_daemon takes from the running
+ * daemon, for which it needs root's privileges. */
 static bool is_joined(const char *line)
 {
 	static const char *const joined[] = {"User=",   "Group=",     "SupplementaryGroups=",
@@ -330,7 +335,8 @@ static bool is_joined(const char *line)
 	return false;
 }
 
-/* Sets of rights, to which each line of the unit adds, and which a property replaces. */
+/* The capability sets. Each line of a unit file adds to a set, whereas a systemd-run property
+ * replaces it. */
 static const char *const sets[] = {"AmbientCapabilities=", "CapabilityBoundingSet="};
 enum { SETS = sizeof sets / sizeof *sets };
 
@@ -353,7 +359,8 @@ static void add(struct question *question, const char *option, const char *value
 	question->words[question->count] = NULL;
 }
 
-/* An empty line resets the set, and ~ alone means all. */
+/* Merges a unit file line into its capability set; returns false for any other line. An empty value
+ * resets the set, and ~ alone means all capabilities. */
 static bool add_right(struct question *question, const char *line)
 {
 	for (size_t i = 0; i < SETS; i++) {
@@ -381,8 +388,8 @@ static void add_rights(struct question *question)
 	}
 }
 
-/* A line with an empty value takes back what those before it have added. systemd-run (252) refuses
- * an empty BindPaths=, though a unit may have one. */
+/* Handles a unit file line with an empty value by removing what earlier lines with that key have
+ * added. systemd-run (252) refuses an empty BindPaths=, though a unit may have one. */
 static void take_back(struct question *question, const char *line)
 {
 	char option[WORD_BYTES];
@@ -395,7 +402,8 @@ static void take_back(struct question *question, const char *line)
 	question->words[kept] = NULL;
 }
 
-/* %n is the name of the unit: its control group has that. */
+/* Adds a unit file line as a systemd-run property. %n is replaced with the sandbox unit's name,
+ * which its control group also has. */
 static void add_property(struct question *question, const char *line)
 {
 	char text[WORD_BYTES - 16];
@@ -412,7 +420,7 @@ static void add_property(struct question *question, const char *line)
 	add(question, "--property=", text);
 }
 
-/* Directories that the unit would make: those that are there can be written to. */
+/* Makes the directories that the unit would create writable in the sandbox, if they exist. */
 static void add_directories(struct question *question, const char *line)
 {
 	static const struct {
@@ -435,7 +443,8 @@ static void add_directories(struct question *question, const char *line)
 	}
 }
 
-/* The unit and its drop-ins, in the order in which they count. False: there is no such unit. */
+/* Adds the properties of the unit and its drop-ins, in the order in which they apply. Returns false
+ * if there is no such unit. */
 static bool add_unit(struct question *question, bool stands_in)
 {
 	static const char *const show[] = {"systemctl", "cat", "--no-pager", "failoverd.service",
@@ -465,10 +474,11 @@ static bool add_unit(struct question *question, bool stands_in)
 	return text != NULL;
 }
 
-/* The program that asks may be where the unit sees nothing; the one of the unit is installed. */
+/* systemd's exit code for a program that it cannot execute. The checking program may be in a place
+ * that the unit cannot see, unlike the unit's installed program. */
 enum { NO_PROGRAM = 203 };
 
-/* systemd.exec(5) has all of them. */
+/* Explanations of some of systemd's exit codes; systemd.exec(5) lists them all. */
 static const struct {
 	int code;
 	const char *why;
@@ -492,7 +502,7 @@ static enum code judge(int code, struct error *text)
 			return error_set(text, CODE_SYSTEM, "the unit cannot be started: %s",
 			                 failures[i].why);
 	return error_set(text, CODE_SYSTEM,
-	                 "the unit cannot be started: systemd ends it with status %d", code);
+	                 "the unit cannot be started: it exits with systemd's status %d", code);
 }
 
 bool sandbox_has(int64_t pid)
@@ -505,7 +515,8 @@ bool sandbox_is_here(void)
 	return getenv("FAILOVERD_SANDBOX") != NULL;
 }
 
-/* DropInPaths=FILE FILE. A package gives its files the modification time of its own build. */
+/* Returns whether one of the space-separated drop-in files changed after `since`. Uses the change
+ * time, because a package gives its files the modification time of its own build. */
 static bool has_newer(char *files, long long since)
 {
 	struct stat facts;
@@ -552,7 +563,8 @@ static bool can_ask(void)
 	return geteuid() == 0 && !sandbox_is_here() && access("/run/systemd/system", F_OK) == 0;
 }
 
-/* False: there is no unit, or it has too many lines. */
+/* Builds the systemd-run command line. Returns false if there is no unit, or it has too many
+ * lines. */
 static bool make_question(struct question *question, const struct sandbox_call *call)
 {
 	static const char *const begin[] = {"systemd-run",
@@ -566,7 +578,7 @@ static bool make_question(struct question *question, const struct sandbox_call *
 	char self[WORD_BYTES] = "", unit[UNIT_BYTES], file[UNIT_BYTES];
 	if (readlink("/proc/self/exe", self, sizeof self - 1) <= 0)
 		return false;
-	/* Of two checks at the same time each has its own. */
+	/* The pid in the unit name keeps two concurrent checks apart. */
 	(void)snprintf(unit, sizeof unit, "failoverd-check-%d.service", (int)getpid());
 	memcpy(question->unit, unit, sizeof unit);
 	for (size_t i = 0; i < sizeof begin / sizeof *begin; i++)
@@ -586,7 +598,8 @@ static bool make_question(struct question *question, const struct sandbox_call *
 	return question->count < WORDS_MAX;
 }
 
-/* A world-readable copy in memory, writable only by those who could write the file. -1: none. */
+/* Returns a world-readable copy of a file in memory, writable only by those who could write the
+ * file. Returns -1 on failure. */
 static int copy_of(const char *path)
 {
 	struct stat facts;
@@ -614,7 +627,8 @@ enum code sandbox_run(const struct sandbox_call *call, int *exit_code, struct er
 	if (question != NULL && make_question(question, call)) {
 		const int file = copy_of(call->file);
 		char *said = spawn_for_output(question->words, file, SANDBOX_WAIT_S, exit_code);
-		/* A refusal of its files is on its standard error. systemd-run fails with 1. */
+		/* A check that refuses its files reports that only on standard error. Exit code 1
+		 * means that systemd-run itself failed. */
 		const bool ran = said != NULL || (*exit_code > 1 && *exit_code < CODES_OF_SYSTEMD);
 		code = ran ? CODE_OK : judge(*exit_code, text);
 		if (said != NULL && !call->is_quiet)
@@ -627,7 +641,8 @@ enum code sandbox_run(const struct sandbox_call *call, int *exit_code, struct er
 	return code == CODE_UNSUPPORTED ? judge(-1, text) : code;
 }
 
-/* Programs are sought in fixed directories, as a daemon's PATH depends on what started it. */
+/* Programs are searched for in fixed directories, because a daemon's PATH depends on what started
+ * it. */
 
 bool platform_find_program(const struct user *user, const char *name, char path[CONFIG_PATH_BYTES])
 {

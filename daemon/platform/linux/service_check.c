@@ -24,13 +24,13 @@
 enum { UNIT_NAMES_MAX = 16 };
 
 struct unit_names {
-	const char *names[UNIT_NAMES_MAX]; /* as they are written, in `text` */
+	const char *names[UNIT_NAMES_MAX]; /* the names as written; they point into `text` */
 	unsigned count;
 	char text[CONFIG_COMMAND_BYTES];
 };
 
-/* The units that a command starts through systemctl, service(8) or /etc/init.d. A shell script is
- * split into words with quotes taken as blanks, since unit names contain neither. */
+/* Finding the units that a command starts through systemctl, service(8) or /etc/init.d. A shell
+ * script is split into words with quotes treated as blanks, since unit names contain neither. */
 
 static const char INIT_SCRIPTS[] = "/etc/init.d/";
 
@@ -47,7 +47,7 @@ static bool is_one_of(const char *word, const char *const *others)
 	return false;
 }
 
-/* `enable --now` starts them, too. */
+/* Returns whether a systemctl verb starts units; `enable --now` does, too. */
 static bool starts(const char *verb)
 {
 	static const char *const verbs[] = {"start", "restart", "reload-or-restart", "enable",
@@ -61,7 +61,7 @@ static void add(struct unit_names *found, const char *name)
 		found->names[found->count++] = name;
 }
 
-/* The units that follow the verb. */
+/* Collects the units that follow a systemctl verb that starts them. */
 static void take_systemctl(struct unit_names *found, const struct words *words, unsigned first)
 {
 	bool has_verb = false;
@@ -100,7 +100,8 @@ static void take(struct unit_names *found, struct words *words)
 	words->count = 0;
 }
 
-/* Commands end at these, words also at blanks. */
+/* Splits a shell script into commands at newlines and shell operators, and into words at blanks and
+ * quotes too. */
 static void take_script(struct unit_names *found, char *script)
 {
 	struct words words = {.count = 0};
@@ -133,15 +134,16 @@ static void unit_names_find(struct unit_names *found, const struct command *comm
 }
 
 enum {
-	WORDS_MAX = 10, /* of a question, without the units */
+	WORDS_MAX = 10, /* the most words in a systemctl query, without the units */
 	PATH_BYTES = 64,
 };
 
 static const char OWN_UNIT[] = "failoverd.service";
 
-/* What a unit runs. */
+/* --- what a unit runs */
 
-/* By whatever path: /bin may be /usr/bin, and a program may have links. */
+/* Returns whether two paths lead to the same file: /bin may be /usr/bin, and a program may have
+ * links. */
 static bool is_same_file(const char *one, const char *other)
 {
 	struct stat first, second;
@@ -150,7 +152,8 @@ static bool is_same_file(const char *one, const char *other)
 	        first.st_dev == second.st_dev && first.st_ino == second.st_ino);
 }
 
-/* As `systemctl show` writes it: { path=PROGRAM ; argv[]=WORD WORD ; */
+/* Returns whether `line` runs the program. `systemctl show` writes such a line as: { path=PROGRAM ;
+ * argv[]=WORD WORD ; */
 static bool runs_program(const char *line, const char *program)
 {
 	static const char path_key[] = "path=";
@@ -177,13 +180,13 @@ static bool runs_command(const char *line, const struct command *command)
 /* --- the answer: blocks of KEY=VALUE with a blank line between them */
 
 struct block {
-	const struct command *command; /* only units that run it; NULL: all */
+	const struct command *command; /* selects the units that run this command; NULL for all */
 	struct service service;
-	char triggers[SERVICE_NAME_BYTES]; /* sockets and timers that may start it */
+	char triggers[SERVICE_NAME_BYTES]; /* sockets and timers that may start the unit */
 	bool is_meant;
 };
 
-/* NULL: the line has another key. */
+/* Returns the value of a KEY=VALUE line, or NULL if the line has another key. */
 static const char *value_of(const char *line, const char *key)
 {
 	const size_t length = strlen(key);
@@ -221,7 +224,7 @@ static void take_line(const char *line, struct block *block)
 		copy_word(service->wanted_by, value);
 }
 
-/* A socket or timer that is enabled, or waits now, starts the service later. */
+/* Returns whether a socket or timer is enabled or active, and so starts the service later. */
 static bool is_set(const char *trigger)
 {
 	const char *const words[] = {
@@ -297,9 +300,10 @@ void services_named(const struct command *command, void (*found)(void *context, 
 		found(context, named.names[i]);
 }
 
-/* Processes. */
+/* --- processes */
 
-/* Returns the length of the words, each with its NUL; -1: they cannot be read. */
+/* Reads a process's command line. Returns its length, with a NUL after each word, or -1 if it
+ * cannot be read. */
 static ssize_t read_words(const char *pid, char *text, size_t size)
 {
 	char path[PATH_BYTES];
@@ -318,7 +322,7 @@ static bool runs_now(const char *pid, const struct command *command)
 	const ssize_t length = read_words(pid, text, sizeof text);
 	const char *last = command_word(command, command->word_count - 1U);
 	const size_t expected = (size_t)(last - command->words) + strlen(last) + 1;
-	/* Before the words of a script the system puts those of its interpreter. */
+	/* For a script, the kernel puts the interpreter's words before the command's. */
 	const size_t before =
 	    length > 0 && (size_t)length > expected ? (size_t)length - expected : 0;
 	return length > 0 && (size_t)length == before + expected &&
@@ -363,10 +367,11 @@ bool services_may_have_title(const char *beginning, const char *end)
 	return is_found;
 }
 
-/* Remedies. */
+/* --- remedies */
 
 static const struct {
-	const char *before, *after; /* the unit's name goes between them, if both are set */
+	/* the unit's name goes between the two texts, if both are set */
+	const char *before, *after;
 } remedies[SERVICE_FAULTS] = {
     [SERVICE_FAULT_RUNS] = {"systemctl stop ", ""},
     [SERVICE_FAULT_BARRED] = {"systemctl unmask ", ""},
@@ -377,13 +382,13 @@ static const struct {
     [SERVICE_FAULT_TRIGGER] = {"give it PartOf=", ""},
     [SERVICE_FAULT_LEFT] = {"add it to the role, enable it, or give it PartOf=", ""},
     [SERVICE_FAULT_USER] = {"systemd lets user ",
-                            " start no service, unless polkit has a rule for it: set user = root"},
+                            " start services only if polkit has a rule for it: set user = root"},
 };
 
 void services_remedy(enum service_fault fault, const char *name, char out[SERVICE_REMEDY_BYTES])
 {
 	const char *before = remedies[fault].before, *after = remedies[fault].after;
-	/* Instances have the name without its ending. */
+	/* The instances of a template unit have its name without the suffix. */
 	const size_t length = fault == SERVICE_FAULT_HOLLOW ? strcspn(name, ".") : strlen(name);
 	(void)snprintf(out, SERVICE_REMEDY_BYTES, "%s%.*s%s", before,
 	               after == NULL ? 0 : (int)length, name, after == NULL ? "" : after);

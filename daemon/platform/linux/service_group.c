@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Finds and kills the processes of a unit by its control group, which has the unit's name and lies
- * below those of slices. The path is looked up each time, as a unit may change its slice, and the
- * group exists only while something runs. Works while systemd hangs.
+ * below the groups of slices. The path is looked up each time, because a unit may change its slice,
+ * and the group exists only while something runs. Works while systemd hangs.
  */
 #include <dirent.h>
 #include <fcntl.h>
@@ -20,9 +20,9 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_manager.h"
 
-/* Which processes belong to ExecStop= and ExecStopPost=. systemd starts each command as its own
- * child, in a new session; those that start after the unit was seen up reload or stop it. Reads
- * only what every user may read, and allocates nothing. */
+/* Finding the processes that belong to ExecStop= and ExecStopPost=. systemd starts each command as
+ * its own child, in a new session; commands that start after the unit was seen up reload or stop
+ * it. This code reads only what every user may read, and allocates nothing. */
 
 enum { ANCESTORS_MAX = 32, STAT_BYTES = 1024, FORKED_WITHOUT_EXEC = 0x40 };
 
@@ -30,8 +30,8 @@ static const int64_t SECOND_NS = 1000000000;
 
 struct process {
 	long parent, session;
-	long long started;  /* in ticks since the boot */
-	bool is_plain_fork; /* of a program other than systemd */
+	long long started;  /* the start time, in ticks since boot */
+	bool is_plain_fork; /* forked without exec by a program other than systemd */
 };
 
 static bool read_process(long pid, struct process *process)
@@ -56,9 +56,10 @@ static bool read_process(long pid, struct process *process)
 	return true;
 }
 
-/* systemd makes this link when a run begins, and removes it when the unit has stopped. */
-/* Whether the mark is of the present run of the unit. A unit that has ended, or was started again
- * since, has no stop commands to spare. */
+/* systemd creates a unit's "invocation:" link when a run of the unit begins, and removes the link
+ * when the unit has stopped. */
+/* Returns whether the mark belongs to the current run of the unit. A unit that has stopped, or was
+ * started again since, has no stop commands to spare. */
 static bool stop_commands_are_possible(const char *unit, struct service_mark mark)
 {
 	char path[SERVICE_ID_BYTES + 64];
@@ -74,7 +75,8 @@ static bool stop_commands_are_possible(const char *unit, struct service_mark mar
 	       since_up.ns;
 }
 
-/* If so: whether this process of the unit is one of them, or was started by one. */
+/* Returns whether this process of the unit is a stop command, or was started by one. Valid only if
+ * stop_commands_are_possible. */
 static bool stop_commands_include(struct service_mark mark, long pid)
 {
 	const long long up_tick = mark.up_at.ns / (SECOND_NS / sysconf(_SC_CLK_TCK));
@@ -84,9 +86,9 @@ static bool stop_commands_include(struct service_mark mark, long pid)
 			return false;
 		if (process.parent != 1)
 			pid = process.parent;
-		else if (process.session <= 1) /* just made, and still in systemd's session */
+		else if (process.session <= 1) /* just forked, and still in systemd's session */
 			return true;
-		else if (process.session != pid) /* an orphan */
+		else if (process.session != pid) /* an orphan: follow its session leader */
 			pid = process.session;
 		else
 			return !process.is_plain_fork;
@@ -94,7 +96,8 @@ static bool stop_commands_include(struct service_mark mark, long pid)
 	return false;
 }
 
-/* Nested slices, and groups below a unit's, are never deeper in practice. */
+/* The search depth limit: nested slices, and groups below a unit's group, are never deeper in
+ * practice. */
 enum { DEPTH_MAX = 16, EVENTS_BYTES = 256, NUMBER_BYTES = 32 };
 
 static bool is_slice(const char *name)
@@ -109,7 +112,8 @@ static int open_below(int directory, const char *name)
 	return openat(directory, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 }
 
-/* Closes `directory`. */
+/* Searches `directory` and the slices below it for the unit's control group, and closes
+ * `directory`. */
 static int find_below(int directory, const char *unit, int depth)
 {
 	int found = open_below(directory, unit);
@@ -135,7 +139,8 @@ static int open_group(const char *unit)
 	return directory < 0 ? -1 : find_below(directory, unit, DEPTH_MAX);
 }
 
-/* "cpu.service" would look like a file of the kernel's: such names have a line before them. */
+/* Also tries the name with a leading underscore, which systemd adds to names such as "cpu.service"
+ * that would look like a kernel file. */
 int service_group_find(const char *unit)
 {
 	char escaped[SERVICE_ID_BYTES + 1];
@@ -168,12 +173,13 @@ static bool is_populated(int group)
 	if (events >= 0)
 		(void)close(events);
 	if (length < 0)
-		return false; /* it was removed, which it can be only when it is empty */
+		return false; /* the group was removed, which is possible only when it is empty */
 	text[length] = '\0';
 	return strstr(text, "populated 0") == NULL;
 }
 
-/* Closes `group`. `spared` NULL: no process is. */
+/* Kills the processes in and below a control group, and closes `group`. Spares the stop commands
+ * that `spared` identifies, unless it is NULL. */
 static void kill_below(int group, const struct service_mark *spared, int depth)
 {
 	char line[NUMBER_BYTES];

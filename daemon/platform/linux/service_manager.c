@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * systemd by D-Bus: org.freedesktop.systemd1(5). The administrator talks to it directly, as
- * systemctl does, and so depends neither on a message bus nor on polkit; others use the system bus.
+ * systemd through D-Bus: org.freedesktop.systemd1(5). Root talks to systemd directly, as systemctl
+ * does, and so depends neither on a message bus nor on polkit; other users use the system bus.
  *
- * A stopped unit is soon forgotten, with the reason why it stopped. So its properties are asked for
- * once, and from then on its change signals count: systemd sends them before it reports the end of
- * the job.
+ * systemd soon forgets a stopped unit, and the reason why it stopped. So the unit's properties are
+ * read once, and then updated from its change signals, which systemd sends before it reports the
+ * end of the job.
  */
 #include "daemon/platform/service_manager.h"
 
@@ -31,7 +31,8 @@ static const char MANAGER[] = "org.freedesktop.systemd1.Manager";
 static const char PROPERTIES[] = "org.freedesktop.DBus.Properties";
 static const char DIRECT[] = "unix:path=/run/systemd/private";
 
-/* systemd answers within milliseconds. Where polkit, which it may ask, hangs, it takes 25 s. */
+/* The timeout for systemd's replies. They take milliseconds, but 25 s if systemd consults polkit
+ * and polkit hangs. */
 enum { ANSWER_US = 10 * 1000000 };
 /* How often a stop that has not begun is examined: see systemd_bus.c. */
 enum { BLOCKED_US = 20 * 1000 };
@@ -41,20 +42,21 @@ static const struct span FREEZE_POLL = {2 * 1000000000LL};
 struct service_manager {
 	struct sd_bus_api api;
 	sd_bus *bus;
-	const char *sender; /* of its signals; NULL: this is a private connection */
+	const char *sender; /* systemd's bus name; NULL on a private connection */
 	const char *unit;   /* borrowed */
-	char *path;         /* of the unit; owned */
+	char *path;         /* the unit's object path; owned */
 	struct unit_facts facts;
-	sd_bus_message *properties;  /* as first read; owned, NULL: not yet */
-	bool is_known;               /* the properties were asked for */
-	bool is_end_known;           /* and again since the last run of the unit has ended */
-	char *job;                   /* that was ordered here; owned, NULL: none */
-	bool is_job_done;            /* the result of the last one was "done" */
-	void (*busy)(void *context); /* NULL: nothing follows the orders */
+	/* the unit's properties as first read; owned, NULL before that */
+	sd_bus_message *properties;
+	bool is_known;     /* the properties have been read */
+	bool is_end_known; /* the properties were read again after the unit's last run ended */
+	char *job;         /* the job that this process requested; owned, NULL if none */
+	bool is_job_done;  /* the last job's result was "done" */
+	void (*busy)(void *context); /* reports that a job is still in progress; may be NULL */
 	void *busy_context;
 };
 
-/* Properties. */
+/* --- properties */
 
 /* Reads the program and the arguments of a command into one digest. */
 static int take_words(const struct sd_bus_api *api, sd_bus_message *message, uint64_t *digest)
@@ -119,7 +121,7 @@ static int take_value(struct service_manager *manager, sd_bus_message *message,
 	return result;
 }
 
-/* a{sv} */
+/* Reads a D-Bus array of properties, of type a{sv}. */
 static int take_properties(struct service_manager *manager, sd_bus_message *message)
 {
 	const struct sd_bus_api *api = &manager->api;
@@ -169,15 +171,15 @@ static int on_job_removed(sd_bus_message *message, void *context, sd_bus_error *
 	return 0;
 }
 
-/* Errors. */
+/* --- errors */
 
 static enum code fail(const struct service_manager *manager, int result, struct error *error)
 {
-	return error_set(error, CODE_SYSTEM, "%s: cannot ask systemd: %s", manager->unit,
+	return error_set(error, CODE_SYSTEM, "%s: cannot query systemd: %s", manager->unit,
 	                 strerror(-result));
 }
 
-/* What an order was refused with. */
+/* Turns systemd's refusal of a request into an error with a remedy. */
 static enum code refuse(const struct service_manager *manager, const sd_bus_error *refusal,
                         int result, struct error *error)
 {
@@ -200,7 +202,7 @@ static enum code refuse(const struct service_manager *manager, const sd_bus_erro
 	                 refusal->message);
 }
 
-/* The connection. */
+/* --- the connection */
 
 static int connect_directly(const struct sd_bus_api *api, sd_bus **bus)
 {
@@ -236,8 +238,8 @@ static int load(struct service_manager *manager, sd_bus_error *refusal)
 	return result;
 }
 
-/* Before the properties are asked for, so that no change is missed. systemd sends nothing to the
- * bus without a subscriber. */
+/* Subscribes to the unit's signals. Call this before reading the properties, so that no change is
+ * missed. systemd sends nothing to the bus without a subscriber. */
 static int subscribe(struct service_manager *manager)
 {
 	int result =
@@ -257,7 +259,8 @@ enum code service_manager_open(struct service_manager **manager, const char *nam
                                struct error *error)
 {
 	sd_bus_error refusal = SD_BUS_ERROR_NULL;
-	/* Else people see a process that is called "exe": it was run as /proc/self/exe. */
+	/* Set the process name, which would be "exe" because the program was run as
+	 * /proc/self/exe. */
 	(void)prctl(PR_SET_NAME, "failoverd", 0, 0, 0);
 	struct service_manager *made = calloc(1, sizeof *made);
 	if (made == NULL)
@@ -298,12 +301,13 @@ void service_manager_close(struct service_manager *manager)
 	free(manager);
 }
 
-/* Looking and ordering. */
+/* --- checking and controlling a unit */
 
 static int ask_properties(struct service_manager *manager)
 {
 	sd_bus_message *reply = NULL;
-	/* Of all interfaces: a mount is no service. */
+	/* Request the properties of all interfaces, because the unit may be a mount rather than a
+	 * service. */
 	int result = manager->api.call_method(manager->bus, SYSTEMD, manager->path, PROPERTIES,
 	                                      "GetAll", NULL, &reply, "s", "");
 	if (result >= 0)
@@ -316,7 +320,7 @@ static int ask_properties(struct service_manager *manager)
 	return result;
 }
 
-/* What has arrived. */
+/* Processes the D-Bus messages that have arrived. */
 static int hear(struct service_manager *manager)
 {
 	int result;
@@ -326,8 +330,9 @@ static int hear(struct service_manager *manager)
 	return result;
 }
 
-/* A unit of Type=simple is active before its program runs, and if there is none it has failed a
- * moment later. Until then systemd's child is called "(program)". */
+/* Returns whether the main process has yet to execute its program; until then it is called
+ * "(program)". A unit of Type=simple is already active at that time, and fails a moment later if
+ * the program is missing. */
 static bool is_launching(uint32_t pid)
 {
 	char path[64];
@@ -339,8 +344,8 @@ static bool is_launching(uint32_t pid)
 	return first == '(';
 }
 
-/* systemd calls a unit active whose main process a signal has stopped. A process that a debugger
- * holds has another state. */
+/* Returns whether a signal has stopped the unit's main process; systemd still calls such a unit
+ * active. A process that a debugger holds has another state. */
 static bool is_main_stopped(const struct unit_facts *facts, struct process *main_process)
 {
 	return facts->main_pid != 0 && procfs_look(facts->main_pid, main_process) &&
@@ -349,11 +354,12 @@ static bool is_main_stopped(const struct unit_facts *facts, struct process *main
 
 void service_spare(struct service_manager *manager)
 {
-	(void)manager; /* a look changes nothing here */
+	(void)manager; /* checking a unit changes nothing on Linux */
 }
 
-/* How its stop commands ended is not signalled. A failed unit stays loaded; any other may
- * not, and is asked only once. */
+/* Returns whether the unit's properties must be read again. systemd does not signal how stop
+ * commands ended. A failed unit stays loaded; any other unit may be unloaded, and is read again
+ * only once. */
 static bool is_stale(const struct service_manager *manager)
 {
 	const struct unit_facts *facts = &manager->facts;
@@ -395,8 +401,8 @@ void service_watch_jobs(struct service_manager *manager, void (*busy)(void *cont
 	manager->busy_context = context;
 }
 
-/* systemd ends a job when its unit takes too long, so one that lasts is within its time-outs, as
- * long as systemd works. */
+/* Reports that a job is still in progress, if systemd answers a ping. systemd ends a job when its
+ * unit takes too long, so as long as systemd works, a running job is within its timeouts. */
 static void report_busy(struct service_manager *manager)
 {
 	if (manager->busy != NULL &&
@@ -438,7 +444,7 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	sd_bus_error refusal = SD_BUS_ERROR_NULL;
 	sd_bus_message *reply = NULL;
 	const char *job;
-	/* Resets the start limit of the unit, which would refuse the start. */
+	/* Reset the unit's start limit, which could refuse the start. */
 	if (order == ORDER_START || order == ORDER_RESET)
 		(void)manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH, MANAGER,
 		                               "ResetFailedUnit", NULL, NULL, "s", manager->unit);
@@ -448,7 +454,7 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	if (unit_is_frozen(&manager->facts))
 		(void)manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH, MANAGER,
 		                               "ThawUnit", NULL, NULL, "s", manager->unit);
-	/* A stop command may wait for an answer from the main process. */
+	/* Resume a stopped main process, because a stop command may wait for its reply. */
 	struct process stopped;
 	if (order != ORDER_RELOAD && is_main_stopped(&manager->facts, &stopped))
 		(void)procfs_signal(stopped.pid, stopped.started, SIGCONT);
@@ -476,13 +482,13 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	return code;
 }
 
-/* A reference keeps the unit loaded until this connection ends. That is harmless, and takes the
- * same permission as an order. */
+/* Tests the permission by taking a reference to the unit, which needs the same permission as a
+ * start. The reference harmlessly keeps the unit loaded until this connection ends. */
 enum code service_may_order(struct service_manager *manager, struct error *error)
 {
 	sd_bus_error refusal = SD_BUS_ERROR_NULL;
 	const int result = manager->sender == NULL
-	                       ? 0 /* the administrator's own connection */
+	                       ? 0 /* root's private connection */
 	                       : manager->api.call_method(manager->bus, SYSTEMD, manager->path,
 	                                                  "org.freedesktop.systemd1.Unit", "Ref",
 	                                                  &refusal, NULL, NULL);
@@ -491,7 +497,7 @@ enum code service_may_order(struct service_manager *manager, struct error *error
 	return code;
 }
 
-/* Whether these words of systemctl name the unit after a verb that stops it. */
+/* Returns whether this systemctl command line names the unit after a verb that stops it. */
 static bool stops_unit(const char *words, size_t length, const void *unit)
 {
 	const char *name = unit;
@@ -506,7 +512,8 @@ static bool stops_unit(const char *words, size_t length, const void *unit)
 	return false;
 }
 
-/* systemd does not report who asked for a job, but systemctl waits for its end. */
+/* Searches for a running systemctl: systemd does not report who requested a job, but systemctl
+ * waits for the job to end. */
 void service_find_requester(const char *name, char *user, size_t size)
 {
 	const int64_t pid = procfs_find_command("systemctl", stops_unit, name);
@@ -528,7 +535,7 @@ void service_wait(struct service_manager *manager, struct span limit)
 	(void)manager->api.wait(manager->bus, (uint64_t)(limit.ns / 1000));
 }
 
-/* Other units. */
+/* --- other units */
 
 enum code service_links(struct service_manager *manager, const char *name,
                         const struct service_link_sink *sink, struct service_traits *traits,
@@ -551,7 +558,8 @@ enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
 		why = "it is ordered after failoverd.service; remove that After=";
 	else if (result == -EACCES)
 		why = "install the rule that `failoverd config polkit` prints";
-	/* A trial on the administrator's own connection has no client to refer to. */
+	/* Ignore EINVAL from a trial on root's private connection, which has no bus client to refer
+	 * to. */
 	else if (result < 0 && !(is_trial && manager->sender == NULL && result == -EINVAL))
 		why = refusal.message != NULL ? refusal.message : strerror(-result);
 	const enum code code =

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Disables a unit and the sockets, timers and paths that trigger it, and enables them again, all
- * with systemctl. Triggers are also stopped, because an active one starts the unit at any time.
+ * with systemctl. Triggers are also stopped, because an active trigger may start the unit at any
+ * time.
  */
 #include "daemon/platform/service_undo.h"
 
@@ -17,7 +18,7 @@
 enum { ORDER_WAIT_S = 300, VALUE_BYTES = 1024, STATE_BYTES = 32 };
 
 struct unit_state {
-	char file[STATE_BYTES]; /* UnitFileState */
+	char file[STATE_BYTES]; /* the UnitFileState property */
 	char active[STATE_BYTES];
 };
 
@@ -75,8 +76,8 @@ static bool is_active(const struct unit_state *state)
 
 #define RELOAD " and run systemctl daemon-reload"
 
-/* Whether a generator has made the link by which another unit pulls this one in. The directory of
- * the link need not be named after that unit, since default.target is an alias. */
+/* Returns whether a generator has created the link by which another unit pulls this unit in. The
+ * link's directory need not be named after the other unit, since default.target is an alias. */
 static bool has_generated_link(const char *unit)
 {
 	char pattern[SERVICE_NAME_BYTES + 32];
@@ -111,7 +112,7 @@ static void remedy_for_generated(const char *unit, char out[SERVICE_REMEDY_BYTES
 	char source[200] = "";
 
 	(void)read_property(unit, "SourcePath", source, sizeof source, NULL);
-	if (strstr(source, "/containers/systemd/") != NULL) /* a quadlet of podman */
+	if (strstr(source, "/containers/systemd/") != NULL) /* a podman quadlet */
 		(void)snprintf(out, SERVICE_REMEDY_BYTES,
 		               "remove the [Install] section from %s and its drop-ins" RELOAD,
 		               source);
@@ -131,7 +132,7 @@ void unit_start_remedy(const char *unit, const char *wanted_by, char out[SERVICE
 
 	(void)read_state(unit, &state, NULL);
 	const bool is_generated = strcmp(state.file, "generated") == 0;
-	/* Debian generates the links of PostgreSQL's clusters from files of their own. */
+	/* Debian generates the links for PostgreSQL clusters from each cluster's start.conf. */
 	if (sscanf(unit, "postgresql@%15[0-9]-%63[^.].service", version, cluster) == 2 &&
 	    strcmp(wanted_by, "postgresql.service") == 0)
 		(void)snprintf(out, SERVICE_REMEDY_BYTES,
@@ -156,7 +157,7 @@ void unit_start_remedy(const char *unit, const char *wanted_by, char out[SERVICE
 		    wanted_by);
 }
 
-/* CODE_UNSUPPORTED: another unit pulls this one in, and the error says how to end that. */
+/* Returns CODE_UNSUPPORTED, with a remedy in the error, if another unit pulls this unit in. */
 static enum code check_not_wanted(const char *unit, struct error *error)
 {
 	char wanted_by[SERVICE_NAME_BYTES], remedy[SERVICE_REMEDY_BYTES];
@@ -172,7 +173,8 @@ static enum code check_not_wanted(const char *unit, struct error *error)
 	                 remedy);
 }
 
-/* The links of a unit that is enabled only until the next boot are in another directory. */
+/* Runs `systemctl VERB UNIT`. A unit that is enabled only until the next boot needs --runtime,
+ * because its links are in another directory. */
 static enum code order(const char *verb, const char *unit, const struct unit_state *state,
                        struct error *error)
 {
@@ -187,7 +189,8 @@ static enum code order(const char *verb, const char *unit, const struct unit_sta
 	           : error_set(error, CODE_SYSTEM, "`systemctl %s %s` has failed", verb, unit);
 }
 
-/* `systemctl disable` removes the link to a unit file outside the search path, too. */
+/* Refuses a linked unit, because `systemctl disable` also removes the link to a unit file outside
+ * the search path. */
 static enum code check_not_linked(const char *unit, struct error *error)
 {
 	char path[SERVICE_NAME_BYTES + 32];
@@ -204,9 +207,11 @@ static enum code check_not_linked(const char *unit, struct error *error)
 }
 
 struct walk {
-	void (*found)(void *context, const struct service_change *change); /* only reports */
+	/* reports a planned change */
+	void (*found)(void *context, const struct service_change *change);
 	void *context;
-	void (*changed)(const char *service, const char *how); /* makes the changes, if it is set */
+	/* if set, the changes are made and reported here */
+	void (*changed)(const char *service, const char *how);
 };
 
 static enum code change(const struct walk *walk, const char *unit, const struct unit_state *state,
@@ -242,8 +247,8 @@ static enum code visit(const struct walk *walk, const char *unit, bool is_trigge
 	return code;
 }
 
-/* The triggers come first: systemd refuses to start a socket whose service runs already, so they
- * have to be restored first. */
+/* Visits a unit's triggers and then the unit. The triggers must be restored first, because systemd
+ * refuses to start a socket whose service is already running. */
 static enum code visit_all(const struct walk *walk, const char *unit, struct error *error)
 {
 	char triggers[VALUE_BYTES], *rest = triggers;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A share is mounted, with its login, and root can start a helper as any user.
+ * File shares on Linux, where a share is mounted with its login, and root can start a helper as any
+ * user.
  */
 #include "daemon/platform/share.h"
 
@@ -57,7 +58,8 @@ static enum mount_kind kind_of(const struct mntent *mount)
 	return MOUNT_LOCAL;
 }
 
-/* Of several mounts on one directory, the last one hides the others. */
+/* Returns the kind of mount at a directory. Of several mounts on one directory, the last hides the
+ * others. */
 static enum mount_kind mount_at(const char *directory)
 {
 	FILE *table = setmntent("/proc/self/mounts", "re");

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * UDP sockets, classic BPF filters that keep strangers from waking the daemon, and the control
- * socket.
+ * UDP sockets, classic BPF filters that keep foreign packets from waking the daemon, and the
+ * control socket.
  */
 #include "daemon/platform/linux/sockets.h"
 
@@ -50,8 +50,9 @@ socklen_t sockaddr_fill(const struct address *address, uint16_t port,
 }
 
 /*
- * Small packet filters as classic BPF. Each requirement is: load, compare and jump over the drop,
- * drop. Each choice is: load, compare and jump to the next choice, for each word; answer.
+ * Small packet filters in classic BPF. A requirement compiles to: load, compare and jump over the
+ * drop, drop. A choice of socket compiles to a load and a comparison for each word, which jumps to
+ * the next choice on a mismatch, and then a return.
  */
 
 static void append(struct filter *filter, struct sock_filter step)
@@ -70,7 +71,7 @@ void filter_begin(struct filter *filter)
 	filter->length = 0;
 }
 
-/* Packets longer than this are dropped. */
+/* Makes the filter drop packets longer than `length`. */
 static void filter_at_most(struct filter *filter, uint32_t length)
 {
 	append(filter, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_LEN, 0));
@@ -114,7 +115,7 @@ static enum code attach(struct filter *filter, int fd, int option, uint32_t answ
 	return CODE_OK;
 }
 
-/* What is left passes. */
+/* Attaches the filter to the socket; packets that no rule has dropped pass. */
 static enum code filter_attach(struct filter *filter, int fd, struct error *error)
 {
 	return attach(filter, fd, SO_ATTACH_FILTER, UINT32_MAX, error);
@@ -127,7 +128,7 @@ void filter_look_at(struct filter *filter, uint32_t offset)
 
 bool filter_pass_if(struct filter *filter, const uint8_t word[FILTER_WORD_BYTES])
 {
-	/* And one for the end. */
+	/* Leave room for these two instructions and the filter's final return. */
 	if (filter->length + 3 > FILTER_STEPS_MAX)
 		return false;
 	append(filter, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K,
@@ -141,13 +142,14 @@ enum code filter_attach_strict(struct filter *filter, int fd, struct error *erro
 	return attach(filter, fd, SO_ATTACH_FILTER, 0, error);
 }
 
-/* Packets with these bytes, whole words of four, at `offset` go to socket number `chosen`. */
+/* Sends packets that have these bytes at `offset` to socket number `chosen`. The length must be a
+ * multiple of four. */
 static void filter_choose(struct filter *filter, uint32_t offset, const uint8_t *bytes,
                           size_t length, uint32_t chosen)
 {
 	assert(length % FILTER_WORD_BYTES == 0);
 	for (; length > 0; length -= FILTER_WORD_BYTES) {
-		/* Over what is left of this choice. */
+		/* On a mismatch, jump over the rest of this choice. */
 		const uint8_t next = (uint8_t)((length / FILTER_WORD_BYTES - 1) * 2 + 1);
 		append(filter, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset));
 		append(filter,
@@ -159,20 +161,23 @@ static void filter_choose(struct filter *filter, uint32_t offset, const uint8_t 
 	append(filter, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, chosen));
 }
 
-/* What is left goes to the first of the sockets that share the address of `fd`. */
+/* Attaches a filter that chooses among the sockets that share the address of `fd`. Packets that
+ * match no choice go to the first socket. */
 static enum code filter_attach_choice(struct filter *filter, int fd, struct error *error)
 {
 	return attach(filter, fd, SO_ATTACH_REUSEPORT_CBPF, 0, error);
 }
 
 enum {
-	/* A burst of junk must not push out heartbeats: room for some thousand datagrams. */
+	/* The receive buffer holds some thousand datagrams, so that a burst of junk does not push
+	 * out heartbeats. */
 	RECEIVE_BYTES = 4 << 20,
-	/* For what one address sends: some hundred. There may be 60 such sockets. */
+	/* The receive buffer of a socket for one sender holds some hundred datagrams. There may be
+	 * 60 such sockets. */
 	RECEIVE_BYTES_OF_ONE = 512 << 10,
-	QUEUED_MAX = 16384, /* more than either holds */
+	QUEUED_MAX = 16384, /* more datagrams than any receive buffer holds */
 	UDP_HEADER_BYTES = 8,
-	/* Of the source in the headers of IPv4 (RFC 791) and IPv6 (RFC 8200). */
+	/* The offsets of the source address in the IPv4 (RFC 791) and IPv6 (RFC 8200) headers. */
 	SOURCE_OFFSET_V4 = 12,
 	SOURCE_OFFSET_V6 = 8,
 };
@@ -185,13 +190,14 @@ static bool set_option(int fd, int level, int name, int value)
 	return setsockopt(fd, level, name, &value, sizeof value) == 0;
 }
 
-/* Options whose failure leaves a worse socket, not a useless one, are not checked. */
+/* Sets the options of a UDP socket. Failures that leave a worse socket, but not a useless one, are
+ * ignored. */
 static bool set_options(int fd, int family, int receive_bytes)
 {
 	if (!set_option(fd, SOL_SOCKET, SO_RCVBUFFORCE, receive_bytes))
 		set_option(fd, SOL_SOCKET, SO_RCVBUF, receive_bytes);
-	/* Packet sizes learned from unsigned ICMP are ignored: a stranger could shrink them. An
-	 * interface too narrow for a page, which only IPv4 allows, gets fragments: otherwise
+	/* Ignore path MTUs learned from unauthenticated ICMP, which an attacker could shrink.
+	 * Fragment a page that exceeds the interface's MTU, as is possible only in IPv4: otherwise
 	 * renewals would pass, and the pages of a takeover would not. */
 	if (family == AF_INET) {
 		set_option(fd, IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_OMIT);
@@ -202,19 +208,22 @@ static bool set_options(int fd, int family, int receive_bytes)
 	       set_option(fd, IPPROTO_IPV6, IPV6_FREEBIND, 1);
 }
 
-/* The class selector in front is the priority of the queue of this host, too. The lower two bits of
- * the byte are for congestion. A process that may not choose (RFC 2474) sends as usual. */
+/* Sets the socket's DSCP (RFC 2474). Its leading bits, the class selector, also become the priority
+ * in this host's queue. The lower two bits of the TOS byte are for congestion notification. A
+ * process that may not set the class sends as usual. */
 static void ask_for_class(int fd, int family, uint8_t dscp)
 {
 	if (family == AF_INET)
 		set_option(fd, IPPROTO_IP, IP_TOS, dscp << 2);
 	else
 		set_option(fd, IPPROTO_IPV6, IPV6_TCLASS, dscp << 2);
-	/* After the TOS byte, which sets a priority too. Above 6 needs privileges. */
+	/* Set the priority after the TOS byte, which sets a priority too. A priority above 6 needs
+	 * privileges. */
 	set_option(fd, SOL_SOCKET, SO_PRIORITY, dscp / 8 > 6 ? 6 : dscp / 8);
 }
 
-/* It exists while ports are reserved, and belongs to their user: see port_reservation.c. */
+/* This directory exists while ports are reserved, and belongs to the reserving user: see
+ * port_reservation.c. */
 static const char UNIT_DIRECTORY[] = "/run/failoverd-port";
 
 enum { ENDPOINT_BYTES = 48, LINE_BYTES = 256 };
@@ -298,8 +307,9 @@ static enum code make_socket(int family, int receive_bytes, int *fd, struct erro
 	return code;
 }
 
-/* Closes `fd`. libuv sets SO_REUSEADDR, which would let any local user bind the same port and take
- * our heartbeats. So it gets an unbound socket, which is then replaced. */
+/* Gives the socket to libuv, and closes `fd`. libuv sets SO_REUSEADDR, which would let any local
+ * user bind the same port and take our heartbeats. So libuv gets an unbound socket, which is then
+ * replaced. */
 static enum code hand_over(uv_udp_t *udp, int fd, int family, uint8_t dscp, struct error *error)
 {
 	ask_for_class(fd, family, dscp);
@@ -310,12 +320,13 @@ static enum code hand_over(uv_udp_t *udp, int fd, int family, uint8_t dscp, stru
 	if (failed == 0 && dup3(fd, place, O_CLOEXEC) < 0)
 		failed = uv_translate_sys_error(errno);
 	close(fd);
-	return failed == 0
-	           ? CODE_OK
-	           : error_set(error, CODE_SYSTEM, "listen for datagrams: %s", uv_strerror(failed));
+	return failed == 0 ? CODE_OK
+	                   : error_set(error, CODE_SYSTEM, "cannot listen for datagrams: %s",
+	                               uv_strerror(failed));
 }
 
-/* What arrived while there was no worker would pass for a sign of life now. */
+/* Drops the datagrams that arrived while there was no worker; they would be mistaken for current
+ * signs of life. */
 static void drop_queued(int fd)
 {
 	for (int i = 0; i < QUEUED_MAX && recv(fd, NULL, 0, MSG_DONTWAIT) >= 0; i++)
@@ -346,8 +357,9 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
 	return hand_over(udp, fd, address->family, dscp, error);
 }
 
-/* port_bind has found out that no other process has the port, and may have given `first` to the
- * user of a reservation. Only sockets of one user can share a port. */
+/* Only sockets of one user can share a port, so the new socket gets the owner of `first`, which
+ * port_bind may have given to the user of a reservation. port_bind has already checked that no
+ * other process has the port. */
 enum code platform_udp_join(uv_udp_t *udp, const uv_udp_t *first, uint8_t dscp, struct error *error)
 {
 	uv_os_fd_t beside;
@@ -390,7 +402,7 @@ enum code platform_udp_sort(const uv_udp_t *first, const struct address *sources
 	uv_os_fd_t fd;
 	struct filter filter;
 	if (uv_fileno((const uv_handle_t *)first, &fd) != 0)
-		return error_set(error, CODE_SYSTEM, "only what arrives at open sockets is sorted");
+		return error_set(error, CODE_SYSTEM, "sorting datagrams needs an open socket");
 	filter_begin(&filter);
 	for (size_t i = 0; i < count; i++) {
 		int offset = sources[i].family == AF_INET ? SOURCE_OFFSET_V4 : SOURCE_OFFSET_V6;
@@ -429,9 +441,9 @@ void platform_udp_close(uv_udp_t *udp, uv_close_cb closed)
  * identifies the peer. */
 
 enum {
-	SOCKET_PATH_BYTES = 107, /* what every Unix has room for, without the zero */
-	BACKLOG = 128,           /* a full one would refuse those that come in a burst */
-	GROUPS_MAX = 64,         /* of who connects; with more it may do less */
+	SOCKET_PATH_BYTES = 107, /* the path length that every Unix allows, without the zero */
+	BACKLOG = 128,           /* a full backlog would refuse clients that connect in a burst */
+	GROUPS_MAX = 64,         /* a client with more supplementary groups may get fewer rights */
 };
 
 const char PLATFORM_READERS[] = "failoverd-web";
@@ -470,7 +482,8 @@ void platform_access_close(struct access *access)
 	free(access);
 }
 
-/* No client can connect yet: bound, but not listening. */
+/* Sets the socket's group and mode. No client can connect yet, because the socket is bound but not
+ * listening. */
 static int set_access(const struct access *access, const char *path)
 {
 	const gid_t group = access->has_group ? access->group : (gid_t)-1;
@@ -478,8 +491,9 @@ static int set_access(const struct access *access, const char *path)
 	return path_share_socket(path, group, 0660) ? 0 : uv_translate_sys_error(errno);
 }
 
-/* SO_PASSRIGHTS of Linux 6.16, which connections inherit. Older headers lack it, and a few
- * architectures number their options differently. Without it there is discard.h. */
+/* Refuses passed descriptors with SO_PASSRIGHTS (Linux 6.16), which connections inherit. Older
+ * headers lack the option, and a few architectures number their options differently. Without the
+ * option, discard.h handles passed descriptors. */
 static void refuse_descriptors(const uv_pipe_t *pipe)
 {
 	enum { PASS_RIGHTS = 83, USUAL_PEER_GROUPS = 59 };
@@ -523,7 +537,8 @@ bool platform_access_screen(const uv_pipe_t *connection, uv_buf_t *room)
 	(void)uv_fileno((const uv_handle_t *)connection, &fd);
 	const ssize_t length = discard_peek(fd, room->base, room->len);
 
-	/* Nothing can follow the end, and only a read reports it. */
+	/* At end of file, leave the buffer as it is: nothing can follow, and only a read reports
+	 * the end. */
 	if (length != 0)
 		room->len = length < 0 ? 0 : (size_t)length;
 	return length >= 0 || errno == EAGAIN;
@@ -542,8 +557,8 @@ bool platform_access_is_busy(struct access *access)
 	return discarder_poll(access->discarder) >= DISCARD_BUSY;
 }
 
-/* ERANGE and kernels before 4.13: without supplementary groups who connects may do less, not more.
- */
+/* Returns whether the peer has `group` as a supplementary group. On ERANGE and on kernels before
+ * 4.13 the answer is no, so the peer gets fewer rights, never more. */
 static bool is_in_group(int fd, gid_t group)
 {
 	gid_t groups[GROUPS_MAX];
@@ -558,7 +573,7 @@ static bool is_in_group(int fd, gid_t group)
 	return false;
 }
 
-/* Also the open socket in *fd. */
+/* Gets the credentials of the connection's peer, and the socket in *fd. */
 static bool who_connected(const uv_pipe_t *connection, struct ucred *peer, uv_os_fd_t *fd)
 {
 	socklen_t length = sizeof *peer;
@@ -567,7 +582,7 @@ static bool who_connected(const uv_pipe_t *connection, struct ucred *peer, uv_os
 	       getsockopt(*fd, SOL_SOCKET, SO_PEERCRED, peer, &length) == 0;
 }
 
-/* A socket in the file system cannot be reached from elsewhere. */
+/* Always true: a Unix socket cannot be reached from another host. */
 bool platform_access_is_local(const uv_pipe_t *connection)
 {
 	(void)connection;
@@ -586,7 +601,7 @@ bool platform_access_has(const struct access *access, const uv_pipe_t *connectio
 	return access->has_group && (peer.gid == access->group || is_in_group(fd, access->group));
 }
 
-/* Who logged in stays known through sudo and su: proc_pid_loginuid(5). */
+/* Prefers the login user, which stays known through sudo and su: proc_pid_loginuid(5). */
 void platform_access_user(const uv_pipe_t *connection, char *user, size_t size)
 {
 	struct ucred peer;

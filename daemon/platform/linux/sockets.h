@@ -16,10 +16,11 @@
 
 socklen_t sockaddr_fill(const struct address *address, uint16_t port,
                         struct sockaddr_storage *storage);
-/* Bytes of an address of this family: 4 or 16. */
+/* Returns the size in bytes of an address of this family: 4 or 16. */
 size_t address_bytes(uint8_t family);
 
-/* Two for each address of a configuration and of the one before it, and some to begin with. */
+/* A filter has two instructions for each address of the current and the previous configuration, and
+ * a few at the beginning. */
 enum { FILTER_STEPS_MAX = 528, FILTER_WORD_BYTES = 4 };
 
 struct filter {
@@ -28,19 +29,22 @@ struct filter {
 };
 
 void filter_begin(struct filter *filter);
-/* Packets without these bytes at `offset` are dropped, also those too short to have them. */
+/* Makes the filter drop packets that lack these bytes at `offset`, including packets too short to
+ * have them. */
 void filter_require(struct filter *filter, uint32_t offset, const uint8_t *bytes, size_t length);
 
-/* Takes the word at `offset` for filter_pass_if; packets too short to have it are dropped. */
+/* Loads the word at `offset` for filter_pass_if; packets too short to have it are dropped. */
 void filter_look_at(struct filter *filter, uint32_t offset);
-/* Packets with this word there pass. False: the filter is full. */
+/* Makes the filter pass packets in which filter_look_at has loaded this word. Returns false if the
+ * filter is full. */
 bool filter_pass_if(struct filter *filter, const uint8_t word[FILTER_WORD_BYTES]);
-/* What is left is dropped. */
+/* Attaches the filter to the socket; packets that no rule has passed are dropped. */
 enum code filter_attach_strict(struct filter *filter, int fd, struct error *error);
 
 /* Binds a UDP socket so that only its own user can share the port. Returns 0 or an errno. */
 int port_bind_shared(int fd, const struct address *address, uint16_t port);
-/* As bind(2), but a reservation is no obstacle for its user and for root. Returns 0 or an errno. */
+/* Works like bind(2), but a port reservation does not block the reserving user or root. Returns 0
+ * or an errno. */
 int port_bind(int fd, const struct address *address, uint16_t port);
 
 /* Returns the end of a message about a port that is in use: a remedy if the ports are reserved for
