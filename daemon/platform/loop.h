@@ -15,42 +15,43 @@
 
 struct wakeup;
 
-/* `ring` is called from the loop, never before the instant that was set. `context` is borrowed
- * until closed. CODE_SYSTEM: the system has no more of them. */
+/* Creates a timer. `ring` is called from the loop, never before the instant that was set. `context`
+ * is borrowed until the timer is closed. Returns CODE_SYSTEM if the system has no more timers. */
 enum code wakeup_open(struct wakeup **wakeup, uv_loop_t *loop, void (*ring)(void *context),
                       void *context, struct error *error);
-/* Rings once, at `at` of platform_now or at once if that has passed; replaces what was set before.
- * Cheap if it is set already. INSTANT_NEVER: does not ring. */
+/* Makes the timer ring once at `at`, on the clock of platform_now, or at once if that has passed.
+ * Replaces the previous setting, and is cheap if that is the same. With INSTANT_NEVER the timer
+ * does not ring. */
 void wakeup_set(struct wakeup *wakeup, struct instant at);
-/* Ends with the loop's next turn. Accepts NULL. */
+/* Closes the timer, which is freed in the loop's next turn. Accepts NULL. */
 void wakeup_close(struct wakeup *wakeup);
 
 enum host_request {
-	HOST_STOP = 1 << 0,      /* end in order */
-	HOST_INTERRUPT = 1 << 1, /* the same from a terminal, which asks the guard, too */
-	HOST_RELOAD = 1 << 2,    /* read the files again */
-	HOST_YIELD = 1 << 3,     /* computed for too long: see platform_hold_processor */
+	HOST_STOP = 1 << 0,      /* shut down in an orderly way */
+	HOST_INTERRUPT = 1 << 1, /* shut down, from a terminal, which also asks the guard */
+	HOST_RELOAD = 1 << 2,    /* read the configuration files again */
+	HOST_YIELD = 1 << 3,     /* the worker computed for too long: see platform_hold_processor */
 };
 
 struct host_requests;
 
-/* Calls `asked` from the loop for each request of the set `wanted`. `context` is borrowed until
- * host_requests_close. CODE_SYSTEM. */
+/* Calls `asked` from the loop for each of the host's requests in the set `wanted`. `context` is
+ * borrowed until host_requests_close. Fails with CODE_SYSTEM. */
 enum code host_requests_open(struct host_requests **requests, uv_loop_t *loop, unsigned wanted,
                              void (*asked)(void *context, enum host_request request), void *context,
                              struct error *error);
-/* No more calls; the object is freed in the loop. Accepts NULL. */
+/* Stops the callbacks; the object is freed in the loop. Accepts NULL. */
 void host_requests_close(struct host_requests *requests);
 
 /* Low latency at the price of power, for leases so short that waking a processor matters. */
 
 struct latency;
 
-/* Until latency_release no processor enters a deep sleep state, and `loop` polls briefly for
- * datagrams before it sleeps. CODE_DENIED, CODE_UNSUPPORTED: the error names what is lacking; the
- * rest is in effect, and *latency must still be released. */
+/* Until latency_release, keeps every processor out of deep sleep states, and makes `loop` poll
+ * briefly for datagrams before it sleeps. After CODE_DENIED or CODE_UNSUPPORTED, the error names
+ * what is lacking, the rest is in effect, and *latency must still be released. */
 enum code latency_hold(struct latency **latency, uv_loop_t *loop, struct error *error);
 void latency_release(struct latency *latency); /* accepts NULL */
 
-/* A question of `check`: whether latency_hold would lack nothing. Changes nothing. */
+/* For `check`: tests whether latency_hold would succeed completely. Changes nothing. */
 enum code latency_probe(struct error *error);

@@ -9,6 +9,7 @@
 #include "proto/base/error.h"
 
 /* Reserves the port on all addresses for the user of this process. The service manager keeps the
- * reservation until the unit of this process is stopped. May block briefly. CODE_UNSUPPORTED: there
- * is no such manager. CODE_SYSTEM: the port is taken, or may not be bound. */
+ * reservation until the unit of this process is stopped. May block briefly. Returns
+ * CODE_UNSUPPORTED if there is no such manager, and CODE_SYSTEM if the port is taken or may not be
+ * bound. */
 enum code platform_reserve_port(uint16_t port, struct error *error);

@@ -18,152 +18,170 @@
 
 enum { SERVICE_TEXT_BYTES = 200, SERVICE_ID_BYTES = 256 };
 
-/* Represents any longer or infinite time-out. */
+/* Stands for any longer or infinite timeout of a service. */
 static const struct span SERVICE_TIMEOUT_MAX = {24 * 3600 * 1000000000LL};
 
-/* How long a service may be down after what looks like a stop by hand, unless restart_grace is set.
- * Short where the manager cannot tell that from a service that gave up. */
+/* How long a service may be down after what looks like a manual stop, unless restart_grace is set.
+ * It is short where the service manager cannot distinguish a manual stop from a service that gave
+ * up. */
 extern const struct span SERVICE_DOWN_GRACE;
 
-/* The name that this host has for a unit of the configuration. All functions accept both. */
+/* The name that this host uses for a configured unit. All service functions accept either name. */
 struct service_title {
 	char text[SERVICE_ID_BYTES];
 };
 struct service_title service_title(const char *unit);
 
 enum service_state {
-	SERVICE_ABSENT,    /* nothing of that name can be started on this host */
-	SERVICE_DOWN,      /* it does not run, and no start is pending */
-	SERVICE_FAILED,    /* likewise, because it or its start failed */
-	SERVICE_RETURNING, /* it ended, and the manager is about to start it again by itself */
+	SERVICE_ABSENT,    /* no service of that name can be started on this host */
+	SERVICE_DOWN,      /* the service is not running, and no start is pending */
+	SERVICE_FAILED,    /* the service is not running, because it or its start failed */
+	SERVICE_RETURNING, /* the service ended, and the manager is about to restart it */
 	SERVICE_STARTING,
-	SERVICE_LAUNCHED, /* the manager takes it for up, but its program does not run yet */
+	/* the manager considers the service up, but its program is not running yet */
+	SERVICE_LAUNCHED,
 	SERVICE_UP,
-	/* It is paused, or its processes are suspended. A start resumes it, and a stop ends it. */
+	/* The service is paused, or its processes are suspended. A start resumes it, and a stop
+	 * stops it. */
 	SERVICE_FROZEN,
 	SERVICE_STOPPING,
 };
 
 struct service_view {
 	enum service_state state;
-	/* Since it was last up, the manager was asked to stop or restart it, or it was paused. */
+	/* Since the service was last up, the manager was asked to stop or restart it, or it was
+	 * paused. */
 	bool is_ordered;
-	bool is_paused; /* it is paused, or is changing between paused and running */
-	/* Processes of it run. The manager may take it for down all the same. */
+	bool is_paused; /* the service is paused, or is changing between paused and running */
+	/* Processes of the service are running, even if the manager considers it down. */
 	bool has_processes;
-	/* Its state and the reason: "failed: its main process was killed by signal 9". */
+	/* The service's state and the reason: "failed: its main process was killed by signal 9". */
 	char text[SERVICE_TEXT_BYTES];
-	/* Why it would outlive guard and worker, on a system where it should not; else "". */
+	/* Why the service would outlive guard and worker, on a system where it should not; else
+	 * empty. */
 	char warning[SERVICE_TEXT_BYTES];
-	char name[SERVICE_ID_BYTES]; /* the real name, not an alias */
-	bool is_outdated;            /* the manager has not read its files since they changed */
+	char name[SERVICE_ID_BYTES]; /* the service's real name, not an alias */
+	bool is_outdated; /* the manager has not read the service's files since they changed */
 
-	bool has_stop_command; /* the manager runs commands to stop it */
-	/* By its definition, killing does not end its work, and only a stop command does. */
+	bool has_stop_command; /* the manager runs commands to stop the service */
+	/* By the service's definition, only a stop command ends its work; killing does not. */
 	bool needs_stop_command;
-	/* The manager has lost its definition, and with it any stop command, while it was up. */
+	/* The manager has lost the service's definition, and with it any stop command, while the
+	 * service was up. */
 	bool has_lost_commands;
 	bool is_reloading; /* the manager skips the stop command if a reload is interrupted */
-	/* Its last run has ended, and the stop command failed, was killed or was skipped: a static
-	 * text that says which. Otherwise NULL. */
+	/* If the service's last run has ended and its stop command failed, was killed or was
+	 * skipped, a static text that says which. Otherwise NULL. */
 	const char *stop_failure;
-	bool has_failed;  /* its last run has failed, and was not reset before the first look */
-	int64_t main_pid; /* 0: it has none, or none is known */
-	/* Its own time-outs, without extensions. 0: it has none to go by. */
+	/* the service's last run has failed, and was not reset before the first check */
+	bool has_failed;
+	int64_t main_pid; /* the service's main process; 0 if there is none or it is unknown */
+	/* The service's own timeouts, without extensions; 0 if it has no usable timeout. */
 	struct span start_timeout, stop_timeout;
 };
 
 enum service_order {
-	ORDER_START, /* ignores the start limit */
+	ORDER_START, /* starts the service, ignoring its start limit */
 	ORDER_STOP,
-	/* CODE_OK means that it has succeeded; CODE_UNSUPPORTED: the service has no way to. */
+	/* Reloads the service. CODE_OK means that the reload succeeded, and CODE_UNSUPPORTED that
+	 * the service cannot reload. */
 	ORDER_RELOAD,
-	ORDER_RESET, /* the manager forgets that it failed */
+	ORDER_RESET, /* makes the manager forget that the service failed */
 };
 
 struct service_manager;
 
 /*
- * Connects to the manager, for the service of this name. CODE_SYSTEM: the manager cannot be asked.
- * CODE_INVALID: no service can have this name.
+ * Connects to the service manager, for the service of this name. Returns CODE_SYSTEM if the manager
+ * cannot be reached, and CODE_INVALID if the name is not a valid service name.
  */
 enum code service_manager_open(struct service_manager **manager, const char *name,
                                struct error *error);
-/* What was ordered and did not begin yet is taken back; so it is when this process ends. Accepts
- * NULL. */
+/* Closes the connection, and cancels a request that has not begun yet, as the exit of this process
+ * also does. Accepts NULL. */
 void service_manager_close(struct service_manager *manager);
 
-/* The service is not this daemon's: from now on a look does not tie its processes to the daemon, on
- * a system where it otherwise does. An order to start it ends that. */
+/* Declares that the service is not this daemon's. From now on service_look does not tie the
+ * service's processes to the daemon, on a system where it otherwise does. A request to start the
+ * service undoes this. */
 void service_spare(struct service_manager *manager);
 enum code service_look(struct service_manager *manager, struct service_view *view,
                        struct error *error);
-/* Returns when the order is complete, which may take long. That proves nothing about the service:
- * look at it. CODE_DENIED: this user may not give the order; the error says what would help. */
+/* Asks the manager to start, stop, reload or reset the service, and waits until that is complete,
+ * which may take long. Completion proves nothing about the service's state: check it with
+ * service_look. Returns CODE_DENIED, with a remedy in the error, if this user may not make the
+ * request. */
 enum code service_order(struct service_manager *manager, enum service_order order,
                         struct error *error);
-/* For each start from now on; borrowed, and ends with NULL. False: it cannot be given any. */
+/* Sets the parameters for each later start of the service; the list is borrowed and
+ * NULL-terminated. Returns false if the service cannot be given parameters. */
 bool service_set_parameters(struct service_manager *manager, const char *const *parameters);
-/* During each order from now on, `busy` is called about every SERVICE_BUSY_MS for as long as the
- * manager answers and the service is within its own time-outs, extensions included. It is also
- * called as soon as a stop has begun. */
+/* After service_watch_jobs, `busy` is called about this often during each service_order, for as
+ * long as the manager answers and the service is within its own timeouts, extensions included.
+ * `busy` is also called as soon as a stop has begun. */
 enum { SERVICE_BUSY_MS = 5000 };
 void service_watch_jobs(struct service_manager *manager, void (*busy)(void *context),
                         void *context);
-/* Whether this user may give orders for the service; gives none. CODE_DENIED as above. */
+/* Checks whether this user may control the service, without doing so. If not, returns CODE_DENIED
+ * with a remedy in the error. */
 enum code service_may_order(struct service_manager *manager, struct error *error);
-/* The user who is stopping or restarting the service now; "": unknown. For messages only. Blocks
- * for milliseconds. */
+/* Finds the user who is stopping or restarting the service now; empty if unknown. For messages
+ * only. Blocks for milliseconds. */
 void service_find_requester(const char *name, char *user, size_t size);
-/* Returns when the service may have changed since the last look, or after `limit`. */
+/* Waits until the service may have changed since the last service_look, or at most `limit`. */
 void service_wait(struct service_manager *manager, struct span limit);
 
-/* What a dependency of one service on another does; a set of these. */
+/* The effects of one service's dependency on another service, as a bit set. */
 enum {
-	LINK_STARTS = 1 << 0,     /* starts the other one, at once or later */
-	LINK_TRIGGERS = 1 << 1,   /* does so on an event, such as a connection or a time */
-	LINK_STOPS_WITH = 1 << 2, /* stops when the other one is stopped */
-	LINK_CONFLICTS = 1 << 3,  /* stops the other one by starting */
-	LINK_STARTED_BY = 1 << 4, /* never combined with the others */
+	LINK_STARTS = 1 << 0, /* starts the other service, at once or later */
+	/* starts the other service on an event, such as a connection or a time */
+	LINK_TRIGGERS = 1 << 1,
+	LINK_STOPS_WITH = 1 << 2, /* stops when the other service is stopped */
+	LINK_CONFLICTS = 1 << 3,  /* stops the other service by starting */
+	/* is started by the other service; never combined with other effects */
+	LINK_STARTED_BY = 1 << 4,
 };
 
 struct service_link_sink {
-	/* `word` is the manager's name for the dependency, a static string. */
+	/* Receives a dependency. `word` is the manager's name for it, a static string. */
 	void (*found)(void *context, const char *other, unsigned effects, const char *word);
 	void *context;
 };
 
 struct service_traits {
-	bool is_automatic;   /* it runs without another service that starts it */
-	bool is_mount;       /* starting it mounts a file system */
-	bool ends_by_itself; /* it runs once, or only while another service needs it */
-	bool runs_nothing;   /* it only groups others, or is masked or absent */
+	bool is_automatic;   /* the service runs without being started by another service */
+	bool is_mount;       /* starting the service mounts a file system */
+	bool ends_by_itself; /* the service runs once, or only while another service needs it */
+	bool runs_nothing;   /* the service only groups other services, or is masked or absent */
 };
 
-/* The direct dependencies of `name`, which may be any service or other unit of the host. Those on
- * the stages of the boot are left out. CODE_SYSTEM: the manager does not answer. */
+/* Reports the direct dependencies of `name`, which may be any service or other unit of the host.
+ * Dependencies on the stages of the boot are left out. Returns CODE_SYSTEM if the manager does not
+ * answer. */
 enum code service_links(struct service_manager *manager, const char *name,
                         const struct service_link_sink *sink, struct service_traits *traits,
                         struct error *error);
 
-/* The unit that the next function starts, on hosts where that needs a permission of its own. */
+/* The unit that service_outlast_daemon starts, on hosts where starting it needs a separate
+ * permission. */
 #define SERVICE_ORDER_FORMAT "failoverd-order@%s.target"
-/* From now on, a shutdown of the host leaves the service running until the daemon stops it or has
- * exited. `is_trial`: only finds out whether that would work. CODE_DENIED: this user may not.
- * Each error says what would help. */
+/* Makes a shutdown of the host leave the service running until the daemon stops it or has exited.
+ * With `is_trial`, only checks whether that would work. Returns CODE_DENIED if this user may not do
+ * it. Each error says what would help. */
 enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
                                  struct error *error);
 
 /*
  * Kills every process of the service that can be found, without the manager; the guard does this
  * when a lease expires. Blocks for about ten milliseconds at most, and needs no memory for what it
- * finds at once. True: none is left. The manager may restart the service until it is asked to stop
- * it, so repeat the call until then. `name` is as in service_view. Stop commands, as identified by
- * `mark`, are spared but count as processes: they may be the only way to end its work. `error`,
- * which may be NULL, is set only if the system refused a call.
+ * finds at once. Returns true if no process is left. The manager may restart the service until it
+ * is asked to stop it, so repeat the call until then. `name` is as in service_view. Stop commands,
+ * as identified by `mark`, are spared but count as processes: they may be the only way to end the
+ * service's work. `error`, which may be NULL, is set only if the system refused a call.
  */
 bool service_strike(const char *name, struct service_mark mark, struct error *error);
 /* Whether no process of the service runs. */
 bool service_is_empty(const char *name);
-/* False: it runs in a process that does other work, too, so only a stop order ends it. */
+/* Returns false if the service runs in a process that does other work too, so that only a stop
+ * request can stop it. */
 bool service_can_be_killed(const char *name);

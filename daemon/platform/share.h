@@ -8,12 +8,13 @@
 
 #include "proto/base/error.h"
 
-/* From now on this thread gives file servers that login. Does nothing where the mount has the
- * login. A wrong password shows only on entering. */
+/* Makes this thread use `login` for file servers from now on. Does nothing where the mount provides
+ * the login. A wrong password shows only in platform_share_enter. */
 enum code platform_share_log_in(const char *login, const char *password_file, struct error *error);
-/* Makes it the working directory. CODE_NOT_FOUND; CODE_DENIED, also for a refused login. */
+/* Makes the shared directory the working directory. Returns CODE_NOT_FOUND if it is missing, and
+ * CODE_DENIED if access or the login is refused. */
 enum code platform_share_enter(const char *path, struct error *error);
-/* Returns to a local directory, so that nothing stays open on the share. */
+/* Changes back to a local directory, so that nothing stays open on the share. */
 void platform_share_leave(void);
 
 /* Reads the options of the mount that has the absolute `path`, without contacting a file server.
@@ -21,10 +22,12 @@ void platform_share_leave(void);
  * if they are suitable or unknown. */
 enum code platform_share_check_mount(const char *path, struct error *error);
 
-/* Whether a file server may know this process by another account than the daemon's service. */
+/* Returns whether a file server may see this process under another account than the daemon's
+ * service. */
 bool platform_share_is_personal(void);
-/* Runs the command of this process again in a temporary service with the account of the daemon's,
- * and prints its output. That command must call platform_serve_rerun first. */
+/* Runs this process's command again in a temporary service with the daemon's account, and prints
+ * its output. That command must call platform_serve_rerun first. */
 enum code platform_rerun_as_service(int *exit_code, struct error *error);
-/* False: this process is not such a service. Otherwise `run` was called, for its exit code. */
+/* If platform_rerun_as_service started this process, calls `run` for the exit code and returns
+ * true. Otherwise returns false. */
 bool platform_serve_rerun(int (*run)(const void *context), const void *context);

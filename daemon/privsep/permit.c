@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A variable is left out of the digest only if it is known to be harmless. Any other that the
- * worker adds, changes or omits makes a permit that nobody has issued.
+ * A variable is left out of a permit's digest only if it is known to be harmless. If the worker
+ * adds, changes or omits any other variable, the result is a permit that was never issued.
  */
 #include "daemon/privsep/permit.h"
 
@@ -14,7 +14,8 @@
 #define NUMBER "0123456789-"
 #define WORD   NUMBER "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_.@+"
 
-/* The worker chooses their values, from these characters; NULL: from all. */
+/* The variables whose values the worker may choose, each with its allowed characters; NULL allows
+ * all. */
 static const struct {
 	const char *name, *characters;
 } occasions[] = {
@@ -49,7 +50,7 @@ static const struct {
     {"OCF_RESKEY_CRM_meta_timeout", NUMBER},
 };
 
-/* NULL: the word sets another variable. */
+/* Returns the value in a "NAME=value" word, or NULL if the word sets another variable. */
 static const char *value_of(const char *word, const char *name)
 {
 	const size_t length = strlen(name);
@@ -81,7 +82,8 @@ static bool is_default(const char *word, const struct user *user)
 	return false;
 }
 
-/* A default must not hide a configured value. */
+/* Returns whether another word sets the same variable. Repeated variables stay in the digest, so
+ * that a default cannot hide a configured value. */
 static bool is_repeated(const char *const *words, size_t index)
 {
 	const size_t length = strcspn(words[index], "=") + 1;
@@ -112,7 +114,8 @@ struct permit permit_of(const struct child_options *options, const struct user *
 	add(&hash, secrets != NULL ? secrets->words : NULL, secrets != NULL ? secrets->length : 0);
 	add(&hash, options->directory, strlen(options->directory));
 	add(&hash, options->input, options->input_length);
-	/* By name, because its groups may change before the command is needed. */
+	/* Identify the user by name, because the user's groups may change before the command is
+	 * needed. */
 	add(&hash, user->name, strlen(user->name));
 	add(&hash, user->identity, user->name[0] == '\0' ? sizeof user->identity : 0);
 	for (size_t i = 0; words[i] != NULL; i++)

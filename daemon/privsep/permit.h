@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The permit of a command: a digest of all that decides what it does. That is its words, user,
- * directory, input, secrets and environment, except for variables that only report the occasion.
+ * The permit of a command: a digest of all that decides what the command does. That is its
+ * arguments, user, directory, input, secrets and environment, except for variables that only report
+ * why it runs.
  */
 #pragma once
 
@@ -10,5 +11,6 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/permits.h"
 
-/* `user` is the one that it runs as, also if options->user is NULL. */
+/* Computes a command's permit. `user` is the user that the command runs as, even if options->user
+ * is NULL. */
 struct permit permit_of(const struct child_options *options, const struct user *user);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Every command that the worker runs is listed here, from the configuration alone: run records,
- * running.ini and the ledger are the worker's word. What watches or stops a resource stays
- * permitted when a reload drops that resource; what starts it does not.
+ * running.ini and the ledger are written by the worker, and so are not trusted. Commands that watch
+ * or stop a resource stay permitted when a reload drops that resource; commands that start it do
+ * not.
  */
 #include "daemon/privsep/privsep.h"
 
@@ -30,7 +31,7 @@ enum { USERS_MAX = 2 * CONFIG_RESOURCES_MAX + CONFIG_MATCHES_MAX + MEMBERS_MAX +
 static const char *const NO_VARIABLES[] = {NULL};
 
 struct known_user {
-	const char *name; /* as configured */
+	const char *name; /* the user's name as configured */
 	bool exists;
 	struct user user;
 };
@@ -41,14 +42,14 @@ struct privsep {
 	struct user self;
 	bool has_writer; /* root runs recorded commands as the owner of the run directory */
 	struct user writer;
-	/* Looked up at the start, so that a takeover needs no name service. */
+	/* The configured users, looked up at startup so that a takeover needs no name service. */
 	size_t user_count;
 	struct known_user users[USERS_MAX];
 };
 
 /* --- issuing permits */
 
-/* NULL: there is no such user. */
+/* Looks a user up and caches the result. Returns NULL if there is no such user. */
 static const struct user *find_user(struct privsep *privsep, const char *name)
 {
 	struct known_user *known = privsep->users, *end = known + privsep->user_count;
@@ -88,7 +89,8 @@ static void issue_plain(struct privsep *privsep, const struct command *command,
 	issue(privsep, &options, user, term);
 }
 
-/* With the variables of its kind. */
+/* Issues the permit for a resource's command, with the environment variables of the resource's
+ * kind. */
 static void issue_action(struct privsep *privsep, struct resource *resource,
                          const struct command *command, enum permit_term term)
 {
@@ -165,7 +167,8 @@ static void issue_resource(struct privsep *privsep, uint8_t index)
 	struct task_call call;
 	if (config->driver[0] != '\0')
 		issue_verbs(privsep, &resource);
-	/* The only command of `follow` watches. */
+	/* The only command of a `follow` resource just watches, so it stays permitted after a
+	 * reload. */
 	issue_action(privsep, &resource, &config->start,
 	             resource.ops == &follow_ops ? PERMIT_UNTIL_REBOOT : PERMIT_UNTIL_RELOAD);
 	issue_action(privsep, &resource, &config->reload, PERMIT_UNTIL_RELOAD);
@@ -243,7 +246,7 @@ static void issue_all(struct privsep *privsep, char *const *argv)
 
 /* --- in a process of the starter */
 
-/* Only the name is taken from the worker. */
+/* Replaces the user details that the worker claims with the real ones; only the name is trusted. */
 static bool correct_user(const struct privsep *privsep, struct user *user)
 {
 	char name[NAME_BYTES];
@@ -255,7 +258,8 @@ static bool correct_user(const struct privsep *privsep, struct user *user)
 	return platform_user(name, user, NULL) == CODE_OK;
 }
 
-/* Agents have no permits: their programs, users and secrets are looked up for each run. */
+/* Returns whether a requested command is this fence agent. Agents have no stored permits: their
+ * programs, users and secrets are looked up for each run. */
 static bool is_agent(const struct privsep *privsep, const struct config_fence *fence,
                      const struct child_options *asked, struct permit permit)
 {
@@ -290,7 +294,8 @@ static bool allows(const void *context, const struct child_options *options, str
 static enum code separate(struct privsep *privsep, const char *run_dir, char *const *argv,
                           struct error *error)
 {
-	/* Without the file, the present configuration still works. */
+	/* If the permits file cannot be opened, use permits in memory: the current configuration
+	 * still works. */
 	if (permits_open(&privsep->permits, run_dir, error) != CODE_OK &&
 	    (privsep->permits = permits_find(run_dir)) == NULL)
 		return error->code;

@@ -9,9 +9,9 @@
 
 /*
  * Issues the permits for `config`, forks the starter and confines this process, which must have no
- * threads and must exit on failure. Does nothing on a system without a starter. `config` NULL: only
- * earlier permits count. `argv`: of the daemon; NULL: it starts neither guard nor check. Blocks on
- * the name service.
+ * threads and must exit on failure. Does nothing on a system without a starter. If `config` is
+ * NULL, only earlier permits apply. `argv` is the daemon's command line; if it is NULL, the worker
+ * can start neither a guard nor a check. Blocks on the name service.
  */
 enum code privsep_begin(const struct config *config, const char *run_dir, char *const *argv,
                         struct error *error);

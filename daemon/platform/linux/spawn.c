@@ -60,7 +60,7 @@ int launch_open_input(const char *bytes, size_t length)
 		return open("/dev/null", O_RDONLY | O_CLOEXEC);
 	if (pipe2(input, O_CLOEXEC) != 0)
 		return -1;
-	/* It all fits into the buffer, so this cannot block. */
+	/* The whole input fits into the pipe's buffer, so this cannot block. */
 	ssize_t written = write(input[1], bytes, length);
 	int reason = errno;
 	close(input[1]);
@@ -78,12 +78,13 @@ _Noreturn static void give_up(const struct launch *launch, enum stage stage)
 	_exit(EXIT_NOT_RUN);
 }
 
-/* A program expects signals as its parents left them before any daemon touched them. */
+/* Restores the default signal actions and mask, which programs expect, whatever the daemon has
+ * set. */
 static void reset_signals(void)
 {
 	struct sigaction standard = {.sa_handler = SIG_DFL};
 	for (int number = 1; number <= SIGNALS; number++)
-		sigaction(number, &standard, NULL); /* fails for those that cannot be changed */
+		sigaction(number, &standard, NULL); /* fails for signals that cannot be changed */
 	sigset_t none;
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
@@ -91,7 +92,8 @@ static void reset_signals(void)
 
 static void connect_standard(const struct launch *launch)
 {
-	/* Out of the way first: the daemon may have been started with 0, 1 or 2 closed. */
+	/* Move the descriptors out of the way first: the daemon may have been started with 0, 1 or
+	 * 2 closed. */
 	int input = fcntl(launch->input, F_DUPFD_CLOEXEC, SAFE_FD);
 	int output = fcntl(launch->output, F_DUPFD_CLOEXEC, SAFE_FD);
 	if (input < 0 || output < 0 || dup2(input, STDIN_FILENO) < 0 ||
@@ -99,8 +101,9 @@ static void connect_standard(const struct launch *launch)
 		give_up(launch, STAGE_INPUT);
 }
 
-/* A resource that forks without end must not prevent its own stop, or the start of others. Set
- * after setuid: otherwise exec would fail for a user with more processes elsewhere. */
+/* Limits the user's processes: a resource that forks without end must not prevent its own stop, or
+ * the start of other resources. Call this after setuid: otherwise exec would fail for a user with
+ * more processes elsewhere. */
 static void limit_processes(uint64_t processes)
 {
 	struct rlimit limit;
@@ -110,9 +113,9 @@ static void limit_processes(uint64_t processes)
 	setrlimit(RLIMIT_NPROC, &limit);
 }
 
-/* The kernel lets a process trace another, or take its descriptors, only if their groups are the
- * same, too. So this one keeps the raw sockets of a ping from other programs of its account. It
- * does not exist in every user namespace. */
+/* Gives a ping probe a separate group, which keeps its raw sockets from other programs of its
+ * account: the kernel lets a process trace another, or take its descriptors, only if their groups
+ * are the same, too. The group does not exist in every user namespace. */
 static void set_apart(const struct launch *launch)
 {
 	enum { NO_GROUP = 65534 };
@@ -137,9 +140,10 @@ static void become_user(const struct launch *launch)
 		limit_processes(launch->processes);
 }
 
-/* A daemon that is not root has its rights in the ambient set, which every program it starts would
- * inherit; a change from one user to another that are both not root leaves them as they are. What
- * was locked in memory, and what was inheritable and is not any more, ends with exec. */
+/* Drops the capabilities that the program would inherit. A daemon that is not root has its
+ * capabilities in the ambient set, which every program that it starts would inherit, and which
+ * survives a change between two users that are not root. Memory locks, and capabilities that are no
+ * longer inheritable, end with exec. */
 static void drop_rights(const struct launch *launch)
 {
 	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
@@ -165,7 +169,7 @@ static void drop_priority(const struct launch *launch)
 		give_up(launch, STAGE_RIGHTS);
 }
 
-/* So is the limit on real-time computing. */
+/* Lifts the limit on real-time CPU time, which is only for guard and worker. */
 static void lift_limit(void)
 {
 	struct rlimit limit;
@@ -175,9 +179,11 @@ static void lift_limit(void)
 	setrlimit(RLIMIT_RTTIME, &limit);
 }
 
-/* So is protection from the OOM killer (platform_spare_from_oom). A process that is not dumpable
- * owns none of its files in /proc; the secrets for which that was set are not in this process
- * (platform_keep_from_children). Fails silently: then it is spared longer than others. */
+/* Drops the protection from the OOM killer, which is only for guard and worker
+ * (platform_spare_from_oom). This needs a dumpable process, because any other owns none of its
+ * files in /proc; the secrets that made the daemon non-dumpable are not in this process
+ * (platform_keep_from_children). Fails silently: the child is then spared longer than other
+ * processes. */
 static void be_first_to_end(void)
 {
 	char score[sizeof HOLD_OOM_SCORE] = "";
@@ -204,8 +210,9 @@ static void wait_for_go(const struct launch *launch)
 		    EXIT_NOT_RUN); /* the daemon is gone, so nothing would supervise this process */
 }
 
-/* Here, so that the daemon neither waits for a disk nor holds the secrets. The check of a file's
- * owner may ask the name service; if that hangs, the command times out like any other. */
+/* Reads the secret files in the child, so that the daemon neither waits for a disk nor holds the
+ * secrets. Checking a file's owner may query the name service; if that hangs, the command times out
+ * like any other. */
 static void read_secrets(const struct launch *launch, struct child_environment *environment)
 {
 	struct launch_failure failure = {0};
@@ -216,8 +223,8 @@ static void read_secrets(const struct launch *launch, struct child_environment *
 	_exit(EXIT_NOT_RUN);
 }
 
-/* Takes the place of descriptors that exec would close. The probe reports what it lacks. Returns
- * the first descriptor that the program does not inherit. */
+/* Opens the sockets of a ping probe, replacing descriptors that exec would close. The probe itself
+ * reports missing sockets. Returns the first descriptor that the program does not inherit. */
 static unsigned open_ping_sockets(const struct launch *launch)
 {
 	if (!ping_is_command(launch->words))
@@ -237,14 +244,15 @@ _Noreturn void launch_run(const struct launch *launch)
 	struct launch moved = *launch;
 	struct child_environment environment;
 	reset_signals();
-	/* Ours of its end must close, or the daemon's death would go unnoticed. */
+	/* Close our copy of the parent's end of the channel, or the daemon's death would go
+	 * unnoticed. */
 	close(launch->parents_channel);
 	moved.channel = fcntl(launch->channel, F_DUPFD_CLOEXEC, SAFE_FD);
 	if (moved.channel < 0)
 		_exit(EXIT_NOT_RUN);
 	if (setsid() < 0)
 		give_up(&moved, STAGE_SESSION);
-	/* Without the group it is found by its session all the same. */
+	/* If the child cannot join the control group, it is still found by its session. */
 	cgroup_join(launch->group);
 	connect_standard(&moved);
 	if (launch->keeps_rights)
@@ -263,7 +271,8 @@ _Noreturn void launch_run(const struct launch *launch)
 	drop_priority(&moved);
 	if (chdir(launch->directory[0] == '\0' ? "/" : launch->directory) != 0)
 		give_up(&moved, STAGE_DIRECTORY);
-	/* Ours are all close-on-exec; this is for those the daemon itself inherited. */
+	/* The daemon's own descriptors are all close-on-exec; this covers those that it
+	 * inherited. */
 	syscall(SYS_close_range, kept, ~0U, CLOSE_ON_EXEC);
 	const char *program = launch->words[0][0] == '/' ? launch->words[0] : "/proc/self/exe";
 	execve(program, (char *const *)launch->words, (char *const *)environment.words);
@@ -290,14 +299,15 @@ void launch_failure_text(const struct launch_failure *failure, const char *progr
 		snprintf(out, size, "cannot %s %s: %s", text, program, strerror(failure->reason));
 }
 
-/* The blocking spawn. */
+/* --- the blocking spawn */
 
 extern char **environ;
 
-/* Of systemctl about some 1,000 units; what is beyond is not looked at. */
+/* The most output that is read: enough for systemctl to describe some 1,000 units. The rest is
+ * ignored. */
 enum { ANSWER_BYTES = 1024 * 1024 };
 
-/* True: it came to its end. */
+/* Reads a program's output into `text`. Returns true if the end of the output was reached. */
 static bool read_answer(int fd, int patience, char *text)
 {
 	struct pollfd wait = {.fd = fd, .events = POLLIN};

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The starter. It only forks, signals and reads /proc, so the worker waits for no more. A command
- * is checked in the process that is to run it, while the worker records that process. The worker
- * becomes its parent, and so learns of its end without the starter.
+ * The starter. It only forks, signals and reads /proc, so the worker never waits for more than
+ * that. A command is checked in the process that is to run it, while the worker records that
+ * process. The worker becomes the new process's parent, and so learns of its exit without the
+ * starter.
  *
- * The two have the same user. The kernel lets no process trace, or open the memory or descriptors
- * of, one that has capabilities which it lacks.
+ * Worker and starter have the same user. The kernel does not let a process trace, or open the
+ * memory or descriptors of, a process with capabilities that the first lacks.
  */
 #include "daemon/platform/starter.h"
 
@@ -40,10 +41,10 @@ struct starter {
 	char *argv[CONFIG_WORDS_MAX + 1];
 	bool checks_signals;
 	struct starter_request request;
-	int fds[STARTER_FDS]; /* that came with it; -1: none */
+	int fds[STARTER_FDS]; /* the descriptors that came with the request; -1 where none */
 };
 
-/* As fork(2), but the new process is a child of the worker. */
+/* Works like fork(2), but the new process is a child of the worker. */
 static pid_t fork_sibling(void)
 {
 #ifdef __s390__
@@ -66,7 +67,8 @@ static bool is_whole(const struct command *command)
 	       (command->length == 0 || command->words[command->length - 1] == '\0');
 }
 
-/* A program that opens /dev/stdout opens that file again, with its own rights. */
+/* Returns whether a descriptor has this type and is open for writing. That matters because a
+ * program that opens /dev/stdout opens the file again, with its own rights. */
 static bool is_writable(int fd, mode_t type)
 {
 	struct stat facts;
@@ -164,7 +166,8 @@ static int refuse(void)
 static int send_signal(const struct starter *starter)
 {
 	const struct child_id *id = &starter->request.id;
-	/* The permits pass a free number, which any new process may have a moment later. */
+	/* Refuse an unused pid: the permits would allow it, and any new process may have it a
+	 * moment later. */
 	if (kill((pid_t)id->pid, 0) != 0 && errno == ESRCH)
 		return -1;
 	if (starter->checks_signals && !permits_have_process(starter->settings->permits, id->pid))
@@ -182,7 +185,8 @@ static int strike(const struct starter *starter)
 	return service_strike(id->group, service_mark_of(id), NULL);
 }
 
-/* Only its user can read the environment of a process. Any other variable may be a secret. */
+/* Returns whether a process has a resource's mark in its environment, which only the process's user
+ * can read. Only the mark can be queried, because any other variable may be a secret. */
 static int has_mark(const struct starter *starter)
 {
 	static const char name[] = "FAILOVERD_RESOURCE=";
@@ -218,13 +222,14 @@ static int carry_out(struct starter *starter)
 	}
 }
 
-/* The request is all zero before. False: the worker is gone. */
+/* Receives a request into a buffer that must be all zero. Returns false if the worker is gone. */
 static bool receive(struct starter *starter)
 {
 	struct starter_request *request = &starter->request;
 	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof starter->fds)];
 	struct iovec bytes = {request, sizeof *request};
-	/* Without the padding, in which the kernel would put another descriptor. */
+	/* The control buffer excludes the padding, in which the kernel would put another
+	 * descriptor. */
 	struct msghdr message = {.msg_iov = &bytes,
 	                         .msg_iovlen = 1,
 	                         .msg_control = control,
@@ -264,7 +269,7 @@ static bool keep_only(int socket, int lifeline)
 	if (dup3(socket, SOCKET_FD, O_CLOEXEC) < 0 || dup3(lifeline, LIFELINE_FD, O_CLOEXEC) < 0)
 		return false;
 	if (syscall(SYS_close_range, FIRST_FREE_FD, ~0U, 0U) != 0)
-		for (int fd = FIRST_FREE_FD; fd < FDS_MAX; fd++) /* before Linux 5.9 */
+		for (int fd = FIRST_FREE_FD; fd < FDS_MAX; fd++) /* the fallback before Linux 5.9 */
 			(void)close(fd);
 	return true;
 }
@@ -290,7 +295,8 @@ _Noreturn static void become_starter(const struct starter_settings *settings, in
 {
 	struct starter starter = {.settings = settings, .checks_signals = permits_are_protected()};
 	sigset_t all;
-	/* A signal to the whole daemon is for the worker, which needs the starter to its end. */
+	/* Block all signals: a signal to the whole daemon is meant for the worker, which needs the
+	 * starter until it exits. */
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, NULL);
 	if (prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0) != 0 || !keep_only(socket, lifeline))
@@ -300,7 +306,7 @@ _Noreturn static void become_starter(const struct starter_settings *settings, in
 		if ((starter.argv[i] = strdup(settings->argv[i])) == NULL)
 			_exit(EXIT_FAILURE);
 	set_title();
-	/* The worker reports what the host refuses. */
+	/* Errors are ignored here, because the worker reports what the host refuses. */
 	(void)platform_hold_memory(NULL);
 	(void)platform_hold_processor(HOLD_WORKER, NULL);
 	serve(&starter);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Sends requests to the starter. Having one is a property of the whole process, like its user, so
- * the link is kept in the environment. No program inherits that: a confined process executes none.
+ * Sends requests to the starter. Having a starter is a property of the whole process, like its
+ * user, so the link is kept in the environment. No program inherits the link, because a confined
+ * process executes no program.
  */
 #include "daemon/platform/linux/starter_link.h"
 
@@ -21,12 +22,13 @@
 
 static const char PID_NAME[] = "FAILOVERD_STARTER", SOCKET_NAME[] = "FAILOVERD_STARTER_SOCKET";
 
-/* Waits are counted, not time: both processes may have been paused together. */
+/* The wait for the starter's reply counts polls, not elapsed time: both processes may have been
+ * paused together. */
 enum { WAIT_MS = 100, WAITS_MAX = 20 };
 
 static void die(int signal)
 {
-	static const char line[] = "failoverd: the starter has died or hangs: ending the worker\n";
+	static const char line[] = "failoverd: the starter has died or hangs: killing the worker\n";
 	struct pollfd out = {.fd = STDERR_FILENO, .events = POLLOUT};
 	(void)signal;
 	if (poll(&out, 1, 0) == 1)
@@ -47,7 +49,8 @@ static int number_of(const char *name)
 	return text == NULL ? 0 : (int)strtol(text, NULL, 10);
 }
 
-/* A signal reaches the worker in any of its loops, and outside of them. */
+/* The lifeline raises a signal, because a signal reaches the worker in any of its loops, and
+ * outside of them. */
 bool starter_link_open(pid_t pid, int socket, int lifeline)
 {
 	return signal(SIGIO, die) != SIG_ERR && fcntl(lifeline, F_SETOWN, getpid()) == 0 &&
@@ -60,7 +63,7 @@ pid_t starter_pid(void)
 	return number_of(PID_NAME);
 }
 
-/* Returns the answer, or -1 and errno. */
+/* Sends a request to the starter. Returns the reply, or -1 with errno. */
 static int ask(struct starter_request *request, size_t length, const int *fds, size_t fd_count)
 {
 	_Alignas(struct cmsghdr) char control[CMSG_SPACE(STARTER_FDS * sizeof(int))] = {0};

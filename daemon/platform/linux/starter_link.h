@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The worker's requests to its starter (starter.h), from the thread of its loop. Each waits for the
- * answer, which takes as long as the system call would have taken here. If none comes, the worker
- * dies, and the guard replaces both. Leases are renewed during the wait: see blocking.h.
+ * The worker's requests to its starter (starter.h), made from the thread of its loop. Each request
+ * waits for the reply, which takes as long as the system call would have taken here. If no reply
+ * comes, the worker dies, and the guard replaces both processes. Leases are renewed during the
+ * wait: see blocking.h.
  */
 #pragma once
 
@@ -17,15 +18,17 @@
 enum { STARTER_ENVIRONMENT_BYTES = 16384 };
 
 enum starter_action { STARTER_RUN, STARTER_SIGNAL, STARTER_STRIKE, STARTER_GUARD, STARTER_MARK };
-/* The descriptors of STARTER_RUN; the last only if the child listens. */
+/* The descriptors sent with STARTER_RUN; the input is sent only if the child listens. */
 enum { STARTER_CHANNEL, STARTER_OUTPUT, STARTER_INPUT, STARTER_FDS };
 
-/* One datagram, which may end early: the rest is zero. No bool, which has invalid values. */
+/* A request to the starter: one datagram, which may end early; the rest is then zero. It has no
+ * bool fields, because a bool can have invalid values. */
 struct starter_request {
 	uint32_t action; /* enum starter_action */
 	int32_t signal;
-	/* RUN: the control group. SIGNAL: as for starter_signal. STRIKE: the unit and its mark.
-	 * MARK: the process, and the word in place of the group. */
+	/* The target of the request. For RUN it has the control group; for SIGNAL, the arguments of
+	 * starter_signal; for STRIKE, the unit and its mark; and for MARK, the process, with the
+	 * environment word in place of the group. */
 	struct child_id id;
 
 	struct command command, secret_files;
@@ -36,24 +39,26 @@ struct starter_request {
 	uint64_t processes;
 	uint32_t input_length;
 	char input[CHILD_INPUT_BYTES];
-	char environment[STARTER_ENVIRONMENT_BYTES]; /* words, up to an empty one */
+	char environment[STARTER_ENVIRONMENT_BYTES]; /* strings, ended by an empty string */
 };
 
-/* Makes `socket` the way to the starter `pid`. This process dies when the other end of the pipe
- * `lifeline` is closed. False and errno. */
+/* Makes `socket` the connection to the starter `pid`. This process dies when the other end of the
+ * pipe `lifeline` is closed. Returns false with errno on failure. */
 bool starter_link_open(pid_t pid, int socket, int lifeline);
-/* 0: this process has no starter, and acts by itself. */
+/* Returns the starter's pid, or 0 if this process has no starter and acts by itself. */
 pid_t starter_pid(void);
 
-/* As fork(2) with launch_run in the child, which is a child of this process. */
+/* Asks the starter to fork a process that calls launch_run and is a child of this process. Returns
+ * as fork(2) does. */
 pid_t starter_run(const struct child_options *options, const struct launch *launch);
-/* Likewise for a guard. */
+/* Asks the starter to start a new guard as a child of this process. Returns as fork(2) does. */
 pid_t starter_run_guard(void);
-/* As kill(2), also without a starter. */
+/* Works like kill(2), through the starter if there is one. */
 int starter_kill(int64_t pid, int signal);
-/* As procfs_signal. */
+/* Asks the starter to signal a process, as procfs_signal does. */
 bool starter_signal(int64_t pid, uint64_t started, int signal);
-/* As service_strike. */
+/* Asks the starter to kill a unit's processes, as service_strike does. */
 bool starter_strike(const char *unit, struct service_mark mark);
-/* As procfs_has_word, for the mark of a resource in a process that the daemon has started. */
+/* Asks the starter whether a process that the daemon started has a resource's mark in its
+ * environment, as procfs_has_word does. */
 bool starter_has_mark(int64_t pid, const char *mark);

@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Subinterfaces of an address: a VLAN interface, and on it or on the interface itself a macvlan
- * with a link address of its own. They are found by their properties, not their names, so that
- * another process can remove what one left.
+ * with its own MAC address. They are found by their properties, not their names, so that one
+ * process can remove what another left.
  *
- * Such an interface has no other address. The kernel must not add a link-local address or one from
- * a router advertisement: each node would have the same one, and the host would use it as the
+ * A subinterface has no other address. The kernel must not add a link-local address or one from a
+ * router advertisement: each node would have the same address, and the host would use it as the
  * source of its own connections.
  *
- * A host answers ARP for its addresses on all interfaces, and asks in their names. Below a macvlan
- * it would do both with its own link address, so the lower interface is set to answer only for its
- * own addresses (arp_ignore) and to ask in its own name (arp_announce). The previous settings are
- * kept in the macvlan's description, and restored when the last macvlan is switched off.
+ * A host answers ARP for its addresses on all interfaces, and uses them as senders in its requests.
+ * The macvlan's parent would do both with its own MAC address, so it is set to answer only for its
+ * own addresses (arp_ignore) and to use only those as senders (arp_announce). The previous settings
+ * are kept in the macvlan's description, and restored when the last macvlan is switched off.
  *
  * Switching a macvlan off silences it in a fraction of a millisecond. Deleting it takes about
- * twenty, which a release cannot wait for.
+ * twenty milliseconds, which a release cannot wait for.
  */
 #include <errno.h>
 #include <linux/if.h>
@@ -31,29 +31,30 @@
 
 enum { UPPER_NOTE_BYTES = 64, UPPER_KIND_BYTES = 16 };
 
-/* An interface above another one. */
+/* An interface on top of another interface, such as a VLAN or macvlan. */
 struct upper {
-	unsigned index; /* 0: nothing */
-	unsigned below; /* that other one */
-	uint32_t flags; /* IFF_ */
+	unsigned index; /* 0 if there is no such interface */
+	unsigned below; /* the index of the parent interface */
+	uint32_t flags; /* IFF_ constants */
 	uint16_t vlan;
 	uint8_t station[STATION_BYTES];
-	char kind[UPPER_KIND_BYTES], note[UPPER_NOTE_BYTES]; /* "macvlan"; its description */
+	/* the link kind, such as "macvlan", and the interface's description */
+	char kind[UPPER_KIND_BYTES], note[UPPER_NOTE_BYTES];
 };
 
 struct upper_search {
-	const char *kind; /* NULL: any */
+	const char *kind; /* the link kind to search for; NULL for any */
 	bool (*fits)(const struct upper_search *search, const struct upper *link);
 	const struct network_address *address;
-	unsigned index;     /* what `fits` compares with */
-	struct upper found; /* the first that fits */
+	unsigned index;     /* the interface index that `fits` compares with */
+	struct upper found; /* the first interface that fits */
 };
 
-/* Netlink messages about upper links. */
+/* --- netlink messages about upper links */
 
 enum { REQUEST_BYTES = 512 };
 
-/* Kinds, as the kernel names them. */
+/* The link kinds, as the kernel names them. */
 static const char UPPER_VLAN[] = "vlan", UPPER_MACVLAN[] = "macvlan";
 
 static void take_text(const struct nlattr *attribute, char *out, size_t size)
@@ -72,7 +73,7 @@ static int take_data(const struct nlattr *attribute, void *context)
 	return MNL_CB_OK;
 }
 
-/* The kind comes first. */
+/* Parses a link's info attributes, in which the kind comes before the data. */
 static int take_info(const struct nlattr *attribute, void *context)
 {
 	struct upper *link = context;
@@ -122,7 +123,7 @@ static int try_link(const struct nlmsghdr *message, void *context)
 	return MNL_CB_OK;
 }
 
-/* Opens the attribute for the kind; the caller ends it. */
+/* Starts the nested attribute for the link kind; the caller ends it. */
 static struct nlattr *upper_put_kind(struct nlmsghdr *message, const char *kind)
 {
 	struct nlattr *info = mnl_attr_nest_start(message, IFLA_LINKINFO);
@@ -130,7 +131,8 @@ static struct nlattr *upper_put_kind(struct nlmsghdr *message, const char *kind)
 	return info;
 }
 
-/* The head of a message about the interface; 0: about all, or a new one. */
+/* Writes the header of a message about the interface `index`; 0 means all interfaces, or a new
+ * one. */
 static struct nlmsghdr *upper_begin(void *buffer, uint16_t type, uint16_t flags, unsigned index)
 {
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
@@ -141,13 +143,14 @@ static struct nlmsghdr *upper_begin(void *buffer, uint16_t type, uint16_t flags,
 	return message;
 }
 
-/* 0, or an errno. Waits as netlink_ask. */
+/* Finds the first upper interface that fits the search. Returns 0 or an errno. Blocks as
+ * netlink_ask does. */
 static int upper_find(struct network *network, struct upper_search *search)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	struct nlmsghdr *message = upper_begin(buffer, RTM_GETLINK, NLM_F_DUMP, 0);
-	/* Without it the kernel describes all interfaces, of which a host with containers has many.
-	 */
+	/* Without this filter the kernel describes all interfaces, of which a host with containers
+	 * has many. */
 	if (search->kind != NULL)
 		mnl_attr_nest_end(message, upper_put_kind(message, search->kind));
 	memset(&search->found, 0, sizeof search->found);
@@ -164,8 +167,7 @@ static int upper_switch(struct network *network, unsigned index, bool is_up)
 	return netlink_ask(network, message, NULL, NULL);
 }
 
-/* Each returns 0 or an errno. Made are the VLAN or the station of the address; what is made is
- * down. */
+/* Creates the address's VLAN interface, which is down at first. Returns 0 or an errno. */
 static int upper_make_vlan(struct network *network, const struct network_address *address,
                            unsigned below)
 {
@@ -185,7 +187,8 @@ static int upper_make_vlan(struct network *network, const struct network_address
 	return netlink_ask(network, message, NULL, NULL);
 }
 
-/* Others of the kind "bridge" on this host reach it, too. */
+/* Creates the address's macvlan, which is down at first. It is in bridge mode, so that this host's
+ * other macvlans in that mode reach it too. Returns 0 or an errno. */
 static int upper_make_macvlan(struct network *network, const struct network_address *address,
                               unsigned below)
 {
@@ -237,7 +240,8 @@ static bool is_above(const struct upper_search *search, const struct upper *link
 	return link->below == search->index;
 }
 
-/* One of ours that has an address now. */
+/* Returns whether the link is one of our subinterfaces on the searched interface, and carries an
+ * address now. */
 static bool is_in_use_above(const struct upper_search *search, const struct upper *link)
 {
 	return is_above(search, link) && (link->flags & IFF_UP) != 0 &&
@@ -274,8 +278,8 @@ static bool is_this(const struct upper_search *search, const struct upper *link)
 	return link->index == search->index;
 }
 
-/* A macvlan on another macvlan really sits on that one's lower interface (Linux,
- * net/macvlan.c among its drivers). */
+/* Returns the real parent for a macvlan on this interface. A macvlan on another macvlan really sits
+ * on that macvlan's parent (Linux, drivers/net/macvlan.c). */
 static unsigned real_one(struct network *network, unsigned index)
 {
 	struct upper_search search = {.kind = UPPER_MACVLAN, .fits = is_this, .index = index};
@@ -297,10 +301,11 @@ unsigned netlink_place(struct network *network, const struct network_address *ad
 	return own.index;
 }
 
-/* Making. */
+/* --- creating */
 
-/* Nor does it speak for other addresses of the host. A station that asks for its address is reached
- * through another interface, which strict rp_filter refuses. */
+/* The settings of a subinterface, which keep it from using the host's other addresses in ARP.
+ * Strict rp_filter is off, because a host that asks for the subinterface's address is reached
+ * through another interface. */
 static const struct {
 	unsigned number;
 	uint32_t value;
@@ -310,7 +315,8 @@ static const struct {
     {IPV4_DEVCONF_RP_FILTER, 0},
 };
 
-/* Before it is up. */
+/* Sets a subinterface's description, and keeps it from acquiring or answering for other addresses.
+ * Call this before the subinterface is up. */
 static int make_quiet(struct network *network, unsigned index, const char *note)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
@@ -323,14 +329,15 @@ static int make_quiet(struct network *network, unsigned index, const char *note)
 	mnl_attr_put_u8(message, IFLA_INET6_ADDR_GEN_MODE, IN6_ADDR_GEN_MODE_NONE);
 	mnl_attr_nest_end(message, six);
 	mnl_attr_nest_end(message, families);
-	/* Refused where the host has no IPv6, and so no such address. */
+	/* This fails on a host without IPv6, which has no link-local addresses anyway. */
 	(void)netlink_ask(network, message, NULL, NULL);
 	for (size_t i = 0; reason == 0 && i < sizeof quiet / sizeof *quiet; i++)
 		reason = netlink_set(network, index, quiet[i].number, quiet[i].value);
 	return reason == 0 ? netlink_ignore_routers(index) : reason;
 }
 
-/* The note of a macvlan in use above the interface, or one of what that is set to now. */
+/* Describes the parent's ARP settings: as saved by a macvlan that is in use on it, or else the
+ * current settings. */
 static void describe(struct network *network, unsigned below, char note[UPPER_NOTE_BYTES])
 {
 	struct upper_search search = {
@@ -376,7 +383,8 @@ static int remove_link(struct network *network, const struct upper *link)
 	return 0;
 }
 
-/* One that already exists is used as it is. */
+/* Finds or creates the address's VLAN interface. A VLAN interface that the daemon did not create is
+ * used as it is. */
 static int have_vlan(struct network *network, const struct network_address *address,
                      unsigned *place)
 {
@@ -404,7 +412,7 @@ static int have_macvlan(struct network *network, const struct network_address *a
 	char note[UPPER_NOTE_BYTES];
 	const unsigned below = real_one(network, *place);
 	int reason = find_macvlan(network, address, &own);
-	/* The lower interface was renamed or recreated. */
+	/* Recreate the macvlan if its parent was renamed or recreated. */
 	if (reason == 0 && own.index != 0 && own.below != below) {
 		reason = remove_link(network, &own);
 		own.index = 0;
@@ -465,7 +473,7 @@ enum code netlink_make_place(struct network *network, const struct network_addre
 	return reason == 0 ? CODE_OK : failure(address, UPPER_MACVLAN, reason, error);
 }
 
-/* Removing. */
+/* --- removing */
 
 struct any_address {
 	unsigned index;
@@ -495,7 +503,8 @@ static bool is_our_vlan(const struct upper_search *search, const struct upper *l
 	       link->index > search->index;
 }
 
-/* Other addresses of roles may be in the same VLAN. */
+/* Returns whether a VLAN interface has no addresses and no upper interfaces. Other role addresses
+ * may be in the same VLAN. */
 static bool is_idle(struct network *network, unsigned index)
 {
 	struct upper_search above = {.fits = is_above, .index = index};
@@ -503,7 +512,7 @@ static bool is_idle(struct network *network, unsigned index)
 	       !has_address(network, index);
 }
 
-/* Our next unused VLAN interface after `index`; 0: none. */
+/* Finds an unused VLAN interface that the daemon created. Its index is 0 if there is none. */
 static int find_idle_vlan(struct network *network, const struct network_address *address,
                           struct upper *vlan)
 {
@@ -567,10 +576,10 @@ int netlink_is_silent(struct network *network, const struct network_address *add
 	return reason;
 }
 
-/* Whether it is possible. */
+/* --- checking whether a subinterface can be created */
 
-/* A request that lacks what every interface of the kind needs is refused for that reason, or
- * because the kind is unknown. */
+/* Returns whether the kernel knows this link kind. It sends an incomplete request, which is refused
+ * either as incomplete or because the kind is unknown. */
 static bool is_kind_known(struct network *network, const char *kind)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));

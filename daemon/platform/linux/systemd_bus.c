@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Loads libsystemd, reads the dependencies of a unit, and orders it against the daemon at shutdown.
+ * Loads libsystemd, reads the dependencies of a unit, and orders the unit against the daemon at
+ * shutdown.
  *
  * RequiresMountsFor= and Sockets= need no row in the table of dependencies: systemd turns them into
- * Requires= and Wants=. It knows a reverse dependency only while the other unit is loaded, which
- * every enabled or active unit is.
+ * Requires= and Wants=. systemd knows a reverse dependency only while the other unit is loaded,
+ * which every enabled or active unit is.
  */
 #include "daemon/platform/linux/systemd_bus.h"
 
@@ -15,7 +16,7 @@
 
 #include "daemon/platform/library.h"
 
-/* The number in the library's name changes when a function does. */
+/* The version number in the library's file name changes whenever one of its functions does. */
 
 enum code sd_bus_api_load(struct sd_bus_api *api, struct error *error)
 {
@@ -80,8 +81,9 @@ static const struct property {
     {"TriggeredBy", LINK_STARTED_BY},
 };
 
-/* What these pull in is enabled, and is reported as such from its own side. Most units depend on
- * nothing else, so that their start costs no further question. */
+/* Returns whether the unit is a standard stage of the boot. What these units pull in is enabled,
+ * and is reported as such from its own side. Most units depend on nothing else, so their start
+ * needs no further query. */
 static bool is_part_of_boot(const char *unit)
 {
 	static const char *const names[] = {
@@ -139,7 +141,7 @@ static int read_value(struct reading *reading, const char *name)
 	    strcmp(name, "Type") != 0 && strcmp(name, "ActiveState") != 0)
 		return api->message_skip(reading->message, "v");
 	const int result = api->message_read(reading->message, "v", "s", &text);
-	/* None of the four can have a value of another. */
+	/* The four properties share no values, so there is no need to check which one this is. */
 	reading->is_boot |= is_part_of_boot(text);
 	reading->is_target |=
 	    strrchr(text, '.') != NULL && strcmp(strrchr(text, '.'), ".target") == 0;
@@ -214,8 +216,8 @@ static int unit_links_list(const struct sd_bus_api *api, sd_bus *bus, const char
  * time the target has no job and orders nothing: the daemon can be stopped, restarted and reloaded
  * while the unit has a job. Starting an instance needs no daemon-reload and runs no program.
  *
- * The daemon's own order to stop the unit is merged into that waiting job. Repeating it in the mode
- * ignore-dependencies lets the job run.
+ * The daemon's own request to stop the unit is merged into that waiting job. Repeating the request
+ * in the mode ignore-dependencies lets the job run.
  */
 
 static const char MANAGER_PATH[] = "/org/freedesktop/systemd1";
@@ -225,11 +227,11 @@ static const char AT_ONCE[] = "ignore-dependencies";
 
 enum { LATER_MAX = 64 };
 
-/* The units that are ordered after the daemon's. */
+/* The units that are ordered after failoverd.service. */
 struct later {
 	char names[LATER_MAX][SERVICE_ID_BYTES];
 	unsigned count;
-	bool has_unit; /* the one in question is among them */
+	bool has_unit; /* the unit being checked is among them */
 };
 
 static bool is_later(const struct later *later, const char *unit)
@@ -256,8 +258,9 @@ static void note_earlier(void *context, const char *unit, unsigned effects, cons
 	later->has_unit |= is_later(later, unit);
 }
 
-/* systemd breaks an ordering cycle by dropping one of its jobs, which may be the daemon's stop. An
- * inactive unit may not be loaded, and so be missing from the Before= of others. */
+/* Returns -ELOOP if the unit is ordered after the daemon: systemd breaks an ordering cycle by
+ * dropping one of its jobs, which may be the daemon's stop. The unit's After= is checked too,
+ * because an inactive unit may not be loaded, and so be missing from the Before= of other units. */
 static int refuse_cycle(const struct sd_bus_api *api, sd_bus *bus, const char *unit)
 {
 	struct later later = {.count = 0};
@@ -288,7 +291,8 @@ int unit_shutdown_order(const struct sd_bus_api *api, sd_bus *bus, const char *u
 	                        "ss", target, AT_ONCE);
 }
 
-/* A unit that is ordered after this one and is stopping now may finish first. */
+/* Returns whether a stop job waits only for the daemon. While another job is running the answer is
+ * no, so that a unit that is ordered later can finish stopping first. */
 static int is_blocked(const struct sd_bus_api *api, sd_bus_message *jobs, const char *target)
 {
 	const char *unit, *type, *state, *job_path, *unit_path;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The functions of libsystemd that talk D-Bus, each described by the manual page of its name with
- * "sd_bus_" before it. Loaded by the few processes that ask systemd: the daemon itself runs without
+ * The D-Bus functions of libsystemd, each described by the manual page of its name with the prefix
+ * "sd_bus_". Only the few processes that talk to systemd load them: the daemon itself runs without
  * libsystemd and the six libraries that it brings.
  */
 #pragma once
@@ -40,25 +40,29 @@ struct sd_bus_api {
 	void (*error_free)(sd_bus_error *error);
 };
 
-/* CODE_UNSUPPORTED: this host has no libsystemd. */
+/* Loads libsystemd. Returns CODE_UNSUPPORTED if this host does not have it. */
 enum code sd_bus_api_load(struct sd_bus_api *api, struct error *error);
 
-/* The dependencies of a unit, read from its properties. */
+/* --- the dependencies of a unit, read from its properties */
 
-/* Reads a reply to GetAll from its beginning. Returns a negative errno on failure. */
+/* Reports a unit's dependencies from a reply to GetAll, which is read from its beginning. Returns a
+ * negative errno on failure. */
 int unit_links_read(const struct sd_bus_api *api, sd_bus_message *properties,
                     const struct service_link_sink *sink, struct service_traits *traits);
-/* The same for any unit, which systemd loads if necessary. Blocks. */
+/* Queries and reports the dependencies of any unit, which systemd loads if necessary. Blocks.
+ * Returns a negative errno on failure. */
 int unit_links_ask(const struct sd_bus_api *api, sd_bus *bus, const char *unit,
                    const struct service_link_sink *sink, struct service_traits *traits);
 
-/* Makes systemd leave a unit to the daemon at shutdown. These block, and return a negative errno on
- * failure. */
+/* --- making systemd leave a unit to the daemon at shutdown. These functions block, and return a
+ * negative errno on failure. */
 
-/* -ELOOP: the unit is ordered after failoverd.service, so it cannot outlast it. `is_trial`: changes
- * nothing, but needs the same permission. */
+/* Makes the unit outlast the daemon at shutdown. Returns -ELOOP if the unit is ordered after
+ * failoverd.service, so that it cannot. With `is_trial`, changes nothing but needs the same
+ * permission. */
 int unit_shutdown_order(const struct sd_bus_api *api, sd_bus *bus, const char *unit, bool is_trial,
                         sd_bus_error *refusal);
-/* Lets the stop job at this object path run if it waits for the daemon to exit: returns 1. */
+/* Lets the stop job at this object path run if it is waiting for the daemon to exit, and returns 1
+ * in that case. */
 int unit_shutdown_unblock(const struct sd_bus_api *api, sd_bus *bus, const char *unit,
                           const char *job);

@@ -43,8 +43,9 @@ const struct unit_property *unit_property_find(const char *name)
 	return NULL;
 }
 
-/* `sub` NULL: whatever it is. The first row that fits counts; systemd 254 and newer have more words
- * for a unit between two starts. */
+/* Maps systemd's active state and substate to a service state. The first matching row applies, and
+ * a NULL substate matches any. systemd 254 and newer have more substates for a unit between two
+ * starts. */
 static const struct {
 	const char *active, *sub;
 	enum service_state state;
@@ -62,7 +63,7 @@ static const struct {
     {"failed", NULL, SERVICE_FAILED},
 };
 
-/* The other states are "running" and "thawing". */
+/* The other freezer states are "running" and "thawing". */
 bool unit_is_frozen(const struct unit_facts *facts)
 {
 	return strstr(facts->freezer_state, "frozen") != NULL ||
@@ -71,7 +72,8 @@ bool unit_is_frozen(const struct unit_facts *facts)
 
 enum service_state unit_state(const struct unit_facts *facts)
 {
-	enum service_state state = SERVICE_STOPPING; /* being cleaned, or a word of tomorrow */
+	/* for a unit being cleaned, or an unknown state */
+	enum service_state state = SERVICE_STOPPING;
 	for (size_t i = 0; i < sizeof states / sizeof *states; i++)
 		if (strcmp(states[i].active, facts->active_state) == 0 &&
 		    (states[i].sub == NULL || strcmp(states[i].sub, facts->sub_state) == 0)) {
@@ -104,7 +106,8 @@ void unit_update(struct unit_facts *facts)
 		facts->has_failed = state == SERVICE_FAILED && facts->has_run;
 	if (state != SERVICE_FAILED)
 		facts->has_run = is_up || state == SERVICE_STOPPING;
-	/* Later jobs may be systemd's own: those of Restart=. */
+	/* Only the job at the moment of leaving counts: later jobs may be systemd's own, for
+	 * Restart=. */
 	if (is_up || facts->was_up)
 		facts->was_ordered = !is_up && facts->job != 0;
 	facts->was_up = is_up;
@@ -140,7 +143,8 @@ static const char *phrase_of(const struct phrase *phrases, const char *word)
 	return phrases->text;
 }
 
-/* Exit statuses of what systemd itself could not do before the program ran: systemd.exec(5). */
+/* Explains the exit statuses by which systemd reports that it failed before the program ran:
+ * systemd.exec(5). */
 static const char *reason_of_status(int status)
 {
 	static const struct {
@@ -159,7 +163,7 @@ static const char *reason_of_status(int status)
 	return "";
 }
 
-/* Why it does not run, where that is known. */
+/* Writes why the unit is not running, if that is known. */
 static void write_reason(const struct unit_facts *facts, char *text, size_t size)
 {
 	const bool is_failure = facts->result[0] != '\0' && strcmp(facts->result, "success") != 0;
@@ -178,10 +182,11 @@ static void write_reason(const struct unit_facts *facts, char *text, size_t size
 		(void)snprintf(text, size, "%s", phrase_of(results, facts->result));
 }
 
-/* Whether a unit that has ended is down. */
+/* --- whether a unit that has ended is down */
 
-/* The exception is a classic daemon: it forks, and its unit asks systemd to kill all that the main
- * process leaves. Its ExecStop= only makes the end graceful. */
+/* Returns whether only the unit's stop command ends its work. A unit with ExecStop= needs it,
+ * except for a classic daemon: that forks, its unit asks systemd to kill all that the main process
+ * leaves, and its ExecStop= only makes the stop graceful. */
 static bool needs_stop_command(const struct unit_facts *facts)
 {
 	if (unit_has_lost_commands(facts))
@@ -217,7 +222,8 @@ static bool is_stop_repeated(const struct unit_facts *facts)
 	return found > 0 && found == facts->stop.count;
 }
 
-/* A daemon-reload forgets that ExecStop= has run, so a skip needs a cause as well. */
+/* Returns whether systemd skipped ExecStop=. A daemon-reload forgets that ExecStop= has run, so
+ * there must also be a cause for the skip, such as a crash. */
 static bool is_stop_skipped(const struct unit_facts *facts)
 {
 	const bool has_crashed =
@@ -225,7 +231,8 @@ static bool is_stop_skipped(const struct unit_facts *facts)
 	    facts->main_status != (facts->main_code == CLD_EXITED ? 0 : SIGTERM);
 	if (facts->stop.count == 0 || facts->stop.have_run)
 		return false;
-	/* Without a main process nothing was started, and the times may be of an earlier run. */
+	/* Without a main process nothing was started, and the timestamps may be from an earlier
+	 * run. */
 	return facts->main_code != 0
 	           ? has_crashed || facts->has_failed || unit_state(facts) == SERVICE_FAILED
 	           : facts->has_failed && facts->run_began == 0;
@@ -258,7 +265,8 @@ static struct span span_of(uint64_t us, struct span infinity)
 void unit_view(const struct unit_facts *facts, struct service_view *view)
 {
 	char reason[SERVICE_TEXT_BYTES / 2];
-	/* For Type=oneshot infinity is the default, and says nothing of the work that it starts. */
+	/* For Type=oneshot, an infinite start timeout is the default, and says nothing about the
+	 * work. */
 	const bool is_oneshot = strcmp(facts->type, "oneshot") == 0;
 	*view = (struct service_view){
 	    .has_stop_command = facts->stop.count + facts->stop_post.count > 0,

@@ -19,22 +19,23 @@ enum { UNIT_WORD_BYTES = 32, UNIT_COMMANDS_MAX = 8 };
 
 /* One command of ExecStop= or ExecStopPost=, and its last run. */
 struct unit_command {
-	uint64_t digest;       /* of its program and arguments */
-	int ignores_failure;   /* it has the prefix "-" */
-	uint64_t began, ended; /* in microseconds; 0: it has not */
-	int32_t code, status;  /* as main_code and main_status */
+	uint64_t digest;       /* a digest of the program and its arguments */
+	int ignores_failure;   /* the command has the prefix "-" */
+	uint64_t began, ended; /* in microseconds; 0 if the command has not begun or ended */
+	int32_t code, status;  /* how the command ended, like main_code and main_status */
 };
 
-/* All commands of one of the two. */
+/* All commands of a unit's ExecStop=, or all of its ExecStopPost=. */
 struct unit_commands {
 	unsigned count;
 	struct unit_command first[UNIT_COMMANDS_MAX];
-	bool have_run;   /* in the last run of the unit; a daemon-reload forgets it */
-	bool any_failed; /* and its failure is not ignored */
+	bool have_run;   /* the commands ran in the unit's last run; a daemon-reload forgets this */
+	bool any_failed; /* a command failed, and its failure is not ignored */
 	bool any_killed;
 };
 
-/* Properties of org.freedesktop.systemd1(5). "" and 0: not reported. */
+/* A unit's properties, as in org.freedesktop.systemd1(5). "" and 0 mean that a property was not
+ * reported. */
 struct unit_facts {
 	char id[SERVICE_ID_BYTES];
 	char load_state[UNIT_WORD_BYTES];
@@ -42,45 +43,47 @@ struct unit_facts {
 	char sub_state[UNIT_WORD_BYTES];
 	char freezer_state[UNIT_WORD_BYTES];
 	char result[UNIT_WORD_BYTES];
-	uint64_t condition_checked; /* when, by a clock */
+	uint64_t condition_checked; /* when systemd checked the unit's conditions */
 	int condition_result;
 	int need_reload;
-	uint32_t job; /* its number; 0: none */
+	uint32_t job; /* the number of the unit's job; 0 if it has none */
 	uint32_t main_pid;
-	int32_t main_code; /* as the si_code of SIGCHLD */
+	int32_t main_code; /* how the main process ended, as the si_code of SIGCHLD */
 	int32_t main_status;
-	uint64_t main_ended, run_began, became_active, left_active; /* in microseconds */
+	uint64_t main_ended, run_began, became_active, left_active; /* timestamps in microseconds */
 	char type[UNIT_WORD_BYTES];
 	char kill_mode[UNIT_WORD_BYTES];
-	int remains;                          /* RemainAfterExit= */
-	uint64_t start_timeout, stop_timeout; /* in microseconds; UINT64_MAX: infinity */
-	struct unit_commands stop, stop_post; /* changes of these are not signalled */
+	int remains;                          /* the value of RemainAfterExit= */
+	uint64_t start_timeout, stop_timeout; /* in microseconds; UINT64_MAX is infinity */
+	struct unit_commands stop, stop_post; /* systemd does not signal changes of these */
 
 	bool was_up;
-	bool was_ordered; /* it left that state because of a job */
-	bool has_run;     /* it was seen up or stopping in its present or failed run */
-	bool has_failed;  /* and that run has failed, even if the unit has been reset since */
+	bool was_ordered; /* the unit stopped being up because of a job */
+	bool has_run;     /* the unit was seen up or stopping in its current or failed run */
+	bool has_failed; /* a run that was seen has failed, even if the unit has been reset since */
 };
 
 struct unit_property {
 	const char *name;
-	const char *type; /* its signature on the bus; of "(uo)" the number counts */
+	const char *type; /* the D-Bus signature; only the number of a "(uo)" is used */
 	size_t offset, size;
 };
 
-/* NULL: nothing follows from this one. */
+/* Finds a property by name. Returns NULL if the unit's state does not depend on that property. */
 const struct unit_property *unit_property_find(const char *name);
-/* Call after each change, in the order in which systemd reports them. */
+/* Updates the derived facts. Call this after each change of properties, in the order in which
+ * systemd reports them. */
 void unit_update(struct unit_facts *facts);
 
-/* To what began as all zero, for each command in turn. */
+/* Adds one command to `commands`, which must start as all zero. */
 void unit_commands_add(struct unit_commands *commands, const struct unit_command *command);
 
 bool unit_is_frozen(const struct unit_facts *facts);
 enum service_state unit_state(const struct unit_facts *facts);
 /* Whether systemd has finished the last run of the unit, including its stop commands. */
 bool unit_has_ended(const struct unit_facts *facts);
-/* As in service_view. Changes of the load state are not signalled. */
+/* Returns whether systemd lost the unit's definition, and its stop commands, while the unit was up.
+ * Changes of the load state are not signalled. */
 bool unit_has_lost_commands(const struct unit_facts *facts);
-/* All that follows from the properties; whether there are processes does not. */
+/* Fills *view with all that follows from the properties, which does not include `has_processes`. */
 void unit_view(const struct unit_facts *facts, struct service_view *view);

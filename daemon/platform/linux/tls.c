@@ -9,9 +9,10 @@
 
 #include "daemon/platform/linux/libcurl.h"
 
-enum { PLACE_BYTES = 300 }; /* a DNS name with a port */
+enum { PLACE_BYTES = 300 }; /* room for a DNS name with a port */
 
-/* -1: the certificate has no such field. */
+/* Returns the named date of the server's certificate, or -1 if the certificate has no such
+ * field. */
 static time_t date_of(const struct libcurl *api, const struct curl_certinfo *chain,
                       const char *name)
 {

@@ -8,6 +8,6 @@
 
 /* Writes what an administrator has to do so that `wanted_by` no longer starts `unit`. That depends
  * on where the unit comes from: `systemctl disable` succeeds without any effect on most units that
- * are generated, or that are not enabled. `wanted_by` is empty for a socket or a timer.
- * Blocks for six times SERVICES_WAIT_S at most. */
+ * are generated, or that are not enabled. `wanted_by` is empty for a socket or a timer. Blocks for
+ * at most six times SERVICES_WAIT_S. */
 void unit_start_remedy(const char *unit, const char *wanted_by, char out[SERVICE_REMEDY_BYTES]);

@@ -26,7 +26,8 @@ struct identity credentials_of(const struct user *user)
 	return identity;
 }
 
-/* What does not fit is left out as a whole: half a path is another path. */
+/* Copies a user's name, home and shell. If one of them does not fit, all are left out: a truncated
+ * path is a different path. */
 static void describe(const struct passwd *entry, struct user *user)
 {
 	if (strlen(entry->pw_name) >= sizeof user->name ||
@@ -65,7 +66,7 @@ void platform_user_name(char *user, size_t size)
 		(void)snprintf(user, size, "%s", found->pw_name);
 }
 
-/* Made by systemd-sysusers when failoverd is installed. */
+/* systemd-sysusers creates this account when failoverd is installed. */
 const char *platform_common_account(void)
 {
 	return "failoverd-services";

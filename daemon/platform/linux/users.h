@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Users and groups of this host by their numbers.
+ * Users and groups of this host by their numeric ids.
  */
 #pragma once
 
@@ -12,7 +12,7 @@
 
 enum { USER_GROUPS_MAX = 64 };
 
-/* What struct user is on Linux. */
+/* The content of a struct user's `identity` on Linux. */
 struct identity {
 	uid_t user;
 	gid_t group;
@@ -20,8 +20,9 @@ struct identity {
 	gid_t groups[USER_GROUPS_MAX];
 };
 
-/* Safe between fork and exec. */
+/* Returns a user's numeric ids. Safe between fork and exec. */
 struct identity credentials_of(const struct user *user);
 
-/* Blocks on the name service. CODE_NOT_FOUND: there is no such group. */
+/* Looks up a group's id; blocks on the name service. Returns CODE_NOT_FOUND if there is no such
+ * group. */
 enum code credentials_group(const char *name, gid_t *group, struct error *error);

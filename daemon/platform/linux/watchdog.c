@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * /dev/watchdog. Opening arms it; closing after the letter V stops it. Its properties are read from
- * sysfs beforehand, and every setting is read back rather than trusted.
+ * The watchdog device, /dev/watchdog. Opening arms it; closing it after writing the letter V stops
+ * it. Its properties are read from sysfs beforehand, and every setting is read back rather than
+ * trusted.
  */
 #include "daemon/platform/watchdog.h"
 
@@ -20,7 +21,7 @@ enum {
 	DIRECTORY_BYTES = 64,
 	NAME_LONGEST = 32,
 	TEXT_BYTES = 64,
-	/* /dev/watchdog is the first device under a number of its own. */
+	/* /dev/watchdog is an alias of the first watchdog, with its own device number. */
 	MISC_MAJOR = 10,
 	MISC_WATCHDOG = 130,
 };
@@ -38,12 +39,12 @@ static enum code fail(struct error *error, const char *path, const char *what)
 	if (code == CODE_NOT_FOUND)
 		hint = "; load the watchdog's driver, or softdog if there is none";
 	if (code == CODE_EXISTS)
-		hint = "; another program has it, such as systemd (RuntimeWatchdogSec=) or "
+		hint = "; another program has it open, such as systemd (RuntimeWatchdogSec=) or "
 		       "watchdogd";
 	return error_set(error, code, "%s: %s: %s%s", path, what, strerror(reason), hint);
 }
 
-/* Where sysfs has the device. */
+/* Finds the watchdog device's directory in sysfs. */
 static enum code find_directory(const char *path, char directory[DIRECTORY_BYTES],
                                 struct error *error)
 {
@@ -70,7 +71,8 @@ static enum code find_directory(const char *path, char directory[DIRECTORY_BYTES
 	return CODE_OK;
 }
 
-/* False: this kernel or this device has no such attribute. */
+/* Reads a sysfs attribute of the watchdog. Returns false if this kernel or this device has no such
+ * attribute. */
 static bool read_attribute(const char *directory, const char *name, char text[TEXT_BYTES])
 {
 	char path[DIRECTORY_BYTES + NAME_LONGEST];
@@ -138,7 +140,8 @@ void platform_watchdog_abandon(struct watchdog_device *device)
 	device->is_open = false;
 }
 
-/* Without this ability any close stops the device, even that of a killed process. */
+/* Checks that the device supports magic close. Without that, any close stops the device, even the
+ * close of a killed process. */
 static enum code check_abilities(const struct watchdog_device *device, struct error *error)
 {
 	struct watchdog_info info = {0};
@@ -146,8 +149,8 @@ static enum code check_abilities(const struct watchdog_device *device, struct er
 		return fail(error, device->path, "cannot query what it supports");
 	if ((info.options & WDIOF_MAGICCLOSE) == 0)
 		return error_set(error, CODE_UNSUPPORTED,
-		                 "%s: this watchdog (%.31s) stops when its user is killed, so it "
-		                 "offers no protection",
+		                 "%s: this watchdog (%.31s) stops when the process that feeds it "
+		                 "is killed, so it offers no protection",
 		                 device->path, (const char *)info.identity);
 	return CODE_OK;
 }
@@ -156,13 +159,13 @@ static enum code set_timeout(const struct watchdog_device *device, struct span t
                              struct span *armed, struct error *error)
 {
 	int wanted = (int)(timeout.ns / NS_PER_SECOND), got = wanted;
-	/* A device with a fixed time-out refuses; what counts is the value read back. */
+	/* A device with a fixed timeout refuses the request; what counts is the value read back. */
 	int refused = ioctl((int)device->handle, WDIOC_SETTIMEOUT, &got) != 0 ? errno : 0;
 	if (ioctl((int)device->handle, WDIOC_GETTIMEOUT, &got) != 0)
-		return fail(error, device->path, "cannot read the time-out back");
+		return fail(error, device->path, "cannot read the timeout back");
 	if (got < 1 || got > wanted)
 		return error_set(error, CODE_INVALID,
-		                 "%s: a time-out of %ds was requested, the watchdog has %ds%s%s",
+		                 "%s: a timeout of %ds was requested, the watchdog has %ds%s%s",
 		                 device->path, wanted, got, refused == 0 ? "" : ": ",
 		                 refused == 0 ? "" : strerror(refused));
 	*armed = (struct span){got * NS_PER_SECOND};
@@ -190,7 +193,8 @@ enum code platform_watchdog_disarm(struct watchdog_device *device, struct error 
 	return code;
 }
 
-/* Failed before anything rests on it: as it was before, if it can be. */
+/* Stops and closes a device whose arming failed before anything depended on it, as far as
+ * possible. */
 static void undo_open(struct watchdog_device *device, struct error *error)
 {
 	struct error why;

@@ -11,7 +11,7 @@
 
 #include "daemon/platform/library.h"
 
-/* Enough for RSA with 32768 bits, and for any alternative name. */
+/* Buffers large enough for an RSA signature of 32768 bits, and for any alternative name. */
 enum { SIGNATURE_BYTES = 4096, ALT_NAME_BYTES = 4096 };
 
 struct libcrypto {
@@ -80,7 +80,7 @@ static struct der name_der(const struct libcrypto *lib, X509_NAME *name)
 	return der;
 }
 
-/* Returns false if the extension is malformed. */
+/* Calls `visit` for each subject alternative name. Returns false if the extension is malformed. */
 static bool visit_alt_names(const struct libcrypto *lib, const X509 *x509,
                             void (*visit)(void *, enum certificate_part, struct der), void *context)
 {
@@ -128,7 +128,8 @@ enum code platform_certificate_read(struct der certificate,
 	return is_valid ? CODE_OK : CODE_INVALID;
 }
 
-/* The copy of the public key inside a private key proves nothing, so this signs and verifies. */
+/* Checks that two keys match by signing and verifying, because the copy of the public key inside a
+ * private key proves nothing. */
 static enum code sign_and_verify(const struct libcrypto *lib, EVP_PKEY *private, EVP_PKEY *public,
                                  struct error *error)
 {
