@@ -183,7 +183,7 @@ static void report_absence(struct gatekeeper *keeper, const struct error *error)
 		return;
 	(void)snprintf(keeper->why, sizeof keeper->why, "%s", error->text);
 	log_write(keeper->settings.log, LEVEL_WARNING,
-	          "packet gate: not available: %s. Without it, addresses whose lease has expired "
+	          "packet gate: none: %s. Without it, addresses whose lease has expired "
 	          "are silenced when the worker or the guard removes them%s",
 	          keeper->why,
 	          fallback_exists() ? ""

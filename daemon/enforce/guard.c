@@ -433,9 +433,7 @@ static void asked_to_end(struct guard *guard)
 		guard_host_kill_worker(guard->host);
 	else if (guard->is_hurried || (guard->task == WORKER_RUNS && is_listening))
 		guard_host_ask_worker(guard->host);
-	/* A worker with another task is already exiting, and a second request would force its
-	 * shutdown. */
-	else
+	else /* a worker with another task is already exiting; a second request would force that */
 		guard->owes_end = guard->task == WORKER_RUNS;
 }
 

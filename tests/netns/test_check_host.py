@@ -21,7 +21,7 @@ def test_a_route_that_the_daemon_would_delete_is_named(cluster):
     host.ip(f"route add {ADDRESS} dev eth0 proto static {LAST}")
     assert "protocol 250" not in cluster.checked("alpha")
     host.ip(f"route replace {ADDRESS} dev eth0 proto 250 {LAST}")
-    assert "warning  six-ip route: the daemon would take" in cluster.checked("alpha")
+    assert "warning  six-ip route: the daemon would mistake" in cluster.checked("alpha")
 
 
 @pytest.mark.parametrize("family", ["ip", "ip6", "inet"])

@@ -140,7 +140,7 @@ def test_check_finds_that_a_service_does_not_exist(web):
 
 def test_check_says_that_only_root_may_start_services(other):
     told = (
-        "warning  other permission: systemd lets user {} start no service, unless polkit has a "
+        "warning  other permission: systemd lets user {} start services only if polkit has a "
         "rule for it: set user = root"
     )
     assert told.format("failoverd-services") in rows(other, AS_SCRIPT)
@@ -359,7 +359,7 @@ def test_check_finds_a_log_that_the_sandbox_of_the_unit_makes_read_only(other):
     [
         ("BindPaths=/nowhere", "its mounts cannot be set up here (226/NAMESPACE)"),
         ("SupplementaryGroups=nobodys", "one of its groups does not exist (216/GROUP)"),
-        ("WorkingDirectory=/nowhere", "systemd ends it with status 200"),
+        ("WorkingDirectory=/nowhere", "it fails with systemd status 200"),
     ],
 )
 def test_check_says_that_the_unit_cannot_be_started(web, line, told):

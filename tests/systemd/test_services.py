@@ -520,6 +520,6 @@ def test_services_do_not_notice_that_systemd_starts_anew(services):
     second they do not learn who stops a unit."""
     before = {unit: services.beats("alpha", unit)[-1][1] for unit in UNITS}
     services.systemctl("alpha", "daemon-reexec")
-    services.wait_for(lambda: "cannot ask systemd" in services.log("alpha"), "it is told")
+    services.wait_for(lambda: "cannot query systemd" in services.log("alpha"), "it is told")
     services.wait_well()
     assert {unit: services.beats("alpha", unit)[-1][1] for unit in UNITS} == before

@@ -12,7 +12,7 @@ LONG = 8.0
 
 def assert_reset_in_time(vm):
     """The last confirmed heartbeat was sent at most one heartbeat before the daemon hung."""
-    vm.until("prints", "watchdog: armed with 2s")
+    vm.until("prints", "watchdog: armed with a timeout of 2s")
     hung, _, _ = vm.until("says", "hangs")
     fired, _, _ = vm.until("event", "WATCHDOG", LONG)
     vm.until("event", "SHUTDOWN", LONG)  # for -no-reboot, a reset ends it
@@ -37,7 +37,9 @@ def test_host_whose_daemon_hangs_owning_nothing_is_not_reset(cluster):
     with cluster("daemon-hangs-when-passive") as vm:
         vm.until("says", "hangs")
         assert vm.stays(LONG) == []
-        assert vm.printed("watchdog: armed with 2s") and vm.printed("watchdog: disarmed")
+        assert vm.printed("watchdog: armed with a timeout of 2s") and vm.printed(
+            "watchdog: disarmed"
+        )
 
 
 def test_owner_that_loses_its_majority_releases_and_is_not_reset(cluster):
@@ -58,7 +60,7 @@ def test_next_worker_takes_the_watchdog_over_and_nothing_else_happens(cluster):
     with cluster("worker-dies-as-owner") as vm:
         vm.until("says", "app up")
         vm.until("says", "killed")
-        vm.until("prints", "watchdog: armed with 2s")
+        vm.until("prints", "watchdog: armed with a timeout of 2s")
         assert vm.stays(LONG) == [], "no second process either"
 
 

@@ -76,8 +76,8 @@ enum code pin_list(const char *directory, struct pin_list *list, struct error *e
 struct gate_load {
 	int slots, addresses; /* the maps that gate_layout.h describes */
 	int program_in, program_out;
-	int program_group,
-	    groups; /* the control group program and its map; -1 if the kernel lacks support */
+	/* the control group program and its map; -1 if the kernel has no such programs */
+	int program_group, groups;
 };
 
 static const struct gate_load GATE_LOAD_NONE = {-1, -1, -1, -1, -1, -1};

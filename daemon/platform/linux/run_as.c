@@ -502,7 +502,7 @@ static enum code judge(int code, struct error *text)
 			return error_set(text, CODE_SYSTEM, "the unit cannot be started: %s",
 			                 failures[i].why);
 	return error_set(text, CODE_SYSTEM,
-	                 "the unit cannot be started: it exits with systemd's status %d", code);
+	                 "the unit cannot be started: it fails with systemd status %d", code);
 }
 
 bool sandbox_has(int64_t pid)

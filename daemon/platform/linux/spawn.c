@@ -285,7 +285,7 @@ void launch_failure_text(const struct launch_failure *failure, const char *progr
 	static const char *const doing[] = {
 	    [STAGE_SESSION] = "start a session for",
 	    [STAGE_INPUT] = "connect input and output of",
-	    [STAGE_PERMIT] = "find in the configuration this use of",
+	    [STAGE_PERMIT] = "find a configured command for this use of",
 	    [STAGE_USER] = "change the user for",
 	    [STAGE_RIGHTS] = "drop the capabilities of this daemon for",
 	    [STAGE_DIRECTORY] = "change to the directory of",

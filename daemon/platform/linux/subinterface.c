@@ -279,7 +279,7 @@ static bool is_this(const struct upper_search *search, const struct upper *link)
 }
 
 /* Returns the real parent for a macvlan on this interface. A macvlan on another macvlan really sits
- * on that macvlan's parent (Linux, drivers/net/macvlan.c). */
+ * on that macvlan's parent (see Linux's macvlan driver). */
 static unsigned real_one(struct network *network, unsigned index)
 {
 	struct upper_search search = {.kind = UPPER_MACVLAN, .fits = is_this, .index = index};

@@ -212,7 +212,7 @@ START_TEST(it_counts_while_a_role_is_owned_and_only_then)
 	host.lines[0] = '\0';
 	confirm(3);
 	ck_assert(host.is_counting);
-	said("info watchdog: armed with 2s\n");
+	said("info watchdog: armed with a timeout of 2s\n");
 	own_for_a_second(3);
 	ck_assert_uint_ge(host.feeds, 5);
 	release(3);

@@ -360,7 +360,7 @@ START_TEST(refusals_say_why)
 	ck_assert_int_eq(gate_guard(gate, &address, 0, &error), CODE_TOO_LARGE);
 	ck_assert_str_eq(
 	    error.text,
-	    "the packet gate cannot guard 10.9.1.255: it supports at most 256 addresses");
+	    "the packet gate cannot guard 10.9.1.255: the gate supports at most 256 addresses");
 	gate_fixture_end(&lab, gate);
 }
 END_TEST

@@ -21,7 +21,7 @@ NOBODY = pwd.getpwnam("nobody")
 ACCOUNT = ["setpriv", f"--reuid={NOBODY.pw_uid}", f"--regid={NOBODY.pw_gid}", "--clear-groups"]
 RIGHTS = "+setuid,+setgid,+kill,+chown"
 DAEMON = [*ACCOUNT, f"--inh-caps={RIGHTS}", f"--ambient-caps={RIGHTS}", BINARY]
-REFUSAL = "cannot find in the configuration this use of"
+REFUSAL = "cannot find a configured command for this use of"
 
 pytestmark = pytest.mark.skipif(
     os.geteuid() != 0
