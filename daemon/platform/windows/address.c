@@ -16,12 +16,13 @@
 
 enum {
 	FOUND_MAX = 8,
-	USABLE_MS = 900, /* with the calls around it less than the second of network_add */
+	/* with the surrounding calls, this stays below the second that network_add may take */
+	USABLE_MS = 900,
 	PAUSE_MS = 1,
-	REMOVALS_MAX = 3, /* it may be added again meanwhile */
+	REMOVALS_MAX = 3, /* the address may be added again during a removal */
 };
 
-/* Rows of the system's table with one address. */
+/* The rows of the system's address table that contain one given address. */
 struct search {
 	DWORD failed;
 	unsigned count;
@@ -85,7 +86,7 @@ static unsigned place_of(struct network *network, const struct network_address *
 	return address->index != 0 ? address->index : network_index(network, address->interface);
 }
 
-/* Adding. */
+/* Adding addresses. */
 
 static void set_lifetime(MIB_UNICASTIPADDRESS_ROW *row, uint32_t seconds)
 {
@@ -109,7 +110,8 @@ static DWORD create(const struct network *network, const struct network_address 
 	return network->api->create_address(&row);
 }
 
-/* IpDadStateInvalid: it is not there. An address that cannot be looked up counts as tentative. */
+/* Returns the address's state on the interface: IpDadStateInvalid if the address is absent, and
+ * IpDadStateTentative if the lookup failed. */
 static NL_DAD_STATE state_at(const struct search *search, unsigned index)
 {
 	for (unsigned i = 0; i < search->count; i++)
@@ -200,7 +202,7 @@ enum code network_extend(struct network *network, const struct network_address *
 	                          : failure(address, "set the lifetime of", failed, error);
 }
 
-/* Removing and looking. */
+/* Removing and finding addresses. */
 
 static DWORD remove_all(const struct network *network, const struct search *search)
 {
@@ -213,7 +215,7 @@ static DWORD remove_all(const struct network *network, const struct search *sear
 	return failed;
 }
 
-/* Done when it is seen to be nowhere. */
+/* Succeeds only once a lookup finds the address on no interface. */
 enum code network_remove(struct network *network, const struct network_address *address,
                          struct error *error)
 {
@@ -274,7 +276,7 @@ enum code network_find(struct network *network, const struct address *address,
 	return CODE_OK;
 }
 
-/* SkipAsSource does not depend on an order. */
+/* Always false: with SkipAsSource, the order in which addresses were added does not matter. */
 bool network_needs_care(struct network *network, const struct network_address *address)
 {
 	(void)network, (void)address;

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Gratuitous ARP and neighbour advertisements. Programs cannot send frames on Windows. It announces
- * an IPv4 address itself, once, after duplicate detection. To be sooner and to repeat that, it is
- * made to send ARP requests from the address. Some systems learn the sender only from a request for
- * themselves, so gateways and known neighbours are each asked. For IPv6 programs can send the
- * advertisement itself (RFC 4861 section 7.2.6). Conflicts cannot be detected.
+ * Gratuitous ARP and neighbour advertisements. Programs cannot send frames on Windows. Windows
+ * announces an IPv4 address itself, once, after duplicate detection. To announce sooner and
+ * repeatedly, this file makes Windows send ARP requests from the address. Some systems learn the
+ * sender only from a request for themselves, so gateways and known neighbours are each asked. For
+ * IPv6 programs can send the advertisement itself (RFC 4861 section 7.2.6). Conflicts cannot be
+ * detected.
  */
 #include "daemon/platform/windows/network.h"
 
@@ -16,10 +17,11 @@
 
 enum { BITS_V4 = 32, TARGETS_MAX = 16 };
 
-/* Each has a thread: Windows waits some seconds for a host that is gone, such as the last owner. */
+/* One ARP request. Each request has its own thread, because Windows waits some seconds for a host
+ * that is gone, such as the previous owner. */
 struct question {
-	const struct ip_api *api;      /* that of the system, which stays */
-	struct network_address sender; /* with its index */
+	const struct ip_api *api;      /* the system's function table, which is never freed */
+	struct network_address sender; /* includes the interface index */
 	struct address target;
 };
 
@@ -49,7 +51,7 @@ static DWORD WINAPI ask(void *context)
 	bool is_here = false;
 	(void)sockaddr_fill(&question->target, 0, &about.Address);
 	(void)sockaddr_fill(&question->sender.address, 0, &sender);
-	/* The role may have left while this was queued. */
+	/* The role may have left this host while the request was queued. */
 	if (network_is_in_place(&network, &question->sender, &is_here, NULL) == CODE_OK && is_here)
 		(void)question->api->resolve(&about, &sender);
 	free(question);
@@ -92,7 +94,8 @@ static void add_gateways(struct targets *targets, const struct ip_api *api, unsi
 	api->free_table(table);
 }
 
-/* A request flushes the entry of its target, so one that an administrator has set is not asked. */
+/* Adds the known neighbours to the targets. An ARP request flushes the cache entry of its target,
+ * so neighbours with a static entry are left out. */
 static void add_neighbours(struct targets *targets, const struct ip_api *api, unsigned index)
 {
 	MIB_IPNET_TABLE2 *table = NULL;
@@ -111,7 +114,7 @@ static void add_neighbours(struct targets *targets, const struct ip_api *api, un
 	api->free_table(table);
 }
 
-/* The first other address of its network: usually a router, or unused. */
+/* Returns the first other address in the same subnet, which is usually a router or unused. */
 static struct address neighbour_of(const struct network_address *address)
 {
 	struct address neighbour = address->address;
@@ -119,7 +122,7 @@ static struct address neighbour_of(const struct network_address *address)
 		neighbour.bytes[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
 	neighbour.bytes[3] |= 1;
 	if (memcmp(neighbour.bytes, address->address.bytes, ADDRESS_BYTES_V4) == 0)
-		neighbour.bytes[3] ^= 3; /* the second one */
+		neighbour.bytes[3] ^= 3; /* the subnet's second address */
 	return neighbour;
 }
 
@@ -136,7 +139,7 @@ static DWORD WINAPI ask_all(void *context)
 	drop_target(&targets, &sender->address);
 	for (unsigned i = 0; i < targets.count; i++) {
 		question->target = targets.addresses[i];
-		(void)queue(ask, question); /* the next announcement makes up */
+		(void)queue(ask, question); /* the next announcement makes up for a failure */
 	}
 	free(question);
 	return 0;
@@ -149,8 +152,8 @@ static enum code announce_v4(const struct network *network, const struct network
 	question.sender.index = index;
 	if (network->api->resolve == NULL)
 		return error_set(error, CODE_UNSUPPORTED,
-		                 "this system cannot announce an IPv4 address: neighbours find "
-		                 "out when they ask again");
+		                 "this system cannot announce an IPv4 address: neighbours learn it "
+		                 "when they next send an ARP request");
 	return queue(ask_all, &question)
 	           ? CODE_OK
 	           : error_set(error, CODE_SYSTEM, "cannot start a thread for an announcement");
@@ -180,8 +183,8 @@ enum code network_can_announce(struct network *network, const struct network_add
 		                 row.InterfaceIndex);
 	if (address->prefix >= BITS_V4 - 1)
 		return error_set(error, CODE_UNSUPPORTED,
-		                 "with /%u, Windows may send no ARP request from it: give it the "
-		                 "prefix of its network",
+		                 "with /%u, Windows may send no ARP request from the address: use "
+		                 "the prefix length of its subnet",
 		                 address->prefix);
 	return CODE_OK;
 }
@@ -228,7 +231,7 @@ static int send_advertisement(SOCKET by, const struct network_address *address,
                               const struct advertisement *what, unsigned index)
 {
 	static const uint8_t all_nodes[ADDRESS_BYTES] = {0xff, 0x02, [15] = 1};
-	const DWORD hops = 255; /* or it is ignored as one from afar */
+	const DWORD hops = 255; /* receivers ignore an advertisement with a lower hop limit */
 	SOCKADDR_INET from, to;
 	memset(&to, 0, sizeof to);
 	to.Ipv6.sin6_family = AF_INET6;
@@ -259,7 +262,7 @@ static enum code announce_v6(const struct network *network, const struct network
 	                      address_string(&address->address).text, address->interface);
 }
 
-/* Windows is not known to need it. */
+/* Does nothing: Windows is not known to need its route cache flushed. */
 void network_flush_route_cache(struct network *network, const struct address *address)
 {
 	(void)network, (void)address;
@@ -276,7 +279,7 @@ enum code network_announce(struct network *network, const struct network_address
 		return error_set(error, CODE_NOT_FOUND, "interface %s does not exist",
 		                 address->interface);
 	if (memcmp(link.station, none, sizeof none) == 0)
-		return CODE_OK; /* no neighbours ask there */
+		return CODE_OK; /* a link without a MAC address has no neighbours to notify */
 	return address->address.family == ADDRESS_IPV4
 	           ? announce_v4(network, address, index, error)
 	           : announce_v6(network, address, &link, error);
@@ -286,7 +289,7 @@ enum code network_inquire(struct network *network, const struct network_address 
 {
 	(void)network;
 	(void)address;
-	return CODE_UNSUPPORTED; /* the answer could not be heard */
+	return CODE_UNSUPPORTED; /* a program could not receive the ARP reply */
 }
 
 enum code network_conflicts_open(struct network_conflicts **rivals, struct network *network,
@@ -305,5 +308,5 @@ enum code network_conflicts_open(struct network_conflicts **rivals, struct netwo
 
 void network_conflicts_close(struct network_conflicts *rivals)
 {
-	(void)rivals; /* there are none */
+	(void)rivals; /* conflict detectors are never opened on Windows */
 }

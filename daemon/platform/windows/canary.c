@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The random word of the stack protector. The compiler's library draws it only if it is still
- * unset, and loads a provider of cryptography for that, at each start of this program: see
- * imports.c for why that matters. The system's generator is as good, and libsodium takes keys from
- * it, too.
+ * Sets the stack protector's random canary. The compiler's library generates a canary only if it is
+ * still unset, and loads a cryptographic provider for that at each start of this program: see
+ * imports.c for why that matters. The system's generator is as good, and libsodium uses it for
+ * keys, too.
  */
 #include <windows.h>
 
@@ -11,8 +11,9 @@
 
 extern void *__stack_chk_guard;
 
-/* Before the library's, which has no priority. No protected function has begun: each would find
- * another word at its end. After a failure the word is zero, and the library draws one. */
+/* Runs before the compiler library's constructor, which has no priority. No protected function may
+ * be running yet, since it would find a different canary on return. After a failure the canary is
+ * zero, and the library generates one. */
 __attribute__((constructor(101), no_stack_protector)) static void draw_canary(void)
 {
 	if (!RtlGenRandom(&__stack_chk_guard, sizeof __stack_chk_guard))

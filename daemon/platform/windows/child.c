@@ -45,8 +45,8 @@ bool child_has_ended(HANDLE process)
 	return GetExitCodeProcess(process, &status) && status != STILL_ACTIVE;
 }
 
-/* The number may belong to a protected process by now, which grants no more than the first HANDLE
- * asks for. While that is open, the number goes to no other process. */
+/* The process ID may belong to a protected process by now, which grants only the rights that the
+ * first OpenProcess asks for. While that first handle is open, the ID cannot be reused. */
 HANDLE child_find(int64_t pid, uint64_t started, DWORD access)
 {
 	const DWORD least = PROCESS_QUERY_LIMITED_INFORMATION | SYNCHRONIZE;
@@ -66,7 +66,7 @@ HANDLE child_find(int64_t pid, uint64_t started, DWORD access)
 	return process;
 }
 
-/* How it ended. */
+/* How a child ended. */
 
 /* A program that crashes ends with the number of its exception (Microsoft, "NTSTATUS Values"). */
 static const struct {
@@ -120,9 +120,10 @@ struct child_end child_end_of(HANDLE process)
 	return end;
 }
 
-/* Keeping its job: see job.h. */
+/* Keeping a child's job open: see job.h. */
 
-/* What is in the job keeps its output from now on, and the job itself where no guard does. */
+/* Gives each process in the job a handle of the output pipe, and also of the job itself if no guard
+ * holds the job. */
 static void pass_on(const struct child *child)
 {
 	int64_t pids[JOB_PROCESSES_MAX];
@@ -139,7 +140,8 @@ static void pass_on(const struct child *child)
 	}
 }
 
-/* False: a guard runs, but has not taken the job; see GetLastError. */
+/* Gives the guard a handle of the child's job. Returns false if a guard runs but did not get the
+ * handle; see GetLastError. */
 static bool leave_with_guard(struct child *child)
 {
 	HANDLE handles[GUARD_HANDLES];
@@ -150,7 +152,8 @@ static bool leave_with_guard(struct child *child)
 	return child->kept != NULL || keeper_is_gone(child->guard);
 }
 
-/* The guard would have it until its own end. It may have ended: then nothing happens. */
+/* Closes the guard's handle of an empty job, which would otherwise stay open until the guard exits.
+ * Does nothing if the guard has exited. */
 static void take_from_guard(const struct child *child)
 {
 	if (child->kept != NULL && job_is_empty(child->job))
@@ -158,12 +161,14 @@ static void take_from_guard(const struct child *child)
 		                      DUPLICATE_CLOSE_SOURCE);
 }
 
-/* The last line of a child's output is quoted in the report of its end. */
+/* Reports that the child has started. A failure to give the guard the job is passed as output,
+ * because the report of the child's exit quotes the last line of output. */
 static void report_beginning(struct child *child)
 {
 	struct error problem;
 	if (child->unkept != NO_ERROR) {
-		(void)system_failure(&problem, child->unkept, "cannot give its job to the guard");
+		(void)system_failure(&problem, child->unkept,
+		                     "cannot pass the child's job object to the guard");
 		child->events.output(child->events.context, problem.text, strlen(problem.text));
 		child->events.output(child->events.context, "\n", 1);
 	}
@@ -195,7 +200,7 @@ static void on_output(void *context, const char *bytes, size_t length)
 	child->events.output(child->events.context, bytes, length);
 }
 
-/* Where its output goes. */
+/* A child's output. */
 static struct output_events child_output_events(struct child *child)
 {
 	return (struct output_events){.context = child, .said = on_output};
@@ -213,14 +218,15 @@ enum code child_watch(struct child *child, uv_loop_t *loop, struct error *error)
 	return CODE_OK;
 }
 
-/* What is done with it. */
+/* Operations on a child. */
 
 const struct child_id *platform_child_id(const struct child *child)
 {
 	return &child->id;
 }
 
-/* It runs before others keep its job: if the daemon dies in between, the system kills it. */
+/* The child is resumed before other processes get its job, so the system kills the child if the
+ * daemon dies in between. */
 void platform_child_go(struct child *child)
 {
 	if (child->thread == NULL)
@@ -240,7 +246,7 @@ void platform_child_go(struct child *child)
 	watch_again(child->end);
 }
 
-/* The pipe takes what it has room for, and does not wait. */
+/* Never blocks: the pipe accepts only as much as it has room for. */
 bool platform_child_write(struct child *child, const void *bytes, size_t length)
 {
 	DWORD written;
@@ -258,14 +264,14 @@ bool platform_process_is_stopped(int64_t pid)
 	return false;
 }
 
-/* One configuration serves all members, whatever their system: these are the names of what Windows
- * has one way for. */
+/* One configuration serves members on all systems, so the signal names TERM and INT are accepted.
+ * Windows has a single way to ask a child to stop, which stands for both. */
 bool platform_child_knows(const char *way)
 {
 	return way[0] == '\0' || strcmp(way, "TERM") == 0 || strcmp(way, "INT") == 0;
 }
 
-/* A job ends with its last process and handle. */
+/* There is nothing to clean up: a job disappears with its last process and handle. */
 void platform_child_sweep(struct span age)
 {
 	(void)age;
@@ -276,7 +282,8 @@ static BOOL WINAPI stay(DWORD event)
 	return event == CTRL_C_EVENT;
 }
 
-/* Joining or leaving a console drops the handlers of a process, but not this setting. */
+/* Sets whether this process ignores Ctrl+C. Attaching to or leaving a console drops the handlers of
+ * a process, but not this setting. */
 static void ignore_interrupts(BOOL is_ignored)
 {
 	(void)SetConsoleCtrlHandler(NULL, is_ignored);
@@ -284,7 +291,7 @@ static void ignore_interrupts(BOOL is_ignored)
 
 /* A process that ignores Ctrl+C passes that on to its children, so clear the setting, which the
  * daemon may itself have inherited. */
-/* To be called before a child is made, or it might ignore platform_child_terminate. */
+/* Call this before creating a child, or the child might ignore platform_child_terminate. */
 static void child_allow_interrupts(void)
 {
 	ignore_interrupts(FALSE);
@@ -292,7 +299,7 @@ static void child_allow_interrupts(void)
 
 static void interrupt(const int64_t *pids, unsigned count)
 {
-	(void)FreeConsole(); /* the place of one, which some systems count */
+	(void)FreeConsole(); /* some systems count even an unused console slot as attached */
 	for (unsigned i = 0; i < count; i++) {
 		if (!AttachConsole((DWORD)pids[i]))
 			continue;
@@ -304,10 +311,11 @@ static void interrupt(const int64_t *pids, unsigned count)
 }
 
 /*
- * Every child has its own windowless console, which its descendants normally share. Any process in
- * a console can interrupt all others, as Ctrl+C does, so this process joins it briefly; it has none
- * itself under a guard. The event also reaches this process, perhaps after the next child was
- * started: by then only the handler keeps it alive.
+ * Sends Ctrl+C to the child. Every child has its own windowless console, which its descendants
+ * normally share. Any process in a console can interrupt all others, so this process attaches to
+ * the console briefly; under a guard it has no console of its own. The event also reaches this
+ * process, perhaps after the next child was started: by then only the handler keeps this process
+ * alive.
  */
 void platform_child_terminate(struct child *child, const char *way)
 {
@@ -357,17 +365,18 @@ void platform_child_close(struct child *child)
 		blocking_end();
 	}
 	HANDLE handles[] = {child->job, child->process, child->thread, child->input};
-	/* Waits no longer for the process before that is closed. */
+	/* Stop waiting for the process before its handle is closed. */
 	watch_close(child->end, child);
 	for (size_t i = 0; i < sizeof handles / sizeof *handles; i++)
 		if (handles[i] != NULL)
 			CloseHandle(handles[i]);
 }
 
-/* Of an earlier daemon. */
+/* Children of an earlier daemon. */
 
-/* Each is NULL if it is gone. Returns an error number of Windows if that is not known. Where no job
- * is left, the child has ended, whatever process has its number now. */
+/* Opens the child's process and job; each handle is NULL if the object is gone. Returns a Windows
+ * error if that cannot be determined. If no job is left, the child has ended, whichever process has
+ * its ID now. */
 static DWORD open_child(const struct child_id *id, HANDLE *process, HANDLE *job)
 {
 	bool is_denied;
@@ -399,7 +408,8 @@ enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
 		code = system_failure(error, failed, "cannot watch process %lld",
 		                      (long long)before->id->pid);
 	if (code == CODE_OK) {
-		(void)leave_with_guard(made); /* the guard has the job from the earlier worker */
+		/* the earlier worker has already given the guard the job */
+		(void)leave_with_guard(made);
 		*child = made;
 	} else {
 		platform_child_close(made);
@@ -425,7 +435,7 @@ bool child_strike(const struct child_id *id, DWORD *failed)
 	return is_gone && *failed == NO_ERROR;
 }
 
-/* The mark is not needed: what is in the job is the child's. */
+/* `mark` is not needed: every process in the job belongs to the child. */
 enum code platform_child_end(const struct child_id *id, const char *mark, struct span limit,
                              bool *was_there, struct error *error)
 {
@@ -455,7 +465,8 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
 	return CODE_OK;
 }
 
-/* Only administrators and the daemon can write to the run directory that it makes. */
+/* Always true: only administrators and the daemon can write to the run directory that the daemon
+ * creates. */
 bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *user,
                                const char *run_dir)
 {
@@ -466,16 +477,16 @@ bool platform_child_is_genuine(const struct child_id *id, const char *mark, cons
 /* A child is created suspended, in its own job from the start, and inherits only its three standard
  * handles. */
 
-const char CHILD_PATH[] = ""; /* that of its user */
+const char CHILD_PATH[] = ""; /* empty: a child gets the PATH of its user */
 const bool CHILD_IS_SLOW = true;
 
-/* What only the start needs. */
+/* The data that is needed only while a child is being started. */
 struct start {
 	struct arguments arguments;
 	wchar_t directory[TEXT_PATH_UNITS];
 	struct child_environment variables;
 	wchar_t *environment;
-	HANDLE input, output; /* of the child */
+	HANDLE input, output; /* the child's standard input and output */
 	struct keepers keepers;
 	struct logon logon;
 };
@@ -490,7 +501,8 @@ static enum code fail(const struct child_options *options, struct error *error)
 	return system_failure(error, GetLastError(), "cannot run %s", options->command->words);
 }
 
-/* Keeps the writing end, which no child gets. */
+/* Creates the input pipe of a child that keeps reading, and returns the read end. The write end
+ * stays in `child` and is not inherited. */
 static HANDLE open_listener(struct child *child, SECURITY_ATTRIBUTES *inherited)
 {
 	HANDLE input;
@@ -504,7 +516,8 @@ static HANDLE open_listener(struct child *child, SECURITY_ATTRIBUTES *inherited)
 	return INVALID_HANDLE_VALUE;
 }
 
-/* It all fits into the pipe, so writing cannot block. */
+/* Returns the child's standard input. All of `options->input` fits into the pipe, so writing cannot
+ * block. */
 static HANDLE open_input(struct child *child, const struct child_options *options)
 {
 	SECURITY_ATTRIBUTES inherited = {.nLength = sizeof inherited, .bInheritHandle = TRUE};
@@ -527,7 +540,8 @@ static HANDLE open_input(struct child *child, const struct child_options *option
 	return INVALID_HANDLE_VALUE;
 }
 
-/* Where services of Windows begin, too. */
+/* Finds the child's working directory. The default is the system directory, as for Windows
+ * services. */
 static bool find_directory(const char *path, wchar_t directory[TEXT_PATH_UNITS])
 {
 	return path[0] == '\0' ? GetSystemDirectoryW(directory, TEXT_PATH_UNITS) > 0
@@ -548,7 +562,8 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 	blocking_end();
 	if (code != CODE_OK)
 		return code;
-	/* These handles give all power over worker and guard. */
+	/* These handles give full control over worker and guard, so only our own helpers get
+	 * them. */
 	if (is_own(options) && start->logon.token == NULL && !keepers_open(&start->keepers))
 		return fail(options, error);
 	start->environment = arguments_environment(start->logon.environment, start->variables.words,
@@ -572,7 +587,7 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 	return child->job == NULL ? fail(options, error) : CODE_OK;
 }
 
-/* Ordinary, whatever rank the daemon has. */
+/* Creates the process with normal priority, whatever the daemon's priority is. */
 static enum code create(struct start *start, struct child *child,
                         const struct child_options *options, struct error *error)
 {
@@ -643,11 +658,12 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 	if (code == CODE_OK)
 		*child = made;
 	else
-		platform_child_close(made); /* held, so it dies with its job */
+		/* the child is still suspended, and dies with its job */
+		platform_child_close(made);
 	return code;
 }
 
-/* Windows counts processes, not threads. */
+/* Limits always work: Windows counts processes, not threads. */
 enum code platform_child_can_limit(const struct child_limits *limits, int64_t by,
                                    struct error *error)
 {
@@ -674,7 +690,7 @@ enum code readiness_open(struct readiness_socket **readiness, uv_loop_t *loop, c
 
 const char *readiness_variable(const struct readiness_socket *readiness)
 {
-	(void)readiness; /* none was ever opened */
+	(void)readiness; /* no readiness socket is ever opened on Windows */
 	return "";
 }
 
@@ -688,7 +704,7 @@ void readiness_close(struct readiness_socket *readiness)
 	(void)readiness;
 }
 
-/* No descendant can leave the job of its child, so these three functions have nothing to do. */
+/* No descendant can leave its child's job, so the three functions below have nothing to do. */
 
 void platform_descendants_track(void)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A child's output, through a named pipe: others cannot be read without blocking. Each name is used
- * once.
+ * Reads a child's output through a named pipe, since anonymous pipes cannot be read without
+ * blocking. Each pipe name is used once.
  */
 #include "daemon/platform/windows/child_output.h"
 
@@ -19,18 +19,20 @@
 enum {
 	READ_BYTES = 4096,
 	READS_PER_TURN = 16,
-	WAITING_BYTES = 64 * 1024, /* child.h: what waits for the next reader */
+	/* the output that is buffered for the next reader: see child.h */
+	WAITING_BYTES = 64 * 1024,
 	NAME_UNITS = 96,
 };
 
 struct output {
 	HANDLE pipe;
 	struct watch *watch;
-	OVERLAPPED reading; /* the system writes to this and to `bytes` while it is pending */
+	OVERLAPPED reading; /* the system writes to this and to `bytes` while a read is pending */
 	bool is_pending;
 	bool is_closing;
-	DWORD failed;  /* the last error that was reported */
-	FILE *holders; /* lists who has the reading end; NULL: not recorded */
+	DWORD failed; /* the last error that was reported */
+	/* lists the processes that hold the read end; NULL if they are not recorded */
+	FILE *holders;
 	struct output_events events;
 	char bytes[READ_BYTES];
 };
@@ -40,7 +42,7 @@ static void on_arrived(void *context)
 	output_read(context);
 }
 
-/* Owns the pipe even if it fails. NULL: see GetLastError. */
+/* Takes ownership of the pipe, even on failure. Returns NULL on failure; see GetLastError. */
 static struct output *open_output(uv_loop_t *loop, HANDLE pipe, const struct output_events *events)
 {
 	struct output *made = calloc(1, sizeof *made);
@@ -63,7 +65,7 @@ static struct output *open_output(uv_loop_t *loop, HANDLE pipe, const struct out
 	return NULL;
 }
 
-/* The only connection is made at once, so no other process can take it. */
+/* Creates a pipe and makes its only connection at once, so that no other process can connect. */
 static bool make_pipe(HANDLE *reader, HANDLE *writer)
 {
 	wchar_t name[NAME_UNITS];
@@ -76,7 +78,8 @@ static bool make_pipe(HANDLE *reader, HANDLE *writer)
 	    PIPE_TYPE_BYTE | PIPE_REJECT_REMOTE_CLIENTS, 1, 0, WAITING_BYTES, 0, NULL);
 	if (*reader == INVALID_HANDLE_VALUE)
 		return false;
-	/* The child gets the reading end too, and must not act in our name through it. */
+	/* The child gets the read end too, and must not be able to impersonate the daemon with
+	 * it. */
 	*writer = CreateFileW(name, GENERIC_WRITE | FILE_READ_ATTRIBUTES, 0, &inherited,
 	                      OPEN_EXISTING, SECURITY_SQOS_PRESENT | SECURITY_ANONYMOUS, NULL);
 	if (*writer != INVALID_HANDLE_VALUE)
@@ -85,7 +88,7 @@ static bool make_pipe(HANDLE *reader, HANDLE *writer)
 	return false;
 }
 
-/* NULL: it failed, and GetLastError says why. */
+/* Returns NULL on failure, and GetLastError says why. */
 static FILE *open_file(const char *path, DWORD disposition)
 {
 	wchar_t wide[TEXT_PATH_UNITS];
@@ -137,7 +140,8 @@ void output_give(struct output *output, HANDLE process)
 	(void)fflush(output->holders);
 }
 
-/* The process may be another one by now, or may have closed it: then it is something else. */
+/* Duplicates a pipe handle from another process. The process ID or the handle may have been reused,
+ * so the result is checked to be the server end of a pipe. */
 static HANDLE take_pipe(DWORD pid, uintptr_t theirs)
 {
 	HANDLE pipe = NULL;
@@ -177,20 +181,20 @@ struct output *output_find(uv_loop_t *loop, const char *path, const struct outpu
 	return found;
 }
 
-/* After a read has failed. Unless no writer is left, the reason takes the place of the output,
- * once, and reading is tried again: a helper that is not heard counts as hung. */
+/* Handles a failed read. Unless no writer is left, the error text is delivered once as if it were
+ * output, and reading is tried again, because a silent helper counts as hung. */
 static bool explain(struct output *output, DWORD *length)
 {
 	const DWORD reason = GetLastError();
 	if (reason == ERROR_BROKEN_PIPE || reason == output->failed)
 		return false;
 	output->failed = reason;
-	*length = (DWORD)snprintf(output->bytes, READ_BYTES, "cannot read its output: %s\n",
+	*length = (DWORD)snprintf(output->bytes, READ_BYTES, "cannot read the child's output: %s\n",
 	                          text_reason(reason).text);
 	return true;
 }
 
-/* Whether there are new bytes; if not, `arrived` is signalled later. */
+/* Returns whether new bytes were read. If not, the event is signalled when some arrive. */
 static bool get(struct output *output, DWORD *length)
 {
 	if (!output->is_pending) {
@@ -225,9 +229,9 @@ void output_close(struct output *output)
 	if (output == NULL)
 		return;
 	output->is_closing = true;
-	/* First, or the thread that waits could take the signal that is waited for below. */
+	/* Stop the watch first, or its thread could consume the event that is waited for below. */
 	watch_stop(output->watch);
-	/* Until the second has returned, the system may write to this memory. */
+	/* Until GetOverlappedResult has returned, the system may write to `output`. */
 	if (output->is_pending) {
 		(void)CancelIoEx(output->pipe, &output->reading);
 		(void)GetOverlappedResult(output->pipe, &output->reading, &length, TRUE);

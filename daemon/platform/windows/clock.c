@@ -13,18 +13,19 @@
 
 #include "daemon/platform/windows/system.h"
 
-enum { NS_PER_S = 1000000000, NS_PER_TICK = 100 /* of interrupt time */ };
+enum { NS_PER_S = 1000000000, NS_PER_TICK = 100 /* one tick of interrupt time */ };
 
 typedef void(WINAPI *interrupt_time)(ULONGLONG *ticks);
 
 /* Interrupt time and the performance counter both count from boot, continue in sleep and
  * hibernation, and follow no adjustment of the time of day ("Acquiring high-resolution time stamps"
- * in the documentation of Windows). The first is exact in its unit; Windows 10 and later have
- * it. */
+ * in the Windows documentation). Interrupt time has an exact unit, and is preferred; Windows 10 and
+ * later have it. */
 struct instant platform_now(void)
 {
-	/* Set by the first caller, or by several at once with the same result. The frequency is
-	 * written last and read first, so seeing it implies seeing the other. */
+	/* These variables are set by the first caller, or by several at once with the same result.
+	 * `frequency` is written last and read first, so a thread that sees it also sees
+	 * `precise`. */
 	static _Atomic(interrupt_time) precise;
 	static _Atomic(int64_t) frequency;
 	int64_t per_s = frequency;
@@ -54,14 +55,14 @@ uint16_t platform_minute(void)
 	return (uint16_t)(local.wHour * 60 + local.wMinute);
 }
 
-/* Windows slews the time of day only. */
+/* Always zero: Windows slews only the time of day, not the monotonic clock. */
 struct span platform_behind(void)
 {
 	return (struct span){0};
 }
 
-/* SystemTimeOfDayInformation: when this boot began, and by how much the time of day was set since,
- * which moves the first by as much. */
+/* SystemTimeOfDayInformation. `boot` is the boot time, and `boot_bias` is the amount by which
+ * setting the time of day has shifted `boot` since. */
 struct time_of_day {
 	LARGE_INTEGER boot, now, zone_bias;
 	ULONG zone_id, reserved;
@@ -83,7 +84,7 @@ enum code platform_boot(struct boot *boot, struct error *error)
 		                 "cannot get the boot time of Windows: status 0x%lx",
 		                 (unsigned long)status);
 	const uint64_t began = (uint64_t)times.boot.QuadPart - times.boot_bias;
-	static_assert(sizeof began <= sizeof boot->bytes, "it has room");
+	static_assert(sizeof began <= sizeof boot->bytes, "the boot time fits");
 	memset(boot, 0, sizeof *boot);
 	memcpy(boot->bytes, &began, sizeof began);
 	return CODE_OK;

@@ -14,8 +14,8 @@
 #include "daemon/platform/windows/system.h"
 
 enum {
-	TABLE_BYTES = 16384, /* to begin with */
-	TABLE_TRIES = 4,     /* it may grow between two calls */
+	TABLE_BYTES = 16384, /* the initial buffer size */
+	TABLE_TRIES = 4,     /* the table may grow between two calls */
 	/* The address keeps receiving, so peers that connect again at once need another pass. */
 	PASSES_MAX = 4,
 };
@@ -25,12 +25,13 @@ bool connections_may_exist(void)
 	return true;
 }
 
-/* The caller frees *table, also after a failure. Returns an error of Windows. */
+/* Reads the TCP connection table. The caller frees *table, even after a failure. Returns a Windows
+ * error code. */
 static DWORD read_table(ULONG family, void **table)
 {
 	const struct ip_api *api = ip_api_of_system();
 	DWORD size = TABLE_BYTES, failed = ERROR_INSUFFICIENT_BUFFER;
-	/* Finding the processes takes time, but IPv6 has no table without them. */
+	/* Listing the owning processes takes time, but IPv6 has no table without them. */
 	const TCP_TABLE_CLASS which =
 	    family == AF_INET ? TCP_TABLE_BASIC_CONNECTIONS : TCP_TABLE_OWNER_PID_CONNECTIONS;
 	*table = NULL;
@@ -118,7 +119,7 @@ enum code connections_list(void (*each)(void *context, const struct connection *
 struct resetting {
 	const struct address *address;
 	size_t count, done;
-	DWORD failed; /* of the last call that did */
+	DWORD failed; /* the error of the last call that failed */
 };
 
 static void reset_one(void *context, const struct connection *connection)
@@ -147,7 +148,8 @@ void connections_refuse(struct network *network, const struct address *address)
 	(void)network, (void)address;
 }
 
-/* The call also fails for a connection that has just closed, so only a failure for all counts. */
+/* SetTcpEntry also fails for a connection that has just closed, so an error is reported only if no
+ * connection could be reset. */
 enum code connections_reset(const struct address *address, bool is_present, size_t *count,
                             struct error *error)
 {
@@ -165,7 +167,7 @@ enum code connections_reset(const struct address *address, bool is_present, size
 	*count = resetting.done > 0 ? resetting.done : resetting.count;
 	if (failed == NO_ERROR && resetting.done == 0)
 		failed = resetting.failed;
-	/* Windows' own text for this number speaks of a missing message. */
+	/* Windows' own text for this error code misleadingly refers to a missing message. */
 	if (failed == ERROR_MR_MID_NOT_FOUND)
 		return error_set(
 		    error, CODE_SYSTEM,
@@ -188,7 +190,7 @@ enum code connections_can_reset(uint8_t family, struct error *error)
 
 struct segment_socket {
 	SOCKET handle;
-	ULONG scope; /* of a link-local address: its interface */
+	ULONG scope; /* the interface index, for a link-local address */
 };
 
 static int fill_scoped(const struct address *address, ULONG scope, SOCKADDR_INET *out)

@@ -48,9 +48,9 @@ void console_user(char *user, size_t size)
 		user[0] = '\0';
 }
 
-/* Explorer passes the address to the shell of the desktop, which is not elevated. Only the same
- * user and administrators can read a command line on Windows, so no file is needed. Without the
- * quotes, Explorer would split the address at "=". */
+/* Opens the URL through Explorer, which passes it to the desktop shell, so the browser is not
+ * elevated. Only the same user and administrators can read a command line on Windows, so no
+ * redirect file is needed. Without the quotes, Explorer would split the URL at "=". */
 enum code console_open_browser(uv_loop_t *loop, const char *url, char redirect[FILE_PATH_BYTES],
                                struct error *error)
 {
@@ -62,7 +62,7 @@ enum code console_open_browser(uv_loop_t *loop, const char *url, char redirect[F
 	(void)loop;
 	redirect[0] = '\0';
 	if (length == 0 || length >= MAX_PATH)
-		return error_set(error, CODE_SYSTEM, "cannot find the directory of Windows");
+		return error_set(error, CODE_SYSTEM, "cannot find the Windows directory");
 	(void)text_format(program, TEXT_PATH_UNITS, L"%ls\\explorer.exe", directory);
 	(void)text_format(line, TEXT_PATH_UNITS, L"explorer.exe \"%hs\"", url);
 	if (!CreateProcessW(program, line, NULL, NULL, FALSE, 0, NULL, NULL, &start, &made))

@@ -119,8 +119,8 @@ int64_t crypt32_time_ms(FILETIME time)
 
 /* --- names */
 
-/* The length of a GeneralName takes one byte, or two from 128 bytes on. False: it is no DNS name
- * and no address. */
+/* Converts a GeneralName to text. Its length field takes one byte, or two from 128 bytes on.
+ * Returns false if the name is neither a DNS name nor an IP address. */
 static bool read_general_name(struct der name, enum name_kind *kind, char text[NAME_TEXT_BYTES])
 {
 	const size_t head = name.length > 2 && name.bytes[1] == 0x81 ? 3 : 2;

@@ -15,7 +15,7 @@
 
 enum { DER_OCTET_STRING = 0x04, DER_SEQUENCE = 0x30, CRYPT32_DECODED_MAX = 8 };
 
-/* For one thread at a time. */
+/* The functions of crypt32.dll, and the data decoded with them. Not thread-safe. */
 struct crypt32 {
 	__typeof__(CertCreateCertificateContext) *create;
 	__typeof__(CertDuplicateCertificateContext) *share;
@@ -38,27 +38,28 @@ struct crypt32 {
 
 	void *decoded[CRYPT32_DECODED_MAX]; /* owned */
 	unsigned decoded_count;
-	DWORD shortage; /* the error of a call that has failed for lack of memory; 0: none has */
+	DWORD shortage; /* the error of a call that ran out of memory; 0 if none did */
 };
 
-/* CODE_UNSUPPORTED: the library or a function is missing. Blocks on the disk. */
+/* Loads the library, and blocks on the disk. Returns CODE_UNSUPPORTED if the library or a function
+ * is missing. */
 enum code crypt32_load(struct crypt32 *lib, struct error *error);
 /* Frees all that has been decoded. The functions remain usable. */
 void crypt32_release(struct crypt32 *lib);
 
-/* Call this after a function of the library has failed, so that a shortage is remembered. */
+/* Call this after a library function has failed, so that a lack of memory is recorded. */
 void crypt32_note_failure(struct crypt32 *lib);
-/* Returns `code`, or CODE_UNSUPPORTED after a shortage: then whatever was concluded about a
- * certificate or a key proves nothing. */
+/* Returns `code`, or CODE_UNSUPPORTED if a call ran out of memory, since any conclusion about a
+ * certificate or a key is then unreliable. */
 enum code crypt32_conclude(const struct crypt32 *lib, enum code code, struct error *error);
 
-/* The result points into `der`, so no secret is copied, and it lasts until crypt32_release. NULL:
- * the bytes are not of that type. */
+/* Decodes `der` as `type`, or returns NULL if it is not of that type. The result points into `der`,
+ * so no secret is copied, and it is valid until crypt32_release. */
 const void *crypt32_decode(struct crypt32 *lib, const char *type, struct der der);
-/* The contents of an OCTET STRING; empty for anything else. */
+/* Returns the contents of an OCTET STRING, or an empty result for any other type. */
 struct der crypt32_octets(struct crypt32 *lib, struct der der);
-/* The RSAPrivateKey or ECPrivateKey in a key file, with or without the wrapping of PKCS #8. False:
- * the bytes are not an unencrypted private key. */
+/* Finds the RSAPrivateKey or ECPrivateKey in a key file, with or without PKCS #8 wrapping. Returns
+ * false if the bytes are not an unencrypted private key. */
 bool crypt32_unwrap_key(struct crypt32 *lib, struct der file, struct der *key);
 
 static inline struct der der_of(CRYPT_DER_BLOB blob)
@@ -66,7 +67,7 @@ static inline struct der der_of(CRYPT_DER_BLOB blob)
 	return (struct der){blob.pbData, blob.cbData};
 }
 
-/* An element with its tag and length; empty if there is none. */
+/* Returns an element of the sequence, including its tag and length; empty if there is none. */
 static inline struct der der_element(const CRYPT_SEQUENCE_OF_ANY *sequence, DWORD index)
 {
 	return sequence != NULL && index < sequence->cValue ? der_of(sequence->rgValue[index])
@@ -86,7 +87,7 @@ static inline struct der crypt32_public_key(const CERT_CONTEXT *certificate)
 	return (struct der){bits->pbData, bits->cbData};
 }
 
-/* A date of a certificate, in milliseconds since 1970. */
+/* Converts a certificate date to milliseconds since 1970. */
 int64_t crypt32_time_ms(FILETIME time);
 
 enum name_kind { NAME_COMMON, NAME_DNS, NAME_ADDRESS };

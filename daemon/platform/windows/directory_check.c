@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Reads the owners and access control lists along a path. Entries that deny are ignored, which can
- * only refuse too much.
+ * Reads the owners and access control lists along a path. Deny entries are ignored, which can only
+ * make the check stricter.
  */
 #include "daemon/platform/windows/directory_check.h"
 
@@ -31,7 +31,8 @@ static bool is_installer(PSID who)
 	return is_same;
 }
 
-/* CREATOR OWNER stands for one who may add a file, which takes an entry of its own. */
+/* Returns whether the account is trusted to change files. CREATOR OWNER is harmless: it applies
+ * only to an account that another entry allows to add files. */
 static bool may_change(PSID who)
 {
 	return account_is_trusted(who) || IsWellKnownSid(who, WinCreatorOwnerSid) ||
@@ -66,7 +67,8 @@ enum code directory_check_rights(const char *path, PSECURITY_DESCRIPTOR rights,
 	for (DWORD i = 0; i < list->AceCount; i++) {
 		void *found = NULL;
 		if (!GetAce(list, i, &found))
-			return system_failure(error, GetLastError(), "%s: read its rights", path);
+			return system_failure(error, GetLastError(),
+			                      "%s: cannot read its permissions", path);
 		ACCESS_ALLOWED_ACE *entry = found;
 		if (is_harmful(entry, reliance) && !may_change(&entry->SidStart))
 			return error_set(error, CODE_DENIED, "%s can be changed by %s: %s", path,
@@ -82,7 +84,8 @@ static HANDLE open_name(const wchar_t *path, DWORD flags)
 	                   OPEN_EXISTING, FILE_FLAG_BACKUP_SEMANTICS | flags, NULL);
 }
 
-/* Of a link, checks the link itself: who may write to it can point it elsewhere. */
+/* Checks one path. For a link, checks the link itself, since anyone who may write to a link can
+ * redirect it. */
 static enum code check_name(const wchar_t *wide, enum reliance reliance, struct error *error)
 {
 	char path[TEXT_PATH_UNITS];
@@ -90,13 +93,14 @@ static enum code check_name(const wchar_t *wide, enum reliance reliance, struct 
 	(void)text_from_wide(wide, path, sizeof path);
 	HANDLE file = open_name(wide, FILE_FLAG_OPEN_REPARSE_POINT);
 	if (file == INVALID_HANDLE_VALUE)
-		return system_failure(error, GetLastError(), "%s: read its rights", path);
+		return system_failure(error, GetLastError(), "%s: cannot read its permissions",
+		                      path);
 	const DWORD failed = GetSecurityInfo(file, SE_FILE_OBJECT,
 	                                     OWNER_SECURITY_INFORMATION | DACL_SECURITY_INFORMATION,
 	                                     NULL, NULL, NULL, NULL, &rights);
 	CloseHandle(file);
 	if (failed != ERROR_SUCCESS)
-		return system_failure(error, failed, "%s: read its rights", path);
+		return system_failure(error, failed, "%s: cannot read its permissions", path);
 	if ((GetFileAttributesW(wide) & FILE_ATTRIBUTE_REPARSE_POINT) != 0)
 		reliance = RELIES_ON_CONTENT;
 	const enum code code = directory_check_rights(path, rights, reliance, error);
@@ -112,7 +116,8 @@ static bool has_drive(const wchar_t *path)
 	return path[0] != L'\0' && path[1] == L':' && path[2] == L'\\';
 }
 
-/* False: it is the root of its drive. */
+/* Removes the last component of `path`. Returns false if `path` is already the root of its
+ * drive. */
 static bool go_up(wchar_t *path)
 {
 	if (path[ROOT_UNITS] == L'\0')
@@ -122,7 +127,7 @@ static bool go_up(wchar_t *path)
 	return true;
 }
 
-/* Leaves a part of `path`. */
+/* Checks `path` and each of its ancestors, truncating `path` as it goes. */
 static enum code check_upwards(wchar_t *path, struct error *error)
 {
 	enum code code = check_name(path, RELIES_ON_CONTENT, error);
@@ -132,8 +137,8 @@ static enum code check_upwards(wchar_t *path, struct error *error)
 	return code;
 }
 
-/* Shortens `path` to the part that exists. Returns 0 or an error of Windows, which is
- * ERROR_INVALID_DRIVE if that part is not on a drive of this host. */
+/* Shortens `path` to the part that exists, and resolves its links. Returns 0 or a Windows error,
+ * which is ERROR_INVALID_DRIVE if that part is not on a local drive. */
 static DWORD resolve(wchar_t *path, wchar_t resolved[TEXT_PATH_UNITS])
 {
 	while (GetFileAttributesW(path) == INVALID_FILE_ATTRIBUTES)
@@ -179,7 +184,7 @@ static enum code check_entry(const char *path, const wchar_t *entry, struct erro
 	           : error_set(error, CODE_TOO_LARGE, "%s: the path is too long", path);
 }
 
-/* Without libuv: see msi_actions.c. */
+/* This function must not use libuv: see msi_actions.c. */
 enum code directory_check_entries(const char *path, struct error *error)
 {
 	wchar_t pattern[TEXT_PATH_UNITS + 2];

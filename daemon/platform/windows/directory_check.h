@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether only administrators and the service can change a directory. Who can add a library beside
- * the program, or a record to the run directory, runs code as the service. All calls block.
+ * Checks that only administrators and the service can change a directory. Anyone who can add a
+ * library beside the program, or a record to the run directory, can run code as the service. All
+ * calls block.
  */
 #pragma once
 
@@ -11,19 +12,22 @@
 
 #include "proto/base/error.h"
 
-/* What the service relies on. */
+/* How the service depends on a directory, which decides what rights others may have on it. */
 enum reliance {
-	RELIES_ON_ROOT,     /* it leads to the directory, and cannot be renamed */
-	RELIES_ON_ANCESTOR, /* it leads to the directory; others may add to it */
-	RELIES_ON_CONTENT,  /* all that it holds, now and later */
+	RELIES_ON_ROOT,     /* a drive's root on the path; it cannot be renamed */
+	RELIES_ON_ANCESTOR, /* a parent directory on the path; others may add entries to it */
+	RELIES_ON_CONTENT,  /* the service trusts all present and future contents */
 };
 
-/* CODE_DENIED: `rights` let another account break that. `path` is for the message. */
+/* Returns CODE_DENIED if `rights` give another account more access than `reliance` allows. `path`
+ * is used only in the message. */
 enum code directory_check_rights(const char *path, PSECURITY_DESCRIPTOR rights,
                                  enum reliance reliance, struct error *error);
 
-/* Checks the directory and those above it, both as named and with links resolved. Of one that is
- * missing, checks the directory in which it would be made. CODE_DENIED names account and path. */
+/* Checks the directory and its ancestors, both as named and with links resolved. For a missing
+ * directory, checks the directory in which it would be created. The message of CODE_DENIED names
+ * the account and the path. */
 enum code directory_check(const char *path, struct error *error);
-/* Also checks each of its entries, but not what is below them. */
+/* Does what directory_check does, and also checks each entry of the directory, without
+ * recursing. */
 enum code directory_check_entries(const char *path, struct error *error);

@@ -21,5 +21,5 @@ struct dns_api {
 	dns_api_release release;
 };
 
-/* NULL for each function that this system lacks. */
+/* Returns the function table, with NULL for each function that this system lacks. */
 struct dns_api dns_api_of_system(void);

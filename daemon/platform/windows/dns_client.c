@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Queries and dynamic updates by the DNS client of Windows, which works on one type of record at a
- * time. For SYSTEM it signs with the account of the computer in its domain.
+ * Queries and dynamic updates through the Windows DNS client, which works on one record type at a
+ * time. When run as SYSTEM, the client signs with the computer's domain account.
  */
 #include "daemon/platform/dns_client.h"
 
@@ -14,12 +14,12 @@
 
 struct kind {
 	WORD type;
-	const char *prefix; /* in struct dns_records */
-	uint8_t family;     /* 0: its data is a name */
-	WORD bytes;         /* of its data */
+	const char *prefix; /* what records of this type begin with in struct dns_records */
+	uint8_t family;     /* 0 if the record's data is a name */
+	WORD bytes;         /* the size of the record's data */
 };
 
-/* The alias first: a name that has one has nothing else. */
+/* CNAME comes first, because a name with a CNAME record has no other records. */
 static const struct kind kinds[] = {
     {DNS_TYPE_CNAME, "CNAME ", 0, sizeof(DNS_PTR_DATAA)},
     {DNS_TYPE_A, "A ", ADDRESS_IPV4, ADDRESS_BYTES_V4},
@@ -45,7 +45,7 @@ static IP4_ARRAY servers_of(const struct dns_place *place)
 	return servers;
 }
 
-/* Asking. */
+/* Queries. */
 
 static void take(const struct kind *kind, const DNS_RECORDA *record, struct dns_records *found)
 {
@@ -92,9 +92,10 @@ enum code dns_client_ask(const struct dns_place *place, struct dns_records *foun
 	for (size_t i = 0; i < KINDS; i++) {
 		const DNS_STATUS status = ask_for(&kinds[i], place, &records);
 		if (status == DNS_ERROR_RCODE_REFUSED)
-			return error_set(error, CODE_INVALID,
-			                 "REFUSED: it must be a server for the zone of %s",
-			                 place->record);
+			return error_set(
+			    error, CODE_INVALID,
+			    "REFUSED: the server must be authoritative for the zone of %s",
+			    place->record);
 		if (status != NO_ERROR)
 			return error_set(error, CODE_SYSTEM, "%s", text_reason((DWORD)status).text);
 		if (kinds[i].type == DNS_TYPE_CNAME && records.count > 0)
@@ -104,11 +105,11 @@ enum code dns_client_ask(const struct dns_place *place, struct dns_records *foun
 	return CODE_OK;
 }
 
-/* Updating. */
+/* Updates. */
 
 /* The records of one type; they borrow their names. */
 struct list {
-	DNS_RECORDA *first; /* NULL: none */
+	DNS_RECORDA *first; /* NULL if the list is empty */
 	DNS_RECORDA room[DNS_RECORDS_MAX];
 };
 
@@ -120,7 +121,8 @@ static bool has(const struct dns_records *records, const char *text)
 	return false;
 }
 
-/* Each is a copy of `model` with its data. `except` may be NULL. */
+/* Lists the `records` of one type that are not in `except`, which may be NULL. Each entry is a copy
+ * of `model` with the record's data. */
 static void fill(struct list *list, const struct kind *kind, const DNS_RECORDA *model,
                  const struct dns_records *records, const struct dns_records *except)
 {
@@ -137,7 +139,7 @@ static void fill(struct list *list, const struct kind *kind, const DNS_RECORDA *
 		record->wType = kind->type;
 		record->wDataLength = kind->bytes;
 		if (kind->family == 0)
-			record->Data.CNAME.pNameHost = (char *)text + length; /* only read */
+			record->Data.CNAME.pNameHost = (char *)text + length; /* never written */
 		else if (address_read(text + length, &address))
 			memcpy(&record->Data, address.bytes, kind->bytes);
 		record->pNext = list->first;
@@ -145,7 +147,7 @@ static void fill(struct list *list, const struct kind *kind, const DNS_RECORDA *
 	}
 }
 
-/* Unsigned first, and signed if the server refuses that. */
+/* Sends the update unsigned first, and signed if the server refuses that. */
 static enum code modify(const struct dns_place *place, DNS_RECORDA *added, DNS_RECORDA *removed,
                         struct error *error)
 {
@@ -158,8 +160,8 @@ static enum code modify(const struct dns_place *place, DNS_RECORDA *added, DNS_R
 		    "REFUSED: the account of each node needs the right to write the name");
 	if (status == DNS_ERROR_RCODE_SERVER_FAILURE)
 		return error_set(error, CODE_DENIED,
-		                 "SERVFAIL: see its log; Samba answers so if the name belongs to "
-		                 "another account");
+		                 "SERVFAIL: see the server's log; Samba answers this if the name "
+		                 "belongs to another account");
 	return status == NO_ERROR
 	           ? CODE_OK
 	           : error_set(error, CODE_SYSTEM, "%s", text_reason((DWORD)status).text);
@@ -168,11 +170,12 @@ static enum code modify(const struct dns_place *place, DNS_RECORDA *added, DNS_R
 enum code dns_client_replace(const struct dns_place *place, const struct dns_records *before,
                              const struct dns_records *wanted, struct span ttl, struct error *error)
 {
-	const DNS_RECORDA model = {.pName = (char *)place->record, /* only read */
+	const DNS_RECORDA model = {.pName = (char *)place->record, /* never written */
 	                           .dwTtl = (DWORD)(ttl.ns / span_ms(1000).ns)};
 	struct list added[KINDS], removed[KINDS];
 	enum code code = dns_client_exists() ? CODE_OK : refuse(error);
-	/* Types that go come first: a server ignores an address beside an alias, and vice versa. */
+	/* Remove obsolete record types first: a server ignores an address beside a CNAME, and vice
+	 * versa. */
 	for (size_t i = 0; i < KINDS && code == CODE_OK; i++) {
 		fill(&added[i], &kinds[i], &model, wanted, NULL);
 		fill(&removed[i], &kinds[i], &model, before, wanted);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Measures the lifetimes of addresses: Windows does not document how punctual they are. Each round
- * does to a spare address what the daemon does to that of a role. The rounds begin at different
+ * Measures address lifetimes, since Windows does not document how punctually they expire. Each
+ * round treats a spare address as the daemon treats a role's address. The rounds begin at different
  * times after an expiry, so that a coarse timer cannot pass by luck.
  */
 #include "daemon/platform/windows/fallback.h"
@@ -11,8 +11,8 @@
 
 enum {
 	SECONDS = 2,
-	/* Allows for a timer that ticks twice a second. An address that was not renewed goes
-	 * earlier. */
+	/* The earliest acceptable expiry allows for a timer that ticks twice a second. An address
+	 * whose renewal had no effect expires earlier. */
 	EARLIEST_MS = SECONDS * 1000 - 550,
 	LATEST_MS = SECONDS * 1000 + EXPIRY_LATE_MS,
 	LOOK_MS = 20,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Decides which addresses are filtered, and has lifetimes measured for each family in use. A
- * success is kept in a volatile key of the registry: only administrators can make it, and it ends
- * with the boot, as does the version of the kernel that was measured.
+ * Decides which addresses are filtered, and has address lifetimes measured for each family in use.
+ * A success is recorded in a volatile registry key: only administrators can create it, and it
+ * disappears at reboot, when the measured kernel may change.
  */
 #include "daemon/platform/windows/fallback.h"
 
@@ -14,10 +14,10 @@
 
 enum {
 	FAMILIES = 2,
-	/* Of lease + release. With less, lifetimes are one second, and Windows may be early by
-	 * half. */
+	/* The minimum of lease + release. Below it, lifetimes are one second, and Windows may
+	 * expire them half a second early. */
 	LEAST_MS = 2500,
-	AGAIN_MS = 1000, /* doubles with each trial that decides nothing */
+	AGAIN_MS = 1000, /* the pause between trials; it doubles after each inconclusive one */
 	AGAIN_LIMIT_MS = 60000,
 	CLOSE_MS = 100,
 };
@@ -26,8 +26,8 @@ static const char *const RECORDS[FAMILIES] = {"SOFTWARE\\failoverd-lifetime-ipv4
                                               "SOFTWARE\\failoverd-lifetime-ipv6"};
 
 struct fallback {
-	struct filter *filter;                   /* NULL: out of memory */
-	struct network_address spares[FAMILIES]; /* prefix 0: that family needs no trial */
+	struct filter *filter;                   /* NULL if memory ran out */
+	struct network_address spares[FAMILIES]; /* prefix 0 means that the family needs no trial */
 	HANDLE thread, stop;
 	_Atomic(enum fallback_state) lifetime;
 	struct error why; /* guarded by `lock` */
@@ -54,8 +54,9 @@ static void record(int family)
 		(void)RegCloseKey(key);
 }
 
-/* No host may choose 169.254.255.0/24 for itself (RFC 3927 section 2.1). Each worker of a member
- * takes the same address, and so removes one that a killed worker has left. */
+/* Returns the spare address for a trial. No host may choose 169.254.255.0/24 for itself (RFC 3927
+ * section 2.1). Each worker of a member takes the same address, and so removes one that a killed
+ * worker has left. */
 static struct network_address spare_for(const struct config *config,
                                         const struct config_resource *beside)
 {
@@ -123,7 +124,7 @@ static enum code try_all(struct fallback *fallback, struct error *error)
 	return CODE_OK;
 }
 
-/* A trial that has failed is not repeated until it passes: that would find the lucky case. */
+/* Repeats inconclusive trials. A failed trial is final, since repeating it could pass by luck. */
 static DWORD WINAPI measure(void *context)
 {
 	struct fallback *fallback = context;
@@ -153,7 +154,8 @@ static void begin_trials(struct fallback *fallback)
 	if (fallback->thread != NULL)
 		return;
 	fallback->lifetime = FALLBACK_NONE;
-	(void)error_set(&fallback->why, CODE_SYSTEM, "cannot start a thread to measure it");
+	(void)error_set(&fallback->why, CODE_SYSTEM,
+	                "cannot start a thread to measure address lifetimes");
 }
 
 struct fallback *fallback_open(const struct config *config, const char *run_dir, int64_t guard)
@@ -166,7 +168,8 @@ struct fallback *fallback_open(const struct config *config, const char *run_dir,
 	const bool has_address = list.count > 0;
 	if (config->gate == USE_OFF)
 		list.count = 0;
-	/* Also without an address, for the blocks of an earlier configuration. */
+	/* Open the filter even without addresses, to handle the blocks of an earlier
+	 * configuration. */
 	made->filter = filter_open(run_dir, (DWORD)guard, &list);
 	if (!has_address) {
 		free(made);
@@ -205,7 +208,8 @@ enum fallback_state fallback_state(struct fallback *fallback, enum fallback_laye
 	return state;
 }
 
-/* A thread that hangs in Windows keeps its memory: the next worker must not wait for it. */
+/* If the thread hangs in a Windows call, its memory is leaked: the next worker must not wait for
+ * the thread. */
 void fallback_close(struct fallback *fallback)
 {
 	if (fallback != NULL && fallback->thread != NULL) {
