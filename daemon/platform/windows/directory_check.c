@@ -9,7 +9,7 @@
 #include <aclapi.h>
 #include <sddl.h>
 #include <stdio.h>
-#undef interface /* a macro of COM; the configuration has fields of that name */
+#undef interface /* a COM macro; the configuration has fields of that name */
 
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/users.h"

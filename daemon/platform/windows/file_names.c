@@ -3,12 +3,12 @@
  * Opens, replaces and removes files that a virus scanner, an indexer or a backup has open.
  *
  * A reader that shares all access is no obstacle, however long it stays. NTFS replaces and removes
- * its file with POSIX semantics (FILE_RENAME_INFORMATION and FILE_DISPOSITION_INFORMATION_EX in the
- * documentation of Windows drivers). Where these are missing, as on some shares, the open file is
- * first renamed aside: otherwise it could not be replaced, and a removed one would keep its name
- * until the reader closes it.
+ * such a file with POSIX semantics (FILE_RENAME_INFORMATION and FILE_DISPOSITION_INFORMATION_EX in
+ * the Windows driver documentation). Where POSIX semantics are missing, as on some shares, the open
+ * file is first renamed aside: otherwise it could not be replaced, and a removed file would keep
+ * its name until the reader closes it.
  *
- * A reader that excludes writing or deleting can only be waited for. The error is UV_EBUSY then.
+ * A reader that excludes writing or deleting can only be waited for. The error is then UV_EBUSY.
  */
 #include "daemon/platform/windows/file_names.h"
 
@@ -23,16 +23,16 @@
 
 enum {
 	PAUSE_MS = 5,
-	/* Every call waits this long, which is enough for most scanners. */
+	/* Every call waits up to this long for a busy file, which is enough for most scanners. */
 	BRIEF_MS = 100,
-	/* For platform_file_wait. Several such waits in a row stay below the time after which the
-	 * guard takes the worker for hung. */
+	/* The limit of platform_file_wait. Several such waits in a row stay below the time after
+	 * which the guard considers the worker hung. */
 	PATIENCE_MS = 2000,
 	SHARE_ALL = FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE,
 	ASIDE_UNITS = TEXT_PATH_UNITS + 48,
 };
 
-/* The headers of mingw-w64 10 lack these. */
+/* The headers of mingw-w64 10 lack these constants. */
 enum { DISPOSITION_INFO_EX = 21, RENAME_INFO_EX = 22 };
 enum { FLAG_DELETE = 1, FLAG_REPLACE_IF_EXISTS = 1, FLAG_POSIX_SEMANTICS = 2 };
 
@@ -91,7 +91,8 @@ int platform_file_open(const char *path, int flags)
 	return result;
 }
 
-/* Windows refuses every open that would exclude an access which another HANDLE has. */
+/* Holding the file open for writing is enough: Windows refuses any later open that would exclude an
+ * access which another HANDLE has. */
 int platform_file_keep_writable(const char *path)
 {
 	return platform_file_open(path, UV_FS_O_RDWR);
@@ -125,7 +126,7 @@ static bool replace_posix(const wchar_t *from, const wchar_t *to)
 	return is_done;
 }
 
-/* The new name is in the same directory, and no part of the daemon looks for one like it. */
+/* Renames the file within its directory, to a name that no part of the daemon searches for. */
 static DWORD move_aside(const wchar_t *path, wchar_t aside[ASIDE_UNITS])
 {
 	size_t head = wcslen(path);
@@ -143,8 +144,9 @@ static bool is_plain_file(const wchar_t *path)
 	       0;
 }
 
-/* MoveFileEx says "access denied" for any target that is open. Only the last resort leaves the name
- * without a file, for the time between two calls. */
+/* MoveFileEx fails with "access denied" for any target that is open. POSIX semantics are tried
+ * next, and moving the target aside is the last resort: only then is the name briefly without a
+ * file. */
 DWORD file_replace_once(const wchar_t *from, const wchar_t *to)
 {
 	wchar_t aside[ASIDE_UNITS];
@@ -169,8 +171,8 @@ static DWORD claim_once(const wchar_t *from, const wchar_t *to)
 	return reason_of(MoveFileExW(from, to, MOVEFILE_WRITE_THROUGH));
 }
 
-/* Readers of the two files may take turns. So once the source is free, it is kept open, which keeps
- * its readers out until the target is free, too. */
+/* Retries a rename while a file is busy. Readers might hold source and target in turn, so once the
+ * source is free it is kept open, which keeps its readers out until the target is free too. */
 static int move(const char *from, const char *to, DWORD (*once)(const wchar_t *, const wchar_t *),
                 int limit_ms)
 {
@@ -206,7 +208,7 @@ int platform_file_claim(const char *from, const char *to)
 	return move(from, to, claim_once, PATIENCE_MS);
 }
 
-/* libuv also removes a file that is read-only. */
+/* Removes the file through libuv, which can also remove a read-only file. */
 static int unlink_file(const char *path)
 {
 	uv_fs_t request;
@@ -227,7 +229,7 @@ static int remove_once(const char *path, const wchar_t *wide)
 	    file, (FILE_INFO_BY_HANDLE_CLASS)DISPOSITION_INFO_EX, &flags, sizeof flags);
 	const bool is_aside =
 	    !is_done && is_plain_file(wide) && move_aside(wide, aside) == ERROR_SUCCESS;
-	/* The open HANDLE has kept out any reader that would prevent this. */
+	/* The open HANDLE has kept out any reader that would prevent the deletion. */
 	if (is_aside)
 		(void)DeleteFileW(aside);
 	CloseHandle(file);

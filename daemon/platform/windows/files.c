@@ -14,7 +14,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <uv.h>
-#undef interface /* a macro of COM; the configuration has fields of that name */
+#undef interface /* a COM macro; the configuration has fields of that name */
 
 #include "daemon/platform/child.h"
 #include "daemon/platform/files.h"
@@ -28,7 +28,7 @@ const char PLATFORM_SEPARATORS[] = "\\/";
 const bool PLATFORM_GIVES_FILES = false;
 const bool PLATFORM_WATCH_HOLDS_DIRECTORY = true;
 
-/* Places. */
+/* Default paths. */
 
 struct own_places {
 	struct platform_places places;
@@ -36,7 +36,8 @@ struct own_places {
 	    run[FILE_PATH_BYTES];
 };
 
-/* Not from the environment: that of a service may name another place. */
+/* Reads the ProgramData path from the registry, because a service's environment may name another
+ * directory. */
 static void find_data(char data[FILE_PATH_BYTES])
 {
 	wchar_t path[FILE_PATH_BYTES];
@@ -73,12 +74,12 @@ static BOOL CALLBACK find_places(PINIT_ONCE once, void *context, void **unused)
 const struct platform_places *platform_places(void)
 {
 	static INIT_ONCE once = INIT_ONCE_STATIC_INIT;
-	static struct own_places own; /* never changed after that */
+	static struct own_places own; /* never changed after initialization */
 	(void)InitOnceExecuteOnce(&once, find_places, &own, NULL);
 	return &own.places;
 }
 
-/* What is made. */
+/* Creating files. */
 
 int platform_file_make(const char *path, int mode)
 {
@@ -115,7 +116,8 @@ int platform_directory_make(const char *path, int mode)
 	return reason == ERROR_SUCCESS ? 0 : system_uv_error(reason);
 }
 
-/* Not by uv_fs_fstat, here and below: that asks for much more, also about the volume. */
+/* This function and those below avoid uv_fs_fstat, which queries much more, including the
+ * volume. */
 int platform_file_check(int file)
 {
 	FILE_STANDARD_INFO facts;
@@ -127,7 +129,7 @@ int platform_file_check(int file)
 	return facts.Directory ? UV_EFTYPE : 0;
 }
 
-/* FileInternalInformation, of NtQueryInformationFile. */
+/* Gets the file's number from the FileInternalInformation class of NtQueryInformationFile. */
 uint64_t platform_file_number(const char *path)
 {
 	enum { INTERNAL_INFORMATION = 6 };
@@ -152,14 +154,14 @@ uint64_t platform_file_number(const char *path)
 	return status == 0 ? number : 0;
 }
 
-/* Any program can set a creation time, and backup programs do. NTFS does not need it: a file's
- * number includes how often its record has been reused. */
+/* The creation time is not used, since any program can set it, and backup programs do. The number
+ * is enough on NTFS: it includes how often the file's record has been reused. */
 struct file_identity platform_file_identity(const char *path)
 {
 	return (struct file_identity){.number = platform_file_number(path)};
 }
 
-/* NTFS overwrites in place. */
+/* Does nothing: NTFS overwrites data in place. */
 void platform_file_avoid_copy_on_write(const char *path)
 {
 	(void)path;
@@ -179,7 +181,8 @@ int platform_file_link(const char *from, const char *to)
 	return result;
 }
 
-/* NTFS writes its journal in order: what is flushed takes all changes before it along. */
+/* Flushes the file rather than its directory. NTFS writes its journal in order, so a flush also
+ * makes all earlier changes durable. */
 int platform_sync_name(const char *path, const char *directory)
 {
 	wchar_t wide[TEXT_PATH_UNITS];
@@ -254,7 +257,8 @@ static enum code refuse(const char *path, PSID who, const char *what, struct err
 static enum code judge_list(const char *path, enum secret_kind kind, PACL list, struct error *error)
 {
 	if (list == NULL)
-		return error_set(error, CODE_DENIED, "%s: everyone can read and replace it", path);
+		return error_set(error, CODE_DENIED, "%s: everyone can read and replace the secret",
+		                 path);
 	for (DWORD i = 0; i < list->AceCount; i++) {
 		void *entry = NULL;
 		PSID who = GetAce(list, i, &entry) ? account_allowed(entry, HARMFUL) : NULL;
@@ -278,7 +282,7 @@ static enum code judge(const char *path, enum secret_kind kind, HANDLE file, str
 	                                     OWNER_SECURITY_INFORMATION | DACL_SECURITY_INFORMATION,
 	                                     &owner, NULL, &list, NULL, &facts);
 	if (failed != ERROR_SUCCESS)
-		return system_failure(error, failed, "%s: who may read it", path);
+		return system_failure(error, failed, "%s: cannot read its permissions", path);
 	const enum code code = account_is_trusted(owner)
 	                           ? judge_list(path, kind, list, error)
 	                           : refuse(path, owner, "owns the file and can replace", error);
@@ -290,7 +294,7 @@ static enum code open_secret(const char *path, HANDLE *file, struct error *error
 {
 	wchar_t wide[TEXT_PATH_UNITS];
 	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
-		return error_set(error, CODE_INVALID, "%s: no path", path);
+		return error_set(error, CODE_INVALID, "%s: not a valid path", path);
 	*file = file_open_waiting(wide, GENERIC_READ, FILE_SHARE_READ | FILE_SHARE_DELETE, NULL,
 	                          OPEN_EXISTING, FILE_ATTRIBUTE_NORMAL);
 	return *file != INVALID_HANDLE_VALUE ? CODE_OK
@@ -308,7 +312,7 @@ enum code platform_check_secret(const char *path, struct error *error)
 	return code;
 }
 
-/* Reads one byte more than fits, if there is one. */
+/* Reads up to `size` bytes. Filling the whole buffer shows that the secret is too long. */
 static enum code read_bytes(const char *path, HANDLE file, char *secret, size_t size,
                             size_t *length, struct error *error)
 {
@@ -339,7 +343,7 @@ enum code platform_secret_bytes(const char *path, enum secret_kind kind, char *s
 	return code;
 }
 
-/* The service can read all that this program makes: users.c. */
+/* Does nothing: the service can read every file that this program creates; see users.c. */
 enum code platform_secret_share(const char *path, struct error *error)
 {
 	(void)path;
@@ -347,7 +351,7 @@ enum code platform_secret_share(const char *path, struct error *error)
 	return CODE_OK;
 }
 
-/* Services of Windows get no secrets from their manager. */
+/* Always false: the Windows service manager passes no secrets to services. */
 bool platform_secret_handed(const char *name, char *path, size_t size)
 {
 	(void)name;
@@ -356,13 +360,14 @@ bool platform_secret_handed(const char *name, char *path, size_t size)
 	return false;
 }
 
-/* Shared memory as mapped files. A mapped file cannot be deleted but can be renamed, so a forgotten
- * one is renamed, and deleted when the next is forgotten. */
+/* Shared memory as mapped files. A mapped file cannot be deleted but can be renamed, so
+ * platform_shared_forget renames the file, and its next call deletes it. */
 
-/* Forgotten files that may still be mapped; a worker and the guard have one each. */
+/* The number of discarded files that may still be mapped; a worker and the guard map one each. */
 enum { FORGOTTEN_MAX = 8 };
 
-/* Kept in memory if there is room: it is not needed after a power cut. */
+/* Opens the file as temporary, so that Windows keeps it in memory if there is room: the data is not
+ * needed after a power cut. */
 static HANDLE open_file(const char *path, DWORD disposition)
 {
 	wchar_t wide[TEXT_PATH_UNITS];
@@ -383,7 +388,7 @@ static HANDLE open_file(const char *path, DWORD disposition)
 	return file;
 }
 
-/* CODE_DENIED: the file is a link. */
+/* Gets the size of the file. Returns CODE_DENIED if the file is a link. */
 static enum code measure(const char *path, HANDLE file, uint64_t *size, struct error *error)
 {
 	BY_HANDLE_FILE_INFORMATION facts;
@@ -397,7 +402,7 @@ static enum code measure(const char *path, HANDLE file, uint64_t *size, struct e
 	return CODE_OK;
 }
 
-/* A mapping makes the file as long as itself, with all its space. */
+/* Maps the file. The mapping extends the file to `size`, and allocates all of that space. */
 static void *map(HANDLE file, size_t size)
 {
 	HANDLE section = CreateFileMappingW(file, NULL, PAGE_READWRITE,
@@ -436,14 +441,15 @@ enum code platform_shared_find(const char *path, size_t size, void **memory, str
 		return system_failure(error, GetLastError(), "%s", path);
 	enum code code = measure(path, file, &found, error);
 	if (code == CODE_DENIED || (code == CODE_OK && found != size))
-		code = error_set(error, CODE_NOT_FOUND, "%s: nothing that can be used", path);
+		code =
+		    error_set(error, CODE_NOT_FOUND, "%s: not a usable shared memory file", path);
 	if (code == CODE_OK && (*memory = map(file, size)) == NULL)
 		code = system_failure(error, GetLastError(), "%s", path);
 	CloseHandle(file);
 	return code;
 }
 
-/* Returns an error of Windows. */
+/* Renames the file aside, and deletes the files renamed earlier. Returns a Windows error code. */
 static DWORD forget_once(const wchar_t *wide)
 {
 	wchar_t aside[TEXT_PATH_UNITS + 16];
@@ -481,8 +487,8 @@ void platform_shared_close(void *memory, size_t size)
 }
 
 /*
- * Programs are beside this one. Installers often add directories to PATH that every user may write
- * to, and every user may create C:\usr\sbin.
+ * Programs are searched for only in this program's directory. Installers often add directories to
+ * PATH that every user may write to, and every user may create C:\usr\sbin.
  */
 
 static bool search(const wchar_t *places, const wchar_t *name, char path[CONFIG_PATH_BYTES])

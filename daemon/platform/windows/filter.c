@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The address filter, in the Windows Filtering Platform. Each run directory has a sublayer. In it,
- * static filters block the addresses until a reboot. Guard and worker each outweigh them with
- * permits in a dynamic session, which Windows ends with the process. A permit decides only its own
- * sublayer, so it needs no condition and opens nothing that a firewall blocks.
+ * The address filter, in the Windows Filtering Platform. Each run directory has a sublayer, in
+ * which static filters block the addresses until a reboot. Guard and worker each override the
+ * blocks with permits in a dynamic session, which Windows closes when the process exits. A permit
+ * decides only its own sublayer, so it needs no condition and opens nothing that a firewall blocks.
  *
- * The worker adds blocks only when both have their permits, so that either can be replaced without
- * the loss of a packet. Keys are computed, so nothing has to be searched for.
+ * The worker adds blocks only when both processes have their permits, so that either can be
+ * replaced without the loss of a packet. Keys are computed, so nothing has to be searched for.
  *
- * Each call is a request to a service that may be busy or restart. So a thread makes them, and
+ * Each call is a request to a service that may be busy or restart. So a thread makes the calls, and
  * verifies the result once a second.
  */
 #include "daemon/platform/windows/fallback.h"
@@ -31,10 +31,10 @@ enum {
 	STARTING = ERROR_IO_PENDING,
 };
 
-/* Also the weights. */
+/* The kinds of filter. The values also serve as filter weights. */
 enum kind { BLOCK = 1, PERMIT = 2 };
 
-/* mingw-w64 lacks these: FWPM_LAYER_{IN,OUT}BOUND_IPPACKET_V4, the same of V6, and
+/* mingw-w64 lacks these GUIDs: FWPM_LAYER_{IN,OUT}BOUND_IPPACKET_V4, their V6 counterparts, and
  * FWPM_CONDITION_IP_LOCAL_ADDRESS. */
 static const GUID LAYERS[LAYER_COUNT] = {
     {0xc86fd1bf, 0x21cd, 0x497e, {0xa0, 0xbb, 0x17, 0x42, 0x5c, 0x88, 0x5c, 0x58}},
@@ -60,7 +60,7 @@ struct wfp {
 	void(WINAPI *release)(void **);
 };
 
-/* In the order of that structure. */
+/* The function names, in the order of the fields of struct wfp. */
 static const char *const FUNCTIONS[] = {
     "FwpmEngineOpen0",          "FwpmEngineClose0", "FwpmTransactionBegin0",
     "FwpmTransactionCommit0",   "FwpmSubLayerAdd0", "FwpmSubLayerGetByKey0",
@@ -72,11 +72,11 @@ static_assert(sizeof FUNCTIONS == sizeof(struct wfp), "a name for each");
 struct filter {
 	struct wfp wfp;
 	GUID sublayer;
-	HANDLE session; /* the dynamic one */
+	HANDLE session; /* the dynamic session, which holds the permits */
 	HANDLE thread, stop, looked;
-	_Atomic DWORD failed; /* the last look */
+	_Atomic DWORD failed; /* the result of the last check */
 
-	bool is_worker; /* the rest is the worker's */
+	bool is_worker; /* the fields below are used only in the worker */
 	bool is_off, is_written;
 	DWORD guard;
 	struct filter_list list;
@@ -110,7 +110,8 @@ static GUID sublayer_of(const char *run_dir)
 	return key;
 }
 
-/* Blocks are numbered without a gap, with process 0; permits by their layer. */
+/* Returns a filter's key. Blocks have process 0 and consecutive numbers; permits are numbered by
+ * layer. */
 static GUID key_of(const struct filter *filter, DWORD process, unsigned number)
 {
 	GUID key = filter->sublayer;
@@ -129,7 +130,7 @@ static DWORD find(const struct filter *filter, DWORD(WINAPI *get)(HANDLE, const 
 	return failed;
 }
 
-/* A block for the address, or else a permit for all. */
+/* Adds a filter that blocks `address`, or one that permits everything if `address` is NULL. */
 static DWORD add(const struct filter *filter, HANDLE session, GUID key, unsigned layer,
                  const struct address *address)
 {
@@ -180,8 +181,8 @@ static void close_session(struct filter *filter)
 	filter->session = NULL;
 }
 
-/* A session does not outlive its service. It is given up only when a new one has opened,
- * because the permits end with it. */
+/* Looks up the sublayer, reopening the session if the filtering service has restarted. The old
+ * session is closed only once a new one is open, because closing it removes the permits. */
 static DWORD find_sublayer(struct filter *filter)
 {
 	HANDLE old = filter->session;
@@ -205,7 +206,7 @@ static DWORD add_sublayer(const struct filter *filter, HANDLE session)
 {
 	wchar_t name[] = L"failoverd";
 	FWPM_SUBLAYER0 made;
-	memset(&made, 0, sizeof made); /* mingw-w64 has half of `flags` as padding */
+	memset(&made, 0, sizeof made); /* mingw-w64 declares half of `flags` as padding */
 	made.subLayerKey = filter->sublayer;
 	made.displayData.name = name;
 	made.weight = UINT16_MAX;
@@ -236,7 +237,7 @@ static DWORD replace_blocks(const struct filter *filter, HANDLE session)
 	return failed;
 }
 
-/* Changes static objects, all or none: closing a session aborts its transaction. */
+/* Changes static objects in one transaction; after a failure, closing the session aborts it. */
 static DWORD transact(struct filter *filter, DWORD (*change)(const struct filter *, HANDLE))
 {
 	HANDLE session;
@@ -290,7 +291,8 @@ static DWORD keep_blocks(struct filter *filter)
 
 /* The thread. */
 
-/* Where no worker has wanted a sublayer, nothing is added. */
+/* Checks and restores the sublayer, permits and blocks. Adds nothing if no worker has needed a
+ * sublayer. */
 static DWORD look(struct filter *filter)
 {
 	DWORD failed = find_sublayer(filter);
@@ -349,11 +351,10 @@ enum fallback_state filter_state(const struct filter *filter, struct error *deta
 		return FALLBACK_PENDING;
 	}
 	if (failed != NO_ERROR) {
-		(void)error_set(
-		    detail, CODE_SYSTEM,
-		    "error 0x%lx of the Windows Filtering Platform: the service BFE has to "
-		    "run, and the daemon to be an administrator",
-		    failed);
+		(void)error_set(detail, CODE_SYSTEM,
+		                "Windows Filtering Platform error 0x%lx: the BFE service must be "
+		                "running, and the daemon must be an administrator",
+		                failed);
 		return FALLBACK_NONE;
 	}
 	(void)error_set(detail, CODE_OK,
@@ -377,7 +378,7 @@ enum code fallback_remove(struct filter *permit, const char *run_dir, struct err
 	if (permit != NULL && permit->thread != NULL && SetEvent(permit->stop))
 		(void)WaitForSingleObject(permit->thread, LOCK_WAIT_MS);
 	DWORD failed = find_sublayer(&none);
-	/* Static filters end with the service that has them. */
+	/* If the filtering service is not running, its static filters are gone too. */
 	const bool is_absent = failed == (DWORD)FWP_E_SUBLAYER_NOT_FOUND ||
 	                       (none.session == NULL && failed != ERROR_ACCESS_DENIED);
 	close_session(&none);
@@ -386,7 +387,8 @@ enum code fallback_remove(struct filter *permit, const char *run_dir, struct err
 	failed = transact(&none, replace_blocks);
 	if (failed != NO_ERROR)
 		return system_failure(error, failed, "cannot remove the address filter");
-	/* Fails while a permit is left, but blocks nothing by itself. */
+	/* Removing the sublayer fails while a permit is left, but the sublayer alone blocks
+	 * nothing. */
 	(void)transact(&none, remove_sublayer);
 	return CODE_OK;
 }

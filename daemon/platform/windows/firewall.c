@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Asks Windows Firewall for its verdict on a port. The newer interface only lists rules, and leaves
- * profiles and precedence to the caller.
+ * Asks Windows Firewall whether a port is allowed, through INetFwMgr. The newer interface only
+ * lists rules, and leaves profiles and precedence to the caller.
  */
 #include <winsock2.h>
 #include <windows.h>
 
 #include <netfw.h>
-#undef interface /* a macro of COM; the configuration has fields of that name */
+#undef interface /* a COM macro; the configuration has fields of that name */
 
 #include "daemon/platform/installation.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
-/* CLSID_NetFwMgr and IID_INetFwMgr: libuuid would bring many others along. */
+/* CLSID_NetFwMgr and IID_INetFwMgr, defined here because libuuid would link in many other GUIDs. */
 static const GUID MANAGER_CLASS = {
     0x304ce942, 0x6e39, 0x40d8, {0x94, 0x3a, 0xb9, 0x13, 0xc4, 0x0c, 0x9c, 0xd4}};
 static const GUID MANAGER_INTERFACE = {

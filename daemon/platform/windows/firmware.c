@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The strings of SMBIOS, from its raw table (DMTF DSP0134). A structure begins with its type and
- * length; its fields number the strings that follow it, from 1, and two zeros end those.
+ * Reads SMBIOS strings from the raw table (DMTF DSP0134). A structure begins with its type and
+ * length. Its fields refer by number, from 1, to the strings that follow it, and two zero bytes end
+ * the strings.
  */
 #include "daemon/platform/firmware.h"
 
@@ -14,9 +15,9 @@
 
 enum {
 	PROVIDER = 0x52534d42, /* "RSMB" */
-	PREFIX_BYTES = 8,      /* that Windows puts before the table */
+	PREFIX_BYTES = 8,      /* the header that Windows puts before the table */
 	HEAD_BYTES = 4,
-	SPARE_BYTES = 4, /* zeros behind the table, which end every string and structure */
+	SPARE_BYTES = 4, /* zeros after the table, so that every string and structure ends */
 };
 
 static const struct place {
@@ -38,7 +39,8 @@ static uint8_t *read_table(size_t *size)
 	return table;
 }
 
-/* Returns the first structure of the type that reaches beyond the offset, or NULL. */
+/* Returns the first structure of `place.type` that is long enough to contain `place.offset`, or
+ * NULL. */
 static const uint8_t *find_structure(const uint8_t *table, size_t size, struct place place)
 {
 	size_t at = PREFIX_BYTES;

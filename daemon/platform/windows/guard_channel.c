@@ -22,7 +22,7 @@ enum { EXIT_NOT_RUN = 127 };
 
 struct guard_channel {
 	HANDLE handles[GUARD_HANDLES];
-	struct watch *watch; /* owned; NULL: none */
+	struct watch *watch; /* owned; NULL while the guard is not watched */
 	void (*gone)(void *context);
 	void *context; /* borrowed */
 };
@@ -43,7 +43,8 @@ bool guard_channel_handles(HANDLE handles[GUARD_HANDLES])
 	return true;
 }
 
-/* The guard records this process before it signals, unless it has died. */
+/* Waits for the guard's signal, which comes after the guard has recorded this process. Exits if the
+ * guard dies first. */
 static void wait_for_go(const HANDLE handles[GUARD_HANDLES])
 {
 	const HANDLE either[] = {handles[GUARD_GO], handles[GUARD_PROCESS]};
@@ -62,8 +63,10 @@ struct guard_channel *guard_channel_open(bool *is_managed)
 	if (!guard_channel_handles(handles))
 		return NULL;
 	wait_for_go(handles);
-	/* Else what an earlier worker has started would end with the guard. */
-	(void)job_inherit(handles[GUARD_PROCESS]); /* adopting a child opens its job, too */
+	/* Hold the guard's jobs too, or the children of an earlier worker would die with the
+	 * guard. */
+	/* a failure is harmless: adopting a child also opens its job */
+	(void)job_inherit(handles[GUARD_PROCESS]);
 	struct guard_channel *channel = calloc(1, sizeof *channel);
 	for (int i = 0; channel != NULL && i < GUARD_HANDLES; i++) {
 		(void)SetHandleInformation(handles[i], HANDLE_FLAG_INHERIT, 0);
@@ -90,7 +93,7 @@ enum code guard_channel_watch(struct guard_channel *channel, uv_loop_t *loop,
 	                               uv_strerror(failed));
 }
 
-/* The events stay open: host_requests may still wait for one. */
+/* Leaves the events open, because host_requests may still be waiting for one. */
 void guard_channel_close(struct guard_channel *channel)
 {
 	if (channel != NULL)
@@ -118,7 +121,8 @@ bool guard_channel_is_dead(const struct guard_channel *channel)
 	return child_has_ended(channel->handles[GUARD_PROCESS]);
 }
 
-/* It must not take itself for a worker. */
+/* Starts a new guard. The channel variable is removed first, or the new process would consider
+ * itself a worker. */
 enum code guard_channel_start_installed(char *const argv[], int64_t *pid, struct error *error)
 {
 	struct launch launch = {.flags = DETACHED_PROCESS};
@@ -144,8 +148,8 @@ enum code guard_channel_start_installed(char *const argv[], int64_t *pid, struct
 	return CODE_OK;
 }
 
-/* Another process may have its number by now; then it seems to live, and nothing worse happens than
- * that no other guard is started. */
+/* Returns whether the process has ended. If its ID has been reused, the process seems to be alive;
+ * the only consequence is that no other guard is started. */
 bool guard_channel_collect(int64_t pid)
 {
 	HANDLE process = OpenProcess(SYNCHRONIZE, FALSE, (DWORD)pid);
@@ -157,8 +161,8 @@ bool guard_channel_collect(int64_t pid)
 	return has_ended;
 }
 
-/* The only request is to stop, which the guard passes on. The worker has no console to interrupt
- * it, reloads come as commands, and Windows does not limit its computing. */
+/* The only request on Windows is to stop, which the guard passes on. The worker has no console to
+ * interrupt it, reloads come as commands, and Windows sets no CPU time limit. */
 
 struct host_requests {
 	void (*asked)(void *context, enum host_request request);
@@ -200,9 +204,9 @@ void host_requests_close(struct host_requests *requests)
 		watch_close(requests->watch, requests);
 }
 
-/* Keepers. The HANDLE numbers are in a variable that no other child gets. With the job a keeper
- * gets a named event; while that exists the job is not given again, however often the service is
- * inspected. */
+/* Keepers. Their HANDLE numbers are in an environment variable that no other child gets. A keeper
+ * receives a named event with each job; while that event exists the job is not given again, however
+ * often the service is inspected. */
 
 static const wchar_t VARIABLE[] = L"FAILOVERD_KEEPERS";
 
@@ -233,7 +237,7 @@ void keepers_close(struct keepers *keepers)
 	*keepers = (struct keepers){0};
 }
 
-/* Of this process, which was given them. */
+/* Reads the keepers' handles that this process has inherited. Returns false if it has none. */
 static bool find(HANDLE processes[KEEPERS])
 {
 	wchar_t text[KEEPERS_VARIABLE_UNITS], *at = text, *rest;
@@ -273,7 +277,8 @@ bool keeper_is_gone(HANDLE keeper)
 	return is_gone;
 }
 
-/* Each keeper that lives must have the job, or its processes would end with the other keeper. */
+/* Gives the job to every living keeper. If one lacked it, the job's processes would die with the
+ * other keeper. */
 static bool keep_all(HANDLE job, const char *name, const HANDLE processes[KEEPERS])
 {
 	bool is_kept = false;
@@ -286,7 +291,8 @@ static bool keep_all(HANDLE job, const char *name, const HANDLE processes[KEEPER
 	return is_kept;
 }
 
-/* It is kept before it is joined: else the end of this process could kill what is in it. */
+/* The keepers get the job before the process joins it; otherwise the exit of this helper could kill
+ * the job's processes. */
 bool keepers_join(const char *name, HANDLE process)
 {
 	HANDLE processes[KEEPERS];

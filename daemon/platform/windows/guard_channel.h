@@ -10,40 +10,44 @@
 #include <windows.h>
 
 enum guard_handle {
-	GUARD_GO,      /* the worker begins */
-	GUARD_STOP,    /* it is to end in order; set until it listens; again: at once */
-	GUARD_READY,   /* it works */
-	GUARD_REPLACE, /* it ends for the program in the file to take over */
-	GUARD_LOOK,    /* the guard looks again at what is up */
-	GUARD_PROCESS, /* the guard itself, which keeps jobs: job.h */
-	GUARD_PORTS,   /* the list of the UDP ports that it keeps: kept_ports.h */
+	GUARD_GO, /* the worker may begin */
+	/* asks the worker to stop, at once if repeated; stays set until the worker listens */
+	GUARD_STOP,
+	GUARD_READY,   /* the worker is ready */
+	GUARD_REPLACE, /* the worker is exiting so that the installed program can take over */
+	GUARD_LOOK,    /* makes the guard recheck which resources are up */
+	GUARD_PROCESS, /* the guard process, which holds the jobs: see job.h */
+	GUARD_PORTS,   /* the list of UDP ports that the guard holds: see kept_ports.h */
 	GUARD_HANDLES
 };
 enum { GUARD_EVENTS = GUARD_PROCESS, GUARD_VARIABLE_UNITS = 17 * GUARD_HANDLES };
 
-/* Those of this process. False: no guard started it. */
+/* Gets the handles that this process inherited from its guard. Returns false if no guard started
+ * it. */
 bool guard_channel_handles(HANDLE handles[GUARD_HANDLES]);
 
-/* The worker and its guard keep the jobs of services (job.h). A service is started by a child of
- * the worker that runs this very program and ends soon; from the worker it has a HANDLE of each of
- * the two, and by that it gives them the job. When both have died, the system kills the service. */
+/* The keepers, namely the worker and its guard, hold the jobs of services (job.h). A service is
+ * started by a short-lived child of the worker that runs this same program. The child inherits a
+ * HANDLE of each keeper, and uses those to give them the job. When both keepers have died, the
+ * system kills the service. */
 
 enum { KEEPERS = 2, KEEPERS_VARIABLE_UNITS = 64 };
 
 struct keepers {
-	HANDLE processes[KEEPERS];                /* to be inherited */
-	wchar_t variable[KEEPERS_VARIABLE_UNITS]; /* "NAME=value", for the child */
+	HANDLE processes[KEEPERS];                /* inheritable handles of worker and guard */
+	wchar_t variable[KEEPERS_VARIABLE_UNITS]; /* "NAME=value", for the child's environment */
 };
 
-/* For a child of this worker; there are none if no guard watches over it. False: see
- * GetLastError. */
+/* Opens the keepers' handles for a child of this worker; there are none if the worker has no guard.
+ * Returns false on failure; see GetLastError. */
 bool keepers_open(struct keepers *keepers);
 void keepers_close(struct keepers *keepers); /* accepts an all-zero struct */
 
-/* After a keeper has not taken a job: whether that is because it is ending or has ended. Leaves the
- * last error as it is. */
+/* Call this after a keeper failed to receive a job. Returns whether the cause is that the keeper is
+ * exiting or has exited. Preserves GetLastError. */
 bool keeper_is_gone(HANDLE keeper);
 
-/* Puts a running process into the named job, creating that if missing, and hands the job to the
- * keepers, or to the process itself if there are none. False: see GetLastError. */
+/* Puts a running process into the named job, which is created if missing. Gives the job to the
+ * keepers, or to the process itself if there are no keepers. Returns false on failure; see
+ * GetLastError. */
 bool keepers_join(const char *name, HANDLE process);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The guard on Windows: events and HANDLEs, all created before anything can go wrong.
+ * The guard on Windows. All its events and HANDLEs are created at startup, so that it lacks none in
+ * an emergency.
  */
 #include <stdatomic.h>
 #include <stdio.h>
@@ -20,7 +21,8 @@
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
-/* Sets `event` on each suspend and resume; borrowed until power_close. NULL: unsupported. */
+/* Has `event` set on each suspend and resume; the event is borrowed until power_close. Returns NULL
+ * if the system does not support this. */
 HANDLE power_open(HANDLE event);
 
 /* Suspend and resume. Windows calls back on a thread of its own. powrprof.dll is loaded at run
@@ -63,35 +65,38 @@ static void power_close(HANDLE news)
 }
 
 enum {
-	/* After an unexpected failure: do not spin at high priority. */
+	/* The pause after an unexpected failure, so that the guard does not spin at high
+	 * priority. */
 	FAILED_PAUSE_MS = 5,
-	TICK_NS = 100, /* of timers */
+	TICK_NS = 100, /* the unit of waitable timers */
 	NS_PER_MS = 1000000,
-	DUTY_MS = 20, /* the longest wait between two rounds while a worker is created */
+	/* the longest time between two calls of the guard's duty while a worker is being created */
+	DUTY_MS = 20,
 };
 
 struct guard_host {
-	HANDLE shared[GUARD_HANDLES]; /* the worker inherits them */
+	HANDLE shared[GUARD_HANDLES]; /* the handles that the worker inherits */
 	HANDLE timer;
-	HANDLE power;  /* NULL: suspend is not reported */
-	HANDLE asked;  /* to end, by a console or the service manager */
-	HANDLE worker; /* NULL: none */
+	HANDLE power;  /* NULL if suspend is not reported */
+	HANDLE asked;  /* set when a console or the service manager asks the guard to stop */
+	HANDLE worker; /* NULL if there is no worker */
 	bool is_ready;
-	bool is_renewed;             /* the worker is of the program that is in the file now */
-	struct arguments *arguments; /* room for those of the worker */
-	struct manager *manager;     /* NULL: not started as a service */
+	bool is_renewed; /* workers are started from the currently installed program file */
+	struct arguments *arguments; /* a buffer for the worker's command line */
+	struct manager *manager;     /* NULL if the guard was not started as a service */
 	struct terminal *terminal;
 };
 
-/* Requests of a console. */
+/* Requests from a console. */
 
-/* Windows calls without a context. */
+/* The `asked` event is global because Windows calls the console handler without a context. */
 static HANDLE the_asked;
 
-/* When the console is closed, Windows ends the process as soon as this returns, or after 5 s. */
+/* Handles console events. When the console is closed, Windows terminates the process as soon as
+ * this handler returns, or after 5 s. */
 static BOOL WINAPI on_console(DWORD event)
 {
-	/* Only services get this one, and it concerns another session. */
+	/* Only services get the logoff event, and it concerns another session. */
 	if (event == CTRL_LOGOFF_EVENT)
 		return TRUE;
 	(void)SetEvent(the_asked);
@@ -102,7 +107,8 @@ static BOOL WINAPI on_console(DWORD event)
 
 /* Opening. */
 
-/* False: see GetLastError. No call follows one that has failed, as it could change that error. */
+/* Returns false on failure; see GetLastError. Stops at the first failure, since a later call could
+ * change that error. */
 static bool open_handles(struct guard_host *host)
 {
 	SECURITY_ATTRIBUTES inherited = {.nLength = sizeof inherited, .bInheritHandle = TRUE};
@@ -130,10 +136,11 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 	if (!open_handles(made)) {
 		const DWORD reason = GetLastError();
 		guard_host_close(made);
-		return system_failure(error, reason, "cannot create its events and handles");
+		return system_failure(error, reason,
+		                      "cannot create the guard's events and handles");
 	}
-	/* Leases expire in sleep, and the time of day that wakes the guard then may be wrong. libuv
-	 * wakes the worker in the same way. */
+	/* Wake the guard on resume: leases expire during sleep, and the time of day that its timer
+	 * uses may be wrong afterwards. libuv wakes the worker in the same way. */
 	made->power = power_open(made->shared[GUARD_LOOK]);
 	made->terminal = terminal_open();
 	if (manager_open(&made->manager, made->asked, error) != CODE_OK) {
@@ -146,12 +153,13 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 	return CODE_OK;
 }
 
-/* A console may still call: `asked` stays. */
+/* Leaves `asked` open, because the console handler may still be called. */
 void guard_host_close(struct guard_host *host)
 {
 	if (host == NULL)
 		return;
-	kept_ports_release_earlier(host->shared); /* before the service counts as stopped */
+	/* free the ports before the service counts as stopped */
+	kept_ports_release_earlier(host->shared);
 	host_log_finish();
 	manager_close(host->manager);
 	terminal_close(host->terminal);
@@ -169,8 +177,9 @@ void guard_host_close(struct guard_host *host)
 
 /* The worker. */
 
-/* The worker reads it, and so do those that it starts without an environment of their own.
- * Without it the new process would take itself for a guard. False: see GetLastError. */
+/* Puts the handle numbers into the environment, which the worker inherits, as do its children that
+ * get no environment of their own. Without the variable the new process would consider itself a
+ * guard. Returns false on failure; see GetLastError. */
 static bool name_handles(const struct guard_host *host)
 {
 	wchar_t text[GUARD_VARIABLE_UNITS + 1];
@@ -178,7 +187,7 @@ static bool name_handles(const struct guard_host *host)
 	for (int i = 0; i < GUARD_HANDLES; i++)
 		length += text_format(text + length, (size_t)(GUARD_VARIABLE_UNITS + 1 - length),
 		                      L"%I64x ", (unsigned long long)(uintptr_t)host->shared[i]);
-	if (host->manager == NULL) /* the variable is seldom there to be removed */
+	if (host->manager == NULL) /* usually fails, as the variable is seldom set */
 		(void)SetEnvironmentVariableW(GUARD_MANAGED_NAME, NULL);
 	return SetEnvironmentVariableW(GUARD_CHANNEL_NAME, text) &&
 	       (host->manager == NULL || SetEnvironmentVariableW(GUARD_MANAGED_NAME, L"1"));
@@ -192,8 +201,8 @@ static bool find_program(const struct guard_host *host, wchar_t program[TEXT_PAT
 	return length > 0 && length < TEXT_PATH_UNITS;
 }
 
-/* Without a console: events of the guard's console do not reach the worker, which is free to join
- * those of its children (child.c). */
+/* Creates the worker without a console, so that events of the guard's console do not reach it, and
+ * it can attach to the consoles of its children (child.c). */
 static bool spawn(struct guard_host *host, char *const argv[], PROCESS_INFORMATION *made)
 {
 	struct launch launch = {.program = host->arguments->program,
@@ -216,7 +225,8 @@ struct creation {
 	char *const *argv;
 	PROCESS_INFORMATION made;
 	DWORD failed;
-	atomic_bool is_over; /* the guard learns of the end even if it cannot wait for the thread */
+	/* shows that the thread is done, even if waiting for the thread fails */
+	atomic_bool is_over;
 };
 
 static DWORD WINAPI create(void *context)
@@ -263,7 +273,8 @@ enum code guard_host_spawn(struct guard_host *host, char *const argv[],
 		host->worker = made.hProcess;
 		return CODE_OK;
 	}
-	/* The next guard would not recognize this worker, and would start another beside it. */
+	/* Without its start time, the next guard would not recognize this worker, and would start
+	 * another beside it. */
 	const DWORD reason = GetLastError();
 	(void)TerminateProcess(made.hProcess, JOB_KILLED);
 	CloseHandle(made.hProcess);
@@ -277,9 +288,9 @@ void guard_host_go(struct guard_host *host)
 
 /* Waiting. */
 
-/* Returns the time-out for the wait, which is relative and stops while the host sleeps. The timer
- * is due at a time of day, which advances meanwhile but may be set. If either is early, the guard
- * merely looks again. */
+/* Sets the timer, and returns a timeout for the wait. The timeout is relative, and stops while the
+ * host sleeps. The timer is due at a time of day, which advances during sleep but may be changed.
+ * If either fires early, the guard merely checks again. */
 static DWORD set_timer(struct guard_host *host, struct instant until)
 {
 	FILETIME time;
@@ -308,7 +319,7 @@ static void collect(struct guard_host *host, struct worker_end *end)
 	(void)snprintf(end->cause, sizeof end->cause, "%s", known.cause);
 	CloseHandle(host->worker);
 	host->worker = NULL;
-	/* A new program that does not get ready does not serve: back to this one. */
+	/* If a new program exits before it is ready, go back to the guard's own program. */
 	host->is_renewed = host->is_renewed && host->is_ready;
 }
 
@@ -321,7 +332,7 @@ unsigned guard_host_wait(struct guard_host *host, struct instant until, struct w
 	    {host->asked, WAKE_ASKED_TO_END},
 	    {host->shared[GUARD_READY], host->is_ready ? 0 : WAKE_WORKER_READY},
 	    {host->shared[GUARD_REPLACE], WAKE_WORKER_REPLACE},
-	    {host->shared[GUARD_LOOK], 0}, /* to be awake is all it takes */
+	    {host->shared[GUARD_LOOK], 0}, /* waking up is enough */
 	};
 	enum { EVENTS = sizeof events / sizeof *events };
 	HANDLE waited[EVENTS + 2];
@@ -333,13 +344,15 @@ unsigned guard_host_wait(struct guard_host *host, struct instant until, struct w
 	waited[count] = host->timer;
 	const DWORD first =
 	    WaitForMultipleObjects(count + 1, waited, FALSE, set_timer(host, until));
-	if (first == WAIT_FAILED) /* then each object is asked by itself, below */
+	if (first == WAIT_FAILED) /* each object is then polled separately, below */
 		Sleep(FAILED_PAUSE_MS);
-	/* Windows names the first that is set, so none of the others is. */
+	/* Windows returns the first object that is set, and the timer is last, so no other object
+	 * is set. */
 	if (first == WAIT_TIMEOUT || first == WAIT_OBJECT_0 + count)
 		return WAKE_TIME;
 	unsigned wake = instant_reached(platform_now(), until) ? WAKE_TIME : 0;
-	/* Before the events: what the worker said last must be known when its end is. */
+	/* Check for the worker's exit before its events, so that its last signals are reported
+	 * together with the exit. */
 	const bool has_ended = host->worker != NULL && child_has_ended(host->worker);
 	for (DWORD i = 0; i < EVENTS; i++)
 		if (first == WAIT_OBJECT_0 + i || is_set(waited[i]))
@@ -361,7 +374,8 @@ void guard_host_kill_worker(struct guard_host *host)
 		(void)TerminateProcess(host->worker, JOB_KILLED);
 }
 
-/* False: the worker is known to have ended. Otherwise *process is set, if it could be opened. */
+/* Returns false if the worker is known to have ended. Otherwise sets *process, or leaves it NULL if
+ * the process cannot be opened. */
 static bool open_worker(const struct worker_id *worker, DWORD access, HANDLE *process)
 {
 	*process = worker->pid == 0 ? NULL : child_find(worker->pid, worker->started, access);
@@ -391,15 +405,18 @@ bool guard_host_end_orphan(const struct worker_id *worker, struct error *error)
 	HANDLE process;
 	if (!open_worker(worker, PROCESS_TERMINATE | PROCESS_DUP_HANDLE, &process))
 		return true;
-	/* Its children keep running only if their jobs are kept. The next worker adopts them. */
+	/* The old worker's children keep running only if this guard holds their jobs. The next
+	 * worker adopts them. */
 	if (process == NULL || !job_inherit(process) || !TerminateProcess(process, JOB_KILLED))
-		(void)system_failure(error, GetLastError(), "cannot take over from that worker");
+		(void)system_failure(error, GetLastError(),
+		                     "cannot take over from the earlier worker");
 	if (process != NULL)
 		CloseHandle(process);
 	return false;
 }
 
-/* A process of Windows stays what it is: the next worker is started from the file. */
+/* A Windows process cannot replace its program, so only the next worker is started from the
+ * installed file. */
 enum code guard_host_renew(struct guard_host *host, char *const argv[], struct error *error)
 {
 	(void)argv;
@@ -418,7 +435,7 @@ struct span guard_host_manager_interval(const struct guard_host *host)
 	return manager_interval(host->manager);
 }
 
-/* A job that is not there has nothing running in it: job.h. */
+/* If a job no longer exists, none of its processes is running: see job.h. */
 bool guard_host_strike(const struct child_id *id, struct error *error)
 {
 	DWORD failed;

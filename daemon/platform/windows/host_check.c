@@ -18,7 +18,8 @@
 
 enum { TOKEN_FACT_BYTES = 128 * 1024 }; /* A token has at most 1024 groups. */
 
-/* The token of a console that is not elevated has the group only to deny it access. */
+/* Returns whether the Administrators group is enabled. The token of a console that is not elevated
+ * has that group for deny entries only. */
 static bool has_administrators(const TOKEN_GROUPS *groups)
 {
 	const SID_AND_ATTRIBUTES *group = groups->Groups;
@@ -38,7 +39,8 @@ static bool has_privilege(const TOKEN_PRIVILEGES *privileges, LUID wanted)
 	return false;
 }
 
-/* Reads only the fact that `right` depends on. False: see GetLastError. */
+/* Reads only the token information that `right` depends on. Returns false on failure; see
+ * GetLastError. */
 static bool read_token(HANDLE token, enum right right, void *facts, bool *has_right)
 {
 	static const TOKEN_INFORMATION_CLASS classes[RIGHTS] = {[RIGHT_ADDRESSES] = TokenGroups,
@@ -58,7 +60,7 @@ static bool read_token(HANDLE token, enum right right, void *facts, bool *has_ri
 }
 
 /* An administrator may query the token of a service that has its own SID, but may not duplicate it,
- * which CheckTokenMembership would need. Returns an error number of Windows. */
+ * which CheckTokenMembership would need. Returns a Windows error code. */
 static DWORD ask_token(int64_t pid, enum right right, bool *has_right)
 {
 	HANDLE token = NULL;
@@ -86,8 +88,8 @@ enum code platform_check_right(int64_t pid, enum right right, struct error *erro
 		const char *text;
 	} lacks[RIGHTS] = {
 	    [RIGHT_ADDRESSES] = {CODE_DENIED,
-	                         "only administrators may change addresses (the service "
-	                         "runs as one, a console has to be opened as one)"},
+	                         "only administrators may change addresses (the service is one; "
+	                         "open a console with \"Run as administrator\")"},
 	    [RIGHT_USERS] = {CODE_UNSUPPORTED,
 	                     "only a service that runs as LocalSystem can log other users on"},
 	    [RIGHT_REBOOT] = {CODE_DENIED, "the user right \"Shut down the system\" is missing"},
@@ -96,7 +98,7 @@ enum code platform_check_right(int64_t pid, enum right right, struct error *erro
 	if (right == RIGHT_GATE)
 		return gate_probe(error);
 	if (right == RIGHT_URGENCY)
-		return CODE_OK; /* Every process may have what platform_hold_processor asks for. */
+		return CODE_OK; /* platform_hold_processor needs no privilege. */
 	if (right == RIGHT_ADDRESSES && !ip_api_is_complete(ip_api_of_system()))
 		return ip_api_refuse(error);
 	const DWORD failed = ask_token(pid, right, &has_right);
@@ -136,7 +138,7 @@ enum code platform_check_port(const struct address *address, uint16_t port, stru
 	return failed == 0 ? CODE_OK : socket_bind_error(address, port, failed, error);
 }
 
-/* By job objects, which nothing can leave. */
+/* Always succeeds: children are grouped in job objects, which no process can leave. */
 enum code platform_check_groups(struct error *error)
 {
 	(void)error;

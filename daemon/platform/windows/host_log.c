@@ -23,14 +23,14 @@
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
-/* As many lines of as many bytes as log.c has. */
+/* The line length and the queue length match those of log.c. */
 enum { LINE_BYTES = 640, WAITING = 128, FINISH_MS = 500 };
 
 static const wchar_t SOURCE[] = L"failoverd";
 static const wchar_t KEY[] =
     L"SYSTEM\\CurrentControlSet\\Services\\EventLog\\Application\\failoverd";
 
-/* The source. */
+/* The event source. */
 
 bool event_log_add_source(void)
 {
@@ -63,7 +63,7 @@ static bool has_source(void)
 	return true;
 }
 
-/* --- reporting: a thread does it, because the service behind the log may hang */
+/* --- reporting: a thread does it, because the Event Log service may hang */
 
 struct event {
 	enum event_id id;
@@ -71,7 +71,8 @@ struct event {
 	char line[LINE_BYTES];
 };
 
-/* A ring. `free` and `queued` count its places: each side touches only its own. */
+/* A ring buffer. The semaphores `free` and `queued` count its slots, and producer and consumer each
+ * touch only their own slots. */
 struct event_queue {
 	HANDLE free, queued;
 	unsigned first, next;
@@ -127,7 +128,7 @@ static BOOL CALLBACK open_queue(PINIT_ONCE once, void *context, void **unused)
 	return TRUE;
 }
 
-/* Of this process, until it ends. */
+/* Returns this process's event queue, which is created on first use and never freed. */
 static struct event_queue *the_queue(void)
 {
 	static INIT_ONCE once = INIT_ONCE_STATIC_INIT;
@@ -162,7 +163,7 @@ void host_log_write(enum event_id id, enum log_level level, const char *line)
 	(void)ReleaseSemaphore(event_queue->queued, 1, NULL);
 }
 
-/* Every event has been reported when all places are free. */
+/* Waits briefly until every event has been reported, which is when all slots are free. */
 void host_log_finish(void)
 {
 	const struct event_queue *event_queue = the_queue();
@@ -185,14 +186,14 @@ void host_log_finish(void)
  */
 
 enum {
-	KEPT = 3, /* old ones, besides the one that is written: 16 MiB in all */
+	KEPT = 3, /* old log files kept besides the current one: 16 MiB in all */
 	COPY_BYTES = 4096,
 };
 
-/* Weeks of an ordinary cluster, or the worst day of one. */
+/* The size at which the log is rotated: weeks of an ordinary cluster's log, or its worst day. */
 static const LONGLONG LONG_BYTES = 4 << 20;
 
-/* `age` 0: the one that is written. */
+/* Builds the path of a log file. `age` 0 is the current file. */
 static bool find_place(int age, wchar_t path[TEXT_PATH_UNITS])
 {
 	char text[TEXT_PATH_UNITS], number[8] = "";
@@ -212,7 +213,8 @@ static HANDLE open_place(int age, DWORD access, DWORD how)
 	                             : INVALID_HANDLE_VALUE;
 }
 
-/* The oldest one goes first, which leaves room for the copy on a full disk, too. */
+/* Renames each old log to the next number. The oldest is overwritten first, which makes room for
+ * the copy even on a full disk. */
 static void make_older(void)
 {
 	wchar_t path[TEXT_PATH_UNITS], older[TEXT_PATH_UNITS];
@@ -230,8 +232,8 @@ static void copy(HANDLE from, HANDLE to)
 		;
 }
 
-/* Some program may keep others from writing to the copy. Then the file grows on, to twice its
- * length; after that, new lines count for more than old ones. */
+/* Copies the log and truncates it. If another program keeps the copy from being written, the log
+ * grows to twice the limit, and is then truncated anyway: new lines matter more than old ones. */
 static void start_over(HANDLE file, LONGLONG size)
 {
 	make_older();
@@ -256,7 +258,7 @@ static bool is_same(HANDLE one, HANDLE other)
 	       first.nFileIndexLow == second.nFileIndexLow;
 }
 
-/* Standard error may lead to any other file, whose length is the business of others. */
+/* Rotates only failoverd.log. If standard error leads to any other file, its size is left alone. */
 void host_log_trim(int out)
 {
 	HANDLE written = (HANDLE)_get_osfhandle(out);
@@ -267,7 +269,8 @@ void host_log_trim(int out)
 	HANDLE file = open_place(0, GENERIC_READ | GENERIC_WRITE, OPEN_EXISTING);
 	if (file == INVALID_HANDLE_VALUE)
 		return;
-	/* Guard and worker may both find the file long. The locked byte is far behind its end. */
+	/* The lock keeps guard and worker from both rotating the file. The locked byte is far
+	 * beyond the file's end. */
 	if (is_same(file, written) && LockFile(file, 0, MAXLONG, 1, 0)) {
 		if (GetFileSizeEx(file, &size) && size.QuadPart >= LONG_BYTES)
 			start_over(file, size.QuadPart);
@@ -289,7 +292,8 @@ int log_file_open(void)
 	                   : _open_osfhandle((intptr_t)file, _O_APPEND | _O_BINARY);
 	if (fd < 0 && file != INVALID_HANDLE_VALUE)
 		CloseHandle(file);
-	/* A daemon that refuses to run never opens its log, and is restarted again and again. */
+	/* Rotate here too: a daemon that refuses to run never gets as far as opening its log, and
+	 * is restarted again and again. */
 	if (fd >= 0)
 		host_log_trim(fd);
 	return fd;
@@ -303,12 +307,12 @@ bool host_log_output(const char *resource, int priority, const char *line)
 	return false;
 }
 
-/* The relay to the console: a thread that may block. */
+/* The relay to the console, in a thread that may block. */
 
 enum { STANDARD_ERROR = 2, WAITING_BYTES = 64 * 1024, RELAY_BYTES = 1024, CLOSE_MS = 500 };
 
 struct terminal {
-	int console; /* what was standard error */
+	int console; /* the original standard error */
 	HANDLE reader;
 	HANDLE thread;
 };
@@ -348,7 +352,7 @@ struct terminal *terminal_open(void)
 	return made != NULL && made->thread != NULL ? made : NULL;
 }
 
-/* With the last writer the pipe ends, and the thread with it. */
+/* Closing the last writer ends the pipe, and the relay thread then exits. */
 void terminal_close(struct terminal *terminal)
 {
 	if (terminal == NULL)

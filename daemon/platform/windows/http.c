@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * HTTP through WinHTTP. Its own time-outs apply to single steps, and not to all of them, so the
+ * HTTP through WinHTTP. Its own timeouts apply to single steps, and not to all of them, so the
  * session is asynchronous: the caller waits for each step until the deadline of the whole request,
  * and cancels the request by closing its handle (Microsoft, "Concurrency in WinHTTP").
  *
- * The certificate checks of WinHTTP are disabled; trust.c verifies the certificate instead. It runs
- * in the callback that precedes each request, after the handshake; a refusal closes the request
- * there. The body, which may hold a password, is written in a later step, and only to a server
- * that has passed.
+ * The certificate checks of WinHTTP are disabled; trust.c verifies the certificate instead. The
+ * verification runs in the callback that precedes each request, after the handshake; a refusal
+ * closes the request there. The body, which may hold a password, is written in a later step, and
+ * only to a verified server.
  */
 #include "daemon/platform/http.h"
 
@@ -55,8 +55,8 @@ struct http {
 	struct winhttp api;
 	struct crypt32 crypt;       /* not loaded if any server is accepted */
 	HINTERNET session;          /* owned, as are the next two */
-	HCERTSTORE authorities;     /* NULL: those that the computer trusts */
-	const CERT_CONTEXT *client; /* NULL: none */
+	HCERTSTORE authorities;     /* the trusted CAs; NULL means those that the computer trusts */
+	const CERT_CONTEXT *client; /* the client certificate, or NULL */
 };
 
 enum server_trust { SERVER_UNCHECKED, SERVER_ACCEPTED, SERVER_REFUSED };
@@ -79,11 +79,12 @@ struct exchange {
 	struct instant start;
 
 	_Atomic enum server_trust trust;
-	struct error refusal;         /* complete before `trust` becomes SERVER_REFUSED */
-	_Atomic DWORD failure, count; /* the result of a step: an error number, and bytes */
+	/* why the server was refused; set before `trust` becomes SERVER_REFUSED */
+	struct error refusal;
+	_Atomic DWORD failure, count; /* the result of a step: its error code and its byte count */
 	char piece[PIECE_BYTES];
 	size_t length;
-	char body[]; /* of the request */
+	char body[]; /* the request body */
 };
 
 /* --- the session */
@@ -127,7 +128,7 @@ static enum code open_session(struct http *http, struct error *error)
 	    !api->set_timeouts(http->session, limit_ms, limit_ms, limit_ms, limit_ms))
 		return error_set(error, CODE_UNSUPPORTED, "cannot start WinHTTP: %s",
 		                 text_reason(GetLastError()).text);
-	/* An older Windows lacks these options, which only save time. The first spares the wait for
+	/* An older Windows lacks these options, which only save time. The first avoids waiting for
 	 * ::1 if "localhost" listens on IPv4 only. The second keeps WinHTTP from asking the
 	 * Internet about a certificate that it will accept anyway. */
 	(void)set_number(api, http->session, WINHTTP_OPTION_IPV6_FAST_FALLBACK, TRUE);
@@ -191,7 +192,7 @@ void http_close(struct http *http)
 	free(http);
 }
 
-/* --- what runs on any thread */
+/* --- functions that may run on any thread */
 
 static void release(struct exchange *exchange)
 {
@@ -277,7 +278,7 @@ static void CALLBACK on_status(HINTERNET handle, DWORD_PTR context, DWORD status
 	(void)SetEvent(exchange->step_done);
 }
 
-/* --- one request. Functions that return a DWORD return 0 or an error number of Windows. */
+/* --- one request. Functions that return a DWORD return 0 or a Windows error code. */
 
 static DWORD last_error(void)
 {
@@ -286,7 +287,8 @@ static DWORD last_error(void)
 	return number != 0 ? number : ERROR_WINHTTP_INTERNAL_ERROR;
 }
 
-/* Waits for the end of the step that a call of WinHTTP has begun, if it has. */
+/* Waits for an asynchronous WinHTTP step to complete. `has_begun` is the result of the call that
+ * started the step. */
 static DWORD await(struct exchange *exchange, BOOL has_begun)
 {
 	if (!has_begun)
@@ -303,12 +305,12 @@ static DWORD await(struct exchange *exchange, BOOL has_begun)
 
 struct target {
 	bool is_secure;
-	wchar_t host[HOST_BYTES]; /* an IPv6 address has its brackets */
-	INTERNET_PORT port;       /* 0: the default of the scheme */
-	wchar_t path[URL_UNITS];  /* with the query */
+	wchar_t host[HOST_BYTES]; /* an IPv6 address keeps its brackets */
+	INTERNET_PORT port;       /* 0 means the scheme's default port */
+	wchar_t path[URL_UNITS];  /* includes the query string */
 };
 
-/* WinHttpCrackUrl is of no use here, because that of wine 8 cannot read an IPv6 address. */
+/* Splits a URL by hand, because WinHttpCrackUrl in Wine 8 cannot read an IPv6 address. */
 static bool split_url(const char *text, struct target *target)
 {
 	wchar_t url[URL_UNITS - 1];
@@ -354,7 +356,8 @@ static DWORD open_handles(const struct http *http, struct exchange *exchange,
 	return exchange->request == NULL ? last_error() : 0;
 }
 
-/* Without the last option, a server that merely asks for a client certificate fails a request. */
+/* Disables WinHTTP's certificate checks, and sets the client certificate even if there is none:
+ * otherwise a request fails when the server merely asks for one. */
 static bool set_security(const struct http *http, HINTERNET request)
 {
 	const DWORD ignored =
@@ -419,8 +422,9 @@ static bool read_number(const struct exchange *exchange, DWORD header, DWORD *nu
 	                            WINHTTP_NO_HEADER_INDEX);
 }
 
-/* A header that is missing, too long or no number counts as absent. After a shortage it may be
- * there, and a body without its length could be cut short unnoticed. */
+/* A header that is missing, too long or not a number counts as absent. But a lack of memory or
+ * handles is an error: the header may exist, and a body of unknown length could be truncated
+ * unnoticed. */
 static DWORD failure_of_header(bool is_read)
 {
 	return is_read || !system_is_shortage(GetLastError()) ? 0 : last_error();
@@ -442,7 +446,8 @@ static DWORD read_head(const struct exchange *exchange, struct http_response *re
 	return failure_of_header(has_tag);
 }
 
-/* A read waits until its buffer is full, so it asks only for what has arrived. */
+/* Reads the response body. A WinHTTP read waits until its buffer is full, so each read asks only
+ * for the bytes that have arrived. */
 static DWORD read_body(struct exchange *exchange, const struct http_response *response)
 {
 	const struct winhttp *api = &exchange->api;
@@ -471,11 +476,12 @@ static DWORD read_body(struct exchange *exchange, const struct http_response *re
 	}
 }
 
-/* Windows keeps the texts of these errors in winhttp.dll, and they name no remedy. */
+/* Describes a WinHTTP error. Windows' own texts for these errors are in winhttp.dll, and name no
+ * remedy. */
 static enum code explain(const struct exchange *exchange, DWORD failure, struct error *error)
 {
-	static const char no_key[] = "Windows lets this process use no TLS, or not the private key "
-				     "of its client certificate";
+	static const char no_key[] = "Windows does not let this process use TLS, or the private "
+	                             "key of its client certificate";
 	static const char no_means[] = "this host is short of memory, handles or ports";
 	static const char no_end[] =
 	    "the server closed the connection before the end of its answer";
@@ -490,7 +496,7 @@ static enum code explain(const struct exchange *exchange, DWORD failure, struct 
 	} reasons[] = {
 	    {ERROR_WINHTTP_TIMEOUT, CODE_TIMEOUT, "the request timed out"},
 	    {ERROR_WINHTTP_NAME_NOT_RESOLVED, CODE_SYSTEM, "the name cannot be looked up"},
-	    {ERROR_WINHTTP_CANNOT_CONNECT, CODE_SYSTEM, "the server accepts no connection"},
+	    {ERROR_WINHTTP_CANNOT_CONNECT, CODE_SYSTEM, "cannot connect to the server"},
 	    {ERROR_WINHTTP_CONNECTION_ERROR, CODE_SYSTEM, no_end},
 	    {WSAECONNRESET, CODE_SYSTEM, no_end},
 	    {ERROR_WINHTTP_INVALID_SERVER_RESPONSE, CODE_SYSTEM,
@@ -511,7 +517,7 @@ static enum code explain(const struct exchange *exchange, DWORD failure, struct 
 	    {WSAEMFILE, CODE_UNSUPPORTED, no_means},
 	};
 
-	/* CODE_DENIED is left to refusals by the server. */
+	/* Not CODE_DENIED here: that code is reserved for refusals by the server. */
 	if (exchange->trust == SERVER_REFUSED)
 		return error_set(error, CODE_SYSTEM, "%s", exchange->refusal.text);
 	for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)

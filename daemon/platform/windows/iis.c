@@ -22,7 +22,7 @@ enum {
 
 static const struct kind {
 	const char *prefix, *object, *get_automatic, *set_manual;
-	const wchar_t *service; /* that runs it */
+	const wchar_t *service; /* the Windows service that runs units of this kind */
 	int stop_ms;            /* IIS gives the processes of a pool 90 s by default */
 } kinds[] = {
     {UNIT_IIS_SITE, "site", "/text:serverAutoStart", "/serverAutoStart:false", L"W3SVC", 0},
@@ -44,10 +44,10 @@ bool iis_is_unit(const char *unit)
 
 struct answer {
 	DWORD exit_code;
-	char line[ANSWER_BYTES]; /* the first */
+	char line[ANSWER_BYTES]; /* the first line of output */
 };
 
-/* Returns an error number of Windows. */
+/* Waits for appcmd.exe, and reads its exit code and first line. Returns a Windows error code. */
 static DWORD collect(HANDLE process, HANDLE pipe, struct answer *answer)
 {
 	DWORD length = 0;
@@ -67,7 +67,7 @@ static DWORD collect(HANDLE process, HANDLE pipe, struct answer *answer)
 	return NO_ERROR;
 }
 
-/* Likewise. */
+/* Runs appcmd.exe with these arguments. Returns a Windows error code. */
 static DWORD run(const char *const *words, struct answer *answer)
 {
 	SECURITY_ATTRIBUTES inherited = {.nLength = sizeof inherited, .bInheritHandle = TRUE};
@@ -95,14 +95,16 @@ static DWORD run(const char *const *words, struct answer *answer)
 	return reason;
 }
 
-/* `option` may be NULL. CODE_NOT_FOUND: this host lacks the unit, or IIS. */
+/* Applies an appcmd verb to the unit; `option` may be NULL. Returns CODE_NOT_FOUND if this host
+ * lacks the unit or IIS. */
 static enum code appcmd(const char *verb, const char *unit, const char *option,
                         struct answer *answer, struct error *error)
 {
 	const struct kind *kind = kind_of(unit);
 	const bool is_list = strcmp(verb, "list") == 0;
 	char which[SERVICE_ID_BYTES + 16];
-	/* Lists filter by the attribute: an identifier could be taken for a URL. */
+	/* `list` filters by the name attribute, because a bare identifier could be taken for a
+	 * URL. */
 	(void)snprintf(which, sizeof which, "/%s%sname:%s", is_list ? "" : kind->object,
 	               is_list ? "" : ".", unit + strlen(kind->prefix));
 	*answer = (struct answer){0};
@@ -151,7 +153,7 @@ enum code iis_look(SC_HANDLE manager, const char *unit, struct service_view *vie
 	if (code == CODE_NOT_FOUND || is_stopped(manager, kind_of(unit)->service)) {
 		view->state = code == CODE_NOT_FOUND ? SERVICE_ABSENT : SERVICE_DOWN;
 		(void)snprintf(view->text, sizeof view->text, "%.199s",
-		               code == CODE_NOT_FOUND ? why.text : "stopped: IIS does not run");
+		               code == CODE_NOT_FOUND ? why.text : "stopped: IIS is not running");
 		return CODE_OK;
 	}
 	return code != CODE_OK
@@ -164,14 +166,15 @@ enum code iis_order(SC_HANDLE manager, const char *unit, bool is_start, struct e
 	struct service_view view;
 	struct answer answer;
 	enum code code;
-	/* IIS refuses orders during a transition, and one to stop what is stopped. */
+	/* IIS refuses commands during a transition, and refuses to stop a unit that is stopped. */
 	while ((code = iis_look(manager, unit, &view, error)) == CODE_OK &&
 	       (view.state == SERVICE_STARTING || view.state == SERVICE_STOPPING))
 		Sleep(PENDING_MS);
 	if (code != CODE_OK || (view.state == SERVICE_UP) == is_start)
 		return code;
 	code = appcmd(is_start ? "start" : "stop", unit, NULL, &answer, error);
-	/* The tools of IIS may make a start permanent; it would then be repeated after a reboot. */
+	/* The IIS tools may make a start permanent, so that the unit would start again after a
+	 * reboot. */
 	return code == CODE_OK ? iis_set_manual(unit, NULL, error) : code;
 }
 

@@ -1,20 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Keeps the libraries of the desktop out of the start of this program. Each order to a service is
- * a process of it, so a takeover waits for every library that it names; libuv names five for a few
- * functions that those processes never call. It also names two functions that kernel32.dll lacks
- * on Windows Server 2016, which would keep the program from loading there.
+ * Keeps the desktop libraries from being loaded when this program starts. Each command to a service
+ * runs in a new process of this program, so a takeover waits for every imported library; libuv
+ * imports five for a few functions that those processes never call. libuv also imports two
+ * functions that kernel32.dll lacks on Windows Server 2016, which would keep the program from
+ * loading there.
  *
- * An imported function is called by its name, or through a pointer named __imp_ and its name. Where
- * the program has both itself, the linker names no library for it. These load the library when they
- * are called.
+ * An imported function is called by its name, or through a pointer named __imp_ and its name. If
+ * the program defines both symbols, the linker imports no library for the function. The definitions
+ * here load the library when they are called.
  */
 #include <winsock2.h>
 #include <windows.h>
 
 #include "daemon/platform/windows/system.h"
 
-/* Under other names here, for the headers of Windows declare theirs as imported. */
+/* The C names differ from the symbol names, because the Windows headers declare the originals as
+ * imported. */
 int WINAPI imports_get_metrics(int what) __asm__("GetSystemMetrics");
 UINT WINAPI imports_map_key(UINT key, UINT how) __asm__("MapVirtualKeyW");
 BOOL WINAPI imports_get_message(MSG *message, HWND window, UINT first,
@@ -35,7 +37,7 @@ HRESULT WINAPI imports_name_thread(HANDLE thread,
 HRESULT WINAPI imports_get_thread_name(HANDLE thread,
                                        wchar_t **name) __asm__("GetThreadDescription");
 
-/* When libuv begins, and for consoles. */
+/* libuv calls these functions at initialization, and for consoles. */
 
 int WINAPI imports_get_metrics(int what)
 {
@@ -72,7 +74,8 @@ LRESULT WINAPI imports_dispatch_message(const MSG *message)
 	return real == NULL ? 0 : real(message);
 }
 
-/* For uv_os_get_passwd, and for the dump that uv_kill writes with SIGQUIT. */
+/* libuv calls these functions in uv_os_get_passwd, and for the dump that uv_kill writes with
+ * SIGQUIT. */
 
 BOOL WINAPI imports_get_profile(HANDLE token, wchar_t *path, DWORD *size)
 {
@@ -119,7 +122,7 @@ BOOL WINAPI imports_write_dump(HANDLE process, DWORD pid, HANDLE file, UINT kind
 	return real == NULL ? FALSE : real(process, pid, file, kind, exception, streams, callback);
 }
 
-/* For the names of libuv's threads. Server 2016 has these functions in kernelbase.dll. */
+/* libuv calls these functions for thread names. Server 2016 has them in kernelbase.dll. */
 
 HRESULT WINAPI imports_name_thread(HANDLE thread, const wchar_t *name)
 {
@@ -135,7 +138,7 @@ HRESULT WINAPI imports_get_thread_name(HANDLE thread, wchar_t **name)
 	return real == NULL ? E_NOTIMPL : real(thread, name);
 }
 
-/* Link-time optimization does not see who uses them. */
+/* These pointers are marked as used, because link-time optimization does not see their users. */
 __attribute__((used)) const system_any __imp_GetSystemMetrics = (system_any)imports_get_metrics;
 __attribute__((used)) const system_any __imp_MapVirtualKeyW = (system_any)imports_map_key;
 __attribute__((used)) const system_any __imp_GetMessageA = (system_any)imports_get_message;

@@ -25,7 +25,8 @@
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
-/* No word joins two commands in both cmd and Windows PowerShell. */
+/* The commands are joined by "then", because no operator works in both cmd and Windows
+ * PowerShell. */
 const char PLATFORM_START[] = "failoverd service install, then failoverd service start";
 const char PLATFORM_THEN[] = ", then ";
 
@@ -35,7 +36,8 @@ enum {
 	ACCOUNT_UNITS = 256,
 	CONFIG_BYTES = 8192,
 	PAUSE_MS = 50,
-	/* Its roles go to other nodes before services and network end. */
+	/* The time that the daemon gets at shutdown to hand over its roles, before services and
+	 * network stop. */
 	PRESHUTDOWN_MS = 60000,
 	AGAIN_MS = 1000,
 	FAILURES_FORGOTTEN_S = 86400,
@@ -45,7 +47,7 @@ static const wchar_t NAME[] = L"failoverd";
 static const wchar_t NEEDS[] = L"Tcpip\0";
 
 struct service {
-	SC_HANDLE manager, service; /* owned; NULL: not open */
+	SC_HANDLE manager, service; /* owned; NULL if not open */
 };
 
 static void close_service(struct service *service)
@@ -59,21 +61,21 @@ static void close_service(struct service *service)
 static enum code ended(struct error *error)
 {
 	return error_set(error, CODE_SYSTEM,
-	                 "the service ended: its log or `failoverd check` says why");
+	                 "the service exited: its log or `failoverd check` says why");
 }
 
 static enum code failed(DWORD reason, const char *what, struct error *error)
 {
 	if (reason == ERROR_SERVICE_DOES_NOT_EXIST)
-		return error_set(
-		    error, CODE_NOT_FOUND,
-		    "failoverd is not a service of this host: failoverd service install");
+		return error_set(error, CODE_NOT_FOUND,
+		                 "the failoverd service is not installed on this host: failoverd "
+		                 "service install");
 	if (reason == ERROR_ACCESS_DENIED)
 		return error_set(error, CODE_DENIED,
 		                 "only administrators may %s: open the console as one", what);
 	if (reason == ERROR_SERVICE_REQUEST_TIMEOUT)
-		return system_failure(
-		    error, reason, "cannot %s, and its log or `failoverd check` may say why", what);
+		return system_failure(error, reason,
+		                      "cannot %s (its log or `failoverd check` may say why)", what);
 	return system_failure(error, reason, "cannot %s", what);
 }
 
@@ -84,7 +86,7 @@ static enum code open_manager(struct service *service, DWORD rights, const char 
 	return service->manager != NULL ? CODE_OK : failed(GetLastError(), what, error);
 }
 
-/* The caller closes it, even after a failure. */
+/* Opens the failoverd service. The caller closes `service`, even after a failure. */
 static enum code open_service(struct service *service, DWORD rights, const char *what,
                               struct error *error)
 {
@@ -99,21 +101,22 @@ bool account_is_of_service(void *sid)
 {
 	union {
 		QUERY_SERVICE_CONFIGW config;
-		uint8_t bytes[CONFIG_BYTES]; /* the most there can be */
+		uint8_t bytes[CONFIG_BYTES]; /* the largest possible configuration */
 	} found;
 	char name[ACCOUNT_UNITS];
 	struct service service;
 	struct user user;
 	DWORD length = 0;
 	const bool is_known =
-	    open_service(&service, SERVICE_QUERY_CONFIG, "look at the service", NULL) == CODE_OK &&
+	    open_service(&service, SERVICE_QUERY_CONFIG, "query the service", NULL) == CODE_OK &&
 	    QueryServiceConfigW(service.service, &found.config, sizeof found, &length) &&
 	    found.config.lpServiceStartName != NULL &&
 	    text_from_wide(found.config.lpServiceStartName, name, sizeof name);
 	close_service(&service);
 	if (!is_known)
 		return false;
-	/* The manager writes this host as a dot, which others do not know. */
+	/* The service manager writes this host's name as a dot, which the account lookup does not
+	 * understand. */
 	const char *account = strncmp(name, ".\\", 2) == 0 ? name + 2 : name;
 	return account_look_up(account, &user, NULL) == CODE_OK &&
 	       EqualSid(sid, account_sid(&user));
@@ -128,10 +131,10 @@ enum code platform_check_boot(const char *state_dir, struct error *error)
 	struct service service;
 	DWORD length = 0;
 	const bool is_known =
-	    open_service(&service, SERVICE_QUERY_CONFIG, "look at the service", NULL) == CODE_OK &&
+	    open_service(&service, SERVICE_QUERY_CONFIG, "query the service", NULL) == CODE_OK &&
 	    QueryServiceConfigW(service.service, &found.config, sizeof found, &length);
 
-	(void)state_dir; /* the service can be installed with any */
+	(void)state_dir; /* the service can be installed with any state directory */
 	close_service(&service);
 	if (!is_known)
 		return error_set(error, CODE_NOT_FOUND, "no service is known to run this daemon");
@@ -142,7 +145,7 @@ enum code platform_check_boot(const char *state_dir, struct error *error)
 
 /* Installing. */
 
-/* The manager wants to know whose account it is. */
+/* Adds the domain to a user name that lacks one, as the service manager requires. */
 static bool name_account(const char *user, wchar_t account[ACCOUNT_UNITS])
 {
 	char name[ACCOUNT_UNITS];
@@ -156,7 +159,8 @@ static bool name_account(const char *user, wchar_t account[ACCOUNT_UNITS])
 	       text_to_wide(name, account, ACCOUNT_UNITS);
 }
 
-/* Windows keeps the password of a managed or virtual account, and refuses to be given one. */
+/* Returns the password to give the service manager: NULL for a managed or virtual account, whose
+ * password Windows keeps and refuses to be given. */
 static const wchar_t *password_of(const wchar_t *account)
 {
 	static const wchar_t prefix[] = L"NT SERVICE\\";
@@ -165,7 +169,8 @@ static const wchar_t *password_of(const wchar_t *account)
 	return is_kept ? NULL : L"";
 }
 
-/* Without an account, a service that exists keeps its own: it must not gain rights unasked. */
+/* Creates or updates the service. If `account` is NULL, an existing service keeps its account, so
+ * that it gains no rights unasked. */
 static DWORD enter(struct service *service, const wchar_t *line, const wchar_t *account)
 {
 	service->service = CreateServiceW(
@@ -192,7 +197,8 @@ static void lack(struct installation *installation, const char *name)
 	text_append(text, sizeof installation->lacking, " (%s)", reason.text);
 }
 
-/* A running daemon may have raised it. */
+/* Returns the preshutdown timeout to set, keeping a higher value that a running daemon may have
+ * set. */
 static DWORD shutdown_limit_of(SC_HANDLE service)
 {
 	SERVICE_PRESHUTDOWN_INFO now = {0};
@@ -234,7 +240,7 @@ static void set_options(struct installation *installation, SC_HANDLE service)
 		lack(installation, "accounts for its programs");
 }
 
-/* What inherits its rights from the directory follows. */
+/* Restricts access to the directory, and thereby to all entries that inherit its rights. */
 static enum code tighten(const char *directory, struct error *error)
 {
 	wchar_t wide[TEXT_PATH_UNITS];
@@ -253,7 +259,7 @@ static enum code tighten(const char *directory, struct error *error)
 	LocalFree(rights);
 	return reason == ERROR_SUCCESS
 	           ? CODE_OK
-	           : system_failure(error, reason, "%s: set its access rights", directory);
+	           : system_failure(error, reason, "%s: cannot set its permissions", directory);
 }
 
 /*
@@ -276,12 +282,14 @@ static enum code make_place(struct error *error)
 	return code;
 }
 
-/* Who else may read or write the file is checked whenever it is read. */
+/* Checks the file's directory and owner. Who else may read or write the file is checked whenever it
+ * is read. */
 static enum code check_file(const char *path, struct error *error)
 {
 	char directory[FILE_PATH_BYTES];
 	file_directory_of(path, directory);
-	text_append(directory, sizeof directory, "\\"); /* "C:" alone is a working directory */
+	/* "C:" without a backslash means the drive's working directory */
+	text_append(directory, sizeof directory, "\\");
 	enum code code = directory_check(directory, error);
 	if (code != CODE_OK)
 		return code;
@@ -306,7 +314,8 @@ static enum code check_places(const struct platform_places *places, struct error
 	return code;
 }
 
-/* Below the root of a drive it would inherit every user's right to change it. */
+/* Creates the program directory with explicit rights. Below the root of a drive it would otherwise
+ * inherit every user's right to change it. */
 enum code platform_install_directory(const char *path, struct error *error)
 {
 	static const char rights[] = "O:BAD:P(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)(A;OICI;FRFX;;;WD)";
@@ -314,7 +323,8 @@ enum code platform_install_directory(const char *path, struct error *error)
 	wchar_t wide[TEXT_PATH_UNITS];
 	char parent[FILE_PATH_BYTES];
 	file_directory_of(path, parent);
-	/* Left to the installer, a parent could inherit rights to replace what is below it. */
+	/* Create missing parents here too: if the installer did, a parent could inherit rights to
+	 * replace its contents. */
 	if (strlen(parent) < strlen(path) && text_to_wide(parent, wide, TEXT_PATH_UNITS) &&
 	    GetFileAttributesW(wide) == INVALID_FILE_ATTRIBUTES) {
 		enum code code = system_failure(error, GetLastError(), "%s", parent);
@@ -337,8 +347,8 @@ enum code platform_install_directory(const char *path, struct error *error)
 	return code;
 }
 
-/* Words with spaces get quotes: without them, who can write C:\Program.exe could run it as SYSTEM.
- */
+/* Builds the service's command line. Words with spaces are quoted; otherwise anyone who can write
+ * C:\Program.exe could run it as SYSTEM. */
 static bool make_line(const char *const *given, wchar_t line[ARGUMENTS_UNITS])
 {
 	wchar_t own[TEXT_PATH_UNITS];
@@ -363,7 +373,8 @@ enum code platform_install(struct installation *installation, struct error *erro
 	static const char what[] = "install a service";
 	wchar_t line[ARGUMENTS_UNITS], account[ACCOUNT_UNITS];
 	struct service service;
-	SetLastError(ERROR_FILENAME_EXCED_RANGE); /* unless a call of Windows fails */
+	/* the reason to report unless a Windows call fails */
+	SetLastError(ERROR_FILENAME_EXCED_RANGE);
 	if (!make_line(installation->words, line))
 		return system_failure(error, GetLastError(),
 		                      "cannot make the service's command line");
@@ -387,7 +398,7 @@ enum code platform_install(struct installation *installation, struct error *erro
 	return code;
 }
 
-/* After that. */
+/* Managing the installed service. */
 
 static enum code read_state(const struct service *service, DWORD *state, struct error *error)
 {
@@ -406,7 +417,8 @@ enum code platform_uninstall(struct error *error)
 	if (code == CODE_OK)
 		code = read_state(&service, &state, error);
 	if (code == CODE_OK && state != SERVICE_STOPPED)
-		code = error_set(error, CODE_EXISTS, "it is running: failoverd service stop");
+		code =
+		    error_set(error, CODE_EXISTS, "the service is running: failoverd service stop");
 	else if (code == CODE_OK && !DeleteService(service.service))
 		code = failed(GetLastError(), what, error);
 	if (code == CODE_OK)
@@ -480,7 +492,8 @@ static DWORD WINAPI set_shutdown_limit(void *ms)
 	return (DWORD)platform_set_shutdown_limit(span_ms((intptr_t)ms), NULL);
 }
 
-/* The manager may not answer while a service starts, this one included. */
+/* Sets the limit in a thread, because the service manager may not answer while any service is
+ * starting, including this one. */
 void platform_request_shutdown_limit(struct span limit)
 {
 	HANDLE thread = CreateThread(NULL, 0, set_shutdown_limit,
@@ -489,7 +502,7 @@ void platform_request_shutdown_limit(struct span limit)
 		CloseHandle(thread);
 }
 
-/* The directory is restricted when the service is installed. */
+/* Always succeeds: access to the directory is restricted when the service is installed. */
 enum code platform_check_config_path(const char *path, struct error *error)
 {
 	(void)path;

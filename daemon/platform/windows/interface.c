@@ -2,9 +2,9 @@
 /*
  * Network interfaces: lookup, state, routes, and notification of changes.
  *
- * Windows reports only that something has changed, and some systems that run this program not even
- * that. So addresses and links are read again then, and at intervals, and the differences are
- * reported.
+ * Windows reports only that something has changed, and some systems that run this program do not
+ * report even that. So addresses and links are reread after each notification and at intervals, and
+ * the differences are reported.
  */
 #include <stddef.h>
 #include <string.h>
@@ -55,7 +55,7 @@ static BOOL CALLBACK look_up(PINIT_ONCE once, void *context, void **unused)
 const struct ip_api *ip_api_of_system(void)
 {
 	static INIT_ONCE once = INIT_ONCE_STATIC_INIT;
-	static struct ip_api api; /* never changed after that */
+	static struct ip_api api; /* never changed after initialization */
 	(void)InitOnceExecuteOnce(&once, look_up, &api, NULL);
 	return &api;
 }
@@ -81,13 +81,15 @@ enum code ip_api_refuse(struct error *error)
 
 enum { GUID_BYTES = 39 };
 
-/* Whether it is none that people would call one: a filter in the stack of another one. */
+/* Returns whether the row is not a real interface, but a filter driver in another interface's
+ * stack. */
 static bool link_is_filter(const MIB_IF_ROW2 *row)
 {
 	return row->InterfaceAndOperStatusFlags.FilterInterface != 0;
 }
 
-/* What a virtual switch or a team has taken as its port has no IP of its own any more. */
+/* Returns whether the adapter is a port of a virtual switch or a team. Such an adapter no longer
+ * has an IP interface. */
 static bool is_port(const struct ip_api *api, const MIB_IF_ROW2 *row)
 {
 	static const ADDRESS_FAMILY families[] = {AF_INET, AF_INET6};
@@ -125,10 +127,10 @@ static void link_read(const struct ip_api *api, const MIB_IF_ROW2 *row, struct n
 		(void)snprintf(link->interface, sizeof link->interface, "%u", link->index);
 }
 
-/* What was seen last. It also answers when a query fails: a node whose interface seems to be absent
- * gives its roles away. */
+/* The last known state. It is also used when a query fails, because a node whose interface seems to
+ * be absent gives its roles away. */
 
-enum { ADDRESSES_MAX = 1024 }; /* those beyond are not followed */
+enum { ADDRESSES_MAX = 1024 }; /* further addresses are not tracked */
 
 struct seen_address {
 	unsigned index;
@@ -136,18 +138,18 @@ struct seen_address {
 	struct address address;
 };
 
-/* Both as they were at one moment, in the order of the system. */
+/* A snapshot of all links and addresses, in the order in which the system lists them. */
 struct seen {
 	unsigned link_count, address_count;
 	struct network_link links[NETWORK_INTERFACES_MAX];
-	GUID guids[NETWORK_INTERFACES_MAX]; /* of those links */
+	GUID guids[NETWORK_INTERFACES_MAX]; /* the GUID of each entry in `links` */
 	struct seen_address addresses[ADDRESSES_MAX];
 };
 
 struct picture {
-	struct seen last, now; /* `now` is scratch */
+	struct seen last, now; /* `now` is scratch space */
 	struct instant look_at;
-	_Atomic(bool) has_changed; /* set by threads of Windows */
+	_Atomic(bool) has_changed; /* set by Windows' notification threads */
 };
 
 static const struct network_link *find_link(const struct seen *seen, unsigned index)
@@ -158,13 +160,13 @@ static const struct network_link *find_link(const struct seen *seen, unsigned in
 	return NULL;
 }
 
-/* Which one is meant. */
+/* Finding an interface by its name. */
 
 struct sought {
 	const char *text;
 	wchar_t wide[CONFIG_INTERFACE_BYTES];
-	unsigned index;         /* 0: not named by a number */
-	struct address network; /* family 0: not named by one */
+	unsigned index;         /* 0 if the interface is not named by its index */
+	struct address network; /* family 0 if the interface is not named by a network */
 	unsigned prefix;
 };
 
@@ -255,7 +257,8 @@ static unsigned recall_in_network(const struct picture *known, const struct soug
 	return 0;
 }
 
-/* By an address of its own: one of a role may be anywhere. */
+/* Finds the interface that has one of the host's own addresses in the network. A role's address
+ * does not count, since it may be on any interface. */
 static unsigned find_in_network(const struct network *network, const struct sought *sought)
 {
 	const struct ip_api *api = network->api;
@@ -336,7 +339,8 @@ enum code network_interfaces(struct network *network, unsigned *indexes, size_t 
 
 enum {
 	LOOK_EVERY_MS = 1000,
-	/* Where Windows announces changes: a look costs as much as a second of heartbeats. */
+	/* The poll interval if Windows sends notifications. A poll costs as much as a second of
+	 * heartbeats. */
 	LOOK_ANYWAY_MS = 10000,
 };
 
@@ -344,13 +348,13 @@ struct network_listener {
 	struct network *network; /* borrowed, as is the context */
 	void (*heard)(void *context, const struct network_change *change);
 	void *context;
-	HANDLE link_news, address_news; /* NULL: Windows sends no notifications */
+	HANDLE link_news, address_news; /* NULL if Windows sends no notifications */
 	uv_timer_t look;
 	uv_async_t wake;
-	unsigned open; /* handles */
+	unsigned open; /* the number of open libuv handles */
 };
 
-/* Looking. */
+/* Taking snapshots. */
 
 static DWORD see_links(const struct ip_api *api, struct seen *seen)
 {
@@ -379,7 +383,7 @@ static DWORD see_addresses(const struct ip_api *api, struct seen *seen)
 	for (ULONG i = 0; i < table->NumEntries && seen->address_count < ADDRESSES_MAX; i++) {
 		const MIB_UNICASTIPADDRESS_ROW *row = &table->Table[i];
 		struct seen_address *next = &seen->addresses[seen->address_count];
-		/* Windows has found it on another host, and no longer uses it. */
+		/* Windows has found this address on another host, and no longer uses it. */
 		if (row->DadState == IpDadStateDuplicate)
 			continue;
 		memset(next, 0, sizeof *next);
@@ -391,7 +395,7 @@ static DWORD see_addresses(const struct ip_api *api, struct seen *seen)
 	return NO_ERROR;
 }
 
-/* Returns an error number of Windows. */
+/* Takes a snapshot of links and addresses. Returns a Windows error code. */
 static DWORD see(const struct ip_api *api, struct seen *seen)
 {
 	const DWORD failed = see_links(api, seen);
@@ -426,7 +430,7 @@ static void notify_link(const struct subscriber *subscriber, const struct networ
 	subscriber->heard(subscriber->context, &change);
 }
 
-/* What is in one picture and not in the other. */
+/* Reports each address that is in the snapshot `in` but not in `not_in`. */
 static void notify_addresses(const struct subscriber *subscriber, const struct seen *in,
                              const struct seen *not_in, enum network_news news)
 {
@@ -469,7 +473,7 @@ void network_news_read(struct network *network,
 	const struct instant now = platform_now();
 	if (!picture->has_changed && instant_before(now, picture->look_at))
 		return;
-	/* Before looking: a change during that is looked at again. */
+	/* Clear the flag first, so that a change during the snapshot causes another one. */
 	picture->has_changed = false;
 	picture->look_at = instant_plus(now, span_ms(LOOK_EVERY_MS));
 	if (see(network->api, &picture->now) != NO_ERROR)
@@ -495,7 +499,7 @@ static enum code news_open(struct network *network, struct error *error)
 	return CODE_OK;
 }
 
-/* In a loop. */
+/* Listening in an event loop. */
 
 static void wake(struct network_listener *listener)
 {
@@ -510,8 +514,8 @@ static void WINAPI on_link(void *context, MIB_IPINTERFACE_ROW *row, MIB_NOTIFICA
 	wake(context);
 }
 
-/* Each renewal of a lifetime is reported, and is not worth a look at everything. A notification has
- * only the key of its row. */
+/* Returns whether a notification only reports a renewed lifetime, which does not justify a new
+ * snapshot. The row is read again, because a notification carries only its key. */
 static bool is_renewal(const struct ip_api *api, MIB_UNICASTIPADDRESS_ROW row)
 {
 	return api->get_address != NULL && api->get_address(&row) == NO_ERROR && row.SkipAsSource &&
@@ -530,7 +534,7 @@ static void WINAPI on_address(void *context, MIB_UNICASTIPADDRESS_ROW *row,
 static void on_time(uv_timer_t *look)
 {
 	const struct network_listener *listener = look->data;
-	/* The clock of the loop may be ahead of `look_at`. */
+	/* Force a snapshot: the loop's clock may fire this timer before the deadline. */
 	listener->network->known->has_changed = true;
 	network_news_read(listener->network, listener->heard, listener->context);
 }
@@ -541,7 +545,7 @@ static void on_wake(uv_async_t *async)
 	network_news_read(listener->network, listener->heard, listener->context);
 }
 
-/* True: notifications of both links and addresses are registered. */
+/* Returns true if notifications are registered for both links and addresses. */
 static bool subscribe(struct network_listener *listener)
 {
 	const struct ip_api *api = listener->network->api;
@@ -570,7 +574,7 @@ enum code network_listen(struct network_listener **listener, struct network *net
 	made->network = network;
 	made->heard = heard;
 	made->context = context;
-	(void)uv_timer_init(loop, &made->look); /* cannot fail, nor can its start */
+	(void)uv_timer_init(loop, &made->look); /* cannot fail, nor can uv_timer_start */
 	made->wake.data = made->look.data = made;
 	made->open = 2;
 	/* The first scan finds what changed before the registration. */
@@ -604,7 +608,7 @@ void network_listener_close(struct network_listener *listener)
 	uv_close((uv_handle_t *)&listener->wake, on_closed);
 }
 
-/* The connection, and routes. */
+/* Opening the network, and routes. */
 
 enum code network_open_by(struct network **network, const struct ip_api *api, bool has_news,
                           struct error *error)
@@ -639,15 +643,15 @@ void network_close(struct network *network)
 	free(network);
 }
 
-/* Nothing here is slow to close. */
+/* Does nothing: on Windows, no network handle is slow to close. */
 void network_share(struct network *network, struct guard_channel *guard)
 {
 	(void)network;
 	(void)guard;
 }
 
-/* The interface that has the address: what is sent from an address leaves there (the strong host
- * model, RFC 1122 section 3.3.4.2, which Windows keeps to). */
+/* Returns the interface that has the address. Packets from an address leave by that interface,
+ * since Windows uses the strong host model (RFC 1122 section 3.3.4.2). */
 static unsigned interface_of(struct network *network, const struct address *address)
 {
 	struct network_place place;
@@ -699,7 +703,7 @@ enum code network_clear(struct network *network, const struct network_address *a
 	(void)network;
 	(void)address;
 	(void)error;
-	return CODE_OK; /* there is none */
+	return CODE_OK; /* there is no subinterface to remove */
 }
 
 /* Windows does not say which adapter a virtual switch is bound to. */
@@ -709,7 +713,7 @@ bool network_hides_uplink(struct network *network, unsigned index, struct networ
 	return false;
 }
 
-/* Windows answers for every address that it has. */
+/* Always succeeds: Windows answers neighbours' queries for every address that it has. */
 enum code network_answers(struct network *network, const struct network_address *address,
                           char why[NETWORK_WHY_BYTES])
 {

@@ -14,13 +14,14 @@
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/users.h"
 
-/* Seen from all sessions: a daemon that is started by hand finds what the service has started. */
+/* Job names are global to all sessions, so that a daemon started by hand finds the service's
+ * children. */
 static const char PREFIX[] = "Global\\failoverd.";
 
 static bool set_limits(HANDLE job, const struct child_limits *limits)
 {
 	JOBOBJECT_EXTENDED_LIMIT_INFORMATION all = {0};
-	/* The second: no user is there to close a crash dialog. */
+	/* DIE_ON_UNHANDLED_EXCEPTION is set because no user is there to close a crash dialog. */
 	DWORD flags =
 	    JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE | JOB_OBJECT_LIMIT_DIE_ON_UNHANDLED_EXCEPTION;
 	if (limits->memory > 0)
@@ -58,14 +59,15 @@ HANDLE job_shared(const char *name)
 	    text_to_wide(name, wide, CHILD_GROUP_BYTES) ? CreateJobObjectW(NULL, wide) : NULL;
 	if (job == NULL)
 		return NULL;
-	/* The owner of a job can limit and kill what is in it. */
+	/* Accept an existing job only from a trusted owner, since a job's owner can limit and kill
+	 * its processes. */
 	if (GetLastError() == ERROR_ALREADY_EXISTS ? account_has_made(job) : set_limits(job, &none))
 		return job;
 	CloseHandle(job);
 	return NULL;
 }
 
-/* The name may come from a record that another user wrote. */
+/* The name is checked, because it may come from a run record that another user wrote. */
 HANDLE job_open(const char *name, bool *is_denied)
 {
 	wchar_t wide[CHILD_GROUP_BYTES];
@@ -78,7 +80,8 @@ HANDLE job_open(const char *name, bool *is_denied)
 	return job;
 }
 
-/* Windows makes one of these for each console, and ends it a moment after the last who uses it. */
+/* Returns whether the process is conhost.exe. Windows starts one for each console, and it exits
+ * shortly after the console's last user. */
 static bool is_console(int64_t pid)
 {
 	wchar_t program[TEXT_PATH_UNITS], console[TEXT_PATH_UNITS + 16];
@@ -93,7 +96,7 @@ static bool is_console(int64_t pid)
 	return is_known && _wcsicmp(program, console) == 0;
 }
 
-/* False: the job may have more processes than were listed. */
+/* Lists the job's processes. Returns false if the job may have more than were listed. */
 static bool read_list(HANDLE job, int64_t pids[JOB_PROCESSES_MAX], unsigned *count)
 {
 	union {
@@ -101,7 +104,7 @@ static bool read_list(HANDLE job, int64_t pids[JOB_PROCESSES_MAX], unsigned *cou
 		char room[sizeof(JOBOBJECT_BASIC_PROCESS_ID_LIST) +
 		          JOB_PROCESSES_MAX * sizeof(ULONG_PTR)];
 	} answer = {0};
-	/* With more than fit it fails, and yet the first are there. */
+	/* If there are more processes than fit, the call fails but still returns the first ones. */
 	const bool is_whole = QueryInformationJobObject(job, JobObjectBasicProcessIdList, &answer,
 	                                                sizeof answer, NULL);
 	const unsigned listed = answer.list.NumberOfProcessIdsInList;
@@ -132,7 +135,7 @@ bool job_is_empty(HANDLE job)
 	return is_empty;
 }
 
-/* NULL: the process is not known to be in the job. */
+/* Opens a process of the job. Returns NULL unless the process is known to be in the job. */
 static HANDLE open_member(HANDLE job, int64_t pid, DWORD access)
 {
 	BOOL is_in = FALSE;
@@ -151,8 +154,8 @@ bool job_has(HANDLE job, int64_t pid)
 	return process != NULL;
 }
 
-/* If the job refuses, its processes are killed one by one. Callers repeat this until it is
- * empty. */
+/* If terminating the job fails, its processes are killed one by one. Callers repeat this until the
+ * job is empty. */
 DWORD job_kill(HANDLE job)
 {
 	int64_t pids[JOB_PROCESSES_MAX];
@@ -177,7 +180,7 @@ unsigned job_list(HANDLE job, int64_t pids[JOB_PROCESSES_MAX])
 	return count;
 }
 
-/* It can do nothing with that HANDLE but keep it. */
+/* The handle allows only queries, so all that the process can do with it is keep the job open. */
 HANDLE job_give(HANDLE job, HANDLE process)
 {
 	HANDLE theirs;
@@ -195,8 +198,8 @@ static bool is_token(HANDLE handle)
 	return GetTokenInformation(handle, TokenType, &type, sizeof type, &length);
 }
 
-/* The numbers of HANDLEs are multiples of four, and Windows uses the smallest that is free: behind
- * as many free ones as the daemon ever has, there are no more. */
+/* Tries every possible HANDLE value. Values are multiples of four, and Windows uses the smallest
+ * free one, so the search stops after more consecutive free values than the daemon ever has. */
 bool job_inherit(HANDLE process)
 {
 	enum { STEP = 4, FREE_MAX = 512 };
@@ -207,14 +210,15 @@ bool job_inherit(HANDLE process)
 		const bool exists = DuplicateHandle(process, (HANDLE)number, GetCurrentProcess(),
 		                                    &ours, 0, FALSE, DUPLICATE_SAME_ACCESS);
 		free_ones = exists ? 0 : free_ones + 1;
-		/* Only jobs can be asked that. */
+		/* This query succeeds only for a job. */
 		if (exists && QueryInformationJobObject(ours, JobObjectBasicAccountingInformation,
 		                                        &facts, sizeof facts, NULL))
 			continue;
 		const DWORD reason = GetLastError();
 		if (exists && !is_token(ours))
 			CloseHandle(ours);
-		/* Free numbers and objects of other kinds are refused all the time. */
+		/* Failures for free values and other kinds of object are expected; only a lack of
+		 * resources is an error. */
 		if (system_is_shortage(reason)) {
 			SetLastError(reason);
 			return false;

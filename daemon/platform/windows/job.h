@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Jobs: what keeps a process and all that it starts together (Microsoft, "Job Objects"). Nothing
- * can leave one of ours.
+ * Job objects, which group a process with all its descendants (Microsoft, "Job Objects"). No
+ * process can leave a job that is created here.
  *
  * When the last HANDLE of a job is closed, the system kills its processes and removes its name. The
  * daemon holds one HANDLE, and gives the guard another when the process begins; a new guard gets
@@ -18,27 +18,30 @@
 
 #include "daemon/platform/child.h"
 
-/* An empty job with a unique name. NULL: see GetLastError. */
+/* Creates an empty job with a unique name. Returns NULL on failure; see GetLastError. */
 HANDLE job_make(const char *whose, const struct child_limits *limits, char name[CHILD_GROUP_BYTES]);
-/* That of this name, which is made if it is missing. NULL: see GetLastError. */
+/* Opens the job with this name, or creates it. Returns NULL on failure; see GetLastError. */
 HANDLE job_shared(const char *name);
-/* NULL: nothing is left of it; or it cannot be opened, and then *is_denied: see GetLastError. */
+/* Opens an existing job. Returns NULL if the job is gone, or if it cannot be opened; in the latter
+ * case *is_denied is set, and GetLastError says why. */
 HANDLE job_open(const char *name, bool *is_denied);
-/* False: GetLastError is NO_ERROR, or says why the job may only be thought to have processes. */
+/* Returns whether the job has no processes. If the query fails, returns false and GetLastError says
+ * why; otherwise GetLastError is NO_ERROR. */
 bool job_is_empty(HANDLE job);
 bool job_has(HANDLE job, int64_t pid);
-/* What it kills ends with this status. */
+/* The exit status of the processes that job_kill kills. */
 #define JOB_KILLED ((DWORD)DBG_TERMINATE_PROCESS)
-/* Returns an error number of Windows if the job refused. Its processes are then killed one by one,
- * as far as they can be. */
+/* Kills the job's processes. If terminating the job fails, kills them one by one as far as
+ * possible, and returns the Windows error code. */
 DWORD job_kill(HANDLE job);
 
 enum { JOB_PROCESSES_MAX = 64 };
 
-/* The first of them; returns how many. */
+/* Lists the first JOB_PROCESSES_MAX processes of the job, and returns how many it listed. */
 unsigned job_list(HANDLE job, int64_t pids[JOB_PROCESSES_MAX]);
-/* This process keeps all jobs and tokens that the other one has. False: it may lack some jobs; see
- * GetLastError. */
+/* Duplicates all job and token handles of `process` into this process. Returns false if some jobs
+ * may be missing; see GetLastError. */
 bool job_inherit(HANDLE process);
-/* The process keeps the job from now on, by the HANDLE that is returned; NULL: it does not. */
+/* Gives `process` a handle that keeps the job open. Returns that handle, which is valid in
+ * `process`, or NULL on failure. */
 HANDLE job_give(HANDLE job, HANDLE process);

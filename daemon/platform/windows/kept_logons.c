@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A token names its user, so the guard needs no list: a worker looks through the guard's HANDLEs,
- * as job_inherit does.
+ * Keeps logon tokens in the guard. A token names its user, so the guard needs no list: a worker
+ * searches the guard's HANDLEs, as job_inherit does.
  */
 #include "daemon/platform/windows/kept_logons.h"
 
@@ -9,7 +9,7 @@
 
 #include "daemon/platform/windows/guard_channel.h"
 
-/* The numbers of HANDLEs are multiples of four, and Windows uses the smallest that is free. */
+/* HANDLE values are multiples of four, and Windows uses the smallest free one. */
 enum { STEP = 4, FREE_MAX = 512 };
 
 static bool is_token_of(HANDLE handle, PSID sid)
@@ -23,7 +23,8 @@ static bool is_token_of(HANDLE handle, PSID sid)
 	       EqualSid(found.user.User.Sid, sid);
 }
 
-/* Advances *number to the guard's next token of the user, and returns a copy. NULL: no more. */
+/* Advances *number to the guard's next token of the user, and returns a copy, or NULL if there are
+ * no more. */
 static HANDLE find_next(HANDLE guard, PSID sid, uintptr_t *number)
 {
 	for (unsigned free_ones = 0; free_ones < FREE_MAX;) {
@@ -49,7 +50,7 @@ HANDLE kept_logon_find(PSID sid)
 	return guard_channel_handles(guard) ? find_next(guard[GUARD_PROCESS], sid, &number) : NULL;
 }
 
-/* The new token arrives first, so that the guard is never without one. */
+/* Gives the guard the new token before closing the old ones, so that the guard always has one. */
 void kept_logon_replace(PSID sid, HANDLE token)
 {
 	HANDLE guard[GUARD_HANDLES], kept, ours;

@@ -13,5 +13,6 @@
 
 /* Gives the guard a HANDLE of `token` in place of any earlier token of the user `sid`. */
 void kept_logon_replace(PSID sid, HANDLE token);
-/* The guard's token of that user, which the caller closes. NULL: the guard has none. */
+/* Returns a copy of the guard's token for the user `sid`, which the caller closes, or NULL if the
+ * guard has none. */
 HANDLE kept_logon_find(PSID sid);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Keeps the list of the guard's sockets in unnamed memory. It needs no lock, because there is
- * one worker at a time, and the guard uses the list only after the last one.
+ * Keeps the list of the guard's sockets in unnamed shared memory. The list needs no lock, because
+ * there is one worker at a time, and the guard uses it only after the last worker has exited.
  */
 #include "daemon/platform/windows/kept_ports.h"
 
@@ -10,11 +10,12 @@
 #include "daemon/platform/windows/child.h"
 #include "daemon/platform/windows/guard_channel.h"
 
-/* A member needs eight at most; a witness of many clusters, one for each address and port. */
+/* A member needs at most eight ports; a witness of many clusters needs one for each address and
+ * port. */
 enum { PORTS_MAX = 64 };
 
 struct kept_port {
-	HANDLE socket; /* valid in the guard; NULL: this entry is free */
+	HANDLE socket; /* a handle in the guard process; NULL if this entry is free */
 	uint64_t worker_started;
 	SOCKADDR_INET at;
 };
@@ -49,8 +50,8 @@ void kept_ports_add(const HANDLE *guard, SOCKET socket, const SOCKADDR_INET *at)
 	(void)UnmapViewOfFile(ports);
 }
 
-/* Removes the entry for `at`, or with NULL one of another process. Returns its socket, or NULL.
- * *failed is set if the list cannot be read. */
+/* Removes the entry for `at`, or, if `at` is NULL, an entry that another process added. Returns the
+ * entry's socket, or NULL. Sets *failed if the list cannot be read. */
 static HANDLE take_entry(const HANDLE *guard, const SOCKADDR_INET *at, DWORD *failed)
 {
 	const uint64_t started = child_time_of(GetCurrentProcess());
@@ -71,8 +72,9 @@ static HANDLE take_entry(const HANDLE *guard, const SOCKADDR_INET *at, DWORD *fa
 	return socket;
 }
 
-/* The entry goes first: its number may soon name another object of the guard. Microsoft says
- * that DuplicateHandle closes the source even if it fails, so that call is never repeated. */
+/* Closes one socket in the guard. The entry is removed first, because its handle value may soon be
+ * reused. Microsoft says that DuplicateHandle closes the source even if it fails, so that call is
+ * never repeated. */
 static bool release_one(const HANDLE *guard, const SOCKADDR_INET *at, DWORD *failed)
 {
 	HANDLE socket = take_entry(guard, at, failed), ours;

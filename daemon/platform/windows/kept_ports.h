@@ -11,12 +11,13 @@
 
 #include "daemon/platform/windows/sockets.h"
 
-/* Makes the shared list of ports, which workers inherit. The caller closes it. NULL: it failed. */
+/* Creates the shared list of ports, which workers inherit and the caller closes. Returns NULL on
+ * failure. */
 HANDLE kept_ports_create(void);
 /* Gives the guard a HANDLE of `socket`, which is bound to `at`. */
 void kept_ports_add(const HANDLE *guard, SOCKET socket, const SOCKADDR_INET *at);
 /* Closes the guard's HANDLE for `at`, if it has one. Returns the error of a call that has failed,
  * or NO_ERROR. */
 DWORD kept_ports_release(const HANDLE *guard, const SOCKADDR_INET *at);
-/* Closes all that other processes than this one have added. */
+/* Closes all of the guard's sockets that were added by other processes than this one. */
 void kept_ports_release_earlier(const HANDLE *guard);

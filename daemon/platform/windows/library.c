@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Loads a library from System32, and likewise those that it needs. The usual search includes the
- * working directory and PATH, where others may write.
+ * Loads a library and its dependencies from System32 only. The usual search includes the working
+ * directory and PATH, where other users may write.
  */
 #include "daemon/platform/library.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Keeps a token and an environment for each account. A struct user is copied and never closed, so
- * they belong to the process.
+ * tokens and environments belong to the process.
  */
 #include "daemon/platform/windows/logon.h"
 
@@ -26,13 +26,14 @@ const char *platform_fence_account(void)
 	return "failoverd-fence";
 }
 
-/* A share knows it as the computer; a local account would have no access to one. */
+/* NetworkService authenticates to a file share as the computer; a local account would have no
+ * access to a share. */
 const char *platform_store_account(void)
 {
 	return "NetworkService";
 }
 
-/* Windows gives this account the right to log on as a service, and no policy can withdraw that. */
+/* Windows gives LocalService the right to log on as a service, and no policy can withdraw that. */
 const char *platform_spare_account(void)
 {
 	return "LocalService";
@@ -89,7 +90,8 @@ static bool keep(const struct user *user, struct logon logon)
 	return has_room;
 }
 
-/* Services have these by default, and with either a program can act as another account. */
+/* Removes the impersonation and token assignment privileges. Services have both by default, and
+ * with either a program can act as another account. */
 static DWORD drop_privileges(HANDLE full, HANDLE *token)
 {
 	LUID_AND_ATTRIBUTES dropped[2] = {0};
@@ -137,12 +139,11 @@ static enum code log_on(const struct user *user, struct error *error)
 		return CODE_OK;
 	if (token != NULL)
 		CloseHandle(token);
-	return error_set(
-	    error, CODE_DENIED, "cannot log on user %s: %s", user->name,
-	    reason == ERROR_LOGON_TYPE_NOT_GRANTED
-		? "give it the right \"Log on as a batch job\", in the Group Policy if one "
-		  "sets that right"
-		: text_reason(reason).text);
+	return error_set(error, CODE_DENIED, "cannot log on user %s: %s", user->name,
+	                 reason == ERROR_LOGON_TYPE_NOT_GRANTED
+	                     ? "give the user the right \"Log on as a batch job\", in the Group "
+	                       "Policy if one sets that right"
+	                     : text_reason(reason).text);
 }
 
 static bool can_log_on(void)
@@ -167,14 +168,15 @@ enum code logon_obtain(const struct user *user, struct logon *logon, struct erro
 	return code;
 }
 
-/* A console cannot try the logon, and has no reason to believe that the service would fail. */
+/* Succeeds without a check when run from a console, which cannot try the logon and has no reason to
+ * believe that the service would fail. */
 enum code platform_user_can_run(const struct user *user, struct error *error)
 {
 	struct logon logon;
 	return can_log_on() ? logon_obtain(user, &logon, error) : CODE_OK;
 }
 
-/* One configuration serves all systems, so "root" names the user of the daemon. */
+/* One configuration serves all systems, so "root" names the daemon's own user. */
 enum code platform_user(const char *name, struct user *user, struct error *error)
 {
 	const enum code code =
@@ -188,7 +190,8 @@ enum code platform_user(const char *name, struct user *user, struct error *error
 	if (code != CODE_OK)
 		return code;
 	(void)snprintf(user->name, sizeof user->name, "%s", name);
-	/* A takeover should not wait for the logon. If this one fails, each start tries again. */
+	/* Log on now, so that a takeover does not wait for it. If this logon fails, each start
+	 * tries again. */
 	(void)platform_user_can_run(user, NULL);
 	return CODE_OK;
 }

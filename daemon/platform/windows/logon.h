@@ -11,18 +11,20 @@
 
 #include "daemon/platform/platform.h"
 
-/* Both last as long as this process, and are NULL for its own user. */
+/* An account's token and environment. Both last as long as this process, and are NULL for the
+ * process's own user. */
 struct logon {
 	HANDLE token;
 	const wchar_t *environment;
 };
 
-/* `user` NULL: that of this process. False: it is another, and not logged on. Does not block. */
+/* Gets the stored logon of `user`, without blocking; NULL means this process's user. Returns false
+ * if `user` is another account that is not logged on. */
 bool logon_of(const struct user *user, struct logon *logon);
 
-/* As logon_of, but logs the account on if that has not succeeded yet, and then blocks.
- * CODE_UNSUPPORTED: this process may not log accounts on. CODE_DENIED: the logon has failed. */
+/* Works like logon_of, but blocks to log the account on if that has not succeeded yet. Returns
+ * CODE_UNSUPPORTED if this process may not log accounts on, and CODE_DENIED if the logon fails. */
 enum code logon_obtain(const struct user *user, struct logon *logon, struct error *error);
 
-/* Makes the default accounts. False: one of them cannot be used. Blocks. */
+/* Creates the default accounts, and blocks. Returns false if one of them cannot be used. */
 bool logon_add_accounts(void);

@@ -13,10 +13,10 @@
 
 struct watch {
 	uv_async_t wakeup;
-	HANDLE wait; /* NULL: not waiting */
+	HANDLE wait; /* NULL while no wait is registered */
 	void (*signalled)(void *context);
 	void *context;
-	void *owned; /* freed with it */
+	void *owned; /* freed together with the watch */
 };
 
 static void on_closed(uv_handle_t *handle)
@@ -32,7 +32,8 @@ static void on_wakeup(uv_async_t *wakeup)
 	watch->signalled(watch->context);
 }
 
-/* On another thread: the watch is not freed before this has returned (UnregisterWaitEx). */
+/* Runs on a pool thread. UnregisterWaitEx ensures that the watch is not freed before this callback
+ * returns. */
 static VOID CALLBACK on_signalled(void *context, BOOLEAN timed_out)
 {
 	struct watch *watch = context;
@@ -74,7 +75,7 @@ void watch_stop(struct watch *watch)
 {
 	if (watch == NULL || watch->wait == NULL)
 		return;
-	/* Waits for a call under way, which blocks nowhere. */
+	/* This waits for a running callback, which never blocks. */
 	(void)UnregisterWaitEx(watch->wait, INVALID_HANDLE_VALUE);
 	watch->wait = NULL;
 }
@@ -91,7 +92,8 @@ void watch_close(struct watch *watch, void *owned)
 }
 
 /*
- * A timer of libuv, which has whole milliseconds; process.c has Windows keep them.
+ * A wakeup uses a libuv timer, which counts whole milliseconds; process.c asks Windows for that
+ * resolution.
  */
 
 enum { NS_PER_MS = 1000000 };
@@ -140,7 +142,7 @@ void wakeup_set(struct wakeup *wakeup, struct instant at)
 		(void)uv_timer_stop(&wakeup->timer);
 		return;
 	}
-	/* The loop's idea of now may be as old as its turn. */
+	/* The loop's cached time may date from the start of this iteration. */
 	uv_update_time(wakeup->timer.loop);
 	(void)uv_timer_start(&wakeup->timer, on_timer,
 	                     left <= 0 ? 0 : (uint64_t)((left + NS_PER_MS - 1) / NS_PER_MS), 0);

@@ -17,7 +17,8 @@
 
 enum { SID_TEXT_BYTES = 48, GROUPS = 3, PASSWORD_UNITS = 48 };
 
-/* A lookup knows these only in the language of the host. WinNullSid: neither. */
+/* Recognizes LocalService and NetworkService, which an account lookup knows only by their localized
+ * names. Returns WinNullSid for any other name. */
 static WELL_KNOWN_SID_TYPE built_in(const char *name)
 {
 	if (_stricmp(name, "LocalService") == 0)
@@ -53,8 +54,9 @@ struct groups {
 	SID_AND_ATTRIBUTES each[GROUPS];
 };
 
-/* A TOKEN_GROUPS. SERVICE lets a probe query services, which a batch job may not. Who names any
- * group must also name LOCAL and the logon SID. The caller frees each SID, even after a failure. */
+/* Builds the TOKEN_GROUPS of a logon. SERVICE lets a probe query services, which a batch job may
+ * not. A caller that names any group must also name LOCAL and the logon SID. The caller frees each
+ * SID, even after a failure. */
 static bool make_groups(LUID unique, struct groups *groups)
 {
 	char logon[SID_TEXT_BYTES];
@@ -169,7 +171,7 @@ DWORD lsa_log_on_outbound(const wchar_t *name, const wchar_t *domain, const wcha
 	           : GetLastError();
 }
 
-/* A new account there would be one of the whole domain. */
+/* On a domain controller, a new account would be valid in the whole domain. */
 static bool is_domain_controller(void)
 {
 	OSVERSIONINFOEXW version = {.dwOSVersionInfoSize = sizeof version,
@@ -182,7 +184,7 @@ static bool create(const char *name)
 {
 	typedef DWORD(WINAPI * add_user)(const wchar_t *host, DWORD level, void *user, DWORD *bad);
 	const add_user add = (add_user)system_function("netapi32.dll", "NetUserAdd");
-	/* A policy may ask for each class of characters. */
+	/* The prefix satisfies a password policy that demands each class of characters. */
 	wchar_t password[PASSWORD_UNITS] = L"Aa1-";
 	wchar_t wide[NAME_BYTES], comment[] = L"Runs programs for failoverd";
 	USER_INFO_1 user = {.usri1_name = wide,

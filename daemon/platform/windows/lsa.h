@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What only the Local Security Authority can do: make local accounts, and log them on. Accounts are
- * local ones, LocalService and NetworkService, so no logon waits for a domain controller.
+ * Creates local accounts and logs them on, which only the Local Security Authority can do. Only
+ * local accounts, LocalService and NetworkService are supported, so no logon waits for a domain
+ * controller.
  */
 #pragma once
 
@@ -11,15 +12,18 @@
 
 #include "daemon/platform/platform.h"
 
-/* All of these block. */
+/* All functions in this file block. */
 
-/* Sets only the identity of `user`. CODE_NOT_FOUND. */
+/* Looks up an account, and sets only the identity of `user`. Returns CODE_NOT_FOUND if there is no
+ * such account. */
 enum code lsa_find(const char *name, struct user *user, struct error *error);
-/* A primary token, which the caller closes. Returns an error number of Windows. */
+/* Logs the account on, and gets a primary token, which the caller closes. Returns a Windows error
+ * code. */
 DWORD lsa_log_on(const char *name, HANDLE *token);
-/* Likewise, a copy of this process's token that gives servers these credentials. */
+/* Gets a copy of this process's token that presents the given credentials to servers. The caller
+ * closes the token. Returns a Windows error code. */
 DWORD lsa_log_on_outbound(const wchar_t *name, const wchar_t *domain, const wchar_t *password,
                           HANDLE *token);
-/* Makes the account if it is missing, with a password that nobody knows, and allows lsa_log_on.
- * False: see GetLastError. */
+/* Creates the account if it is missing, with a password that nobody knows, and grants the right
+ * that lsa_log_on needs. Returns false on failure; see GetLastError. */
 bool lsa_add(const char *name);

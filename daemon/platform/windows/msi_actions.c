@@ -14,7 +14,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#undef interface /* a macro of COM; the configuration has fields of that name */
+#undef interface /* a COM macro; the configuration has fields of that name */
 
 #include "daemon/platform/installation.h"
 #include "daemon/platform/process.h"
@@ -37,8 +37,10 @@ struct setup {
 	MSIHANDLE session;
 	SC_HANDLE manager;
 	const char *directory; /* ends with a backslash */
-	const char *listen;    /* of the dashboard; "": it does not start by itself */
-	const char *clients;   /* of the dashboard, as netsh lists them; "": the local subnets */
+	/* the dashboard's address; "" if the dashboard does not start automatically */
+	const char *listen;
+	/* the dashboard's allowed clients, in netsh syntax; "" means the local subnets */
+	const char *clients;
 	char said[LINE_BYTES]; /* the output of the last program, or why the action failed */
 };
 
@@ -46,7 +48,7 @@ struct wide {
 	wchar_t text[LINE_BYTES];
 };
 
-/* Empty if it does not fit. */
+/* Formats a wide string. The result is empty if the text does not fit. */
 __attribute__((format(__printf__, 1, 2))) static struct wide wide(const char *format, ...)
 {
 	char text[LINE_BYTES];
@@ -62,7 +64,7 @@ __attribute__((format(__printf__, 1, 2))) static struct wide wide(const char *fo
 static void report(const struct setup *setup, INSTALLMESSAGE kind, const wchar_t *text)
 {
 	const MSIHANDLE record = MsiCreateRecord(2);
-	/* The first field of an error would be taken for its number. */
+	/* Use field 2, because the first field of an error record is taken for the error number. */
 	(void)MsiRecordSetStringW(record, 0, L"[2]");
 	(void)MsiRecordSetStringW(record, 2, text);
 	(void)MsiProcessMessage(setup->session, kind, record);
@@ -84,7 +86,8 @@ static bool fail(struct setup *setup, const char *what)
 
 /* Programs. */
 
-/* The log would take a [section] for a property, and leave it out. */
+/* Reads a program's output, replacing square brackets: the installer's log would take a [section]
+ * for a property, and leave it out. */
 static void read_output(struct setup *setup, HANDLE pipe)
 {
 	size_t length = 0;
@@ -95,7 +98,7 @@ static void read_output(struct setup *setup, HANDLE pipe)
 	setup->said[length] = '\0';
 }
 
-/* Logs the command and its output. True: it exited with 0. */
+/* Runs a command, and logs it with its output. Returns true if it exited with 0. */
 static bool run(struct setup *setup, struct wide line)
 {
 	SECURITY_ATTRIBUTES inherited = {.nLength = sizeof inherited, .bInheritHandle = TRUE};
@@ -126,7 +129,7 @@ static bool run(struct setup *setup, struct wide line)
 static bool failoverd(struct setup *setup, const char *command, const char *options)
 {
 	struct error error;
-	/* A removal or a rollback has not passed check_directory. */
+	/* Check again, because a removal or a rollback has not run check_directory. */
 	if (directory_check(setup->directory, &error) != CODE_OK)
 		return refuse(setup, error.text);
 	return run(setup, wide("\"%sfailoverd.exe\" %s%s", setup->directory, command, options));
@@ -139,7 +142,8 @@ static bool exists(const char *path)
 	return GetFileAttributesW(wide("%s", path).text) != INVALID_FILE_ATTRIBUTES;
 }
 
-/* Removes what matches, with its contents, and follows no link. False: something remains. */
+/* Removes the entries that match the pattern, recursively and without following links. Returns
+ * false if something remains. */
 static bool remove_all(const wchar_t *directory, const wchar_t *pattern)
 {
 	wchar_t path[TEXT_PATH_UNITS];
@@ -164,16 +168,16 @@ static bool remove_all(const wchar_t *directory, const wchar_t *pattern)
 	return is_gone;
 }
 
-/* The file of a guard stays while it runs. To have it deleted at the next boot would mark the host
- * as needing a restart. */
+/* Removes old program files. The file of a running guard stays, because scheduling its deletion for
+ * the next boot would mark the host as needing a restart. */
 static bool remove_old(struct setup *setup)
 {
 	(void)remove_all(wide("%s.", setup->directory).text, L"failoverd*.exe.*.old");
 	return true;
 }
 
-/* A program that runs can be renamed, but not replaced. A copy takes its place, so the name is
- * valid whether or not the installation completes. */
+/* A running program can be renamed, but not replaced. A copy takes its place, so the name is valid
+ * whether or not the installation completes. */
 static bool replace_by_copy(struct setup *setup, const char *name)
 {
 	const struct wide file = wide("%s%s.exe", setup->directory, name);
@@ -203,7 +207,8 @@ static bool set_aside(struct setup *setup)
 	return remove_old(setup);
 }
 
-/* The directory of the configuration. False: another user could redirect what is deleted there. */
+/* Finds the configuration directory. Returns false if it is missing, or if another user could
+ * redirect deletions in it. */
 static bool find_data(struct setup *setup, struct wide *directory)
 {
 	char path[FILE_PATH_BYTES];
@@ -224,20 +229,22 @@ static bool remove_logs(struct setup *setup)
 	return true;
 }
 
-/* Not by default: a member that is installed again needs its key, and its state holds promises. */
+/* Deletes configuration and state. This is not the default: a reinstalled member needs its key, and
+ * its state holds promises. */
 static bool purge(struct setup *setup)
 {
 	struct wide data;
 	if (!find_data(setup, &data))
-		return setup->said[0] == '\0'; /* it is gone already */
+		/* no error means that the directory is gone already */
+		return setup->said[0] == '\0';
 	if (!remove_all(data.text, L"*"))
 		return refuse(setup, "cannot delete every file of failoverd in ProgramData");
 	(void)RemoveDirectoryW(data.text);
 	return true;
 }
 
-/* The firewall. The rules of the daemon name no port, which the configuration chooses later. A
- * host may have another firewall, so a failure is only logged; `check` reports a closed port. */
+/* The firewall. The daemon's rules name no port, because the configuration chooses it later. A host
+ * may have another firewall, so a failure is only logged; `check` reports a closed port. */
 
 static void change_rule(struct setup *setup, const char *verb, const char *program,
                         const char *more)
@@ -282,9 +289,9 @@ static bool close_firewall(struct setup *setup)
 	return true;
 }
 
-/* The service of the daemon. */
+/* The daemon's service. */
 
-/* State 0: there is no such service. */
+/* Returns the status of a service. The state is 0 if there is no such service. */
 static SERVICE_STATUS_PROCESS status_of(const struct setup *setup, const wchar_t *name)
 {
 	SERVICE_STATUS_PROCESS status = {0};
@@ -298,7 +305,8 @@ static SERVICE_STATUS_PROCESS status_of(const struct setup *setup, const wchar_t
 	return status;
 }
 
-/* False: there is no service. */
+/* Reads the command line of the failoverd service. Returns false if the service is not
+ * installed. */
 static bool read_command_line(char line[LINE_BYTES])
 {
 	struct wide value;
@@ -309,7 +317,8 @@ static bool read_command_line(char line[LINE_BYTES])
 	       text_from_wide(value.text, line, LINE_BYTES);
 }
 
-/* With the files and directories that `service install` has given the service. */
+/* Runs a failoverd command with the file and directory options that `service install` gave the
+ * service. */
 static bool failoverd_as_service(struct setup *setup, const char *command)
 {
 	char line[LINE_BYTES];
@@ -320,7 +329,7 @@ static bool failoverd_as_service(struct setup *setup, const char *command)
 	return failoverd(setup, command, options != NULL ? options : "");
 }
 
-/* Nothing is written to the directory or run from it before this. */
+/* Checks the installation directory. Nothing is written to it or run from it before this check. */
 static bool check_directory(struct setup *setup)
 {
 	char line[LINE_BYTES], path[LINE_BYTES];
@@ -342,7 +351,8 @@ static bool add_service(struct setup *setup)
 	if (!exists(places->config) || !exists(places->key) ||
 	    failoverd(setup, "service start", ""))
 		return true;
-	(void)failoverd(setup, "check", ""); /* the rollback removes the program that can say why */
+	/* log the reason now, since the rollback removes the program */
+	(void)failoverd(setup, "check", "");
 	return false;
 }
 
@@ -352,7 +362,7 @@ static bool reload(struct setup *setup)
 	       failoverd_as_service(setup, "reload --keep-config");
 }
 
-/* Works even if the program is missing. */
+/* Stops and removes the service, even if the program file is missing. */
 static bool remove_service(struct setup *setup)
 {
 	struct error error;
@@ -364,13 +374,13 @@ static bool remove_service(struct setup *setup)
 	       platform_uninstall(&error) == CODE_OK || refuse(setup, error.text);
 }
 
-/* The service of the dashboard. */
+/* The dashboard's service. */
 
 static bool add_dashboard(struct setup *setup)
 {
 	const bool is_wanted = setup->listen[0] != '\0';
 	wchar_t text[] = L"Dashboard, metrics and health checks of failoverd";
-	wchar_t only[] = L"SeChangeNotifyPrivilege\0"; /* not that to impersonate */
+	wchar_t only[] = L"SeChangeNotifyPrivilege\0"; /* excludes the privilege to impersonate */
 	SERVICE_DESCRIPTIONW description = {text};
 	SERVICE_REQUIRED_PRIVILEGES_INFOW privileges = {only};
 	SC_ACTION restart = {SC_ACTION_RESTART, RESTART_MS};
@@ -390,7 +400,8 @@ static bool add_dashboard(struct setup *setup)
 	return true;
 }
 
-/* The group that may read the status. Without it the dashboard says that access is denied. */
+/* Adds the dashboard's account to the group that may read the status. Without that group the
+ * dashboard reports that access is denied. */
 static bool add_readers(struct setup *setup)
 {
 	wchar_t name[] = L"failoverd-web", comment[] = L"May read the status of failoverd";
@@ -415,7 +426,8 @@ static bool start_dashboard(struct setup *setup)
 	return is_started;
 }
 
-/* Waits for the process, which holds the port and the file. False: it was not running. */
+/* Stops the dashboard and waits for its process, which holds the port and the program file. Returns
+ * false if the dashboard was not running. */
 static bool stop_dashboard(const struct setup *setup)
 {
 	SERVICE_STATUS status;
@@ -443,7 +455,8 @@ static bool remove_dashboard(struct setup *setup)
 	return true;
 }
 
-/* The new worker runs, so this must not cause a rollback. */
+/* Restarts the dashboard and removes old files. The new worker is already running, so a failure
+ * here must not cause a rollback. */
 static bool finish_upgrade(struct setup *setup)
 {
 	if (stop_dashboard(setup) && !start_dashboard(setup))
@@ -479,7 +492,7 @@ static bool act(struct setup *setup, const char *name)
 	return refuse(setup, "the package names an unknown action");
 }
 
-/* Ends `text` at its first bar, and returns the rest. */
+/* Terminates `text` at its first '|', and returns the text after it. */
 static char *cut(char *text)
 {
 	char *rest = text + strcspn(text, "|");
@@ -488,7 +501,8 @@ static char *cut(char *text)
 	return rest;
 }
 
-/* Its CustomActionData is ACTION|DIRECTORY|LISTEN|CLIENTS. */
+/* The entry point of all custom actions. The CustomActionData is
+ * ACTION|DIRECTORY|LISTEN|CLIENTS. */
 __attribute__((dllexport)) UINT WINAPI msi_action(MSIHANDLE session);
 
 UINT WINAPI msi_action(MSIHANDLE session)

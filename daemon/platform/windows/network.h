@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The inside of struct network.
+ * The definition of struct network.
  */
 #pragma once
 
@@ -9,15 +9,15 @@
 #include <iphlpapi.h>
 #include <netioapi.h>
 #include <stdbool.h>
-#undef interface /* a macro of COM; the configuration has fields of that name */
+#undef interface /* a COM macro; the configuration has fields of that name */
 
 #include "daemon/platform/network.h"
 #include "proto/base/error.h"
 
-/* The functions of Windows for addresses and interfaces (<netioapi.h>), in a table: some systems
- * that run this program lack some, and tests put their own there. */
+/* The Windows functions for addresses and interfaces (<netioapi.h>). They are in a table because
+ * some systems lack a few of them, and because tests substitute their own. */
 
-/* Each but the first two returns an error of Windows. Any may be NULL. */
+/* Each function but the first two returns a Windows error code. Any of them may be NULL. */
 struct ip_api {
 	void(WINAPI *free_table)(void *table);
 	void(WINAPI *begin_address)(MIB_UNICASTIPADDRESS_ROW *row);
@@ -45,26 +45,27 @@ struct ip_api {
 	DWORD(WINAPI *notify_addresses)
 	(ADDRESS_FAMILY family, PUNICAST_IPADDRESS_CHANGE_CALLBACK changed, void *context,
 	 BOOLEAN at_once, HANDLE *news);
-	/* Returns when no call of `changed` is under way any more. */
+	/* Cancels a notification, and returns once no `changed` callback is running. */
 	DWORD(WINAPI *cancel_notify)(HANDLE news);
 };
 
-/* What this system has. */
+/* Returns the table of the functions that this system has. */
 const struct ip_api *ip_api_of_system(void);
-/* Whether addresses can be added and removed with it. */
+/* Returns whether the table has the functions to add and remove addresses. */
 bool ip_api_is_complete(const struct ip_api *api);
-/* CODE_UNSUPPORTED: the sentence for one with which they cannot. */
+/* Returns CODE_UNSUPPORTED, with a message that this system cannot add or remove addresses. */
 enum code ip_api_refuse(struct error *error);
 
 struct picture;
 
 struct network {
 	const struct ip_api *api; /* borrowed */
-	struct picture *known;    /* owned: the state last reported; NULL: no notifications */
+	/* the state last reported; owned, and NULL if changes are not tracked */
+	struct picture *known;
 };
 
-/* As network_open and network_open_unsubscribed, by other functions than the system's. `api` is
- * borrowed. */
+/* Works like network_open if `has_news`, else like network_open_unsubscribed, but uses the
+ * functions in `api`, which is borrowed. */
 enum code network_open_by(struct network **network, const struct ip_api *api, bool has_news,
                           struct error *error);
 
