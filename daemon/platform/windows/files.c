@@ -312,7 +312,7 @@ enum code platform_check_secret(const char *path, struct error *error)
 	return code;
 }
 
-/* Reads up to `size` bytes. Filling the whole buffer shows that the secret is too long. */
+/* Reads up to `size` bytes, so that a full buffer shows that the file may be longer. */
 static enum code read_bytes(const char *path, HANDLE file, char *secret, size_t size,
                             size_t *length, struct error *error)
 {

@@ -11,11 +11,11 @@
 #include "daemon/platform/windows/private_key.h"
 #include "daemon/platform/windows/system.h"
 
-enum { FILE_BYTES = 1024 * 1024 }; /* a bundle of all public authorities has a quarter of that */
+enum { FILE_BYTES = 1024 * 1024 }; /* four times the size of a bundle of all public CAs */
 
-/* A file may hold a private key, so it is wiped after use. */
+/* The contents of a PEM file. They may include a private key, so they are wiped after use. */
 struct pem {
-	char *rest; /* of `text`, behind the blocks that have been decoded */
+	char *rest; /* the part of `text` that has not been decoded yet */
 	char text[FILE_BYTES + 1];
 };
 
@@ -51,7 +51,7 @@ static enum code pem_read(struct pem **pem, const char *path, struct error *erro
 }
 
 /* Decodes in place the next block whose first line ends in `begin`. The result is empty if there is
- * none, or if it is not plain base64, as that of an encrypted key. */
+ * no such block, or if the block is not plain base64, as with an encrypted key. */
 static struct der pem_next(struct pem *pem, const char *begin)
 {
 	char *first = strstr(pem->rest, begin);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Windows sends echo requests and resolves neighbours for any user. Both calls block, so each
- * target has a thread for either.
+ * Pings by ICMP echo and by neighbour resolution, both of which Windows allows any user. Both calls
+ * block, so each target gets one thread for each.
  */
 #include "daemon/platform/windows/network.h"
 
@@ -16,16 +16,17 @@
 enum { REPLY_BYTES = 256 };
 
 struct request {
-	HANDLE answered; /* an event, shared by all */
+	HANDLE answered; /* an event that all requests share */
 	const struct ip_api *api;
 	SOCKADDR_INET to, from; /* `from` is unspecified unless the target names an interface */
-	unsigned link;          /* the interface on which it is a neighbour; 0: it is none */
-	SOCKADDR_INET source;   /* this host's address there */
+	unsigned link; /* the interface on which the target is a neighbour; 0 if there is none */
+	SOCKADDR_INET source; /* this host's address on that link */
 	DWORD limit_ms;
-	_Atomic DWORD shortage; /* the error with which this host has failed to ask; 0: none */
+	_Atomic DWORD shortage; /* the local error that prevented the ping; 0 if none */
 };
 
-/* Silence proves nothing if this host was too short of memory to ask. Returns false. */
+/* Records a lack of local resources, since a missing reply then proves nothing. Always returns
+ * false. */
 static bool note_failure(struct request *request, DWORD number)
 {
 	if (system_is_shortage(number) || number == IP_NO_RESOURCES)
@@ -39,7 +40,7 @@ static enum code cannot_ask(DWORD number, struct error *error)
 	                 text_reason(number).text);
 }
 
-/* The headers of MinGW lack this function, and the reply for IPv6. */
+/* The MinGW headers lack IcmpSendEcho2Ex, and the reply structure for IPv6. */
 typedef DWORD(WINAPI *send_echo)(HANDLE icmp, HANDLE event, void *routine, void *context,
                                  IPAddr from, IPAddr to, void *data, WORD data_bytes, void *options,
                                  void *reply, DWORD reply_bytes, DWORD limit_ms);
@@ -112,8 +113,8 @@ static bool is_permanent(const struct request *request)
 	return is;
 }
 
-/* This flushes the entry of the neighbour, which makes the answer fresh. So it is done only if ICMP
- * gets none, and never to an entry that an administrator has set. */
+/* Resolves the neighbour's MAC address. This flushes its cache entry, so the answer is fresh; it is
+ * therefore done only if ICMP gets no reply, and never for a static entry. */
 static DWORD WINAPI resolve(void *context)
 {
 	const struct request *request = context;
@@ -125,7 +126,7 @@ static DWORD WINAPI resolve(void *context)
 	return 0;
 }
 
-/* NULL, or why the target cannot be asked. */
+/* Finds the route to the target. Returns NULL, or the reason why the target cannot be pinged. */
 static const char *find_way(struct network *network, const struct ping_target *target,
                             struct request *request)
 {
@@ -147,10 +148,10 @@ static const char *find_way(struct network *network, const struct ping_target *t
 	if (failed != NO_ERROR && request->shortage == 0)
 		return failed == ERROR_NOT_SUPPORTED && !is_bound ? NULL : "no route";
 	if (failed != NO_ERROR)
-		return NULL; /* ask_until reports it */
+		return NULL; /* ask_until reports the lack of resources */
 	if (is_bound)
-		request->from =
-		    request->source; /* Windows sends by the interface that has the source */
+		/* Windows sends by the interface that has the source address */
+		request->from = request->source;
 	if (network->api->resolve != NULL && sockaddr_read(&route.NextHop, &hop) &&
 	    memcmp(hop.bytes, (const uint8_t[ADDRESS_BYTES]){0}, ADDRESS_BYTES) == 0)
 		request->link = route.InterfaceIndex;
@@ -193,7 +194,7 @@ static enum code ask_until(struct request *requests, unsigned count, DWORD limit
 	return shortage == 0 ? CODE_TIMEOUT : cannot_ask(shortage, error);
 }
 
-/* The requests and their event are left to the threads. */
+/* The requests and their event are never freed, because the threads may still use them. */
 enum code platform_ping(const struct ping_targets *targets, struct span limit, struct error *error)
 {
 	const DWORD limit_ms = (DWORD)(limit.ns / 1000000);
@@ -208,7 +209,8 @@ enum code platform_ping(const struct ping_targets *targets, struct span limit, s
 		return cannot_ask(ERROR_NOT_ENOUGH_MEMORY, error);
 	if (network_open_unsubscribed(&network, error) != CODE_OK)
 		error->code = CODE_UNSUPPORTED;
-	/* Backwards, so that the error is about the first. */
+	/* Go through the targets backwards, so that the error that remains is about the first
+	 * one. */
 	for (unsigned i = targets->count; network != NULL && i-- > 0;) {
 		requests[count] = (struct request){
 		    .answered = answered, .api = network->api, .limit_ms = limit_ms};

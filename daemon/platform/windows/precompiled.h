@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What most sources of the daemon include, compiled once for all: <windows.h>, which <uv.h> brings,
- * takes ten times as long to read as a source of ours.
+ * The precompiled header, with what most of the daemon's sources include. <windows.h>, which <uv.h>
+ * includes, takes ten times as long to read as one of our sources.
  */
 #include <uv.h>

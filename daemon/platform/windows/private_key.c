@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Checks private keys against certificates, and hands them to Schannel. Schannel signs in another
- * process, so it can use only a key that is stored under a name. The name follows from the
- * certificate and the account: every process finds the same copy, and none has to remove it.
+ * process, so it can use only a key that is stored under a name. The name is derived from the
+ * certificate and the account, so every process finds the same copy, and none has to remove it.
  */
 #include "daemon/platform/windows/private_key.h"
 
@@ -43,7 +43,8 @@ static bool is_rsa_pair(struct crypt32 *lib, const CERT_CONTEXT *certificate, st
 	       is_equal(der_element(private, 2), der_element(public, 1));
 }
 
-/* The private key is a seed (RFC 8410, section 7). Windows lacks the algorithm. */
+/* An Ed25519 private key is a seed (RFC 8410, section 7). libsodium derives the public key, because
+ * Windows lacks the algorithm. */
 static bool is_ed25519_pair(struct crypt32 *lib, const CERT_CONTEXT *certificate, struct der key)
 {
 	const struct der seed = crypt32_octets(lib, key);
@@ -57,8 +58,8 @@ static bool is_ed25519_pair(struct crypt32 *lib, const CERT_CONTEXT *certificate
 }
 
 static const struct curve {
-	const char *oid; /* in DER */
-	ULONG bytes;     /* of a coordinate */
+	const char *oid; /* the curve's OID in DER */
+	ULONG bytes;     /* the size of a coordinate */
 	const wchar_t *algorithm;
 	ULONG public_magic, private_magic;
 } curves[] = {
@@ -70,7 +71,8 @@ static const struct curve {
      BCRYPT_ECDSA_PUBLIC_P521_MAGIC, BCRYPT_ECDSA_PRIVATE_P521_MAGIC},
 };
 
-/* A BCRYPT_ECCPRIVATE_BLOB. Without the last number, it has the layout of the public one. */
+/* A BCRYPT_ECCPRIVATE_BLOB. Without the last number, it has the layout of a
+ * BCRYPT_ECCPUBLIC_BLOB. */
 struct ec_blob {
 	BCRYPT_ECCKEY_BLOB head;
 	uint8_t numbers[3 * SCALAR_BYTES_MAX];
@@ -82,7 +84,8 @@ static ULONG blob_size(const struct curve *curve, ULONG numbers)
 }
 
 /* Joins the certificate's point, which is 0x04, x, y, with the scalar of ECPrivateKey {1, scalar,
- * ...} (RFC 5915). False: the key has no scalar that fits the curve. The caller wipes the blob. */
+ * ...} (RFC 5915). Returns false if the key has no scalar that fits the curve. The caller wipes the
+ * blob. */
 static bool fill_blob(struct crypt32 *lib, const CERT_CONTEXT *certificate,
                       const struct curve *curve, struct der key, struct ec_blob *blob)
 {
@@ -121,7 +124,7 @@ static bool load_bcrypt(struct bcrypt *api)
 	       CODE_OK;
 }
 
-/* Signs with the scalar, and verifies with the point. */
+/* Tests a key pair: signs with the private scalar, and verifies with the public point. */
 static NTSTATUS sign_and_verify(const struct bcrypt *api, BCRYPT_ALG_HANDLE algorithm,
                                 const struct curve *curve, struct ec_blob *blob)
 {
@@ -170,7 +173,8 @@ static enum code check_blob(struct crypt32 *lib, const struct curve *curve, stru
 	return status == 0 ? CODE_OK : CODE_DENIED;
 }
 
-/* NULL: the certificate has another curve, a compressed point, or no curve at all. */
+/* Returns the certificate's curve, or NULL if it has an unsupported curve, a compressed point, or
+ * no curve at all. */
 static const struct curve *find_curve(const CERT_CONTEXT *certificate)
 {
 	const struct der parameters = der_of(algorithm_of(certificate)->Parameters);
@@ -212,8 +216,8 @@ enum code private_key_check(struct crypt32 *lib, const CERT_CONTEXT *certificate
 	return crypt32_conclude(lib, code, error);
 }
 
-/* --- storing a key. Both functions that do so fill in the rest of `place`, and return 0 or an
- * error number. */
+/* --- storing a key. Both functions below fill in the rest of `place`, and return 0 or an error
+ * code. */
 
 static DWORD store_rsa(const struct crypt32 *lib, struct der key, CRYPT_KEY_PROV_INFO *place)
 {
@@ -295,8 +299,8 @@ static DWORD store(struct crypt32 *lib, const CERT_CONTEXT *certificate, struct 
 	return failure;
 }
 
-/* The SID stands for the account, because GetUserNameW calls NetworkService by the name of the
- * computer. */
+/* Derives the stored key's name from certificate and account. The SID identifies the account,
+ * because GetUserNameW returns the computer's name for NetworkService. */
 static void name_key(const CERT_CONTEXT *certificate, const struct user *self,
                      wchar_t name[KEY_NAME_UNITS])
 {
@@ -321,7 +325,7 @@ enum code private_key_attach(struct crypt32 *lib, const CERT_CONTEXT *certificat
 
 	if (!has_algorithm(certificate, szOID_RSA_RSA) && find_curve(certificate) == NULL)
 		return error_set(error, CODE_UNSUPPORTED,
-		                 "the TLS of Windows cannot use a key of this kind: get a client "
+		                 "Windows cannot use this kind of key for TLS: get a client "
 		                 "certificate with RSA, or with ECDSA on P-256, P-384 or P-521");
 	enum code code = private_key_check(lib, certificate, file, error);
 	if (code == CODE_DENIED)

@@ -20,13 +20,13 @@
 #include "daemon/platform/windows/users.h"
 
 enum {
-	TRIES = 20, /* one who only asks has the lock for a moment */
+	TRIES = 20, /* a process that only tests the lock holds it briefly */
 	PAUSE_MS = 5,
 	NUMBER_BYTES = 24,
 };
 
-/* The C library has given up a stream without a handle. The older one takes none back by its own
- * functions. */
+/* Reconnects a standard stream that the C library disabled because it had no handle. The older
+ * library, msvcrt, has no function for that. */
 static void revive(FILE *stream, int fd)
 {
 	if (_fileno(stream) == fd)
@@ -39,8 +39,9 @@ static void revive(FILE *stream, int fd)
 #endif
 }
 
-/* libuv prints the cause of a fatal error, and then ends the process with a breakpoint. The C
- * library buffers the standard error unless that is a console, so the cause would be lost. */
+/* libuv prints the cause of a fatal error, and then terminates the process with a breakpoint. The C
+ * library buffers standard error unless it is a console, so without this flush the cause would be
+ * lost. */
 static LONG CALLBACK flush_last_words(EXCEPTION_POINTERS *exception)
 {
 	if (exception->ExceptionRecord->ExceptionCode == EXCEPTION_BREAKPOINT)
@@ -48,8 +49,8 @@ static LONG CALLBACK flush_last_words(EXCEPTION_POINTERS *exception)
 	return EXCEPTION_CONTINUE_SEARCH;
 }
 
-/* A service has none of them, or on some systems ones that lead nowhere. Its output goes to its
- * log. */
+/* A service has no standard streams, or on some systems streams that lead nowhere. Its standard
+ * error is sent to the log file. */
 enum code platform_open_standard(struct error *error)
 {
 	static const DWORD all[] = {STD_INPUT_HANDLE, STD_OUTPUT_HANDLE, STD_ERROR_HANDLE};
@@ -74,7 +75,7 @@ enum code platform_open_standard(struct error *error)
 	return CODE_OK;
 }
 
-/* Of the C library, which has no header for it: what a wmain would be given. */
+/* A C library function that no header declares. It returns the arguments that wmain would get. */
 int __wgetmainargs(int *count, wchar_t ***words, wchar_t ***environment, int expands, int *startup);
 
 static char *copy_word(const wchar_t *word)
@@ -86,8 +87,8 @@ static char *copy_word(const wchar_t *word)
 	return copy;
 }
 
-/* Those of main are in the code page of the host, which lacks most characters and puts similar ones
- * in their place. They have to do if memory is short. */
+/* Converts the wide command line to UTF-8. The arguments of main are in the host's code page, which
+ * replaces most characters by similar ones; they are used only if memory is short. */
 char **platform_words(int *count, char **given)
 {
 	wchar_t **wide = NULL, **environment = NULL;
@@ -103,14 +104,14 @@ char **platform_words(int *count, char **given)
 	return words;
 }
 
-/* Windows writes what is left of a process that fails into a file (Windows Error Reporting), unless
- * the process handles that itself. */
+/* Windows Error Reporting writes a dump of a crashed process to a file, unless the process handles
+ * errors itself. */
 void platform_no_core_dumps(void)
 {
 	(void)SetErrorMode(SEM_FAILCRITICALERRORS | SEM_NOGPFAULTERRORBOX);
 }
 
-/* They begin with memory of their own. */
+/* Does nothing: on Windows a child inherits no memory. */
 void platform_keep_from_children(void *bytes, size_t size)
 {
 	(void)bytes;
@@ -135,7 +136,7 @@ uint64_t platform_own_user(void)
 	return 0;
 }
 
-/* --- the lock: of a byte behind all that is written, for what is locked cannot be read */
+/* --- the lock file. A byte beyond its contents is locked, since locked bytes cannot be read. */
 
 static OVERLAPPED locked_byte(void)
 {
@@ -207,10 +208,10 @@ enum code platform_lock(const char *path, struct error *error)
 	/* The pid is informative; the lock holds without it. */
 	(void)SetEndOfFile(file);
 	(void)WriteFile(file, text, (DWORD)length, &written, &from);
-	return CODE_OK; /* open until this process ends */
+	return CODE_OK; /* the file stays open until this process exits */
 }
 
-/* Returns a job that ends its processes, but not their children, when this process ends. */
+/* Returns a job that kills its processes, but not their children, when this process exits. */
 static HANDLE make_tie(void)
 {
 	JOBOBJECT_EXTENDED_LIMIT_INFORMATION limits = {.BasicLimitInformation.LimitFlags =
@@ -223,7 +224,8 @@ static HANDLE make_tie(void)
 	return job;
 }
 
-/* The child gets the same event from the console, and decides whether the command ends. */
+/* Ignores Ctrl+C and Ctrl+Break. The child gets the same event from the console, and decides
+ * whether the command ends. */
 static BOOL WINAPI leave_to_child(DWORD event)
 {
 	return event == CTRL_C_EVENT || event == CTRL_BREAK_EVENT;
@@ -270,7 +272,8 @@ enum code platform_check_lock(const char *path, struct error *error)
 		return CODE_OK;
 	if (file == INVALID_HANDLE_VALUE)
 		return system_failure(error, GetLastError(), "%s: open", path);
-	/* The lock is shared, so that two who ask do not take each other for the holder. */
+	/* Take a shared lock, so that two processes that test the lock do not mistake each other
+	 * for its holder. */
 	if (take(file, 0))
 		(void)UnlockFileEx(file, 0, 1, 0, &at);
 	else
@@ -291,20 +294,20 @@ int64_t platform_lock_holder(const char *path)
 }
 
 /*
- * What keeps this process able to run on a host that is short of memory or of processors: a part of
- * its memory that Windows may not page out, the priority class above that of ordinary processes,
- * and timers that fire in time.
+ * These settings keep the process running on a host that is short of memory or CPU time: a working
+ * set that Windows may not page out, a priority class above that of ordinary processes, and precise
+ * timers.
  */
 
 enum {
 	KEPT_BYTES = 24 << 20, /* more than this program needs */
-	MOST_BYTES = 64 << 20, /* no limit: Windows wants a number */
-	TIMER_MS = 1,          /* else timers fire up to 15.6 ms late */
+	MOST_BYTES = 64 << 20, /* not enforced, but Windows requires a maximum */
+	TIMER_MS = 1,          /* the timer resolution; by default timers fire up to 15.6 ms late */
 };
 
 enum code platform_hold_memory(struct error *error)
 {
-	/* Load it now: a reboot must not wait for a disk. */
+	/* Load user32.dll now, because a reboot must not wait for a disk. */
 	(void)system_function("user32.dll", "ExitWindowsEx");
 	/* When the host has to be rebooted, it may lack the memory to enable this privilege. */
 	(void)privilege_take_shutdown();
@@ -317,13 +320,13 @@ enum code platform_hold_memory(struct error *error)
 	                 text_reason(GetLastError()).text);
 }
 
-/* Windows ends no process when memory runs out. */
+/* Does nothing: Windows kills no process when memory runs out. */
 void platform_spare_from_oom(void)
 {
 }
 
-/* Windows 11 lets the timers of processes without a window be late, and slows processes down to
- * save power, unless they say that they mind. */
+/* Opts out of power throttling. By default Windows 11 delays the timers of processes without a
+ * window, and slows processes down to save power. */
 static void refuse_economy(void)
 {
 	enum { POWER_THROTTLING = 4, VERSION = 1, SPEED = 1, TIMERS = 4 };
@@ -337,7 +340,7 @@ static void refuse_economy(void)
 		(void)set(GetCurrentProcess(), POWER_THROTTLING, &economy, sizeof economy);
 }
 
-/* Looked up, for the reason in imports.c. */
+/* Raises the timer resolution. winmm.dll is loaded at run time, for the reason in imports.c. */
 static void sharpen_timers(void)
 {
 	typedef UINT(WINAPI * begin_period)(UINT ms);
@@ -346,8 +349,9 @@ static void sharpen_timers(void)
 		(void)begin(TIMER_MS);
 }
 
-/* The class is that of the whole process, and children do not inherit it. It is below that of the
- * system's own work, and Windows lets others run from time to time, too. */
+/* The priority class applies to the whole process, and children do not inherit it.
+ * HIGH_PRIORITY_CLASS is below the system's own work, and Windows still lets other processes run
+ * from time to time. */
 enum code platform_hold_processor(enum hold_rank rank, struct error *error)
 {
 	(void)rank;
@@ -364,7 +368,8 @@ void platform_let_processor_go(void)
 	(void)SetPriorityClass(GetCurrentProcess(), NORMAL_PRIORITY_CLASS);
 }
 
-/* Of this thread: what a process may use, its children inherit. */
+/* Sets the affinity of this thread only, because children would inherit the affinity of the
+ * process. */
 enum code platform_choose_processors(uint64_t processors, struct error *error)
 {
 	if (SetThreadAffinityMask(GetCurrentThread(), (DWORD_PTR)processors) != 0)
@@ -381,7 +386,8 @@ static const char *const LOCKED_LIBRARIES[] = {
 };
 enum { LOCKED_COUNT = sizeof LOCKED_LIBRARIES / sizeof *LOCKED_LIBRARIES };
 
-/* Of the mapped files, only the memory that guard and worker share is writable. */
+/* Returns whether a memory region is to be locked: this program, the listed libraries, or a
+ * writable mapped file, which can only be the memory that guard and worker share. */
 static bool is_to_lock(const MEMORY_BASIC_INFORMATION *region, const HMODULE *libraries)
 {
 	if (region->State != MEM_COMMIT)
@@ -412,7 +418,7 @@ void platform_work_in_background(void)
 }
 
 /*
- * Memory straight from the system, which clears a page when it is first touched.
+ * Memory allocated directly from the system, which clears a page when it is first touched.
  */
 
 void *platform_pages_take(size_t size)
@@ -427,7 +433,7 @@ void platform_pages_return(void *pages, size_t size)
 		(void)VirtualFree(pages, 0, MEM_RELEASE);
 }
 
-/* The heap decides by itself, and has no such setting. */
+/* Does nothing: the Windows heap has no setting for when to allocate whole pages. */
 void platform_pages_for_tables(bool is_wanted)
 {
 	(void)is_wanted;

@@ -11,7 +11,8 @@
 #include "daemon/platform/service_check.h"
 #include "daemon/platform/windows/system.h"
 
-/* The limits of names are those of Microsoft's "Registry element size limits", with the zero. */
+/* The name limits are those of Microsoft's "Registry element size limits", plus the terminating
+ * zero. */
 enum {
 	KEY_UNITS = 256,
 	VALUE_UNITS = 16384,
@@ -20,11 +21,11 @@ enum {
 	    (PATH_UNITS + VALUE_UNITS) * sizeof(wchar_t) + sizeof(DWORD) + REGISTRY_BYTES_MAX,
 };
 
-/* An entry is the path of a subkey. For a value, a zero, its name, a zero, its type and its data
- * follow. Only the pages that are used take up memory. */
+/* The buffers of a walk. An `entry` is the path of a subkey; for a value, the path is followed by a
+ * zero, the name, a zero, the type and the data. Only the pages that are used take up memory. */
 struct reader {
 	struct registry_walk *walk;
-	size_t data_bytes; /* so far */
+	size_t data_bytes; /* the size of the value data read so far */
 	wchar_t path[PATH_UNITS];
 	wchar_t name[VALUE_UNITS];
 	uint8_t data[REGISTRY_BYTES_MAX];
@@ -42,7 +43,8 @@ static size_t append(struct reader *reader, size_t at, const void *bytes, size_t
 	return at + length;
 }
 
-/* Windows ignores the case of names. Its table for other letters changes with its version. */
+/* Appends a name in lower case, since Windows ignores the case of names. Only ASCII letters are
+ * folded, because the table for other letters varies between Windows versions. */
 static size_t append_name(struct reader *reader, size_t at, const wchar_t *name, size_t units)
 {
 	for (size_t i = 0; i < units; i++) {
@@ -57,7 +59,7 @@ static void note_write(struct reader *reader, HKEY key)
 {
 	static const int64_t TICKS_A_SECOND = 10000000, S_BEFORE_1970 = 11644473600;
 	struct registry_walk *walk = reader->walk;
-	wchar_t cut[REGISTRY_NAME_BYTES / 3]; /* a unit takes at most three bytes */
+	wchar_t cut[REGISTRY_NAME_BYTES / 3]; /* a UTF-16 unit takes at most three bytes of UTF-8 */
 	FILETIME time;
 	if (RegQueryInfoKeyW(key, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
 	                     &time) != ERROR_SUCCESS)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Queries of `check`, made by impersonating a user where this process has logged it on.
+ * Answers the queries of `check` by impersonating a user that this process has logged on.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -12,7 +12,8 @@
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
-/* Only an administrator may run the daemon here, and has all rights of its service. */
+/* Changes nothing: on Windows only an administrator may run the daemon, and an administrator has
+ * all the rights of the service. */
 enum code platform_become_daemon(int64_t guard, struct error *text)
 {
 	(void)guard;
@@ -45,7 +46,8 @@ struct attempt {
 	DWORD access, reason;
 };
 
-/* Opening it changes nothing. The flag is needed for directories. */
+/* Tests access by opening the path, which changes nothing. FILE_FLAG_BACKUP_SEMANTICS is needed to
+ * open a directory. */
 static void try_use(void *data)
 {
 	struct attempt *attempt = data;
@@ -68,7 +70,8 @@ enum code platform_may_use(const struct user *user, const char *path, enum use u
 	if (!platform_as_user(user, try_use, &attempt, sizeof attempt))
 		try_use(&attempt);
 	const DWORD reason = attempt.reason;
-	/* A program that runs is open, and cannot be written to. */
+	/* A sharing violation is no lack of rights: a running program, for example, cannot be
+	 * opened for writing. */
 	if (reason == ERROR_SUCCESS || reason == ERROR_SHARING_VIOLATION)
 		return CODE_OK;
 	return error_set(error,
@@ -103,7 +106,7 @@ enum code platform_check_group(const char *name, struct error *error)
 	return error_set(error, CODE_NOT_FOUND, "unknown group %s", name);
 }
 
-/* The lease clock is that of the interrupts, which no time daemon of Windows touches. */
+/* Always succeeds: leases use interrupt time, which no Windows time service adjusts. */
 enum code platform_check_clock(struct error *error)
 {
 	(void)error;

@@ -17,8 +17,8 @@
 
 enum { NEEDS_BYTES = 4096 };
 
-/* Reads from where the manager keeps it, so that a busy manager delays nothing. Returns an error
- * number of Windows. */
+/* Reads a service's setting directly from the registry, so that a busy manager causes no delay.
+ * Returns a Windows error code. */
 static DWORD read_setting(const wchar_t *name, const wchar_t *value, DWORD type, void *out,
                           DWORD size)
 {
@@ -28,7 +28,7 @@ static DWORD read_setting(const wchar_t *name, const wchar_t *value, DWORD type,
 	return (DWORD)RegGetValueW(HKEY_LOCAL_MACHINE, key, value, type, NULL, out, &size);
 }
 
-/* ERROR_FILE_NOT_FOUND: there is no such service. */
+/* Reads the service's type. Returns ERROR_FILE_NOT_FOUND if there is no such service. */
 static DWORD read_type(const wchar_t *name, DWORD *type)
 {
 	return read_setting(name, L"Type", RRF_RT_REG_DWORD, type, sizeof *type);
@@ -51,7 +51,7 @@ bool scm_name_of(const char *unit, wchar_t name[SCM_NAME_UNITS])
 	wchar_t *ending = wcsrchr(name, L'.');
 	if (ending == NULL || ending == name || wcscmp(ending, L".service") != 0)
 		return true;
-	/* The ending is a part of some names, such as com.docker.service. */
+	/* The suffix is part of some real service names, such as com.docker.service. */
 	const DWORD whole = read_type(name, &type);
 	*ending = L'\0';
 	const DWORD bare = whole == ERROR_FILE_NOT_FOUND ? NO_ERROR : read_type(name, &type);
@@ -78,13 +78,15 @@ bool scm_query(SC_HANDLE service, SERVICE_STATUS_PROCESS *status)
 	if (!QueryServiceStatusEx(service, SC_STATUS_PROCESS_INFO, (BYTE *)status, sizeof *status,
 	                          &size))
 		return false;
-	/* That number is never valid (QueryServiceStatusEx), and another process may have it. */
+	/* A stopped service's process ID is never valid (QueryServiceStatusEx), and may have been
+	 * reused. */
 	if (status->dwCurrentState == SERVICE_STOPPED)
 		status->dwProcessId = 0;
 	return true;
 }
 
-/* That of another account takes a privilege, which only SYSTEM has switched on from the start. */
+/* Opens a process. Another account's process requires the debug privilege, which only SYSTEM has
+ * enabled from the start. */
 static HANDLE open_process(DWORD pid, DWORD access)
 {
 	HANDLE process = OpenProcess(access, FALSE, pid);
@@ -110,7 +112,8 @@ bool scm_has_died(const SERVICE_STATUS_PROCESS *status)
 bool scm_may_run(const SERVICE_STATUS_PROCESS *status)
 {
 	const DWORD state = status->dwCurrentState;
-	/* Only a start or a stop may lack the number. Wine may report a dead one as running. */
+	/* Only a starting or stopping service may lack a process ID. Wine may report a dead service
+	 * as running. */
 	if (status->dwProcessId == 0)
 		return state == SERVICE_START_PENDING || state == SERVICE_STOP_PENDING;
 	return state != SERVICE_STOPPED && !scm_has_died(status);
@@ -118,7 +121,7 @@ bool scm_may_run(const SERVICE_STATUS_PROCESS *status)
 
 enum { PAGE_BYTES = 256 * 1024 }; /* the most that one call of EnumServicesStatusExW returns */
 
-/* Returns an error number of Windows. */
+/* Appends a page of services to the list. Returns a Windows error code. */
 static DWORD append_page(struct scm_entry **all, DWORD *count,
                          const ENUM_SERVICE_STATUS_PROCESSW *page, DWORD listed)
 {
@@ -160,7 +163,9 @@ struct scm_entry *scm_list(SC_HANDLE manager, DWORD state, DWORD *count)
 	return NULL;
 }
 
-/* Its type may have been changed while it ran; but many that are alone report both types. */
+/* Returns whether the service may share its process with others. Its configured type may have
+ * changed while it ran, and many services that run alone report both types, so the services in the
+ * process are counted. */
 static bool has_company(const SERVICE_STATUS_PROCESS *status)
 {
 	DWORD count, same = 0;
@@ -177,8 +182,8 @@ static bool has_company(const SERVICE_STATUS_PROCESS *status)
 	return same != 1;
 }
 
-/* Its number may have gone to another process before it was opened: if the manager still names it,
- * it has not. */
+/* The process ID may have been reused before the process was opened. The status is therefore
+ * queried again: if the manager still reports that ID, it was not reused. */
 HANDLE scm_process(SC_HANDLE service, const wchar_t *name, const SERVICE_STATUS_PROCESS *status,
                    DWORD access)
 {
@@ -198,8 +203,8 @@ HANDLE scm_process(SC_HANDLE service, const wchar_t *name, const SERVICE_STATUS_
 	return NULL;
 }
 
-/* The services that it depends on, each with its zero, and one more zero. The caller frees them.
- * NULL: see GetLastError. */
+/* Returns the service's dependencies as a double-NUL-terminated list, which the caller frees.
+ * Returns NULL on failure; see GetLastError. */
 static wchar_t *scm_copy_needs(const wchar_t *name)
 {
 	wchar_t *needs = calloc(1, NEEDS_BYTES);
@@ -208,7 +213,7 @@ static wchar_t *scm_copy_needs(const wchar_t *name)
 	                                                  RRF_RT_REG_MULTI_SZ, needs, NEEDS_BYTES);
 	if (failed == NO_ERROR)
 		return needs;
-	/* Most services lack the value. The manager ignores one of another type. */
+	/* Most services lack DependOnService. The manager ignores a value of another type. */
 	if (failed == ERROR_FILE_NOT_FOUND || failed == ERROR_UNSUPPORTED_TYPE) {
 		needs[0] = L'\0';
 		return needs;
@@ -218,7 +223,7 @@ static wchar_t *scm_copy_needs(const wchar_t *name)
 	return NULL;
 }
 
-/* Dependants, by a depth-first walk that lists each service when it leaves it. */
+/* Finding dependants, by a depth-first walk that lists the services in post-order. */
 
 struct walk {
 	const struct dependants_row *rows;
@@ -235,7 +240,8 @@ static bool needs(const struct dependants_row *row, const wchar_t *name)
 	return false;
 }
 
-/* As deep as the longest chain of services; Windows refuses to make a circle of them. */
+/* The recursion is as deep as the longest chain of services; Windows refuses circular
+ * dependencies. */
 static void descend(struct walk *walk, const wchar_t *name)
 {
 	for (size_t i = 0; i < walk->count; i++) {
@@ -269,7 +275,8 @@ static void report(const struct service_link_sink *sink, const wchar_t *name, un
 		sink->found(sink->context, unit, effects, "DependOnService");
 }
 
-/* Only `check` uses them, so a manager that does not list them is no error. */
+/* Reports the service's dependants. Only `check` uses them, so a failure to list them is
+ * ignored. */
 static void report_dependants(SC_HANDLE service, const struct service_link_sink *sink)
 {
 	ENUM_SERVICE_STATUSW *all = malloc(DEPENDANTS_BYTES);
@@ -308,16 +315,18 @@ enum code service_links_ask(SC_HANDLE manager, const char *unit,
 		return CODE_OK;
 	traits->is_automatic = QueryServiceConfigW(service, &answer.config, sizeof answer, &size) &&
 	                       answer.config.dwStartType <= SERVICE_AUTO_START;
-	/* What is automatic may have hundreds, and needs no other reason to start. */
+	/* Skip the dependants of an automatic service: it may have hundreds, and it starts
+	 * anyway. */
 	if (!traits->is_automatic)
 		report_dependants(service, sink);
 	CloseServiceHandle(service);
 	return CODE_OK;
 }
 
-/* Orders run one after the other, without limits: the process that gives them has one. */
+/* Start and stop orders run one after the other, without timeouts: the process that gives them has
+ * a timeout of its own. */
 
-enum { LOOK_MS = 5, PROCESS_UNKNOWN = 1 /* no process has an odd number */ };
+enum { LOOK_MS = 5, PROCESS_UNKNOWN = 1 /* no process has an odd ID */ };
 
 struct title {
 	char text[SCM_NAME_UNITS * 2];
@@ -368,7 +377,8 @@ void service_progress_update(struct service_progress *progress,
 	progress->busy(progress->context);
 }
 
-/* Until it is in another state, or its process is gone, of which the manager may not know. */
+/* Waits until the service leaves `state` or its process is gone, which the manager may not have
+ * noticed. */
 static void wait_while(SC_HANDLE service, DWORD state, struct service_progress *progress)
 {
 	SERVICE_STATUS_PROCESS status;
@@ -379,7 +389,7 @@ static void wait_while(SC_HANDLE service, DWORD state, struct service_progress *
 	}
 }
 
-/* The manager puts the name of the service before them. */
+/* Starts the service with these parameters. The manager prepends the service's name. */
 static bool start_with(SC_HANDLE service, const char *const *parameters)
 {
 	wchar_t room[CONFIG_COMMAND_BYTES];
@@ -403,7 +413,8 @@ static bool is_in_state(SC_HANDLE service, DWORD state)
 	return scm_query(service, &status) && status.dwCurrentState == state;
 }
 
-/* For the manager a paused service runs already, so a start leaves it paused. */
+/* Continues a paused service. The manager considers a paused service to be running, so a start
+ * would leave it paused. */
 static enum code resume(SC_HANDLE manager, SC_HANDLE service, const wchar_t *name,
                         struct service_progress *progress, struct error *error)
 {
@@ -429,7 +440,7 @@ enum code service_order_start(SC_HANDLE manager, const wchar_t *name, const char
 	SC_HANDLE service = OpenServiceW(manager, name, SERVICE_START | SERVICE_QUERY_STATUS);
 	if (service == NULL)
 		return refuse(name, "start", error);
-	/* One that is still stopping counts as running already. */
+	/* Wait first, because the manager counts a stopping service as already running. */
 	wait_while(service, SERVICE_STOP_PENDING, progress);
 	enum code code = CODE_OK;
 	if (!start_with(service, parameters))
@@ -440,7 +451,8 @@ enum code service_order_start(SC_HANDLE manager, const wchar_t *name, const char
 	return code;
 }
 
-/* It needs no stop order, or cannot take one. */
+/* Returns whether the service is stopped, stopping or dead, so that a stop order is needless or
+ * impossible. */
 static bool is_down(SC_HANDLE service)
 {
 	SERVICE_STATUS_PROCESS status;
@@ -449,8 +461,8 @@ static bool is_down(SC_HANDLE service)
 	        status.dwCurrentState == SERVICE_STOP_PENDING || scm_has_died(&status));
 }
 
-/* A service may accept the order and keep reporting that it runs indefinitely. A different process
- * means that it was started again. */
+/* Waits until the service has stopped. A service may accept the stop order and still report that it
+ * runs, indefinitely. A different process ID means that the service was started again. */
 static void wait_for_end(SC_HANDLE service, DWORD pid, struct service_progress *progress)
 {
 	SERVICE_STATUS_PROCESS status;
@@ -480,7 +492,7 @@ static enum code stop_one(SC_HANDLE manager, const wchar_t *name, void *progress
 	SC_HANDLE service = OpenServiceW(manager, name, SERVICE_STOP | SERVICE_QUERY_STATUS);
 	if (service == NULL)
 		return refuse(name, "stop", error);
-	/* What is starting takes no orders until it runs. */
+	/* A starting service accepts no orders until it is running. */
 	wait_while(service, SERVICE_START_PENDING, progress);
 	wait_for_pause(service, progress);
 	if (!scm_query(service, &before))
@@ -497,7 +509,7 @@ static enum code stop_one(SC_HANDLE manager, const wchar_t *name, void *progress
 	return code;
 }
 
-/* What needs it. */
+/* The dependants of a service on this host. */
 
 struct table {
 	struct scm_entry *services; /* owned */
@@ -548,8 +560,8 @@ enum code dependants_each(SC_HANDLE manager, const wchar_t *name, DWORD state,
 	return code;
 }
 
-/* The order is given even if the dependants could not be listed or stopped. Most services have
- * none, and Windows refuses the order while one of them runs. */
+/* The stop order is given even if the dependants could not be listed or stopped. Most services have
+ * none, and Windows refuses the order while a dependant runs. */
 enum code service_order_stop(SC_HANDLE manager, const wchar_t *name,
                              struct service_progress *progress, struct error *error)
 {

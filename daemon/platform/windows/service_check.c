@@ -38,8 +38,9 @@ union answer {
 
 enum setting { HAS_RECOVERY, HAS_TRIGGERS, IS_AUTOMATIC, IS_DISABLED, SETTINGS };
 
-/* A kill at the end of a lease sets recovery actions off, and their command may start the service,
- * too. A system that does not know a setting has none. False: see GetLastError. */
+/* Reads the settings by which Windows could start the service. Killing a service at the end of a
+ * lease triggers its recovery actions, and even a recovery command may start it. A setting that the
+ * system does not support counts as unset. Returns false on failure; see GetLastError. */
 static bool read_settings(SC_HANDLE handle, bool is_set[SETTINGS])
 {
 	union answer answer;
@@ -70,7 +71,7 @@ static bool set_manual(SC_HANDLE handle)
 	                            SERVICE_NO_CHANGE, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
 }
 
-/* Without a list Windows would leave them as they are. */
+/* Clears the recovery actions. The list must not be NULL, or Windows would leave them unchanged. */
 static bool remove_recovery(SC_HANDLE handle)
 {
 	SERVICE_FAILURE_ACTIONSW none = {.lpsaActions = &(SC_ACTION){SC_ACTION_NONE, 0}};
@@ -94,7 +95,8 @@ static const struct {
 
 struct survey {
 	bool is_dependant;
-	void (*changed)(const char *service, const char *how); /* NULL: nothing is changed */
+	/* NULL if the survey is to change nothing */
+	void (*changed)(const char *service, const char *how);
 	void (*planned)(void *context, const struct service_change *change); /* may be NULL */
 	void *context;
 	char starters[SERVICE_NAME_BYTES];
@@ -147,7 +149,8 @@ static enum code survey_one(SC_HANDLE manager, const wchar_t *name, void *contex
 	return code;
 }
 
-/* Whatever starts a dependant starts the service. */
+/* Surveys the service and its dependants, because whatever starts a dependant also starts the
+ * service. */
 static enum code survey_all(SC_HANDLE manager, const wchar_t *name, struct survey *survey,
                             struct error *error)
 {
@@ -158,7 +161,7 @@ static enum code survey_all(SC_HANDLE manager, const wchar_t *name, struct surve
 	           : code;
 }
 
-/* One service. */
+/* Examining one service. */
 
 static void note_silence(struct service *service)
 {
@@ -185,7 +188,8 @@ static void describe(SC_HANDLE manager, const wchar_t *name, SC_HANDLE handle,
 	memcpy(service->remedy, FIX, sizeof FIX);
 }
 
-/* The path may be in quotation marks, and arguments may follow. */
+/* Returns whether a service's command line runs `program`. The path may be quoted, and arguments
+ * may follow. */
 static bool runs(const wchar_t *line, const wchar_t *program)
 {
 	const size_t length = wcslen(program);
@@ -197,7 +201,7 @@ static bool runs(const wchar_t *line, const wchar_t *program)
 
 struct search {
 	SC_HANDLE manager;
-	const wchar_t *program; /* NULL: whatever it runs */
+	const wchar_t *program; /* NULL matches any program */
 	void (*found)(void *context, const struct service *service);
 	void *context;
 };
@@ -243,7 +247,7 @@ static void look_at_iis(const struct search *search, const char *unit)
 	search->found(search->context, &service);
 }
 
-/* All of them. */
+/* Searching all services. */
 
 static void report_silence(const struct search *search, const char *name)
 {
@@ -255,7 +259,7 @@ static void report_silence(const struct search *search, const char *name)
 	search->found(search->context, &service);
 }
 
-/* False: see GetLastError. */
+/* Examines every service. Returns false if they cannot be listed; see GetLastError. */
 static bool look_at_all(const struct search *search)
 {
 	DWORD count;
@@ -268,7 +272,8 @@ static bool look_at_all(const struct search *search)
 	return true;
 }
 
-/* "failoverd internal unit start NAME", "sc.exe start NAME", "net.exe start NAME". */
+/* Returns NAME if the command is "failoverd internal unit start NAME", "sc.exe start NAME" or
+ * "net.exe start NAME", and NULL otherwise. */
 static const char *name_in(const struct command *command)
 {
 	static const char *const programs[] = {COMMAND_SELF, "sc.exe", "net.exe"};
@@ -322,7 +327,8 @@ void services_named(const struct command *command, void (*found)(void *context, 
 
 /* Processes. */
 
-/* The command lines of other processes are not readable by all users here. */
+/* Never finds a process: on Windows not every user can read the command lines of other
+ * processes. */
 int64_t services_process(const struct command *command)
 {
 	(void)command;
@@ -336,7 +342,8 @@ bool services_may_have_title(const char *beginning, const char *end)
 	return true;
 }
 
-/* Remedies. None has the name of the service: cmd.exe and PowerShell need different quotes. */
+/* Remedies. No remedy contains the service's name, because cmd.exe and PowerShell need different
+ * quotes. */
 
 void services_remedy(enum service_fault fault, const char *name, char out[SERVICE_REMEDY_BYTES])
 {
@@ -348,7 +355,8 @@ void services_remedy(enum service_fault fault, const char *name, char out[SERVIC
 	else if (fault == SERVICE_FAULT_LEFT)
 		remedy = "add it to the role, or set its startup type to Automatic";
 	else if (fault == SERVICE_FAULT_USER)
-		remedy = "by default only administrators may start a service: remove the key user";
+		remedy =
+		    "by default only administrators may start a service: remove the key `user`";
 	(void)snprintf(out, SERVICE_REMEDY_BYTES, "%s", remedy);
 }
 
@@ -379,8 +387,9 @@ static enum code plan_stop(SC_HANDLE manager, const wchar_t *name, void *context
 	char title[SERVICE_NAME_BYTES];
 	(void)manager, (void)error;
 	(void)scm_unit_of(name, title);
-	survey->planned(survey->context, &(struct service_change){
-					     title, "stopped, because it depends on it", false});
+	survey->planned(
+	    survey->context,
+	    &(struct service_change){title, "stopped, because it depends on the service", false});
 	return CODE_OK;
 }
 
@@ -406,7 +415,7 @@ enum code services_plan(const char *name,
 	return code;
 }
 
-/* The registry in its 64-bit view; the view for older programs is another key there. */
+/* The registry is read in its 64-bit view, in which the 32-bit view appears as another key. */
 
 static const char HIVE[] = "HKLM\\";
 
@@ -471,12 +480,13 @@ enum code platform_service_account(const char *service, uint8_t *bytes, size_t s
 		return explain((LSTATUS)failed, service, error);
 	wchar_t *account = found.config.lpServiceStartName;
 	if (account == NULL || !text_from_wide(_wcslwr(account), (char *)bytes, size))
-		return error_set(error, CODE_SYSTEM, "%s: it has no account", service);
+		return error_set(error, CODE_SYSTEM, "%s: the service has no account", service);
 	*length = strlen((char *)bytes);
 	return CODE_OK;
 }
 
-/* The numbers, and not the texts, which depend on the language of the host. */
+/* Reads the numeric version rather than the version strings, which depend on the host's
+ * language. */
 enum code platform_file_version(const char *path, uint32_t version[FILE_VERSION_WORDS],
                                 struct error *error)
 {

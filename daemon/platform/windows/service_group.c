@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Finds and kills the processes of a service, for the guard. The manager is asked too, as it may
- * have restarted the service; but only briefly, through a thread that can afford to wait longer.
+ * have restarted the service. A thread does the asking, so that the guard waits only briefly.
  */
 #include "daemon/platform/windows/service_group.h"
 
@@ -22,11 +22,12 @@
 #include "daemon/platform/windows/system.h"
 
 enum {
-	ANSWER_MS = 50, /* the manager usually answers within one */
-	/* After a longer pause between two kills, the service may have been started again. */
+	ANSWER_MS = 50, /* the manager usually answers within a millisecond */
+	/* A late answer expires after this long without a kill attempt, since the service may have
+	 * been started again. */
 	ORDER_LAPSES_MS = 1000,
 	FAMILY_MAX = 64,
-	/* For a process, and for what it takes to kill it. */
+	/* The access rights needed to put a process into a job, and to kill it. */
 	ACCESS = PROCESS_TERMINATE | PROCESS_QUERY_INFORMATION | PROCESS_SET_QUOTA |
 	         PROCESS_DUP_HANDLE | SYNCHRONIZE,
 };
@@ -37,7 +38,7 @@ static void job_name_of(const char *unit, char name[CHILD_GROUP_BYTES])
 	               service_title(unit).text);
 }
 
-/* Taking in. */
+/* Putting processes into the job. */
 
 struct family {
 	DWORD pids[FAMILY_MAX];
@@ -45,7 +46,7 @@ struct family {
 	size_t count;
 };
 
-/* Returns when the member with this number started, or 0 if the family has none. */
+/* Returns the start time of the family's process with this ID, or 0 if there is none. */
 static uint64_t start_of(const struct family *family, DWORD pid)
 {
 	for (size_t i = 0; i < family->count; i++)
@@ -54,7 +55,8 @@ static uint64_t start_of(const struct family *family, DWORD pid)
 	return 0;
 }
 
-/* Returns an error number of Windows if the process may be a child, and stays outside. */
+/* Adds the process to the job if its parent is in the family. Returns a Windows error code if a
+ * possible child stays outside. */
 static DWORD take_child(struct family *family, const PROCESSENTRY32W *entry, const char *job)
 {
 	const uint64_t parent_started = start_of(family, entry->th32ParentProcessID);
@@ -64,7 +66,7 @@ static DWORD take_child(struct family *family, const PROCESSENTRY32W *entry, con
 	if (process == NULL)
 		return GetLastError() == ERROR_INVALID_PARAMETER ? NO_ERROR : GetLastError();
 	const uint64_t started = child_time_of(process);
-	/* Numbers are used again: a child is younger than its parent. */
+	/* Process IDs are reused, so a true child must be younger than its parent. */
 	const bool belongs = started >= parent_started;
 	const DWORD failed = started == 0 || (belongs && !keepers_join(job, process))
 	                         ? GetLastError()
@@ -85,7 +87,8 @@ bool service_group_keep(const char *unit, HANDLE process)
 	return keepers_join(job, process);
 }
 
-/* A process list usually has parents before their children. */
+/* One pass over the process list is made, since the list usually has parents before their
+ * children. */
 bool service_group_take(const char *unit, HANDLE process)
 {
 	char job[CHILD_GROUP_BYTES];
@@ -115,21 +118,21 @@ enum heard { HEARD_NOTHING, HEARD_RUNS, HEARD_EMPTY };
 
 struct question {
 	char unit[CHILD_GROUP_BYTES];
-	bool is_order; /* to kill it */
+	bool is_order; /* the service is to be killed, not just queried */
 	_Atomic int answer;
 	_Atomic DWORD failed; /* why there is no answer, or why the order was not carried out */
-	_Atomic int owners;   /* the last one frees it */
+	_Atomic int owners;   /* a reference count; the last owner frees the question */
 	_Atomic bool is_answered;
 
-	/* The rest belongs to the thread that asks. */
+	/* The fields below are used only by the asking thread. */
 	HANDLE thread;
 	struct instant awaited_at;
 	struct question *next;
 };
 
-/* The orders whose answers were late. Kills are repeated, and the next one waits on for that
- * answer: if each asked anew, a busy host would never be seen to have ended the service, and a
- * manager that hangs would cost a thread each time. */
+/* The kill orders whose answers were late. Kills are repeated, and the next attempt continues to
+ * wait for the earlier answer. If each attempt asked again, a busy host would never be seen to have
+ * stopped the service, and a hung manager would cost a thread each time. */
 static _Thread_local struct question *late_orders;
 
 static void let_go(struct question *question)
@@ -168,13 +171,15 @@ static enum heard answer_about(struct question *question, SC_HANDLE service, con
 	}
 	if (!scm_may_run(&status))
 		return HEARD_EMPTY;
-	/* The service also runs where its process cannot be killed: a protected or shared one. */
+	/* The service counts as running even if its process cannot be killed, because it is
+	 * protected or shared. */
 	if (question->is_order)
 		question->failed = kill_main_process(service, name, &status);
 	return HEARD_RUNS;
 }
 
-/* Even finding the name may read the registry, and so the disk. */
+/* Runs in the question's thread, since even finding the service's name may read the registry from
+ * disk. */
 static enum heard answer_of(struct question *question)
 {
 	wchar_t name[SCM_NAME_UNITS];
@@ -203,7 +208,7 @@ static DWORD WINAPI answer(void *context)
 	return 0;
 }
 
-/* NULL: see GetLastError. */
+/* Starts a thread that asks the manager. Returns NULL on failure; see GetLastError. */
 static struct question *begin_question(const char *unit, bool is_order)
 {
 	struct question *question = calloc(1, sizeof *question);
@@ -229,7 +234,8 @@ static void end_question(struct question *question)
 	let_go(question);
 }
 
-/* Takes the order for this service out of the list. NULL: there is none, or it has lapsed. */
+/* Removes this service's late order from the list, and returns it. Returns NULL if there is none,
+ * or if it has expired. */
 static struct question *take_late_order(const char *unit)
 {
 	struct question **link = &late_orders;
@@ -246,7 +252,8 @@ static struct question *take_late_order(const char *unit)
 	return NULL;
 }
 
-/* HEARD_NOTHING: no answer in time. *failed is an error number of Windows, or NO_ERROR. */
+/* Asks the manager about the service. Returns HEARD_NOTHING if no answer arrives in time. *failed
+ * is a Windows error code, or NO_ERROR. */
 static enum heard ask(const char *unit, bool is_order, DWORD *failed)
 {
 	struct question *question = is_order ? take_late_order(unit) : NULL;
@@ -269,7 +276,7 @@ static enum heard ask(const char *unit, bool is_order, DWORD *failed)
 	return told;
 }
 
-/* The contract. */
+/* The platform interface. */
 
 static bool has_empty_job(const char *unit, bool is_order, DWORD *failed)
 {
@@ -297,14 +304,16 @@ bool service_group_is_empty(const char *unit)
 	return is_empty;
 }
 
-/* The job first: it takes no answer. Services have no stop commands here. */
+/* Kills the job first, since that needs no answer from the manager. Windows services have no stop
+ * commands to kill. */
 bool service_strike(const char *name, struct service_mark mark, struct error *error)
 {
 	DWORD of_job, of_manager;
 	(void)mark;
 	const bool is_empty = has_empty_job(name, true, &of_job);
 	const enum heard heard = ask(name, true, &of_manager);
-	/* A process that its job has just killed refuses to be killed once more. */
+	/* The job's error takes precedence: a process that the job has just killed cannot be killed
+	 * again. */
 	const DWORD failed = is_empty ? of_manager : of_job;
 	if (failed != NO_ERROR)
 		(void)system_failure(error, failed, "cannot kill the service %s",

@@ -13,7 +13,8 @@
 #include "daemon/platform/windows/system.h"
 
 enum {
-	/* While it starts or stops the manager wants to hear of progress, or gives it up. */
+	/* While a service starts or stops, the manager expects progress reports, or else gives up
+	 * on the service. */
 	PROGRESS_MS = 2000,
 	PROGRESS_LIMIT_MS = 20000,
 	CLOSE_MS = 1000,
@@ -24,17 +25,17 @@ struct manager {
 	HANDLE asked; /* borrowed */
 	HANDLE answered;
 	HANDLE thread;
-	SERVICE_STATUS_HANDLE handle; /* NULL: this process is no service */
-	SERVICE_STATUS status;        /* of the service's thread */
-	_Atomic DWORD state;          /* to be reported */
+	SERVICE_STATUS_HANDLE handle; /* NULL if this process is not a service */
+	SERVICE_STATUS status;        /* used by the service's thread */
+	_Atomic DWORD state;          /* the state to be reported next */
 	HANDLE state_due, stopped;
 	DWORD failure; /* why `handle` is NULL */
 };
 
-/* The manager calls without a context. */
+/* This pointer is global because the manager's callbacks get no context. */
 static struct manager *the_manager;
 
-/* Returns 0 or an error of Windows. */
+/* Reports a state to the manager. Returns 0 or a Windows error code. */
 static DWORD report(struct manager *manager, DWORD state)
 {
 	const bool is_pending = state == SERVICE_START_PENDING || state == SERVICE_STOP_PENDING;
@@ -44,7 +45,7 @@ static DWORD report(struct manager *manager, DWORD state)
 	    is_pending && status->dwCurrentState == state ? status->dwCheckPoint + 1 : 0;
 	status->dwCurrentState = state;
 	status->dwWaitHint = is_pending ? PROGRESS_LIMIT_MS : 0;
-	/* The second comes before other services and the network end. */
+	/* Preshutdown is announced before other services and the network stop. */
 	status->dwControlsAccepted =
 	    state == SERVICE_RUNNING ? SERVICE_ACCEPT_STOP | SERVICE_ACCEPT_PRESHUTDOWN : 0;
 	return SetServiceStatus(manager->handle, status) ? NO_ERROR : GetLastError();
@@ -100,7 +101,8 @@ static void WINAPI serve(DWORD count, LPWSTR *words)
 	(void)SetEvent(manager->stopped);
 }
 
-/* Returns at once where the manager did not start this process, else when the service has ended. */
+/* Runs the service dispatcher. Returns at once if the manager did not start this process, and
+ * otherwise when the service has stopped. */
 static DWORD WINAPI dispatch(void *context)
 {
 	struct manager *manager = context;
@@ -142,7 +144,7 @@ static enum parent find_parent(void)
 	if (query == NULL || query(GetCurrentProcess(), 0, &facts, sizeof facts, NULL) != 0)
 		return PARENT_UNKNOWN;
 	HANDLE parent = OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, FALSE, (DWORD)facts.parent);
-	if (parent == NULL) /* perhaps it has ended */
+	if (parent == NULL) /* the parent may have exited */
 		return GetLastError() == ERROR_INVALID_PARAMETER ? PARENT_OTHER : PARENT_UNKNOWN;
 	const bool is_known = QueryFullProcessImageNameW(parent, 0, program, &size);
 	const wchar_t *name = is_known ? wcsrchr(program, L'\\') : NULL;
@@ -157,7 +159,7 @@ bool manager_is_parent(void)
 	return find_parent() == PARENT_MANAGER;
 }
 
-/* Returns 0 if the manager has started this process, and otherwise an error of Windows. */
+/* Returns 0 if the manager has started this process, and otherwise a Windows error code. */
 static DWORD connect_to_manager(struct manager *made)
 {
 	if ((made->answered = CreateEventW(NULL, TRUE, FALSE, NULL)) == NULL ||
@@ -172,7 +174,8 @@ static DWORD connect_to_manager(struct manager *made)
 enum code manager_open(struct manager **manager, HANDLE asked, struct error *error)
 {
 	*manager = NULL;
-	/* Some systems keep others waiting for 10 s before they say that they are no services. */
+	/* Check the parent first: some systems take 10 s to tell a process that it is not a
+	 * service. */
 	if (find_parent() == PARENT_OTHER)
 		return CODE_OK;
 	struct manager *made = the_manager = calloc(1, sizeof *made);
@@ -186,7 +189,7 @@ enum code manager_open(struct manager **manager, HANDLE asked, struct error *err
 		return CODE_OK;
 	}
 	if (made->thread == NULL || WaitForSingleObject(made->thread, CLOSE_MS) == WAIT_OBJECT_0)
-		free_manager(made); /* else its thread still has it */
+		free_manager(made); /* otherwise the thread still uses the memory */
 	return failure == ERROR_FAILED_SERVICE_CONTROLLER_CONNECT
 	           ? CODE_OK
 	           : system_failure(error, failure,
@@ -203,7 +206,7 @@ void manager_notify(struct manager *manager, enum manager_word word)
 {
 	if (manager == NULL)
 		return;
-	/* A new worker can get ready while the service is stopping. */
+	/* A new worker can become ready while the service is stopping. */
 	if (word == MANAGER_READY && manager->state != SERVICE_STOP_PENDING)
 		set_state(manager, SERVICE_RUNNING);
 	else if (word == MANAGER_STOPPING)
@@ -221,7 +224,7 @@ void manager_close(struct manager *manager)
 {
 	if (manager == NULL)
 		return;
-	/* This end was not requested. Without an error the manager would not restart the
+	/* This exit was not requested. Report an error, or the manager would not restart the
 	 * service. */
 	if (manager->state != SERVICE_STOP_PENDING) {
 		manager->status.dwWin32ExitCode = ERROR_SERVICE_SPECIFIC_ERROR;
@@ -231,7 +234,7 @@ void manager_close(struct manager *manager)
 	if (WaitForSingleObject(manager->stopped, INFINITE) == WAIT_FAILED)
 		Sleep(CLOSE_MS);
 	if (WaitForSingleObject(manager->thread, CLOSE_MS) == WAIT_OBJECT_0)
-		free_manager(manager); /* else its thread still has it */
+		free_manager(manager); /* otherwise the thread still uses the memory */
 }
 
 static void CALLBACK end_process(void *manager, BOOLEAN is_late)

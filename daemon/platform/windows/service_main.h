@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The dialogue with the service control manager that started this process.
+ * Communication with the service control manager that started this process.
  */
 #pragma once
 
@@ -10,12 +10,13 @@
 
 struct manager;
 
-/* Whether it certainly is what started this process. */
+/* Returns true only if the service control manager is known to have started this process. */
 bool manager_is_parent(void);
 
-/* Sets the event `asked` when it wants this process to end, or the host shuts down. Blocks until
- * the manager answers, some milliseconds. *manager is NULL if it did not start this process.
- * After an error this process must exit, as nobody could stop it. Call it once. */
+/* Connects to the manager, which takes some milliseconds; call this once. The event `asked` is set
+ * when the manager wants this process to stop, or the host shuts down. *manager is NULL if the
+ * manager did not start this process. After an error this process must exit, as nothing could stop
+ * it. */
 enum code manager_open(struct manager **manager, HANDLE asked, struct error *error);
 void manager_notify(struct manager *manager, enum manager_word word); /* accepts NULL */
 struct span manager_interval(const struct manager *manager);          /* accepts NULL */

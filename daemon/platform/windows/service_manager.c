@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Starts, stops and watches a service. The manager reports changes, but not always the death of a
- * process at once, so that is waited for as well.
+ * Starts, stops and watches a service. The manager reports changes, but does not always report the
+ * death of a process at once, so the process is watched as well.
  */
 #include "daemon/platform/service_manager.h"
 
@@ -16,36 +16,37 @@
 #include "daemon/platform/windows/system.h"
 #include "proto/base/backoff.h"
 
-/* Changes that the manager does not report are seen this soon. */
+/* The poll interval for changes that the manager does not report. */
 static const struct span LOOK_AGAIN = {500 * 1000000LL};
 static const struct span LOOK_AT_START = {5 * 1000000LL};
-/* Between attempts to put a service into its job; doubles, for some failures last. */
+/* The delay between attempts to put a service into its job. It doubles, since some failures
+ * persist. */
 static const struct span TAKE_AGAIN_FIRST = {500 * 1000000LL};
 static const struct span TAKE_AGAIN_LAST = {32 * 1000000000LL};
 
-/* Each look at IIS starts a program. */
+/* IIS is polled less often, because each poll starts a program. */
 static const struct span LOOK_AT_IIS = {5 * 1000000000LL};
 enum { IIS_REST_MS = 200 };
 
-/* A .NET service that ends after an exception reports the code 0, as if it had been stopped. */
+/* A .NET service that exits after an exception reports the code 0, as if it had been stopped. */
 const struct span SERVICE_DOWN_GRACE = {3 * 1000000000LL};
 
 struct service_manager {
 	SC_HANDLE manager;
-	SC_HANDLE service; /* NULL: there was none of this name, or it is being deleted */
+	SC_HANDLE service; /* NULL if no service had this name, or if it is being deleted */
 	wchar_t name[SCM_NAME_UNITS];
 	char unit[SERVICE_ID_BYTES];
-	HANDLE process; /* of the service when it was last up; NULL: none */
-	bool is_taken;  /* that process is in the job, with its children */
-	bool is_spared; /* it is not to be put there */
-	DWORD untaken;  /* why that failed; NO_ERROR: it has not */
+	HANDLE process; /* the service's process when it was last up, or NULL */
+	bool is_taken;  /* `process` and its children are in the job */
+	bool is_spared; /* `process` is not to be put into the job */
+	DWORD untaken;  /* why `process` could not be put into the job, or NO_ERROR */
 	struct instant take_at;
 	struct span take_again;
 	const char *const *parameters; /* borrowed; may be NULL */
 	bool was_ordered;
 	struct service_progress progress;
 	SERVICE_NOTIFYW notice;
-	bool is_notified; /* a notice is on its way */
+	bool is_notified; /* a status change notification is pending */
 };
 
 /* Connecting. */
@@ -59,8 +60,8 @@ struct service_title service_title(const char *unit)
 	return title;
 }
 
-/* Tries the name, and then the one that people see in the list of services. Leaves `service` NULL
- * if there is no such service. False: Windows did not answer; see GetLastError. */
+/* Opens the service by its name, or else by its display name. Leaves `service` NULL if there is no
+ * such service. Returns false if Windows did not answer; see GetLastError. */
 static bool open_service(struct service_manager *manager)
 {
 	wchar_t name[SCM_NAME_UNITS];
@@ -102,19 +103,19 @@ void service_manager_close(struct service_manager *manager)
 {
 	if (manager == NULL)
 		return;
-	/* Ends the notices, too. */
+	/* Closing the service also cancels its notifications. */
 	if (manager->service != NULL)
 		CloseServiceHandle(manager->service);
 	if (manager->manager != NULL)
 		CloseServiceHandle(manager->manager);
 	if (manager->process != NULL)
 		CloseHandle(manager->process);
-	/* Wine still delivers a notice that was asked for, into this memory. */
+	/* Leak the memory if a notification is pending, because Wine still writes it there. */
 	if (!manager->is_notified)
 		free(manager);
 }
 
-/* Looking. */
+/* Querying the state. */
 
 static const struct {
 	DWORD state;
@@ -136,14 +137,15 @@ static void write_failure(const SERVICE_STATUS_PROCESS *status, struct service_v
 	const DWORD number = status->dwWin32ExitCode;
 	view->state = SERVICE_FAILED;
 	if (number == ERROR_SERVICE_SPECIFIC_ERROR)
-		(void)snprintf(view->text, sizeof view->text, "stopped: its own error %lu",
+		(void)snprintf(view->text, sizeof view->text, "stopped: service-specific error %lu",
 		               status->dwServiceSpecificExitCode);
 	else
 		(void)snprintf(view->text, sizeof view->text, "stopped: %s (error %lu)",
 		               text_reason(number).text, number);
 }
 
-/* A dead process whose service is still said to run has crashed; one that was stopping is down. */
+/* Corrects the state if the process is dead: a service that is still reported as running has
+ * crashed, and one that was stopping is down. */
 static void judge_process(const SERVICE_STATUS_PROCESS *status, struct service_view *view)
 {
 	if (view->state == SERVICE_DOWN || view->state == SERVICE_FAILED || !scm_has_died(status))
@@ -181,7 +183,8 @@ static void open_process(struct service_manager *manager, const SERVICE_STATUS_P
 	manager->take_again = TAKE_AGAIN_FIRST;
 }
 
-/* Outside its job a service would outlive guard and worker. */
+/* Puts the service's process into its job. Outside the job, the service would outlive guard and
+ * worker. */
 static void track_process(struct service_manager *manager, const SERVICE_STATUS_PROCESS *status)
 {
 	const struct instant now = platform_now();
@@ -200,8 +203,9 @@ static void track_process(struct service_manager *manager, const SERVICE_STATUS_
 }
 
 /*
- * Windows does not report who stopped a service. One that is paused or stopping, or has ended
- * without an error, counts as stopped on request. One that ends with an error has failed.
+ * Windows does not report who stopped a service. A service that is paused, is stopping, or has
+ * exited without an error counts as stopped on request. A service that exits with an error has
+ * failed.
  */
 static void track_requests(struct service_manager *manager, const struct service_view *view)
 {
@@ -211,7 +215,7 @@ static void track_requests(struct service_manager *manager, const struct service
 		manager->was_ordered = true;
 }
 
-/* The service control manager does not report it. */
+/* Finds no user: the service control manager does not report who requested a stop. */
 void service_find_requester(const char *name, char *user, size_t size)
 {
 	(void)name, (void)size;
@@ -279,8 +283,9 @@ static bool tells_of_deletion(const SERVICE_NOTIFYW *notice)
 	       (notice->dwNotificationTriggered & SERVICE_NOTIFY_DELETE_PENDING) != 0;
 }
 
-/* The notice comes once, to this thread during an alertable wait. An installer cannot create a
- * deleted service again while it is open, so from then on it is opened only for each look. */
+/* Requests one notification, which arrives on this thread during an alertable wait. An installer
+ * cannot recreate a deleted service while it is open, so after a deletion the service is opened
+ * only for each query. */
 static void ask_for_notice(struct service_manager *manager)
 {
 	const DWORD changes = SERVICE_NOTIFY_STOPPED | SERVICE_NOTIFY_START_PENDING |
@@ -310,16 +315,16 @@ void service_wait(struct service_manager *manager, struct span limit)
 	const int64_t ns = limit.ns < most.ns ? limit.ns : most.ns;
 	const DWORD ms = (DWORD)(ns / 1000000) + (is_iis ? IIS_REST_MS : 0);
 	ask_for_notice(manager);
-	/* Of one that is dead already there is nothing to be waited for. */
+	/* Wait for the process only if it is still alive. */
 	if (manager->process != NULL && WaitForSingleObject(manager->process, 0) == WAIT_TIMEOUT)
 		(void)WaitForSingleObjectEx(manager->process, ms, TRUE);
 	else
 		(void)SleepEx(ms, TRUE);
 }
 
-/* Ordering. */
+/* Starting and stopping. */
 
-/* A start can take minutes. The first look puts the process into the job, so that it ends with
+/* A start can take minutes. The first query puts the process into the job, so that it dies with
  * guard and worker during that time, too. */
 static enum code start(struct service_manager *manager, struct error *error)
 {
@@ -354,7 +359,7 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	if (order == ORDER_RELOAD)
 		return error_set(error, CODE_UNSUPPORTED, "%s: Windows services cannot be reloaded",
 		                 manager->unit);
-	if (order == ORDER_RESET) /* no failure keeps a service from counting as down here */
+	if (order == ORDER_RESET) /* a Windows service has no failed state to reset */
 		return CODE_OK;
 	if (iis_is_unit(manager->unit))
 		return iis_order(manager->manager, manager->unit, order == ORDER_START, error);
@@ -385,7 +390,8 @@ enum code service_links(struct service_manager *manager, const char *name,
 	return service_links_ask(manager->manager, name, sink, traits, error);
 }
 
-/* The daemon hands over during preshutdown, before Windows stops ordinary services. */
+/* Nothing is needed: the daemon hands over during preshutdown, before Windows stops ordinary
+ * services. */
 enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
                                  struct error *error)
 {

@@ -37,7 +37,7 @@ struct trigger_list {
 };
 
 struct setting {
-	uintptr_t address; /* of `as` when it was filled */
+	uintptr_t address; /* the address that `as` had when it was filled */
 	union {
 		QUERY_SERVICE_CONFIGW config;
 		SERVICE_FAILURE_ACTIONSW recovery;
@@ -51,7 +51,8 @@ struct settings {
 	SERVICE_DELAYED_AUTO_START_INFO delay;
 	struct setting recovery, triggers;
 };
-static_assert(sizeof(struct settings) <= sizeof(uint64_t[SERVICE_SAVED_WORDS]), "they must fit");
+static_assert(sizeof(struct settings) <= sizeof(uint64_t[SERVICE_SAVED_WORDS]),
+              "the settings must fit");
 
 struct opened {
 	SC_HANDLE manager, service;
@@ -82,7 +83,7 @@ static void close_service(const struct opened *opened)
 
 /* --- saving */
 
-/* A system that does not know the setting has none. */
+/* Reads one setting. If the system does not support the setting, it is saved as empty. */
 static bool read_setting(SC_HANDLE service, DWORD level, struct setting *setting)
 {
 	DWORD size;
@@ -96,7 +97,8 @@ static bool read_setting(SC_HANDLE service, DWORD level, struct setting *setting
 
 static bool read_settings(SC_HANDLE service, struct settings *settings, bool *runs)
 {
-	QUERY_SERVICE_CONFIGW *config = &settings->recovery.as.config; /* as scratch space */
+	/* borrowed as scratch space */
+	QUERY_SERVICE_CONFIGW *config = &settings->recovery.as.config;
 	SERVICE_STATUS_PROCESS status;
 	DWORD size;
 
@@ -134,7 +136,8 @@ enum code services_save(const char *name, struct service_saved *saved, struct er
 
 /* --- restoring */
 
-/* Where an array of the saved buffer is now. NULL: it is empty, or not inside that buffer. */
+/* Translates a saved array pointer to the buffer's present address. Returns NULL if the array is
+ * empty, or is not inside the buffer. */
 static void *moved(struct setting *setting, const void *pointer, size_t count, size_t size)
 {
 	const uintptr_t offset = (uintptr_t)pointer - setting->address;
@@ -161,7 +164,8 @@ static bool move_trigger(struct setting *setting, struct trigger *trigger)
 	return true;
 }
 
-/* The fix leaves the command and the message of the recovery actions alone, and NULL keeps them. */
+/* Relocates all pointers in the saved settings. The recovery command and reboot message become
+ * NULL, which leaves them unchanged: `service fix` does not touch them. */
 static bool move_pointers(struct settings *settings)
 {
 	SERVICE_FAILURE_ACTIONSW *recovery = &settings->recovery.as.recovery;
@@ -182,8 +186,9 @@ static bool move_pointers(struct settings *settings)
 	return true;
 }
 
-/* Returns the last error of Windows. An action that restarts the service needs the right to start
- * it, and one that restarts the host needs the privilege to do so (ChangeServiceConfig2W). */
+/* Writes the saved settings, and returns the last Windows error. An action that restarts the
+ * service needs the right to start it, and one that restarts the host needs the shutdown privilege
+ * (ChangeServiceConfig2W). */
 static DWORD write_settings(SC_HANDLE service, struct settings *settings)
 {
 	DWORD failed = NO_ERROR;
@@ -205,7 +210,8 @@ static DWORD write_settings(SC_HANDLE service, struct settings *settings)
 	return failed;
 }
 
-/* The start comes first, because a service may have been disabled while it ran. */
+/* Starts the service before restoring its settings, because it may have been disabled while it
+ * ran. */
 enum code services_restore(const struct service_saved *saved, struct error *error)
 {
 	struct settings settings;

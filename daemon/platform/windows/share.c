@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Shares by their UNC paths. A server knows an administrator's console as that person, and the
- * daemon as the computer. Only a service has the computer's credentials, so a command that tries a
- * share runs itself again as one.
+ * Access to file shares by their UNC paths. A server sees an administrator's console as that
+ * administrator, and the daemon as the computer. Only a service has the computer's credentials, so
+ * a command that tests a share reruns itself as a service.
  */
 #include "daemon/platform/share.h"
 
@@ -34,14 +34,15 @@ static DWORD impersonate(wchar_t *login, const wchar_t *password)
 	DWORD reason = lsa_log_on_outbound(name != NULL ? name : login, domain, password, &token);
 	if (reason != ERROR_SUCCESS)
 		return reason;
-	/* The local identity stays the same, so this needs no privilege. */
+	/* The local identity stays the same, so this impersonation needs no privilege. */
 	reason = ImpersonateLoggedOnUser(token) ? ERROR_SUCCESS : GetLastError();
 	CloseHandle(token);
 	return reason;
 }
 
-/* In a logon session of its own. A connection as of `net use` would be open to every service that
- * runs as NetworkService, and conflict with theirs to that server. */
+/* Logs in within a separate logon session. A connection like that of `net use` would be open to
+ * every service that runs as NetworkService, and would conflict with their connections to that
+ * server. */
 enum code platform_share_log_in(const char *login, const char *password_file, struct error *error)
 {
 	char password[PASSWORD_BYTES];
@@ -71,7 +72,7 @@ static bool is_refused_login(DWORD reason)
 	       reason == ERROR_PASSWORD_MUST_CHANGE;
 }
 
-/* Not by libuv, which calls these reasons "unknown error". */
+/* Calls Windows directly, because libuv reports the errors of shares as "unknown error". */
 enum code platform_share_enter(const char *path, struct error *error)
 {
 	wchar_t wide[TEXT_PATH_UNITS];
@@ -83,10 +84,10 @@ enum code platform_share_enter(const char *path, struct error *error)
 	return is_refused_login(reason)
 	           ? error_set(error, CODE_DENIED, "%s: the server refuses the login: %s", path,
 	                       text_reason(reason).text)
-	           : system_failure(error, reason, "%s: cannot be entered", path);
+	           : system_failure(error, reason, "%s: cannot change to this directory", path);
 }
 
-/* "/" would be the root of the share. */
+/* Changes to the system directory, because "/" would be the root of the share. */
 void platform_share_leave(void)
 {
 	wchar_t local[TEXT_PATH_UNITS];
@@ -95,7 +96,7 @@ void platform_share_leave(void)
 }
 
 /* The group SERVICE covers a daemon with another account, and its children. */
-/* A UNC path has no mount options. */
+/* Always succeeds: a UNC path has no mount options. */
 enum code platform_share_check_mount(const char *path, struct error *error)
 {
 	(void)path, (void)error;
@@ -111,9 +112,10 @@ bool platform_share_is_personal(void)
 	       !manager_is_parent();
 }
 
-/* The console's side. */
+/* The part that runs in the operator's console. */
 
-/* The start parameters of the service. It takes the pipes out of the console's process. */
+/* The start parameters of the temporary service, which duplicates the pipes from the console's
+ * process. */
 enum { WORD_PIPES, WORD_PID = STREAMS, WORD_DIRECTORY, WORDS };
 
 static FILE *stream_of(int index)
@@ -121,7 +123,7 @@ static FILE *stream_of(int index)
 	return index == 0 ? stdout : stderr;
 }
 
-/* Returns 0 or an error of Windows. */
+/* Copies the available bytes from the pipe to the stream. Returns 0 or a Windows error code. */
 static DWORD relay(HANDLE pipe, FILE *to)
 {
 	char bytes[512];
@@ -143,7 +145,8 @@ static DWORD await_end(SC_HANDLE service, HANDLE readers[STREAMS], int *exit_cod
 	for (int waited = 0; status.dwCurrentState != SERVICE_STOPPED; waited += PAUSE_MS) {
 		if (waited > RERUN_MS)
 			return ERROR_TIMEOUT;
-		/* Before the query, because a service reports its end before its process ends. */
+		/* Check the process before querying, because a service reports that it has stopped
+		 * before its process exits. */
 		const bool has_died = scm_has_died(&status);
 		Sleep(PAUSE_MS);
 		if (!scm_query(service, &status))
@@ -175,7 +178,8 @@ static DWORD run_once(SC_HANDLE service, int *exit_code)
 	DWORD reason = pipes < STREAMS                        ? ERROR_NO_SYSTEM_RESOURCES
 	               : StartServiceW(service, WORDS, words) ? ERROR_SUCCESS
 	                                                      : GetLastError();
-	/* Windows removes it when it has ended, even if this process is interrupted. */
+	/* Mark the service for deletion now, so that Windows removes it after it stops, even if
+	 * this process is interrupted. */
 	(void)DeleteService(service);
 	if (reason == ERROR_SUCCESS)
 		reason = await_end(service, readers, exit_code);
@@ -186,7 +190,7 @@ static DWORD run_once(SC_HANDLE service, int *exit_code)
 	return reason;
 }
 
-/* That of this process, with the full path of the program. */
+/* Builds this process's command line, with the full path of the program. */
 static bool make_line(wchar_t line[ARGUMENTS_UNITS])
 {
 	wchar_t program[TEXT_PATH_UNITS];
@@ -197,7 +201,8 @@ static bool make_line(wchar_t line[ARGUMENTS_UNITS])
 	                                                     program, rest) < ARGUMENTS_UNITS - 1;
 }
 
-/* Another account could not read the key outside the daemon's own service. */
+/* Checks that the daemon runs as LocalSystem. Another account could not read the key outside the
+ * daemon's own service. */
 static enum code check_account(struct error *error)
 {
 	char account[TEXT_PATH_UNITS] = "";
@@ -234,21 +239,21 @@ enum code platform_rerun_as_service(int *exit_code, struct error *error)
 	           : system_failure(error, reason, "cannot run a temporary service");
 }
 
-/* The service's side. */
+/* The part that runs in the temporary service. */
 
 struct rerun {
 	int (*run)(const void *context);
 	const void *context;
 };
 
-/* The manager calls without a context. */
+/* This state is static because the manager's callbacks get no context. */
 static struct rerun *the_rerun(void)
 {
 	static struct rerun rerun;
 	return &rerun;
 }
 
-/* Returns 0 or an error of Windows. */
+/* Redirects this service's output to the console's pipes. Returns 0 or a Windows error code. */
 static DWORD join_console(wchar_t **words)
 {
 	HANDLE console = OpenProcess(PROCESS_DUP_HANDLE, FALSE, wcstoul(words[WORD_PID], NULL, 10));
@@ -264,7 +269,8 @@ static DWORD join_console(wchar_t **words)
 	const DWORD reason = GetLastError() != ERROR_SUCCESS ? GetLastError() : ERROR_BROKEN_PIPE;
 	if (console != NULL)
 		CloseHandle(console);
-	/* This fails on a drive that the person has mapped; only relative paths need it. */
+	/* Changing the directory fails on a drive that the operator has mapped, but only relative
+	 * paths need it. */
 	(void)SetCurrentDirectoryW(words[WORD_DIRECTORY]);
 	return is_done ? ERROR_SUCCESS : reason;
 }
@@ -279,7 +285,8 @@ static void WINAPI serve(DWORD count, wchar_t **words)
 	SERVICE_STATUS_HANDLE handle = RegisterServiceCtrlHandlerW(words[0], ignore_control);
 	SERVICE_STATUS status = {.dwServiceType = SERVICE_WIN32_OWN_PROCESS,
 	                         .dwCurrentState = SERVICE_RUNNING};
-	/* The console then tries the share by itself, so the command must not run here, too. */
+	/* After this failure the console tests the share itself, so the command must not run here
+	 * too. */
 	if (handle == NULL || !SetServiceStatus(handle, &status))
 		ExitProcess(EXIT_FAILURE);
 	status.dwWin32ExitCode = count == 1 + WORDS ? join_console(words + 1) : ERROR_BROKEN_PIPE;

@@ -2,8 +2,8 @@
 /*
  * UDP sockets, and the named pipes that serve as control sockets.
  *
- * The access control list of the command pipe admits only users who may give commands, so each of
- * its clients may. Clients on other hosts are rejected.
+ * The access control list of the command pipe admits only users who may give commands, so its
+ * clients need no further check. Clients on other hosts are rejected.
  */
 #include "daemon/platform/windows/sockets.h"
 
@@ -66,7 +66,7 @@ enum {
 	RECEIVE_BYTES = 4 << 20,
 };
 
-/* Microsoft does not document what becomes of such a socket. */
+/* Microsoft does not document what happens to a socket whose address is removed. */
 const bool PLATFORM_UDP_OUTLASTS_ADDRESS = false;
 
 static bool set_option(SOCKET made, int level, int name, int value)
@@ -74,7 +74,8 @@ static bool set_option(SOCKET made, int level, int name, int value)
 	return setsockopt(made, level, name, (const char *)&value, sizeof value) == 0;
 }
 
-/* Else the answer of a host whose daemon is not running would end a later read with an error. */
+/* Disables SIO_UDP_CONNRESET. Otherwise the ICMP error from a host whose daemon is not running
+ * would make a later read fail. */
 static void ignore_refusals(SOCKET made)
 {
 	BOOL is_enabled = FALSE;
@@ -83,15 +84,15 @@ static void ignore_refusals(SOCKET made)
 	               NULL, NULL);
 }
 
-/* Options whose failure leaves a worse socket, not a useless one, are not checked: Windows takes a
- * class of service (RFC 2474) only by a policy of the host. */
+/* Sets the socket options, and ignores the failure of those that are not essential. Windows accepts
+ * a class of service (RFC 2474) only through a host policy. */
 static bool set_options(SOCKET made, ADDRESS_FAMILY family, uint8_t dscp)
 {
 	set_option(made, SOL_SOCKET, SO_RCVBUF, RECEIVE_BYTES);
 	ignore_refusals(made);
 	if (family == AF_INET)
 		set_option(made, IPPROTO_IP, IP_TOS, dscp << 2);
-	/* Else any user could bind the same port and take our heartbeats. */
+	/* Without exclusive use, any user could bind the same port and take our heartbeats. */
 	return set_option(made, SOL_SOCKET, SO_EXCLUSIVEADDRUSE, 1) &&
 	       (family == AF_INET || set_option(made, IPPROTO_IPV6, IPV6_V6ONLY, 1));
 }
@@ -148,13 +149,13 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
 		return system_failure(error, not_released,
 		                      "cannot take over UDP port %u of %s from the guard", port,
 		                      address_string(address).text);
-	return reason != 0
-	           ? socket_bind_error(address, port, reason, error)
-	           : error_set(error, CODE_SYSTEM, "listen for datagrams: %s", uv_strerror(failed));
+	return reason != 0 ? socket_bind_error(address, port, reason, error)
+	                   : error_set(error, CODE_SYSTEM, "cannot listen for datagrams: %s",
+	                               uv_strerror(failed));
 }
 
-/* libuv expects that closing a socket ends its pending read. That holds only for the last HANDLE,
- * and the guard has another. */
+/* Cancels the pending read explicitly. libuv expects closing a socket to do that, which holds only
+ * for the last HANDLE, and the guard has another. */
 void platform_udp_close(uv_udp_t *udp, uv_close_cb closed)
 {
 	uv_os_fd_t handle;
@@ -215,22 +216,23 @@ enum code platform_udp_filter(const uv_udp_t *udp, const struct datagram_match *
 
 enum {
 	LISTEN_BACKLOG = 128,
-	PIPE_NAME_CHARACTERS = 256, /* the most that Windows takes */
+	PIPE_NAME_CHARACTERS = 256, /* the longest name that Windows accepts */
 	LIST_BYTES = 512,
 	BUSY_MS = 2000,
-	/* To read and write, but not to make a pipe of the same name. */
+	/* A client may read and write, but may not create a pipe of the same name. */
 	CLIENT_RIGHTS = (FILE_GENERIC_READ | FILE_GENERIC_WRITE) & ~FILE_APPEND_DATA,
 };
 
-/* Without the dot, each start of a worker would wait for a domain controller. */
+/* The dot makes the group local. Without it, each start of a worker would wait for a domain
+ * controller. */
 const char PLATFORM_READERS[] = ".\\failoverd-web";
 
 struct access {
 	PSECURITY_DESCRIPTOR rights; /* owned */
-	HANDLE anchor;               /* an instance of the pipe; NULL: none yet */
+	HANDLE anchor;               /* a pipe instance that is kept open; NULL until listening */
 };
 
-/* *sid: to be given to LocalFree. */
+/* Looks up a group's SID as text. The caller frees *sid with LocalFree. */
 static enum code take_group(const char *name, char **sid, struct error *error)
 {
 	struct user group;
@@ -242,7 +244,8 @@ static enum code take_group(const char *name, char **sid, struct error *error)
 	return code;
 }
 
-/* SYSTEM, administrators and the user of this process may do everything, the group may talk. */
+/* Builds the pipe's access list: full access for SYSTEM, administrators and this process's user,
+ * and client access for `group`. */
 static enum code make_rights(struct access *access, const char *group, struct error *error)
 {
 	struct user self;
@@ -291,7 +294,7 @@ void platform_access_close(struct access *access)
 	free(access);
 }
 
-/* Pipes are in a place of their own, without directories. */
+/* Converts a path to a pipe name. Pipes have their own namespace, without directories. */
 static bool pipe_name(const char *path, char name[PIPE_NAME_CHARACTERS],
                       wchar_t wide[PIPE_NAME_CHARACTERS])
 {
@@ -305,8 +308,8 @@ static bool pipe_name(const char *path, char name[PIPE_NAME_CHARACTERS],
 	return text_to_wide(name, wide, PIPE_NAME_CHARACTERS);
 }
 
-/* libuv makes a pipe that any user may open for reading. All instances get the rights of the first;
- * nothing is sent to a client that has not written. */
+/* Restricts a pipe, which libuv creates readable by any user. All instances get the rights of the
+ * first; nothing is sent to a client that has not written. */
 static DWORD set_rights(const struct access *access, const uv_pipe_t *pipe)
 {
 	uv_os_fd_t handle;
@@ -321,10 +324,10 @@ static DWORD set_rights(const struct access *access, const uv_pipe_t *pipe)
 }
 
 /*
- * The rights vanish with the last instance, and libuv closes one whose client left before it was
- * served, which could be all of them. So one more instance is kept, to which no client can connect
- * because its own was disconnected. That needs a connected client, so as many try as there are
- * instances.
+ * Keeps an extra pipe instance open, because the rights vanish with the last instance, and libuv
+ * closes every instance whose client left before it was served. No client can connect to the extra
+ * instance once its first client has been disconnected. To make sure that it gets a first client,
+ * as many clients connect as there are instances.
  */
 static DWORD set_anchor(struct access *access, const wchar_t *name)
 {
@@ -365,7 +368,7 @@ enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const c
 	if (failed == 0 && refused == ERROR_SUCCESS)
 		refused = set_anchor(access, wide);
 	if (refused != ERROR_SUCCESS)
-		return system_failure(error, refused, "%s: set its access rights", name);
+		return system_failure(error, refused, "%s: cannot set its permissions", name);
 	if (failed == 0)
 		failed = uv_listen((uv_stream_t *)pipe, LISTEN_BACKLOG, connected);
 	return failed == 0
@@ -373,7 +376,8 @@ enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const c
 	           : error_set(error, CODE_SYSTEM, "%s: listen: %s", name, uv_strerror(failed));
 }
 
-/* Windows lets administrators of other hosts connect, too. */
+/* Returns whether the client is on this host. Windows also lets administrators of other hosts
+ * connect. */
 bool platform_access_is_local(const uv_pipe_t *connection)
 {
 	typedef BOOL(WINAPI * get_computer)(HANDLE pipe, wchar_t * name, ULONG size);
@@ -388,7 +392,7 @@ bool platform_access_is_local(const uv_pipe_t *connection)
 	       (!get(handle, name, sizeof name) && GetLastError() == ERROR_PIPE_LOCAL);
 }
 
-/* A named pipe carries nothing but bytes. */
+/* A named pipe carries only bytes, and cannot pass handles. */
 
 bool platform_access_screen(const uv_pipe_t *connection, uv_buf_t *room)
 {
@@ -427,9 +431,9 @@ void platform_access_user(const uv_pipe_t *connection, char *user, size_t size)
 		user[0] = '\0';
 }
 
-/* The other side. */
+/* The client's side. */
 
-/* The maker of the pipe learns who connects, but may not act in that name. */
+/* Connects to a pipe. The pipe's server may identify the client, but may not impersonate it. */
 static int open_pipe(const wchar_t *name, int *fd)
 {
 	HANDLE opened;

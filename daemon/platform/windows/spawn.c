@@ -12,7 +12,7 @@
 #include <io.h>
 #include <sodium.h>
 
-/* A line under construction; what does not fit is noticed at the end. */
+/* A command line under construction. An overflow is detected only at the end. */
 struct line {
 	wchar_t *text;
 	size_t length, size;
@@ -40,9 +40,9 @@ static bool finish(struct line *line)
 	return false;
 }
 
-/* Backslashes mean themselves, unless a quotation mark follows: then each needs one more. Words
- * that need no quotation marks get none, for programs that look at the whole line, as cmd.exe
- * does. */
+/* Appends a quoted word. Backslashes are literal unless a quotation mark follows, in which case
+ * they are doubled. Words that need no quotation marks get none, for programs that parse the whole
+ * line, as cmd.exe does. */
 static void add_word(struct line *line, const wchar_t *word)
 {
 	size_t backslashes = 0;
@@ -107,7 +107,8 @@ bool arguments_is_script(const char *path)
 	return is_batch(path) || has_ending(path, ".ps1");
 }
 
-/* By its path below the system directory: PATH could lead to another. */
+/* Builds an interpreter's path below the system directory, since PATH could lead to another
+ * program. */
 static bool find_interpreter(const wchar_t *below, wchar_t program[TEXT_PATH_UNITS])
 {
 	struct line path = {.text = program, .size = TEXT_PATH_UNITS};
@@ -118,7 +119,8 @@ static bool find_interpreter(const wchar_t *below, wchar_t program[TEXT_PATH_UNI
 	return finish(&path);
 }
 
-/* Behind -File no word is evaluated, and the exit status is that of the script. */
+/* Builds the command line of a PowerShell script. After -File no word is evaluated, and the exit
+ * status is the script's. */
 static bool join_for_powershell(const char *const *words, struct arguments *arguments)
 {
 	enum { OWN_WORDS = 4 };
@@ -130,10 +132,11 @@ static bool join_for_powershell(const char *const *words, struct arguments *argu
 	       arguments_join(all, arguments->line);
 }
 
-/* Between quotation marks cmd.exe leaves everything alone but these; the last two end its line. */
+/* The characters that cmd.exe interprets even between quotation marks. CR and LF end its line. */
 static const char NOT_FOR_BATCH[] = "\"%\r\n";
 
-/* It takes the first and the last quotation mark away, and runs what is between them. */
+/* Builds the command line of a batch file. cmd.exe /c removes the first and the last quotation
+ * mark, and runs the text between them. */
 static enum code join_for_batch(const char *const *words, struct arguments *arguments,
                                 struct error *error)
 {
@@ -197,7 +200,7 @@ enum code arguments_of(const struct command *command, struct arguments *argument
 
 static size_t name_length(const wchar_t *word)
 {
-	/* Windows has some whose names begin with this sign. */
+	/* Skip the first character, because some Windows variable names begin with '='. */
 	return 1 + wcscspn(word + 1, L"=");
 }
 
@@ -215,7 +218,7 @@ static size_t size_of_block(const wchar_t *block)
 	return (size_t)(at - block);
 }
 
-/* Takes out the variable that has the name of `word`, if there is one. */
+/* Removes the variable that has the same name as `word` from the block, if there is one. */
 static void remove_name(wchar_t *block, const wchar_t *word)
 {
 	for (wchar_t *at = block, *next; *at != L'\0'; at = next) {
@@ -227,7 +230,7 @@ static void remove_name(wchar_t *block, const wchar_t *word)
 	}
 }
 
-/* In the order of their names, as Windows wants them. */
+/* Inserts a variable into the block, which Windows requires to be sorted by name. */
 static void insert(wchar_t *block, const wchar_t *word)
 {
 	const size_t length = wcslen(word) + 1;
@@ -247,8 +250,8 @@ static wchar_t *copy_block(const wchar_t *from, size_t more)
 	return block;
 }
 
-/* Our environment without the variables that only guard and worker understand. Having Windows build
- * the user's afresh takes about ten milliseconds. */
+/* Copies this process's environment without the variables that only guard and worker understand.
+ * Having Windows build the user's environment again would take about ten milliseconds. */
 static wchar_t *copy_own(size_t more)
 {
 	wchar_t *own = GetEnvironmentStringsW();
@@ -263,7 +266,7 @@ static wchar_t *copy_own(size_t more)
 	return block;
 }
 
-/* False: a word is no UTF-8. */
+/* Sets the "NAME=value" words in the block. Returns false if a word is not UTF-8. */
 static bool put_words(wchar_t *block, const char *const *words, wchar_t *room, size_t size)
 {
 	for (size_t i = 0; words[i] != NULL; i++) {
@@ -298,12 +301,12 @@ wchar_t *arguments_environment(const wchar_t *base, const char *const *words, co
 }
 
 /*
- * CreateProcessW with lists of what is inherited and of jobs (Windows 10).
+ * CreateProcessW with lists of inherited handles and of jobs (Windows 10).
  */
 
 enum { ATTRIBUTES = 2, INHERITED_MAX = 3 + LAUNCH_MORE };
 
-/* Windows refuses a list that has one of them twice. */
+/* Adds a handle to the list unless it is there already, because Windows refuses duplicates. */
 static void inherit(HANDLE list[INHERITED_MAX], SIZE_T *count, HANDLE handle)
 {
 	for (SIZE_T i = 0; i < *count; i++)
@@ -351,7 +354,8 @@ static bool create(const struct launch *launch, LPPROC_THREAD_ATTRIBUTE_LIST att
 {
 	HANDLE inherited[INHERITED_MAX], job = launch->job;
 	const SIZE_T size = list_inherited(launch, inherited) * sizeof inherited[0];
-	/* Another user has no access to our desktop. This name gives it that of its logon. */
+	/* Another user has no access to our desktop. The empty name gives the child the desktop of
+	 * its own logon. */
 	wchar_t desktop[] = L"";
 	STARTUPINFOEXW startup = {
 	    .StartupInfo = {.cb = sizeof startup,
@@ -383,7 +387,8 @@ bool launch_process(const struct launch *launch, PROCESS_INFORMATION *made)
 	return is_made;
 }
 
-/* As the C library has them: it may have opened others in the place of those it was given. */
+/* Takes the handles from the C library, which may have replaced those that the process started
+ * with. */
 bool launch_pass_on(struct launch *launch)
 {
 	HANDLE self = GetCurrentProcess();

@@ -30,10 +30,11 @@ bool text_from_wide(const wchar_t *text, char *out, size_t size)
 	return made > 0;
 }
 
-/* FormatMessageW does not cut a text that is too long for its buffer, but fails. */
+/* The buffer is large because FormatMessageW fails rather than truncates. */
 enum { MESSAGE_UNITS = 1024, MESSAGE_BYTES = 3 * MESSAGE_UNITS };
 
-/* In English, like all our messages; a host may lack that language. */
+/* Gets an error's message in `language`. Callers try English first, as for all our messages, but a
+ * host may lack that language. */
 static bool write_message(unsigned long number, DWORD language, char out[MESSAGE_BYTES])
 {
 	wchar_t wide[MESSAGE_UNITS];
@@ -55,7 +56,8 @@ int text_format(wchar_t *out, size_t size, const wchar_t *format, ...)
 	return end;
 }
 
-/* A text that has to be cut gets its number, by which the operator can look up the rest. */
+/* Fits a message into a struct reason. A truncated message ends with the error number, so that the
+ * operator can look up the rest. */
 static struct reason fit_message(const char *message, unsigned long number)
 {
 	struct reason reason;
@@ -66,7 +68,7 @@ static struct reason fit_message(const char *message, unsigned long number)
 	if (length >= sizeof reason.text) {
 		(void)snprintf(end, sizeof end, "... (error %lu)", number);
 		length = sizeof reason.text - sizeof end;
-		while ((message[length] & 0xc0) == 0x80) /* inside a character of UTF-8 */
+		while ((message[length] & 0xc0) == 0x80) /* inside a UTF-8 character */
 			length--;
 	}
 	memcpy(reason.text, message, length);
@@ -133,7 +135,8 @@ enum code system_failure(struct error *error, uint32_t number, const char *forma
 	return error_set(error, code_of(number), "%s: %s", text, text_reason(number).text);
 }
 
-/* For what libraries load by name while they run. Children do not inherit the setting. */
+/* Limits the search path for DLLs that libraries load by name at run time. Children do not inherit
+ * the setting. */
 __attribute__((constructor)) static void search_only_the_system(void)
 {
 	(void)SetDefaultDllDirectories(LOAD_LIBRARY_SEARCH_SYSTEM32);
@@ -141,10 +144,12 @@ __attribute__((constructor)) static void search_only_the_system(void)
 
 system_any system_function(const char *library, const char *name)
 {
-	/* Never from the directory of the program or of its parent. It stays loaded. */
+	/* Load from System32 only, never from the directory of this program or its parent. The
+	 * library stays loaded. */
 	HMODULE module = LoadLibraryExA(library, NULL, LOAD_LIBRARY_SEARCH_SYSTEM32);
 	const DWORD reason = GetLastError();
-	/* Callers remember a function as missing, so a shortage of memory must not hide one. */
+	/* Callers cache a missing function, so a lack of memory must not hide a library that is
+	 * already loaded. */
 	if (module == NULL)
 		module = GetModuleHandleA(library);
 	SetLastError(reason);
@@ -175,7 +180,8 @@ static DWORD enable(LUID privilege)
 	HANDLE token = NULL;
 	if (!OpenProcessToken(GetCurrentProcess(), TOKEN_ADJUST_PRIVILEGES | TOKEN_QUERY, &token))
 		return GetLastError();
-	/* The call sets the last error even if it succeeds, which it does if it enabled nothing. */
+	/* AdjustTokenPrivileges succeeds even if it enabled nothing, and always sets the last
+	 * error. */
 	(void)AdjustTokenPrivileges(token, FALSE, &wanted, 0, NULL, NULL);
 	const DWORD reason = GetLastError();
 	CloseHandle(token);

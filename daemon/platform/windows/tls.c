@@ -16,7 +16,7 @@
 
 #include "daemon/platform/windows/system.h"
 
-enum { INPUT_BYTES = 64 * 1024 }; /* a record has at most 18 KiB */
+enum { INPUT_BYTES = 64 * 1024 }; /* a TLS record has at most 18 KiB */
 
 struct handshake {
 	SecurityFunctionTableW *sspi;
@@ -28,13 +28,13 @@ struct handshake {
 	char input[INPUT_BYTES];
 };
 
-/* Whether this error of Windows is about the host that asks, and not about the server. */
+/* Returns whether a Windows error is a problem of this host rather than of the server. */
 static bool is_local(DWORD number)
 {
 	return number == WSAENOBUFS || number == WSAEMFILE || system_is_shortage(number);
 }
 
-/* A name can have several addresses, and a server may listen on only one of them. */
+/* Tries each address of the host name, because a server may listen on only one of them. */
 static enum code connect_to(const char *host, uint16_t port, SOCKET *connected, struct error *error)
 {
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
@@ -67,8 +67,8 @@ static enum code connect_to(const char *host, uint16_t port, SOCKET *connected, 
 	                 known != UV_UNKNOWN ? uv_strerror(known) : reason.text);
 }
 
-/* Gives Schannel the input so far, keeps what it has not used, and sends its reply. If that
- * cannot be sent, the result is the error of the socket. */
+/* Performs one handshake step: gives Schannel the input so far, keeps the unused part, and sends
+ * Schannel's reply. Returns the socket's error if the reply cannot be sent. */
 static SECURITY_STATUS step(struct handshake *shake)
 {
 	const ULONG wishes = ISC_REQ_ALLOCATE_MEMORY | ISC_REQ_CONFIDENTIALITY | ISC_REQ_STREAM |
@@ -171,10 +171,10 @@ static enum code acquire_credentials(struct handshake *shake, struct error *erro
 	                                   : shake->sspi->AcquireCredentialsHandleW(
 						 NULL, package, SECPKG_CRED_OUTBOUND, NULL, &wishes,
 						 NULL, NULL, &shake->credentials, NULL);
-	return status == SEC_E_OK
-	           ? CODE_OK
-	           : error_set(error, CODE_UNSUPPORTED, "Windows lets this process use no TLS: %s",
-	                       text_reason((DWORD)status).text);
+	return status == SEC_E_OK ? CODE_OK
+	                          : error_set(error, CODE_UNSUPPORTED,
+	                                      "Windows does not let this process use TLS: %s",
+	                                      text_reason((DWORD)status).text);
 }
 
 enum code tls_read_validity(const char *host, uint16_t port, const char *name,
