@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd bundle`: one archive with what helps to understand an incident, without secrets: it
- * has no keys, and its configurations are redacted.
+ * `failoverd bundle`: collects the information needed to understand an incident in one archive,
+ * without secrets: the archive has no keys, and its configurations are redacted.
  *
- * Recordings are too large for the heartbeat port, which is needed in an incident. Those of other
- * members come through the operator's command, which runs `failoverd bundle -` there.
+ * Recordings are too large for the heartbeat port, which is needed in an incident. The recordings
+ * of other members come through the operator's command, which runs `failoverd bundle -` on each
+ * member.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -69,7 +70,7 @@ static void add_member(struct bundle *bundle, const char *document, const cJSON 
 	cJSON_free(text);
 }
 
-/* Returns false if no daemon answers here. */
+/* Adds every member's documents to the archive. Returns false if no daemon answers on this host. */
 static bool add_members(struct bundle *bundle)
 {
 	for (size_t i = 0; i < sizeof documents / sizeof documents[0]; i++) {
@@ -89,13 +90,15 @@ static bool add_members(struct bundle *bundle)
 
 /* --- files of this host */
 
-/* Otherwise a reader of the archive would assume that there was no such file. */
+/* Reports a file that was left out, so that a reader of the archive does not assume that it did not
+ * exist. */
 static void leave_out(const struct error *error)
 {
 	(void)fprintf(stderr, "failoverd: bundle: left out: %s\n", error->text);
 }
 
-/* A missing file is no error: not every host has all of them. */
+/* Adds a file from the state directory. A missing file is not an error, since not every host has
+ * every file. */
 static void add_file(struct bundle *bundle, const char *name)
 {
 	uint8_t *bytes = malloc(RECORDING_FILE_BYTES);
@@ -129,7 +132,8 @@ static void take_line(void *context, const char *line)
 		lines->length += (size_t)length;
 }
 
-/* Leaves out a configuration with mistakes: it cannot be redacted. */
+/* Loads the configuration. A configuration with errors is refused, because it cannot be
+ * redacted. */
 static enum code load_config(const char *path, struct lines *lines, struct config *config,
                              struct findings *findings, struct error *error)
 {
@@ -200,8 +204,8 @@ static void add_here(struct bundle *bundle)
 
 /* --- files of other members */
 
-/* Uses the names that were asked for, never those that the member sent: it must not choose where a
- * file lands when the archive is unpacked. */
+/* Copies one file from a member's archive. The file gets the name that was asked for, never one
+ * that the member sent, so that a member cannot choose where a file is unpacked. */
 static bool add_sent(struct bundle *bundle, const char *member, const struct buffer *sent,
                      const char *name)
 {
@@ -246,8 +250,8 @@ static bool fetch(struct bundle *bundle, const struct transport *transport, cons
 	return has_recording;
 }
 
-/* Takes the members from the configuration file, since no daemon may be running. Returns false if
- * some are missing. */
+/* Fetches the recordings of all other members, taking their names from the configuration file since
+ * no daemon may be running. Returns false if any are missing. */
 static bool fetch_all(struct bundle *bundle, const struct transport *transport)
 {
 	struct host *host = NULL;
@@ -266,7 +270,7 @@ static bool fetch_all(struct bundle *bundle, const struct transport *transport)
 
 /* --- the command */
 
-/* The archive unpacks into a directory that has its name. */
+/* Names the archive's top directory after the archive file. */
 static void name_directory(struct bundle *bundle, const char *path)
 {
 	const char *name = path;
@@ -274,7 +278,7 @@ static void name_directory(struct bundle *bundle, const char *path)
 	for (const char *at = path; *at != '\0'; at++)
 		if (strchr(PLATFORM_SEPARATORS, *at) != NULL)
 			name = at + 1;
-	/* Without one, the names in the archive would begin at the root. */
+	/* The name must not be empty, or the paths in the archive would be absolute. */
 	name += strspn(name, ".");
 	if (name[0] == '\0')
 		name = UNNAMED;
@@ -282,7 +286,7 @@ static void name_directory(struct bundle *bundle, const char *path)
 	               name);
 }
 
-/* Returns false after printing an error. */
+/* Closes the archive. If anything failed, prints the error and returns false. */
 static bool finish(struct bundle *bundle)
 {
 	struct error error;

@@ -21,13 +21,14 @@
 #include "daemon/tools/import/wsfc/cluster.h"
 #include "daemon/tools/import/wsfc/import.h"
 
-/* --- includes of keepalived.conf. They may occur anywhere, even within a block, so this works on
- * lines. Names are relative to the including file; only their last part may have wildcards. */
+/* --- includes of keepalived.conf. They may occur anywhere, even within a block, so they are
+ * expanded line by line. Names are relative to the including file; only the last component may have
+ * wildcards. */
 
 enum { DEPTH_MAX = 8 };
 
 static const char BLANKS[] = " \t\r";
-static const char HERE[] = "${_PWD}/"; /* the directory of this file */
+static const char HERE[] = "${_PWD}/"; /* keepalived's name for the including file's directory */
 
 static enum code add_file(struct included *out, const char *path, unsigned depth,
                           struct error *error);
@@ -65,7 +66,8 @@ static enum code add_matching(struct included *out, const char *directory, const
 	return code;
 }
 
-/* `line` begins with the keyword. *count is how many files were found. */
+/* Expands an include line; `line` begins with the keyword. *count receives the number of files
+ * found. */
 static enum code add_included(struct included *out, const char *from, const char *line,
                               unsigned depth, unsigned *count, struct error *error)
 {
@@ -76,7 +78,7 @@ static enum code add_included(struct included *out, const char *from, const char
 	(void)snprintf(name, sizeof name, "%.*s", (int)strcspn(at, " \t\r\n\"'#!"), at);
 	at += strlen(name);
 	if (strchr("\n#!", at[strspn(at, " \t\r\"'")]) == NULL)
-		return CODE_OK; /* further words are reported with their line */
+		return CODE_OK; /* a line with extra words is kept, and reported later */
 	directory_of(from, directory);
 	if (value_is_absolute(name))
 		(void)snprintf(path, sizeof path, "%s", name);
@@ -93,7 +95,8 @@ static enum code add_line(struct included *out, const char *line, size_t length,
                           struct error *error)
 {
 	if (length + 1 >= sizeof out->text - out->length)
-		return error_set(error, CODE_TOO_LARGE, "more than %d bytes with what it includes",
+		return error_set(error, CODE_TOO_LARGE,
+		                 "more than %d bytes, counting the included files",
 		                 KEEPALIVED_BYTES);
 	memcpy(out->text + out->length, line, length);
 	out->length += length;
@@ -138,7 +141,7 @@ static enum code add_file(struct included *out, const char *path, unsigned depth
 	char *text = malloc(KEEPALIVED_BYTES);
 	size_t length = 0;
 	if (text == NULL)
-		return error_set(error, CODE_SYSTEM, "%s: no memory", path);
+		return error_set(error, CODE_SYSTEM, "%s: out of memory", path);
 	enum code code =
 	    strcmp(path, "-") == 0
 		? file_read_input((uint8_t *)text, KEEPALIVED_BYTES - 1, &length, error)
@@ -161,7 +164,7 @@ enum code include_read(const char *path, struct included *out, struct error *err
 	return add_file(out, path, 0, error);
 }
 
-/* Roles that run the same program need one. */
+/* Generates a random digest_key, which roles that run the same program need. */
 static void make_digest_key(struct sheet *sheet)
 {
 	uint8_t random[CONFIG_DIGEST_KEY_BYTES / 2];

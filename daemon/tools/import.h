@@ -20,6 +20,6 @@ struct included {
 	char text[KEEPALIVED_BYTES]; /* NUL-terminated */
 };
 
-/* Reads `path`, or standard input for "-". Blocks on the disk. The line of an include without a
- * file stays where it is. */
+/* Reads `path`, or standard input for "-", and expands its includes. An include line that matches
+ * no file is kept in the text. Blocks on the disk. */
 enum code include_read(const char *path, struct included *out, struct error *error);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Verifies a server's certificate with the chain engine of Windows. WinHTTP could do that itself,
- * but it knows no file of authorities, and it would consult the stores of the calling account, so
- * that a console and the daemon could disagree.
+ * Verifies a server's certificate with the Windows chain engine. WinHTTP could do that itself, but
+ * it cannot use a CA file, and it would consult the stores of the calling account, so that a
+ * console and the daemon could disagree.
  */
 #include "daemon/platform/windows/trust.h"
 
@@ -21,7 +21,8 @@ struct name_search {
 	char seen[LIST_BYTES];
 };
 
-/* A wildcard stands for the whole first label, and needs two more labels behind it. */
+/* Matches a host name against a certificate name. A wildcard stands for the whole first label, and
+ * must be followed by at least two labels. */
 static bool is_dns_match(const char *pattern, const char *host)
 {
 	const char *domain = strchr(host, '.');
@@ -102,8 +103,8 @@ static enum code explain(DWORD verdict, bool has_authorities, struct error *erro
 	                 text_reason(verdict).text);
 }
 
-/* Returns 0, or the HRESULT that says what is wrong. Any fault of the chain counts, also one that
- * the policy for TLS lets pass. */
+/* Returns 0, or the HRESULT that says what is wrong with the chain. Any fault counts, even one that
+ * the TLS policy accepts. */
 static DWORD judge_chain(const struct crypt32 *lib, const CERT_CHAIN_CONTEXT *chain)
 {
 	const DWORD faults = chain->TrustStatus.dwErrorStatus;
@@ -122,7 +123,8 @@ static DWORD judge_chain(const struct crypt32 *lib, const CERT_CHAIN_CONTEXT *ch
 	return status.dwError == 0 && faults != 0 ? (DWORD)TRUST_E_FAIL : status.dwError;
 }
 
-/* The last field lets an intermediate authority be trusted by itself. Wine 8 does not know it. */
+/* dwExclusiveFlags lets an intermediate CA be trusted by itself. Wine 8 rejects that field, so the
+ * call is repeated without it. */
 static bool create_engine(const struct crypt32 *lib, HCERTSTORE authorities,
                           HCERTCHAINENGINE *engine)
 {
@@ -150,7 +152,7 @@ enum code trust_check_chain(const struct crypt32 *lib, const CERT_CONTEXT *certi
 
 	if (authorities != NULL && !create_engine(lib, authorities, &engine))
 		return system_failure(error, GetLastError(), "cannot use the authorities of `ca`");
-	/* The store of a server's certificate has the others that the server has sent. */
+	/* The certificate's own store holds the other certificates that the server sent. */
 	if (lib->chain(engine, certificate, NULL, certificate->hCertStore, &wishes, 0, NULL,
 	               &chain)) {
 		const DWORD verdict = judge_chain(lib, chain);

@@ -19,13 +19,13 @@
 #include "daemon/platform/windows/system.h"
 
 enum { ACCOUNT_CHARACTERS = 256 };
-static_assert(SECURITY_MAX_SID_SIZE <= USER_IDENTITY_WORDS * sizeof(uint64_t), "it has room");
+static_assert(SECURITY_MAX_SID_SIZE <= USER_IDENTITY_WORDS * sizeof(uint64_t), "a SID fits");
 
 const char ACCOUNT_DAEMON[] = "S-1-5-80-758118525-4063947972-906590411-3616279749-1373630723";
 
 void *account_sid(const struct user *user)
 {
-	return (void *)(uintptr_t)user->identity; /* functions of Windows take no const */
+	return (void *)(uintptr_t)user->identity; /* Windows functions take a non-const SID */
 }
 
 static bool keep_sid(PSID sid, struct user *user)
@@ -33,10 +33,11 @@ static bool keep_sid(PSID sid, struct user *user)
 	return CopySid(sizeof user->identity, user->identity, sid) != 0;
 }
 
-/* `what` is TokenUser: who acts in this process; or TokenOwner: whose is what it makes. */
+/* Gets a SID from the process's token. `what` is TokenUser for the user that the process runs as,
+ * or TokenOwner for the owner of the objects that it creates. */
 static bool sid_of(HANDLE process, TOKEN_INFORMATION_CLASS what, struct user *user)
 {
-	/* Both begin with a pointer to the SID, which follows. */
+	/* Both structures begin with a pointer to the SID, which follows them in the buffer. */
 	union {
 		TOKEN_OWNER owner;
 		TOKEN_USER user;
@@ -63,11 +64,12 @@ static BOOL CALLBACK read_own_sids(PINIT_ONCE once, void *context, void **unused
 	       sid_of(GetCurrentProcess(), TokenOwner, &own->owner);
 }
 
-/* Once the SIDs are known, no failure can make this process take its own files for a stranger's. */
+/* Gets one of this process's SIDs. They are cached, so that no later failure can make the process
+ * mistake its own files for a stranger's. */
 static bool own_sid(TOKEN_INFORMATION_CLASS what, struct user *user)
 {
 	static INIT_ONCE once = INIT_ONCE_STATIC_INIT;
-	static struct own_sids own; /* never changed after that */
+	static struct own_sids own; /* never changed after initialization */
 	return InitOnceExecuteOnce(&once, read_own_sids, &own, NULL) &&
 	       keep_sid(account_sid(what == TokenUser ? &own.user : &own.owner), user);
 }
@@ -122,7 +124,7 @@ static bool is_well_known(PSID sid, WELL_KNOWN_SID_TYPE type)
 	return IsWellKnownSid(sid, type) != 0;
 }
 
-/* Whether this process has the rights of a group, named as in SDDL. */
+/* Returns whether this process has the rights of a group, which is named in SDDL form. */
 static bool account_is_in(const char *group)
 {
 	PSID sid = NULL;
@@ -149,14 +151,15 @@ bool account_is_trusted(void *sid)
 	       is_own(sid, TokenUser) || is_own(sid, TokenOwner);
 }
 
-/* The store reads its password as NetworkService, and `check` the same file as an administrator. */
+/* NetworkService may read passwords, because the store reads its password file under that account,
+ * while `check` reads the same file as an administrator. */
 bool account_may_know(void *sid, enum secret_kind kind)
 {
 	return account_is_trusted(sid) ||
 	       (kind == SECRET_PASSWORD && is_well_known(sid, WinNetworkServiceSid));
 }
 
-/* Entries of other kinds than this deny, or only log. */
+/* Only ACCESS_ALLOWED entries are considered; the other types deny access or only audit it. */
 void *account_allowed(const void *entry, uint32_t rights)
 {
 	const ACCESS_ALLOWED_ACE *allows = entry;
@@ -188,7 +191,7 @@ struct account_name account_name_of(void *sid)
 	return out;
 }
 
-/* Name, home and shell mean something only together: see struct user. */
+/* Sets name, home and shell, either all or none of them: see struct user. */
 static void describe_self(struct user *user)
 {
 	wchar_t name[ACCOUNT_CHARACTERS];
@@ -213,7 +216,8 @@ enum code platform_self(struct user *user, struct error *error)
 	return CODE_OK;
 }
 
-/* The lookup does not know that ".\NAME" is an account of this host. */
+/* Replaces the dot in ".\NAME" by the computer's name, because LookupAccountNameW does not
+ * understand the dot. */
 static bool spell_out(const char *name, wchar_t wide[ACCOUNT_CHARACTERS])
 {
 	DWORD length = ACCOUNT_CHARACTERS;
@@ -246,7 +250,7 @@ static enum code find_owner(const char *path, struct user *user, struct error *e
 	PSID owner = NULL;
 	memset(user, 0, sizeof *user);
 	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
-		return error_set(error, CODE_INVALID, "%s: no path", path);
+		return error_set(error, CODE_INVALID, "%s: not a valid path", path);
 	const DWORD failed = GetNamedSecurityInfoW(wide, SE_FILE_OBJECT, OWNER_SECURITY_INFORMATION,
 	                                           &owner, NULL, NULL, NULL, &facts);
 	if (failed != ERROR_SUCCESS)
@@ -256,7 +260,7 @@ static enum code find_owner(const char *path, struct user *user, struct error *e
 	return CODE_OK;
 }
 
-/* Only under wine is there an object without an owner. */
+/* An object without an owner is accepted, since that occurs only under Wine. */
 bool account_has_made(void *object)
 {
 	PSECURITY_DESCRIPTOR facts = NULL;
@@ -286,8 +290,8 @@ enum code account_check_owner(const char *path, struct error *error)
 	                 account_name_of(account_sid(&owner)).text);
 }
 
-/* Administrators can do here whatever the owner of a directory can, so only another owner counts.
- * The service is the owner only where it is no administrator. */
+/* On Windows, administrators can do whatever the owner of a directory can, so only another owner
+ * counts. The service owns a directory only if the service is not an administrator. */
 enum code platform_lesser_writer(const char *directory, struct user *user, struct error *error)
 {
 	const enum code code = find_owner(directory, user, error);
@@ -303,9 +307,9 @@ enum code platform_lesser_writer(const char *directory, struct user *user, struc
 	return CODE_OK;
 }
 
-/* An administrator makes the key, and the service reads it as another user. So the list never names
- * the administrator's own account: the service could not distinguish that from any other user's,
- * and programs of that account would read the key without being elevated. */
+/* An administrator creates the key, and the service reads it as another user. So a file's access
+ * list never names the administrator's own account: the service could not distinguish that from any
+ * other user's, and that account's programs could read the key without being elevated. */
 
 enum { LIST_BYTES = 640, OTHERS_READ = 0004 };
 
@@ -322,7 +326,8 @@ static bool is_on_share(const wchar_t *path)
 	return drive[1] != L':' || GetDriveTypeW(root) == DRIVE_REMOTE;
 }
 
-/* NULL: neither, so the user of this process needs an entry of its own. */
+/* Returns the Administrators group or the service's SID, whichever this process belongs to. NULL
+ * means neither, so the process's user needs an entry of its own. */
 static const char *owner_for_new_files(void)
 {
 	if (account_is_in(ADMINISTRATORS))
@@ -353,7 +358,8 @@ bool rights_for(const wchar_t *path, int mode, bool is_directory, PSECURITY_DESC
 	const char *inherit = is_directory ? "OICI" : "";
 	const bool is_remote = is_on_share(path);
 	*rights = NULL;
-	/* On a server SYSTEM and Administrators are its own, and each node is another user. */
+	/* Inherit the rights on a share: there SYSTEM and Administrators are the server's own, and
+	 * each node is a different user. */
 	if (is_remote && (mode & OTHERS_READ) != 0)
 		return true;
 	const char *owner = is_remote ? NULL : owner_for_new_files();
@@ -364,7 +370,8 @@ bool rights_for(const wchar_t *path, int mode, bool is_directory, PSECURITY_DESC
 	allow(list, inherit, "FA", ACCOUNT_DAEMON);
 	if (owner == NULL && !allow_self(list, inherit))
 		return false;
-	/* Not inherited: who can open a file can keep the daemon from replacing it. */
+	/* Everyone's read access is not inherited, because anyone who can open a file can keep the
+	 * daemon from replacing it. */
 	if ((mode & OTHERS_READ) != 0)
 		allow(list, "", "FRFX", "WD");
 	return ConvertStringSecurityDescriptorToSecurityDescriptorA(list, SDDL_REVISION_1, rights,

@@ -16,51 +16,53 @@
 /* The SID of the user; borrowed from `user`. */
 void *account_sid(const struct user *user);
 
-/* Sets only the identity, of any user or group. May wait for a domain controller, unless the name
- * begins with ".\". CODE_NOT_FOUND. */
+/* Looks up any user or group, and sets only the identity of `user`. May wait for a domain
+ * controller, unless the name begins with ".\". Returns CODE_NOT_FOUND if there is no such
+ * account. */
 enum code account_look_up(const char *name, struct user *user, struct error *error);
 
-/* Fails if the user of this process cannot be determined. The functions below then take it for a
- * stranger. After one success they cannot. */
+/* Determines the user of this process, and remembers it. If that fails, the functions below treat
+ * this process's own user as a stranger; after one success they never do. */
 enum code account_know_self(struct error *error);
-/* Whether it is the user of this process. */
+/* Returns whether the SID is the user of this process. */
 bool account_is_self(void *sid);
 
 /* The SID of "NT SERVICE\failoverd" in text. Windows derives it from the name, so it is the same on
  * every host; the service has it whatever user it runs as. */
 extern const char ACCOUNT_DAEMON[];
 
-/* Whether it is SYSTEM, the group Administrators, the service, or the user of this process: all of
- * them can read and change the files of the daemon anyway. */
+/* Returns whether the SID is SYSTEM, the Administrators group, the service, or the user of this
+ * process. All of these can read and change the daemon's files anyway. */
 bool account_is_trusted(void *sid);
 
-/* Whether the file of a secret may grant it access. */
+/* Returns whether this SID may have access to a secret file of the given kind. */
 bool account_may_know(void *sid, enum secret_kind kind);
 
-/* CODE_DENIED: the file or directory belongs to another user, who can grant themselves any right.
- * CODE_NOT_FOUND. */
+/* Returns CODE_DENIED if the file or directory belongs to an untrusted user, since an owner can
+ * grant themselves any right. Returns CODE_NOT_FOUND if the path does not exist. */
 enum code account_check_owner(const char *path, struct error *error);
 
-/* Whether a trusted account, or that of the service, has made the pipe, job or event of this
- * handle. Any user can make one with a name that is free. */
+/* Returns whether the pipe, job or event of this handle was created by a trusted account or the
+ * service's account. Any user can create such an object under a name that is free. */
 bool account_has_made(void *object);
 
-/* Whether the service failoverd runs as this user. Asks the service control manager. */
+/* Returns whether the failoverd service runs as this user. Asks the service control manager. */
 bool account_is_of_service(void *sid);
 
-/* "DOMAIN\NAME", or the SID in text where it has no name. */
+/* An account's name as "DOMAIN\NAME", or its SID as text if it has no name. */
 struct account_name {
 	char text[160];
 };
 struct account_name account_name_of(void *sid);
 
-/* The SID of a process's user, as text. False: unavailable. */
+/* Gets the SID of a process's user, as text. Returns false if it is unavailable. */
 bool account_of_process(uint32_t pid, char *sid, size_t size);
 
-/* The SID to which an entry of an access control list (a pointer to its ACE_HEADER) grants one of
- * these rights; NULL: none. It points into the entry. */
+/* Returns the SID to which an access control entry (given by its ACE_HEADER) grants any of
+ * `rights`, or NULL if it grants none. The result points into the entry. */
 void *account_allowed(const void *entry, uint32_t rights);
 
-/* For what is to be made at `path`, with `mode` as in files.h. *rights is for LocalFree; NULL: it
- * takes those of its directory. False: they cannot be determined. */
+/* Builds the security descriptor for a new file or directory at `path`, with `mode` as in files.h.
+ * The caller frees *rights with LocalFree; NULL means that the directory's rights are inherited.
+ * Returns false if the rights cannot be determined. */
 bool rights_for(const wchar_t *path, int mode, bool is_directory, PSECURITY_DESCRIPTOR *rights);

@@ -61,16 +61,16 @@ void platform_watchdog_abandon(struct watchdog_device *device)
 	assert(!device->is_open);
 }
 
-/* Rebooting. What may hang runs in a thread of its own, which is abandoned. */
+/* Rebooting. Each call that may hang runs in its own thread, which is abandoned if it does. */
 
 enum { NS_PER_MS = 1000000, WORDS_BYTES = 512 };
 
-/* The header that defines these collides with the others of Windows. */
+/* The header that defines these status codes conflicts with the other Windows headers. */
 static const NTSTATUS NOT_IMPLEMENTED = (NTSTATUS)0xc0000002;
 static const NTSTATUS PRIVILEGE_NOT_HELD = (NTSTATUS)0xc0000061;
 
-/* The thread owns this. The caller cannot wait until a thread has made a copy, because no thread
- * starts while another one loads a library from a stalled disk. */
+/* The path and text to write, owned by the writing thread. The caller cannot wait for the thread to
+ * copy them, because no thread starts while another is loading a library from a stalled disk. */
 struct words {
 	wchar_t path[TEXT_PATH_UNITS];
 	char text[WORDS_BYTES];
@@ -120,8 +120,8 @@ enum code platform_write_before_reboot(const char *path, const char *text, struc
 	return failed == ERROR_SUCCESS ? CODE_OK : system_failure(error, failed, "%s", path);
 }
 
-/* ShutdownReboot: services are neither asked nor waited for. The other call, which asks them, is
- * for systems that lack this one. */
+/* Reboots with NtShutdownSystem, which neither asks services to stop nor waits for them.
+ * ExitWindowsEx, which does ask them, is the fallback for systems that lack that call. */
 static DWORD WINAPI reboot_orderly(void *unused)
 {
 	enum { REBOOT = 1 };
@@ -137,8 +137,8 @@ static DWORD WINAPI reboot_orderly(void *unused)
 	           : GetLastError();
 }
 
-/* A stop error, after which Windows restarts at once (as it is set up), as its own failover cluster
- * does where a node hangs. Returns only if it fails. */
+/* Causes a stop error, after which Windows restarts at once if so configured; its own failover
+ * cluster does the same when a node hangs. Returns only on failure. */
 static NTSTATUS stop_system(void)
 {
 	enum { SHUT_DOWN_SYSTEM = 6 };

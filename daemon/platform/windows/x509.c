@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Reads certificates with crypt32, and finds them in the stores of the computer.
+ * Reads certificates with crypt32, and finds them in the computer's certificate stores.
  */
 #include "daemon/platform/x509.h"
 
@@ -84,7 +84,7 @@ enum code platform_certificate_check_key(struct der certificate, struct der key,
 	return code;
 }
 
-/* The stores of the computer. */
+/* The computer's certificate stores. */
 
 struct name_search {
 	const wchar_t *name;
@@ -120,7 +120,8 @@ static bool has_name(struct crypt32 *lib, const CERT_CONTEXT *certificate, const
 	return search.is_found;
 }
 
-/* Returns its length, or 0. The bytes break a tie, as hosts order a store differently. */
+/* Copies the matching certificate that expires last, and returns its length, or 0. Ties are broken
+ * by the bytes, because hosts list a store in different orders. */
 static size_t copy_latest(struct crypt32 *lib, HCERTSTORE store, const wchar_t *name,
                           uint8_t *bytes, size_t size)
 {
@@ -139,7 +140,7 @@ static size_t copy_latest(struct crypt32 *lib, HCERTSTORE store, const wchar_t *
 		length = one->cbCertEncoded;
 		memcpy(bytes, one->pbCertEncoded, length);
 	}
-	crypt32_note_failure(lib); /* of the call that has ended the list */
+	crypt32_note_failure(lib); /* the enumeration may have ended for lack of memory */
 	return length;
 }
 
@@ -169,5 +170,5 @@ enum code platform_certificate_find(const char *place, uint8_t *bytes, size_t si
 		return CODE_UNSUPPORTED;
 	return *length > 0 ? CODE_OK
 	                   : error_set(error, CODE_NOT_FOUND,
-	                               "no certificate there has this thumbprint or name");
+	                               "no certificate in the store has this thumbprint or name");
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * `failoverd check-driver`: takes two copies through the life of a role, and checks every status
- * against failoverd-driver(7). It ends at the first failure, because each step builds on the last.
+ * against failoverd-driver(7). The check stops at the first failure, because each step builds on
+ * the previous one.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -20,44 +21,46 @@ static const struct cli_option driver_client = {
 
 enum {
 	ASK_AGAIN_MS = 100,
-	/* A write that must wait is watched for so long. */
+	/* How long a write that ought to block is watched. */
 	BLOCKED_MS = 2000,
 	VALUE_BYTES = 32,
 };
 
-/* The conditions without which a step is left out. */
+/* The conditions that a step may require. The step is skipped if they do not hold. */
 enum need {
 	SYNC = 1 << 0,
 	CLIENT = 1 << 1,
 	RESIDENT = 1 << 2,        /* the last status of the copy has resident=yes */
-	STOPPED_PRIMARY = 1 << 3, /* that is the last state of the copy */
+	STOPPED_PRIMARY = 1 << 3, /* the copy's last state is stopped-primary */
 	NO_STOPPED_PRIMARY = 1 << 4,
 	KILLED = 1 << 5,  /* killing the processes has stopped the replica */
-	REWINDS = 1 << 6, /* a status of beta has had rewinds-at-start=yes */
+	REWINDS = 1 << 6, /* some status of beta has reported rewinds-at-start=yes */
 };
 
 struct course {
 	struct driver_trial trial;
-	const char *client;                 /* NULL: there is none */
-	struct copy_status last[INSTANCES]; /* state 0: there was none */
+	const char *client;                 /* the --client program, or NULL */
+	struct copy_status last[INSTANCES]; /* each copy's last status; state 0 if there was none */
 	uint64_t highest_durable[INSTANCES];
 	bool can_reside[INSTANCES];
-	struct trial_run *residents[INSTANCES]; /* NULL: each verb is a process */
+	/* the resident drivers; NULL if each verb runs as a new process */
+	struct trial_run *residents[INSTANCES];
 	bool has_started, has_run, is_async, is_killed, rewinds;
 	bool is_incomplete;        /* a step could not establish its condition */
 	uint64_t mark;             /* the position that the replica has to reach */
-	unsigned writes;           /* so far */
-	unsigned given_up;         /* the number of a write that may be missing; 0: none */
-	struct trial_run *blocked; /* owned; a write that waits */
+	unsigned writes;           /* the number of writes so far */
+	unsigned given_up;         /* the number of a write that may be missing, or 0 */
+	struct trial_run *blocked; /* the client process of a blocked write; owned */
 	struct error error;
 };
 
 struct step {
 	uint8_t on;
 	enum copy_verb verb;
-	bool with_other; /* as FAILOVERD_PRIMARY or FAILOVERD_WAIT_FOR */
+	bool with_other; /* pass the other copy as FAILOVERD_PRIMARY or FAILOVERD_WAIT_FOR */
 	const char *reason;
-	/* In place of a verb. CODE_UNSUPPORTED means that it could not establish its condition. */
+	/* A check that runs instead of a verb. It returns CODE_UNSUPPORTED if it could not
+	 * establish its condition. */
 	enum code (*check)(struct course *course, uint8_t on);
 	const char *title;
 	unsigned needs;
@@ -75,7 +78,7 @@ static const char *name_of(const struct course *course, uint8_t instance)
 
 /* --- statuses */
 
-/* What holds for every status. */
+/* Records a status, and checks the rules that every status must satisfy. */
 static enum code accept_status(struct course *course, uint8_t on,
                                const struct status_reader *reader)
 {
@@ -99,7 +102,7 @@ static enum code accept_status(struct course *course, uint8_t on,
 		                 ", so the copy would be taken for a backup",
 		                 status->position, course->highest_durable[on]);
 	if (runs && course->has_run && status->is_async != course->is_async)
-		return error_set(error, CODE_INVALID, "its mode has changed");
+		return error_set(error, CODE_INVALID, "the copy's replication mode has changed");
 	if (status->durable > course->highest_durable[on])
 		course->highest_durable[on] = status->durable;
 	course->has_run |= runs;
@@ -108,7 +111,8 @@ static enum code accept_status(struct course *course, uint8_t on,
 	return CODE_OK;
 }
 
-/* CODE_NOT_FOUND: it succeeded, and printed no status. */
+/* Waits for a verb, and checks its status. Returns CODE_NOT_FOUND if the verb succeeded but printed
+ * no status. */
 static enum code await_verb(struct course *course, const struct step *step, struct trial_run *run)
 {
 	const char *verb = verb_word(step->verb);
@@ -117,7 +121,7 @@ static enum code await_verb(struct course *course, const struct step *step, stru
 	if (run == NULL)
 		return CODE_SYSTEM;
 	if (!trial_wait(&course->trial, run, course->trial.limit))
-		return error_set(error, CODE_TIMEOUT, "%s has not ended within --timeout", verb);
+		return error_set(error, CODE_TIMEOUT, "%s did not finish within --timeout", verb);
 	if (run->stage == RUN_ASKED || run->stage == RUN_ACKNOWLEDGED)
 		return error_set(error, CODE_INVALID, "the resident driver printed no `%s=` for %s",
 		                 run->stage == RUN_ASKED ? "verb" : "exit", verb);
@@ -182,8 +186,8 @@ static enum code run_process(struct course *course, const struct step *step,
 	return code;
 }
 
-/* A resident driver gets the verbs that the daemon would give it, and is ended when the daemon
- * would end it. Returns the result of await_verb. */
+/* Runs a verb. A resident driver gets the verbs that the daemon would give it, and is terminated
+ * when the daemon would terminate it. Returns the result of await_verb. */
 static enum code run_verb(struct course *course, const struct step *step, uint32_t data)
 {
 	const struct copy_order order = order_of(course, step, data);
@@ -210,7 +214,7 @@ static enum code ask_status(struct course *course, uint8_t on, uint32_t data)
 	           : code;
 }
 
-/* Asks until `judge` accepts the status, for as long as that returns CODE_TIMEOUT. */
+/* Polls the status while `judge` returns CODE_TIMEOUT, up to the trial's timeout. */
 static enum code await_status(struct course *course, const struct step *step,
                               enum code (*judge)(struct course *, const struct step *))
 {
@@ -263,7 +267,8 @@ static enum code judge_verb(struct course *course, const struct step *step)
 		return error_set(error, CODE_INVALID,
 		                 "state=stopped-primary is not allowed at the end of a lease");
 	if (status->data != course->trial.data)
-		return error_set(error, CODE_INVALID, "its id is not FAILOVERD_DATA_ID, %08" PRIx32,
+		return error_set(error, CODE_INVALID,
+		                 "the copy's id is not FAILOVERD_DATA_ID, %08" PRIx32,
 		                 course->trial.data);
 	if (status->state == COPY_REPLICA && step->verb != VERB_REBUILD && status->follows != other)
 		return error_set(error, CODE_INVALID, "`follows` has to name %s", expected);
@@ -273,7 +278,8 @@ static enum code judge_verb(struct course *course, const struct step *step)
 	return CODE_OK;
 }
 
-/* The daemon believes a status that the verb prints, so that has to be right, too. */
+/* Runs a verb, and checks the resulting state. The daemon trusts a status that the verb itself
+ * prints, so that status must be right, too. */
 static enum code try_verb(struct course *course, const struct step *step)
 {
 	if (may_rewind(step))
@@ -289,7 +295,8 @@ static enum code try_verb(struct course *course, const struct step *step)
 
 /* --- other checks */
 
-/* Without an id or a secret, so that a driver that does find real data leaves it alone. */
+/* Checks that the copy is empty. The driver gets no id or secret, so that it leaves any real data
+ * alone. */
 static enum code check_empty(struct course *course, uint8_t on)
 {
 	const enum code code = ask_status(course, on, 0);
@@ -302,7 +309,7 @@ static enum code check_empty(struct course *course, uint8_t on)
 	    copy_word(course->last[on].state));
 }
 
-/* `step` is on the primary. */
+/* Checks that the primary, which `step` is on, reports its replica as caught up. */
 static enum code judge_replica(struct course *course, const struct step *step)
 {
 	const struct copy_status *status = &course->last[step->on];
@@ -353,7 +360,8 @@ static enum code check_serve(struct course *course, uint8_t on)
 	return ask_status(course, on, course->trial.data);
 }
 
-/* To the driver this looks as if a backup had been restored since the last status. */
+/* Checks that promote refuses an unexpected position, which to the driver looks as if a backup had
+ * been restored since the last status. */
 static enum code check_other_position(struct course *course, uint8_t on)
 {
 	const struct step step = {.on = on, .verb = VERB_PROMOTE};
@@ -377,7 +385,8 @@ static enum code judge_killed(struct course *course, const struct step *step)
 	                       name_of(course, step->on), copy_word(course->last[step->on].state));
 }
 
-/* A server that the kernel or a service manager runs is out of reach, which is no fault. */
+/* Kills both servers. A server that the kernel or a service manager runs cannot be killed from
+ * here, which is not the driver's fault. */
 static enum code check_killed(struct course *course, uint8_t on)
 {
 	trial_kill_all(&course->trial);
@@ -396,7 +405,7 @@ static void name_value(const struct course *course, unsigned number, char value[
 	(void)snprintf(value, VALUE_BYTES, "v%08" PRIx32 "n%u", course->trial.data, number);
 }
 
-/* `value` is NULL for an action that takes none. */
+/* Starts the client program. `value` is NULL for an action that takes none. */
 static struct trial_run *start_client(struct course *course, uint8_t on, const char *action,
                                       const char *value)
 {
@@ -417,7 +426,8 @@ static struct trial_run *start_write(struct course *course, uint8_t on)
 	return start_client(course, on, "write", value);
 }
 
-/* Frees `run`, which may be NULL after a failure to start it. */
+/* Waits for the client, checks its result, and frees `run`, which is NULL if the client could not
+ * be started. */
 static enum code finish_client(struct course *course, struct trial_run *run)
 {
 	enum code code = CODE_OK;
@@ -425,7 +435,7 @@ static enum code finish_client(struct course *course, struct trial_run *run)
 	if (run == NULL)
 		return CODE_SYSTEM;
 	if (!trial_wait(&course->trial, run, course->trial.limit))
-		code = error_set(&course->error, CODE_TIMEOUT, "the client still waits");
+		code = error_set(&course->error, CODE_TIMEOUT, "the client is still waiting");
 	else if (!run->end.exited || run->end.status != 0)
 		code = error_set(&course->error, CODE_INVALID, "the client failed: %s",
 		                 run->lines.last);
@@ -501,8 +511,9 @@ static enum code check_read(struct course *course, uint8_t on)
 	return code;
 }
 
-/* The success of `pause` proves nothing, because a client may take any unknown action for `read`.
- * So the replica has to show that it lacks the write. */
+/* Makes the replica receive a write without applying it. The success of `pause` proves nothing,
+ * because a client may take any unknown action for `read`, so the replica must be seen to lack the
+ * write. */
 static enum code check_unapplied(struct course *course, uint8_t on)
 {
 	const enum code paused = finish_client(course, start_client(course, on, "pause", NULL));
@@ -643,7 +654,8 @@ static bool take_step(struct course *course, const struct step *step)
 	return code == CODE_OK || is_unmet;
 }
 
-/* A server that is no descendant of this process cannot be killed. */
+/* Stops the servers with the stop verb, because a server that is not a descendant of this process
+ * cannot be killed. */
 static void stop_servers(struct course *course)
 {
 	course->trial.is_interrupted = false;

@@ -44,7 +44,8 @@ static void take_resident_line(struct trial_run *run, const char *line)
 	run->end = (struct child_end){.exited = true, .status = strcmp(line, "exit=0") != 0};
 }
 
-/* True: it is no reason for a failure. */
+/* Handles a line of output. Returns true for a status line, which is not to be quoted as the reason
+ * for a failure. */
 static bool take_line(void *context, const char *line)
 {
 	struct trial_run *run = context;
@@ -285,7 +286,8 @@ enum code trial_open(struct driver_trial *trial, const struct options *options, 
 	char secret[2 * SECRET_BYTES + 1];
 
 	if (sodium_init() < 0 || uv_loop_init(&trial->loop) != 0)
-		return error_set(error, CODE_SYSTEM, "no random numbers, or no event loop");
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot initialize libsodium or the event loop");
 	(void)uv_timer_init(&trial->loop, &trial->tick);
 	trial->tick.data = trial;
 	platform_descendants_track();

@@ -88,7 +88,7 @@ static struct buffer remarks_of(struct sheet *sheet)
 	return (struct buffer){sheet->remarks, sizeof sheet->remarks, &sheet->remarks_length};
 }
 
-/* After an overflow, nothing more is added. */
+/* Appends text to a buffer. After an overflow, nothing more is added. */
 static void add(const struct buffer *buffer, const char *text, size_t length)
 {
 	const size_t left = buffer->size - *buffer->length;
@@ -229,7 +229,7 @@ static void reverse(char *begin, char *end)
 	}
 }
 
-/* A rotation in place. */
+/* Rotates the remarks in place, by three reversals. */
 void sheet_make_urgent(struct sheet *sheet, size_t from)
 {
 	char *begin = sheet->remarks + sheet->urgent_length;

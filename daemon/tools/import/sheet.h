@@ -20,47 +20,50 @@ struct names {
 	char items[NAMES_MAX][NAME_BYTES];
 };
 
-/* "SQL Server (LEDGER)" becomes "SQL-Server-LEDGER". A name that is taken gets a number. The
- * result is one of names->items; NULL: there are too many. */
+/* Derives a valid name: "SQL Server (LEDGER)" becomes "SQL-Server-LEDGER", and a name that is taken
+ * gets a number. Returns one of names->items, or NULL if there are too many names. */
 const char *names_add(struct names *names, const char *source);
-/* The same in lower case. */
+/* Works like names_add, but makes the name lower case. */
 const char *names_add_small(struct names *names, const char *source);
 
 enum { SHEET_COLUMNS = 100, REMARKS_BYTES = CONFIG_FILE_BYTES / 2 };
 
 struct sheet {
 	size_t length, remarks_length;
-	size_t urgent_length;                     /* of the remarks that come first */
-	char digest_key[CONFIG_DIGEST_KEY_BYTES]; /* set by the caller; "": the user fills it in */
+	size_t urgent_length; /* the length of the urgent remarks, which come first */
+	/* set by the caller; if "", the user must fill it in */
+	char digest_key[CONFIG_DIGEST_KEY_BYTES];
 	unsigned remarks_left_out;
 	char text[CONFIG_FILE_BYTES - REMARKS_BYTES];
 	char remarks[REMARKS_BYTES];
 };
 
-/* Comments may have any length and content: they are wrapped, and long words are cut. */
+/* Adds a comment of any length and content. The text is wrapped, and long words are cut. */
 void sheet_comment(struct sheet *sheet, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
-/* A comment that is not wrapped, so that it can be copied. */
+/* Adds a comment that is not wrapped, so that it can be copied. */
 void sheet_verbatim(struct sheet *sheet, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
 /* Begins the section [cluster]. */
 void sheet_cluster(struct sheet *sheet, const char *name);
-void sheet_gap(struct sheet *sheet); /* an empty line */
+void sheet_gap(struct sheet *sheet); /* adds an empty line */
 void sheet_section(struct sheet *sheet, const char *kind, const char *name);
 void sheet_key(struct sheet *sheet, const char *key, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
 /* Adds an entry to the list of remarks. */
 void sheet_remark(struct sheet *sheet, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
-/* Adds an indented line to the last entry. */
+/* Adds an indented line to the last remark. */
 void sheet_remark_more(struct sheet *sheet, char *text);
-/* Puts the remarks made since remarks_length was `from` before all that are not urgent. */
+/* Moves the remarks that were added since remarks_length was `from` ahead of all remarks that are
+ * not urgent. */
 void sheet_make_urgent(struct sheet *sheet, size_t from);
 
 /* Writes the configuration and the remarks. */
 void sheet_write(const struct sheet *sheet, const struct sink *sink);
 
-/* Whether the configuration fitted. Excess remarks are only counted. */
+/* Returns whether the whole configuration fitted into the sheet. Remarks that do not fit are only
+ * counted. */
 bool sheet_is_whole(const struct sheet *sheet);
 
 /* Whether a value fits into one line and reads back unchanged. */

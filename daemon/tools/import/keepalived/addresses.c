@@ -24,7 +24,8 @@ static const char OTHER_MAC[] =
 
 /* --- parts */
 
-/* Makes room for one more resource or address. False: there is none, and `line` says so. */
+/* Reserves room for one more resource or address. If there is none, notes that on `line` and
+ * returns false. */
 static bool role_take_slot(struct keepalived *import, struct keepalived_role *role,
                            struct block *line)
 {
@@ -38,12 +39,13 @@ static bool role_take_slot(struct keepalived *import, struct keepalived_role *ro
 	return true;
 }
 
-/* The part for a slot that was taken. */
+/* Adds a part to the role. A slot must have been reserved for it with role_take_slot. */
 static struct part *role_add(struct keepalived *import, struct keepalived_role *role,
                              enum part_kind kind, const char *source, const char *ending)
 {
 	char name[2 * NAME_BYTES] = "";
-	/* Leaves room for the numbers of this name and of further addresses. */
+	/* Leave room for the numeric suffixes that make the name unique and number further
+	 * addresses. */
 	const int room = NAME_BYTES - (int)sizeof "-ip-128.64";
 	text_append(name, sizeof name, "%.*s-%s", kind == PART_CHECK ? NAME_BYTES / 3 : room,
 	            source, ending);
@@ -81,7 +83,8 @@ enum { NETWORK_BYTES = ADDRESS_TEXT_BYTES + 8 };
 static const char *const lists[] = {"virtual_ipaddress", "virtual_ipaddress_excluded"};
 enum { LISTS = sizeof lists / sizeof *lists };
 
-/* Without a prefix length, keepalived adds a host address. */
+/* Parses an address with an optional prefix length. Without a length it is a host address, as in
+ * keepalived. */
 static bool read_network(const char *word, char out[NETWORK_BYTES], struct address *address)
 {
 	uint8_t prefix;
@@ -100,7 +103,7 @@ static struct block *line_of(const struct block *instance, const char *address)
 	return NULL;
 }
 
-/* The index of the word after "dev"; 0: there is none. */
+/* Returns the index of the word after "dev", or 0 if there is none. */
 static unsigned device_at(const struct block *line)
 {
 	for (unsigned i = 1; line != NULL && i + 1 < line->word_count; i++)
@@ -123,7 +126,8 @@ static const char *interface_of(const struct block *instance, const struct block
 	return is_interface(name) ? name : "";
 }
 
-/* A host without the line has the address on the interface of its instance. */
+/* Fills in an address part, with its interface on each host. A host that lacks the address line
+ * uses the interface of its instance. */
 static void describe(const struct keepalived_instance *instance, const struct block *line,
                      struct part *out)
 {
@@ -156,7 +160,7 @@ static struct part *part_for(struct keepalived *import, struct keepalived_role *
 	return part;
 }
 
-/* An address belongs to one role only. */
+/* Returns whether the address is already used; an address may belong to only one role. */
 static bool is_taken(const struct keepalived *import, const struct address *address)
 {
 	for (unsigned i = 0; i < import->address_count; i++)
@@ -228,7 +232,7 @@ bool role_has_address_on(const struct keepalived_role *role, unsigned host, cons
 	return false;
 }
 
-/* One value for all if they agree, and otherwise one for each node that has any. */
+/* Writes `key` with the `common` value, and a per-node key for each node whose value differs. */
 static void write_by_host(struct keepalived *import, const struct keepalived_role *role,
                           const char *key, const char *const values[MEMBERS_MAX],
                           const char *common)
@@ -282,7 +286,7 @@ void address_write(struct keepalived *import, const struct keepalived_role *role
 
 /* --- routes and rules, which keepalived writes as ip(8) does */
 
-/* The words that `ip` takes, up to the first that it does not. Returns how many there are. */
+/* Copies the leading words of a route that `ip` accepts, and returns their number. */
 static unsigned read_route(const struct block *line, char *out, size_t size)
 {
 	static const char plain[] =
@@ -300,8 +304,8 @@ static unsigned read_route(const struct block *line, char *out, size_t size)
 	return count;
 }
 
-/* For what a resource of type route cannot express. `prepend` leaves a route of the host to the
- * same destination alone. */
+/* Builds `ip` commands for a route or rule that a resource of type route cannot express. `prepend`
+ * leaves the host's own route to the same destination alone. */
 static void describe_script(const char *words, bool is_rule, struct action *action)
 {
 	const char *family = strchr(words, ':') != NULL ? "-6 " : "", *what = action->name;
@@ -310,8 +314,8 @@ static void describe_script(const char *words, bool is_rule, struct action *acti
 	            family, what, words, family, what, is_rule ? "add" : "prepend", words);
 }
 
-/* The value for the key `route` or `rule`; false: there is none. keepalived numbers the rules that
- * have no priority downwards from 16384. */
+/* Builds the value of the key `route` or `rule`, or returns false if the line cannot be expressed
+ * so. keepalived numbers the rules that have no priority downwards from 16384. */
 static bool describe_value(const struct block *line, const char *words, bool is_rule,
                            struct action *action)
 {

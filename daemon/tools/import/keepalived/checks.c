@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Translates what a group or an instance tracks. An interface without a weight goes into `track`;
- * anything else becomes a resource of type probe, which ranks the nodes if there is a weight, and
- * otherwise bars them.
+ * Translates what a group or an instance tracks. An interface without a weight goes into `track`.
+ * Anything else becomes a resource of type probe, which ranks the nodes if it has a weight, and
+ * otherwise bars a node on which it fails.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -40,9 +40,11 @@ static bool is_plain(const char *word)
 	           '\0';
 }
 
-/* --- what is asked. False: it cannot be translated, and is left to the report. */
+/* --- probe commands. Each function returns false if the check cannot be translated, which leaves
+ * it to the report. */
 
-/* Only root may signal other users' processes, even with signal 0, so look for the process. */
+/* Builds a probe for a process name. It uses pgrep, because only root may signal other users'
+ * processes, even with signal 0. */
 static bool ask_for_name(const char *name, struct action *action)
 {
 	if (!is_plain(name) || strchr(name, '/') != NULL)
@@ -61,7 +63,8 @@ static bool ask_for_killall(const char *script, struct action *action)
 	return false;
 }
 
-/* Brackets keep the pattern from matching the shell around the probe, or a second probe. */
+/* Translates a `pgrep -f` script. Brackets keep the pattern from matching the shell around the
+ * probe, or a second probe. */
 static bool ask_for_pgrep(const char *script, struct action *action)
 {
 	static const char ask[] = "pgrep -f ";
@@ -127,7 +130,7 @@ static bool ask_process(const char *name, struct block *definition, struct actio
 	       ask_for_name(block_word(line, 1), action) && *block_use(line, 1) != '\0';
 }
 
-/* Any number but 0 is a fault. */
+/* Builds a probe for a tracked file, which fails if the file holds any number but 0. */
 static bool ask_file(const char *name, struct block *definition, struct action *action)
 {
 	struct block *line = block_last(definition, "file");
@@ -142,8 +145,8 @@ static bool ask_file(const char *name, struct block *definition, struct action *
 
 static const struct kind {
 	const char *keyword;
-	const char *definitions[2]; /* their keywords */
-	int weight;                 /* the default */
+	const char *definitions[2]; /* the keywords that define such a check */
+	int weight;                 /* the default weight */
 	bool (*ask)(const char *name, struct block *definition, struct action *action);
 } kinds[] = {
     {"track_script", {"vrrp_script"}, 0, ask_script},
@@ -161,7 +164,7 @@ struct finding {
 	struct block *block; /* the group or instance */
 };
 
-/* "weight N [reverse | noreverse]", from this word on. */
+/* Parses "weight N [reverse | noreverse]", starting at word `at`. */
 static bool read_weight(struct block *line, unsigned at, struct action *action)
 {
 	double weight;
@@ -176,7 +179,8 @@ static bool read_weight(struct block *line, unsigned at, struct action *action)
 	return true;
 }
 
-/* The weight of the line overrides that of the definition, but keeps its direction. */
+/* Finds a check's weight. A weight on the tracking line overrides that of the definition, but
+ * inherits its direction. */
 static void find_weight(struct block *line, const struct block *definition, struct action *action)
 {
 	struct block *common = block_last(definition, "weight");
@@ -186,7 +190,8 @@ static void find_weight(struct block *line, const struct block *definition, stru
 		action->is_reversed = true;
 }
 
-/* False: that needs a probe. An interface with an address of the role is needed anyway. */
+/* Adds an interface to the role's `track` list, unless the role has an address on it and so needs
+ * it anyway. Returns false if a probe must track the interface instead. */
 static bool track(const struct finding *at, const char *name)
 {
 	char *list = at->role->tracked[at->host];
@@ -212,8 +217,9 @@ static void leave_out(struct block *line, struct block *definition, const char *
 	block_note_all(definition, why);
 }
 
-/* The name of a definition is used from its first resource on. A host whose file is missing has the
- * definitions of another. A second pgrep does no harm. */
+/* Returns whether this resource would run a vrrp_script that another resource already runs, as the
+ * used name of the definition shows. A host whose file is missing shares another host's
+ * definitions. A second pgrep is harmless, and does not count. */
 static bool runs_again(const struct part *part, const struct block *definition)
 {
 	for (unsigned host = 0; host < MEMBERS_MAX; host++)
@@ -237,7 +243,8 @@ static void add_check(const struct finding *at, struct action *action, struct bl
 	part->definitions[at->host] = definition;
 }
 
-/* Whether keepalived has the check at all. It may drop only the weight. */
+/* Returns whether keepalived runs the check at all. If keepalived ignores only the weight, clears
+ * the weight. */
 static bool counts(const struct finding *at, const struct kind *kind, struct block *line,
                    struct action *action)
 {
@@ -289,7 +296,8 @@ static void find_check(const struct finding *at, const struct kind *kind, struct
 	at->import->has_checks |= kind->ask == ask_script;
 }
 
-/* keepalived tracks the interface of its advertisements, wherever the addresses are. */
+/* Tracks the instance's own interface: keepalived tracks the interface of its advertisements,
+ * wherever the addresses are. */
 static void find_primary(const struct finding *at)
 {
 	struct block *line = block_last(at->block, "interface");
@@ -303,7 +311,8 @@ static void find_primary(const struct finding *at)
 		add_check(at, &action, line, NULL);
 }
 
-/* keepalived creates and names the interfaces of use_vmac, so they do not exist here. */
+/* Returns whether keepalived itself creates the interface, as for use_vmac. Such interfaces do not
+ * exist under failoverd. */
 static bool is_virtual(const struct block *root, const char *name)
 {
 	for (const struct block *at = root->inner; at != NULL; at = at->next)

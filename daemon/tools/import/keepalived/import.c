@@ -16,7 +16,7 @@
 
 /* --- cluster, nodes and witness; only unicast_src_ip and unicast_peer reveal addresses */
 
-enum { ADVERTS_MISSED = 3 /* before others take over: RFC 5798 */ };
+enum { ADVERTS_MISSED = 3 /* missed before a backup takes over: RFC 5798 */ };
 
 /* --- addresses */
 
@@ -55,7 +55,7 @@ static void find_own_address(struct keepalived *import, unsigned host)
 		}
 }
 
-/* The first line of an instance that names this peer; NULL: none does. */
+/* Returns the first unicast_peer line of the instance that names this address, or NULL. */
 static const struct block *peer_line(const struct block *instance, const char *address)
 {
 	char peer[ADDRESS_TEXT_BYTES];
@@ -75,7 +75,7 @@ static bool sends_to(const struct keepalived *import, unsigned host, const char 
 }
 
 /* Finds the owner of a peer address: the host that has no address yet and does not send to this
- * one. NULL: that host's file is missing. */
+ * address. Returns NULL if that host's file is missing. */
 static struct keepalived_host *host_of(struct keepalived *import, const char *address)
 {
 	for (unsigned i = 0; i < import->host_count; i++)
@@ -93,8 +93,8 @@ static void add_absent(struct keepalived *import, const char *address)
 	(void)snprintf(host->address, sizeof host->address, "%s", address);
 }
 
-/* Only the first instance with peers reveals hosts: the others may name the same hosts in other
- * networks. */
+/* Derives hosts and their addresses from unicast_peer lines. Only the first instance with peers is
+ * used, since the others may name the same hosts in other networks. */
 static void add_peers(struct keepalived *import, unsigned host)
 {
 	char address[ADDRESS_TEXT_BYTES];
@@ -138,7 +138,7 @@ static void find_hosts(struct keepalived *import)
 
 /* --- sections */
 
-/* The longest interval of any instance, in seconds. */
+/* Returns the longest advert_int of any instance, in seconds. */
 static double advert_interval(const struct keepalived *import)
 {
 	double longest = 0;
@@ -218,10 +218,10 @@ static void keepalived_members(struct keepalived *import)
 
 /* --- hosts */
 
-/* The name from keepalived's sample, which many files keep on every host. */
+/* The router_id of keepalived's sample file, which many sites keep on every host. */
 static const char SAMPLE_ROUTER_ID[] = "LVS_DEVEL";
 
-/* The host's own name; "" if it has none, or shares it with another host. */
+/* Returns the host's router_id, or "" if it has none or shares it with another host. */
 static const char *router_id(const struct keepalived *import, const struct tree *tree)
 {
 	struct block *line = keepalived_global(tree->root, "router_id");
@@ -249,12 +249,13 @@ static enum code expand_for(struct expansion *expansion, const char *id, const c
 	expansion->uses = uses;
 	if (!expand(expansion, text))
 		return error_set(error, CODE_TOO_LARGE,
-		                 "more than %d bytes or %d lines with the values of its parameters",
+		                 "more than %d bytes or %d lines after expanding its parameters",
 		                 KEEPALIVED_BYTES, LINES_MAX);
 	return CODE_OK;
 }
 
-/* `id` is "" for a host without lines of its own. Hosts may all have the same file. */
+/* Parses a source for one host; `id` is "" for a host without @host lines. A host that an identical
+ * file has already added is skipped. */
 static enum code add_host(struct keepalived *import, unsigned source, struct expansion *expansion,
                           const char *id, struct error *error)
 {
@@ -317,8 +318,8 @@ static bool is_same(const struct block *one, const struct block *other)
 	       block_has(one, 1, block_word(other, 1));
 }
 
-/* Whether two instances are the same virtual router although their names differ: they have the same
- * number and the same first address. */
+/* Returns whether two instances are the same virtual router although their names differ: they have
+ * the same virtual_router_id and the same first address. */
 static bool is_same_router(const struct block *one, const struct block *other)
 {
 	return *number_of(one) != '\0' && strcmp(number_of(one), number_of(other)) == 0 &&
@@ -339,7 +340,7 @@ find_instance(struct keepalived *import, unsigned host, const struct block *bloc
 	return NULL;
 }
 
-/* keepalived skips an instance whose name is taken. */
+/* Adds a host's instances. Like keepalived, skips an instance whose name is already taken. */
 static void add_instances(struct keepalived *import, unsigned host)
 {
 	const struct block *root = import->hosts[host].tree.root;
@@ -377,7 +378,7 @@ static void write_head(struct keepalived *import)
 	                     "the addresses: see FROM KEEPALIVED in failoverd-cookbook(7).");
 }
 
-/* Only an error of the tree has a line. */
+/* Prefixes the error with the file's name, and with the line if it is a syntax error. */
 static void name_place(const struct keepalived *import, unsigned source, struct error *error)
 {
 	const struct keepalived_host *last =

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Translates the configurations of keepalived on some hosts into one for failoverd, with a comment
- * for each decision, "<...>" for what the source does not say, and a report of every word that
- * it does not use, or that means something else here. Does no I/O.
+ * Translates the keepalived configurations of some hosts into one failoverd configuration. The
+ * result has a comment for each decision, "<...>" for what the source does not say, and a report of
+ * every word that is unused or means something else in failoverd. Does no I/O.
  */
 #pragma once
 
@@ -13,35 +13,35 @@
 
 enum { INSTANCES_MAX = 128 };
 
-/* From this line of the text on, the lines are those of another file. */
+/* Marks the line of the expanded text at which the lines of another file begin. */
 struct keepalived_origin {
-	unsigned from; /* from 0 */
-	unsigned line; /* there, from 1 */
+	unsigned from; /* the line of the expanded text, from 0 */
+	unsigned line; /* the corresponding line of `path`, from 1 */
 	const char *path;
 };
 
-/* keepalived.conf(5) of one host, or of several with lines of their own (@host). */
+/* The keepalived.conf(5) of one host, or of several hosts that have lines of their own (@host). */
 struct keepalived_source {
-	const char *path; /* for people */
+	const char *path; /* used only in messages */
 	const char *text; /* NUL-terminated, with its includes expanded */
 	unsigned origin_count;
-	const struct keepalived_origin *origins; /* in order */
+	const struct keepalived_origin *origins; /* in the order of the text */
 };
 
 struct keepalived_host {
-	const char *name;                 /* in the configuration */
-	char id[NAME_BYTES];              /* after '@', or "" */
-	char address[ADDRESS_TEXT_BYTES]; /* "": not known */
+	const char *name;                 /* the node's name in the new configuration */
+	char id[NAME_BYTES];              /* the host's name in @host lines, or "" */
+	char address[ADDRESS_TEXT_BYTES]; /* "" if unknown */
 	unsigned source;
-	bool is_broken;   /* its tree could not be read */
+	bool is_broken;   /* the host's file could not be parsed */
 	struct tree tree; /* owned; without a root if the host's file is missing */
 };
 
-/* A virtual router: what the vrrp_instance of each host describes. A host whose file is missing has
- * that of the first. */
+/* A virtual router, as described by a vrrp_instance on each host. A host whose file is missing uses
+ * the first host's instance. */
 struct keepalived_instance {
 	struct block *first;
-	struct block *on[MEMBERS_MAX]; /* by host; NULL: it has none */
+	struct block *on[MEMBERS_MAX]; /* each host's vrrp_instance, or NULL */
 	bool is_written;
 };
 
@@ -49,23 +49,26 @@ struct keepalived {
 	struct sheet sheet;
 	unsigned source_count;
 	const struct keepalived_source *sources; /* borrowed */
-	uint8_t *uses[MEMBERS_MAX];              /* owned; of the lines of each source */
+	uint8_t *uses[MEMBERS_MAX]; /* for each source, an enum line_use per line; owned */
 	unsigned host_count;
 	struct keepalived_host hosts[MEMBERS_MAX];
 	unsigned instance_count;
 	struct keepalived_instance instances[INSTANCES_MAX];
 	struct names members, role_names, resources;
 	unsigned address_count;
-	struct address addresses[CONFIG_RESOURCES_MAX]; /* of all roles */
-	unsigned slot_count, local_count;               /* both are limited in a configuration */
-	const char *notify_user; /* of all notify scripts; "": they differ; NULL: there are none */
+	struct address addresses[CONFIG_RESOURCES_MAX]; /* the addresses of all roles */
+	unsigned slot_count, local_count; /* resources and per-node keys, which are both limited */
+	/* the user of all notify scripts; "" if the users differ, NULL if there are no scripts */
+	const char *notify_user;
 	bool has_checks;
 };
 
-/* Parses the sources into *import, which must be zeroed. CODE_INVALID: one cannot be parsed. */
+/* Parses the sources into *import, which must be zeroed. Returns CODE_INVALID if a source cannot be
+ * parsed. */
 enum code keepalived_read(struct keepalived *import, const struct keepalived_source *sources,
                           unsigned count, struct error *error);
-/* Then fills the sheet. CODE_TOO_LARGE: the result exceeds the size of a configuration. */
+/* Fills the sheet, after keepalived_read. Returns CODE_TOO_LARGE if the result exceeds the maximum
+ * size of a configuration. */
 enum code keepalived_translate(struct keepalived *import, struct error *error);
 void keepalived_free(struct keepalived *import);
 
@@ -73,10 +76,10 @@ void keepalived_free(struct keepalived *import);
 void keepalived_find_notify_user(struct keepalived *import);
 enum code keepalived_roles(struct keepalived *import, struct error *error);
 enum code keepalived_report(struct keepalived *import, struct error *error);
-/* Appends "FILE:LINE" for a line of the text to row->bytes. */
+/* Appends the original "FILE:LINE" of a line of the expanded text to row->bytes. */
 void keepalived_place(const struct keepalived_source *source, unsigned line, struct text *row);
 
-/* The line of global_defs that counts for this keyword; NULL: there is none. */
+/* Returns the effective (last) line with this keyword in global_defs, or NULL. */
 static inline struct block *keepalived_global(const struct block *root, const char *keyword)
 {
 	struct block *found = NULL;

@@ -16,7 +16,7 @@ static const char LETTERS[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvw
 
 /* --- lines */
 
-/* Where the comment of a line begins, or its end. */
+/* Returns the start of the line's comment, or the end of the line if it has none. */
 static const char *end_of_line(const char *at)
 {
 	char quote = '\0';
@@ -59,7 +59,8 @@ static void note_id(struct expansion *to, const char *id, size_t length)
 		memcpy(to->ids[to->id_count++], id, length);
 }
 
-/* "@host" or "@^host"; *at moves behind it. */
+/* Returns whether an "@host" or "@^host" condition holds for this host, and advances *at past
+ * it. */
 static bool is_for_us(struct expansion *to, const char **at)
 {
 	const bool is_negative = (*at)[1] == '^';
@@ -120,7 +121,8 @@ static bool define(struct expansion *to, const char *line, const char *value, co
 	return parameter->value != NULL;
 }
 
-/* "$NAME" before a blank, or "${NAME}"; *length is that of the reference. */
+/* Returns the parameter that "$NAME" before a blank, or "${NAME}", refers to. *length receives the
+ * length of the reference. */
 static const struct parameter *parameter_at(struct expansion *to, const char *at, size_t *length)
 {
 	const bool is_braced = at[0] == '$' && at[1] == '{';
@@ -166,7 +168,7 @@ static size_t put_values(struct expansion *to, const char *line, char *out)
 	return used;
 }
 
-/* The result is read again. */
+/* Substitutes the parameters of a line, and expands the result again. */
 static bool replace(struct expansion *to, const char *line, unsigned depth)
 {
 	const size_t length = put_values(to, line, NULL);
@@ -242,19 +244,20 @@ bool expand(struct expansion *expansion, const char *text)
 
 enum { DEPTH_MAX = 16, WORDS_MAX = 64 };
 
-/* Where the next line goes, and what is open. */
+/* The state of the tree builder: the open blocks, and where the next line goes. */
 struct reader {
 	struct tree *tree;
-	const unsigned *origin; /* of the present line */
+	const unsigned *origin; /* the source line of the current line */
 	size_t count, used;
-	struct block *open[DEPTH_MAX + 1]; /* the root is the first */
-	struct block **end[DEPTH_MAX + 1]; /* of the list on each level */
+	struct block *open[DEPTH_MAX + 1]; /* the open blocks, starting with the root */
+	struct block **end[DEPTH_MAX + 1]; /* the end of the list of lines on each level */
 	unsigned depth;
-	struct block *line; /* to which more words belong */
-	struct block *last; /* to which a brace belongs */
+	struct block *line; /* the line to which further words belong */
+	struct block *last; /* the line to which an opening brace belongs */
 };
 
-/* A backslash before a letter or digit is kept: it has a meaning in scripts. */
+/* Reads one word, removing its quotes. A backslash before a letter or digit is kept, since it has a
+ * meaning in scripts. */
 static const char *read_word(struct reader *reader, const char *at)
 {
 	char quote = '\0';
@@ -361,7 +364,7 @@ void tree_free(struct tree *tree)
 	*tree = (struct tree){0};
 }
 
-/* --- looking */
+/* --- lookups */
 
 const char *block_word(const struct block *block, unsigned index)
 {
@@ -420,7 +423,7 @@ bool block_is_number(const struct block *block, unsigned index, double low, doub
 	return true;
 }
 
-/* --- using */
+/* --- lookups that mark words as used */
 
 const char *block_use(struct block *block, unsigned index)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The parser of keepalived.conf(5). It handles the syntax only, and interprets no keywords. Each
- * word has a mark that is set when it is translated; report.c lists the words without one.
+ * word is marked when it is translated; report.c lists the unmarked words.
  */
 #pragma once
 
@@ -16,13 +16,15 @@
  * expanded */
 
 enum {
-	KEEPALIVED_BYTES = CONFIG_FILE_BYTES, /* of the text, before and after */
+	/* the maximum size of the text, before and after expansion */
+	KEEPALIVED_BYTES = CONFIG_FILE_BYTES,
 	PARAMETERS_MAX = 256,
-	PARAMETER_BYTES = 64 * 1024, /* names and values, all together */
-	LINES_MAX = 16 * 1024,       /* far more than files have, and few enough to compare all */
+	PARAMETER_BYTES = 64 * 1024, /* the total size of all parameter names and values */
+	/* far more than real files have, yet few enough to compare pairwise */
+	LINES_MAX = 16 * 1024,
 };
 
-/* Of a line of the text. One that is only passed over has no words in any tree. */
+/* How a line of the source was used. A line that is only passed over has no words in any tree. */
 enum line_use { LINE_UNSEEN, LINE_PASSED_OVER, LINE_READ };
 
 struct parameter {
@@ -31,86 +33,92 @@ struct parameter {
 };
 
 struct expansion {
-	char id[NAME_BYTES]; /* as after `keepalived -i` */
+	char id[NAME_BYTES]; /* the host's name, as given to `keepalived -i` */
 	uint8_t *uses;       /* borrowed: an enum line_use for each line of the text; may be NULL */
-	unsigned line;       /* of the text, from 0 */
+	unsigned line;       /* the current source line, from 0 */
 	unsigned id_count;
 	char ids[MEMBERS_MAX][NAME_BYTES]; /* the hosts named by @host, in order */
 	unsigned parameter_count;
 	struct parameter parameters[PARAMETERS_MAX];
 	size_t used;
 	char memory[PARAMETER_BYTES];
-	size_t work; /* roughly the bytes processed */
+	size_t work; /* roughly the number of bytes processed */
 	unsigned line_count;
-	unsigned lines[LINES_MAX]; /* for each line of the result, that of the text */
+	unsigned lines[LINES_MAX]; /* the source line of each line of the result */
 	size_t length;
-	char text[KEEPALIVED_BYTES]; /* with the zero */
+	char text[KEEPALIVED_BYTES]; /* the expanded text, NUL-terminated */
 };
 
-/* Fills *expansion, which is zeroed but for `id` and `uses`. Sequences (~SEQ) are not expanded.
- * Returns false if the result is too large. */
+/* Expands `text` into *expansion, which must be zeroed except for `id` and `uses`. Sequences (~SEQ)
+ * are not expanded. Returns false if the result is too large. */
 bool expand(struct expansion *expansion, const char *text);
 
 struct word {
 	const char *text;
-	bool is_used; /* the result does what it says */
+	bool is_used; /* the translated configuration does what this word says */
 };
 
 enum { NOTES_MAX = 6 };
 
-/* A line, and those in its braces. */
+/* A line of keepalived.conf, with the lines inside its braces. */
 struct block {
 	unsigned word_count; /* at least 1, except in the root */
 	struct word *words;
-	unsigned line;                /* of the text, from 0 */
-	const char *notes[NOTES_MAX]; /* why it is reported; static */
+	unsigned line;                /* the source line, from 0 */
+	const char *notes[NOTES_MAX]; /* static texts that say why the line is reported */
 	struct block *outer, *inner, *next;
 };
 
 struct tree {
 	struct block
-	    *root; /* owned, like the others; its `inner` are the lines outside of braces */
-	unsigned last_line; /* of the text: where an error is */
+	    *root; /* owned, like `text` and `words`; its `inner` lines are the top level */
+	unsigned last_line; /* the source line at which an error was found */
 	char *text;
 	size_t word_count;
 	struct word *words;
 };
 
-/* An error names the unbalanced brace. Free *tree even after an error. */
+/* Parses the expanded text into a tree. An error names the unbalanced brace. Free *tree even after
+ * an error. */
 enum code tree_read(const struct expansion *expansion, struct tree *tree, struct error *error);
 void tree_free(struct tree *tree);
 
-/* --- looking. All accept a NULL `block`, and set no mark. */
+/* --- lookups. These functions accept a NULL `block`, and mark no word as used. */
 
-/* The word of this index, the keyword being 0; "" if there are fewer. */
+/* Returns the word at `index`, where the keyword is 0, or "" if the line has fewer words. */
 const char *block_word(const struct block *block, unsigned index);
 bool block_has(const struct block *block, unsigned index, const char *word);
-/* The next line in the braces of `block` with this keyword. `before` is NULL for the first. */
+/* Returns the next line with this keyword inside the braces of `block`, after `before`, or the
+ * first if `before` is NULL. */
 struct block *block_next(const struct block *block, const char *keyword,
                          const struct block *before);
-/* The first one with this keyword and argument. */
+/* Returns the first line inside `block` with this keyword and argument. */
 struct block *block_named(const struct block *block, const char *keyword, const char *name);
-/* The last one with this keyword, which is the one that counts for most. */
+/* Returns the last line inside `block` with this keyword; for most keywords, that line takes
+ * effect. */
 struct block *block_last(const struct block *block, const char *keyword);
-/* The next line in the braces of any line with this keyword, such as an address. */
+/* Returns the next item, such as an address, inside the braces of any line of `block` with this
+ * keyword. */
 struct block *block_item(const struct block *block, const char *keyword,
                          const struct block *before);
-/* Whether this word is a number within the limits. */
+/* Returns whether the word at `index` is a number from `low` to `high`. */
 bool block_is_number(const struct block *block, unsigned index, double low, double high,
                      double *number);
 
-/* --- using */
+/* --- lookups that mark words as used */
 
-/* As block_word. Marks the word, and the keywords of its line and of the blocks around it. */
+/* Works like block_word, and marks the word as used, together with the keywords of its line and of
+ * the enclosing blocks. */
 const char *block_use(struct block *block, unsigned index);
-/* The argument of the last line with this keyword, or "". */
+/* Marks and returns the argument of the last line with this keyword, or returns "". */
 const char *block_use_value(const struct block *block, const char *keyword);
-/* The same as a number; `otherwise`, and no mark, if it is none within the limits. */
+/* Works like block_use_value for a number. Returns `otherwise`, and marks nothing, if there is no
+ * number within the limits. */
 double block_use_number(const struct block *block, const char *keyword, double low, double high,
                         double otherwise);
-/* Whether there is a line with this keyword. */
+/* Returns whether `block` has a line with this keyword, and marks that line as used. */
 bool block_use_flag(const struct block *block, const char *keyword);
-/* Has the line reported with this static text, even if it is used. */
+/* Puts the line into the report with the static text `why`, even if the line is used. */
 void block_note(struct block *block, const char *why);
-/* Likewise, with all that is in its braces. */
+/* Calls block_note for the line and for every line inside its braces. */
 void block_note_all(struct block *block, const char *why);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Reports each line that the translation has noted, and each that has a word which it has not used.
+ * Reports each line that the translation has noted, and each line with a word that it has not used.
  * Nothing here decides what is used: the tables only give advice.
  */
 #include <ctype.h>
@@ -49,7 +49,7 @@ struct advice {
 	const char *text;
 };
 
-/* By the keyword of a line that is not used; from keepalived.conf(5) 2.2. */
+/* Advice for an unused line, by its keyword; the keywords are from keepalived.conf(5) 2.2. */
 static const struct advice keywords[] = {
     {"include*", "This file was not found: copy it to where it is included from, or put its lines "
                  "in place of this one"},
@@ -142,7 +142,7 @@ static const struct advice keywords[] = {
     {NULL, NULL},
 };
 
-/* By the keyword of a line whose further words are not used. */
+/* Advice for the unused trailing words of a line, by the line's keyword. */
 static const struct advice tails[] = {
     {"script", "Left out, as keepalived ignores arguments outside of the quotes"},
     {"process", COUNT},
@@ -150,7 +150,7 @@ static const struct advice tails[] = {
     {NULL, NULL},
 };
 
-/* By an option of an address that is not used. */
+/* Advice for an unused option of an address. */
 static const struct advice options[] = {
     {"label", "The address has no label here: change scripts that look for it"},
     {"brd", "The address has no broadcast address of its own here"},
@@ -194,7 +194,8 @@ static bool is_repeated(const struct block *line)
 	return false;
 }
 
-/* The items of a list, such as peers, take the advice of the list. */
+/* Returns the advice for an unused line. The items of a list, such as peers, get the advice for the
+ * list. */
 static const char *advice_for(const struct block *line)
 {
 	const char *outer = block_word(line->outer, 0);
@@ -214,11 +215,12 @@ static void advise_words(struct block *line)
 		const char *option = look_up(options, block_word(line, i), NULL);
 		block_note(line,
 		           option != NULL ? option : look_up(tails, block_word(line, 0), UNKNOWN));
-		i += option != NULL; /* its value */
+		i += option != NULL; /* skip the option's value */
 	}
 }
 
-/* A block of which nothing is used passes its advice on, unless it only collects settings. */
+/* Adds advice to all unused lines. The lines inside an unused block inherit the block's advice,
+ * except in global_defs, which only collects settings. */
 static void advise(struct block *block, const char *inherited)
 {
 	for (struct block *line = block->inner; line != NULL; line = line->next) {
@@ -237,8 +239,8 @@ static void advise(struct block *block, const char *inherited)
 
 /* --- secrets */
 
-/* What announces a secret, in small letters. The secret follows the name that contains a part of a
- * name, and it follows any other sign at once. */
+/* Lower-case texts that indicate a secret. If the text is part of a name, the secret follows the
+ * whole name; otherwise it follows the text directly. */
 static const struct sign {
 	const char *text;
 	bool is_part_of_name;
@@ -254,8 +256,8 @@ static bool begins_with(const char *text, const char *small)
 	return *small == '\0';
 }
 
-/* Where the first secret of a line may begin; NULL: the line has none. The value of any parameter
- * may be one. A URL has one only in its user information or its query. */
+/* Returns where the first secret of a line may begin, or NULL if it has none. The value of any
+ * parameter may be a secret. In a URL, only the user information and the query may be. */
 static char *find_secret(char *line)
 {
 	for (char *at = line; *at != '\0'; at++) {
@@ -289,13 +291,13 @@ static bool hide_secret(struct text *row, size_t from)
 struct report {
 	struct keepalived *import;
 	unsigned count;
-	const char *advice[ADVICE_MAX]; /* in the order of the remarks */
-	const char *title;              /* that is still to be written */
-	unsigned host;                  /* whose lines are written */
+	const char *advice[ADVICE_MAX]; /* the distinct advice texts, in the order of the remarks */
+	const char *title;              /* the heading that has yet to be written */
+	unsigned host;                  /* the host whose lines are being written */
 	struct seen {
 		uint64_t hash;
 		unsigned host;
-	} seen[SEEN_MAX]; /* rows: several hosts may read one line */
+	} seen[SEEN_MAX]; /* the rows written so far, since several hosts may read the same line */
 };
 
 static void collect(struct report *report, const struct block *block)
@@ -340,7 +342,7 @@ static void write_row(struct report *report, const char *why, struct text *row)
 	sheet_remark_more(&report->import->sheet, row->bytes);
 }
 
-/* Where a line is used in part, the rest is in brackets. */
+/* Writes a line to the report. If the line is partly used, its unused words are put in brackets. */
 static void write_line(struct report *report, const struct keepalived_source *source,
                        const struct block *line, const char *why)
 {
@@ -444,7 +446,7 @@ enum code keepalived_report(struct keepalived *import, struct error *error)
 		return error_set(error, CODE_SYSTEM, "no memory");
 	report->import = import;
 	write_general(import);
-	/* What the translation has noted comes first: it matters most. */
+	/* Collect the translation's own notes first, since they matter most. */
 	for (unsigned host = 0; host < MEMBERS_MAX && import->hosts[host].tree.root != NULL; host++)
 		collect(report, import->hosts[host].tree.root);
 	for (unsigned host = 0; host < MEMBERS_MAX && import->hosts[host].tree.root != NULL;

@@ -40,7 +40,7 @@ static const char NO_ROOM[] = "Left out, as the file has no room for more roles 
 
 /* --- nodes */
 
-/* The instance that ranks a host. */
+/* Returns the role's first instance on a host, which determines the host's rank. */
 static struct block *instance_on(const struct keepalived_role *role, unsigned host)
 {
 	struct block *found = NULL;
@@ -59,7 +59,8 @@ static bool is_absent(const struct keepalived *import, unsigned host)
 	return import->hosts[host].tree.root == NULL;
 }
 
-/* While all is well. A host whose file is missing ranks below a master and above the others. */
+/* Returns a host's priority while nothing has failed. A host whose file is missing ranks below a
+ * master and above the others. */
 static int top_of(const struct keepalived *import, const struct keepalived_role *role,
                   unsigned host)
 {
@@ -79,7 +80,8 @@ static int weight_on(const struct part *part, unsigned host)
 	return part->hosts >> host & 1 ? part->action.weight : 0;
 }
 
-/* A positive weight is added while its check succeeds; a reversed negative one while it fails. */
+/* Sorts the role's hosts by priority. keepalived adds a positive weight while its check succeeds,
+ * and a reversed negative weight while its check fails. */
 static void find_nodes(const struct keepalived *import, struct keepalived_role *role)
 {
 	for (unsigned host = 0; host < import->host_count; host++) {
@@ -113,7 +115,8 @@ static void compare_orders(const struct keepalived_role *role)
 
 /* --- preemption */
 
-/* In seconds; negative: never. keepalived ignores both keywords in a first state of MASTER. */
+/* Returns the preemption delay in seconds, or a negative number for never. keepalived ignores
+ * nopreempt and preempt_delay if the initial state is MASTER. */
 static double preempts_after(const struct block *instance)
 {
 	if (starts_as_master(instance))
@@ -123,8 +126,9 @@ static double preempts_after(const struct block *instance)
 	return block_use_number(instance, "preempt_delay", 0, DELAY_MAX_S, 0);
 }
 
-/* keepalived moves an address back to the host with the highest priority; equal priorities do not
- * preempt. The last host has nobody to preempt. */
+/* Writes `failback`. keepalived moves an address back to the host with the highest priority; equal
+ * priorities do not preempt. The last host's settings are irrelevant, since it has no host to
+ * preempt. */
 static void write_failback(struct keepalived *import, const struct keepalived_role *role)
 {
 	const double delay = preempts_after(instance_on(role, role->nodes[0]));
@@ -172,7 +176,8 @@ struct verdict {
 	bool moves, differs;
 };
 
-/* Of two hosts, of which `a` is the better. */
+/* Checks whether weights can move the role between hosts `a` and `b`, and whether failoverd would
+ * decide differently. `a` has the higher rank. */
 static void compare_weights(const struct keepalived *import, const struct keepalived_role *role,
                             unsigned a, unsigned b, struct verdict *verdict)
 {
@@ -217,7 +222,7 @@ static void judge_weights(const struct keepalived *import, struct keepalived_rol
 
 /* --- sections */
 
-/* What the nodes and the failback follow from. */
+/* Writes a comment with the keepalived settings from which nodes and failback were derived. */
 static void write_origin(struct keepalived *import, unsigned host, struct block *block)
 {
 	static const char *const keywords[] = {"virtual_router_id",
@@ -304,7 +309,8 @@ static void write_role(struct keepalived *import, struct keepalived_role *role)
 
 /* --- groups */
 
-/* Uses the first word of a group that names this instance. Names may share a line. */
+/* Returns whether the group lists this instance, and marks the first word that names it. Several
+ * names may share a line. */
 static bool lists(const struct block *group, const struct block *instance)
 {
 	for (struct block *at = NULL;
@@ -329,7 +335,8 @@ static struct block *group_of(const struct block *instance)
 	return group;
 }
 
-/* The first host that has the instance in a group says which others belong to it. */
+/* Finds the instances of a role. The first host that has `first` in a group determines which other
+ * instances belong to it. */
 static void find_members(struct keepalived *import, struct keepalived_role *role,
                          struct keepalived_instance *first)
 {

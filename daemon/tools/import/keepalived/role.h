@@ -10,48 +10,51 @@ enum { PRIORITY_OWNER = 255, LIST_BYTES = MEMBERS_MAX * (NAME_BYTES + 1) };
 
 enum part_kind { PART_ADDRESS, PART_ROUTE, PART_CHECK };
 
-/* What some hosts have alike. Compared as bytes. */
+/* A check or a route that several hosts may have in common. Actions are compared bytewise. */
 struct action {
-	char script[CONFIG_COMMAND_BYTES / 4 * 3]; /* leaves room for a shell around it */
-	char undo[CONFIG_COMMAND_BYTES / 4 * 3];   /* of a route that a script adds */
+	/* leaves room for wrapping the script in a shell command */
+	char script[CONFIG_COMMAND_BYTES / 4 * 3];
+	/* the command that removes a route which `script` adds */
+	char undo[CONFIG_COMMAND_BYTES / 4 * 3];
 	char name[NAME_BYTES], user[NAME_BYTES];
-	int weight; /* 0: a failure bars the node */
+	int weight; /* 0 means that a failure bars the node */
 	bool is_reversed;
 	unsigned interval_ms, timeout_s, rise, fall;
 };
 
 struct part {
 	enum part_kind kind;
-	const char *name; /* of its resource */
-	/* address */
+	const char *name; /* the name of the part's resource */
+	/* For PART_ADDRESS: */
 	const struct keepalived_instance *instance;
-	const char *interfaces[MEMBERS_MAX]; /* by host; "": not known */
+	const char *interfaces[MEMBERS_MAX]; /* each host's interface; "" if unknown */
 	bool has_own_mac;
 	unsigned address_count;
-	const char *addresses[CONFIG_ADDRESSES_MAX]; /* as in the source */
-	/* the others */
+	const char *addresses[CONFIG_ADDRESSES_MAX]; /* as written in the source */
+	/* For routes and checks: */
 	struct action action;
-	unsigned hosts; /* a bit for each */
+	unsigned hosts; /* a bit for each host that has the action */
 	struct block *lines[MEMBERS_MAX], *definitions[MEMBERS_MAX];
 };
 
 struct keepalived_role {
 	const char *source;               /* name of the group or instance */
-	struct block *group[MEMBERS_MAX]; /* by host; NULL: it has none */
+	struct block *group[MEMBERS_MAX]; /* each host's vrrp_sync_group, or NULL */
 	unsigned instance_count;
 	struct keepalived_instance *instances[INSTANCES_MAX];
-	unsigned hosts; /* a bit for each that may own it */
+	unsigned hosts; /* a bit for each host that may own the role */
 	unsigned node_count;
-	unsigned nodes[MEMBERS_MAX];           /* the same as indexes, best first */
-	int bonus[MEMBERS_MAX];                /* what weights add to a priority at most */
-	bool are_weights_idle;                 /* they never moved it */
-	char tracked[MEMBERS_MAX][LIST_BYTES]; /* the value of `track` */
-	unsigned slots;                        /* resources, each address being one */
+	unsigned nodes[MEMBERS_MAX]; /* the indexes of those hosts, best first */
+	int bonus[MEMBERS_MAX];      /* the most that weights can add to each host's priority */
+	bool are_weights_idle;       /* the weights could never move the addresses in keepalived */
+	char tracked[MEMBERS_MAX][LIST_BYTES]; /* each host's value of `track` */
+	unsigned slots; /* the number of resources, counting each address as one */
 	unsigned part_count;
 	struct part parts[CONFIG_ROLE_RESOURCES_MAX];
 };
 
-/* The group of a host for turn 0, then its instances; NULL: it has none. */
+/* Returns a host's group for `turn` 0, and its instances for later turns; NULL if the host lacks
+ * that block. */
 static inline struct block *role_block(const struct keepalived_role *role, unsigned turn,
                                        unsigned host)
 {
@@ -65,14 +68,15 @@ static inline int instance_priority(const struct block *instance)
 
 /* --- addresses.c */
 
-/* Has this host take part in an action, which may be new. NULL: there is no room. */
+/* Adds the host to the part that has this action, creating the part if needed. Returns NULL if
+ * there is no room. */
 struct part *role_add_action(struct keepalived *import, struct keepalived_role *role,
                              enum part_kind kind, const struct action *action, unsigned host,
                              struct block *line);
 void role_find_addresses(struct keepalived *import, struct keepalived_role *role);
 void role_find_routes(struct keepalived *import, struct keepalived_role *role);
 bool role_has_address_on(const struct keepalived_role *role, unsigned host, const char *interface);
-/* The keys of a resource, without its section. */
+/* These two functions write the keys of a resource, without its section header. */
 void address_write(struct keepalived *import, const struct keepalived_role *role,
                    const struct part *part);
 void route_write(struct keepalived *import, const struct keepalived_role *role,
@@ -86,14 +90,15 @@ void check_write(struct keepalived *import, const struct keepalived_role *role,
 
 /* --- scripts.c */
 
-/* Writes a key whose command runs the script on the hosts of the part, with a shell if that needs
- * one. `kind` precedes the command. */
+/* Writes a key whose command runs `script` on the part's hosts, through a shell if necessary.
+ * `kind` precedes the command. */
 void script_write(struct keepalived *import, const struct keepalived_role *role,
                   const struct part *part, const char *key, const char *kind, const char *script);
-/* Uses the script of a line, and notes if it needs a shell. */
+/* Marks and returns the script of a line, and notes on the line if the script needs a shell. */
 const char *script_use(struct block *line);
-/* Uses the user that this word names, or else that of global_defs. `group` may be NULL. */
+/* Marks and returns the user that the word at `index` names, or else the user from global_defs.
+ * `group` may be NULL. */
 const char *script_user(const struct block *root, struct block *line, unsigned index,
                         const char **group);
-/* The key notify_state, if the role needs it. */
+/* Writes the key notify_state, if the role needs it. */
 void notify_write(struct keepalived *import, const struct keepalived_role *role);

@@ -47,7 +47,8 @@ static bool add_word(struct command *command, const char *word)
 	return true;
 }
 
-/* Whether the command reads back from a line of the file. */
+/* Formats the command, and returns whether it fits into a configuration line and can be parsed
+ * again. */
 static bool format(const struct command *command, struct text *text)
 {
 	struct command again;
@@ -55,7 +56,8 @@ static bool format(const struct command *command, struct text *text)
 	       value_command(text->bytes, &again, NULL) == CODE_OK;
 }
 
-/* keepalived looks for programs in PATH, so that takes a shell, too. */
+/* Turns a script into a command, through a shell if necessary. A program without a path needs a
+ * shell too, since keepalived searches PATH. */
 static bool make_command(const char *script, struct command *command)
 {
 	struct error doubt = {0};
@@ -111,7 +113,8 @@ static bool has_shell_syntax(const char *script)
 	return false;
 }
 
-/* pgrep or pkill with -f or --full, and no pattern in brackets. */
+/* Returns whether the script runs pgrep or pkill with -f or --full, and has no brackets in its
+ * pattern. */
 static bool searches_command_lines(const char *script)
 {
 	const char *at = strstr(script, strstr(script, "pgrep ") != NULL ? "pgrep " : "pkill ");
@@ -159,7 +162,7 @@ const char *script_user(const struct block *root, struct block *line, unsigned i
 /* --- notify scripts */
 
 static const struct {
-	const char *keyword, *key; /* NULL: it gets the state as an argument */
+	const char *keyword, *key; /* NULL for the script that gets the state as an argument */
 } notifies[] = {{"notify_master", "master"},
                 {"notify_backup", "backup"},
                 {"notify_fault", "fault"},
@@ -167,7 +170,7 @@ static const struct {
                 {"notify", NULL}};
 enum { NOTIFIES = sizeof notifies / sizeof *notifies };
 
-/* Of several, keepalived takes the first. */
+/* Returns a block's notify line of one kind. If there are several, keepalived takes the first. */
 static struct block *notify_of(const struct block *block, size_t kind)
 {
 	struct block *line = block_next(block, notifies[kind].keyword, NULL);
@@ -205,12 +208,13 @@ struct adapter {
 	const struct keepalived_role *role;
 	struct command command;
 	bool is_whole;
-	char users[MEMBERS_MAX][2 * NAME_BYTES]; /* as the words so far have set them */
-	/* The next word, by host; "": none. A longer one would not fit anyway. */
+	/* each host's script user, as set by the words so far */
+	char users[MEMBERS_MAX][2 * NAME_BYTES];
+	/* Each host's next word, or "". A longer word would not fit into a command anyway. */
 	char words[MEMBERS_MAX][CONFIG_COMMAND_BYTES + 1];
 };
 
-/* Hosts with the same word share it. */
+/* Appends the pending words to the command. Hosts with the same word share one copy of it. */
 static void flush(struct adapter *to)
 {
 	char hosts[LIST_BYTES], word[LIST_BYTES + sizeof *to->words];
