@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * `failoverd replay`: prints what members decided, from their recordings, up to the first broken
- * promise. Everything is replayed, whatever the filters omit. With --audit, only the verdict is
+ * promise. Everything is replayed, even what the filters hide. With --audit, only the verdict is
  * printed.
  */
 #include <inttypes.h>
@@ -49,7 +49,7 @@ static enum code recordings_open(struct merge *merge, const struct options *opti
 	return merge_open(merge, own, file_exists(before) ? 2 : 1, error);
 }
 
-/* `at_ns` counts from 1970. */
+/* Prints one line of output. `at_ns` is in nanoseconds since 1970. */
 static void print_line(int64_t at_ns, const char *member, const char *text)
 {
 	char time[UTC_BYTES];
@@ -110,8 +110,8 @@ static void print_verdict(const struct audit *audit, unsigned files)
 			    : "never two owners");
 }
 
-/* The verdict must not be mistaken for one about the whole cluster. A passive witness records
- * nothing. */
+/* Names the members without a recording, so that the verdict is not mistaken for one about the
+ * whole cluster. A passive witness records nothing. */
 static void report_missing(const struct audit *audit, const struct setup *setup)
 {
 	for (uint8_t i = 0; i < setup->member_count; i++) {
@@ -155,7 +155,7 @@ static enum exit_code run_audit(const struct options *options, struct audit *aud
 
 /* --- the replay */
 
-/* The lines that are shown before a broken promise, even if they were filtered out. */
+/* The number of lines that are shown before a broken promise, even if they were filtered out. */
 enum { LAST_LINES = 20 };
 
 struct line {
@@ -170,12 +170,12 @@ struct replay {
 	int64_t since_ns, until_ns;
 	struct merge merge;
 	struct audit audit;
-	const char *role;             /* of --role; NULL: all */
-	struct line last[LAST_LINES]; /* a ring, by line number */
+	const char *role;             /* the value of --role; NULL means all roles */
+	struct line last[LAST_LINES]; /* a ring buffer, indexed by line number */
 	unsigned line_count;
-	int64_t first_ns; /* of the first entry; 0: there is none */
+	int64_t first_ns; /* the time of the first entry; 0 if there is none */
 	bool is_any_shown;
-	bool knows_role; /* some member has that role */
+	bool knows_role; /* some member has the role that --role names */
 	bool differs;
 };
 
@@ -201,7 +201,8 @@ static void add_line(struct replay *replay, const struct player *player, const c
 	replay->is_any_shown = true;
 }
 
-/* A decision without a role concerns the cluster, and may explain why a role moved. */
+/* Returns whether --role selects a decision. A decision without a role is always shown: it concerns
+ * the cluster, and may explain why a role moved. */
 static bool is_wanted(const struct replay *replay, const struct setup *setup, uint64_t role)
 {
 	const uint8_t index = role == 0 ? setup->role_count : setup_role_of(setup, role);

@@ -18,12 +18,12 @@
 enum { BLOCK_BYTES = 512, END_BLOCKS = 2, MODE = 0600, CHECKSUM_AT = 148, CHECKSUM_BYTES = 8 };
 enum { STANDARD_OUTPUT = 1 };
 
-/* Numbers are octal text. */
+/* A ustar header. Its numbers are octal text. */
 struct header {
 	char name[100], mode[8], user[8], group[8], size[12], time[12], checksum[CHECKSUM_BYTES];
 	char type, link[100], magic[6], version[2], rest[247];
 };
-static_assert(sizeof(struct header) == BLOCK_BYTES, "a head is a block");
+static_assert(sizeof(struct header) == BLOCK_BYTES, "a header is one block");
 static_assert(offsetof(struct header, checksum) == CHECKSUM_AT, "where POSIX has it");
 
 static enum code put(struct tar *tar, const void *bytes, size_t length, struct error *error)

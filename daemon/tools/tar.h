@@ -11,18 +11,18 @@
 #include "proto/base/error.h"
 
 struct tar {
-	int file;         /* for libuv */
-	int64_t time;     /* of every file, in seconds since 1970 */
+	int file;         /* a libuv file descriptor */
+	int64_t time;     /* the time stamp of every file, in seconds since 1970 */
 	const char *path; /* borrowed */
 	bool has_failed;  /* a write has failed */
 	bool is_output;
 };
 
-/* Creates the archive, readable only by this user. CODE_EXISTS: the file exists. */
+/* Creates the archive, readable only by this user. Returns CODE_EXISTS if the file exists. */
 enum code tar_open(struct tar *tar, const char *path, struct error *error);
-/* The same on standard output, which is neither closed nor removed. */
+/* Starts an archive on standard output, which is later neither closed nor removed. */
 void tar_open_output(struct tar *tar);
-/* `name` has at most 99 bytes. */
+/* Adds a file to the archive. `name` has at most 99 bytes. */
 enum code tar_add(struct tar *tar, const char *name, const void *bytes, size_t length,
                   struct error *error);
 /* Finishes and closes the archive. Removes it if any write failed. */

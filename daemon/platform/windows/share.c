@@ -95,7 +95,6 @@ void platform_share_leave(void)
 		(void)SetCurrentDirectoryW(local);
 }
 
-/* The group SERVICE covers a daemon with another account, and its children. */
 /* Always succeeds: a UNC path has no mount options. */
 enum code platform_share_check_mount(const char *path, struct error *error)
 {
@@ -103,6 +102,7 @@ enum code platform_share_check_mount(const char *path, struct error *error)
 	return CODE_OK;
 }
 
+/* The group SERVICE identifies a daemon that runs under another account, and its children. */
 bool platform_share_is_personal(void)
 {
 	SID service = {SID_REVISION, 1, {SECURITY_NT_AUTHORITY}, {SECURITY_SERVICE_RID}};

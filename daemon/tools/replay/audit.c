@@ -3,9 +3,9 @@
  * Audits ownership and commands.
  *
  * A role may be up on a member from the start of its resources until they are released, or until
- * its lease and `release` are over: by then another layer has ended it. No other may start before.
- * A gated role uses the short release that it declared. If the gate fails before the role is down,
- * the full release applies.
+ * its lease and `release` are over: by then another layer has stopped it. No other member may start
+ * the role before that. A gated role uses the short release that it declared. If the gate fails
+ * before the role is down, the full release applies.
  */
 #include "daemon/tools/replay/audit.h"
 
@@ -15,19 +15,19 @@
 #include <string.h>
 
 /* Acknowledged commands. A request names its predecessor: the number of earlier decisions, or for a
- * move the epoch. So an accepted one has a place in that order, whenever others were given, and a
- * member that is back at or before that place has lost it. `clear` acts at once and leaves nothing
- * to lose. */
+ * move the epoch. So an accepted request has a fixed place in that order, whenever other requests
+ * were given, and a member that is back at or before that place has lost the command. `clear` acts
+ * at once and leaves nothing to lose. */
 
 struct command_look {
 	struct acknowledged *all;
 	const struct player *player;
-	unsigned self; /* its place in all->members */
+	unsigned self; /* the member's index in all->members */
 	int64_t now_ns;
 	struct error *error;
 };
 
-/* Takes a free slot for a new id; returns `count` if there is none. */
+/* Returns the slot of `id`, taking a free one for a new id. Returns `count` if no slot is free. */
 static unsigned place_of(uint64_t *ids, unsigned count, uint64_t id)
 {
 	unsigned i = 0;
@@ -39,7 +39,8 @@ static unsigned place_of(uint64_t *ids, unsigned count, uint64_t id)
 	return i;
 }
 
-/* NULL: this request is not followed. */
+/* Returns where the acknowledgement of this request is kept, or NULL if such requests are not
+ * tracked. */
 static struct acknowledgement *subject_of(struct acknowledged *all, const struct request *request)
 {
 	if (request->kind == REQUEST_PAUSE || request->kind == REQUEST_RESUME) {
@@ -73,7 +74,7 @@ static void look_at_answer(struct command_look *look, const struct effect *effec
 	for (uint8_t i = 0; i < self->open_count; i++)
 		if (self->open[i].request.id == id && !self->open[i].is_held_back)
 			acknowledge(look, &self->open[i].request);
-	/* On the owner, a move is answered in the same step. */
+	/* On the owner, a move is requested and answered in the same step. */
 	if (event->kind == EVENT_REQUEST && event->as.request.kind == REQUEST_MOVE &&
 	    event->as.request.handle == effect->as.answer.handle) {
 		const struct role *role = &player->member.roles[event->as.request.role];
@@ -100,7 +101,8 @@ static void look_at_answers(struct command_look *look)
 	memcpy(self->open, player->member.requests, self->open_count * sizeof self->open[0]);
 }
 
-/* After a lease, no clock offset can explain what a member does. */
+/* Returns whether a command was acknowledged more than a lease ago, so that no clock offset can
+ * excuse a member for ignoring it. */
 static bool binds(const struct command_look *look, const struct acknowledgement *last)
 {
 	return last->request.id != 0 &&
@@ -112,7 +114,8 @@ static const char *own_name(const struct command_look *look)
 	return look->player->setup.members[look->player->setup.self].name;
 }
 
-/* A member without a recording may know it. */
+/* Returns whether some member may still know the role's last command. A member without a recording
+ * is assumed to know it. */
 static bool may_be_known(const struct command_look *look, const struct acknowledged_role *role)
 {
 	const struct setup *setup = &look->player->setup;
@@ -154,7 +157,7 @@ static enum code look_at_role(struct command_look *look, uint8_t r, struct ackno
 	return CODE_OK;
 }
 
-/* Commands about a role end when it is removed from the configuration. */
+/* Forgets the commands for roles that were removed from the configuration. */
 static void forget_removed(struct acknowledged *all, const struct setup *setup)
 {
 	for (unsigned i = 0; i < ROLES_MAX; i++)
@@ -162,8 +165,8 @@ static void forget_removed(struct acknowledged *all, const struct setup *setup)
 			all->roles[i] = (struct acknowledged_role){0};
 }
 
-/* After each turn of `player`; `now_ns` is its time on a clock that all players share.
- * CODE_INVALID: a command was lost, and `error` says which. */
+/* Checks the acknowledged commands after a turn of `player`; `now_ns` is on a clock that all
+ * players share. Returns CODE_INVALID if a command was lost, and `error` says which. */
 static enum code acknowledged_look(struct acknowledged *all, const struct player *player,
                                    int64_t now_ns, struct error *error)
 {
@@ -231,7 +234,7 @@ static unsigned member_at(struct audit *audit, const struct player *player)
 	return i;
 }
 
-/* NULL: there are too many. */
+/* Returns the audit's slot for the role, or NULL if there are too many roles. */
 static struct audit_role *role_at(struct audit *audit, const struct setup_role *role)
 {
 	for (unsigned i = 0; i < ROLES_MAX; i++) {
@@ -258,8 +261,9 @@ static void note_rival(struct audit_reign *reign, unsigned rival, uint64_t epoch
 	reign->rival_ns = now_ns;
 }
 
-/* The member counts its lease as over a release earlier, which may be in the past. Its release
- * begins no sooner for that, and another member may have the role already. */
+/* Handles the loss of the packet gate. The member now considers its lease to end one release
+ * earlier, which may be in the past. The release still begins no earlier than now, and another
+ * member may already have the role. */
 static void lose_gate(struct look *look, struct audit_role *role, struct span release)
 {
 	struct audit_reign *reign = &role->reigns[look->member];
@@ -317,7 +321,8 @@ static void started(struct look *look, struct audit_role *role, uint64_t epoch)
 	*reign = (struct audit_reign){.may_be_up = true, .epoch = epoch, .until_ns = look->now_ns};
 }
 
-/* The member is still running and has not released the role. */
+/* Reports two owners if this member is still running, and has not released a role that another
+ * member has started. */
 static void meet_rival(struct look *look, const struct audit_role *role)
 {
 	const struct audit_reign *reign = &role->reigns[look->member];
@@ -343,7 +348,8 @@ static void taken(struct look *look, struct audit_role *role, uint64_t epoch)
 	role->owner = self;
 }
 
-/* A daemon releases everything that it does not continue before it starts. */
+/* Handles a daemon's start. Before it starts, a daemon releases every role that it does not
+ * continue to hold. */
 static void begun(struct look *look)
 {
 	const struct member *m = &look->player->member;
@@ -369,7 +375,8 @@ static void typed(struct look *look, const struct event *event)
 	const struct setup_role *named;
 	struct audit_role *role;
 
-	/* Each worker counts its handles from the start. */
+	/* Forget an older request with this handle, since each worker numbers its handles from the
+	 * start. */
 	for (unsigned i = 0; i < AUDIT_REQUESTS_MAX; i++)
 		if (audit->requests[i].member == look->player->member.self_id &&
 		    audit->requests[i].handle == event->as.request.handle)
@@ -420,7 +427,8 @@ static void look_at_decision(struct look *look, const struct decision *decision)
 
 	if (role != NULL && decision->kind == DECISION_TAKEN)
 		taken(look, role, decision->epoch);
-	/* The recording of the member where it was typed may be missing. */
+	/* Accept this decision as a start, since the recording of the member where `start` was
+	 * typed may be missing. */
 	if (role != NULL && decision->kind == DECISION_WANTED && decision->detail == WANTED_STARTED)
 		role->is_stopped = false;
 }

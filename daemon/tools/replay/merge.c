@@ -14,7 +14,7 @@
 /* Clock offsets are estimated as NTP does (RFC 5905, section 8): half the difference between the
  * quickest heartbeats in both directions, so that the transit time cancels out. */
 
-/* A recording may lack its last seconds. A page from much later may stem from another boot. */
+/* How much of its end a recording may lack. A page from much later may come from another boot. */
 static const int64_t UNRECORDED_MAX_NS = 10 * INT64_C(1000000000);
 
 static void note_offset(struct clocks *clocks, const struct player *player)
@@ -59,7 +59,7 @@ static void note_heartbeat(struct clocks *clocks, const struct player *player)
 		clocks->links[clocks->link_count++] = heard;
 }
 
-/* After each turn of each player. */
+/* Collects clock data from the player's last entry. Call this after each turn of each player. */
 static void clocks_look(struct clocks *clocks, const struct player *player)
 {
 	if (player->entry.kind == ENTRY_IMAGE)
@@ -70,7 +70,8 @@ static void clocks_look(struct clocks *clocks, const struct player *player)
 		clocks->offsets[clocks->offset_count - 1].until = player->entry.now;
 }
 
-/* How long the quickest heartbeat took by the clocks of both hosts; INT64_MAX: there was none. */
+/* Returns the shortest transit time of a heartbeat, by the clocks of both hosts, or INT64_MAX if
+ * there was no heartbeat. */
 static int64_t quickest(const struct clocks *clocks, uint64_t from, uint64_t to)
 {
 	int64_t least = INT64_MAX;
@@ -100,8 +101,8 @@ static int64_t clocks_shift(const struct clocks *clocks, uint64_t member, uint64
 	return there == INT64_MAX || back == INT64_MAX ? 0 : (there - back) / 2;
 }
 
-/* How long after the last page behind that image the page was made; INT64_MAX: in another
- * incarnation, or before the image. */
+/* Returns how long after the incarnation's last recorded page `page` was made. Returns INT64_MAX if
+ * `page` is from another incarnation, or from before the image. */
 static int64_t distance_ns(const struct clocks_offset *offset, const struct heartbeat *page)
 {
 	if (offset->member != page->sender || offset->incarnation != page->stamp.incarnation ||
@@ -112,8 +113,8 @@ static int64_t distance_ns(const struct clocks_offset *offset, const struct hear
 
 /* A member that has lost its state may reuse an incarnation. If several images are equally near,
  * use the earliest: it cannot be later than the right one. */
-/* Whether a player has yet to play the making of the page, or the end of a recording that stops
- * shortly before it. */
+/* Returns whether the sender's player has yet to reach the creation of `page`, or the end of a
+ * recording that stops shortly before it. */
 static bool clocks_is_unsent(const struct clocks *clocks, const struct heartbeat *page)
 {
 	int64_t nearest_ns = UNRECORDED_MAX_NS;
@@ -223,8 +224,8 @@ static int64_t next_time(const struct merge *merge, unsigned i)
 	return merge->players[i]->next_utc_ns + merge->shifts_ns[i];
 }
 
-/* Whether it waits for the sender of its next heartbeat, or for an earlier recording of its own
- * member. */
+/* Returns whether player `i` must wait for the sender of its next heartbeat, or for an earlier
+ * recording of its own member. */
 static bool waits(const struct merge *merge, unsigned i)
 {
 	const struct heartbeat *page = merge->players[i]->next_heard;
@@ -236,7 +237,8 @@ static bool waits(const struct merge *merge, unsigned i)
 	return page != NULL && clocks_is_unsent(merge->clocks, page);
 }
 
-/* merge->count: there is none. */
+/* Returns the index of the player with the earliest next entry, or merge->count if there is
+ * none. */
 static unsigned earliest(const struct merge *merge, bool may_wait)
 {
 	unsigned first = merge->count;
@@ -253,10 +255,10 @@ static unsigned earliest(const struct merge *merge, bool may_wait)
 
 /*
  * Clocks drift, so no single shift fits a recording of hours, and a planned move leaves only a
- * millisecond between two owners. But the new owner has heard that the old one let go. So a member
- * that is to hear a heartbeat waits until it was sent, and then has its clock put forward to that
- * time (Lamport: Time, clocks, and the ordering of events in a distributed system, 1978). That only
- * restores the true order, and hides no violation.
+ * millisecond between two owners. But the new owner has heard that the old one released the role.
+ * So a member that is about to receive a heartbeat waits until it was sent, and then has its clock
+ * put forward to that time (Lamport: Time, clocks, and the ordering of events in a distributed
+ * system, 1978). That only restores the true order, and hides no violation.
  */
 static void catch_up(struct merge *merge, unsigned next)
 {
@@ -273,7 +275,7 @@ const struct player *merge_turn(struct merge *merge, struct error *error)
 	unsigned next = earliest(merge, true);
 
 	error->code = CODE_OK;
-	/* All wait for each other only if the recordings do not belong together. */
+	/* All players wait for each other only if the recordings do not belong together. */
 	if (next == merge->count)
 		next = earliest(merge, false);
 	if (next == merge->count)

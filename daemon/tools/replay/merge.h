@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Replays several recordings, of one member or of many, in the order in which things happened.
- * Heartbeats reveal the offsets between the hosts' clocks, and none arrives before it was sent.
+ * Heartbeats reveal the offsets between the hosts' clocks, and no heartbeat arrives before it was
+ * sent.
  */
 #pragma once
 
@@ -17,23 +18,24 @@ struct clocks_offset {
 	uint64_t member;
 	uint32_t incarnation;
 	int64_t utc_less_clock;
-	/* On its lease clock: its image, and the last page after that. */
+	/* The lease clock's time at the incarnation's image, and at the last page after the
+	 * image. */
 	struct instant since, until;
-	const struct player *player; /* borrowed: it has that image, */
-	unsigned image;              /* as this one of its images */
+	const struct player *player; /* the player that has the image; borrowed */
+	unsigned image;              /* the number of the image in that player */
 };
 
-/* The quickest heartbeat of one incarnation of `from` that `to` heard. */
+/* The fastest heartbeat that `to` received from one incarnation of `from`. */
 struct clocks_link {
 	uint64_t from, to;
 	uint32_t incarnation;
-	int64_t utc_less_clock; /* of the receiver at its arrival, and of the sender */
+	int64_t utc_less_clock; /* the receiver's UTC at arrival, minus the sender's lease clock */
 };
 
-/* All zero at first. What does not fit is left out. */
+/* The clock data of all recordings, initially zero. Entries that do not fit are left out. */
 struct clocks {
 	unsigned offset_count, link_count;
-	bool is_full; /* the image that was seen last is not among them */
+	bool is_full; /* the last image seen did not fit into `offsets` */
 	struct clocks_offset offsets[CLOCKS_OFFSETS_MAX];
 	struct clocks_link links[CLOCKS_LINKS_MAX];
 };
@@ -42,20 +44,21 @@ enum { MERGE_FILES_MAX = 2 * MEMBERS_MAX };
 
 struct merge {
 	struct player *players[MERGE_FILES_MAX]; /* owned */
-	int64_t shifts_ns[MERGE_FILES_MAX];      /* added to the times of each, to compare them */
-	uint64_t members[MERGE_FILES_MAX];       /* who recorded each */
+	/* added to each recording's times, to make them comparable */
+	int64_t shifts_ns[MERGE_FILES_MAX];
+	uint64_t members[MERGE_FILES_MAX]; /* the member that made each recording */
 	unsigned count;
 	int64_t now_ns;        /* merge_time of the last turn */
 	struct clocks *clocks; /* owned */
 };
 
-/* Blocks on the disk. On failure nothing is open. */
+/* Opens the recordings, and blocks on the disk. On failure nothing is left open. */
 enum code merge_open(struct merge *merge, const char *const *paths, unsigned count,
                      struct error *error);
-/* Plays the earliest entry that was not played, and returns its player; NULL at the end, or after
- * an error, which is then in *error. */
+/* Plays the earliest entry that has not been played, and returns its player. Returns NULL at the
+ * end, or after an error, which is then in *error. */
 const struct player *merge_turn(struct merge *merge, struct error *error);
-/* When the last entry of `player` was recorded, in nanoseconds since 1970, by the clock of the
- * first recording, or of a host whose clock has run faster since. */
+/* Returns when the last entry of `player` was recorded, in nanoseconds since 1970. The clock is
+ * that of the first recording, or of a host whose clock has run faster since. */
 int64_t merge_time(const struct merge *merge, const struct player *player);
 void merge_close(struct merge *merge);

@@ -11,13 +11,13 @@
 #include "daemon/observe/recorder/format.h"
 #include "proto/record/image.h"
 
-/* More than a time daemon slews between two images. */
+/* A larger jump means that the clock was set: no time daemon slews this much between two images. */
 enum { CLOCK_SET_NS = 1000000000 };
 
-/* 146 years. Sums and differences of times below it do not overflow. */
+/* The largest accepted time, 146 years. Sums and differences of smaller times do not overflow. */
 static const uint64_t TIME_MAX_NS = UINT64_C(1) << 62;
 
-/* The next chunk that can be used. */
+/* Advances to the next usable chunk. Returns false if there is none. */
 static bool next_chunk(struct player *player)
 {
 	size_t from = player->at;
@@ -80,8 +80,8 @@ static enum code read_entry(struct player *player, struct error *error)
 	if (player->codec.has_failed || (uint64_t)player->history.now.ns >= TIME_MAX_NS ||
 	    next->utc_ns >= TIME_MAX_NS)
 		return error_set(error, CODE_INVALID, "the recording is damaged");
-	/* Otherwise the times of the entries would jump, and with them their order among other
-	 * members. */
+	/* Ignore an image's time of day if the clock was set. Otherwise the entries' times would
+	 * jump, and with them their order among other members' entries. */
 	if (next->kind == ENTRY_IMAGE && !is_clock_set(player, next)) {
 		player->image_now = next->now;
 		player->image_utc_ns = next->utc_ns;
@@ -140,7 +140,8 @@ enum code player_open(struct player **player, const uint8_t *bytes, size_t lengt
 	return CODE_OK;
 }
 
-/* Another version may give other evidence for the same decisions. */
+/* Returns whether the effects differ from the recorded ones. Only this version's recordings are
+ * compared, since another version may give other evidence for the same decisions. */
 static bool has_other_effects(const struct player *player)
 {
 	return player->entry.has_effects && player->is_of_this_version &&
@@ -165,7 +166,8 @@ static enum code play_image(struct player *player, struct error *error)
 	player->image_count++;
 	const enum code code = image_read(player->entry.image, (size_t)player->entry.image_length,
 	                                  &player->setup, &player->member, error);
-	/* The recording may come from another host, and its names reach a terminal. */
+	/* Sanitize the names: the recording may come from another host, and they reach a
+	 * terminal. */
 	for (uint8_t i = 0; code == CODE_OK && i < player->setup.member_count; i++)
 		plain_make(player->setup.members[i].name);
 	for (uint8_t i = 0; code == CODE_OK && i < player->setup.role_count; i++)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Replays a recording: feeds a member's recorded inputs to a copy of it, under the rules of this
- * program. Does no I/O.
+ * Replays a recording: feeds a member's recorded inputs to a copy of the member, under the rules of
+ * this program. Does no I/O.
  */
 #pragma once
 
@@ -13,29 +13,30 @@
 #include "proto/member.h"
 
 struct player {
-	/* Set by the caller at any time: entries are only read, the member stays as its last image
-	 * has it. */
+	/* The caller may set this at any time. Entries are then only read, and the member stays as
+	 * in its last image. */
 	bool only_reads;
 
-	int64_t next_utc_ns; /* since 1970: when the next entry was recorded */
-	bool has_ended;      /* there is none */
-	/* The page that the next entry hears; NULL: it hears none. */
+	int64_t next_utc_ns; /* when the next entry was recorded, since 1970 */
+	bool has_ended;      /* there is no next entry */
+	/* The heartbeat page that the next entry receives, or NULL. */
 	const struct heartbeat *next_heard;
-	unsigned image_count; /* played so far */
+	unsigned image_count; /* the number of images played so far */
 
 	/* The last entry, and the state after it. */
 	struct entry entry;
 	int64_t utc_ns;
 	struct setup setup;
 	struct member member;
-	struct effects effects;            /* of ENTRY_STEP */
-	char version[ENTRY_VERSION_BYTES]; /* of the program that recorded it */
+	struct effects effects;            /* set for an ENTRY_STEP */
+	char version[ENTRY_VERSION_BYTES]; /* the version of the program that made the recording */
 	bool is_of_this_version;
-	/* The first decision since the last image that differs from the recorded one. */
+	/* Set if the last entry is the first since the last image whose decision differs from the
+	 * recorded one. */
 	bool differs;
 	bool has_differed;
-	bool has_gap;        /* something before this image is missing */
-	size_t unread_bytes; /* so far: damaged, or dependent on damaged bytes */
+	bool has_gap;        /* part of the recording before this image is missing */
+	size_t unread_bytes; /* bytes skipped so far: damaged, or dependent on damaged bytes */
 
 	/* Private. */
 	struct entry next;
@@ -45,22 +46,24 @@ struct player {
 	struct codec codec;
 	struct entry_history history;
 	struct heartbeat page;
-	struct heartbeat heard[2]; /* of the last entry and the next, in turns */
+	struct heartbeat heard[2]; /* the pages of the last entry and the next, used alternately */
 	unsigned heard_count;
-	struct instant next_now;  /* on the lease clock, when the next entry was recorded */
-	struct instant image_now; /* which was image_utc_ns since 1970; 0: no image was read yet */
+	struct instant next_now; /* when the next entry was recorded, on the lease clock */
+	/* the lease clock's time at image_utc_ns; 0 until an image is read */
+	struct instant image_now;
 	uint64_t image_utc_ns;
 };
 
-/* Copies `bytes`, a whole file. CODE_INVALID: it is not a recording, or none of it is readable. */
+/* Opens a recording from a copy of `bytes`, a whole file. Returns CODE_INVALID if the file is not a
+ * recording, or none of it is readable. */
 enum code player_open(struct player **player, const uint8_t *bytes, size_t length,
                       struct error *error);
-/* Plays the next entry. CODE_INVALID: the file is damaged in a way that no
- * checksum shows, or made by hand. */
+/* Plays the next entry. Returns CODE_INVALID if the file is damaged in a way that no checksum
+ * shows, or was made by hand. */
 enum code player_turn(struct player *player, struct error *error);
 /* Whether an entry remains that follows image number `image` and was recorded no later than `at`,
  * on the lease clock. */
 bool player_is_before(const struct player *player, unsigned image, struct instant at);
-/* Back to the beginning. */
+/* Rewinds the player to the beginning of the recording. */
 enum code player_rewind(struct player *player, struct error *error);
 void player_close(struct player *player); /* accepts NULL */

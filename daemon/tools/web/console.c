@@ -25,7 +25,7 @@
 enum { TICK_MS = 200, USER_BYTES = 256, URL_BYTES = 256, TOO_LARGE = 413 };
 
 struct local_console {
-	uv_mutex_t lock; /* of what follows, up to the blank line */
+	uv_mutex_t lock; /* protects the fields up to the blank line */
 	struct console_session session;
 	bool is_ending;
 
@@ -33,7 +33,8 @@ struct local_console {
 	const struct options *options;
 	struct jobs *jobs;
 	char user[USER_BYTES];
-	char redirect[FILE_PATH_BYTES]; /* a file with the token, for the browser; "": none */
+	/* a file with the token, for the browser; "" if there is none */
+	char redirect[FILE_PATH_BYTES];
 	uv_loop_t loop;
 	uv_timer_t tick;
 	uv_thread_t thread;
@@ -47,7 +48,7 @@ struct body {
 
 /* --- responses */
 
-/* Sends and releases it. */
+/* Sends the response, and releases it. */
 static enum MHD_Result send_response(const struct console_call *call, unsigned status,
                                      const char *type, struct MHD_Response *response)
 {
@@ -134,13 +135,14 @@ static enum MHD_Result answer_run(struct local_console *console, struct console_
 	struct MHD_Response *response = jobs_start(console->jobs, &words, call->connection);
 	if (response == NULL)
 		return send_text(call, MHD_HTTP_SERVICE_UNAVAILABLE,
-		                 "too many commands are under way; wait for one to end");
+		                 "too many commands are running; wait for one to finish");
 	call->is_streamed = true;
 	return send_response(call, MHD_HTTP_OK, "application/x-ndjson", response);
 }
 
-/* Each need includes those before it. The page itself is opened from elsewhere: by a link, or by
- * the file that holds the token. */
+/* What a route requires of a request; each level includes those before it. The page itself needs
+ * only loopback, because it is opened from elsewhere: by a link, or by the file that holds the
+ * token. */
 enum need { NEEDS_LOOPBACK, NEEDS_ORIGIN, NEEDS_SESSION };
 
 static const struct route {
@@ -188,7 +190,8 @@ static enum MHD_Result answer(struct local_console *console, struct console_call
 	return route->answer(console, call);
 }
 
-/* The first call carries the headers, the last one nothing, and those between them the body. */
+/* The first call for a request carries the headers, the following calls the body, and the last call
+ * nothing. */
 enum MHD_Result local_console_answer(struct local_console *console, struct console_call *call)
 {
 	struct body *body = *call->request;
@@ -216,7 +219,7 @@ enum MHD_Result local_console_answer(struct local_console *console, struct conso
 	return result;
 }
 
-/* --- the beginning and the end */
+/* --- starting and stopping */
 
 static void remove_redirect(struct local_console *console)
 {
@@ -225,7 +228,8 @@ static void remove_redirect(struct local_console *console)
 	console->redirect[0] = '\0';
 }
 
-/* Under the lock, so no command can begin. Other threads still use what `exit` would clean up. */
+/* Exits the process. The lock is held, so no command can begin. _Exit is used because other threads
+ * still use what `exit` would clean up. */
 static void end(struct local_console *console)
 {
 	const struct console_session *session = &console->session;
@@ -255,7 +259,8 @@ static void on_tick(uv_timer_t *tick)
 	uv_mutex_unlock(&console->lock);
 }
 
-/* A command whose output nobody reads would be ended by its next line, so the console stays. */
+/* On a request to stop, the console waits for its commands, because a command whose output nobody
+ * reads would die at its next line. */
 static void on_asked(void *context, enum host_request request)
 {
 	struct local_console *console = context;
@@ -278,11 +283,11 @@ static void make_secret(char secret[SESSION_SECRET_BYTES])
 enum code local_console_open(struct local_console **console, struct site *site,
                              const struct options *options, struct error *error)
 {
-	/* A terminal that has gone sends the request to reload. */
+	/* HOST_RELOAD also stops the console, because a closed terminal sends that request. */
 	const unsigned endings = HOST_STOP | HOST_INTERRUPT | HOST_RELOAD;
 
 	if (client_check_commands(options->run_dir, error) != CODE_OK)
-		return error_wrap(error, "the console needs to give commands");
+		return error_wrap(error, "the console needs the right to give commands");
 	struct local_console *made = *console = calloc(1, sizeof *made);
 
 	if (made == NULL || sodium_init() < 0 || uv_mutex_init(&made->lock) != 0 ||
@@ -333,5 +338,5 @@ enum code local_console_begin(struct local_console *console, const char *authori
 	if (failed == 0)
 		return CODE_OK;
 	remove_redirect(console);
-	return error_set(error, CODE_SYSTEM, "no thread: %s", uv_strerror(failed));
+	return error_set(error, CODE_SYSTEM, "cannot start a thread: %s", uv_strerror(failed));
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Compares a Host header with the known names. Any address is known: no name server decides where
- * it leads.
+ * Compares a Host header with the known names. Any IP address is accepted, since no name server
+ * decides where it leads.
  */
 #include "daemon/tools/web/hosts.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The names under which the status is served. A web site can point its own name at this host, and
- * have a browser behind the firewall read the pages for it (DNS rebinding). The Host header then
- * has that name.
+ * The host names under which the status is served. A web site can point its own name at this host,
+ * and have a browser behind the firewall read the pages for it (DNS rebinding). The Host header
+ * then carries the attacker's name.
  */
 #pragma once
 
@@ -14,8 +14,9 @@ struct host_names {
 	const char *listed; /* borrowed */
 };
 
-/* `listed`: further names, separated by commas; may be NULL. */
+/* Initializes the known names. `listed` holds further names, separated by commas, and may be
+ * NULL. */
 void host_names_init(struct host_names *names, const char *listed);
-/* Whether the value of a Host header is an IP address or a known name, with any port. NULL is
- * known, because browsers always send one. */
+/* Returns whether the value of a Host header is an IP address or a known name, with any port. A
+ * missing header (NULL) is accepted, because browsers always send one. */
 bool host_names_match(const struct host_names *names, const char *header);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A job has two users: the loop, which runs the command and always reads its output, and the web
- * server, which sends that for as long as the browser listens. Its slot is free when both are done.
- * A stream is suspended and resumed under the lock, so no wake-up is lost.
+ * server, which sends the output for as long as the browser listens. The job's slot is free when
+ * both are done. A stream is suspended and resumed under the lock, so no wake-up is lost.
  */
 #include "daemon/tools/web/jobs.h"
 
@@ -17,8 +17,8 @@
 enum {
 	OUTPUTS = 2,
 	LINE_BYTES = 4096,              /* a longer line is split */
-	UNSENT_BYTES_MAX = 1024 * 1024, /* for a browser that reads slowly; more is left out */
-	LINGER_MS = 1000,               /* for descendants that keep the output open */
+	UNSENT_BYTES_MAX = 1024 * 1024, /* output kept for a slow browser; any more is dropped */
+	LINGER_MS = 1000, /* how long to wait for descendants that keep the output open */
 	PATHS = 4,
 	ARGUMENTS_MAX = 1 + WORDS_MAX + 2 * PATHS + 1,
 	EXIT_BY_SIGNAL = 128,
@@ -27,25 +27,25 @@ enum {
 struct output {
 	uv_pipe_t pipe;
 	struct job *job;
-	const char *key; /* of its lines in the stream */
+	const char *key; /* the JSON key of this output's lines in the stream */
 	size_t length;
 	char line[LINE_BYTES + 2];
 };
 
 struct job {
 	struct jobs *jobs;
-	/* Under the lock, up to the blank line. */
+	/* The lock protects the fields up to the blank line. */
 	enum { JOB_OVER, JOB_ORDERED, JOB_RUNNING } state;
-	struct MHD_Connection *connection; /* NULL: nobody listens */
+	struct MHD_Connection *connection; /* NULL if no browser is listening */
 	bool is_suspended, is_cut, is_abandoned;
 	struct buffer unsent;
-	size_t sent; /* of that */
+	size_t sent; /* the bytes of `unsent` that have been sent */
 
 	struct words words;
 	uv_process_t process;
 	uv_timer_t linger;
 	struct output outputs[OUTPUTS];
-	unsigned handles; /* that are not closed */
+	unsigned handles; /* the number of open libuv handles */
 	int code;
 };
 
@@ -59,7 +59,7 @@ struct jobs {
 
 /* --- the stream */
 
-/* Under the lock. */
+/* Resumes the job's suspended connection. The caller holds the lock. */
 static void wake(struct job *job)
 {
 	if (job->is_suspended)
@@ -205,7 +205,8 @@ static void on_ended(uv_process_t *process, int64_t code, int number)
 	uv_close((uv_handle_t *)process, on_closed);
 }
 
-/* The paths come right after the name of the command, and so before any "--". */
+/* Builds the command's arguments. The path options come right after the command's name, and so
+ * before any "--". */
 static void list_arguments(const struct job *job, const char *arguments[ARGUMENTS_MAX])
 {
 	static const struct cli_option *const paths[PATHS] = {HOST_OPTIONS};
@@ -247,7 +248,7 @@ static void spawn(struct job *job, uv_loop_t *loop)
 
 		*output =
 		    (struct output){.pipe.data = job, .job = job, .key = i == 0 ? "out" : "err"};
-		(void)uv_pipe_init(loop, &output->pipe, 0); /* cannot fail, nor can the timer */
+		(void)uv_pipe_init(loop, &output->pipe, 0); /* cannot fail, nor can uv_timer_init */
 		stdio[1 + i].flags = (uv_stdio_flags)(UV_CREATE_PIPE | UV_WRITABLE_PIPE);
 		stdio[1 + i].data.stream = (uv_stream_t *)&output->pipe;
 	}
@@ -286,7 +287,8 @@ static void follow_orders(uv_async_t *ordered)
 
 /* --- all jobs */
 
-/* The name of this program's file with another stem, so that it keeps an ending such as ".exe". */
+/* Finds failoverd in this program's directory, keeping this program's file name extension, such as
+ * ".exe". */
 static enum code find_program(char program[FILE_PATH_BYTES], struct error *error)
 {
 	char own[FILE_PATH_BYTES], directory[FILE_PATH_BYTES], name[NAME_BYTES];

@@ -2,9 +2,9 @@
 /*
  * failoverd-web: watches the status of this host's daemon and serves it over HTTP with
  * libmicrohttpd. It is a separate program, which keeps HTTP out of the daemon and needs only the
- * right to read the status. The library's time-out covers idle connections; the deadline here also
- * ends clients that trickle bytes. A new connection is never refused, because it may be a load
- * balancer's check: an old one makes room for it.
+ * right to read the status. The library's timeout covers idle connections; the deadline here also
+ * drops clients that trickle bytes. A new connection is never refused, because it may be a load
+ * balancer's check: an old connection is dropped to make room.
  */
 #include <errno.h>
 #include <microhttpd.h>
@@ -30,31 +30,32 @@
 
 enum {
 	VISITORS_MAX = 256,
-	CONNECTIONS_MAX = VISITORS_MAX + 64, /* with those that the library has yet to close */
-	CROWD =
-	    64, /* an address with more visitors makes room first; more than there are streams */
-	SEND_BYTES = 64 * 1024, /* in the kernel, for a client that does not read */
+	/* includes connections that the library has yet to close */
+	CONNECTIONS_MAX = VISITORS_MAX + 64,
+	/* an address with more connections loses one first; exceeds the number of streams */
+	CROWD = 64,
+	SEND_BYTES = 64 * 1024, /* the kernel's send buffer, for a client that does not read */
 	SILENCE_S = 10,
 	REQUEST_MS = 10000,
-	CONNECTION_BYTES = 16 * 1024, /* for headers, and for what is on its way out */
+	CONNECTION_BYTES = 16 * 1024, /* per connection, for headers and outgoing data */
 	ADDRESS_BYTES_MAX = 64,
-	BOTH_WAYS = 2, /* of shutdown() on every system */
+	BOTH_WAYS = 2, /* the value of SHUT_RDWR on every system */
 };
 
 struct visitor {
 	enum { VISITOR_NONE, VISITOR_HERE, VISITOR_DROPPED } state;
 	uint8_t address[ADDRESS_BYTES];
-	unsigned fellows; /* visitors that are here from this address, with this one */
+	unsigned fellows; /* the open connections from this address, including this one */
 	MHD_socket socket;
-	struct instant since; /* the connection, or the end of its last request */
+	struct instant since; /* when the connection was opened, or its last request ended */
 };
 
 struct server {
 	struct site *site;             /* borrowed */
-	struct local_console *console; /* borrowed; NULL: this is the dashboard */
+	struct local_console *console; /* borrowed; NULL when serving the dashboard */
 	struct MHD_Daemon *http;
-	uv_mutex_t lock; /* of the visitors */
-	unsigned count;  /* of those that are here */
+	uv_mutex_t lock; /* protects the visitors */
+	unsigned count;  /* the number of visitors in the state VISITOR_HERE */
 	struct visitor visitors[CONNECTIONS_MAX];
 };
 
@@ -71,7 +72,8 @@ static void count_out(struct server *server, const struct visitor *visitor)
 		server->visitors[i].fellows -= is_fellow(visitor, &server->visitors[i]);
 }
 
-/* The library then closes the socket, which discards what the client has not read. */
+/* Shuts a connection down. The library then closes the socket, which discards what the client has
+ * not read. */
 static void drop(struct server *server, struct visitor *visitor)
 {
 	const struct linger at_once = {.l_onoff = 1};
@@ -123,7 +125,8 @@ static struct visitor visitor_of(struct MHD_Connection *connection)
 	return visitor;
 }
 
-/* Returns its place; NULL only if the library exceeds its limit. */
+/* Registers a new connection, and returns its slot. Returns NULL only if the library exceeds its
+ * connection limit. */
 static struct visitor *admit(struct server *server, struct visitor visitor)
 {
 	const int size = SEND_BYTES;
@@ -205,7 +208,8 @@ static enum MHD_Result take_request(void *context, struct MHD_Connection *connec
 	const enum MHD_Result result = server->console != NULL
 	                                   ? local_console_answer(server->console, &call)
 	                                   : site_answer(server->site, connection, method, path);
-	/* An event stream never ends; a client that stops reading becomes idle. */
+	/* An event stream never ends, so it has no deadline; the library's idle timeout drops a
+	 * client that stops reading. */
 	if (call.is_streamed || site_is_streaming(server->site, connection))
 		set_since(server, connection, INSTANT_NEVER);
 	return result;
@@ -228,7 +232,8 @@ static void server_tick(struct server *server)
 	uv_mutex_unlock(&server->lock);
 }
 
-/* "127.0.0.1:7361" or "[::1]:7361". Port 0, if `least` allows it, is any free one. */
+/* Parses an address such as "127.0.0.1:7361" or "[::1]:7361". `least` is the lowest valid port;
+ * port 0 means any free port. */
 static bool read_address(const char *listen, uint32_t least, struct sockaddr_storage *address)
 {
 	const char *colon = strrchr(listen, ':');
@@ -248,7 +253,7 @@ static bool read_address(const char *listen, uint32_t least, struct sockaddr_sto
 }
 
 /* Serves `listen`, "ADDRESS:PORT" or "[ADDRESS]:PORT", from its own threads until the process ends.
- * `site` and `console` are borrowed. CODE_EXISTS: the port is in use. */
+ * `site` and `console` are borrowed. Returns CODE_EXISTS if the port is in use. */
 static enum code server_open(struct server **server, const char *listen, struct site *site,
                              struct local_console *console, struct error *error)
 {
@@ -283,14 +288,15 @@ static enum code server_open(struct server **server, const char *listen, struct 
 
 /* --- the program */
 
-/* A daemon that is being replaced returns sooner than this. */
+/* How long the daemon may be silent before it counts as lost. A daemon that is being replaced
+ * returns sooner. */
 enum { RETURN_MS = WATCHERS_REPEAT_MS };
 
 struct web {
 	struct server *server;
 	struct site *site;
 	struct instant heard;
-	bool is_lost; /* and that was logged */
+	bool is_lost; /* the daemon is lost, and that has been logged */
 };
 
 static bool take_status(void *context, cJSON *status)
@@ -318,7 +324,8 @@ static void lose(struct web *web, const struct error *error)
 	web->is_lost = true;
 }
 
-/* Whether this host lacks the address for now. server_open reports one that is malformed. */
+/* Returns whether this host does not have the listening address yet. A malformed address is left
+ * for server_open to report. */
 static bool lacks_address(const char *listen, struct error *why)
 {
 	struct sockaddr_storage at;
@@ -330,8 +337,9 @@ static bool lacks_address(const char *listen, struct error *why)
 	       address_read(text, &address) && platform_check_address(&address, why) != CODE_OK;
 }
 
-/* At boot the address may come later than this service. Windows ends a service that does not report
- * its start within half a minute, so the service counts as started while it waits. */
+/* Starts serving, after waiting for the address, which at boot may appear later than this service.
+ * Windows kills a service that does not report its start within half a minute, so the service
+ * counts as started while it waits. */
 static enum code begin_serving(struct web *web, const char *listen, struct error *error)
 {
 	const bool waits = lacks_address(listen, error);

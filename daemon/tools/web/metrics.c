@@ -17,7 +17,8 @@
 enum unit { ONE, MS, US, PERCENT };
 static const double scales[] = {[ONE] = 1, [MS] = 1e-3, [US] = 1e-6, [PERCENT] = 1e-2};
 
-/* Of the histogram: from 1 ms to 33 s, which is beyond the lease of every preset. */
+/* The buckets of the renewal histogram: from 1 ms to 33 s, which is beyond the lease of every
+ * preset. */
 enum { BUCKETS = 16 };
 
 enum scope {
@@ -34,13 +35,14 @@ enum scope {
 	OF_RESOURCES
 };
 
-/* Which objects of the document have a sample, and its labels: those of a list, or of a list in
- * each of them. */
+/* For each scope, which objects of the document yield a sample, and with which labels. They are the
+ * objects of a list, or of an inner list in each of those objects. */
 static const struct {
-	const char *list, *label, *key; /* NULL: the document itself, without labels */
-	const char *inner;              /* NULL: a second label is of the same object */
-	const char *inner_label;        /* NULL: one label */
-	const char *inner_key;          /* NULL: its name, or its place in the list from 1 on */
+	const char *list, *label, *key; /* NULL means the document itself, without labels */
+	const char *inner; /* the inner list; if NULL, a second label comes from the same object */
+	const char *inner_label; /* NULL if there is only one label */
+	/* if NULL, the label is the inner object's name, or its position from 1 */
+	const char *inner_key;
 } scopes[] = {
     [OF_THIS] = {NULL, NULL, NULL, NULL, NULL, NULL},
     [OF_MEMBERS] = {"members", "member", "name", NULL, NULL, NULL},
@@ -56,8 +58,8 @@ static const struct {
 };
 
 struct sample {
-	const cJSON *object, *above; /* and what contains it */
-	const char *labels[2];       /* NULL: there are no more */
+	const cJSON *object, *above; /* the sampled object, and the object that contains it */
+	const char *labels[2];       /* unused labels are NULL */
 	const char *values[2];
 };
 
@@ -65,8 +67,9 @@ struct metric {
 	enum scope scope;
 	const char *name;
 	const char *help;
-	/* The field: a number, a boolean, a list that is counted, or a text that is compared with
-	 * `word`. A dot selects an inner object. NULL: `value` computes it. */
+	/* The field to sample: a number, a boolean, a list that is counted, or a text that is
+	 * compared with `word`. A dot selects an inner object. If NULL, `value` computes the
+	 * sample. */
 	const char *member;
 	enum unit unit;
 	const char *word;
@@ -207,7 +210,7 @@ static const struct metric metrics[] = {
      .member = "guard.worker_starts"},
     {OF_THIS, "failoverd_pauses_total", "How often the daemon could not run.",
      .member = "pauses.count"},
-    {OF_THIS, "failoverd_pause_longest_seconds", "The longest of them.",
+    {OF_THIS, "failoverd_pause_longest_seconds", "The longest time that the daemon could not run.",
      .member = "pauses.longest_ms", .unit = MS},
     {OF_THIS, "failoverd_state_error",
      "The state cannot be stored, so this member grants no votes.", .value = cannot_store},
@@ -241,8 +244,9 @@ static const struct metric metrics[] = {
     {OF_MEMBERS, "failoverd_witness_answer_seconds",
      "How long the last answer of the passive witness took.", .member = "witness.took_ms",
      .unit = MS},
-    {OF_MEMBERS, "failoverd_witness_answer_age_seconds", "Since that answer.",
-     .member = "witness.answered_ms", .unit = MS},
+    {OF_MEMBERS, "failoverd_witness_answer_age_seconds",
+     "Time since the last answer of the passive witness.", .member = "witness.answered_ms",
+     .unit = MS},
     {OF_MEMBERS, "failoverd_witness_needed",
      "Roles that this node owns by the vote of the witness.", .member = "witness.needed_by"},
 
@@ -314,7 +318,7 @@ static const struct metric metrics[] = {
      "Restarts in place since the role came up here.", .member = "restarts"},
 };
 
-/* Label values need no escapes: names cannot contain those characters. */
+/* Appends a label, escaping newlines, quotation marks and backslashes in its value. */
 static void add_label(struct buffer *buffer, const char *name, const char *value)
 {
 	buffer_add(buffer, "%s=\"", name);
@@ -327,7 +331,7 @@ static void add_label(struct buffer *buffer, const char *name, const char *value
 	buffer_add(buffer, "\"");
 }
 
-/* The member "outer.inner" of the object, or "name". */
+/* Returns the object's member at `path`, which is "name" or "outer.inner". */
 static const cJSON *find_member(const cJSON *object, const char *path)
 {
 	const char *point = strchr(path, '.');
@@ -389,7 +393,8 @@ static void add_phases(struct buffer *buffer, const struct metric *metric, struc
 	}
 }
 
-/* The samples of the objects in `list`, which is inside an object that has the first label. */
+/* Writes a sample for each object in `list`, an inner list of the object that supplies the first
+ * label. */
 static void add_inner(struct buffer *buffer, const struct metric *metric, struct sample *sample,
                       const cJSON *list)
 {
@@ -450,8 +455,8 @@ static void add_metric(struct buffer *buffer, const struct metric *metric, const
 		add_object(buffer, metric, status, status);
 	cJSON_ArrayForEach(object, objects)
 	{
-		/* A role that only other members have is named by a number here, and soon
-		 * disappears. */
+		/* Skip a role that only other members have: it is known here only by a number, and
+		 * soon disappears. */
 		if (!cJSON_IsFalse(json_get(object, "configured")))
 			add_object(buffer, metric, status, object);
 	}
@@ -459,8 +464,9 @@ static void add_metric(struct buffer *buffer, const struct metric *metric, const
 		add_object(buffer, metric, status, json_get(status, "strangers"));
 }
 
-/* The document lists only the classes in use, but queries need the same buckets in every scrape.
- * Each power of two is the limit of a class, so the counts are exact; the sum is an upper bound. */
+/* Writes the renewal histogram. The document lists only the classes in use, but queries need the
+ * same buckets in every scrape. Each power of two is the limit of a class, so the counts are exact;
+ * the sum is an upper bound. */
 static void add_renewals(struct buffer *buffer, const cJSON *renewals)
 {
 	static const char name[] = "failoverd_lease_renewal_seconds";
@@ -514,7 +520,7 @@ static const char *skip_blanks(const char *text)
 	return text + strspn(text, " \t");
 }
 
-/* What follows `word`, which is in lower case; NULL: the text does not begin with it. */
+/* Returns the text after the lower-case `word`, or NULL if the text does not begin with it. */
 static const char *behind(const char *text, const char *word)
 {
 	for (text = skip_blanks(text); *word != '\0'; text++, word++)
@@ -523,7 +529,8 @@ static const char *behind(const char *text, const char *word)
 	return skip_blanks(text);
 }
 
-/* The quality of the first entry in `list` (RFC 9110, 12.5.1); 0 if it is for another type. */
+/* Returns the quality value of the first entry in `list` (RFC 9110, 12.5.1), or 0 if that entry is
+ * for another type. */
 static double weight_of_entry(const char *list, const char *type)
 {
 	const char *at = behind(list, type);

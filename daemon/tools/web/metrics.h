@@ -11,7 +11,8 @@
 
 #include "daemon/base/buffer.h"
 
-/* `status` is NULL if the daemon does not answer; only that is then reported. */
+/* Writes the metrics in the Prometheus format. `status` is NULL if the daemon does not answer; only
+ * that fact is then reported. */
 void metrics_write(struct buffer *buffer, const cJSON *status);
 
 /* Whether the Accept header, which may be NULL, names OpenMetrics and ranks plain text no

@@ -18,21 +18,21 @@
 enum { WAITERS_MAX = 32, PAUSE_MS = 1000 };
 
 struct waiter {
-	struct MHD_Connection *connection; /* borrowed; NULL: the place is free */
-	uint64_t needs;                    /* the count of changes when it asked */
+	struct MHD_Connection *connection; /* borrowed; NULL if the slot is free */
+	uint64_t needs; /* the value of outages.changes when the request arrived */
 	bool is_resumed;
 };
 
 struct page {
-	struct MHD_Response *response; /* owned; NULL: there is none */
+	struct MHD_Response *response; /* owned; NULL if there is no page yet */
 	unsigned code;
-	uint64_t changes; /* that it includes */
+	uint64_t changes; /* the number of changes that the page includes */
 };
 
 struct outages {
 	const char *run_dir;
-	struct buffer seen; /* see summarize; only the thread that gets the status uses it */
-	uv_mutex_t lock;    /* of what follows */
+	struct buffer seen; /* the last result of summarize; used only by the status thread */
+	uv_mutex_t lock;    /* protects the fields below */
 	uv_cond_t wake;
 	uint64_t changes;
 	bool is_wanted;
@@ -42,7 +42,8 @@ struct outages {
 
 /* --- changes */
 
-/* What begins, prolongs or ends an outage, and whose journal can be had. */
+/* Summarizes the parts of the status that can begin, prolong or end an outage, and that decide
+ * whose journals are available. */
 static void summarize(const cJSON *status, struct buffer *out)
 {
 	const cJSON *item, *node;
@@ -61,8 +62,9 @@ static void summarize(const cJSON *status, struct buffer *out)
 	}
 }
 
-/* A restart in place may be over between two documents. It shows in the age of a resource, which is
- * counted in whole seconds. */
+/* Returns whether a resource has only just changed state. A restart in place may begin and end
+ * between two documents, and then shows only in the resource's age, which is counted in whole
+ * seconds. */
 static bool has_young_resource(const cJSON *status)
 {
 	const cJSON *role, *resource;
@@ -131,8 +133,8 @@ static struct page make_page(const char *run_dir, uint64_t changes)
 	return page;
 }
 
-/* Under the lock. A connection that was resumed for the previous page and has not returned is
- * gone. */
+/* Installs a new page and resumes its waiters; the caller holds the lock. A connection that was
+ * resumed for the previous page and has not returned is gone. */
 static void publish(struct outages *outages, struct page page)
 {
 	if (outages->page.response != NULL)
@@ -190,7 +192,7 @@ struct outages *outages_open(const char *run_dir)
 
 /* --- requests */
 
-/* The place of that connection; of NULL, a free place. */
+/* Returns the slot of a waiting connection, or a free slot if `connection` is NULL. */
 static struct waiter *find_waiter(struct outages *outages, const struct MHD_Connection *connection)
 {
 	for (unsigned i = 0; i < WAITERS_MAX; i++)
@@ -201,8 +203,8 @@ static struct waiter *find_waiter(struct outages *outages, const struct MHD_Conn
 
 static enum MHD_Result refuse(struct MHD_Connection *connection)
 {
-	struct MHD_Response *response =
-	    make_response("too many requests wait for the outages\n", "text/plain; charset=utf-8");
+	struct MHD_Response *response = make_response(
+	    "too many requests are waiting for /outages\n", "text/plain; charset=utf-8");
 
 	if (response == NULL)
 		return MHD_NO;
@@ -232,7 +234,8 @@ enum MHD_Result outages_answer(struct outages *outages, struct MHD_Connection *c
 		MHD_suspend_connection(connection);
 		uv_cond_signal(&outages->wake);
 	} else {
-		outages->is_wanted = true; /* which also frees the places of those that are gone */
+		/* a new page also frees the slots of connections that are gone */
+		outages->is_wanted = true;
 		uv_cond_signal(&outages->wake);
 		result = refuse(connection);
 	}

@@ -11,7 +11,7 @@
 
 #include "config/address.h"
 
-/* What follows the prefix; NULL: the text is missing or begins differently. */
+/* Returns the text after the prefix, or NULL if the text is missing or begins differently. */
 static const char *behind(const char *prefix, const char *text)
 {
 	const size_t length = strlen(prefix);
@@ -67,7 +67,8 @@ bool session_is_local(const char *host)
 	       address_is_loopback(&address);
 }
 
-/* Another port of this host is "same-site", and may be another user's. */
+/* "same-site" is refused, because it includes other ports of this host, which may belong to another
+ * user. */
 bool session_is_foreign(const char *host, const char *origin, const char *site)
 {
 	const char *authority = behind("http://", origin);

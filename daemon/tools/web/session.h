@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Who may use the local console, and for how long. The token in its address is exchanged once for a
- * secret that appears in no address. That secret travels in a header, because a browser would send
- * a cookie to every port of the host, also to another user's. No I/O happens here.
+ * Who may use the local console, and for how long. The token in the console's URL is exchanged once
+ * for a secret that appears in no URL. That secret travels in a header, because a browser would
+ * send a cookie to every port of the host, including another user's. No I/O happens here.
  */
 #pragma once
 
@@ -12,28 +12,30 @@
 
 enum {
 	SESSION_SECRET_BYTES = 64 + 1,    /* 256 bits in hexadecimal */
-	SESSION_TOKEN_MS = 5 * 60 * 1000, /* enough to set up a tunnel */
+	SESSION_TOKEN_MS = 5 * 60 * 1000, /* the token's lifetime: enough to set up a tunnel */
 };
 
-/* The caller fills in all but `is_open`. */
+/* The console's only session. The caller fills in all fields but `is_open`. */
 struct console_session {
 	char token[SESSION_SECRET_BYTES], secret[SESSION_SECRET_BYTES];
 	struct span idle;
-	struct instant used; /* last; at first, when the console began */
-	bool is_open;        /* the token is spent */
+	struct instant used; /* the last use; initially, when the console started */
+	bool is_open;        /* the token has been exchanged for the secret */
 };
 
-/* `authorization` is the value of that header, or NULL, here and below. A wrong token changes
- * nothing, so nobody can spend the token without knowing it. */
+/* Exchanges the token for the session. Here and below, `authorization` is the value of the
+ * Authorization header, or NULL. A wrong token changes nothing, so nobody can spend the token
+ * without knowing it. */
 bool session_open(struct console_session *session, const char *authorization, struct instant now);
 bool session_admits(const struct console_session *session, const char *authorization,
                     struct instant now);
 
-/* How long it lasts after `used`. */
+/* Returns how long the session, or the unspent token, stays valid after `used`. */
 struct span session_limit(const struct console_session *session);
 bool session_is_over(const struct console_session *session, struct instant now);
 
-/* Whether a Host header names loopback. Any port will do: that of a tunnel may differ. */
+/* Returns whether a Host header names the loopback interface. Any port is accepted, since a
+ * tunnel's port may differ. */
 bool session_is_local(const char *host);
 /* Whether the headers Origin and Sec-Fetch-Site, each NULL if missing, show that a page of another
  * origin has made the request. */

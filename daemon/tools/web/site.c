@@ -28,17 +28,17 @@ enum { EVENTS_STREAMS_MAX = 32 };
 
 enum { BLOCK_BYTES = 16 * 1024 };
 
-/* One event as it is sent. */
+/* One event, in the form in which it is sent. */
 struct news {
-	unsigned users; /* under the lock; the last user frees it */
+	unsigned users; /* a reference count, under the lock; the last user frees the event */
 	size_t length;
 	char text[];
 };
 
 struct stream {
-	struct events *events;             /* borrowed, as is the next */
-	struct MHD_Connection *connection; /* NULL: the slot is free */
-	struct news *sending;              /* NULL: everything until `taken` is sent */
+	struct events *events;             /* borrowed, as is `connection` */
+	struct MHD_Connection *connection; /* NULL if the slot is free */
+	struct news *sending;              /* NULL if all events up to `taken` have been sent */
 	size_t sent;
 	uint64_t taken;
 	bool is_suspended;
@@ -57,7 +57,7 @@ static void let_go(struct news *news)
 		free(news);
 }
 
-/* NULL without memory. It lives as long as the process. */
+/* Creates the event source, which lives as long as the process. Returns NULL if out of memory. */
 static struct events *events_open(void)
 {
 	struct events *events = calloc(1, sizeof *events);
@@ -163,7 +163,7 @@ static struct MHD_Response *events_stream(struct events *events, struct MHD_Conn
 }
 
 /* Health checks. A lease in the document counts until it expires, whatever has become of the
- * daemon, so a lost owner says no before another node says yes. */
+ * daemon, so a lost owner fails its check before another node passes. */
 
 enum { OK = 200, NOT_FOUND = 404, UNAVAILABLE = 503 };
 
@@ -174,8 +174,8 @@ static void add_sentences(struct buffer *text, const cJSON *list)
 	cJSON_ArrayForEach(sentence, list) buffer_add(text, "%s\n", cJSON_GetStringValue(sentence));
 }
 
-/* 200: the cluster is healthy, perhaps degraded; 503. `status` NULL: the daemon does not answer,
- * here and below. */
+/* Returns 200 if the cluster is healthy, even if degraded, and otherwise 503. Here and below,
+ * `status` is NULL if the daemon does not answer. */
 static unsigned verdicts_health(const cJSON *status, struct buffer *text)
 {
 	if (status == NULL) {
@@ -234,16 +234,16 @@ unsigned verdicts_role(const cJSON *status, const char *name, struct instant now
 
 enum { WHY_BYTES = 256 };
 
-/* The same series in each format. Both are owned; NULL: there was no memory. */
+/* The same metrics in both formats. Each response is owned, and is NULL if memory ran out. */
 struct metrics_pages {
 	struct MHD_Response *plain, *open;
 };
 
 struct site {
-	uv_mutex_t lock; /* of what follows, up to the blank line; only one thread publishes */
-	cJSON *status;   /* owned; NULL: the daemon does not answer */
+	uv_mutex_t lock; /* protects the fields up to the blank line; only one thread publishes */
+	cJSON *status;   /* owned; NULL if the daemon does not answer */
 	struct instant valid_until;
-	struct metrics_pages metrics; /* of `status` */
+	struct metrics_pages metrics; /* rendered from `status` */
 
 	struct host_names hosts;
 	struct MHD_Response *dashboard;
@@ -260,7 +260,7 @@ static void set_header(struct MHD_Response *response, const char *name, const ch
 	(void)MHD_add_response_header(response, name, value);
 }
 
-/* Takes the text out of the buffer. NULL without memory. */
+/* Makes a response from the buffer's text, and clears the buffer. Returns NULL if out of memory. */
 static struct MHD_Response *make_response(struct buffer *buffer, const char *type)
 {
 	struct MHD_Response *response = NULL;
@@ -348,7 +348,7 @@ static cJSON *replace(struct site *site, cJSON *status)
 	old = site->metrics;
 	site->metrics = metrics;
 	site->status = status;
-	/* Both on the clock of this host. */
+	/* The document's clock_ms and valid_until are both on this host's clock. */
 	site->valid_until =
 	    instant_plus((struct instant){0}, span_ms((int64_t)json_double(status, "clock_ms") +
 	                                              3 * WATCHERS_REPEAT_MS));
@@ -391,7 +391,7 @@ void site_lose(struct site *site, const char *why)
 
 /* --- requests */
 
-/* Sends and releases it. */
+/* Sends the response, and releases it. */
 static enum MHD_Result send_response(struct MHD_Connection *connection, unsigned status,
                                      struct MHD_Response *response)
 {
@@ -436,7 +436,8 @@ bool site_is_streaming(struct site *site, const struct MHD_Connection *connectio
 	return is_found;
 }
 
-/* Under the lock. NULL: there is none that can still be true. */
+/* Returns the status document, or NULL if there is none or it has expired. The caller holds the
+ * lock. */
 static const cJSON *status_at(const struct site *site, struct instant now)
 {
 	return instant_before(now, site->valid_until) ? site->status : NULL;
@@ -456,7 +457,7 @@ static enum MHD_Result answer_metrics(struct site *site, struct MHD_Connection *
 	return result;
 }
 
-/* `role` NULL: of the cluster. */
+/* Answers the health check of `role`, or of the cluster if `role` is NULL. */
 static enum MHD_Result answer_check(struct site *site, struct MHD_Connection *connection,
                                     const char *role, bool has_text)
 {
@@ -485,7 +486,8 @@ enum MHD_Result site_answer(struct site *site, struct MHD_Connection *connection
 		buffer_add(&text, "nothing can be changed here\n");
 		return send_text(connection, MHD_HTTP_METHOD_NOT_ALLOWED, &text);
 	}
-	/* A load balancer may send the name of its service, and a refusal would take that down. */
+	/* Answer health checks under any host name: a load balancer may send the name of its
+	 * service, and a refusal would take that service down. */
 	if (strcmp(path, "/healthz") == 0)
 		return answer_check(site, connection, NULL, is_known);
 	if (strncmp(path, role, strlen(role)) == 0)

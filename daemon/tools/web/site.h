@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The pages, made from the latest status document for as long as it can be true. A request costs
- * the daemon nothing.
+ * The pages of failoverd-web, made from the latest status document for as long as that is valid. A
+ * request costs the daemon nothing.
  */
 #pragma once
 
@@ -14,19 +14,20 @@
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 
-/* One self-contained page, which the build makes from the folder page/. */
+/* Returns the dashboard, one self-contained page that the build makes from the folder page/. */
 const char *dashboard_page(void);
-/* A Content-Security-Policy that allows only the script and style of that page. */
+/* Returns a Content-Security-Policy that allows only the dashboard's own script and style. */
 const char *dashboard_policy(void);
 
-/* 200: this host owns the role by a lease that has not expired, and the role is up; 404: there is
- * no such role; 503. */
+/* Returns the HTTP status of a role's health check: 200 if this host owns the role by an unexpired
+ * lease and the role is up, 404 if there is no such role, and otherwise 503. */
 unsigned verdicts_role(const cJSON *status, const char *name, struct instant now,
                        struct buffer *text);
 
 struct site;
 
-/* It lives as long as the process. It borrows `hosts`, for host_names_init, and `run_dir`. */
+/* Creates the site, which lives as long as the process. Borrows `hosts`, the list for
+ * host_names_init, and `run_dir`. */
 enum code site_open(struct site **site, const char *hosts, const char *run_dir,
                     struct error *error);
 /* Publishes a status document, and takes ownership of it. */
@@ -38,5 +39,6 @@ void site_lose(struct site *site, const char *why);
 /* Answers a request for `path`, from any thread. */
 enum MHD_Result site_answer(struct site *site, struct MHD_Connection *connection,
                             const char *method, const char *path);
-/* Whether the connection has one of the few event streams. From any thread. */
+/* Returns whether the connection carries one of the few event streams. May be called from any
+ * thread. */
 bool site_is_streaming(struct site *site, const struct MHD_Connection *connection);

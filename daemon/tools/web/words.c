@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The table lists what is permitted, so a new command or option of failoverd is not. An option has
- * its value in the same word, and no operand begins with a dash: failoverd therefore takes each
- * word for what it was taken for here.
+ * The table lists what is permitted, so a new command or option of failoverd is refused by default.
+ * An option has its value in the same word, and no operand begins with a dash, so failoverd
+ * interprets each word as this file does.
  */
 #include "daemon/tools/web/words.h"
 
@@ -21,7 +21,8 @@ static bool is_name(const char *word)
 	return value_identifier(word, name, NULL) == CODE_OK;
 }
 
-/* The name of a Windows service may have blanks and "$". No system's has a path in it. */
+/* Returns whether the word can be a service name. A Windows service name may contain blanks and
+ * "$", but on no system does it contain a path. */
 static bool is_service(const char *word)
 {
 	return strpbrk(word, "/\\") == NULL;
@@ -32,15 +33,15 @@ static bool is_address(const char *word)
 	return word[strspn(word, "0123456789abcdefABCDEF.:/")] == '\0';
 }
 
-/* The only remote command. It asks for no password, because there is no terminal. */
+/* The only permitted remote command. It asks for no password, because there is no terminal. */
 static const char *const remote[] = {"--", "ssh", "-o", "BatchMode=yes", "root@%m"};
 enum { REMOTE_WORDS = sizeof remote / sizeof *remote };
 
 static const struct row {
 	const char *name[NAME_WORDS];
-	unsigned operands; /* at most */
+	unsigned operands; /* the maximum number of operands */
 	bool (*first)(const char *word), (*others)(const char *word);
-	const char *options[ROW_OPTIONS]; /* one that ends in "=" has a value */
+	const char *options[ROW_OPTIONS]; /* an option that ends in "=" takes a value */
 	bool reads_files, takes_remote;
 } rows[] = {
     {{"move"}, 2, is_name, is_name, .options = {"--dry-run", "--wait"}},
@@ -121,7 +122,8 @@ static enum code permit(struct words *words, struct error *error)
 	for (unsigned at = words->name_count; at < words->count; at++) {
 		const char *word = words->items[at];
 
-		/* With an operand missing, "ssh" would take its place, and "-o" be the command. */
+		/* Accept the remote command only after all operands. Otherwise "ssh" would be taken
+		 * for the missing operand, and "-o" for the command. */
 		if (row->takes_remote && operands == row->operands &&
 		    at + REMOTE_WORDS == words->count && has_at(words, at, remote, REMOTE_WORDS))
 			break;

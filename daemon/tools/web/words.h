@@ -13,17 +13,17 @@
 enum {
 	WORDS_MAX = MEMBERS_MAX + 8,
 	WORD_BYTES = 320,
-	WORDS_BODY_BYTES = 4096, /* of a request */
+	WORDS_BODY_BYTES = 4096, /* the maximum size of a request body */
 };
 
 struct words {
 	unsigned count;
-	unsigned name_count; /* so many of them name the command */
+	unsigned name_count; /* the number of words that form the command's name */
 	bool reads_files;    /* the command takes --config, --key and --state-dir */
 	bool is_dry_run;
 	char items[WORDS_MAX][WORD_BYTES];
 };
 
-/* Reads `{"words": [...]}`. CODE_INVALID: the body is not of that form. CODE_DENIED: the console
- * does not run these words, and the error says which one is in the way. */
+/* Parses a body of the form `{"words": [...]}`, or returns CODE_INVALID. Returns CODE_DENIED if the
+ * console does not permit the command; the error then names the offending word. */
 enum code words_read(const char *body, size_t length, struct words *words, struct error *error);

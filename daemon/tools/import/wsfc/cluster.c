@@ -21,7 +21,7 @@
 #include "config/text.h"
 #include "daemon/tools/import/wsfc/unused.h"
 
-/* --- look-ups; names in Windows ignore case */
+/* --- lookups; Windows names ignore case */
 
 const char *wsfc_text(const struct wsfc_setting *settings, const char *name)
 {
@@ -67,7 +67,7 @@ bool wsfc_lists(const char *names, const char *name)
 
 /* --- UTF-16 (RFC 2781) to UTF-8 (RFC 3629) */
 
-enum { UNIT_BYTES = 2, UTF8_BYTES_MAX = 3 /* for each unit */ };
+enum { UNIT_BYTES = 2, UTF8_BYTES_MAX = 3 /* per UTF-16 unit */ };
 
 size_t encoding_room(size_t length)
 {
@@ -123,10 +123,11 @@ size_t encoding_to_utf8(const uint8_t *bytes, size_t length, char *out)
 }
 
 enum {
-	/* The smallest object in JSON has 13 bytes and becomes 134. */
+	/* The memory needed per byte of JSON: the smallest object has 13 bytes, and takes 134 once
+	 * parsed. */
 	GROWTH = 11,
 	SPARE_BYTES = 4096,
-	SHAPES_MAX = 4, /* nesting, as in {"value": [{"Name": ...}]} */
+	SHAPES_MAX = 4, /* the deepest nesting, as in {"value": [{"Name": ...}]} */
 	NUMBER_BYTES = 32,
 };
 
@@ -163,7 +164,8 @@ static void add_text(struct reader *reader, const char *text, size_t length)
 	reader->at += strlen(reader->at);
 }
 
-/* An object that was cut off has only the name of its type. */
+/* Returns whether the text is a .NET type name, which is all that remains of an object that -Depth
+ * cut off. */
 static bool is_type(const char *text)
 {
 	static const char *const begins[] = {"System.Object[]", "System.String[]",
@@ -190,7 +192,7 @@ static void add_string(struct reader *reader, const char *text)
 	}
 }
 
-/* The member that stands for an object, or NULL. */
+/* Returns the member that represents an object, "value" or else "Name", or NULL. */
 static cJSON *inner_of(const cJSON *item)
 {
 	cJSON *inner = cJSON_GetObjectItem(item, "value");
@@ -230,7 +232,7 @@ static void add_value(struct reader *reader, const cJSON *item, unsigned depth)
 	}
 }
 
-/* "" for null. */
+/* Converts a JSON value to text. A null becomes "". */
 static const char *text_of(struct reader *reader, const cJSON *item)
 {
 	const char *text = reader->at;
@@ -243,7 +245,8 @@ static const char *text_of(struct reader *reader, const cJSON *item)
 	return text;
 }
 
-/* Follows add_value. A string of which that takes only a part, or nothing, is not marked. */
+/* Marks the values that add_value reads. A string that add_value takes only in part, or not at all,
+ * stays unmarked. */
 static void use_value(cJSON *item, const struct wsfc_object *objects, unsigned depth)
 {
 	if (item == NULL || depth == SHAPES_MAX)
@@ -274,7 +277,8 @@ void wsfc_use(const struct wsfc_setting *settings, const char *name)
 
 /* --- objects */
 
-/* A section is a list, a single object, or a list with a count. */
+/* Returns the first object of a section, which is a list, a single object, or a list with a
+ * count. */
 static const cJSON *first_of(const cJSON *section)
 {
 	const cJSON *list = cJSON_GetObjectItem(section, "value");
@@ -333,8 +337,8 @@ static struct wsfc_object *objects_of(struct reader *reader, const cJSON *sectio
 
 typedef void detail_reader(struct reader *reader, struct wsfc_object *object, const cJSON *item);
 
-/* Each detail names its object. Those of one object are consecutive, so the previous object is
- * tried first. */
+/* Applies each detail to the object that it names. The details of one object are consecutive, so
+ * the previous object is tried first. */
 static void read_details(struct reader *reader, const cJSON *section, struct wsfc_object *objects,
                          detail_reader *apply)
 {
@@ -405,7 +409,7 @@ static void reverse(struct wsfc_setting **list)
 	*list = done;
 }
 
-/* --- all of it */
+/* --- the whole export */
 
 static void read_all(struct reader *reader, const cJSON *json)
 {
@@ -446,9 +450,9 @@ static enum code read_json(const cJSON *json, size_t length, struct wsfc *wsfc, 
 		return error_set(error, CODE_INVALID,
 		                 "not JSON; expected what export-wsfc.ps1 writes");
 	if (cJSON_GetObjectItem(json, "Get-ClusterNode") == NULL)
-		return error_set(error, CODE_INVALID,
-		                 "nothing from Get-ClusterNode in it; expected what "
-		                 "export-wsfc.ps1 writes");
+		return error_set(
+		    error, CODE_INVALID,
+		    "it has no output of Get-ClusterNode; expected what export-wsfc.ps1 writes");
 	const size_t size = length * GROWTH + SPARE_BYTES;
 	wsfc->memory = malloc(size);
 	if (wsfc->memory == NULL)

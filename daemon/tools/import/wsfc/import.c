@@ -77,7 +77,8 @@ enum code import_wsfc(struct import *import, const struct wsfc *wsfc, struct err
 
 static void add_part(struct wsfc_role *role, struct part *all, unsigned count, struct part *part);
 
-/* The names in brackets: "([IP Address]) and ([Cluster Disk 1])". */
+/* Adds the parts whose names are in brackets in `needs`, as in "([IP Address]) and ([Cluster Disk
+ * 1])". */
 static void add_needs(struct wsfc_role *role, struct part *all, unsigned count, const char *needs)
 {
 	for (const char *at = strchr(needs, '['); at != NULL; at = strchr(at + 1, '['))
@@ -86,7 +87,7 @@ static void add_needs(struct wsfc_role *role, struct part *all, unsigned count, 
 				add_part(role, all, count, &all[i]);
 }
 
-/* Marked before its dependencies are visited, so that a cycle ends. */
+/* Adds a part after its dependencies. The part is marked first, so that a cycle terminates. */
 static void add_part(struct wsfc_role *role, struct part *all, unsigned count, struct part *part)
 {
 	if (part->is_seen)
@@ -117,7 +118,8 @@ static void role_collect(const struct wsfc *wsfc, const struct wsfc_object *grou
 		add_part(role, all, count, &all[i]);
 }
 
-/* Until nothing is added: a service that is kept may need others in another group. */
+/* Finds the services that must stay in the Windows cluster. Repeats until none is added, since a
+ * kept service may need services in another group. */
 static void find_kept_services(struct import *import)
 {
 	struct wsfc_role role;
@@ -168,7 +170,8 @@ static void add_preferred(const struct import *import, struct wsfc_role *role, c
 	}
 }
 
-/* Preferred owners come first; a node that cannot own one of the resources is dropped. */
+/* Lists the role's nodes, preferred owners first. A node that cannot own one of the resources is
+ * left out. */
 static void role_find_nodes(const struct import *import, struct wsfc_role *role)
 {
 	bool is_left[MEMBERS_MAX];
@@ -185,10 +188,12 @@ enum {
 	PRIORITY_MAX = 10000,
 	HOURS = 24,
 	LIST_BYTES = 1500,
-	APART_BYTES = CONFIG_LINE_BYTES - 100, /* of names, before the last */
+	/* the longest list of role names to which one more may be added */
+	APART_BYTES = CONFIG_LINE_BYTES - 100,
 };
 
-/* Windows has some groups of its own; those of administrators have types from 100 on. */
+/* Group types. Windows has some groups of its own; the groups that administrators create have types
+ * from 100 on. */
 enum type { ORDINARY, CORE, STORAGE, TYPES = 6 };
 
 static enum type type_of(const struct wsfc_object *group)
@@ -199,7 +204,7 @@ static enum type type_of(const struct wsfc_object *group)
 	return type == CORE ? CORE : type >= STORAGE && type < TYPES ? STORAGE : ORDINARY;
 }
 
-/* --- which parts are resources */
+/* --- which parts become resources */
 
 static bool has_fate(const struct wsfc_role *role, enum fate fate)
 {
@@ -214,7 +219,8 @@ static bool has_program(const struct wsfc_role *role)
 	return has_fate(role, FATE_SERVICE) || has_fate(role, FATE_PROCESS);
 }
 
-/* A host runs a service only once: roles that need the same one share it. */
+/* Names a service's resource. A host runs a service only once, so roles that need the same service
+ * share one resource. */
 static const char *name_service(struct import *import, struct part *part)
 {
 	const char *service = wsfc_text(part->source->parameters, "ServiceName");
@@ -230,7 +236,7 @@ static const char *name_service(struct import *import, struct part *part)
 	return name;
 }
 
-/* The first address that each of the nodes can have; NULL: there is none. */
+/* Returns the first address that every node of the role can have, or NULL. */
 static const struct part *find_address(const struct import *import, const struct wsfc_role *role)
 {
 	for (unsigned i = 0; i < role->part_count; i++)
@@ -240,7 +246,8 @@ static const struct part *find_address(const struct import *import, const struct
 	return NULL;
 }
 
-/* Without an address that can move, the role's DNS name points to the owner. */
+/* Returns whether a part is imported as a resource. A network name is imported only if no address
+ * can move; the DNS name then points to the owner. */
 static bool is_resource(const struct import *import, const struct wsfc_role *role,
                         const struct part *part, const struct part *address)
 {
@@ -260,8 +267,8 @@ static bool has_name(const struct wsfc_role *role, const char *name)
 	return false;
 }
 
-/* They come last, so that a load balancer finds the role when all of it is up. `count`: the
- * resources so far. */
+/* Names the health port resources. They start last, so that a load balancer finds the role only
+ * when all of it is up. `count` is the number of resources so far. */
 static void name_ports(struct import *import, struct wsfc_role *role, unsigned count)
 {
 	for (unsigned i = 0; i < role->part_count && count < CONFIG_ROLE_RESOURCES_MAX; i++) {
@@ -318,7 +325,8 @@ static void write_role_nodes(struct import *import, const struct wsfc_role *role
 		                                                  : "");
 }
 
-/* Whether the order of the role says all of it: "([A]) and ([B])", of resources that it has. */
+/* Returns whether the role's start order fully expresses the dependencies `needs`: they must have
+ * the form "([A]) and ([B])", and name only imported resources. */
 static bool is_order(const struct wsfc_role *role, const char *needs)
 {
 	static const char between[] = " and ";
@@ -382,7 +390,7 @@ static double priority_of(const struct wsfc_object *group)
 	return priority > PRIORITY_MAX ? PRIORITY_MAX : priority >= 0 ? priority : 0;
 }
 
-/* It matters only where it differs. */
+/* Writes `priority`, but only if the groups differ in their priorities. */
 static void write_priority(struct import *import, const struct wsfc_role *role)
 {
 	const double priority = priority_of(role->group);
@@ -395,7 +403,7 @@ static void write_priority(struct import *import, const struct wsfc_role *role)
 		}
 }
 
-/* Whether two groups have one of their first classes in common. */
+/* Returns whether two groups share an anti-affinity class, among the first CLASSES_MAX of each. */
 static bool are_apart(const struct wsfc_object *one, const struct wsfc_object *other)
 {
 	const char *at = wsfc_text(one->settings, "AntiAffinityClassNames");
@@ -454,7 +462,7 @@ static void write_role(struct import *import, struct wsfc_role *role)
 	sheet_section(sheet, "role", role->name);
 	write_role_nodes(import, role);
 	write_resources(import, role);
-	if (!role->is_beside) { /* else the Windows cluster decides where it is */
+	if (!role->is_beside) { /* otherwise the Windows cluster decides where the role runs */
 		write_failback(import, role);
 		write_priority(import, role);
 		write_apart(import, role);
@@ -465,7 +473,7 @@ static void write_role(struct import *import, struct wsfc_role *role)
 
 /* --- groups */
 
-/* What stays in the Windows cluster, in one remark. */
+/* Writes one remark that lists the resources that stay in the Windows cluster. */
 static void remark_staying(struct import *import, const struct wsfc_role *role)
 {
 	char list[LIST_BYTES] = "";
@@ -491,7 +499,8 @@ static void remark_all(struct import *import, const struct wsfc_role *role)
 		             role->group->name);
 }
 
-/* Writes the sections of its resources. One that another role has written is not repeated. */
+/* Writes the sections of the role's resources, except those that another role has already
+ * written. */
 static void write_parts(struct import *import, const struct wsfc_role *role)
 {
 	if (role->follow != NULL)

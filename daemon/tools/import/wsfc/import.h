@@ -16,10 +16,11 @@
 
 struct import_node {
 	const struct wsfc_object *source;
-	const char *name; /* in the configuration */
+	const char *name; /* the node's name in the new configuration */
 };
 
-/* A service of which a host runs only one copy: several roles may need it. */
+/* A Windows service and its resource. A host runs only one copy of a service, so several roles may
+ * share the resource. */
 struct import_service {
 	const char *service, *resource;
 };
@@ -39,102 +40,107 @@ struct import {
 	unsigned kept_count;
 	const char *kept[NAMES_MAX]; /* services that a remaining resource depends on */
 	unsigned port_count;
-	uint16_t ports[NAMES_MAX]; /* of the health ports so far */
+	uint16_t ports[NAMES_MAX]; /* the health ports assigned so far */
 	unsigned role_count;
 	struct import_role roles[ROLES_MAX];
 	struct names members, role_names, resources, matches;
 };
 
-/* Fills *import, which must be zeroed but for sheet.digest_key. CODE_TOO_LARGE: the result exceeds
- * the size of a configuration. */
+/* Translates the cluster into *import, which must be zeroed except for sheet.digest_key. Returns
+ * CODE_TOO_LARGE if the result exceeds the maximum size of a configuration. */
 enum code import_wsfc(struct import *import, const struct wsfc *wsfc, struct error *error);
 
 /* Writes the sections of the cluster and its members. */
 void import_members(struct import *import);
 void import_group(struct import *import, const struct wsfc_object *group);
 
-/* The interface of a node in a network, or NULL. */
+/* Returns the node's interface in the named network, or NULL. */
 const struct wsfc_object *import_interface(const struct import *import,
                                            const struct import_node *node, const char *network);
 
-/* --- types of resources */
+/* --- what becomes of each type of resource */
 
 enum fate {
 	FATE_ADDRESS, /* becomes type vip */
-	FATE_NAME,    /* a record in the DNS */
+	FATE_NAME,    /* becomes a DNS record */
 	FATE_SERVICE, /* becomes type service */
 	FATE_PROCESS, /* becomes type process */
-	FATE_STAYS,   /* runs only in a Windows cluster: its role is followed */
-	FATE_WITNESS, /* has its section already */
+	FATE_STAYS,   /* runs only in a Windows cluster; the imported role follows its group */
+	FATE_WITNESS, /* is covered by the witness section */
 	FATE_REMARK,  /* has no equivalent */
 };
 
 struct kind {
-	const char *type; /* as Get-ClusterResource calls it */
+	const char *type; /* the type's name in Get-ClusterResource */
 	enum fate fate;
-	const char *instead; /* what to do */
+	const char *instead; /* the advice to give if the resource is not imported */
 };
 
-/* Never NULL: an unknown type is taken for a third party's. */
+/* Returns the kind of a resource, never NULL: an unknown type is assumed to be a third party's. */
 const struct kind *kind_of(const struct wsfc_object *resource);
 
-/* Splits a command line as the C runtime of Windows does. Returns false if it is empty or too
+/* Splits a command line as the Windows C runtime does. Returns false if the line is empty or too
  * long. */
 bool command_line_read(const char *text, struct command *command);
 
 /* --- a role under construction: the resources of a group, in start order */
 
-enum { ROLE_PARTS_MAX = 64 /* of a group; a role has fewer */ };
+enum { ROLE_PARTS_MAX = 64 /* per Windows group; a role holds fewer */ };
 
 struct part {
 	const struct wsfc_object *source;
 	const struct kind *kind;
-	const char *name; /* in the configuration; NULL: it is not there */
-	const char *port; /* the resource for its ProbePort; NULL: none */
-	bool is_written;  /* by another role */
-	bool is_seen;     /* while they are put in order */
-	bool is_kept;     /* it remains in the Windows cluster */
+	/* the resource's name in the new configuration; NULL if it is not imported */
+	const char *name;
+	const char *port; /* the name of the resource for its ProbePort, or NULL */
+	bool is_written;  /* another role has already written the resource's section */
+	bool is_seen;     /* already visited while the parts are sorted */
+	bool is_kept;     /* the resource remains in the Windows cluster */
 };
 
 struct wsfc_role {
 	const struct wsfc_object *group;
 	const char *name;
-	bool is_beside;     /* a part of it stays in the Windows cluster, and the role follows it */
-	const char *follow; /* the resource by which it does so */
+	/* part of the group stays in the Windows cluster, and the role follows it */
+	bool is_beside;
+	const char *follow; /* the name of the resource that follows the group */
 	unsigned node_count;
-	const struct import_node *nodes[MEMBERS_MAX]; /* best first */
+	const struct import_node *nodes[MEMBERS_MAX]; /* the role's nodes, most preferred first */
 	unsigned part_count, left_out;
 	struct part parts[ROLE_PARTS_MAX];
 };
 
-/* Whether each of its nodes can have the address. */
+/* Returns whether every node of the role can have the part's address. */
 bool role_reaches(const struct import *import, const struct wsfc_role *role,
                   const struct part *part);
 
-/* The section of one resource, with remarks on what is lost. */
+/* Writes the section of one resource, with remarks on the settings that are lost. */
 void part_write(struct import *import, const struct wsfc_role *role, const struct part *part);
-/* The ProbePort of an address; 0: it has none. */
+/* Returns the ProbePort of an address, or 0 if it has none. */
 double part_probe_port(const struct part *part);
-/* The section of the resource for it. */
+/* Writes the section of the health_port resource for the part's ProbePort. */
 void part_write_port(struct import *import, const struct wsfc_role *role, const struct part *part);
-/* The section of the resource by which the role follows its group. */
+/* Writes the section of the resource by which the role follows its group. */
 void follow_write(struct import *import, const struct wsfc_role *role);
-/* A [match] for each registry checkpoint of an imported part, and a remark for each checkpoint. */
+/* Writes a [match] for each registry checkpoint of an imported part, and a remark for each
+ * checkpoint. */
 void checkpoints_write(struct import *import, const struct wsfc_role *role,
                        const struct part *part);
-/* Only a remark: what to do instead. */
+/* Writes a remark on what to do instead of a part that is not imported. */
 void part_remark(struct import *import, const struct wsfc_role *role, const struct part *part);
-/* Offers the key `spn`, if the role had a name. */
+/* Suggests the key `spn` in a comment, if the group had a network name. */
 void role_write_spn(struct import *import, const struct wsfc_role *role);
 
 /* --- removal.c */
 
-/* Whether this '[' of a dependency expression begins its name, which may contain brackets. */
+/* Returns whether the part's name starts at this '[' of a dependency expression. Names may contain
+ * brackets. */
 bool part_is_named_at(const struct part *part, const char *bracket);
-/* Keeps from the import what the remaining parts depend on, also those of groups seen before.
- * Sets is_beside. */
+/* Excludes from the import every part that a remaining resource depends on, including resources of
+ * groups seen before. Sets role->is_beside. */
 void removal_find_staying(struct import *import, struct wsfc_role *role);
 /* Writes the commands that take the imported parts out of the Windows cluster. */
 void removal_write(struct sheet *sheet, const struct wsfc_role *role);
-/* Formats a literal string of PowerShell. False: a cmdlet might take it for something else. */
+/* Quotes `name` as a PowerShell string literal. Returns false if a cmdlet might interpret it
+ * differently. */
 bool powershell_quote(const char *name, struct text *out);

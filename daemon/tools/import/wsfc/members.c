@@ -10,15 +10,15 @@
 #include "config/text.h"
 #include "config/value.h"
 
-enum { NETWORKS_MAX = 16, NOT_USED = 0 /* role of a network: the cluster does not use it */ };
+enum { NETWORKS_MAX = 16, NOT_USED = 0 /* the Role of a network that the cluster does not use */ };
 
-/* Of Get-ClusterNetwork, by their numbers. */
+/* The network roles of Get-ClusterNetwork, indexed by their numbers. */
 static const char *const network_roles[] = {"None", "Cluster", "Client", "ClusterAndClient", NULL};
 
 /* --- networks */
 
-/* Formats the address of a node in a network. Returns the setting of the interface that has it;
- * NULL: there is no usable one. */
+/* Formats a node's address in a network. Returns the name of the interface setting that holds the
+ * address, or NULL if there is no usable address. */
 static const char *address_in(const struct import *import, const struct import_node *node,
                               const char *network, char text[ADDRESS_TEXT_BYTES])
 {
@@ -60,8 +60,8 @@ static void add_networks(const struct import *import, int role, struct networks 
 	}
 }
 
-/* A path pairs the n-th addresses of all members. So this picks the networks that all nodes share,
- * client networks first; if there are none, each node uses its own. */
+/* Picks the networks that all nodes share, client networks first, because a path pairs the n-th
+ * addresses of all members. If no network is shared, each node uses its own. */
 static void find_networks(const struct import *import, struct networks *networks)
 {
 	*networks = (struct networks){.is_one_subnet = true};
@@ -76,7 +76,7 @@ static void find_networks(const struct import *import, struct networks *networks
 
 /* --- sections */
 
-/* How long a node could be silent, in seconds. */
+/* Returns how long the Windows cluster tolerated a silent node, in seconds. */
 static double patience_s(const struct import *import, bool is_one_subnet)
 {
 	const struct wsfc_setting *of = import->wsfc->cluster.settings;
@@ -91,14 +91,15 @@ static double patience_s(const struct import *import, bool is_one_subnet)
 }
 
 enum {
-	PATIENCE_DEFAULT_S = 20, /* since Windows Server 2019 */
+	PATIENCE_DEFAULT_S = 20, /* the default since Windows Server 2019 */
 	LEASE_LAN_S = 2,
 	LEASE_WAN_S = 10,
-	LEASE_MAX_S = 55, /* with the release, less than the minute that a passive witness allows */
+	/* with the release, this stays below the minute that a passive witness allows */
+	LEASE_MAX_S = 55,
 };
 
-/* The hosts are known to live with that patience; backups may pause them for longer than a preset
- * allows. */
+/* Writes [cluster], with a lease that matches the Windows cluster's tolerance of silence. The hosts
+ * are known to work with that value, and backups may pause them for longer than a preset allows. */
 static void write_cluster(struct import *import, const struct networks *networks)
 {
 	struct sheet *sheet = &import->sheet;
@@ -196,7 +197,7 @@ static void write_nodes(struct import *import, const struct networks *networks)
 
 /* --- the witness */
 
-/* The host in "\\host\share". */
+/* Extracts the host from "\\host\share". */
 static const char *host_of(const char *share, char host[NAME_BYTES])
 {
 	const char *begin = share + strspn(share, "\\/");
@@ -212,7 +213,8 @@ static unsigned count_votes(const struct import *import)
 	return count;
 }
 
-/* In a directory of its own: the Windows cluster may continue to use the share. */
+/* Writes a witness on the file share, in a directory of its own, because the Windows cluster may
+ * continue to use the share. */
 static void write_share(struct import *import, const char *share)
 {
 	struct sheet *sheet = &import->sheet;
@@ -240,7 +242,8 @@ static void write_share(struct import *import, const char *share)
 	sheet_key(sheet, "id", "<the id that `failoverd witness init` prints>");
 }
 
-/* Adding a voter to an odd number only adds something that can fail. */
+/* Writes a witness if the number of votes is even. With an odd number, another voter would only add
+ * something that can fail. */
 static void write_witness(struct import *import)
 {
 	struct sheet *sheet = &import->sheet;

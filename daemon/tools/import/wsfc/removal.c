@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What may be removed from the Windows cluster, and the commands that do it. Stopping a resource
- * there also stops all that depend on it, so nothing is imported that a remaining resource needs.
- * A group is removed only when it is empty: without -RemoveResources, Windows checks that, too.
+ * Decides what may be removed from the Windows cluster, and writes the commands that do it.
+ * Stopping a resource there also stops its dependants, so nothing is imported that a remaining
+ * resource needs. A group is removed only when it is empty: without -RemoveResources, Windows
+ * checks that, too.
  */
 #include "daemon/tools/import/wsfc/import.h"
 
@@ -28,7 +29,7 @@ bool part_is_named_at(const struct part *part, const char *bracket)
 	       bracket[1 + length] == ']';
 }
 
-/* True also if the export does not say. */
+/* Returns whether `part` depends on `other`, which is assumed if the export does not say. */
 static bool depends_on(const struct part *part, const struct part *other)
 {
 	const char *needs = part->source->needs;
@@ -40,7 +41,8 @@ static bool depends_on(const struct part *part, const struct part *other)
 	return false;
 }
 
-/* A host has a service once: a role that shared it with the Windows cluster would stop it. */
+/* Returns whether the part's service must stay in the Windows cluster. A host has only one copy of
+ * a service, so a role that shared it with the Windows cluster would stop it. */
 static bool is_kept_service(const struct import *import, const struct part *part)
 {
 	const char *service = wsfc_text(part->source->parameters, "ServiceName");
@@ -71,7 +73,8 @@ void removal_find_staying(struct import *import, struct wsfc_role *role)
 {
 	for (unsigned i = 0; i < role->part_count; i++) {
 		struct part *part = &role->parts[i];
-		/* Those that were left out may depend on anything. */
+		/* If resources were left out of the role, keep every part, since they may depend on
+		 * any. */
 		if (role->left_out > 0 || is_kept_service(import, part) ||
 		    (!is_program(part) && !is_access_point(part)))
 			keep(import, role, part);

@@ -73,7 +73,8 @@ static bool begins_with_any(const char *text, const char *const *heads)
 	return false;
 }
 
-/* Setup adds some of its services as a Generic Service. Integration Services are not among them. */
+/* Returns whether the resource belongs to SQL Server, whose setup adds some services as a Generic
+ * Service. Integration Services do not count. */
 static bool is_of_sql_server(const struct wsfc_object *resource, const char *type)
 {
 	static const char *const types[] = {"SQL Server", "Analysis Services", NULL};
@@ -153,7 +154,7 @@ enum {
 	MS_MAX = 24 * 3600 * 1000,
 	RESTARTS_DEFAULT = 3,
 	RESTART_PERIOD_DEFAULT_MS = 15 * 60 * 1000,
-	DONT_RESTART = 0, /* RestartAction */
+	DONT_RESTART = 0, /* values of RestartAction */
 	MAY_FAIL_OVER = 2,
 };
 
@@ -173,7 +174,7 @@ static void name_subject(const struct wsfc_role *role, const struct part *part,
 
 /* --- addresses */
 
-/* The prefix length of a mask such as 255.255.255.0; 0 if it is invalid. */
+/* Returns the prefix length of a mask such as 255.255.255.0, or 0 if the mask is invalid. */
 static unsigned bits_of(const char *mask)
 {
 	struct address address;
@@ -185,7 +186,8 @@ static unsigned bits_of(const char *mask)
 	return bits;
 }
 
-/* In Azure the address has a mask of its own, and the network the right one. */
+/* Returns an address's prefix length. In Azure the address has a /32 mask, so the network's mask is
+ * used instead. */
 static unsigned prefix_of(const struct import *import, const struct part *part)
 {
 	const struct wsfc_setting *parameters = part->source->parameters;
@@ -216,7 +218,7 @@ static void remark_prefix(struct sheet *sheet, const struct wsfc_role *role,
 	             subject, bits);
 }
 
-/* Appends "ADDRESS/LENGTH", or a placeholder. Returns whether that is an IPv4 address. */
+/* Appends "ADDRESS/LENGTH", or a placeholder. Returns whether an IPv4 address was appended. */
 static bool add_address(const struct import *import, const struct part *part, struct text *list,
                         struct address *address)
 {
@@ -245,7 +247,8 @@ static bool add_address(const struct import *import, const struct part *part, st
 	return is_ipv4;
 }
 
-/* An interface can be named by an IPv4 network in which it has an address. */
+/* Writes a vip resource. For IPv4 the interface is named by the network in which it has an
+ * address. */
 static void write_address(struct import *import, const struct wsfc_role *role,
                           const struct part *part)
 {
@@ -270,8 +273,9 @@ static void write_address(struct import *import, const struct wsfc_role *role,
 
 /* --- following a group that stays */
 
-/* The service of a clustered instance of SQL Server runs only on the node that has the group. That
- * is not so for an availability group, whose resource has another type. */
+/* Makes the role follow the service of a clustered SQL Server instance, which runs only on the node
+ * that has the group. That does not hold for an availability group, whose resource has another
+ * type. */
 static bool write_followed_instance(struct sheet *sheet, const struct part *part)
 {
 	const char *instance = wsfc_text(part->source->parameters, "InstanceName");
@@ -288,10 +292,11 @@ static bool write_followed_instance(struct sheet *sheet, const struct part *part
 	return true;
 }
 
-/* A group in several subnets has only the address of its owner's subnet online. */
+/* All addresses of the group are listed, because a group in several subnets has only the address of
+ * its owner's subnet online. */
 void follow_write(struct import *import, const struct wsfc_role *role)
 {
-	enum { ADDRESSES_MAX = 32 }; /* these fit into a line */
+	enum { ADDRESSES_MAX = 32 }; /* as many as fit into a line */
 	struct sheet *sheet = &import->sheet;
 	struct text list = {0};
 	struct address address;
@@ -323,7 +328,7 @@ double part_probe_port(const struct part *part)
 	           : 0;
 }
 
-/* False: it is no port, or is taken. */
+/* Reserves a health port. Returns false if the number is not a valid port, or is taken. */
 static bool claim_port(struct import *import, double port)
 {
 	enum { CLUSTER_PORT = 7360 };
@@ -387,7 +392,7 @@ static void write_name(struct import *import, const struct part *part)
 	sheet_key(sheet, "server", "<address of a domain controller that serves the zone>");
 }
 
-/* The first address of the role, for people. */
+/* Returns the role's first address, for use in remarks. */
 static const char *address_of(const struct wsfc_role *role)
 {
 	for (unsigned i = 0; i < role->part_count; i++) {
@@ -400,7 +405,8 @@ static const char *address_of(const struct wsfc_role *role)
 	return "ADDRESS";
 }
 
-/* The export does not say whether clients use Kerberos, nor for which class of service. */
+/* The key is only suggested, because the export does not say whether clients use Kerberos, nor for
+ * which class of service. */
 void role_write_spn(struct import *import, const struct wsfc_role *role)
 {
 	char name[256];
@@ -414,7 +420,8 @@ void role_write_spn(struct import *import, const struct wsfc_role *role)
 	}
 }
 
-/* Windows disables the computer object of a name that is removed. */
+/* Warns that Kerberos stops working, because Windows disables the computer object of a name that is
+ * removed. */
 static void remark_kerberos(struct sheet *sheet, const char *subject)
 {
 	sheet_remark(sheet,
@@ -426,7 +433,8 @@ static void remark_kerberos(struct sheet *sheet, const char *subject)
 
 /* --- programs */
 
-/* A key that has a parameter as its value; `value` is NULL if that cannot be. */
+/* Writes a key whose value comes from the parameter `name`. If `value` is NULL, writes the
+ * placeholder `wanted`. */
 static void write_parameter(struct sheet *sheet, const char *key, const char *value,
                             const char *wanted, const struct wsfc_setting *parameters,
                             const char *name)
@@ -447,7 +455,8 @@ static void write_service(struct import *import, const struct part *part)
 	                part->source->parameters, "ServiceName");
 }
 
-/* Without an ending, the first word may be a part of a path with blanks: "C:\Program". */
+/* Returns whether the program has a file name extension. Without one, the first word may be only
+ * part of a path with blanks, as in "C:\Program". */
 static bool has_ending(const char *program)
 {
 	const char *dot = strrchr(program, '.');
@@ -492,7 +501,8 @@ static void write_start_parameters(struct sheet *sheet, const struct wsfc_settin
 	                "<its StartupParameters>", parameters, "StartupParameters");
 }
 
-/* Only a comment: the export has no port, and a wrong one would fail a healthy service. */
+/* Suggests a probe in a comment only: the export has no port, and a wrong port would fail a healthy
+ * service. */
 static void write_probe(struct sheet *sheet, const struct wsfc_role *role)
 {
 	const char *address = address_of(role);
@@ -554,8 +564,9 @@ static void remark_checkpoint(struct import *import, const char *subject,
 	             match != NULL ? "] reports a node that differs." : "");
 }
 
-/* Returns the name of the section. NULL: there is no room for one, or the checkpoint is of a
- * cryptographic key, whose name begins with the number of a provider. */
+/* Writes a [match] for a registry checkpoint, and returns its name. Returns NULL if there is no
+ * room, or if the checkpoint is for a cryptographic key, whose name begins with a provider's
+ * number. */
 static const char *write_match(struct import *import, const struct wsfc_role *role,
                                const struct part *part, const char *key)
 {
@@ -566,7 +577,7 @@ static const char *write_match(struct import *import, const struct wsfc_role *ro
 	if (!begins_with_any(key, hives) || length >= (int)sizeof path ||
 	    import->matches.count == CONFIG_MATCHES_MAX)
 		return NULL;
-	while (path[length - 1] == '\\') /* it would name the default value */
+	while (path[length - 1] == '\\') /* a trailing backslash would name the default value */
 		path[--length] = '\0';
 	if (!sheet_can_hold(path) ||
 	    parse_registry(path, (char[CONFIG_PATH_BYTES]){0}, NULL) != CODE_OK)
@@ -692,7 +703,7 @@ void part_remark(struct import *import, const struct wsfc_role *role, const stru
 	} else {
 		sheet_remark(sheet, "%s: %s.%s", subject, instead_of(import, role, part), settings);
 	}
-	/* An imported role may not work without it. */
+	/* Put this remark first, because the imported role may not work without the resource. */
 	if (role->name != NULL && part->kind->fate != FATE_ADDRESS)
 		sheet_make_urgent(sheet, from);
 	for (const struct wsfc_setting *at = source->checkpoints; at != NULL; at = at->next)

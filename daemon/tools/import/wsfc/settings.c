@@ -10,14 +10,15 @@
 
 #include "config/text.h"
 
-/* A state, an identity, or translated elsewhere. */
+/* Matches every value, for a setting that is a state or an identity, or is translated elsewhere. */
 static const char EVERY[] = "*";
 
 struct known {
 	const char *of;
-	const char *name;    /* may end in '*' */
-	const char *values;  /* that need no remark, separated by '|' */
-	const char *instead; /* for other values; NULL: failoverd has no such feature */
+	const char *name;   /* may end in '*' */
+	const char *values; /* the values that need no remark, separated by '|' */
+	/* the advice for other values; NULL if failoverd has no such feature */
+	const char *instead;
 };
 
 static const struct known table[] = {
@@ -97,7 +98,7 @@ static const struct known table[] = {
     {"Physical Disk", "*", EVERY, NULL},
 };
 
-/* One '*' matches any text. */
+/* Returns whether the name matches the pattern, in which a single '*' matches any text. */
 static bool fits(const char *pattern, const char *name)
 {
 	const char *star = strchr(pattern, '*');
@@ -133,7 +134,8 @@ static bool needs_nothing(const struct known *known, const char *text)
 	}
 }
 
-/* An unknown parameter may be a credential, and the new file goes to every member. */
+/* Returns a setting's value for display. The value of an unknown parameter is hidden, since it may
+ * be a credential and the new file goes to every member. */
 static const char *shown(const char *of, const struct wsfc_setting *setting)
 {
 	return find(of, setting->name) == NULL ? "(see the cluster)" : setting->text;
@@ -172,7 +174,8 @@ bool known_is_section(const char *name)
 void known_remark(struct sheet *sheet, const char *subject, const char *of,
                   const struct wsfc_setting *settings)
 {
-	/* The other common properties tune the cluster service, and each version adds more. */
+	/* Unknown common properties get no remark: they tune the cluster service, and each version
+	 * adds more. */
 	const bool is_common =
 	    strcmp(of, "cluster") == 0 || strcmp(of, "group") == 0 || strcmp(of, "resource") == 0;
 	for (; settings != NULL; settings = settings->next) {

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Lists the values of an export that were not used. It knows no property, so it misses none. Equal
- * values of a property share an entry, which keeps the defaults of many objects short.
+ * Lists the values of an export that were not used. This code knows no property by name, so it
+ * misses none. Equal values of a property share an entry, which keeps the defaults of many objects
+ * short.
  *
- * cJSON has no field for its user. `valueint`, which only repeats `valuedouble`, holds the line,
- * and is negative when marked.
+ * cJSON has no field for user data. So `valueint`, which only repeats `valuedouble`, holds the
+ * line, and is negative once the value is marked.
  */
 #include "daemon/tools/import/wsfc/unused.h"
 
@@ -15,7 +16,7 @@
 #include "config/text.h"
 #include "daemon/tools/import/wsfc/settings.h"
 
-/* --- lines, of which cJSON keeps none; it has checked the syntax */
+/* --- line numbers, which cJSON does not keep; cJSON has already checked the syntax */
 
 struct scanner {
 	const char *at, *end;
@@ -33,7 +34,8 @@ static bool is_between(char c)
 	return (unsigned char)c <= ' ' || strchr(",:]}", c) != NULL;
 }
 
-/* Passes a name, a plain value or an opening bracket. Returns its line; 0: there is none. */
+/* Skips a name, a plain value or an opening bracket, and returns its line, or 0 at the end of the
+ * text. */
 static int scan(struct scanner *scanner)
 {
 	while (scanner->at < scanner->end && is_between(*scanner->at))
@@ -80,7 +82,7 @@ void unused_mark(cJSON *value)
 /* --- the list */
 
 enum {
-	ENTRIES_MAX = REMARKS_BYTES / 4, /* the lines of more would not fit */
+	ENTRIES_MAX = REMARKS_BYTES / 4, /* more entries would not fit into the remarks */
 	SECTION_BYTES = 64,
 	ENTRY_BYTES = 256,
 	SHOWN_BYTES = 120,
@@ -94,8 +96,8 @@ struct entry {
 };
 
 struct list {
-	struct entry place;    /* of the value that is being visited */
-	size_t count, surplus; /* entries, and values beyond them */
+	struct entry place;    /* the section and path of the value that is being visited */
+	size_t count, surplus; /* the number of entries, and of values that did not fit */
 	int surplus_line;
 	struct entry entries[ENTRIES_MAX];
 };
@@ -128,8 +130,9 @@ static void add_entry(struct list *list, const cJSON *value, bool is_private)
 		                                    : "null");
 }
 
-/* A parameter is an object with a name and a value, and is listed as "NAME = VALUE". It may be a
- * credential, and the new file goes to every member. */
+/* Collects the unused values below `value`. A parameter, an object with a name and a value, is
+ * listed as "NAME = VALUE"; an unknown one's value is hidden, since it may be a credential and the
+ * new file goes to every member. */
 static void collect(struct list *list, const cJSON *value, bool is_private)
 {
 	char *path = list->place.text;

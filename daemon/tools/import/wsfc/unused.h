@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Accounts for every value of an export. A value counts as unused until the importer marks it,
- * which it does where it writes the value or its meaning; to look at a value is not to use it.
+ * which the importer does when it writes the value or its meaning. Merely reading a value does not
+ * use it.
  */
 #pragma once
 
@@ -10,12 +11,13 @@
 
 #include "daemon/tools/import/sheet.h"
 
-/* Gives each value of `json`, an object that was parsed from `text`, its line, and no mark.
- * Returns the line of any text behind the object, or 0. */
+/* Records the line of each value in `json`, which was parsed from `text`, and leaves the values
+ * unmarked. Returns the line of any text after the object, or 0. */
 unsigned unused_begin(cJSON *json, const char *text, size_t length);
 
-/* Marks one string, number or other value without members. */
+/* Marks a string, a number or another value without members as used. */
 void unused_mark(cJSON *value);
 
-/* Remarks on all values without a mark, with their paths and lines. False: out of memory. */
+/* Writes remarks that list all unmarked values, with their paths and lines. Returns false if out of
+ * memory. */
 bool unused_remark(struct sheet *sheet, const cJSON *json);
