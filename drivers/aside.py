@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Where drivers keep what a copy would lose by following the primary, and how they report that.
+"""Sets aside the data that a copy would lose by following the primary, and reports that.
 
 Only an operator's command removes writes that the primary may lack. In all functions, `parent` is a
-directory of the driver that is not replicated.
-"""
+directory of the driver that is not replicated."""
 
 import os
 import time
@@ -15,28 +14,28 @@ if TYPE_CHECKING:
     from driver import Facts
 
 REPORT = "kept"
-#: The ends of names: for the last writes of an asynchronous primary, which any takeover loses, and
-#: for files that the primary has deleted all at once.
+#: Name suffixes of set-aside copies: for the last writes of an asynchronous primary, which any
+#: takeover loses, and for files that the primary has deleted all at once.
 TAKEOVER, DELETED = "-takeover", "-deleted"
-#: More copies from takeovers than this are reported, so that they do not fill the disk unnoticed.
+#: If takeovers have left more copies than this, they are reported before they fill the disk.
 MAX_TAKEOVERS = 5
 
 
 def name(parent: str, is_foreign: bool) -> str:
-    """A path under `parent` that is not in use."""
+    """Returns an unused path under `parent` for data that is set aside."""
     seconds, rest = divmod(time.time_ns(), 10**9)
     when = time.strftime("%Y%m%dT%H%M%S", time.gmtime(seconds))
     return f"{parent}/aside/{'foreign' if is_foreign else 'diverged'}-{when}.{rest // 1000:06}Z"
 
 
 def name_for(parent: str, data_id: "str | None") -> str:
-    """A path for an asynchronous copy with this id, which a rebuild is about to replace."""
+    """Returns the path at which to keep an asynchronous copy with this id before a rebuild."""
     is_expected = bool(data_id) and not is_unexpected(data_id)
     return name(parent, data_id != driver.variable("DATA_ID")) + TAKEOVER * is_expected
 
 
 def copies(parent: str, kind: str) -> list[str]:
-    """The paths whose names end with `kind`, the oldest first."""
+    """Returns the set-aside copies whose names end with `kind`, the oldest first."""
     try:
         names = sorted(os.listdir(f"{parent}/aside"))
     except OSError:
@@ -57,19 +56,19 @@ def prune(parent: str, kind: str, count: int) -> None:
 
 
 def is_unexpected(data_id: "str | None") -> bool:
-    """Whether an asynchronous copy with this id may have more than the writes that any takeover
-    loses. Data without an id has never been the role's."""
+    """Returns whether an asynchronous copy with this id may hold more than the writes that any
+    takeover loses. Data without an id never belonged to the role."""
     return bool(data_id) and (data_id != driver.variable("DATA_ID") or not driver.may_rewind())
 
 
 def report(parent: str, cause: str = "") -> None:
-    """Notes durably that acknowledged writes may be among what is kept aside. `cause` names the
+    """Records durably that the set-aside data may include acknowledged writes. `cause` names the
     copy for which the report is made."""
     driver.write(os.path.join(parent, REPORT), cause)
 
 
 def report_cause(parent: str) -> "str | None":
-    """None if there is no report."""
+    """Returns the `cause` that was given to report(), or None if there is no report."""
     return driver.read(os.path.join(parent, REPORT))
 
 
@@ -82,12 +81,12 @@ def withdraw_report(parent: str) -> None:
 
 
 def clear(parent: str) -> None:
-    """The verb `clear`. It deletes only copies that the daemon has allowed to be rewound."""
+    """Implements the verb `clear`. Deletes only copies that the daemon allowed to be rewound."""
     prune(parent, TAKEOVER, 1)
     withdraw_report(parent)
 
 
 def status(parent: str) -> "Facts":
-    """The key `kept` of a status."""
+    """Returns the status key `kept` if set-aside data needs the operator's attention."""
     has_too_many = len(copies(parent, TAKEOVER)) > MAX_TAKEOVERS
     return {"kept": "yes"} if has_too_many or is_reported(parent) else {}

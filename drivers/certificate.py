@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Makes X.509 certificates (RFC 5280) for servers that have none.
+"""Creates X.509 certificates (RFC 5280) for servers that have none.
 
-The cryptography is that of the libcrypto which Python itself uses. The program openssl may be
-missing, and dates a certificate by the clock, so that a node with an earlier clock would refuse it.
-"""
+The cryptography comes from the libcrypto that Python itself uses. The openssl program is avoided:
+it may be missing, and it dates a certificate by the clock, so that a node with an earlier clock
+would refuse the certificate."""
 
 import _hashlib
 import binascii
@@ -12,14 +12,14 @@ from ctypes import byref, c_char_p, c_long, c_size_t, c_void_p
 
 from driver import Failure
 
-#: Tags of DER.
+#: DER tags.
 INTEGER, BIT_STRING, OCTET_STRING, OID, UTF8_STRING = 0x02, 0x03, 0x04, 0x06, 0x0C
 UTC_TIME, GENERALIZED_TIME, SEQUENCE, SET, VERSION, EXTENSIONS = 0x17, 0x18, 0x30, 0x31, 0xA0, 0xA3
 BOOLEAN, DNS_NAME, IP_ADDRESS = 0x01, 0x82, 0x87
-#: The contents of object identifiers.
+#: Object identifiers, as DER contents in hexadecimal.
 COMMON_NAME, ALTERNATIVE_NAMES, BASIC_CONSTRAINTS, ED25519 = "550403", "551d11", "551d13", "2b6570"
 EC_PUBLIC_KEY, P_256, ECDSA_WITH_SHA256 = "2a8648ce3d0201", "2a8648ce3d030107", "2a8648ce3d040302"
-#: More than a public key or a signature of either algorithm takes.
+#: Large enough for a public key or a signature of either algorithm.
 BUFFER_BYTES = 512
 
 
@@ -39,7 +39,7 @@ def pem(label: str, data: bytes) -> str:
 
 
 class Key:
-    """A private key in libcrypto. Its memory is left to the end of the verb."""
+    """A private key in libcrypto. Its memory is not freed before the process exits."""
 
     def __init__(self, algorithm: bytes, private: bytes) -> None:
         self.library = ctypes.CDLL(getattr(_hashlib, "__file__", None))
@@ -86,7 +86,7 @@ def extension(identifier: str, *content: bytes) -> bytes:
 
 
 def body(key: Key, algorithm: bytes, issuer: bytes, subject: bytes, *extensions: bytes) -> bytes:
-    """The part of a certificate that is signed. It is valid at any time."""
+    """Returns the signed part of a certificate, with a validity from 1970 to 9999."""
     validity = der(
         SEQUENCE, der(UTC_TIME, b"700101000000Z"), der(GENERALIZED_TIME, b"99991231235959Z")
     )
@@ -109,13 +109,13 @@ def signed(content: bytes, key: Key, algorithm: bytes, digest: "str | None") -> 
 
 
 def self_signed(key: Key, algorithm: bytes, digest: "str | None") -> str:
-    """The key and its certificate, as the text of one PEM file."""
+    """Returns the key and a self-signed certificate, as the text of one PEM file."""
     content = body(key, algorithm, b"failoverd", b"failoverd", extension(BASIC_CONSTRAINTS))
     return signed(content, key, algorithm, digest) + pem("PRIVATE KEY", key.pkcs8)
 
 
 def ed25519(private: bytes) -> str:
-    """A PEM file for this key of 32 bytes. The same key always gives the same certificate."""
+    """Returns a PEM file for a 32-byte key. The same key always gives the same certificate."""
     algorithm = der(SEQUENCE, oid(ED25519))
     return self_signed(Key(algorithm, der(OCTET_STRING, private)), algorithm, None)
 
@@ -128,7 +128,7 @@ def ecdsa_key(private: bytes) -> Key:
 
 
 def ecdsa(private: bytes) -> str:
-    """A PEM file for this key of 32 bytes. Unlike Ed25519, ECDSA allows channel binding."""
+    """Returns a PEM file for a 32-byte key. Unlike Ed25519, ECDSA allows channel binding."""
     return self_signed(ecdsa_key(private), der(SEQUENCE, oid(ECDSA_WITH_SHA256)), "EVP_sha256")
 
 
@@ -142,8 +142,8 @@ def alternative_name(address: str) -> bytes:
 
 
 def issue(authority_private: bytes, private: bytes, addresses: list[str]) -> tuple[str, str]:
-    """Two PEM files, for clients that insist on checking the address: the certificate of an
-    authority, and a key with the chain that this authority has issued for `addresses`."""
+    """Returns two PEM files for clients that insist on checking the address: a CA certificate, and
+    a key with the certificate chain that this CA has issued for `addresses`."""
     signer, key = ecdsa_key(authority_private), ecdsa_key(private)
     algorithm, issuer = der(SEQUENCE, oid(ECDSA_WITH_SHA256)), b"failoverd authority"
     may_issue = extension(BASIC_CONSTRAINTS, der(BOOLEAN, b"\xff"))

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the drivers share: their environment, durable files, and the course of a run.
+"""Code that all drivers share: their environment, durable files, and the main loop.
 
 failoverd-driver(7) is the contract. A driver begins with `#!/usr/bin/python3 -ES` and imports
-little, because its start is part of every takeover: `re`, `subprocess` and `socket` each cost as
-much as the interpreter. So does `typing`. Each module therefore defines its own TYPE_CHECKING,
-which mypy takes as true, and quotes the annotations that Python 3.9 could not evaluate.
-"""
+little, because its start is part of every takeover: `re`, `subprocess`, `socket` and `typing` each
+cost as much as the interpreter. Each module therefore defines its own TYPE_CHECKING, which mypy
+takes as true, and quotes the annotations that Python 3.9 could not evaluate."""
 
 import os
 import sys
@@ -21,7 +20,7 @@ if TYPE_CHECKING:
 
 IS_RESIDENT = sys.argv[1:] == ["serve"]
 TLS_IS_OFF = "replicas do not authenticate the primary: remove param.tls"
-#: What a request to a resident driver may set, and the characters of the values.
+#: The variables that a request to a resident driver may set, and the characters of their values.
 REQUEST_VARIABLES = {
     "FAILOVERD_" + name
     for name in "DATA_ID EPOCH MAY_REWIND POSITION PRIMARY REASON SECRET STATE_ID WAIT_FOR".split()
@@ -33,11 +32,11 @@ NO_STATUS = object()
 
 
 class Failure(Exception):
-    """Why a verb cannot be done, and what to do about it."""
+    """An error whose text says why a verb failed, and what to do about it."""
 
 
 def variable(name: str) -> str:
-    """FAILOVERD_<name>, or an empty string."""
+    """Returns the environment variable FAILOVERD_<name>, or an empty string."""
     return os.environ.get("FAILOVERD_" + name, "")
 
 
@@ -58,12 +57,12 @@ def current_verb() -> str:
 
 
 def wants_tls() -> bool:
-    """Only the exact word turns TLS off, so that a mistake leaves it on."""
+    """Returns whether to use TLS. Only exactly `tls = no` turns it off, so a typo leaves it on."""
     return param("tls") != "no" or bool(param("ca"))
 
 
 def nodes() -> dict[str, list[str]]:
-    """The addresses of each node of the role, by name."""
+    """Returns the addresses of each node of the role, by node name."""
     pairs = (word.partition("=") for word in variable("NODES").split())
     return {name: addresses.split(",") for name, _, addresses in pairs}
 
@@ -73,20 +72,20 @@ def wait_for() -> list[str]:
 
 
 def may_rewind() -> bool:
-    """Whether the daemon has proved that the primary has all acknowledged writes of this copy.
+    """Returns whether the daemon has proved that the primary has all acknowledged writes of this
+    copy.
 
-    `start` gets that proof only after a status with rewinds-at-start=yes.
-    """
+    `start` gets that proof only after a status with rewinds-at-start=yes."""
     return variable("MAY_REWIND") == "yes"
 
 
 def is_requested() -> bool:
-    """Whether an operator has asked for this verb. A rebuild then trusts nothing of the copy."""
+    """Returns whether an operator requested this verb. A rebuild then reuses none of the copy."""
     return variable("REASON") == "command"
 
 
 def sha256(message: bytes) -> bytes:
-    """The modules `hashlib` and `hmac` would load and set up OpenSSL in each verb of a takeover."""
+    """Computes SHA-256 without `hashlib`, which would load OpenSSL in each verb of a takeover."""
     try:
         module = __import__("_sha2" if sys.version_info >= (3, 12) else "_sha256")
     except ImportError:
@@ -95,21 +94,22 @@ def sha256(message: bytes) -> bytes:
 
 
 def hmac_sha256(key: bytes, message: bytes) -> bytes:
-    """RFC 2104."""
+    """Computes HMAC-SHA256 (RFC 2104)."""
     block = (key if len(key) <= 64 else sha256(key)).ljust(64, b"\0")
     inner = sha256(bytes(byte ^ 0x36 for byte in block) + message)
     return sha256(bytes(byte ^ 0x5C for byte in block) + inner)
 
 
 def derived_secret(purpose: str) -> str:
-    """64 hexadecimal digits that need no quoting, and do not give FAILOVERD_SECRET away."""
+    """Derives a secret of 64 hexadecimal digits from FAILOVERD_SECRET, without revealing it."""
     if not variable("SECRET"):
         raise Failure("FAILOVERD_SECRET is empty: see failoverd-driver(7)")
     return hmac_sha256(os.fsencode(variable("SECRET")), purpose.encode()).hex()
 
 
 def check_writable(directory: str) -> None:
-    """Without naming it: the daemon hides the values of parameters in all that it shows."""
+    """Raises Failure if the directory is not writable. The messages omit the path, because the
+    daemon hides the values of parameters in everything that it shows."""
     if os.statvfs(directory).f_flag & os.ST_RDONLY:
         raise Failure("the directory is read-only: add it to ReadWritePaths= of failoverd.service")
     if not os.access(directory, os.W_OK, effective_ids=True):
@@ -125,16 +125,16 @@ if TYPE_CHECKING:
 
 
 def read(path: str, default: "str | None" = None) -> "str | None":
-    """The text of a file, or `default` if there is none."""
+    """Returns the text of a file, or `default` if the file does not exist."""
     try:
-        with open(path, "rb", buffering=0) as file:  # a status reads dozens of small files
+        with open(path, "rb", buffering=0) as file:  # unbuffered: a status reads many files
             return file.readall().decode(errors="surrogateescape").replace("\r\n", "\n")
     except (FileNotFoundError, ProcessLookupError):
         return default
 
 
 def sync(path: "str | bytes") -> None:
-    """Puts a file, or the names in a directory, on disk."""
+    """Flushes a file, or the entries of a directory, to disk."""
     descriptor = os.open(path, os.O_RDONLY)
     try:
         os.fsync(descriptor)
@@ -143,7 +143,7 @@ def sync(path: "str | bytes") -> None:
 
 
 def write(path: str, text: str, mode: int = 0o600) -> bool:
-    """Replaces a file, durably and at once. Returns whether it was different."""
+    """Replaces a file atomically and durably. Returns whether its text has changed."""
     if read(path) == text:
         return False
     temporary = path + ".new"
@@ -168,7 +168,7 @@ def write(path: str, text: str, mode: int = 0o600) -> bool:
 
 
 def remove(path: str) -> None:
-    """Removes a file durably, if it is there."""
+    """Removes a file durably, if it exists."""
     try:
         os.unlink(path)
     except FileNotFoundError:
@@ -177,7 +177,7 @@ def remove(path: str) -> None:
 
 
 def say(text: object) -> None:
-    """A line for people. It also shows that `rebuild` is alive."""
+    """Prints a line for the operator. Such output also tells the daemon that `rebuild` is alive."""
     print(" ".join(str(text).split()), file=sys.stderr, flush=True)
 
 
@@ -187,7 +187,8 @@ def progress(mark: object) -> None:
 
 
 class Heartbeat:
-    """Says `text` every second while a block runs, which has to notice by itself if it is stuck."""
+    """Prints `text` every second while a `with` block runs. The block must detect by itself that it
+    is stuck."""
 
     def __init__(self, text: str) -> None:
         import threading
@@ -231,8 +232,8 @@ def answer(verb: "Callable[[], object] | None", status: "Callable[[], Facts]") -
 
 
 def serve(verbs: "Verbs", status: "Callable[[], Facts]", refresh: "Callable[[], object]") -> int:
-    """Answers requests until the input ends, or has a line that is not allowed. The worker that
-    writes them must get no more say than it has over the environment of a new process."""
+    """Answers requests until the input ends, or has a line that is not allowed. Requests must give
+    the worker no more control than it has over the environment of a new process."""
     print("exit=0", flush=True)
     while (line := sys.stdin.readline(REQUEST_LINE_BYTES)).endswith("\n"):
         name, equals, value = line[:-1].partition("=")
@@ -254,10 +255,9 @@ def main(
 ) -> "NoReturn":
     """Runs the verb of the command line, prints the status, and exits.
 
-    `verbs` has a function for each verb but `status`. `status` returns a dictionary, of which
-    values that are None are left out. Any of them may raise Failure or OSError. A driver that can
-    be resident passes `refresh`, which discards outdated knowledge before each request.
-    """
+    `verbs` has a function for each verb but `status`. `status` returns a dictionary, whose None
+    values are left out. Any of these functions may raise Failure or OSError. A driver that can be
+    resident passes `refresh`, which discards cached state before each request."""
     verb = sys.argv[1] if len(sys.argv) == 2 else ""
     if IS_RESIDENT and refresh:
         code = serve(verbs, status, refresh)
@@ -267,4 +267,4 @@ def main(
         say(f"usage: {sys.argv[0]} {'|'.join(['status', *verbs])}; see failoverd-driver(7)")
         code = 2
     sys.stdout.flush()
-    os._exit(code)  # the interpreter's own ending takes milliseconds
+    os._exit(code)  # a normal interpreter shutdown takes milliseconds

@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Finds differences between a replica and its primary that clients would meet after a takeover.
 
-Redis replicates neither settings nor users nor modules. Other nodes may not read those, because
-they contain passwords. So the primary publishes a description as the name of a disabled user, with
-keyed digests in place of passwords and permissions.
-"""
+Redis replicates neither settings nor users nor modules. Other nodes may not read them, because they
+contain passwords. So the primary publishes a description as the name of a disabled user, with keyed
+digests in place of passwords and permissions."""
 
 import time
 
@@ -22,14 +21,14 @@ if TYPE_CHECKING:
     from .resp import Connection, Info
     from .settings import Settings
 
-    #: Values by "KIND:NAME".
+    #: A server's settings, users and modules: values keyed by "KIND:NAME".
     Description = dict[str, str]
 
 PREFIX = "failoverd-settings|"
-#: A replica keeps the primary's description here, because it matters most when that is gone.
+#: A replica stores the primary's description here, since it matters most when the primary is gone.
 FILE = f"{OWN}/primary"
 FETCH_INTERVAL_S, FETCH_TIMEOUT_S = 5, 0.2
-#: A replica may have more of these than its primary. The value 0 means no limit.
+#: Limits that may be higher on a replica than on its primary. The value 0 means no limit.
 LIMITS = ("databases", "maxclients", "maxmemory", "proto-max-bulk-len")
 COMPARED = (*LIMITS, "maxmemory-policy", "notify-keyspace-events")
 
@@ -73,7 +72,7 @@ def publish(link: "Connection", own: "Description") -> None:
 
 
 def fetch(settings: "Settings", node: str) -> None:
-    """Stores the description of the primary. After a failure the former one stays."""
+    """Fetches and stores the primary's description. After a failure the previous one is kept."""
     global next_fetch
     if time.monotonic() < next_fetch:
         return
@@ -86,7 +85,7 @@ def fetch(settings: "Settings", node: str) -> None:
 
 
 def of_primary() -> "Description":
-    """Returns the stored description, which is empty if there is none."""
+    """Returns the primary's stored description, which is empty if there is none."""
     return dict(fact.rpartition("=")[::2] for fact in driver.read(FILE, "").split("|")[1:])
 
 
@@ -101,7 +100,8 @@ def numbers(version: str) -> list[int]:
 
 
 def differences(own: "Description", primary: "Description") -> "Iterator[str]":
-    """Each release prints permissions in its own way, so an upgrade suspends their comparison."""
+    """Yields a sentence for each difference from the primary. Permissions are compared only between
+    equal versions, because each release prints them differently."""
     has_same_key = own["key"] == primary.get("key")
     has_same_version = all(own[key] == primary.get(key) for key in own if key.startswith("version"))
     for key, theirs in primary.items():

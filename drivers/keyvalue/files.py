@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The data on disk. Paths are relative to the server's directory.
+"""The server's data on disk. Paths are relative to the server's directory.
 
-The mark is the name of a library of functions. Unlike a key, no client meets it, and neither
-FLUSHALL nor eviction removes it; and it stands at the head of a snapshot, before the keys.
-"""
+The id of the data is stored as the name of a function library. Unlike a key, a library does not get
+in the way of clients, neither FLUSHALL nor eviction removes it, and it is at the head of a
+snapshot, before the keys."""
 
 import os
 
@@ -17,14 +17,14 @@ if TYPE_CHECKING:
     from .settings import Settings
 
 OWN = "failoverd"
-#: Says that the snapshot only carries the data to the next start, as persistence is off.
+#: This file means that persistence is off, and the snapshot only carries data to the next start.
 TRANSIENT = f"{OWN}/transient"
-#: It exists from the beginning of a restart until a new server is launched.
+#: This file exists from the beginning of a restart until a new server is launched.
 RESTARTING = f"{OWN}/restarting"
-#: Says that the snapshot is at least as new as the append-only file. Then it is loaded instead,
-#: because only a snapshot knows its place in the replication.
+#: This file means that the snapshot is at least as new as the append-only file. The snapshot is
+#: then loaded instead, because only a snapshot records its replication offset.
 TWINS = f"{OWN}/twins"
-#: Says that the data may have changed since the snapshot, which is not its configured persistence.
+#: This file means that the snapshot may be outdated, as it is not the configured persistence.
 DIRTY = f"{OWN}/dirty"
 LIBRARY = "failoverd_"
 SHEBANG = f"#!lua name={LIBRARY}"
@@ -40,7 +40,7 @@ def library(data_id: str) -> str:
 
 
 def expand(packed: bytes, wanted: int) -> bytes:
-    """At least the first `wanted` bytes of a string that is compressed with LZF."""
+    """Decompresses at least the first `wanted` bytes of an LZF-compressed string."""
     plain, at = bytearray(), 0
     while at < len(packed) and len(plain) < wanted:
         control, count = packed[at], packed[at] >> 5
@@ -59,7 +59,7 @@ def expand(packed: bytes, wanted: int) -> bytes:
 
 
 class Head:
-    """What a snapshot says before its keys. One that cannot be read is data without an id."""
+    """The header of a snapshot, before its keys. An unreadable one counts as data without an id."""
 
     def __init__(self, path: str) -> None:
         self.id: "str | None" = None
@@ -87,7 +87,7 @@ class Head:
         self.is_empty = code == END and not has_functions
 
     def _length(self) -> int:
-        """A negative one stands for an encoding."""
+        """Reads a length field. A negative result denotes a special encoding."""
         first = self.file.read(1)[0]
         kind, rest = first >> 6, first & 63
         if kind == 2:
@@ -100,7 +100,7 @@ class Head:
         return self.file.read(count)
 
     def _string(self) -> str:
-        """Only its beginning is certain to be there."""
+        """Reads a string. Of a compressed string, only the beginning may be returned."""
         length = self._length()
         if -3 <= length < 0:
             return str(int.from_bytes(self.file.read(1 << (-1 - length)), "little", signed=True))
@@ -123,28 +123,28 @@ class Files:
         self.settings = settings
         self.snapshot = settings.get("dbfilename", "dump.rdb")
         self.log_directory = settings.get("appenddirname", "appendonlydir")
-        #: Up to Redis 6, the whole log.
+        #: Up to Redis 6, this single file is the whole append-only log.
         self.log_name = settings.get("appendfilename", "appendonly.aof")
-        #: Takes the writes during the first rewrite of the log. No start loads it.
+        #: This file takes the writes during the first rewrite of the log. No start loads it.
         self.pending_log = f"{self.log_directory}/temp-{self.log_name}.incr"
         self.manifest = f"{self.log_directory}/{self.log_name}.manifest"
-        #: A copy of the manifest of an outdated log. It ceases to match when a rewrite succeeds.
+        #: A copy of the manifest of an outdated log. It stops matching when a rewrite succeeds.
         self.outdated_manifest = f"{self.log_directory}/failoverd-outdated"
-        #: See position.py.
+        #: The file that records the replication position: see position.py.
         self.position_note = f"{self.log_directory}/failoverd-position"
 
     def log(self) -> list[str]:
-        """The append-only files that a start would load, the base first."""
+        """Returns the append-only files that a start would load, the base file first."""
         if self._has_twins() or (self.is_outdated() and self._has_newer_snapshot()):
             return []
         return self._log()
 
     def is_outdated(self) -> bool:
-        """Whether the server has taken writes without keeping these files up to date.
+        """Returns whether the server has accepted writes without keeping its files up to date.
 
-        They can be of any age, and no durable position tells the daemon so. A replica, for one,
-        leaves its log in a full resynchronization, and confirms writes before it has the next.
-        """
+        The files can then be of any age, and no durable position tells the daemon so. For example,
+        a replica abandons its log in a full resynchronization, and confirms writes before it has
+        the next log."""
         if not self._log():
             return os.path.exists(DIRTY) and os.path.exists(self.snapshot)
         manifest = driver.read(self.manifest)
@@ -157,11 +157,11 @@ class Files:
         )
 
     def note_outdated(self, is_log_off: "Callable[[], bool]" = lambda: False) -> None:
-        """Records it if the log is outdated: the pending log is gone once its rewrite fails.
+        """Records that the log is outdated, if it is. The pending log shows that too, but
+        disappears if its rewrite fails.
 
-        `is_log_off` asks the server whether it writes to no log at all.
-        """
-        manifest = driver.read(self.manifest)  # first, as the rewrite may end at any time
+        `is_log_off` asks the server whether it writes to no log at all."""
+        manifest = driver.read(self.manifest)  # read first: the rewrite may end at any time
         if not manifest or self._has_twins():
             return
         if os.path.exists(self.pending_log) or is_log_off():
@@ -171,7 +171,7 @@ class Files:
         return driver.read(TWINS) == self._stamp()
 
     def snapshot_version(self) -> "tuple[int, int] | bool":
-        """Changes with each save, even within a tick of the clock."""
+        """Returns a value that changes with each save, even within one clock tick."""
         facts = os.path.exists(self.snapshot) and os.stat(self.snapshot)
         return facts and (facts.st_ino, facts.st_mtime_ns)
 
@@ -197,11 +197,10 @@ class Files:
         ]
 
     def ignored_log(self, former: "str | None") -> "str | None":
-        """The manifest of a log from earlier settings, which a start would not load.
+        """Returns the manifest of a log from earlier settings that a start would not load.
 
         `former` is the manifest that the settings named at the last start. If that is unknown, any
-        log may be the current one.
-        """
+        log may be the current one."""
         if former:
             is_named = self.settings.appends and former == self.manifest
             return former if os.path.exists(former) and not is_named else None
@@ -214,7 +213,7 @@ class Files:
         )
 
     def head(self) -> "Head | None":
-        """Of the data that a start would load; None if there is none."""
+        """Returns the header of the data that a start would load, or None if there is no data."""
         first, *rest = self.log() or [self.snapshot]
         if not os.path.exists(first):
             return None
@@ -240,7 +239,7 @@ class Files:
             driver.remove(DIRTY)
 
     def set_aside(self) -> None:
-        """Leaves no data. What a start would load goes last."""
+        """Moves all data files aside. The files that a start would load are moved last."""
         driver.remove(TWINS)
         names = [self.snapshot, self.log_name, self.log_directory]
         names = [name for name in names[:: 1 if self.log() else -1] if os.path.lexists(name)]

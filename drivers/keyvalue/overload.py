@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The status of a primary that runs a long script, or has no free connection.
 
-Such a server is alive, and a failover would only take its load to the next node. It refuses to tell
-its state, so the driver repeats the last one. That is safe only for a primary: a server that was a
-replica may have been promoted since.
-"""
+Such a server is alive, and a failover would only take its load to the next node. The server refuses
+to report its state, so the driver repeats the last status. That is safe only for a primary: a
+server that was a replica may have been promoted since."""
 
 import os
 import time
@@ -32,7 +31,7 @@ def recall() -> dict[str, str]:
 
 
 def remember(facts: "Facts") -> None:
-    """Overwrites the file in place and does not sync it: it is void when the server has ended."""
+    """Saves a primary's status, in place and unsynced: it is void once the server has exited."""
     kept = {key: str(value) for key, value in facts.items() if key.startswith(KEYS) and value}
     kept = kept if facts.get("state") == "primary" else {}
     try:
@@ -44,7 +43,7 @@ def remember(facts: "Facts") -> None:
 
 
 def status(refusal: "Overload") -> "Facts":
-    """Raises `refusal` unless the server counts as a working primary."""
+    """Returns the last status, or raises `refusal` if the server is not a working primary."""
     if not (facts := recall()):
         raise refusal
     if isinstance(refusal, Busy):

@@ -20,13 +20,13 @@ if TYPE_CHECKING:
     Version = tuple[str, tuple[int, ...]]
 
 TICKET = "failoverd:"
-#: The tickets that primaries have shown during this verb, which its status need not ask for again.
+#: The tickets that primaries confirmed during this verb, so the status need not ask again.
 confirmed_tickets: set[str] = set()
 
 
 def new_ticket(data_id: str, base: int, *histories: "History | None") -> str:
-    """It tells replicas the id of the data, the base of its positions, and up to which offset the
-    primary shares each of these histories."""
+    """Creates a ticket. It tells replicas the id of the data, the base of its positions, and up to
+    which offset the primary shares each of these histories."""
     ends = ",".join(f"{name}={end}" for name, end in filter(None, histories))
     return f"{TICKET}{data_id}:{ends}:{base}:{os.urandom(8).hex()}"
 
@@ -40,7 +40,8 @@ def node_at(address: str) -> "str | None":
 
 
 def node_user(ticket: str, node: str) -> str:
-    """Each node logs in under its own name, because any receiver can announce a node's address."""
+    """Returns a node's login name. Each node has its own, because any replica could announce a
+    node's address."""
     return f"{ticket}:{node}"
 
 
@@ -56,12 +57,11 @@ def sessions(link: Connection, *filters: str) -> list[dict[str, str]]:
 
 
 def replicas(link: Connection, info: "Info") -> dict[str, int]:
-    """What each node that receives from a primary has at least confirmed.
+    """Returns the offset that each node replicating from this primary has at least confirmed.
 
     INFO has the offsets and CLIENT LIST has the users, and nothing links the two. So if more
-    receivers announce a node's address than have logged in as that node, the lowest offsets count.
-    Backup tools announce no port, and are left out.
-    """
+    replicas announce a node's address than have logged in as that node, the lowest offsets count.
+    Backup tools announce no port, and are left out."""
     entries = [
         dict(field.partition("=")[::2] for field in value.split(","))
         for key, value in info.items()
@@ -84,7 +84,7 @@ def replicas(link: Connection, info: "Info") -> dict[str, int]:
 
 
 def foreign_sessions(link: Connection) -> list[str]:
-    """The ids of the clients that have logged in with a secret, but not from a node's address."""
+    """Returns the ids of clients that logged in with a node's secret from some other address."""
     return [
         client["id"]
         for client in sessions(link)
@@ -94,7 +94,7 @@ def foreign_sessions(link: Connection) -> list[str]:
 
 
 def reach(settings: "Settings", node: str, timeout: float) -> tuple[str, Connection]:
-    """An address of the node, and a connection to its server."""
+    """Connects to a node's server, and returns the address that worked and the connection."""
     reason, port = "it is not a node of the role", settings.replication_port()
     for address in driver.nodes().get(node, []):
         try:
@@ -112,7 +112,7 @@ def version(info: "Info") -> "Version":
 
 
 class Primary:
-    """The server of a node, if it was promoted with the right data."""
+    """A node's server. The constructor fails unless it was promoted and has the right data."""
 
     def __init__(self, settings: "Settings", node: str, timeout: float = 2) -> None:
         self.node = node
@@ -137,9 +137,10 @@ class Primary:
         return history[1] <= int(ends.get(history[0], -1))
 
     def check_version(self, own: "Version") -> None:
-        """A replica empties itself before it finds that it cannot read the primary's snapshot."""
+        """Raises Failure if this version cannot read the primary's snapshot. A replica would
+        discard its data before finding that out."""
         theirs = version(self.info)
-        # Valkey began as Redis 7.2.
+        # Valkey was forked from Redis 7.2, and can read its data.
         readable = own[1] if own[0] == theirs[0] else (7, 2) if own[0] == "valkey" else (0, 0)
         if theirs[1] > readable:
             raise Failure(

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Remembers a copy's place in the replication, which the server forgets in a restart.
+"""Remembers a copy's replication position, which the server forgets in a restart.
 
 A server that loads an append-only file begins a new history at offset 0, so a backup of any age
-would look like the newest data. Therefore the driver notes the position beside that file, where a
+would look like the newest data. Therefore the driver records the position beside that file, where a
 backup includes it, and reports the server's offset plus a base. Replicas get the base with their
-first copy, so positions can be compared and do not fall.
-"""
+first copy, so positions can be compared and never decrease."""
 
 import os
 import time
@@ -23,7 +22,7 @@ if TYPE_CHECKING:
     History = tuple[str, int]
 
 BASE, ANCESTOR = f"{OWN}/base", f"{OWN}/ancestor"
-#: The note is synced to disk, so it is not renewed more often than this.
+#: The position file is synced to disk, so it is not rewritten more often than this.
 NOTE_INTERVAL_S = 1
 
 
@@ -33,7 +32,7 @@ def read_number(path: str) -> int:
 
 
 def base() -> int:
-    """What has to be added to the offsets of the running server."""
+    """Returns the number to add to the running server's offsets to get positions."""
     return read_number(BASE)
 
 
@@ -43,20 +42,20 @@ def set_base(number: int) -> None:
 
 
 def noted(files: "Files") -> int:
-    """A position that the append-only file has reached; 0 if none is known."""
+    """Returns a position that the append-only file has reached, or 0 if none is known."""
     return read_number(files.position_note) if files.settings.appends else 0
 
 
 def base_at_start(files: "Files", head: "Head") -> int:
-    """The base for a server that loads the files with this head."""
+    """Returns the base for a server that loads the files with this header."""
     return noted(files) if files.log() else max(base(), noted(files) - head.position)
 
 
 def note(files: "Files", position: int) -> None:
-    """Notes one less than `position`, so that a copy that has not crashed goes first. If the disk
-    is full, the older note stays true."""
+    """Records one less than `position`, so that a copy that has not crashed is preferred. If the
+    disk is full, the older record stays valid."""
     path = files.position_note
-    try:  # importing contextlib would slow down every verb
+    try:  # not contextlib.suppress, whose import would slow down every verb
         is_recent = os.path.exists(path) and (
             0 <= time.time() - os.path.getmtime(path) < NOTE_INTERVAL_S
         )
@@ -67,7 +66,7 @@ def note(files: "Files", position: int) -> None:
 
 
 def ancestor(info: "Info") -> "History | None":
-    """The history that the server's present one continues, as its id and its last offset."""
+    """Returns the history that the server's current one continues, as its id and last offset."""
     if (next_offset := int(info["second_repl_offset"])) > 0:
         return info["master_replid2"], next_offset - 1
     words = driver.read(ANCESTOR, "").split()
@@ -75,8 +74,8 @@ def ancestor(info: "Info") -> "History | None":
 
 
 def note_ancestor(info: "Info") -> None:
-    """A snapshot lacks the ancestor. Without it, a former primary that was shut down before this
-    server would count as diverged."""
+    """Saves the ancestor history, which a snapshot lacks. Without it, a former primary that was
+    shut down before this server would count as diverged."""
     try:
         if found := ancestor(info):
             driver.write(ANCESTOR, f"{info['master_replid']} {found[0]} {found[1]}")

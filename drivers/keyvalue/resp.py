@@ -25,7 +25,7 @@ class Refusal(Failure):
 
 
 class Overload(Failure):
-    """The server is alive, but takes no command now."""
+    """The server is alive, but accepts no command now."""
 
 
 class Busy(Overload):
@@ -51,10 +51,11 @@ class Input(io.RawIOBase):
 
 
 class TlsSocket(_socket.socket):
-    """What a Connection needs of ssl.SSLSocket, whose import would delay every planned move."""
+    """A minimal replacement for ssl.SSLSocket, whose import would delay every planned move."""
 
     def shake_hands(self, context: "_SSLContext") -> None:
-        # Otherwise the first command waits until the end of the handshake is acknowledged.
+        # Without TCP_NODELAY the first command waits until the end of the handshake is
+        # acknowledged.
         self.setsockopt(_socket.IPPROTO_TCP, _socket.TCP_NODELAY, 1)
         self.session = context._wrap_socket(self, False)  # type: ignore[attr-defined]
         self.session.do_handshake()
@@ -73,7 +74,7 @@ class TlsSocket(_socket.socket):
 
 
 class Connection:
-    """To the path of a socket, or to (address, port). Each step may take `timeout` seconds."""
+    """A connection to a socket path or to (address, port). Each step may take `timeout` seconds."""
 
     def __init__(
         self, place: "str | tuple[str, int]", timeout: float, tls: "_SSLContext | None" = None
@@ -96,7 +97,7 @@ class Connection:
         self.socket.close()
 
     def send(self, *commands: "Command") -> None:
-        """In one piece, so that the server gets all or none if the driver is killed."""
+        """Sends commands in one write, so the server gets all or none if the driver is killed."""
         self.unanswered += len(commands)
         parts = []
         for command in commands:
@@ -105,7 +106,7 @@ class Connection:
         self.socket.sendall(b"".join(parts))
 
     def batch(self, *commands: "Command") -> "list[Answer]":
-        """The answers to these commands. Raises the first refusal, after all have run."""
+        """Runs commands and returns their answers. Raises the first error after all have run."""
         try:
             self.send(*commands)
         except BrokenPipeError:

@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The process of the server: starting it, finding it, and ending it.
+"""Starts, finds and stops the server process.
 
-The server inherits a lock on a file, which says how to reach it. So whether it runs is known
-without asking it, and a number of a process is never used after that has ended.
-"""
+The server inherits a lock on a file that says how to reach it. So the driver knows whether the
+server runs without asking it, and never uses the ID of a process that has exited."""
 
 import fcntl
 import os
@@ -29,9 +28,9 @@ if TYPE_CHECKING:
     T = TypeVar("T")
 
 RECORD, OUTPUT, SOCKET, ACL_FILE = (f"{OWN}/{name}" for name in ("run", "log", "socket", "acl"))
-#: The driver's own user, and the one with which it looks at other nodes.
+#: The driver's own user, and the user with which it queries other nodes.
 ADMIN, PEER = "failoverd", "failoverd-peer"
-#: Redis has no replica without a primary. Nothing can listen here.
+#: The primary of a replica that follows nobody. Redis needs an address; nothing can listen here.
 NOBODY = ("127.0.0.1", 0)
 ANSWER_S = 5
 #: Parts of the warnings in which the server says why it could not save.
@@ -39,7 +38,7 @@ SAVE_ERRORS = ("No space left", "by signal", "fork:", "Failed opening", "Write e
 
 
 def wait(condition: "Callable[[], T | Literal[False] | None]") -> "T":
-    """Without a limit: the daemon has one for each verb."""
+    """Polls until `condition` holds. There is no timeout: the daemon has one for each verb."""
     pause = 0.002
     while not (result := condition()):
         time.sleep(pause)
@@ -67,7 +66,7 @@ def quote(word: "str | int") -> str:
 
 
 def saved_bytes() -> int:
-    """The size of the snapshots and logs that are being written."""
+    """Returns the total size of the snapshots and logs that are being written."""
     try:
         return sum(os.path.getsize(name) for name in os.listdir() if name.startswith("temp-"))
     except FileNotFoundError:
@@ -75,7 +74,7 @@ def saved_bytes() -> int:
 
 
 class Server:
-    #: It outlasts the verb, so that a resident driver is not locked out by `maxclients`.
+    #: The connection outlasts a verb, so that `maxclients` cannot lock a resident driver out.
     link: "Connection | None" = None
 
     def __init__(self, settings: "Settings", files: "Files") -> None:
@@ -94,7 +93,7 @@ class Server:
         return False
 
     def record(self) -> dict[str, str]:
-        """Of the last start; empty before the first. A power failure may cut its last line."""
+        """Returns the record of the last start, if any. A power failure may cut its last line."""
         return dict(line.partition("=")[::2] for line in driver.read(RECORD, "").splitlines())
 
     def connect(self, timeout: float = ANSWER_S) -> Connection:
@@ -111,7 +110,8 @@ class Server:
     def _resume(
         self, link: "Connection | None", record: dict[str, str], timeout: float
     ) -> "Connection | None":
-        """Each start has its own password, so the login also proves that it is the same server."""
+        """Returns the old connection if it still works. Each start has its own password, so the
+        login also proves that the server is the same."""
         if not link or link.unanswered:
             return None
         try:
@@ -128,7 +128,7 @@ class Server:
         return link
 
     def has_other_users(self) -> bool:
-        """Whether the `aclfile` or the server's copy of it has changed since the start."""
+        """Returns whether the `aclfile` or the server's copy of it has changed since the start."""
         theirs = self.settings.get("aclfile")
         copied = driver.read(ACL_FILE, "").rpartition(f"\nuser {ADMIN} on >")[0]
         return bool(theirs and driver.read(theirs, "") != copied)
@@ -138,7 +138,8 @@ class Server:
         theirs = self.settings.get("aclfile")
         if not theirs:
             return users
-        # The server takes its users from one place only.
+        # The server takes users from either an ACL file or the configuration, so extend a copy of
+        # the file.
         driver.write(ACL_FILE, "\n".join([driver.read(theirs, ""), *map(" ".join, users), ""]))
         return [("aclfile", os.path.abspath(ACL_FILE))]
 
@@ -154,11 +155,11 @@ class Server:
             ("replica-read-only", "yes"),
             ("repl-diskless-sync-delay", 0),
             ("aof-use-rdb-preamble", "yes"),
-            ("repl-backlog-ttl", 0),  # without a backlog the offset stands still
+            ("repl-backlog-ttl", 0),  # without a backlog the offset does not advance
             ("replica-announce-ip", driver.nodes()[driver.variable("NODE")][0]),
         )
         if not self.files.log():
-            yield "appendonly", "no"  # or it would ignore the snapshot, and start empty
+            yield "appendonly", "no"  # or the server would ignore the snapshot, and start empty
         if not settings.persists:
             yield "rdb-del-sync-files", "yes"  # or a restart would load the first copy again
         yield from tls.server_settings(settings)
@@ -174,14 +175,14 @@ class Server:
             yield "protected-mode", "yes"
 
     def launch(self, is_private: bool = False) -> Connection:
-        """Starts a replica of nobody, which may still be loading. No client can reach a private
-        server."""
+        """Starts the server as a replica of nobody; it may still be loading on return. No client
+        can reach a private server."""
         import subprocess
 
         self.settings.check()
         os.makedirs(OWN, 0o700, exist_ok=True)
         self.files.note_outdated()
-        driver.remove(self.files.pending_log)  # left by a crash
+        driver.remove(self.files.pending_log)  # a crash may have left it
         overload.remember({})
         driver.remove(RESTARTING)
         head = self.files.head()
@@ -199,7 +200,8 @@ class Server:
             ("unixsocket", record["socket"]),
             *self._users(record["password"]),
         ]
-        # Not in a file: CONFIG REWRITE would make the present role permanent.
+        # Pass the settings on standard input: with a file, CONFIG REWRITE would make the current
+        # replication role permanent.
         with open(os.memfd_create("settings"), "w+", encoding="ascii") as text:
             text.writelines(f"{name} {' '.join(map(quote, values))}\n" for name, *values in lines)
             text.seek(0)
@@ -226,7 +228,7 @@ class Server:
             return None
 
     def _log_tail(self, is_private: bool) -> tuple[str, list[str]]:
-        """The path of the server's log, and its last lines."""
+        """Returns the path of the server's log, and its last lines."""
         log = not is_private and self.settings.get("logfile") or OUTPUT
         log = OUTPUT if os.path.getsize(OUTPUT) else log
         with open(log, "rb") as file:
@@ -234,7 +236,7 @@ class Server:
             return log, file.read().decode(errors="replace").splitlines()
 
     def save_error(self) -> str:
-        """Why the server could not save. INFO only says that it could not."""
+        """Returns the reason for a failed save from the log, since INFO gives none."""
         try:
             lines = self._log_tail(bool(self.record().get("private")))[1]
         except OSError:
@@ -245,7 +247,7 @@ class Server:
         return errors[-1].split(" # ", 1)[-1]
 
     def ended(self, is_private: bool = False, how: str = "has ended") -> Failure:
-        """A failure with the last words of the server."""
+        """Returns a Failure that quotes the last log lines of a server that has exited."""
         if self.child and not self.runs() and self.child.wait() == -9:
             return Failure(f"{self.settings.program} was killed by signal 9: is memory short?")
         log, lines = self._log_tail(is_private)
@@ -280,7 +282,8 @@ class Server:
             raise self.ended(bool(self.record()["private"])) from None
 
     def shut_down(self, link: Connection, *how: str) -> bool:
-        """Returns whether a SAVE took effect: a server that is killed answers just the same."""
+        """Shuts the server down, and returns whether a SAVE took effect. The snapshot is checked,
+        because a killed server closes the connection in the same way."""
         import select
 
         before = self.files.snapshot_version()
@@ -303,12 +306,13 @@ class Server:
         return has_saved
 
     def save_and_end(self, link: Connection) -> None:
-        """For a private server, whose work is lost without the snapshot."""
+        """Saves and stops a private server. Fails without a snapshot, as its work is then lost."""
         if not self.shut_down(link, "SAVE"):
             raise self.ended(is_private=True, how="has ended without saving")
 
     def terminate(self) -> None:
-        """Needs no connection. The server waits for its replicas, and saves as it is configured."""
+        """Stops the server with SIGTERM, which needs no connection. The server waits for its
+        replicas, and saves if it is configured to."""
         if self.runs():
             os.kill(int(self.record()["pid"]), 15)
             wait(lambda: not self.runs())

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The administrator's configuration of the server, as far as the driver has to know it."""
+"""Reads the parts of the administrator's server configuration that the driver needs."""
 
 import os
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from typing import overload
 
 MAX_INCLUDE_DEPTH = 8
-#: The default distance of param.tls_port from the port for clients, as for a cluster's bus.
+#: By default param.tls_port is the client port plus this offset, as for Redis's cluster bus.
 TLS_PORT_OFFSET = 10000
 NEEDED_COMMANDS = {
     "acl",
@@ -43,11 +43,11 @@ def split(line: str) -> list[str]:
     try:
         return shlex.split(line)
     except ValueError:
-        return line.split()  # the server says what is wrong with it
+        return line.split()  # the server will report the syntax error
 
 
 def directives(path: str, depth: int = MAX_INCLUDE_DEPTH) -> "Iterator[tuple[str, list[str]]]":
-    """The words of each line, also of the files that are included."""
+    """Yields the name and values of each directive, following includes."""
     text = driver.read(path)
     if text is None or depth == 0:
         raise Failure(
@@ -73,7 +73,7 @@ class Settings:
         usual = f"/etc/{product}/{product}.conf"
         older = f"/etc/{product}.conf"
         self.path = driver.param("config", older if os.path.exists(older) else usual)
-        #: For messages, in which the daemon hides the value of a parameter.
+        #: The file's name in messages. The daemon would hide a path that comes from a parameter.
         self.name = "the config file" if driver.param("config", "") else self.path
         self.lines = list(directives(self.path))
         self.last = dict(self.lines)
@@ -105,7 +105,7 @@ class Settings:
         return values[0] if (values := self.last.get(name)) else default
 
     def is_on(self, name: str, default: str = "no") -> bool:
-        """The server ignores the case of `yes` and `no`."""
+        """Returns whether a setting is `yes`, ignoring case as the server does."""
         return self.get(name, default).lower() == "yes"
 
     def replication_port(self) -> int:
@@ -117,7 +117,7 @@ class Settings:
         return int(port)
 
     def unbound(self) -> list[str]:
-        """The addresses of this node at which the server would not listen."""
+        """Returns the addresses of this node at which the server would not listen."""
         bound = {address.lstrip("-") for address in self.bind}
         return [
             address
@@ -137,7 +137,7 @@ class Settings:
         )
 
     def check(self) -> None:
-        """Raises what keeps a server with these settings from being a copy."""
+        """Raises Failure if a server with these settings cannot be a copy."""
         self.replication_port()
         tls.check(self)
         if self.is_on("cluster-enabled"):
@@ -148,7 +148,8 @@ class Settings:
                     f"the driver needs the command {values[0]}, which {self.name} "
                     "renames: deny it to clients with an ACL instead"
                 )
-        # The manifest of the log would quote such a name, and the driver would miss the files.
+        # The log's manifest would quote a name with other characters, and the driver would miss the
+        # files.
         if not all(
             " " < each <= "~" and each not in "\"'\\" for each in self.get("appendfilename", "")
         ):
