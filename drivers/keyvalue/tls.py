@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """How a replica authenticates the primary.
 
-The protocol of Redis has no means for that: a replica sends its password to whatever answers, also
-when it reconnects by itself, and loads what it gets. Only TLS prevents it. Unless the administrator
-has set up TLS, all nodes derive one key and certificate from the secret, trust no other, and
-replicate on a port of their own.
-"""
+The Redis protocol cannot do that: a replica sends its password to whatever answers, even when it
+reconnects by itself, and loads what it gets. Only TLS prevents this. Unless the administrator has
+set up TLS, all nodes derive one key and certificate from the secret, trust no other certificate,
+and replicate on a separate port."""
 
 import os
 
@@ -31,12 +30,12 @@ FILE_SETTINGS = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
 def mode(settings: "Settings") -> str:
     if settings.is_on("tls-replication") or driver.param("ca"):
         return CONFIGURED
-    # A server has only one certificate, so the driver cannot add its own to that for clients.
+    # A server has only one certificate, so the driver cannot add its own if clients use TLS.
     return DERIVED if driver.wants_tls() and settings.get("tls-port", "0") == "0" else NONE
 
 
 def authority(settings: "Settings") -> "tuple[str | None, str | None]":
-    """The file and the directory of the authorities for the administrator's certificates."""
+    """Returns the CA file and the CA directory for the administrator's certificates."""
     if driver.param("ca"):
         return driver.param("ca"), None
     return settings.get("tls-ca-cert-file"), settings.get("tls-ca-cert-dir")
@@ -61,12 +60,13 @@ def derived_pem() -> str:
 
 
 def derived_path() -> str:
-    """The name changes with the secret, so the server's settings show which one is in force."""
+    """Returns the path of the derived key and certificate. The name changes with the secret, so the
+    server's settings show which secret is in force."""
     return f"{OWN}/{PREFIX}{driver.derived_secret('redis key file')[:16]}.pem"
 
 
 def store_derived() -> list[tuple[str, str]]:
-    """Replaces the file of any earlier secret. Returns the settings that name the new one."""
+    """Writes the derived key file and removes older ones. Returns the settings that name it."""
     path = derived_path()
     driver.write(path, derived_pem())
     for name in os.listdir(OWN):
@@ -76,7 +76,7 @@ def store_derived() -> list[tuple[str, str]]:
 
 
 def server_settings(settings: "Settings") -> list[tuple[str, str]]:
-    """The settings with which a server is started, except for its ports."""
+    """Returns the TLS settings with which a server is started, except for its ports."""
     required = [("tls-replication", "yes"), ("tls-ca-cert-dir", "")]
     if settings.tls == DERIVED:
         return [
@@ -91,19 +91,19 @@ def server_settings(settings: "Settings") -> list[tuple[str, str]]:
 
 
 def renew(link: "Connection") -> None:
-    """Gives a running server the certificate of a new secret. Its connections stay."""
+    """Gives a running server the certificate of a new secret. Its connections stay open."""
     for path in link.call("CONFIG", "GET", "tls-cert-file")[1:]:
         if path.startswith(f"{OWN}/{PREFIX}") and path != derived_path():
             link.call("CONFIG", "SET", *(word for pair in store_derived() for word in pair))
 
 
 def context(settings: "Settings") -> "_SSLContext | None":
-    """For the driver's own connections to the port of the replication; None without TLS. As in
-    the server's connections to a primary, the issuer counts and the name does not."""
+    """Returns the TLS context for the driver's connections to a replication port, or None without
+    TLS. As in the server's connections to a primary, the issuer is checked but the name is not."""
     check(settings)
     if settings.tls == NONE:
         return None
-    import _ssl as ssl  # see TlsSocket
+    import _ssl as ssl  # faster to import than ssl: see TlsSocket
 
     made = ssl._SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     made.check_hostname = False

@@ -29,11 +29,11 @@ if TYPE_CHECKING:
 DIVERGED, PROMOTED = "diverged", "promoted-"
 #: How long a planned move waits for a replica that makes no progress.
 STALLED_S = 2
-#: Ends the pause of writes if the driver is killed.
+#: The timeout of a write pause, so that the pause ends even if the driver is killed.
 PAUSE_MS = 60_000
 #: How long a planned move waits for confirmations, before it asks the replicas itself.
 CONFIRM_MS = 200
-#: What WAIT adds to the stream. A replica answers with the offset before it.
+#: The command that WAIT adds to the stream. A replica answers with the offset before this command.
 GETACK = b"*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n"
 NO_PERSISTENCE = "persistence is off: the data is lost if all its servers stop"
 OUTDATED = "its files are outdated: the server ended with data that it had not saved"
@@ -48,7 +48,7 @@ def marks(link: Connection) -> list[str]:
 
 
 def history(info: "Info") -> "History":
-    """The replication id, and the offset in its stream."""
+    """Returns the server's replication id, and its offset in that stream."""
     return info["master_replid"], int(info["master_repl_offset"])
 
 
@@ -65,7 +65,7 @@ def has_no_child(info: "Info") -> bool:
 
 
 def cannot_begin_log(info: "Info") -> bool:
-    """Only the first rewrite of a log stays scheduled after a failure."""
+    """Returns whether the log's first rewrite has failed; only that one stays scheduled then."""
     return (
         info["aof_rewrite_scheduled"] == "1"
         and info["aof_last_bgrewrite_status"] != "ok"
@@ -88,9 +88,8 @@ def follow_nobody(link: Connection, why: str = "") -> None:
 def request_confirmations(link: Connection) -> "int | None":
     """Makes the replicas confirm at once, which is quicker than a TLS connection to each.
 
-    Returns an offset after which the stream has a GETACK, or None. WAIT sends one only after a
-    write of its own client, hence the message; and only while no pause is in force.
-    """
+    Returns an offset after which the stream has a GETACK, or None. WAIT sends a GETACK only after a
+    write by its own client, hence the PUBLISH, and only while no pause is in force."""
     info = link.info()
     confirmed = peers.replicas(link, info).values()
     if all(offset >= history(info)[1] for offset in confirmed):
@@ -108,8 +107,8 @@ def request_confirmations(link: Connection) -> "int | None":
 
 
 def renew_secret(link: Connection) -> None:
-    """Puts a changed secret in force, and ends the sessions of hosts that are no nodes of the role.
-    `masterauth` is set last, on a primary too, because it shows that the rest is done."""
+    """Puts a changed secret in force, and closes the sessions of hosts that are not nodes of the
+    role. `masterauth` is set last, on a primary too, because it shows that the rest is done."""
     if link.call("CONFIG", "GET", "masterauth")[1] == peer_password():
         return
     link.call("ACL", "SETUSER", *peer_user())
@@ -123,21 +122,21 @@ class Copy:
         self.settings = Settings(product)
         if not os.path.isdir(self.settings.directory):
             raise Failure(f"the directory {self.settings.directory} is missing")
-        os.chdir(self.settings.directory)  # the path of a socket has to be short
+        os.chdir(self.settings.directory)  # a socket's path must be short, so it is relative
         self.files = Files(self.settings)
         self.server = Server(self.settings, self.files)
 
-    # --- What there is
+    # --- Status
 
     def data_id(self, link: Connection) -> "str | None":
         try:
             return next((name[len(LIBRARY) :] for name in marks(link)), None)
-        except Refusal:  # it is loading, or serves no stale data
+        except Refusal:  # the server is loading, or serves no stale data
             return self.server.record()["id"] or None
 
     def stranger(self, as_peer: bool = False) -> "Connection | None":
-        """A connection to a server on our port that the driver has not started. With `as_peer` it
-        is made as to another node, so that the server is authenticated."""
+        """Connects to a server on our port that the driver has not started, or returns None. With
+        `as_peer`, connects as to another node, so that the server is authenticated."""
         port = self.settings.replication_port() if as_peer else self.settings.port
         uses_tls = as_peer or self.settings.tls == tls.CONFIGURED
         for address in [
@@ -159,7 +158,7 @@ class Copy:
         return stranger
 
     def has_orphan(self) -> bool:
-        """Whether the stranger is the driver's own server, whose files somebody has removed."""
+        """Returns whether the server on our port is the driver's own, with its files removed."""
         try:
             return bool(
                 self.stranger()
@@ -185,7 +184,7 @@ class Copy:
         return f"another server has port {self.settings.port}: run `systemctl disable --now {unit}`"
 
     def check(self) -> None:
-        """Raises what keeps the server from being started."""
+        """Raises Failure if the server cannot be started."""
         if self.stranger():
             raise Failure(self.advice())
         self.check_settings()
@@ -200,7 +199,7 @@ class Copy:
         driver.check_writable(self.settings.directory)
 
     def stopped_status(self, head: "Head | None") -> "Facts":
-        if head and self.files.is_outdated():  # without an id it is rebuilt, and never promoted
+        if head and self.files.is_outdated():  # without an id: rebuilt, never promoted
             return {"state": "stopped", "detail": OUTDATED}
         return {
             "state": "stopped" if head else "empty",
@@ -228,7 +227,7 @@ class Copy:
                     "state": "primary" if self.stranger_writes() else "empty",
                     "detail": f"the files in {self.settings.directory} have been removed",
                 }
-            # A server that somebody else runs is a copy only if its data has been marked.
+            # A server that the driver did not start counts as a copy only if its data has an id.
             is_primary = head and head.id and self.stranger_writes()
             return {**facts, "state": "primary" if is_primary else "broken", "detail": failure}
         return facts
@@ -279,7 +278,7 @@ class Copy:
                 **facts,
                 **{f"replica.{node}": base + end for node, end in confirmed.items()},
             }
-        if self.server.record()["private"]:  # left by a verb that was killed
+        if self.server.record()["private"]:  # a killed verb left this server running
             return self.stopped_status(self.files.head())
         return {
             "state": "diverged" if user == DIVERGED else "replica",
@@ -306,7 +305,8 @@ class Copy:
             return f"cannot compare the settings of the nodes: {error}"
 
     def was_log_turned_off(self, info: "Info") -> bool:
-        """By a client. The driver itself leaves it off only until the data first changes."""
+        """Returns whether a client has turned the append-only file off. The driver itself leaves it
+        off only until the data first changes."""
         return (
             self.settings.appends
             and info["aof_enabled"] == "0"
@@ -325,7 +325,8 @@ class Copy:
         if not self.settings.appends:
             return base + head.position if (head := self.files.head()) else None
         reached = base + history(info)[1]
-        # The other verbs are part of a takeover, which must not wait for the disk.
+        # Only `status` writes the position: other verbs are part of a takeover, which must not wait
+        # for the disk.
         if driver.current_verb() == "status" and is_log_current(info):
             position.note(self.files, reached)
         return min(reached, position.noted(self.files))
@@ -345,7 +346,7 @@ class Copy:
         return None
 
     def warning(self) -> "str | None":
-        """A risk that the administrator has chosen. The copy is ready in spite of it."""
+        """Returns a warning about a risk that does not keep the copy from being ready, or None."""
         if os.path.exists(RESTARTING):
             return "its restart has failed, so the old server still runs: see the log"
         if self.server.has_other_users():
@@ -355,8 +356,9 @@ class Copy:
         return None if self.settings.persists else NO_PERSISTENCE
 
     def follows(self, info: "Info", ticket: str) -> "str | None":
-        """A ticket ends with the promotion for which it was made. The node is asked about that only
-        while it is the primary, because a takeover would wait for the TLS handshake."""
+        """Returns the node that this replica follows, or None. A ticket is valid only for one
+        promotion. The node is asked about the ticket only while it is the primary, because a
+        takeover would otherwise wait for the TLS handshake."""
         node = peers.node_at(info["master_host"]) if ticket.startswith(peers.TICKET) else None
         if (
             node == driver.variable("PRIMARY")
@@ -372,8 +374,8 @@ class Copy:
     def offer(self, link: Connection, info: "Info", ticket: str) -> None:
         """Makes sure that replicas can copy from a promoted server, and only while it is primary.
 
-        `status` repeats it, because any client can undo it: FUNCTION FLUSH, ACL LOAD, REPLICAOF.
-        """
+        `status` repeats this, because any client can undo it: FUNCTION FLUSH, ACL LOAD,
+        REPLICAOF."""
         nodes = driver.nodes() if info["role"] == "master" else {}
         users = [peers.node_user(ticket, node) for node in nodes]
         for user in set(peers.users(link, peers.TICKET)) - set(users):
@@ -381,7 +383,8 @@ class Copy:
         if not users:
             return
         if info["repl_backlog_active"] == "0":
-            # Only a replica's request makes the backlog, without which the offset stands still.
+            # Pose as a replica: only that creates the backlog, without which the offset does not
+            # advance.
             other = self.server.connect_anew()
             other.call("REPLCONF", "capa", "eof")
             other.send(("PSYNC", "?", -1))
@@ -415,11 +418,11 @@ class Copy:
         return Failure(f"cannot write to {self.settings.directory}: {self.server.save_error()}")
 
     def is_logging(self, link: Connection) -> bool:
-        """Whether a write would go to a file that the next start loads.
+        """Returns whether a write would go to a file that the next start loads.
 
-        A log that was just turned on, as it also is by a full resynchronization, counts only after
-        its first rewrite. INFO does not tell that one from later ones, but a temporary file does.
-        """
+        A log that was just turned on, which a full resynchronization also does, counts only after
+        its first rewrite. INFO does not distinguish the first rewrite from later ones, but a
+        temporary file does."""
         was_first = os.path.exists(self.files.pending_log)  # INFO may race with a rewrite
         info = link.info()
         if info["aof_rewrite_in_progress"] == "1":
@@ -428,12 +431,13 @@ class Copy:
             return True
         if cannot_begin_log(info):
             self.note_outdated(link)
-            link.call("CONFIG", "SET", "appendonly", "no")  # its own retries are minutes apart
+            # the server would retry only minutes later
+            link.call("CONFIG", "SET", "appendonly", "no")
             raise self.rewrite_failure()
         return False
 
     def settle(self, link: Connection) -> None:
-        """Before the data first changes: turns to the persistence that is configured."""
+        """Switches to the configured persistence. Call this before the data first changes."""
         if self.settings.appends:
             link.call("CONFIG", "SET", "appendonly", "yes")
             self.server.wait_info(link, lambda _: self.is_logging(link))
@@ -466,8 +470,9 @@ class Copy:
                 self.files.note_twins()
 
     def halt_for_restart(self) -> None:
-        """The next start finds the data, even without persistence. A server that blocks in its last
-        save is killed after stop_timeout, so the same data is first saved in the background."""
+        """Stops the server so that the next start finds the data, even without persistence. A
+        server that blocks in its last save is killed after stop_timeout, so the same data is first
+        saved in the background."""
         driver.write(RESTARTING, "")
         self.check_settings()
         self.note_transient()
@@ -489,7 +494,7 @@ class Copy:
             self.halt()
 
     def step_down(self) -> None:
-        """The verb `demote`. Only a new process reads new settings, so a restart ends this one."""
+        """Implements `demote`. A restart also stops the server, so that it reads new settings."""
         self.demote()
         if driver.variable("REASON") == "restart" and self.server.runs():
             self.halt_for_restart()
@@ -498,7 +503,7 @@ class Copy:
         if self.server.runs():
             self.note_transient()
         self.halt(saves=True)
-        driver.remove(TWINS)  # the mark has to get into both
+        driver.remove(TWINS)  # the id must get into both the snapshot and the log
         link = self.launch_private()
         try:
             self.note_transient()
@@ -518,7 +523,7 @@ class Copy:
                     raise self.rewrite_failure()
             self.server.save_and_end(link)
             if self.files.is_outdated():
-                self.files.note_twins()  # the snapshot stands in for it
+                self.files.note_twins()  # the snapshot replaces the outdated log
         finally:
             self.server.kill()
 
@@ -578,7 +583,7 @@ class Copy:
                 self.server.kill()
 
     def wait_copy(self, link: Connection) -> None:
-        """The server would try for ever."""
+        """Waits for the first copy, giving up on failures that the server would retry forever."""
         last, attempts = time.monotonic(), 0
         was_busy = False
         while (info := self.server.wait_info(link, bool))["master_link_status"] != "up":
@@ -603,15 +608,16 @@ class Copy:
         self.settle(link)
         period = self.settings.get("repl-ping-replica-period", "10")
         ticket = peers.new_ticket(data_id, position.base(), history(info), position.ancestor(info))
-        # The status that follows every verb does the rest.
+        # The status that follows every verb completes the promotion, in offer().
         link.batch(
             ("CONFIG", "SET", "repl-ping-replica-period", period, "masteruser", PROMOTED + ticket),
             ("REPLICAOF", "NO", "ONE"),
         )
 
     def drain(self, link: Connection) -> None:
-        """Holds writes back, and waits until the replicas have the rest."""
-        # A ping is part of the stream: it would put this copy ahead of the next primary.
+        """Pauses writes, and waits until the replicas have received all earlier ones."""
+        # Stop the pings: they are part of the stream, and would put this copy ahead of the next
+        # primary.
         link.call("CONFIG", "SET", "repl-ping-replica-period", 2**31 - 1)
         asked_at = request_confirmations(link)
         link.call("CLIENT", "PAUSE", PAUSE_MS, "WRITE")
@@ -622,7 +628,7 @@ class Copy:
         confirmed = peers.replicas(link, info)
         for node in [node for node, offset in confirmed.items() if offset < needed]:
             try:
-                # Asked directly, because a replica confirms only once a second.
+                # Ask the replica directly, because it confirms only once a second.
                 self.wait_offset(peers.reach(self.settings, node, STALLED_S)[1], end)
             except (OSError, Failure) as error:
                 driver.say(f"{node} may lack the last writes: {error}")
@@ -654,7 +660,7 @@ class Copy:
             self.server.kill()
 
     def demote_gracefully(self) -> None:
-        """A server that is only overloaded is not killed, because that would lose writes."""
+        """Demotes without killing a server that is merely overloaded, which would lose writes."""
         while True:
             try:
                 return self.end_writes(self.server.connect(), drains=True)
@@ -673,7 +679,8 @@ class Copy:
             return
         if is_primary and drains:
             self.drain(link)
-        # Clients would stay, and get errors, when the address has moved.
+        # Disconnect the clients, which would otherwise stay and get errors after the address has
+        # moved.
         farewell = [
             *(("ACL", "DELUSER", user) for user in peers.users(link, peers.TICKET)),
             *(("CLIENT", "KILL", "TYPE", kind) for kind in ("normal", "pubsub", "replica")),

@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The process that `start` leaves behind.
+"""The agent: the process that `start` leaves running.
 
-Only its memory says that the copy is the primary, so nothing is served after a restart. It ends
-when the directory is no longer the one in which it started.
-"""
+Only the agent's memory says that the copy is the primary, so nothing is served after a restart. The
+agent exits when the directory is no longer the one in which it started."""
 
 import asyncio
 import contextlib
@@ -34,7 +33,8 @@ def milliseconds() -> int:
 
 
 def is_disk_full() -> bool:
-    """A file system that reports no size is never full. Root may use the reserved blocks."""
+    """Returns whether the disk is full. A file system that reports no size never is, and root may
+    use the reserved blocks."""
     disk = os.statvfs(".")
     return disk.f_blocks > 0 and (disk.f_bavail if os.geteuid() else disk.f_bfree) == 0
 
@@ -62,8 +62,8 @@ def current_task() -> asyncio.Task[None]:
 
 
 def adopt(variables: dict[str, str]) -> None:
-    """Takes over the variables of a verb. One that runs without the daemon, and so without the
-    secret, passes only its reason."""
+    """Copies a verb's variables into the agent's environment. A verb that runs without the daemon,
+    and so without the secret, passes only its reason."""
     if not variables.get("FAILOVERD_SECRET"):
         os.environ["FAILOVERD_REASON"] = variables.get("FAILOVERD_REASON", "")
         return
@@ -82,7 +82,7 @@ class Follower:
 
 
 class Term:
-    """One promotion."""
+    """The period for which this copy is the primary after one promotion."""
 
     def __init__(self, before: Mark) -> None:
         self.name = os.urandom(8).hex()
@@ -97,7 +97,7 @@ class Term:
         return self.last or milliseconds() - self.origin
 
     def close(self) -> None:
-        """The last position is above any that a pass under way has."""
+        """Ends the term, at a last position higher than that of any pass in progress."""
         self.last = self.last or self.position() + 1
         self.is_over.set()
 
@@ -135,7 +135,8 @@ class Agent:
         programs.offer_files(NONE)
 
     def check_place(self) -> None:
-        """Ends the agent and its children if the directory was replaced, restored or emptied."""
+        """Exits the agent, with its children, if the directory was replaced, restored or
+        emptied."""
         with contextlib.suppress(OSError):
             if (
                 os.path.samefile(self.path, ".")
@@ -147,7 +148,7 @@ class Agent:
         os._exit(0)
 
     def present(self) -> Mark:
-        """The mark, with the passes that changed nothing and so were not stored."""
+        """Returns the current mark, including passes that changed nothing and were not stored."""
         return Mark(
             self.mark.id,
             self.mark.term,
@@ -312,7 +313,7 @@ class Agent:
         self.check_place()
         has_changed = await replica.fetch(source)
         self.position, self.trouble = position, None
-        if has_changed or self.mark.term != source.term:  # an idle copy leaves its disk alone
+        if has_changed or self.mark.term != source.term:  # an idle copy writes nothing
             await self.store(source.term, position, is_dirty=False)
         source.confirm(position, has_changed)
 
@@ -381,14 +382,14 @@ class Agent:
             writer.write(f"pass {term.position()}\n".encode())
             position, has_changed = await replica.expect(reader, "have", 2, None)
             follower.confirmed, follower.pass_s = int(position), time.monotonic() - began
-            if has_changed == "1" and not term.last:  # so that a backup of this copy is older
+            if has_changed == "1" and not term.last:  # so that earlier backups look older
                 await self.store(term.name, term.position(), is_dirty=True)
             with contextlib.suppress(asyncio.TimeoutError):
                 await asyncio.wait_for(term.is_over.wait(), replica.interval())
 
 
 def launch() -> None:
-    """Returns when the agent's socket takes requests."""
+    """Starts the agent in the background, and returns once its socket accepts requests."""
     programs.find("rsync"), programs.find("setpriv"), programs.stunnel(), programs.key()
     replica.interval()
     programs.own_addresses(programs.port())
@@ -402,7 +403,7 @@ def launch() -> None:
         os.setsid()
         for descriptor in range(3):
             os.dup2(os.open(os.devnull, os.O_RDWR), descriptor)
-        agent = Agent()  # here, because the socket tells who made it
+        agent = Agent()  # in the child: SO_PEERCRED reports the socket's creator
         agent.watch.resume(agent.mark)
         os.close(done)
         asyncio.run(agent.run())

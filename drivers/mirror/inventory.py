@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Notices when the files of an idle copy are changed.
+"""Detects changes to the files of an idle copy.
 
-A copy is idle while it neither is the primary nor receives from one. No pass undoes a change then,
-and `rm -r *` leaves the mark in place. If such a copy were promoted on the word of its mark, the
-other copies would delete the same files for good. So the files are listed when a copy becomes idle.
-"""
+A copy is idle while it is not the primary and does not receive from one. No pass undoes a change
+then, and `rm -r *` leaves the mark in place. If such a copy were promoted on the strength of its
+mark, the other copies would permanently delete the same files. So the files are listed when a copy
+becomes idle."""
 
 import contextlib
 import os
@@ -29,7 +29,7 @@ CHANGED = "its files were changed while it was not the primary"
 
 
 def describe(directory: str, device: int) -> "Iterator[tuple[str, int, int] | tuple[str]]":
-    """One tuple for each entry, with only the facts that `tar` and `cp -a` preserve."""
+    """Yields a tuple for each entry, with only the attributes that `tar` and `cp -a` preserve."""
     with contextlib.suppress(OSError):  # what cannot be read counts as missing
         for name in sorted(os.listdir(directory)):
             if directory == "." and name in IGNORED:
@@ -42,7 +42,7 @@ def describe(directory: str, device: int) -> "Iterator[tuple[str, int, int] | tu
 
 
 def take() -> "Inventory":
-    """The number of entries and their digest. It blocks while it reads all directories."""
+    """Returns the number of entries and their digest. Blocks while it reads all directories."""
     import hashlib
 
     digest, count = hashlib.sha256(), 0
@@ -53,14 +53,14 @@ def take() -> "Inventory":
 
 
 def store(mark: "Mark", inventory: "Inventory") -> None:
-    """The file is valid only with this mark, which ends it. So a torn write is ignored, and a
-    promotion need not remove it. A full disk is no error."""
+    """Stores the inventory, followed by the mark for which alone it is valid. So a torn write is
+    ignored, and a promotion need not remove the file. A full disk is not an error."""
     with contextlib.suppress(OSError), open(FILE, "w", encoding="ascii") as file:
         file.write(f"{inventory[0]} {inventory[1]} {mark.text()}")
 
 
 def read(mark: "Mark") -> "Inventory | None":
-    """The inventory that was stored with this mark, or None."""
+    """Returns the inventory that was stored with this mark, or None."""
     words = driver.read(FILE, "").split(" ", 2)
     return (int(words[0]), words[1]) if words[2:] == [mark.text()] else None
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a directory says about itself, in the one part of it that is not copied."""
+"""The mark: a copy's id, term and position, stored in a subdirectory that is not copied."""
 
 import os
 
@@ -9,13 +9,14 @@ OWN = ".failoverd"
 MARK, CONTROL, PEERS, TEMPORARY = (f"{OWN}/{name}" for name in ("mark", "control", "peers", "tmp"))
 #: The names at the top of the directory that are not copied.
 IGNORED = (OWN, "lost+found")
-#: In place of an id while a copy is not whole, and of a term where there is none.
+#: Stands in for the id while a copy is incomplete, and for the term if there is none.
 NONE = "-"
 LENGTH = 80
 
 
 class Mark:
-    """A term names one promotion. `is_dirty`: there may be changes beyond `position`."""
+    """A copy's state. `term` names one promotion; `is_dirty` means that there may be changes beyond
+    `position`."""
 
     def __init__(
         self, data_id: str, term: str = NONE, position: int = 0, is_dirty: bool = False
@@ -31,7 +32,8 @@ class Mark:
         driver.sync(".")
 
     def overwrite(self) -> None:
-        """Within one sector, so it is atomic and works on a full disk. It is not yet durable."""
+        """Rewrites the mark in place, without syncing it. The write stays within one sector, so it
+        is atomic and works on a full disk."""
         with open(MARK, "r+", encoding="ascii") as file:
             file.write(self.text())
 

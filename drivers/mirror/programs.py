@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""How rsync and stunnel are run. The key is never in a file or an argument."""
+"""Runs rsync and stunnel. The key never appears in a file on disk or in an argument."""
 
 import asyncio
 import contextlib
@@ -27,11 +27,11 @@ DEFAULT_PORT = "7873"
 SETTINGS = f"{OWN}/rsyncd.conf"
 STALLED_S = 60
 PROXY_BYTES = 256
-#: No signal comes for a parent that has died before setpriv asked for one.
+#: A shell check that the parent still lives: setpriv's death signal misses an earlier death.
 UNLESS_ORPHANED = 'test "$PPID" = "$0" && exec "$@"'
-VANISHED = 24  # rsync's exit code: the next pass sees what became of these files
+VANISHED = 24  # rsync's exit code for files that vanished; the next pass catches up
 
-#: The process ids of the runs of `send_files`.
+#: The process IDs of the rsync servers that `send_files` is running.
 senders: set[int] = set()
 
 
@@ -65,9 +65,9 @@ def key() -> str:
 
 
 def tunnel(stack: contextlib.ExitStack, settings: str) -> tuple[list[str], list[int]]:
-    """The command for stunnel, and the descriptors that it needs."""
+    """Returns the command for stunnel, and the descriptors that it needs."""
     secrets = memory_file(stack, f"failoverd:{key()}\n")
-    # The version counts: in TLS 1.2 the cipher suite makes the key the only way to authenticate.
+    # The TLS version matters: in 1.2 the cipher suite makes the key the only way to authenticate.
     text = memory_file(
         stack,
         f"""syslog = no
@@ -83,20 +83,21 @@ TIMEOUTclose = 0
 
 
 def paths_to(node: str) -> list[tuple[str, str]]:
-    """For each network, the address of this node and that of the other."""
+    """Returns, for each network, the address of this node and the address of `node`."""
     if node not in driver.nodes():
         raise Failure(f"{node} is not a node of the role")
     return list(zip(driver.nodes()[driver.variable("NODE")], driver.nodes()[node]))
 
 
 def client_settings(path: tuple[str, str]) -> str:
-    """The source is set because the kernel may prefer an address that the primary refuses."""
+    """Returns stunnel's client settings. The source address is set because the kernel may prefer
+    one that the primary refuses."""
     return f"client = yes\nlocal = {path[0]}\nconnect = {path[1]}:{port()}\n"
 
 
 def is_from_node(connection: socket.socket) -> bool:
-    """Reads the line of the PROXY protocol with which our own stunnel begins a connection, and
-    nothing more. Returns whether the client has the address of a node of the role. It blocks."""
+    """Returns whether the client has the address of a node of the role. Blocks to read the PROXY
+    protocol line with which our own stunnel begins a connection, and reads nothing more."""
     line = b""
     while not line.endswith(b"\n") and len(line) < PROXY_BYTES and (byte := connection.recv(1)):
         line += byte
@@ -124,7 +125,7 @@ def can_bind(address: str, number: int) -> bool:
 
 
 def own_addresses(number: int = 0) -> list[str]:
-    """Those that this node has now."""
+    """Returns those of this node's configured addresses that the host has now."""
     return [
         address for address in driver.nodes()[driver.variable("NODE")] if can_bind(address, number)
     ]
@@ -187,9 +188,10 @@ async def connected(
 
 
 def offer_files(term: str) -> None:
-    """A replica has to name the term, so it gets the files of no later one."""
+    """Writes the rsync server's configuration. The module is named after the term, so a replica
+    never gets the files of a later term."""
     user = "uid = 0\ngid = 0\n" if os.getuid() == 0 else ""
-    # Not truncated first: a promotion needs no room on the disk.
+    # Overwrite without truncating first, so that a promotion needs no free disk space.
     with open(os.open(SETTINGS, os.O_WRONLY | os.O_CREAT, 0o600), "w", encoding="ascii") as file:
         file.write(f"""log file = /dev/null
 reverse lookup = no
@@ -218,7 +220,7 @@ def sending_progress() -> set[str]:
     """Returns the I/O counters of each rsync that is sending files."""
     counters = set()
     for pid in senders:
-        with contextlib.suppress(PermissionError):  # it has just ended
+        with contextlib.suppress(PermissionError):  # the process has just exited
             counters.add(f"{pid} {driver.read(f'/proc/{pid}/io')}")
     return counters
 
@@ -241,7 +243,7 @@ def pass_options(replaced: str, suffix: str, is_thorough: bool) -> "Iterator[str
         f"--exclude=/{OWN}",
         "--exclude=/lost+found",
         f"--temp-dir={TEMPORARY}",
-        "--modify-window=-1",  # or a second change within a second is missed for good
+        "--modify-window=-1",  # or a second change in the same second is never copied
         f"--timeout={STALLED_S}",
         "--info=nonreg0",
         "--out-format=%i %n",

@@ -28,7 +28,7 @@ REPLACED = f"{TEMPORARY}/replaced"
 
 
 class NoAnswer(Failure):
-    """The other node may still answer on another network."""
+    """The primary did not answer on this network, but may still answer on another."""
 
 
 def interval() -> float:
@@ -107,7 +107,7 @@ async def source_at(node: str, data_id: str) -> "AsyncIterator[Source]":
 async def fetch(source: Source) -> bool:
     """An ordinary pass. Returns whether it changed anything."""
     has_changed = await programs.fetch_files(source, REPLACED)
-    # That all files have gone at once is more likely an accident than a wish.
+    # If all files vanished at once, keep them aside: that is more likely an accident than intended.
     if has_changed and not has_files() and os.path.isdir(REPLACED) and os.listdir(REPLACED):
         os.renames(REPLACED, aside.name(OWN, is_foreign=False) + aside.DELETED)
         await asyncio.to_thread(aside.prune, OWN, aside.DELETED, MAX_DELETIONS)
@@ -120,14 +120,14 @@ async def rebuild(
     """`former` is the mark that the directory has; `stop` ends the agent."""
     async with source_at(node, data_id) as source:
         stop()
-        # Until the copy is whole, its mark has the place for what is replaced, and counts the
-        # attempts: they share that place, and must overwrite nothing in it.
+        # Until the copy is complete, its mark names the directory for replaced files, and counts
+        # the attempts. All attempts share that directory, and must overwrite nothing in it.
         if former and former.id == NONE:
             partial = Mark(NONE, former.term, former.position + 1)
         else:
             name = aside.name_for(OWN, former.id if former else None)
             partial = Mark(NONE, os.path.basename(name))
-        # The report comes first, because a later attempt no longer knows the former id.
+        # Write the report first, because a later attempt no longer knows the former id.
         if (
             former
             and former.id != NONE
@@ -139,7 +139,8 @@ async def rebuild(
         place, suffix = f"{OWN}/aside/{partial.term}", f"~{partial.position}"
         os.makedirs(place, exist_ok=True)
         position = await source.next_pass()
-        # After a power cut, the size and the time of a file do not vouch for its contents.
+        # Compare checksums: after a power cut, a file's size and time do not vouch for its
+        # contents.
         await programs.fetch_files(
             source, place, suffix if partial.position else "", is_thorough=True
         )

@@ -30,13 +30,14 @@ def enter() -> None:
             f"param.path: {error.strerror}; make it a directory of the resource's user"
         ) from None
     facts = os.stat(".")
-    # Whoever can replace the driver's own files in it can run commands as the driver's user.
+    # Anyone who can replace the driver's files in the directory can run commands as the driver's
+    # user.
     if os.geteuid() == 0 and (facts.st_uid != 0 or facts.st_mode & 0o022):
         raise Failure("others than root can write to the directory: set `user` to its owner")
 
 
 def connect(timeout: "float | None") -> "_socket.socket | None":
-    """None if no agent runs."""
+    """Connects to the agent. Returns None if no agent is running."""
     link = _socket.socket(_socket.AF_UNIX)
     link.settimeout(timeout)
     try:
@@ -47,7 +48,8 @@ def connect(timeout: "float | None") -> "_socket.socket | None":
 
 
 def ask(verb: str, timeout: "float | None" = None) -> "dict[str, str] | None":
-    """The status after the verb; None if no agent runs, or it has ended rather than answer."""
+    """Has the agent run a verb, and returns the status. Returns None if no agent is running, or if
+    it exited without answering."""
     if not (link := connect(timeout)):
         return None
     variables = [
@@ -82,7 +84,7 @@ def kill() -> None:
 
 
 def mount_warning() -> "str | None":
-    """Names another file system below the directory, which rsync leaves out."""
+    """Returns a warning if another file system is mounted below the directory; rsync skips it."""
     top = os.getcwd()
     for each in "\\ \t\n":
         top = top.replace(each, f"\\{ord(each):03o}")

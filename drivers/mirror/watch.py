@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compares an idle copy with its inventory, in the background of the agent."""
+"""Compares an idle copy with its inventory, in a background task of the agent."""
 
 import asyncio
 
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from .inventory import Inventory
     from .mark import Mark
 
-#: A promotion compares at most so many entries, which takes a few milliseconds. A larger copy
+#: A promotion compares at most this many entries, which takes a few milliseconds. A larger copy
 #: relies on the last comparison in the background.
 MAX_AT_PROMOTION = 500
 
@@ -25,7 +25,7 @@ class Watch:
         self.has_changed = self.has_refused = False
 
     def resume(self, mark: "Mark") -> None:
-        """Compares the files with the inventory of an earlier agent. It blocks."""
+        """Compares the files with the inventory of an earlier agent. Blocks."""
         self.expected = inventory.read(mark)
         self.has_changed = bool(self.expected) and inventory.take() != self.expected
 
@@ -43,7 +43,7 @@ class Watch:
         self.has_changed = self.has_refused = False
 
     def check(self) -> None:
-        """Refuses the first promotion of a changed copy, so that the daemon tries the others.
+        """Refuses the first promotion of a changed copy, so that the daemon tries the other copies.
         `ready=no` is not enough for that while the role has no owner."""
         if self.expected and self.expected[0] <= MAX_AT_PROMOTION and not self.has_changed:
             self.has_changed = inventory.take() != self.expected

@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Who may log in as the role for replication: the driver's lines in pg_hba.conf.
+"""Who may log in as the replication role: the driver's lines in pg_hba.conf.
 
-A replica cannot change the role's password, and may never receive the WAL with a new one. So it
-rejects that role unless its data is known to have the present secret. Nothing needs to log in to a
-replica, and each promotion sets the password before it admits the nodes again.
-"""
+A replica cannot change the role's password, and may never receive the WAL with a new one. So a
+replica rejects that role unless its data is known to have the current secret. Nothing needs to log
+in to a replica, and each promotion sets the password before it admits the nodes again."""
 
 import os
 
@@ -21,7 +20,7 @@ if TYPE_CHECKING:
 
 BEGIN = "# Begin of the lines that failoverd maintains.\n"
 END = "# End of the lines that failoverd maintains.\n"
-#: Without these, the administrator's lines for all users would admit the role.
+#: These lines reject the role, which the administrator's lines for all users would admit.
 REJECT = f"local all,replication {ROLE} reject\nhost all,replication {ROLE} all reject\n"
 
 
@@ -30,11 +29,11 @@ def secret_digest() -> str:
 
 
 def verifier(server: "Server") -> str:
-    """What the server stores in place of the secret: see RFC 5802 and pg_authid.
+    """Returns the SCRAM verifier that the server stores for the secret: see RFC 5802.
 
     Iterations only slow down guessing, and each login during a move would wait for them. The
-    daemon's own secret has 128 random bits and needs none. Any other gets the server's default.
-    """
+    daemon's own secret has 128 random bits and needs none. Any other secret gets the server's
+    default number."""
     if not is_random_secret():
         return server.sql.verifier(ROLE, driver.variable("SECRET"))
     return quick_verifier(os.urandom(16))
@@ -55,7 +54,8 @@ def quick_verifier(salt: bytes) -> str:
 
 
 def is_role_intact(server: "Server") -> bool:
-    """Whether a node could log in. Only the daemon's own secret can be compared cheaply."""
+    """Returns whether a node could log in as the replication role. The password is checked only for
+    the daemon's own secret, which is cheap to compare."""
     from binascii import a2b_base64
 
     stored = server.sql.value(f"""
@@ -82,7 +82,8 @@ def line_for(address: str) -> str:
 
 
 def write(path: str, lines: str) -> bool:
-    """Puts the lines first, because the first match decides. Returns whether they are new."""
+    """Puts the driver's lines at the top of pg_hba.conf, because the first match decides. Returns
+    whether the file has changed."""
     path = os.path.realpath(path)
     text = driver.read(path, "")
     if END in text.partition(BEGIN)[2]:
@@ -100,7 +101,7 @@ def admit_nodes(server: "Server") -> None:
 
 
 def end_sessions(server: "Server", but: "Collection[str]" = ()) -> None:
-    """Ends the sessions of the role, except those from the addresses in `but`."""
+    """Terminates the replication role's sessions, except those from the addresses in `but`."""
     for pid, address in server.sql.query(
         f"SELECT pid, host(client_addr) FROM pg_stat_activity WHERE usename = '{ROLE}'"
     ):
@@ -114,7 +115,8 @@ def restrict_stopped_replica(server: "Server") -> None:
 
 
 def reject_nodes(server: "Server") -> None:
-    """For a server that cannot be asked. It takes effect with the next start or reload."""
+    """Rejects the replication role without a connection to the server. The change takes effect with
+    the next start or reload."""
     try:
         write(server.settings().get("hba_file") or server.file("pg_hba.conf"), REJECT)
     except OSError:
@@ -122,7 +124,8 @@ def reject_nodes(server: "Server") -> None:
 
 
 def restrict_running_replica(server: "Server") -> None:
-    """Also rejects the role after a change of the nodes that has left the secret as it was."""
+    """Rejects the replication role unless the replica has the current secret and password file.
+    That includes a change of the nodes that has left the secret as it was."""
     if not (has_present_secret(server) and server.has_password()):
         put_in_force(server, REJECT)
         end_sessions(server)

@@ -1,14 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Keeps the WAL archive whole when the primary changes.
+"""Keeps the WAL archive complete when the primary changes.
 
 With archive_mode = on, a replica marks all that it receives as archived, and a lost primary takes
 its backlog with it. So the primary publishes a horizon, before which everything is archived. Every
-copy keeps the WAL from there on, in a slot of its own, and a new primary archives all of that. A
-new copy fetches the part that is older than its slot can be.
+copy keeps the WAL from the horizon on, in a slot of its own, and a new primary archives all of that
+WAL. A new copy fetches the part that is older than its slot can be.
 
 A copy's horizon may be out of date, so a file can be archived twice. If the archive_command refuses
-that, the driver compares the file with the archive and then marks it as done.
-"""
+that, the driver compares the file with the archive and then marks it as done."""
 
 import os
 import time
@@ -28,20 +27,22 @@ if TYPE_CHECKING:
     from postgres.upstream import Primary
 
 STATUS = "pg_wal/archive_status"
-#: For the segments that a new copy has fetched. The server would remove them from pg_wal itself.
+#: Holds the segments that a new copy has fetched, which the server would remove from pg_wal.
 BACKLOG = "pg_wal/failoverd"
-#: Seconds: without any progress of the archiver; for a comparison; and of that within one status.
+#: In seconds: how long the archiver may make no progress, how long fetching a file for comparison
+#: may take, and how long one status waits for that fetch.
 STALL, FETCH, FETCH_AT_ONCE = 60, 60, 0.3
 SIZE = "pg_size_bytes(current_setting('wal_segment_size'))"
 IS_ON = "current_setting('archive_mode') = 'on'"
 
-#: What the archiver will take by itself after the promotion that is under way.
+#: The files that the archiver will take by itself after the promotion that is in progress.
 _own_backlog: set[str] = set()
 _pending: "list[fetch.Fetch]" = []
 
 
 def parse_horizon(text: str) -> "tuple[int, int] | None":
-    """The start of the first segment that may not be archived, and the last archived history."""
+    """Parses a horizon: the start of the first segment that may not be archived yet, and the
+    timeline of the last archived history file."""
     words = text.split()
     return (int(words[0]), int(words[1])) if words else None
 
@@ -55,19 +56,19 @@ def write_horizon(server: "Server", position: int, timeline: int) -> None:
 
 
 def waiting(names: "Iterable[str]") -> list[str]:
-    """The files that wait for the archiver, from the names in archive_status."""
+    """Returns the files that wait for the archiver, given the names in archive_status."""
     return sorted(name.removesuffix(".ready") for name in names if name.endswith(".ready"))
 
 
 def horizon_of(ready: list[str], flushed: int, timeline: int, size: int) -> tuple[int, int]:
-    """`flushed` must have been read before `ready`."""
+    """Computes the horizon from the files that are `ready`. `flushed` must be read first."""
     starts = [wal.segment_start(name, size) for name in ready if len(name) == 24]
     histories = [int(name[:8], 16) - 1 for name in ready if name.endswith(".history")]
     return min([flushed - flushed % size, *starts]), min([timeline, *histories])
 
 
 def retain(server: "Server", position: int = 0) -> bool:
-    """Lets the slot keep the WAL from that position on. Returns whether archiving is on."""
+    """Makes the archive slot keep the WAL from `position` on. Returns whether archiving is on."""
     slot = f"FROM pg_replication_slots WHERE slot_name = '{slots.ARCHIVE}'"
     is_on, state = server.sql.row(f"SELECT {IS_ON}, (SELECT coalesce(wal_status, 'lost') {slot})")
     if state == "lost" or (state and is_on != "t"):
@@ -86,13 +87,14 @@ def retain(server: "Server", position: int = 0) -> bool:
 
 
 def note_timeline(server: "Server") -> None:
-    """The note is outside the data, because it is for a restore that replaces the data."""
+    """Records the newest timeline outside the data directory, for a restore that replaces it."""
     if tags := timelines.read_tags(server):
         driver.write(server.beside(layout.LAST_TIMELINE), f"{server.control()[0]} {max(tags)}\n")
 
 
 def forget_timeline(server: "Server") -> None:
-    """Before a promotion. It needs no fsync, because an old note only refuses a restore."""
+    """Removes the timeline record before a promotion. No fsync is needed, because a stale record
+    can only refuse a restore."""
     if os.path.exists(note := server.beside(layout.LAST_TIMELINE)):
         os.unlink(note)
 
@@ -101,7 +103,7 @@ def forget_timeline(server: "Server") -> None:
 
 
 def fetch_backlog(server: "Server", primary: "Primary") -> None:
-    """The last step of a rebuild."""
+    """Fetches the WAL that the primary has not archived yet, as the last step of a rebuild."""
     if not primary.sql.holds(IS_ON):
         return
     flushed = int(primary.sql.value("SELECT pg_current_wal_flush_lsn() - '0/0'"))
@@ -118,7 +120,8 @@ def fetch_backlog(server: "Server", primary: "Primary") -> None:
 
 
 def own_archiver_problem(server: "Server") -> "str | None":
-    """With archive_mode = always a replica archives too, and keeps all WAL while that fails."""
+    """Returns why a replica's own archiver fails, or None. With archive_mode = always a replica
+    archives too, and keeps all WAL while that fails."""
     if server.sql.value("SHOW archive_mode") != "always":
         return None
     note_timeline(server)
@@ -127,14 +130,15 @@ def own_archiver_problem(server: "Server") -> "str | None":
 
 
 def tend_replica(server: "Server", published: "str | None") -> "Problems":
-    """`published` is the primary's file with its horizon, or None if it has not answered."""
+    """Maintains a replica's archive slot. `published` is the text of the primary's horizon file, or
+    None if the primary has not answered."""
     if not retain(server):
         return own_archiver_problem(server), None
     return None, follow_horizon(server, published)
 
 
 def follow_horizon(server: "Server", published: "str | None") -> "str | None":
-    """Returns why a promotion would leave a gap, if it would."""
+    """Adopts the primary's horizon. Returns why a promotion would leave a gap, or None."""
     note_timeline(server)
     replayed, size = map(int, server.sql.row(f"SELECT pg_last_wal_replay_lsn() - '0/0', {SIZE}"))
     own = replayed - replayed % size, timelines.newest(server)
@@ -157,13 +161,15 @@ def follow_horizon(server: "Server", published: "str | None") -> "str | None":
 
 
 def note_own_backlog(server: "Server") -> None:
-    """The archiver may finish these files before `inherit`, which would then repeat them."""
+    """Remembers the files that wait for the archiver. It may finish them before `inherit`, which
+    would then archive them again."""
     _own_backlog.clear()
     _own_backlog.update(waiting(os.listdir(server.file(STATUS))))
 
 
 def skip_taken_timelines(server: "Server") -> None:
-    """A trial restore, or a primary that was lost at once, may have archived the next timeline."""
+    """Skips timelines that the archive already has, as after a trial restore, or a primary that was
+    lost right after its promotion."""
     timeline = max(timelines.histories(server), default=1) + 1
     while fetch.is_archived(server, os.path.basename(timelines.history_name(timeline))):
         driver.write(server.file(timelines.history_name(timeline)), timelines.PLACEHOLDER)
@@ -171,8 +177,8 @@ def skip_taken_timelines(server: "Server") -> None:
 
 
 def can_continue(server: "Server", position: int) -> bool:
-    """Whether a stopped primary may stay on its timeline. A restore would follow a newer one, and
-    the archive cannot hold two versions of a segment."""
+    """Returns whether a stopped primary may stay on its timeline. It may not if the archive has a
+    newer timeline, which a restore would follow, or already has the current segment."""
     timeline = timelines.newest(server)
     names = (
         os.path.basename(timelines.history_name(timeline + 1)),
@@ -205,7 +211,7 @@ def write_gap(server: "Server", names: list[str]) -> None:
 
 
 def inherit(server: "Server") -> None:
-    """Hands the archiver of a new primary all that earlier primaries may not have archived."""
+    """Gives a new primary's archiver all files that earlier primaries may not have archived."""
     ends = timelines.ends(server)
     if not ends or not retain(server):
         return
@@ -240,7 +246,8 @@ def inherit(server: "Server") -> None:
 
 
 def archived_content(server: "Server", name: str) -> "bytes | None":
-    """None until the archive has sent it. A resident driver asks again with a later status."""
+    """Returns a file's content from the archive, or None until the archive has sent it. A resident
+    driver asks again in a later status."""
     if _pending and _pending[0].name != name:
         _pending.pop().finish()
     if not _pending:
@@ -251,7 +258,7 @@ def archived_content(server: "Server", name: str) -> "bytes | None":
 
 
 def examine_failure(server: "Server", name: str) -> "str | None":
-    """Marks the file as done if the archive has the same. Otherwise returns the problem."""
+    """Marks a failed file as done if the archive has an equal one, or returns the problem."""
     problem = f"WAL archiving fails at {name}"
     if not fetch.command(server):
         return problem + "; if the archive has it, set restore_command"
@@ -260,7 +267,7 @@ def examine_failure(server: "Server", name: str) -> "str | None":
         own = file.read()
     if content is None or not own.startswith(content):
         return problem
-    if content != own:  # a move or a crash has ended the archive_command
+    if content != own:  # a move or a crash interrupted the archive_command
         return problem + ": remove the incomplete file from the archive"
     mark(server, name, "ready", "done")
     wake_archiver(server)
@@ -276,13 +283,14 @@ def archiver_problem(server: "Server", ready: list[str]) -> "str | None":
         if failed in ready and (problem := examine_failure(server, failed)):
             return problem
         since = max(float(archived_at), os.stat(server.file(f"{STATUS}/{ready[0]}.ready")).st_ctime)
-    except FileNotFoundError:  # it was archived just now
+    except FileNotFoundError:  # the file was archived just now
         return None
     return f"WAL archiving is stuck at {ready[0]}" if time.time() > since + STALL else None
 
 
 def gap_problem(server: "Server") -> "str | None":
-    """A gap does not matter to a backup that began later. A copy by the driver is no backup."""
+    """Returns a warning if the archive has a gap. A gap stops mattering once a backup has begun
+    after it; the driver's own copies do not count as backups."""
     if not (gap := read_gap(server)):
         return None
     names = os.listdir(server.file("pg_wal"))
@@ -302,7 +310,7 @@ def gap_problem(server: "Server") -> "str | None":
 
 
 def tend_primary(server: "Server") -> "Problems":
-    """Advances the horizon."""
+    """Advances and publishes the primary's horizon, and returns any archiving problems."""
     if server.sql.value("SHOW archive_mode") == "off":
         retain(server)
         return None, None
@@ -310,7 +318,7 @@ def tend_primary(server: "Server") -> "Problems":
     flushed, size = map(int, server.sql.row(f"SELECT pg_current_wal_flush_lsn() - '0/0', {SIZE}"))
     ready = waiting(os.listdir(server.file(STATUS)))
     horizon = horizon_of(ready, flushed, timelines.newest(server), size)
-    # The file goes first: a horizon that is behind the slot would look like a gap.
+    # Write the file before advancing the slot: a horizon behind the slot would look like a gap.
     if retain(server):
         write_horizon(server, *horizon)
         retain(server, horizon[0])

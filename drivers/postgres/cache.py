@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     Result = TypeVar("Result")
 
-#: Seconds after which a change that has left no sign is noticed, as in a file that a rule names.
+#: After this many seconds, undetected changes are noticed too, as in a file that a rule names.
 LIFETIME = 60
 
 
@@ -39,8 +39,9 @@ class Cache:
         self.loaded_at, self.expires_at = "", 0.0
 
     def validate(self, loaded_at: str, *paths: str) -> None:
-        """Each status begins with this. `loaded_at` is the server's pg_conf_load_time(), and
-        `paths` are its files of rules."""
+        """Clears the cache if the configuration has changed; each status begins with this.
+        `loaded_at` is the server's pg_conf_load_time(), and `paths` are its authentication rule
+        files."""
         is_current = loaded_at == self.loaded_at and time.monotonic() < self.expires_at
         if is_current and all(stamp(path) == known for path, known in self.stamps.items()):
             return
@@ -50,7 +51,7 @@ class Cache:
         self.loaded_at, self.expires_at = loaded_at, time.monotonic() + LIFETIME
 
     def get(self, check: "Callable[[Server], Result]") -> "Result":
-        """A check that raises an exception runs again the next time."""
+        """Returns the cached result of `check`. An exception is not cached."""
         if check not in self.results:
             self.results[check] = check(self.server)
         return self.results[check]
