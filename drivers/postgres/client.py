@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Connections through libpq, each step with a time limit. A run of psql for each query, or the
-import of psycopg2, would take longer than most verbs may."""
+"""Connections through libpq, with a timeout for each step. Running psql for each query, or
+importing psycopg2, would take longer than most verbs may."""
 
 import ctypes
 import os
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     Field = Any
 
 LIBRARY = "libpq.so.5"
-#: The result and the arguments of each function, without PQ.
+#: The result type and argument types of each libpq function, by its name without "PQ".
 FUNCTIONS = {
     "connectStartParams": (c_void_p, c_void_p, c_void_p, c_int),
     "connectPoll": (c_int, c_void_p),
@@ -50,7 +50,8 @@ POLLING_FAILED, POLLING_READING, POLLING_WRITING, POLLING_OK = range(4)
 ERRORS_TERSE, ERRORS_VERBOSE = 0, 2
 END_OF_COPY = -1
 CANNOT_CONNECT_NOW, TOO_MANY_CONNECTIONS = "57P03", "53300"
-#: Whatever the defaults of the database are. Connections to other nodes add those of tls.py.
+#: Session settings that override the database's defaults. Connections to other nodes add the
+#: settings of tls.py.
 SESSION = {
     "dbname": "postgres",
     "application_name": "failoverd driver",
@@ -62,7 +63,8 @@ SESSION = {
     r"-c default_transaction_read_only=off "
     r"-c default_transaction_isolation=read\ committed",
 }
-#: The keywords for a WAL sender that answers queries too. The rules for clients apply to it.
+#: The libpq keywords for a WAL sender that also answers queries. The pg_hba.conf rules for ordinary
+#: clients apply to it.
 AS_SENDER = {"replication": "database"}
 
 
@@ -75,15 +77,15 @@ class NotOpen(Failure):
 
 
 class Denied(Failure):
-    """The rules of the server do not admit the user without a password."""
+    """The server's pg_hba.conf does not admit the user without a password."""
 
 
 class Full(Failure):
-    """Clients use all connections of the server."""
+    """The server has no free connection."""
 
 
 def load() -> ctypes.CDLL:
-    """The library that came with the server's programs, or that of the system."""
+    """Loads the libpq that came with the server's programs, or else the system's."""
     own = f"{param('bin')}/../lib/{LIBRARY}"
     library = ctypes.CDLL(own if param("bin") and os.path.exists(own) else LIBRARY)
     for name, (result, *arguments) in FUNCTIONS.items():
@@ -93,7 +95,7 @@ def load() -> ctypes.CDLL:
 
 
 def version() -> int:
-    """The major version of libpq."""
+    """Returns the major version of libpq."""
     return load().PQlibVersion() // 10000
 
 
@@ -102,8 +104,9 @@ def strings(words: "Collection[str]") -> "ctypes.Array[c_char_p]":
 
 
 class Connection:
-    """Raises Failure for whatever goes wrong. The server has `seconds` for each answer, and its
-    host `reach` to accept the connection. `place` has the keywords of libpq."""
+    """A connection whose methods raise Failure for any error. The server has `seconds` for each
+    answer, and its host has `reach` seconds to accept the connection. `place` holds libpq
+    keywords."""
 
     handle = None
     is_pending = False  # the answer to a query has not been read
@@ -113,7 +116,7 @@ class Connection:
         self.uses: dict[str, int] = {}  # how often each query has run
         place = {**SESSION, **place}
         self.handle = self.pq.PQconnectStartParams(strings(place), strings(place.values()), 0)
-        # Only so does a refusal show its code.
+        # Only verbose errors include the SQLSTATE code of a refused connection.
         self.pq.PQsetErrorVerbosity(self.handle, ERRORS_VERBOSE)
         step = POLLING_WRITING
         if self.pq.PQstatus(self.handle) == CONNECTION_BAD:
@@ -152,7 +155,8 @@ class Connection:
         return bool(poll.poll(seconds and seconds * 1000))
 
     def is_idle(self) -> bool:
-        """A server that ends the connection sends a message first, or closes the socket."""
+        """Returns whether the connection is open and has no unread input. A server that closes a
+        connection sends a message first, or closes the socket, and both count as input."""
         is_open = self.pq.PQstatus(self.handle) != CONNECTION_BAD
         return is_open and not self.is_pending and not self.is_ready(0)
 
@@ -198,7 +202,7 @@ class Connection:
         self.rows()
 
     def rows(self) -> "list[list[Field]]":
-        """Of the statements that were submitted, as text. NULL is None."""
+        """Returns the rows of the submitted statements, as text, with None for NULL."""
         rows: list[list[Field]] = []
         pq, error = self.pq, None
         while result := self.next_result():
@@ -219,8 +223,8 @@ class Connection:
         return rows
 
     def prepared(self, query: str) -> str:
-        """What to submit for a SELECT. Planning costs more than running, so one that is repeated
-        is prepared."""
+        """Returns the statement to submit for a SELECT. Planning costs more than running, so a
+        repeated query is prepared."""
         if query not in self.uses and len(self.uses) == QUERIES_LIMIT:
             self.query("DEALLOCATE ALL")
             self.uses.clear()
@@ -247,7 +251,7 @@ class Connection:
         return self.value("SELECT " + condition) == "t"
 
     def verifier(self, user: str, password: str) -> str:
-        """What the server stores in place of the password."""
+        """Returns the SCRAM verifier that the server stores in place of the password."""
         verifier = self.pq.PQencryptPasswordConn(
             self.handle, os.fsencode(password), user.encode(), b"scram-sha-256"
         )
@@ -261,7 +265,7 @@ class Connection:
 
 
 def connect(who: str, seconds: "float | None", reach: float, **place: str) -> Connection:
-    """Falls back on a WAL sender, which does not count against max_connections."""
+    """Connects, falling back to a WAL sender, which does not count against max_connections."""
     try:
         return Connection(who, seconds, reach, **place)
     except Full:

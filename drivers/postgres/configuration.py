@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Brings configuration files along that are outside the data directory, as Debian's are.
+"""Copies configuration files that are outside the data directory, as Debian's are.
 
-The role for replication can read only the data directory, so the primary keeps a bundle of them
-there: names and texts, each ended by a zero. Only the first copy on a node installs it. From then
-on the files are the administrator's, and drift.py reports differences.
-"""
+The replication role can read only the data directory, so the primary keeps a bundle of the files
+there: names and texts, each NUL-terminated. Only the first copy on a node installs the bundle. From
+then on the files are the administrator's, and drift.py reports differences."""
 
 import os
 
@@ -16,7 +15,7 @@ if TYPE_CHECKING:
     from postgres.server import Server
     from postgres.upstream import Primary
 
-#: These have their places on each node. Other files are named from the directory of the first.
+#: Each node has its own paths for these files. Other files are named relative to config_file.
 MAIN_FILES = {"config_file": "", "hba_file": "pg_hba.conf", "ident_file": "pg_ident.conf"}
 OF_THE_NODE = {*MAIN_FILES, "cluster_name", "data_directory", "external_pid_file"}
 TLS_FILES = {"ssl_ca_file", "ssl_cert_file", "ssl_crl_file", "ssl_dh_params_file", "ssl_key_file"}
@@ -35,7 +34,7 @@ def publish(server: "Server") -> None:
 
 
 def adapt(text: str, own: dict[str, str], local: set[str]) -> str:
-    """Gives the settings in `local` the values of this node, and disables missing includes."""
+    """Gives the settings in `local` this node's values, and disables missing includes."""
     lines = []
     for line in text.split("\n"):
         name, value = layout.assignment(line)
@@ -53,7 +52,8 @@ def is_missing_here(path: str) -> bool:
 
 
 def refers_to_files(rules: str) -> bool:
-    """Without those files the server would not start. drift.py then reports the missing rules."""
+    """Returns whether authentication rules refer to other files, without which the server would not
+    start. Such rules are not copied, and drift.py reports them as missing."""
     lines = [line.partition("#")[0].replace(",", " ").split() for line in rules.splitlines()]
     return any(
         words[0].startswith("include") or any(word[0] == "@" for word in words)
@@ -85,7 +85,7 @@ def read_bundle(primary: "Primary") -> dict[str, str]:
 
 
 def refresh(server: "Server", primary: "Primary") -> None:
-    """Replaces the files that a backup has brought along, as a copy of the primary would."""
+    """Replaces the configuration files of a restored backup with those of the primary."""
     names = [layout.AUTO, "postgresql.conf", "pg_hba.conf", "pg_ident.conf"]
     files = {name: text for name, text in zip(names, primary.read(*names)) if text}
     if os.path.dirname(server.config) == server.data and (bundle := read_bundle(primary)):
@@ -100,7 +100,8 @@ def refresh(server: "Server", primary: "Primary") -> None:
 
 
 def install(server: "Server", primary: "Primary") -> None:
-    """Files that cannot be replaced are left to the administrator."""
+    """Installs the primary's configuration on a node's first copy. Files that cannot be replaced
+    are left to the administrator."""
     top, own = os.path.dirname(server.config), layout.read_settings(server.config)
     files = read_bundle(primary)
     if top == server.data or not files or os.path.exists(server.beside(layout.CONFIGURED)):
@@ -111,7 +112,7 @@ def install(server: "Server", primary: "Primary") -> None:
     for name in sorted(local & own.keys() - theirs.keys()):
         files["config_file"] += f"\n{layout.setting_line(name, own[name])}\n"
     try:
-        for name, text in reversed(files.items()):  # the main file goes last
+        for name, text in reversed(files.items()):  # the main file is written last
             if MAIN_FILES.get(name):
                 if name in own and not refers_to_files(text):
                     replace(own[name], text)

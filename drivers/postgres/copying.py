@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The verbs `create`, `rebuild` and `clear`.
 
-New data grows in the directory beside the data, as NEW. It is renamed to WHOLE when it is on disk,
-and only then takes the place of the old. Where that is impossible, storage.py makes room first.
-"""
+New data is written as NEW, in the directory beside the data. It is renamed to WHOLE when it is on
+disk, and only then replaces the old data. Where that is impossible, storage.py makes room first."""
 
 import fcntl
 import os
@@ -36,8 +35,8 @@ def data_id() -> str:
 
 
 def begin(server: "Server") -> int:
-    """Refuses a place that cannot be written, and clears up after a run that was killed.
-    Returns a lock, which programs that outlive this one keep."""
+    """Checks that the data can be written, and cleans up after a run that was killed. Returns a
+    lock, which child programs keep even if they outlive the driver."""
     driver.check_writable(
         server.data if os.path.isdir(server.data) else os.path.dirname(server.data)
     )
@@ -92,7 +91,7 @@ def exchange(server: "Server", keep: bool) -> None:
 
 
 def take_over(server: "Server") -> None:
-    """From the distribution, which is not to start the server again."""
+    """Stops the server, and keeps the distribution's scripts from starting it again."""
     start_conf = os.path.dirname(server.config) + "/start.conf"
     if text := driver.read(start_conf):
         lines = (
@@ -124,7 +123,7 @@ def initialize(server: "Server") -> None:
 
 
 def for_replication(server: "Server") -> dict[str, str]:
-    """The settings that rule replication out, with values that do not."""
+    """Returns new values for the settings that would prevent replication."""
     settings = server.settings()
     changes = {
         name: str(SENDERS_LEAST)
@@ -153,7 +152,8 @@ def create(server: "Server") -> None:
     driver.remove(server.beside(layout.REBUILDING))
     server.configure({**for_replication(server), **layout.AS_REPLICA})
     if not server.has(layout.SIGNAL):
-        # A replica goes by the settings in pg_control, which only a writable server updates.
+        # Run the server once: a replica checks the settings in pg_control, which only a writable
+        # server updates.
         server.output_of("postgres", "--single", *server.arguments(), "template1")
     server.keep_replica()
     for name in (layout.BY_HAND, layout.DIVERGED, layout.BUNDLE, layout.DESCRIPTION):
@@ -168,8 +168,8 @@ def create(server: "Server") -> None:
 
 
 def run(server: "Server", lock: int, program: str, *arguments: str) -> tuple[bool, list[str]]:
-    """Passes on what it prints, but no line twice: one that hangs must fall silent. Returns whether
-    it has succeeded, and the lines that are no report of progress."""
+    """Runs a program, and passes its output on without repeating a line, so that a hung program
+    falls silent. Returns whether it succeeded, and its lines other than progress reports."""
     lines: list[str] = []
     last = None
     with subprocess.Popen(
@@ -192,7 +192,8 @@ def run(server: "Server", lock: int, program: str, *arguments: str) -> tuple[boo
 
 
 def check_readable(server: "Server", primary: upstream.Primary) -> None:
-    """A file that the primary cannot read fails a copy only when it is reached, perhaps last."""
+    """Fails early if the primary still cannot read the file at which the last copy failed. A copy
+    would notice that only on reaching the file, perhaps at the very end."""
     if kind_and_name := driver.read(server.beside(layout.UNREADABLE)):
         kind, _, name = kind_and_name.partition(" ")
         call = (
@@ -203,12 +204,13 @@ def check_readable(server: "Server", primary: upstream.Primary) -> None:
 
 
 def check_top_directory(primary: upstream.Primary) -> None:
-    """Administrators leave files of root there. That should show before the old copy is deleted."""
+    """Fails if the primary cannot read a file at the top of its data directory, where
+    administrators often leave files of root. That should show before the old copy is deleted."""
     for (name,) in primary.sql.query("SELECT pg_ls_dir('.', true, false)"):
         try:
             primary.sql.query(
                 f"SELECT pg_read_binary_file({literal(name)}, 0, 0, true) "
-                f"WHERE (pg_stat_file({literal(name)}, true)).size > 0"  # a pipe would block
+                f"WHERE (pg_stat_file({literal(name)}, true)).size > 0"  # skips FIFOs, which block
             )
         except Failure as failure:
             if "Permission denied" in str(failure):
@@ -229,7 +231,8 @@ def base_backup(server: "Server", primary: upstream.Primary, lock: int, *options
 
 
 def wal_options(server: "Server") -> list[str]:
-    """The new WAL goes beside the old. The place is noted, because the link may be deleted."""
+    """Returns the options that put the new WAL directory beside the old one. Its parent is
+    recorded, because the pg_wal link may be deleted."""
     note, link = server.beside("wal-parent"), server.file("pg_wal")
     if is_mount_point(place := os.path.realpath(link)):
         raise Failure(f"{place} is a mount point: make pg_wal a link to a directory below one")
@@ -253,7 +256,7 @@ def copy(server: "Server", primary: upstream.Primary, lock: int, keep: bool) -> 
         base_backup(server, primary, lock, "-D", new, *options)
         if driver.read(f"{new}/{layout.ID}", "").strip() != primary.data_id:
             raise Failure(f"the data on {primary.node} has changed its id")
-        if os.stat(new).st_mode & 0o027:  # a new file system is open to all
+        if os.stat(new).st_mode & 0o027:  # a new file system's root is open to all
             os.chmod(new, 0o700)
         driver.write(f"{new}/{layout.SIGNAL}", "")
         server.configure(layout.AS_REPLICA, new)
@@ -271,8 +274,8 @@ def copy(server: "Server", primary: upstream.Primary, lock: int, keep: bool) -> 
 
 
 def copy_from_backup(server: "Server", primary: upstream.Primary, lock: int, keep: bool) -> None:
-    """Runs param.restore, which fills the empty data directory. If that fails, the copy comes from
-    the primary."""
+    """Runs param.restore, which fills the empty data directory. If that fails, copies from the
+    primary instead."""
     locations = primary.tablespaces()
     wal_place = wal_options(server)[1:]
     storage.make_room(server, locations, primary.version, keep)
@@ -301,7 +304,8 @@ def copy_from_backup(server: "Server", primary: upstream.Primary, lock: int, kee
 
 
 def replayed_position(server: "Server") -> int:
-    """Also leaves the server shut down cleanly, as pg_rewind needs it."""
+    """Replays all local WAL, and returns the position. Leaves the server shut down cleanly, as
+    pg_rewind requires."""
     position: list[str] = []
 
     def has_replayed() -> bool:
@@ -319,7 +323,7 @@ def replayed_position(server: "Server") -> int:
 
 
 def rewind(server: "Server", primary: upstream.Primary, lock: int) -> None:
-    """Raises Failure if a new copy is needed."""
+    """Rewinds the copy with pg_rewind, if needed. Raises Failure if it must be copied again."""
     both, are_same = primary.shared()
     if not are_same:
         raise Failure(f"another timeline has the same number on {primary.node}")
@@ -332,7 +336,7 @@ def rewind(server: "Server", primary: upstream.Primary, lock: int) -> None:
     if not primary.obstacle(position):
         return
     if primary.sql.holds(f"timeline_id < {primary.timeline} FROM pg_control_checkpoint()"):
-        primary.sql.query("CHECKPOINT")  # pg_rewind 15 takes the timeline from the last one
+        primary.sql.query("CHECKPOINT")  # pg_rewind 15 reads the last checkpoint's timeline
     driver.write(server.beside(layout.REWINDING), "")
     is_done, lines = run(
         server,
@@ -349,7 +353,7 @@ def rewind(server: "Server", primary: upstream.Primary, lock: int) -> None:
         driver.remove(server.beside(layout.REWINDING))
     if not is_done or not has_begun:
         raise Failure("pg_rewind has not rewound it")
-    # The data is whole only with WAL that the primary has written since.
+    # The rewound data is consistent only after it has replayed newer WAL from the primary.
     driver.write(server.file(layout.SIGNAL), "")
     server.configure({**layout.AS_REPLICA, **primary.receiver_settings()})
     primary.sql.query("SELECT pg_current_xact_id()")
@@ -359,7 +363,7 @@ def rewind(server: "Server", primary: upstream.Primary, lock: int) -> None:
 
 
 def has_own_commits(server: "Server", primary: upstream.Primary) -> bool:
-    """Whether the copy may have a commit that the primary lacks. Any doubt counts as one."""
+    """Returns whether the copy may have a commit that the primary lacks; True if in doubt."""
     both, are_same = primary.shared()
     if not are_same or both[-1] != timelines.own(server)[-1]:
         return True
@@ -391,7 +395,8 @@ def has_own_commits(server: "Server", primary: upstream.Primary) -> bool:
 
 
 def must_keep(server: "Server", primary: upstream.Primary) -> bool:
-    """The daemon's proof is about the copy that it has watched, not about one that was put back."""
+    """Returns whether the old data must be kept aside. The daemon's proof covers only the copy that
+    it has watched, not one that an operator has put back."""
     if not server.is_whole() or primary.mismatch() or server.has(layout.WAS_KEPT):
         return True
     return not driver.may_rewind() and has_own_commits(server, primary)
@@ -402,7 +407,7 @@ def clear(server: "Server") -> None:
 
 
 def must_keep_remains(server: "Server", primary: upstream.Primary) -> bool:
-    """Whether what a killed rebuild has left may be more than a part of the primary's data."""
+    """Returns whether the remains of a killed rebuild may hold data that the primary lacks."""
     if (
         server.has(layout.WAS_KEPT)
         or driver.read(server.beside(layout.REWINDING)) == layout.MUST_KEEP
@@ -414,7 +419,7 @@ def must_keep_remains(server: "Server", primary: upstream.Primary) -> bool:
 
 
 def replace_data(server: "Server", primary: upstream.Primary, lock: int) -> None:
-    """Takes the cheapest way that loses nothing."""
+    """Replaces the data with the primary's, in the cheapest way that loses nothing."""
     was_killed = os.path.exists(server.beside(layout.REWINDING))
     if server.data_id() and not was_killed:
         server.keep_replica()
@@ -440,7 +445,7 @@ def rebuild(server: "Server") -> None:
     primary = upstream.Primary(server, driver.variable("PRIMARY"), SHUTDOWN)
     if primary.data_id != data_id():
         raise Failure(f"the data on {primary.node} does not have the id {data_id()}")
-    # "postgres (PostgreSQL) 15.4 (Debian 15.4-1)"
+    # The output looks like "postgres (PostgreSQL) 15.4 (Debian 15.4-1)".
     version = server.output_of("postgres", "--version").split()[2].partition(".")[0]
     if version != primary.version:
         raise Failure(

@@ -22,11 +22,11 @@ if TYPE_CHECKING:
 KINDS = "server", "setting", "filed", "rule", "mapping", "slot"
 #: Commands that let archive_mode be on before there is an archive.
 PLACEHOLDERS = ":", "cd .", "exit 0", "true", "/bin/true", "/usr/bin/true"
-#: Within so many seconds a replica has compared itself with a new description; see upkeep.py.
+#: The seconds within which a replica compares itself with a new description; see upkeep.py.
 NEWS = 8
-#: A replica may have more of these than its primary.
+#: Limits that may be higher on a replica than on its primary.
 LIMITS = (*AT_LEAST, "max_replication_slots")
-#: Settings for performance may differ, because the hardware may.
+#: The settings to compare. Performance settings are left out, because the hardware may differ.
 COMPARED = (
     *LIMITS,
     *"archive_mode shared_preload_libraries ssl track_commit_timestamp wal_level".split(),
@@ -34,7 +34,8 @@ COMPARED = (
 
 
 def commit_level_in_force(server: "Server") -> str:
-    """The driver's own session may have another, as by a setting of its role or its database."""
+    """Returns the server's synchronous_commit. The driver's own session may have another value, as
+    from a setting of its role or its database."""
     if server.was_started_by_driver():
         options = driver.read(server.file("postmaster.opts"), "")
         return options.rpartition('"--synchronous_commit=')[2].partition('"')[0]
@@ -42,12 +43,13 @@ def commit_level_in_force(server: "Server") -> str:
 
 
 def describe_settings(server: "Server") -> "Description":
-    """The rules for the nodes themselves are left out, because they differ by nature."""
+    """Describes the server's version, settings and authentication rules. The rules for the nodes
+    themselves are left out, because they naturally differ."""
     calls = (f"current_setting('{name}')" for name in ("server_version_num", *COMPARED))
     version, *values = server.sql.row("SELECT " + ", ".join(calls))
     filed = {**server.settings(), "synchronous_commit": server.commit_level()}
     settings = {**dict(zip(COMPARED, values)), "synchronous_commit": commit_level_in_force(server)}
-    for name in server.raised_limits():  # the next start as a primary would lower it
+    for name in server.raised_limits():  # the next start as a primary would lower this limit
         own = filed.get(name, "")
         settings[name] = own if own.isdigit() else str(AT_LEAST[name][1])
     rules = server.sql.query(f"""
@@ -88,8 +90,8 @@ def publish(server: "Server", description: "Description") -> None:
 
 def await_news_of_slots(server: "Server") -> None:
     """Lets the replicas synchronize the failover slots once more, so that a move brings back no
-    slot that was dropped. They also get the time to report that they lack a new slot, which
-    refuses the move."""
+    slot that was dropped. The replicas also get time to report that they lack a new slot, in which
+    case the move is refused."""
     if not logical.is_supported(server):
         return
     since, end = server.sql.value("SELECT extract(epoch FROM now())"), time.monotonic() + NEWS
@@ -103,7 +105,7 @@ def await_news_of_slots(server: "Server") -> None:
 
 
 def of_primary(server: "Server") -> "Description":
-    """As this copy last heard it."""
+    """Returns the primary's description, as this copy last received it."""
     description: Description = {kind: {} for kind in KINDS}
     for line in driver.read(server.file(layout.DESCRIPTION), "").splitlines():
         kind, _, fact = line.partition("\t")
@@ -117,8 +119,8 @@ def dotted(version: str) -> str:
 
 
 def differences(own: "Description", primary: "Description") -> "Iterator[str]":
-    """A value that only waits for a restart of the primary is no difference, because a move is the
-    way to put it in force."""
+    """Yields a sentence for each difference from the primary. A value that only waits for a restart
+    of the primary is not a difference, because a move is the way to put it in force."""
     for rule, line in primary["rule"].items():
         if rule not in own["rule"]:
             yield f"pg_hba.conf lacks the rule in line {line} of the primary's"
@@ -148,7 +150,8 @@ def surplus_rule(own: "Description", primary: "Description") -> "str | None":
 
 
 def missing_locale(server: "Server") -> "str | None":
-    """A replica replays a database whose locale its host lacks, but lets nobody connect to it."""
+    """Returns a problem if this host lacks the locale of a database. A replica replays such a
+    database, but lets nobody connect to it."""
     for (name,) in server.sql.query("""
             SELECT DISTINCT unnest(ARRAY[datcollate, datctype]) FROM pg_database
             WHERE datallowconn"""):
@@ -162,8 +165,9 @@ def missing_locale(server: "Server") -> "str | None":
 
 
 def pending_restart(server: "Server") -> "str | None":
-    """pg_settings.pending_restart is of no use here. Reading pg_file_settings sets it for the rest
-    of the session, even if the change is taken back (seen with version 15)."""
+    """Returns a warning if a changed setting waits for a restart. pg_settings.pending_restart is
+    useless here: reading pg_file_settings sets it for the rest of the session, even if the change
+    is reverted (seen with version 15)."""
     name = server.sql.value("""
         SELECT s.name FROM pg_file_settings f JOIN pg_settings s
             ON s.name = coalesce(lower(f.name), split_part(f.error, '"', 2))

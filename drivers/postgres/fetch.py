@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads single files from the WAL archive, with a time limit in case it is unreachable."""
+"""Reads single files from the WAL archive, with a timeout in case the archive is unreachable."""
 
 import os
 import time
@@ -12,14 +12,14 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from postgres.server import Server
 
-#: The inverses of common archive commands. A primary often has no restore_command.
+#: The restore commands that match common archive commands; a primary often has no restore_command.
 INVERSES = {"archive-push %p": 'archive-get %f "%p"', "wal-push %p": 'wal-fetch %f "%p"'}
 #: Seconds that a promotion waits for one answer of the archive.
 PATIENCE = 2
 
 
 def command(server: "Server") -> str:
-    """A restore_command for the archive. It is empty if none is known."""
+    """Returns a restore_command for the archive, or an empty string if none is known."""
     if own := server.restore_command():
         return own
     store = server.settings().get("archive_command", "").replace('"%p"', "%p")
@@ -57,7 +57,7 @@ class Fetch:
         return self.is_over
 
     def finish(self) -> "bytes | None":
-        """Ends the run. Returns the content of the file, or None if the archive has not sent it."""
+        """Ends the run. Returns the file's content, or None if the archive has not sent it."""
         if not self.has_ended():
             send(-self.pid, signal.SIGKILL)
             until(self.has_ended, 0.1)
@@ -70,7 +70,7 @@ class Fetch:
 
 
 def is_archived(server: "Server", name: str) -> bool:
-    """Also false if the archive cannot be asked, or does not answer in time."""
+    """Returns whether the archive has the file; False if it cannot be asked or times out."""
     if server.settings().get("archive_mode", "off") == "off" or not command(server):
         return False
     fetch = Fetch(server, name, "probe")

@@ -25,16 +25,16 @@ TAGS = "failoverd.timelines"
 STARTS = "failoverd.starts"
 DIVERGED = "failoverd.diverged"
 BY_HAND = "failoverd.promoted-by-hand"
-WAS_KEPT = "failoverd.was-kept"  # it was kept aside, and an operator has put it back
-OWN_PORT = "failoverd.port"  # the port in postgresql.auto.conf is that of param.port
-SECRET_DIGEST = "failoverd.secret-digest"  # of the password that a primary has given to ROLE
-ARCHIVED = "failoverd.archived"  # see archive.py
+WAS_KEPT = "failoverd.was-kept"  # an operator has put back data that was kept aside
+OWN_PORT = "failoverd.port"  # the port in postgresql.auto.conf came from param.port
+SECRET_DIGEST = "failoverd.secret-digest"  # digest of the password that a primary gave to ROLE
+ARCHIVED = "failoverd.archived"  # the archive horizon: see archive.py
 ARCHIVE_GAP = "failoverd.archive-gap"  # segments that a primary lacked at its promotion
-RESTORING = "failoverd.restoring"  # PostgreSQL removes recovery.signal before it is done
-BUNDLE = "failoverd.configuration"  # see configuration.py
-DESCRIPTION = "failoverd.primary"  # see drift.py
+RESTORING = "failoverd.restoring"  # outlasts recovery.signal, which PostgreSQL removes early
+BUNDLE = "failoverd.configuration"  # the configuration files: see configuration.py
+DESCRIPTION = "failoverd.primary"  # the primary's settings: see drift.py
 SIGNAL, RECOVERY = "standby.signal", "recovery.signal"
-# Files in the directory beside it, which belong to the node.
+# Files in the driver's directory beside the data, which belong to the node and are not copied.
 PASSWORD = "pgpass"
 PROMOTING = "promoting"
 PROMOTED = "promoted"  # identifies the postmaster that was last promoted
@@ -43,35 +43,36 @@ WAITING = "waiting"
 REWINDING = "rewinding"  # the data is being changed in place; see storage.make_room
 MUST_KEEP = "keep\n"
 CONFIGURED = "configured"  # the node has run the role's data with its own configuration
-REBUILDING = "rebuilding"  # it has the port and the version, which emptied data no longer tells
+REBUILDING = "rebuilding"  # holds the port and version, which emptied data no longer shows
 UNARCHIVED = "unarchived"  # the last segment that a stopped primary could not archive
 LAST_TIMELINE = "last-timeline"  # the system identifier, and the role's timeline as last seen
-NEW_SLOT = "new-slot"  # it has the time at which the primary last published a new failover slot
-SLOTS_FETCHED = "slots-fetched"  # the last `follow` has stopped the replica to give it slots
+NEW_SLOT = "new-slot"  # holds the time when the primary last published a new failover slot
+SLOTS_FETCHED = "slots-fetched"  # the last `follow` stopped the replica to give it slots
 POOL_PAUSED = "pool-paused"
-FORMER_POOLS = "former-pools"  # param.pgbouncer before a restart, which a reload may have caused
-UNREADABLE = "unreadable"  # the file of the primary at which the last copy has failed
+FORMER_POOLS = "former-pools"  # holds param.pgbouncer from before a restart or reload
+UNREADABLE = "unreadable"  # names the primary's file at which the last copy failed
 
-#: Also given on the command line, where ALTER SYSTEM cannot override them.
+#: Required settings. They are also given on the command line, where ALTER SYSTEM cannot override
+#: them.
 REQUIRED = {
     "fsync": "on",
     "full_page_writes": "on",
     "wal_log_hints": "on",
     "hot_standby": "on",
-    # With this, the server would follow any newer timeline in the archive, and wait for it.
+    # If set, the server would follow any newer timeline in the archive, and wait for the archive.
     "restore_command": "",
-    # With this, a replica would delete the WAL that backups need from the archive.
+    # If set, a replica would delete WAL that backups need from the archive.
     "archive_cleanup_command": "",
     "recovery_min_apply_delay": "0",
     "wal_retrieve_retry_interval": "1s",
     "wal_receiver_status_interval": "1s",
     "wal_receiver_timeout": "10s",
 }
-#: Left over from a restore, they would end the recovery.
+#: The recovery target settings. Left over from a restore, they would end a replica's recovery.
 TARGETS = ["recovery_target" + kind for kind in ("", "_lsn", "_name", "_time", "_xid")]
-#: The place of a restore_command that the administrator has put into postgresql.auto.conf.
+#: The setting that saves a restore_command which the administrator put into postgresql.auto.conf.
 SAVED_RESTORE_COMMAND = "failoverd.restore_command"
-#: A target in postgresql.conf that is left over from an earlier restore.
+#: The setting that records a recovery target left in postgresql.conf by an earlier restore.
 OLD_TARGET = "failoverd.old_recovery_target"
 OWN_LABEL = "\nLABEL: failoverd\n"
 AUTO = "postgresql.auto.conf"
@@ -88,15 +89,16 @@ def entries(directory: str) -> list[str]:
 
 
 def remove_lost_and_found(directory: str) -> None:
-    """Only root can read it, which fails every copy. fsck(8) makes it again when it needs it."""
+    """Removes an empty lost+found, which only root can read and so would fail every copy. fsck(8)
+    recreates the directory when needed."""
     try:
         os.rmdir(directory + "/lost+found")
     except OSError:
-        pass  # one with files stays, and the copy that fails at it names it
+        pass  # a lost+found with files stays; the copy then fails and names it
 
 
 def assignment(line: str) -> tuple[str, str]:
-    """The name and value in a line of a configuration file. The name of a comment is empty."""
+    """Returns the name and value in a configuration line. For a comment, the name is empty."""
     line = line.strip()
     if not line or line[0] == "#":
         return "", ""
@@ -119,7 +121,8 @@ _parsed: dict[str, tuple[str, list[tuple[str, str]]]] = {}
 
 
 def assignments(path: str) -> list[tuple[str, str]]:
-    """A resident driver reads the files for each status, but parses only those that changed."""
+    """Returns a file's (name, value) pairs. A resident driver reads the files for each status, but
+    parses only those that changed."""
     text = driver.read(path, "")
     if path not in _parsed or _parsed[path][0] != text:
         _parsed[path] = text, [pair for pair in map(assignment, text.splitlines()) if pair[0]]
@@ -127,14 +130,15 @@ def assignments(path: str) -> list[tuple[str, str]]:
 
 
 def option_settings() -> dict[str, str]:
-    """The settings in param.options."""
+    """Returns the settings that param.options gives on the command line."""
     words = (word.removeprefix("--").removeprefix("-c") for word in param("options", "").split())
     pairs = (word.partition("=") for word in words if "=" in word)
     return {name.replace("-", "_").lower(): value for name, _, value in pairs}
 
 
 def read_settings(path: str, depth: int = 0, is_strict: bool = False) -> dict[str, str]:
-    """Skips an included file that cannot be read, unless `is_strict`: the server still runs."""
+    """Returns a file's settings, following includes. Skips an unreadable included file unless
+    `is_strict`, because the server may be running all the same."""
     try:
         settings, pairs = {}, assignments(path)
     except PermissionError:
@@ -153,7 +157,7 @@ def read_settings(path: str, depth: int = 0, is_strict: bool = False) -> dict[st
 
 
 def included(path: str, depth: int = 0) -> "Iterator[str]":
-    """The paths that a file includes, directly or not. Those of directories end with a slash."""
+    """Yields the paths that a file includes, directly or not. Directories end with a slash."""
     is_readable = depth < INCLUDE_DEPTH and os.access(path, os.R_OK)
     for name, value in assignments(path) if is_readable else ():
         target = os.path.normpath(os.path.join(os.path.dirname(path), value))
@@ -171,7 +175,7 @@ def targets_in(settings: dict[str, str]) -> dict[str, str]:
 
 
 def debian_clusters() -> list[str]:
-    """The configuration file of each cluster that pg_lsclusters would list."""
+    """Returns the configuration file of each cluster that pg_lsclusters would list."""
     files = (
         cluster + "/postgresql.conf" for version in entries(DEBIAN) for cluster in entries(version)
     )
@@ -179,7 +183,8 @@ def debian_clusters() -> list[str]:
 
 
 def data_of(config: str) -> str:
-    """The default holds only if no unreadable file can have named another directory."""
+    """Returns the data directory of a configuration file. The default is assumed only if no
+    unreadable included file could have named another directory."""
     data = read_settings(config).get("data_directory") or read_settings(config, is_strict=True).get(
         "data_directory"
     )
@@ -187,7 +192,7 @@ def data_of(config: str) -> str:
 
 
 def discover() -> tuple[str, str]:
-    """The data directory and the main configuration file."""
+    """Finds and returns the data directory and the main configuration file."""
     data, config = param("data"), param("config")
     if not all(os.path.isabs(path) for path in (data, config) if path):
         raise Failure("param.data and param.config must be absolute paths")
@@ -201,7 +206,7 @@ def discover() -> tuple[str, str]:
     if not found:
         homes = ["/var/lib/pgsql", *entries("/var/lib/pgsql")]
         found = [home + "/data/postgresql.conf" for home in homes if os.path.isdir(home + "/data")]
-    if len(found) > 1:  # one may have been created beside ours
+    if len(found) > 1:  # another cluster may have been created beside ours
         found = [file for file in found if os.path.isdir(data_of(file) + ".failoverd")] or found
     if len(found) != 1:
         raise Failure(
@@ -212,7 +217,8 @@ def discover() -> tuple[str, str]:
 
 
 class Layout:
-    """Looks for the cluster when it is first needed, so that a failure is reported as any other."""
+    """The paths of a cluster. They are found on first use, so that a failure is reported like any
+    other."""
 
     _found = None
 
@@ -235,8 +241,8 @@ class Layout:
         return os.path.exists(self.file(name))
 
     def stem(self) -> str:
-        """The beginning of the names of the driver's own directories. They are in the user's home
-        if the parent of the data is not writable, as is usual above a mount point."""
+        """Returns the path prefix of the driver's own directories. They are in the user's home if
+        the parent of the data is not writable, as is usual above a mount point."""
         if os.path.isdir(self.data + ".failoverd"):
             return self.data
         import pwd
@@ -252,18 +258,19 @@ class Layout:
         return '"--fsync=on"' in driver.read(self.file("postmaster.opts"), "")
 
     def is_new_copy(self) -> bool:
-        """Whether the driver has copied the data, and no server has run on it yet."""
+        """Returns whether the driver has copied the data, and no server has run on it yet."""
         return OWN_LABEL in driver.read(self.file("backup_label"), "")
 
     def recovery_target(self) -> dict[str, str]:
-        """One that the driver has seen before counts only for a backup that was just restored."""
+        """Returns the recovery target settings. A target that the driver has seen before counts
+        only for a backup that was just restored."""
         settings = self.settings()
         is_backup = self.has(RECOVERY) or self.has("backup_label") and not self.is_new_copy()
         old = None if is_backup else settings.get(OLD_TARGET)
         return {name: value for name, value in targets_in(settings).items() if value != old}
 
     def is_being_restored(self) -> bool:
-        """Whether the data is a backup that has a recovery target, or needs the WAL archive."""
+        """Returns whether the data is a backup that has a recovery target, or needs the archive."""
         if self.has(RECOVERY) or self.has(RESTORING):
             return True
         label = driver.read(self.file("backup_label"), "")
@@ -275,17 +282,18 @@ class Layout:
         return bool(self.recovery_target() or first and not self.has("pg_wal/" + first))
 
     def data_id(self) -> "str | None":
-        """A backup that is being restored has none, so nothing starts it without its target."""
+        """Returns the id of the data, or None. A backup that is being restored has no id, so that
+        nothing starts it without its recovery target."""
         mark = driver.read(self.file(ID), "").strip()
         return mark if mark and not self.is_being_restored() else None
 
     def is_promoting(self) -> bool:
-        """From before the server is asked until the replicas can follow. It cannot be called
-        back."""
+        """Returns whether a promotion is in progress, from before the server is asked until the
+        replicas can follow. A promotion cannot be cancelled."""
         return os.path.exists(self.beside(PROMOTING))
 
     def unarchived(self) -> list[str]:
-        """The names of the files that wait for the archiver."""
+        """Returns the names of the files that wait for the archiver."""
         names = map(os.path.basename, entries(self.file("pg_wal/archive_status")))
         return [name.removesuffix(".ready") for name in names if name.endswith(".ready")]
 
@@ -301,7 +309,7 @@ class Layout:
         )
 
     def debian_name(self) -> "list[str] | None":
-        """The version and name of the cluster, if it is one of Debian's."""
+        """Returns the version and name of a Debian cluster, or None for any other."""
         parts = os.path.relpath(self.config, DEBIAN).split("/")
         return parts[:2] if len(parts) == 3 and parts[0] != ".." else None
 
@@ -329,17 +337,17 @@ class Layout:
         )
 
     def settings(self) -> dict[str, str]:
-        """As the files and param.options have them."""
+        """Returns the settings from the configuration files and param.options."""
         return {**read_settings(self.config), **read_settings(self.file(AUTO)), **option_settings()}
 
     def commit_level(self) -> str:
-        """The value of synchronous_commit: the administrator may ask for more, but not for less."""
+        """Returns the synchronous_commit to use: `on`, or the administrator's `remote_apply`."""
         places = read_settings(self.config), self.settings()
         wishes = [each.get("synchronous_commit", "").lower() for each in places]
         return "remote_apply" if "remote_apply" in wishes else "on"
 
     def restore_command(self) -> str:
-        """That of the administrator, which only the driver runs."""
+        """Returns the administrator's restore_command, which only the driver runs."""
         settings = self.settings()
         return (
             settings.get("restore_command")
@@ -350,7 +358,7 @@ class Layout:
     def slot_limit(self) -> str:
         space = os.statvfs(self.file("pg_wal"))
         half = max(space.f_bavail * space.f_frsize // 2, SLOT_LIMIT_LEAST)
-        half &= -1 << half.bit_length() - 5  # a round number seldom has to be written again
+        half &= -1 << half.bit_length() - 5  # rounded, so the setting seldom has to be rewritten
         theirs = read_settings(self.config).get("max_slot_wal_keep_size")
         return param("slot_limit", theirs or f"{half >> 20}MB")
 
@@ -372,7 +380,7 @@ class Layout:
         for value in targets_in(read_settings(config)).values():
             changes[OLD_TARGET] = value
         if filed.get("synchronous_commit", "").lower() != "remote_apply":
-            changes["synchronous_commit"] = "on"  # for a server that somebody else starts
+            changes["synchronous_commit"] = "on"  # in case the server is started by hand
         if param("port"):
             driver.write(own_port, "")
         removed = [*TARGETS, OLD_TARGET, "recovery_target_timeline"] + ["port"] * os.path.exists(
@@ -391,11 +399,13 @@ class Layout:
             driver.remove(own_port)
 
     def configure_replica(self) -> None:
-        """A wrong limit is to fail on a replica first, and must not outlast its parameter."""
+        """Writes a replica's settings. They include the slot limit, so that a wrong limit fails on
+        a replica first, and an old one does not outlast its parameter."""
         self.configure({**AS_REPLICA, "max_slot_wal_keep_size": self.slot_limit()})
 
     def password_file(self) -> str:
-        """Its text. It names the nodes too, so that one comparison shows a change of either."""
+        """Returns the text of the password file. It also names the nodes, so that one comparison
+        detects a change of the secret or of the nodes."""
         secret = driver.variable("SECRET")
         if not secret or "\n" in secret:
             raise Failure("FAILOVERD_SECRET must be one line that is not empty")
@@ -410,7 +420,7 @@ class Layout:
         driver.write(self.beside(PASSWORD), self.password_file())
 
     def keep_replica(self) -> None:
-        """Sees to it that the next start of a stopped server is that of a replica."""
+        """Makes sure that a stopped server next starts as a replica."""
         if not self.has(SIGNAL):
             if not self.is_promoting():
                 driver.write(self.file(BY_HAND), "")

@@ -11,9 +11,9 @@ if TYPE_CHECKING:
     from postgres.server import Server
 
 TAIL_BYTES = 1 << 18
-#: A grave message: its prefix, its text, and the detail in the next line.
+#: Matches a FATAL or PANIC message: its prefix, its text, and the detail in the next line.
 GRAVE = re.compile(r"^(.*?)(?:FATAL|PANIC): +(.*)(?:\n.*?DETAIL: +(.*))?", re.MULTILINE)
-#: These tell clients from the server where log_line_prefix has no process id.
+#: Messages that concern clients, to be skipped even if log_line_prefix has no process ID.
 OF_CLIENTS = ("the database system is", "terminating ", "sorry, too many", "no pg_hba.conf")
 
 
@@ -30,14 +30,14 @@ def cause_in(text: str, postmaster: int) -> str:
     if not found:
         return text.strip().rpartition("\n")[2] or "it gave no reason"
     _, message, detail = found[-1]
-    if message.endswith("contains errors"):  # the line before says which
+    if message.endswith("contains errors"):  # the previous log line names the error
         detail = "".join(re.findall(r"LOG: +(.*)", text.rpartition(message)[0])[-1:])
         return detail or message
     return f"{message}: {detail}" if detail else message
 
 
 def cause(server: "Server", postmaster: int, begin: int) -> str:
-    """`begin` is the size that the log had before the start."""
+    """Returns why the server failed to start. `begin` is the log's size before the start."""
     path = server.log()
     text = tail(path, begin)
     collected = driver.read(server.file("current_logfiles"), "").partition("stderr ")[2]

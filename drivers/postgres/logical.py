@@ -36,7 +36,8 @@ def names(server: "Server", condition: str) -> list[str]:
 
 
 def primary_settings(server: "Server", tag: str) -> dict[str, str]:
-    """A consumer must not get a commit that a takeover could still undo."""
+    """Returns the settings that hold logical consumers back until the awaited replicas have a
+    commit. A consumer must not get a commit that a takeover could still undo."""
     if not is_supported(server):
         return {}
     theirs = layout.read_settings(server.config).get("synchronized_standby_slots")
@@ -45,18 +46,18 @@ def primary_settings(server: "Server", tag: str) -> dict[str, str]:
 
 
 def following(server: "Server") -> list[str]:
-    """The slots of a primary that its replicas must have."""
+    """Returns the failover slots, which all replicas of a primary must have."""
     return names(server, "failover") if is_supported(server) else []
 
 
 def staying(server: "Server", condition: str = "true") -> list[str]:
-    """The slots of others that exist only on this node."""
+    """Returns the slots that exist only on this node, other than the driver's own."""
     is_local = "NOT failover" if is_supported(server) else "true"
     return names(server, f"{is_local} AND slot_name !~ '^{slots.PREFIX}' AND {condition}")
 
 
 def lost_slot(server: "Server") -> "str | None":
-    """The driver's limit for WAL may have caused that. Returns a warning."""
+    """Returns a warning if a consumer's slot is lost, which the driver's WAL limit can cause."""
     name = server.sql.value(f"""
         SELECT slot_name FROM pg_replication_slots
         WHERE wal_status = 'lost' AND slot_name !~ '^{slots.PREFIX}' ORDER BY 1""")
@@ -64,8 +65,8 @@ def lost_slot(server: "Server") -> "str | None":
 
 
 def protect_subscriptions(server: "Server") -> "str | None":
-    """By default a subscriber confirms rows before a replica has them, and its publisher never
-    sends them again. The driver therefore replaces the default, `off`. Returns a warning if a
+    """Makes subscriptions commit synchronously. With the default, `off`, a subscriber confirms rows
+    before a replica has them, and its publisher never sends them again. Returns a warning if a
     subscription has chosen another weak level, or cannot be changed."""
     warning = None
     for name, quoted, database, level in server.sql.query("""
@@ -108,7 +109,8 @@ def hold_catalog(sender: "Connection", slot: str) -> None:
 
 
 def hold_catalog_for_absent_nodes(server: "Server") -> None:
-    """For a primary. A failure is only logged: it costs a replica its readiness for a while."""
+    """Calls hold_catalog for the primary's idle slots. A failure is only logged, since it only
+    makes a replica unready for a while."""
     from postgres.client import AS_SENDER
 
     if not following(server):
@@ -122,7 +124,8 @@ def hold_catalog_for_absent_nodes(server: "Server") -> None:
 
 
 def holds_consumers_back(server: "Server", filed: dict[str, str], awaited: list[str]) -> bool:
-    """Whether the settings `filed` still have what `primary_settings` has made of these slots."""
+    """Returns whether the settings `filed` still list the `awaited` slots, as set by
+    `primary_settings`."""
     named = filed.get("synchronized_standby_slots", "").split(",")
     return set(awaited) <= set(named) or not is_supported(server)
 
@@ -135,7 +138,8 @@ def synchronize(server: "Server", wanted: "Collection[str]") -> None:
 
 
 def drop_originals(server: "Server") -> None:
-    """The synchronization stops at a former primary's slot that slotfile.py has not converted."""
+    """Drops a former primary's failover slots that slotfile.py has not converted, because the
+    synchronization would stop at them."""
     if is_supported(server):
         server.sql.query("""
             SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
@@ -143,8 +147,9 @@ def drop_originals(server: "Server") -> None:
 
 
 def wake_worker(server: "Server") -> None:
-    """The worker that synchronizes slots sleeps up to 30 seconds, and a takeover would bring back
-    the slots as it saw them last. One that has ended is replaced only when the postmaster wakes."""
+    """Wakes the slot synchronization worker. It sleeps up to 30 seconds, and a takeover would bring
+    back the slots as it last saw them. A worker that has exited is replaced only when the
+    postmaster wakes."""
     worker = "SELECT pid FROM pg_stat_get_activity(NULL) WHERE backend_type = 'slotsync worker'"
     is_wanted = "current_setting('sync_replication_slots')::bool"
     for (pid,) in server.sql.query(f"SELECT ({worker}) WHERE {is_wanted}"):
@@ -155,8 +160,8 @@ def wake_worker(server: "Server") -> None:
 
 
 def have_replicas_synchronized(server: "Server", since: str) -> bool:
-    """Whether each replica has asked this primary for its failover slots since that Unix time. The
-    worker that asks has the same name as the replica's WAL receiver."""
+    """Returns whether each replica has asked this primary for its failover slots since the Unix
+    time `since`. The worker that asks has the same name as the replica's WAL receiver."""
     return not server.sql.query(f"""
         SELECT FROM pg_stat_replication sender LEFT JOIN pg_stat_activity worker
             ON worker.application_name = sender.application_name AND backend_type = 'client backend'
@@ -166,17 +171,19 @@ def have_replicas_synchronized(server: "Server", since: str) -> bool:
 
 
 def advance_on_primary(server: "Server", primary: "Primary") -> "str | None":
-    """A new primary has its slots as of their last synchronization, so a former primary's may be
-    ahead. PostgreSQL then synchronizes no slot until the consumer has read again. The consumer has
-    confirmed the later position, so the primary's slot may advance to it, but only within the WAL
-    that both have had before the promotion. Returns a problem if a slot is beyond that."""
+    """Advances the primary's failover slots to this replica's positions. A new primary has its
+    slots as of their last synchronization, so a former primary's slots may be ahead. PostgreSQL
+    then synchronizes no slot until the consumer has read again. The consumer has confirmed the
+    later position, so the primary's slot may advance to it, but only within the WAL that both had
+    before the promotion. Returns a problem if a slot is beyond that."""
     own = {name: int(position) for name, _, position in server.sql.query(FAILOVER_SLOTS)}
     for name, _, position in primary.sql.query(FAILOVER_SLOTS) if own else ():
         if int(position) >= own.get(name, 0):
             continue
         if own[name] > max(primary.ends.values(), default=0):
             return f"its slot {name} is ahead of the primary's: let the consumer read, or rebuild"
-        # Decoding can take long. The server completes it although the connection ends.
+        # Do not wait: decoding can take long, and the server completes it after the connection
+        # ends.
         primary.connect(primary.sql.seconds).submit(f"""
             SELECT pg_replication_slot_advance(slot_name, '{wal.lsn(own[name])}')
             FROM pg_replication_slots WHERE slot_name = '{name}' AND NOT active""")
@@ -186,7 +193,8 @@ def advance_on_primary(server: "Server", primary: "Primary") -> "str | None":
 def tend_replica(
     server: "Server", wanted: "Collection[str]", primary: "Primary | None"
 ) -> "str | None":
-    """Returns why a promotion would lose a slot, if so. `primary` is None if it does not answer."""
+    """Keeps a replica's failover slots synchronized. Returns why a promotion would lose a slot, or
+    None. `primary` is None if it does not answer."""
     if not is_supported(server):
         return None
     synchronize(server, wanted)

@@ -30,14 +30,14 @@ ORPHANED = """
 
 
 def blocking(server: "Server") -> "str | None":
-    """The first line that blocks reloads, or None."""
+    """Describes the first line that blocks reloads, or returns None."""
     for path, number, error in server.sql.query(FIRST):
         return f"{os.path.basename(path or server.config)}:{number or 1}: {error}; reloads fail"
     return None
 
 
 def describe(server: "Server") -> "str | None":
-    """What the administrator has to correct, or None."""
+    """Describes the mistake that the administrator must correct, or returns None."""
     if line := blocking(server):
         return line
     if place := driver.read(server.config, "").partition("\n" + NOTE)[2].partition(",")[0]:
@@ -57,7 +57,7 @@ def append(server: "Server", lines: list[str]) -> None:
 
 def disable_line(server: "Server", path: str, number: int) -> None:
     lines = driver.read(path, "").split("\n")
-    if lines[-1]:  # the server miscounts an error in a last line without an end, so ask it again
+    if lines[-1]:  # the server miscounts an unterminated last line, so end the line and ask again
         rewrite(path, "\n".join([*lines, ""]))
     elif number < len(lines):
         lines[number - 1] = MARK + lines[number - 1]
@@ -73,7 +73,8 @@ def disable_line(server: "Server", path: str, number: int) -> None:
 
 
 def disable(server: "Server") -> bool:
-    """Returns whether there was a mistake. Raises OSError if a file cannot be replaced."""
+    """Disables all lines that block reloads, and returns whether there were any. Raises OSError if
+    a file cannot be replaced."""
     if not server.sql.query(FIRST):
         return False
     sql = server.connect(options="-c search_path=pg_catalog")  # other options would hide values

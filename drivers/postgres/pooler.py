@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Pauses PgBouncer for a planned stop of the primary, and resumes it when there is a primary again.
 
-A pooler that fails holds up nothing: its clients then see the errors that they would see without
-it. The commands are those of the admin console in pgbouncer(1).
-"""
+A pooler that fails delays nothing: its clients then see the errors that they would see without a
+pooler. The commands are those of the admin console in pgbouncer(1)."""
 
 import os
 
@@ -18,13 +17,13 @@ if TYPE_CHECKING:
     from postgres.client import Connection
     from postgres.server import Server
 
-#: Seconds for the host, for an answer, and for running transactions to end.
+#: Timeouts in seconds: to reach the host, for an answer, and for running transactions to end.
 REACH, ANSWER, DRAIN = 0.25, 1, 3
 DEFAULT_PORT = "6432"
 
 
 def pools(text: str) -> "Iterator[tuple[str, str, str]]":
-    """The host, the port and the quoted database of each word HOST[:PORT]/DATABASE."""
+    """Yields the host, the port and the quoted database of each word HOST[:PORT]/DATABASE."""
     for word in text.replace(",", " ").split():
         place, _, database = word.rpartition("/")
         host, colon, port = place.rpartition(":")
@@ -44,7 +43,7 @@ def connect(host: str, port: str) -> "Connection":
 
 
 def pause(server: "Server") -> None:
-    """All poolers drain at the same time."""
+    """Pauses all pools at once, and waits briefly for their transactions to end."""
     from postgres.server import until
 
     consoles, text = [], param("pgbouncer", "")
@@ -66,7 +65,7 @@ def pause(server: "Server") -> None:
 
 
 def resume_pool(host: str, port: str, database: str) -> "str | None":
-    """Returns a problem."""
+    """Resumes one pool. Returns a description of the problem if that fails, else None."""
     try:
         connect(host, port).query("RESUME " + database)
     except Failure as failure:
@@ -76,8 +75,8 @@ def resume_pool(host: str, port: str, database: str) -> "str | None":
 
 
 def resume_former(server: "Server") -> None:
-    """For the pools that a reload has paused and then removed from the parameter. There is only
-    one attempt, because such a pooler may be gone for good."""
+    """Resumes the pools that a reload has paused and then removed from param.pgbouncer. There is
+    only one attempt, because such a pooler may be gone permanently."""
     if text := driver.read(note := server.beside(layout.FORMER_POOLS)):
         for pool in set(pools(text)) - set(pools(param("pgbouncer", ""))):
             if problem := resume_pool(*pool):
@@ -86,8 +85,9 @@ def resume_former(server: "Server") -> None:
 
 
 def resume(server: "Server", is_new_primary: bool = False) -> "str | None":
-    """A new primary resumes all pools, and tries again with each status until that has worked.
-    Later it leaves them alone, because an administrator may have paused one. Returns a problem."""
+    """Resumes all pools on a new primary, trying again with each status until that has worked.
+    Later calls leave the pools alone, because an administrator may have paused one. Returns a
+    problem, or None."""
     mark, problem = server.beside(layout.POOL_PAUSED), None
     resume_former(server)
     if is_new_primary and param("pgbouncer"):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Finds what a running server tolerates in its files, but what would prevent its next start."""
+"""Finds configuration errors that a running server tolerates, but that prevent its next start."""
 
 import os
 
@@ -18,7 +18,8 @@ def bad_rule(server: "Server") -> "str | None":
 
 
 def bad_value(server: "Server") -> "str | None":
-    """A wrong value of a setting that needs a restart looks like a pending restart instead."""
+    """Returns a problem if a setting has an invalid value. Settings that need a restart are
+    skipped, because their invalid values look like a pending restart."""
     return server.sql.value("""
         SELECT 'the value of ' || s.name || ' would prevent the next start'
         FROM pg_file_settings f JOIN pg_settings s ON s.name = lower(f.name)
@@ -26,7 +27,8 @@ def bad_value(server: "Server") -> "str | None":
 
 
 def is_missing(path: str) -> bool:
-    """The driver's sandbox may hide a directory that the server sees."""
+    """Returns whether a file is known to be unreadable. A file in a directory that the driver
+    cannot enter does not count: the sandbox may hide a directory that the server sees."""
     return os.access(os.path.dirname(path), os.X_OK) and not os.access(path, os.R_OK)
 
 
@@ -52,7 +54,7 @@ def missing_tls_file(server: "Server") -> "str | None":
 
 
 def open_key(server: "Server") -> "str | None":
-    """A reload keeps the earlier key if others may read the new one."""
+    """Returns a problem if other users may read the TLS key. A reload only keeps the old key."""
     settings = server.settings()
     path = os.path.join(server.data, settings.get("ssl_key_file", "server.key"))
     if not tls.is_on(settings.get("ssl", "")) or not os.path.exists(path):
@@ -84,7 +86,7 @@ def too_many_prepared(server: "Server") -> "str | None":
 
 
 def obstacle(server: "Server") -> "str | None":
-    """The first one, or None."""
+    """Returns the first problem that would prevent the next start, or None."""
     checks = (
         bad_rule,
         bad_value,
