@@ -12,7 +12,7 @@ from driver import say
 
 
 def sync_tree(top: str) -> None:
-    """Puts all files on disk, and shows that it advances."""
+    """Flushes a directory tree to disk, and prints progress once a second."""
     reported = time.monotonic()
     for directory, _, names in os.walk(top, followlinks=True):
         for path in (*(f"{directory}/{name}" for name in names), directory):
@@ -23,7 +23,7 @@ def sync_tree(top: str) -> None:
 
 
 def is_mount_point(path: str) -> bool:
-    """os.path.ismount misses a bind mount within one file system."""
+    """Returns whether `path` is a mount point. os.path.ismount misses some bind mounts."""
     mounts = (line.split()[4] for line in driver.read("/proc/self/mountinfo", "").splitlines())
     return path.replace(" ", "\\040") in mounts
 
@@ -36,7 +36,8 @@ def delete(path: str) -> None:
 
 
 def move_entry(source: str, target: str) -> None:
-    """The source is deleted only when the target is on disk."""
+    """Moves a file or tree, even between file systems. The source is deleted only when the target
+    is on disk."""
     try:
         os.rename(source, target)
     except OSError as error:

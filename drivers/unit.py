@@ -1,20 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs a database server in a systemd unit of its own, outside the sandbox of the daemon.
+"""Runs a database server in a systemd unit of its own, outside the daemon's sandbox.
 
 The driver connects to a socket such as failoverd-postgresql.socket, and systemd starts this file as
-the server's user. It reads the command from the connection, and becomes the server. PostgreSQL's
-restore_command is run in the same way.
+the server's user. That process reads the command from the connection, and becomes the server.
+PostgreSQL's restore_command is run in the same way.
 
-The daemon must still be able to end the server by killing what the driver has left. So the driver
-leaves a process that only holds the connection, and the server has asked the kernel for SIGKILL
-when that connection closes (F_SETSIG in fcntl(2)). systemd then kills the rest of the unit.
-"""
+The daemon must still be able to stop the server by killing the processes that the driver has left.
+So the driver leaves a process that only holds the connection, and the server has asked the kernel
+for SIGKILL when that connection closes (F_SETSIG in fcntl(2)). systemd then kills the rest of the
+unit."""
 
 import _socket  # `socket` takes as long to import as the interpreter takes to start
 import os
 import sys
 
-#: The socket of the unit that runs as each user.
+#: The socket of each database's systemd unit, by the user that the unit runs as.
 SOCKETS = {"postgres": "/run/failoverd-postgresql.socket", "mysql": "/run/failoverd-mariadb.socket"}
 DAEMON = "/failoverd.service"
 ANSWER = 10  # seconds
@@ -46,12 +46,13 @@ def connect() -> "_socket.socket | None":
 
 
 def reserve() -> None:
-    """Lets the instance for the next `spawn` start while the driver does other work."""
+    """Starts the unit for the next `spawn` early, while the driver does other work."""
     _reserved.append(connect())
 
 
 def spawn(words: list[str], variables: dict[str, str], log: str) -> "tuple[int, int] | None":
-    """The ids of the server and of a child that ends with it, or None without the unit."""
+    """Starts the server in the unit. Returns the process IDs of the server and of a child that
+    exits with it, or None if the unit is not available."""
     if not (link := _reserved.pop() if _reserved else connect()):
         return None
     fields = [log, str(len(words)), *words, *map("=".join, variables.items())]
@@ -69,7 +70,8 @@ def spawn(words: list[str], variables: dict[str, str], log: str) -> "tuple[int, 
 
 
 def become_server() -> None:
-    """Only the server's own user is served, who could run any program through the server anyway."""
+    """Executes the requested server. Only the server's own user may ask, who could run any program
+    through the server anyway."""
     import fcntl
 
     link = _socket.socket(fileno=os.dup(0))
@@ -85,7 +87,7 @@ def become_server() -> None:
     fcntl.fcntl(link, fcntl.F_SETOWN, os.getpid())
     fcntl.fcntl(link, fcntl.F_SETSIG, 9)
     fcntl.fcntl(link, fcntl.F_SETFL, os.O_ASYNC)
-    link.sendall(b"%d" % os.getpid())  # this fails if the driver was killed before the line above
+    link.sendall(b"%d" % os.getpid())  # fails if the driver was killed before O_ASYNC was set
     os.set_inheritable(link.fileno(), True)
     for number, source in enumerate((os.open(os.devnull, os.O_RDONLY), output, output)):
         os.dup2(source, number)

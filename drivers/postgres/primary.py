@@ -15,18 +15,19 @@ if TYPE_CHECKING:
     from postgres.client import Connection
     from postgres.server import Server
 
-#: What pg_rewind calls.
+#: The functions that pg_rewind calls, which the replication role must be allowed to execute.
 FUNCTIONS = (
     "pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "
     "pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean)"
 )
-#: The commit needs no replica, no event trigger runs, and the log gets no password.
+#: Session settings under which a commit waits for no replica, no event trigger runs, and no
+#: password is logged.
 PRIVATELY = (
     "SET session_replication_role = replica; "
     "SET synchronous_commit = local; SET log_statement = none; "
     "SET log_min_error_statement = panic; SET log_min_duration_statement = -1"
 )
-#: The least write that a commit waits for.
+#: The smallest write whose commit waits for the synchronous replicas.
 TOUCH = f"COMMENT ON ROLE {ROLE} IS 'maintained by failoverd'"
 ROLE_EXISTS = f"to_regrole('{ROLE}') IS NOT NULL"
 NO_SLOT_IS_FREE = (
@@ -34,12 +35,13 @@ NO_SLOT_IS_FREE = (
 )
 CATCH_UP, REPLAY_STALL, BRIEF = 0.5, 3, 0.02  # seconds
 CHECKPOINTS = 2
-#: A replica is ready for a move when it has fewer bytes to replay.
+#: A replica is ready for a move when it has fewer bytes than this to replay.
 CLOSE = 4 << 20
 
 
 def keep_slots(server: "Server", tag: str) -> None:
-    """One for each other node, which takes over what an earlier promotion has kept for it."""
+    """Keeps one slot for each other node, which inherits the WAL that the node's slot from an
+    earlier promotion has kept."""
     usable = [
         name
         for (name,) in server.sql.query(
@@ -78,8 +80,9 @@ def define_role(sql: "Connection", exists: bool, verifier: str) -> None:
 
 
 def mend_role(server: "Server") -> None:
-    """A change of the role, as by the dump of another cluster, would show only when a replica
-    connects again. The transaction that has made it may still hold locks."""
+    """Restores the replication role if it was changed, as by the dump of another cluster, which
+    would otherwise show only when a replica reconnects. The transaction that made the change may
+    still hold locks."""
     if access.has_present_secret(server) and not access.is_role_intact(server):
         sql = server.connect()
         sql.query("SET lock_timeout = '100ms'")
@@ -88,7 +91,8 @@ def mend_role(server: "Server") -> None:
 
 
 def keep_role(server: "Server", verifier: "str | None") -> None:
-    """Each promotion sets the password: the secret may have changed while this was a replica."""
+    """Creates or updates the replication role. Each promotion sets the password, because the secret
+    may have changed while this copy was a replica."""
     exists = server.sql.holds(ROLE_EXISTS)
     if exists and not server.is_promoting() and access.has_present_secret(server):
         return
@@ -97,10 +101,10 @@ def keep_role(server: "Server", verifier: "str | None") -> None:
 
 
 def admit_replicas(server: "Server", verifier: "str | None" = None) -> None:
-    """All that a replica needs of a primary, and that keeps the next start safe."""
+    """Sets up everything that replicas need from a primary, and makes the next start safe."""
     driver.write(server.file(layout.SIGNAL), "")
     timelines.adopt(server)
-    if server.is_promoting():  # clients do not depend on the steps below, which may fail
+    if server.is_promoting():  # resume first: clients do not need the steps below, which may fail
         pooler.resume(server, is_new_primary=True)
     keep_slots(server, timelines.current_tag(server))
     logical.hold_catalog_for_absent_nodes(server)
@@ -139,8 +143,9 @@ def as_primary(server: "Server", tag: str) -> dict[str, str]:
 
 
 def has_promoted(server: "Server") -> bool:
-    """A query that holds up the replay would do so for max_standby_streaming_delay. Without
-    track_activities, any session may be the one."""
+    """Returns whether the promotion is complete. Terminates queries that block the replay, which
+    they would do for max_standby_streaming_delay. Without track_activities, any session may be the
+    blocker."""
     is_replica, is_held_up = server.sql.row("""
         SELECT pg_is_in_recovery(), EXISTS (
             SELECT FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup' AND (
@@ -155,7 +160,8 @@ def has_promoted(server: "Server") -> bool:
 
 
 def start_as_primary(server: "Server", position: int) -> None:
-    """Continues the timeline. Unlike a promotion, that keeps the unlogged tables."""
+    """Starts a stopped primary on its own timeline. Unlike a promotion, that keeps the unlogged
+    tables."""
     tag, timeline = timelines.new_tag(), timelines.newest(server)
     server.remove_locks()
     server.store_password()
@@ -166,7 +172,8 @@ def start_as_primary(server: "Server", position: int) -> None:
     driver.write(server.beside(layout.PROMOTING), tag)
 
     def has_started() -> bool:
-        # A forced `demote` removes the mark and then ends the server, so one of the two sees it.
+        # A forced `demote` removes the mark and then stops the server. So either `demote` sees the
+        # new server, or this check sees that the mark is gone.
         if not os.path.exists(server.beside(layout.STOPPED_PRIMARY)):
             server.stop(0)
             raise Failure("the lease has ended")
@@ -182,7 +189,8 @@ def start_as_primary(server: "Server", position: int) -> None:
 
 
 def tag_next_timeline(server: "Server") -> str:
-    """The tag is on disk first, so that no power cut leaves the timeline looking foreign."""
+    """Stores and returns a tag for the next timeline. The tag is on disk before the promotion, so
+    that no power cut leaves the timeline looking foreign."""
     archive.skip_taken_timelines(server)
     archive.note_own_backlog(server)
     archive.forget_timeline(server)
@@ -195,7 +203,7 @@ def tag_next_timeline(server: "Server") -> str:
 
 
 def request_promotion(server: "Server") -> None:
-    """As pg_ctl does, which needs no connection."""
+    """Requests the promotion as pg_ctl does, which needs no connection."""
     os.close(os.open(server.file("promote"), os.O_CREAT, 0o600))
     server.signal(signal.SIGUSR1)
 
@@ -205,11 +213,12 @@ def promote_open(server: "Server", tag: str) -> None:
     keep_slots(server, tag)
     server.reload(as_primary(server, tag))
     if not names:
-        # Commits wait once the checkpointer has read the setting, which it does before this.
+        # Commits wait only once the checkpointer has read the setting, which it does before a
+        # checkpoint.
         server.connect(None).query("CHECKPOINT")
     mark_waiting(server, bool(driver.wait_for()))
     request_promotion(server)
-    verifier = access.verifier(server)  # it may take a while
+    verifier = access.verifier(server)  # slow, so it is computed during the promotion
     progress = Progress(lambda: server.sql.value("SELECT " + status.REPLAYED))
 
     def is_done() -> bool:  # a query each millisecond would slow the promotion down
@@ -221,8 +230,8 @@ def promote_open(server: "Server", tag: str) -> None:
 
 
 def promote_closed(server: "Server") -> None:
-    """For a replica that accepts no queries: see status.is_stuck. Its commits wait for a standby
-    that does not exist, until it can be asked whether it has taken the real list."""
+    """Promotes a replica that accepts no queries: see status.is_stuck. Its commits wait for a
+    standby that does not exist, until it can confirm that it has loaded the real list."""
     access.reject_nodes(server)  # until the slots of an earlier promotion are gone
     server.signal(signal.SIGHUP)
     request_promotion(server)
@@ -260,7 +269,7 @@ def promote(server: "Server") -> None:
 
 
 def mark_waiting(server: "Server", is_waiting: bool) -> None:
-    """Notes that commits are known to wait. That ends with the server, so it needs no fsync."""
+    """Records whether commits are known to wait. That ends with the server, so no fsync."""
     path = server.beside(layout.WAITING)
     if is_waiting:
         os.close(os.open(path, os.O_CREAT, 0o600))
@@ -269,7 +278,7 @@ def mark_waiting(server: "Server", is_waiting: bool) -> None:
 
 
 def is_seen_waiting(server: "Server", probe: "Connection", pid: str) -> bool:
-    """Commits once, and watches."""
+    """Commits once on `probe`, and returns whether the commit is seen waiting for a replica."""
     probe.submit(TOUCH)
     end = time.monotonic() + ANSWER
     while not probe.is_ready(0) and time.monotonic() < end:
@@ -280,9 +289,10 @@ def is_seen_waiting(server: "Server", probe: "Connection", pid: str) -> bool:
 
 
 def wait_for(server: "Server") -> None:
-    """A new value is in force when the senders and the checkpointer have read it. The senders have
-    been signalled once the postmaster accepts the next connection, and read it before they pass on
-    more WAL. The checkpointer can take seconds; it only matters when nobody was waited for."""
+    """Implements `wait-for`. A new synchronous_standby_names is in force when the WAL senders and
+    the checkpointer have read it. The senders have been signalled once the postmaster accepts the
+    next connection, and read the value before they send more WAL. The checkpointer can take
+    seconds, but matters only if no replica was waited for before."""
     if server.sql.holds("pg_is_in_recovery()"):
         raise Failure("the server is not a primary")
     if not driver.wait_for() or not server.sql.value("SHOW synchronous_standby_names"):
@@ -294,7 +304,7 @@ def wait_for(server: "Server") -> None:
         return
     probe = server.connect()
     if os.path.exists(server.beside(layout.WAITING)):
-        # Commits that waited for another node continue only at the next reply of a replica.
+        # Write once: commits that waited for another node continue only at a replica's next reply.
         probe.query(f"{PRIVATELY}; {TOUCH}")
         return
     pid = probe.value("SET synchronous_commit = remote_apply; SELECT pg_backend_pid()")
@@ -305,9 +315,9 @@ def wait_for(server: "Server") -> None:
 
 
 def await_replay(sql: "Connection") -> None:
-    """A promotion first replays all that was received, and clients should not wait for that. A
-    lag that does not shrink is not waited for: the promotion ends the writes and queries that
-    cause it."""
+    """Waits until the synchronous replicas have little left to replay, because a promotion first
+    replays all that was received, and clients should not wait for that. A lag that does not shrink
+    is not waited for: the promotion ends the writes and queries that cause it."""
     least = 1 << 64
 
     def least_lag() -> int:
@@ -322,8 +332,9 @@ def await_replay(sql: "Connection") -> None:
 
 
 def begin_segment(sql: "Connection") -> None:
-    """A replica that connects receives the last segment from its start. The wait lets the next
-    checkpoint remove the old segments, which that of the shutdown would otherwise have to do."""
+    """Switches to a new WAL segment, because a replica that connects receives the last segment from
+    its start. Then waits for the slots to advance, so that the next checkpoint removes the old
+    segments, and the shutdown checkpoint need not."""
     sql.query("SELECT pg_switch_wal()")
     end = sql.value("SELECT pg_current_wal_flush_lsn()")
     is_behind = f"active AND slot_type = 'physical' AND restart_lsn < '{end}'"
@@ -340,8 +351,8 @@ def write_buffers(server: "Server", sql: "Connection") -> float:
 
 
 def checkpoint(server: "Server") -> None:
-    """The shutdown has to write what clients have changed since the last checkpoint began. So a
-    long checkpoint is followed by a shorter one."""
+    """Implements `checkpoint`. The shutdown must write what clients have changed since the last
+    checkpoint began, so a long checkpoint is followed by a shorter one."""
     from postgres import drift
 
     sql = server.connect(None)

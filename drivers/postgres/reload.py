@@ -13,7 +13,8 @@ LOADED_AT = "SELECT pg_conf_load_time()"
 
 
 def invalid_setting(server: "Server") -> "str | None":
-    """pg_file_settings has one message for a wrong value and for one that needs a restart."""
+    """Returns the server's complaint about an invalid setting, or None. pg_file_settings is not
+    enough: it has the same message for a wrong value and for one that needs a restart."""
     code, text = server.run("postgres", "-C", "port", *server.arguments())
     return (text.partition(":  ")[2] or text).partition("\n")[0] if code else None
 

@@ -16,19 +16,20 @@ if TYPE_CHECKING:
     from postgres.server import Server
     from postgres.upstream import Primary
 
-#: Seconds after which a verb leaves the waiting to the daemon.
+#: The seconds for which a verb waits for replay or a connection, before leaving it to the daemon.
 REPLAY, CONNECT = 2, 1
 
 
 def tablespace_records(server: "Server") -> str:
-    """The creations and removals of tablespaces since the last checkpoint, as text."""
+    """Returns the WAL records that create or drop tablespaces since the last checkpoint."""
     start = max([wal.checkpoint(server)[1], *timelines.ends(server).values()])
     where = ["-p", server.file("pg_wal"), "-t", str(timelines.newest(server)), "-s", wal.lsn(start)]
     return server.run("pg_waldump", "--rmgr=Tablespace", *where)[1]
 
 
 def make_new_tablespaces(server: "Server") -> None:
-    """A replica shuts itself down at a CREATE TABLESPACE whose directory it lacks."""
+    """Creates missing directories for new tablespaces. A replica shuts itself down at a CREATE
+    TABLESPACE whose directory it lacks."""
     if server.control()[1] != IN_ARCHIVE_RECOVERY or server.has("postmaster.pid"):
         return
     for line in tablespace_records(server).splitlines():
@@ -37,7 +38,7 @@ def make_new_tablespaces(server: "Server") -> None:
 
 
 def is_vacant(link: str) -> bool:
-    """Whether a tablespace lacks the directory that even one without tables has."""
+    """Returns whether a tablespace lacks its PG_* directory, which even an unused one has."""
     try:
         return not any(os.path.basename(path).startswith("PG_") for path in layout.entries(link))
     except PermissionError:  # the driver's sandbox may hide what the server sees
@@ -45,8 +46,9 @@ def is_vacant(link: str) -> bool:
 
 
 def check_tablespaces(server: "Server") -> None:
-    """PostgreSQL starts without the files of a tablespace. A replica then makes new ones, which
-    have only the pages that change. A tablespace that the replay creates or drops may be empty."""
+    """Raises Failure if a tablespace is empty, unless the replay creates or drops it. PostgreSQL
+    would start without the files, and a replica would then create new files with only the pages
+    that change."""
     for link in filter(os.path.islink, layout.entries(server.file("pg_tblspc"))):
         if not is_vacant(link):
             continue
@@ -58,13 +60,13 @@ def check_tablespaces(server: "Server") -> None:
 
 
 def prepare(server: "Server") -> None:
-    """Of a stopped server."""
+    """Prepares a stopped server to start as a replica."""
     check_tablespaces(server)
     make_new_tablespaces(server)
     server.remove_locks()
     server.keep_replica()
     if os.path.exists(mark := server.beside(layout.STOPPED_PRIMARY)):
-        os.unlink(mark)  # this need not be durable, because the start changes pg_control
+        os.unlink(mark)  # no fsync is needed, because the start changes pg_control
     timelines.forget_unused(server)
     slotfile.convert_originals(server)
     server.store_password()
@@ -107,8 +109,8 @@ def start(server: "Server") -> object:
 
 
 def end_receiver(server: "Server") -> bool:
-    """Returns whether the receiver is gone. A reload does not end one that waits at the end of a
-    timeline (seen with version 15)."""
+    """Returns whether the WAL receiver is gone. Terminates a receiver that waits at the end of a
+    timeline, which a reload does not stop (seen with version 15)."""
     pid, state = server.sql.row("SELECT pid, status FROM pg_stat_get_wal_receiver()")
     if state == "waiting":
         send(int(pid), signal.SIGTERM)
@@ -130,7 +132,8 @@ def obstacle(server: "Server", primary: "Primary") -> "str | None":
         int(server.sql.value("SELECT " + status.RECEIVED))
     ) and server.sql.holds(status.HAS_REPLAYED):
         return None
-    # What it has received may end with part of a record, which does not count.
+    # Judge by the replayed position: the received WAL may end with part of a record, which does not
+    # count.
     server.sql.query("SELECT pg_wal_replay_resume()")
     if not until(lambda: server.sql.holds(status.IS_IDLE), REPLAY):
         raise Failure("it has yet to replay its WAL")
@@ -138,7 +141,7 @@ def obstacle(server: "Server", primary: "Primary") -> "str | None":
 
 
 def wake_startup(server: "Server") -> None:
-    """It looks for new timelines, which it would else do only after a failed connection."""
+    """Makes the startup process check for new timelines now, not after a failed connection."""
     pid = server.sql.value(
         "SELECT pid FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'"
     )
@@ -147,13 +150,13 @@ def wake_startup(server: "Server") -> None:
 
 
 def follow_closed(server: "Server", node: str) -> None:
-    """For a replica that accepts no queries: see status.is_stuck."""
+    """Implements `follow` for a replica that accepts no queries: see status.is_stuck."""
     from postgres import upstream
 
     if not status.is_recovering(server) or not status.is_stuck(server):
         raise Failure("it has yet to replay its WAL")
     if server.settings().get("primary_conninfo"):
-        server.stop()  # nothing else proves that the receiver has ended
+        server.stop()  # nothing else proves that the receiver has stopped
     elif node:
         primary, position = (
             upstream.Primary(server, node, upstream.LOGIN),
@@ -171,8 +174,8 @@ def follow_closed(server: "Server", node: str) -> None:
 
 def stops_for_slots(server: "Server", primary: "Primary") -> bool:
     """Gives the replica the failover slots that it lacks, and returns whether it had to stop for
-    that: the server reads their files only at its start, which the daemon runs next. A failed
-    attempt is not repeated, because a replica without a slot is better than none."""
+    that. The server reads slot files only at its start, which the daemon runs next. A failed
+    attempt is not repeated, because a replica without a slot is better than no replica."""
     mark = server.beside(layout.SLOTS_FETCHED)
     if os.path.exists(mark) or not slotfile.lacking(server, primary):
         driver.remove(mark)
@@ -196,8 +199,8 @@ def follow(server: "Server") -> None:
     if is_replica != "t" or server.is_promoting():
         raise Failure("the server is a primary")
     if node and server.sql.holds("pg_is_wal_replay_paused()"):
-        # It pauses when its primary has a higher max_connections or the like, and would end in
-        # its promotion. `start` gives it the values that it needs.
+        # A replica pauses when its primary has a higher max_connections or a similar limit, and
+        # would then exit in its promotion. `start` gives it the values that it needs.
         server.stop()
         return
     if not node or status.followed(conninfo, slot) != node:

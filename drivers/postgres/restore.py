@@ -17,12 +17,12 @@ if TYPE_CHECKING:
     from postgres.server import Overrides, Server
     from postgres.upstream import Primary
 
-#: Seconds.
+#: Timeouts in seconds: for a shutdown, and for a recovery that makes no progress.
 SHUTDOWN, NO_PROGRESS = 600, 20
 
 
 def recover(server: "Server", has_recovered: "Callable[[], bool]", more: "Overrides" = ()) -> None:
-    """Runs a replica until then, or until it makes no more progress, and shuts it down."""
+    """Runs a replica until `has_recovered` holds or the replay stalls, and shuts it down."""
     progress = Progress(server.replay_mark)
 
     def is_over() -> bool:
@@ -49,7 +49,7 @@ def archive_has(server: "Server", name: str) -> bool:
 
 
 def check_timeline(server: "Server") -> None:
-    """The latest timeline in the archive may be that of a trial restore."""
+    """Refuses to follow a newer timeline in the archive, which may be from a trial restore."""
     system, _, last = driver.read(server.beside(layout.LAST_TIMELINE), "").strip().partition(" ")
     if system == str(server.control()[0]) and archive_has(server, f"{int(last) + 1:08X}.history"):
         raise Failure(
@@ -59,7 +59,8 @@ def check_timeline(server: "Server") -> None:
 
 
 def check_archive(server: "Server") -> None:
-    """A restore without a target would silently end where the archive does."""
+    """Refuses a restore without a target if the archive lacks the last segment that this node
+    wrote. The restore would silently end where the archive does."""
     note = server.beside(layout.UNARCHIVED)
     if not (name := driver.read(note)) or server.recovery_target() or server.has("pg_wal/" + name):
         return
@@ -73,7 +74,7 @@ def check_archive(server: "Server") -> None:
 def recover_to_target(server: "Server") -> None:
     """Performs the recovery that the administrator has configured, without any clients."""
     if server.has(layout.RESTORING) and not server.has(layout.RECOVERY):
-        if server.control()[1] in (IN_PRODUCTION, SHUT_DOWN):  # an earlier run got that far
+        if server.control()[1] in (IN_PRODUCTION, SHUT_DOWN):  # an earlier run has finished
             driver.remove(server.file(layout.RESTORING))
             return
     check_archive(server)
@@ -105,7 +106,7 @@ def recover_to_target(server: "Server") -> None:
     progress = Progress(read_mark)
 
     def is_over() -> bool:
-        progress.stalled_for()  # the daemon ends a recovery that is stuck
+        progress.stalled_for()  # only reports progress; the daemon stops a stuck recovery
         return server.is_ready()
 
     try:
@@ -116,7 +117,7 @@ def recover_to_target(server: "Server") -> None:
 
 
 def catch_up(server: "Server", primary: "Primary") -> None:
-    """Makes a restored backup a replica. The timeline is named, so no other one is followed."""
+    """Makes a restored backup a replica that follows only the primary's timeline."""
     tags = timelines.read_tags(server)
     starts = timelines.parse_starts(timelines.read_starts(server))
     if (
@@ -132,7 +133,7 @@ def catch_up(server: "Server", primary: "Primary") -> None:
     for name in (layout.RECOVERY, layout.SIGNAL):
         driver.write(server.file(name), "")
     configuration.refresh(server, primary)
-    if not fetch.command(server):  # only the backup tool has set one
+    if not fetch.command(server):  # only the backup's own settings had a restore_command
         server.configure({layout.SAVED_RESTORE_COMMAND: more["restore_command"]})
     primary.copy_history(1)
     primary.claim_slot(anew=True)

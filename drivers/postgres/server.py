@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The processes of the server on this node. pg_ctl is not used: it looks only every 100 ms."""
+"""Controls the server's processes on this node. pg_ctl is not used: it polls only every 100 ms."""
 
 import os
 import sys
@@ -31,12 +31,12 @@ SHUT_DOWN, SHUT_DOWN_IN_RECOVERY = 1, 2
 IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY, IN_PRODUCTION = 4, 5, 6
 
 FORCED = "lease-over"
-#: After these reasons the same data may be the primary again, so its shutdown has to be clean.
+#: After a stop for these reasons the data may be primary again, so the shutdown must be clean.
 PLANNED = ("reload", "restart", "shutdown", "stop")
-#: After these, no server may be there for a long time that would archive the last commits.
+#: After a stop for these reasons, no server may run for a long time to archive the last commits.
 FINAL = ("shutdown", "stop")
 
-# Seconds.
+# Timeouts and intervals, in seconds.
 ANSWER = 5
 PROGRESS = 0.25
 USUAL_RELOAD = 0.1
@@ -45,8 +45,8 @@ LAST_WAL = 1
 ARCHIVE_STALL, ARCHIVE_LIMIT, ARCHIVE_LIMIT_IN_HANDOVER = 5, 20, 2
 IMMEDIATE_SHUTDOWN = 0.1
 
-#: A replica does not start with less of these than its primary had. Each has its name in the output
-#: of pg_controldata, and its default.
+#: A replica does not start if these settings are lower than its primary's were. Each maps to its
+#: name in the output of pg_controldata, and its default.
 AT_LEAST = {
     "max_connections": ("max_connections", 100),
     "max_worker_processes": ("max_worker_processes", 8),
@@ -57,7 +57,8 @@ AT_LEAST = {
 
 
 def until(condition: "Callable[[], Result]", seconds: float = float("inf")) -> "Result":
-    """The first true result, or the last. Looks often at first, and then ever less."""
+    """Polls `condition` until it is true or `seconds` have passed, and returns its last result. The
+    polls are frequent at first, and then ever less so."""
     begin = time.monotonic()
     while not (result := condition()) and (waited := time.monotonic() - begin) < seconds:
         time.sleep(min(0.002 + waited / 60, 0.1))
@@ -65,7 +66,7 @@ def until(condition: "Callable[[], Result]", seconds: float = float("inf")) -> "
 
 
 class Progress:
-    """Reports a changed mark to the daemon, at most once in each `PROGRESS` seconds."""
+    """Reports progress to the daemon when a value changes, at most every `PROGRESS` seconds."""
 
     def __init__(self, read_mark: "Callable[[], object]") -> None:
         self.read_mark = read_mark
@@ -73,7 +74,7 @@ class Progress:
         self.changed_at = self.read_at = time.monotonic()
 
     def stalled_for(self) -> float:
-        """Reads the mark if that is due. Returns the seconds since it last changed."""
+        """Reads the value if that is due, and returns the seconds since it last changed."""
         if (now := time.monotonic()) > self.read_at + PROGRESS:
             mark, self.read_at = self.read_mark(), now
             if mark and mark != self.mark:
@@ -97,7 +98,7 @@ def literal(text: str) -> str:
 
 
 def can_compile() -> bool:
-    """Whether the sandbox lets the just-in-time compiler work."""
+    """Returns whether the sandbox lets the just-in-time compiler work."""
     import mmap
 
     try:
@@ -108,7 +109,7 @@ def can_compile() -> bool:
 
 
 def environment(server: layout.Layout) -> dict[str, str]:
-    """The variables for the server, with those that pg_ctlcluster would give it."""
+    """Returns the server's environment, with the variables that pg_ctlcluster would add."""
     variables = {name: value for name, value in os.environ.items() if name != "FAILOVERD_SECRET"}
     if server.debian_name():
         for line in driver.read(os.path.dirname(server.config) + "/environment", "").splitlines():
@@ -136,26 +137,26 @@ def is_own_file(path: str) -> bool:
 
 
 def unit_of(pid: int) -> "str | None":
-    """The control group of the distribution's unit, if that has started the process."""
+    """Returns the cgroup of the distribution's systemd unit, if that started the process."""
     group = driver.read(f"/proc/{pid}/cgroup", "").rpartition("::")[2].strip()
     return "/sys/fs/cgroup" + group if os.path.basename(group).startswith("postgresql") else None
 
 
 class Server(layout.Layout):
     _connection = None
-    has_id = False  # when the present status began
+    has_id = False  # whether the data had an id when the current status began
     upkeep: "Upkeep | None" = None
 
     def __init__(self) -> None:
         self.cache = Cache(self)
 
     def lock_file(self) -> list[str]:
-        """The lines of postmaster.pid: process, data, time, port, socket, address, key, state."""
+        """Returns postmaster.pid's lines: PID, data, time, port, socket, address, key, state."""
         lines = [line.strip() for line in driver.read(self.file("postmaster.pid"), "").split("\n")]
         return lines + [""] * (8 - len(lines))
 
     def owns(self, pid: "int | str") -> bool:
-        """Whether it is a process of this server. Each works in the data directory."""
+        """Returns whether the process belongs to this server, going by its working directory."""
         try:
             place = os.stat(f"/proc/{pid}/cwd")
             if place.st_nlink == 0:
@@ -171,7 +172,8 @@ class Server(layout.Layout):
             return False
 
     def is_hidden(self, pid: "int | str") -> bool:
-        """Whether it is a server of this user that cannot be examined, as with another group."""
+        """Returns whether the process is a server of this user that cannot be examined, as when it
+        runs with another group."""
         try:
             os.stat(f"/proc/{pid}/cwd")
         except PermissionError:
@@ -190,27 +192,28 @@ class Server(layout.Layout):
         return int(pid) if pid.isdigit() and (self.owns(pid) or self.is_hidden(pid)) else None
 
     def processes(self) -> set[int]:
-        """Also those that have outlived their postmaster."""
+        """Returns the server's process IDs, including those that outlived their postmaster."""
         found = {int(name) for name in os.listdir("/proc") if name.isdigit() and self.owns(name)}
         return found | {pid} if (pid := self.postmaster()) is not None else found
 
     def of_process(self, title: str, name: str) -> str:
-        """A file in /proc of one of the server's processes. It is empty if there is none."""
+        """Returns the /proc file `name` of the server process with this title, or ''."""
         for pid in self.processes():
             if f": {title}" in driver.read(f"/proc/{pid}/cmdline", ""):
                 return driver.read(f"/proc/{pid}/{name}", "")
         return ""
 
     def replay_mark(self) -> str:
-        """It changes while the server replays. The title of the process ends with the segment."""
+        """Returns a value that changes while the server replays: the name of the WAL segment at the
+        end of the startup process's title."""
         return self.of_process("startup", "cmdline").strip("\0 ")[-24:]
 
     def identity(self) -> str:
-        """The process id and the start time of the postmaster."""
+        """Returns the process ID and the start time of the postmaster."""
         return " ".join(self.lock_file()[0:3:2])
 
     def control(self) -> "tuple[int | None, int | None]":
-        """The system identifier and the state from pg_control. All versions begin alike."""
+        """Returns pg_control's system identifier and state, which all versions store alike."""
         try:
             with open(self.file("global/pg_control"), "rb") as file:
                 head = file.read(20)
@@ -241,7 +244,7 @@ class Server(layout.Layout):
         if not directory:
             raise Failure("the server has no local socket: see unix_socket_directories")
         import pwd
-        from postgres import client  # `demote` does not need it
+        from postgres import client  # imported late: `demote` does not need it
 
         user = param("superuser") or pwd.getpwuid(os.getuid()).pw_name
         place = {"host": directory, "port": port, "user": user, **keywords}
@@ -255,8 +258,9 @@ class Server(layout.Layout):
         return client.connect("the server", seconds, ANSWER, **place)
 
     def admit_driver(self, user: str) -> None:
-        """A primary that refuses its driver would be stopped, and no other copy could be promoted.
-        The rule admits only the account that owns the data and the rules anyway."""
+        """Adds a pg_hba.conf rule for the driver. A primary that refuses its driver would be
+        stopped, and no other copy could be promoted. The rule admits only the account that owns the
+        data and the rules anyway."""
         path = os.path.realpath(self.settings().get("hba_file") or self.file("pg_hba.conf"))
         rule = f'local postgres "{user}" peer  # failoverd cannot work without this rule\n'
         text = rule + driver.read(path, "").replace(rule, "")
@@ -273,8 +277,8 @@ class Server(layout.Layout):
         self._connection = None
 
     def refresh(self) -> None:
-        """Keeps the connection only while the postmaster would accept a new one. Otherwise it could
-        hide a postmaster that hangs, or hold up a smart shutdown."""
+        """Drops the cached connection unless the postmaster would accept a new one. Otherwise the
+        connection could hide a postmaster that hangs, or delay a smart shutdown."""
         try:
             lock = self.lock_file() if self._connection and self._connection.is_idle() else []
             stat = driver.read(f"/proc/{lock[0]}/stat", "") if lock[7:8] == ["ready"] else ""
@@ -290,7 +294,7 @@ class Server(layout.Layout):
         send(pid, number)
 
     def reload(self, changes: dict[str, str]) -> None:
-        """Changes settings. On return the postmaster has them; its children may be behind."""
+        """Changes settings. On return the postmaster has them, but its children may not yet."""
         self.configure(changes)
         self.signal(signal.SIGHUP)
         condition = " AND ".join(
@@ -309,7 +313,7 @@ class Server(layout.Layout):
             )
 
     def run(self, program: str, *arguments: str) -> tuple[int, str]:
-        """The exit status and all output of one of PostgreSQL's programs."""
+        """Runs one of PostgreSQL's programs, and returns its exit status and all output."""
         path, (source, sink) = self.program(program), os.pipe()
         with open(source, errors="replace") as output:
             with open(sink, "wb"):
@@ -336,7 +340,7 @@ class Server(layout.Layout):
             "recovery_target_timeline": "latest",
             **dict.fromkeys(layout.TARGETS, ""),
         }
-        for name in more:  # a target is accepted only after the empty ones
+        for name in more:  # a recovery target is accepted only after the empty ones
             settings.pop(name, None)
         return [
             "-D",
@@ -346,7 +350,7 @@ class Server(layout.Layout):
         ]
 
     def too_low(self) -> dict[str, str]:
-        """The settings that are lower than the data needs, with the values that it needs."""
+        """Returns the settings that are lower than the data needs, with the needed values."""
         needed, settings, control = {}, self.settings(), self.control_data()
         for name, (label, default) in AT_LEAST.items():
             own, least = settings.get(name, str(default)), control[label + " setting"]
@@ -355,14 +359,14 @@ class Server(layout.Layout):
         return needed
 
     def raised_limits(self) -> list[str]:
-        """The settings for which the server was started with a value from `too_low`."""
+        """Returns the settings that the last start raised to a value from `too_low`."""
         own = driver.read(self.file("postmaster.opts"), "").partition('"--config_file=')[2]
         return [name for name in AT_LEAST if f'"--{name}=' in own]
 
     def launch(
         self, has_started: "Callable[[], object]", more: "Overrides" = (), will_connect: bool = True
     ) -> None:
-        """Starts the server, and waits until `has_started`. Raises Failure if it ends."""
+        """Starts the server, and waits until `has_started`. Raises Failure if it exits."""
         tls.provide(self)
         if self.has(layout.SIGNAL):
             more = {**self.too_low(), **dict(more)}
@@ -377,13 +381,13 @@ class Server(layout.Layout):
         if will_connect:
             from postgres import client
 
-            client.load()  # while the server starts
+            client.load()  # load libpq while the server starts
 
         def is_up() -> object:
             if os.waitpid(child, os.WNOHANG)[0]:
                 from postgres import logfile
 
-                until(lambda: not self.processes(), LAST_WAL)  # the logging collector ends last
+                until(lambda: not self.processes(), LAST_WAL)  # the logging collector exits last
                 raise Failure(f"the server has ended: {logfile.cause(self, pid, begin)}")
             return self.lock_file()[0] == str(pid) and has_started()
 
@@ -393,7 +397,8 @@ class Server(layout.Layout):
         return self.lock_file()[7] == "ready"
 
     def is_open(self) -> bool:
-        """Whether it accepts queries. It stays `ready` while it recovers from a backend's crash."""
+        """Returns whether the server accepts queries. The lock file alone does not show that: it
+        stays `ready` during the recovery from a backend's crash."""
         from postgres.client import NotOpen
 
         if not self.postmaster():
@@ -404,11 +409,11 @@ class Server(layout.Layout):
             return False
 
     def is_streaming(self) -> bool:
-        """Whether it is an open replica that receives WAL."""
+        """Returns whether the server is a replica that accepts queries and receives WAL."""
         return self.is_ready() and self.sql.holds(layout.IS_STREAMING)
 
     def stopped_primary_position(self) -> "int | None":
-        """The end of the WAL if `promote` may start this server, else None."""
+        """Returns the end of the WAL if `promote` may start this server, else None."""
         is_marked = os.path.exists(self.beside(layout.STOPPED_PRIMARY))
         is_intact = is_marked and self.has(layout.SIGNAL) and self.data_id()
         if not is_intact or self.has(layout.BY_HAND) or self.has("backup_label"):
@@ -417,8 +422,8 @@ class Server(layout.Layout):
         return wal.end_of_shutdown(self) if is_shut_down else None
 
     def laggards(self) -> list[int]:
-        """The processes for which a shutdown need not wait: the senders of logical slots, and at a
-        move the archiver, whose backlog the next primary takes over."""
+        """Returns the processes for which a shutdown need not wait: the senders of logical slots,
+        and at a move the archiver, whose backlog the next primary takes over."""
         paths = layout.entries(self.file("pg_replslot"))
         has_others = any("/pg_replslot/failoverd_" not in path for path in paths)
         hands_over = driver.variable("REASON") == "move" and self.has(layout.ARCHIVED)
@@ -434,15 +439,17 @@ class Server(layout.Layout):
         return [int(pid) for (pid,) in rows]
 
     def shut_down(self, pid: int, patience: float) -> None:
-        """A fast shutdown: commits that wait lose their connection, and replicas get the rest of
-        the WAL. A silent replica would hold it up for wal_sender_timeout."""
+        """Performs a fast shutdown: waiting commits lose their connection, and replicas get the
+        rest of the WAL. The wait is limited, since a silent replica would delay the shutdown for
+        wal_sender_timeout."""
 
         def has_ended() -> bool:
             return self.postmaster() != pid
 
         def end_and_check(pids: list[int]) -> bool:
-            """Returns whether the shutdown has written its checkpoint. The signal is repeated,
-            because a sender that got one may wait for its receiver to read the error."""
+            """Terminates `pids`, and returns whether the shutdown has written its checkpoint. The
+            signal is repeated, because a sender that got one may wait for its receiver to read the
+            error."""
             for each in filter(self.owns, pids):
                 send(each, signal.SIGTERM)
             return has_ended() or self.control()[1] in (SHUT_DOWN, SHUT_DOWN_IN_RECOVERY)
@@ -461,7 +468,7 @@ class Server(layout.Layout):
             until(has_ended, LAST_WAL)
 
     def prepare_start(self) -> None:
-        """Uses the time of a shutdown for a write that the start after a move would wait for."""
+        """Writes the replica settings during a move's shutdown, so the start need not."""
         try:
             if driver.variable("REASON") == "move" and self.data_id():
                 self.configure_replica()
@@ -469,37 +476,37 @@ class Server(layout.Layout):
             pass  # `start` tries again, and reports it
 
     def blocking_senders(self) -> list[int]:
-        """All WAL senders, until the checkpoint of a shutdown has begun. It waits for them."""
+        """Returns all WAL senders until the shutdown checkpoint, which waits for them, begins."""
         pids = self.processes() if self.control()[1] == IN_PRODUCTION else ()
         return [pid for pid in pids if ": walsender" in driver.read(f"/proc/{pid}/cmdline", "")]
 
     def is_handing_over(self) -> bool:
-        """Whether the daemon shuts down while a replica is waiting to take over."""
+        """Returns whether the daemon is shutting down while a replica waits to take over."""
         return driver.variable("REASON") == "shutdown" and os.path.exists(
             self.beside(layout.WAITING)
         )
 
     def await_archiver(self, has_ended: "Callable[[], bool]", began_at: float) -> None:
-        self.note_backlog()  # the daemon may end this wait
+        self.note_backlog()  # first, because the daemon may cut the wait short
         end = began_at + (ARCHIVE_LIMIT_IN_HANDOVER if self.is_handing_over() else ARCHIVE_LIMIT)
         Progress(lambda: len(self.unarchived())).until(
             lambda: has_ended() or not self.unarchived() or time.monotonic() > end, ARCHIVE_STALL
         )
 
     def note_backlog(self) -> None:
-        """The note is outside the data, because it is for a restore that replaces the data."""
+        """Records the last unarchived segment outside the data, which a restore replaces."""
         if segments := [name for name in self.unarchived() if len(name) == 24]:
             driver.write(self.beside(layout.UNARCHIVED), segments[-1])
 
     def kill(self) -> bool:
-        """Whether nothing was left to be killed."""
+        """Kills all processes of the server. Returns True if there were none left."""
         processes = self.processes()
         for pid in processes:
             send(pid, signal.SIGKILL)
         return not processes
 
     def stop(self, patience: float = SHUTDOWN_CHECKPOINT) -> None:
-        """Ends every process, if need be by force. Without patience that is the first choice."""
+        """Stops every process of the server, by force if needed, or at once if `patience` is 0."""
         pid = self.postmaster()
         group = pid and unit_of(pid)
         if pid and patience:
@@ -511,12 +518,12 @@ class Server(layout.Layout):
         if not until(self.kill, ANSWER):
             raise Failure(f"processes of the server in {self.data} cannot be killed")
         if group and patience:
-            # systemd now runs the unit's ExecStop=, which would stop the next server.
+            # Wait while systemd runs the unit's ExecStop=, which would stop the next server.
             until(lambda: not os.path.exists(group), ANSWER)
 
     def remove_locks(self) -> None:
-        """Of a server that was killed. The next would refuse to start if the process id is in use
-        again. The lock of a socket outlasts a data directory that was deleted."""
+        """Removes the lock files of a killed server. The next server would refuse to start if the
+        process ID has been reused. A socket's lock file outlasts a deleted data directory."""
         port, directory = self.lock_file()[3:5]
         configured = self.settings().get("unix_socket_directories", "/run/postgresql,/tmp")
         for place in filter(None, {directory, *map(str.strip, configured.split(","))}):
@@ -526,7 +533,8 @@ class Server(layout.Layout):
         driver.remove(self.file("postmaster.pid"))
 
     def demote(self) -> None:
-        """At the end of a lease the mark goes first, so that a late `promote` starts nothing."""
+        """Implements `demote` and `stop`. At the end of a lease the stopped-primary mark is removed
+        first, so that a late `promote` starts nothing."""
         mark, is_forced = self.beside(layout.STOPPED_PRIMARY), driver.variable("REASON") == FORCED
         was_promoted = os.path.exists(self.beside(layout.PROMOTED))
         try:
@@ -535,12 +543,12 @@ class Server(layout.Layout):
             elif was_promoted and self.postmaster():
                 pooler.pause(self)
         finally:
-            # The daemon ends a planned shutdown after stop_timeout.
+            # A planned shutdown needs no limit here: the daemon ends it after stop_timeout.
             is_planned = driver.variable("REASON") in PLANNED and not self.is_handing_over()
             self.stop(0 if is_forced else float("inf") if is_planned else SHUTDOWN_CHECKPOINT)
         if self.data_id():
             self.keep_replica()
             if was_promoted and not is_forced:
-                os.close(os.open(mark, os.O_CREAT, 0o600))  # it is harmless to lose the mark
+                os.close(os.open(mark, os.O_CREAT, 0o600))  # no fsync: losing the mark is harmless
                 if not self.unarchived():
                     driver.remove(self.beside(layout.UNARCHIVED))

@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Gives a stopped copy its failover slots, so that it has them before it joins the in-sync set.
 
-PostgreSQL makes a synchronized slot last only after its consumer has advanced, which can take any
-time. A takeover before that would lose the slot. So the driver copies the slot's file, as Patroni
-does, and marks it as synchronized. PostgreSQL keeps it up to date from there, and invalidates it if
-the WAL removes a row that it needs.
+PostgreSQL makes a synchronized slot persistent only after its consumer has advanced, which can take
+any time. A takeover before that would lose the slot. So the driver copies the slot's file, as
+Patroni does, and marks it as synchronized. PostgreSQL keeps the slot up to date from there, and
+invalidates it if the WAL removes a row that it needs.
 
-The layout is ReplicationSlotOnDisk of slot.c. A file with another version is left to PostgreSQL.
-"""
+The layout is ReplicationSlotOnDisk of slot.c. A file with another version is left to PostgreSQL."""
 
 import os
 import sys
@@ -28,7 +27,7 @@ DEFAULT_SLOTS = 10
 
 
 def checksum(state: "bytes | bytearray") -> bytes:
-    """CRC-32C, which Python's library lacks."""
+    """Computes the CRC-32C of a slot's state; Python's library lacks that checksum."""
     value = 0xFFFFFFFF
     for byte in state[CHECKSUM.stop :]:
         value ^= byte
@@ -43,7 +42,8 @@ def is_failover_slot(state: bytes) -> bool:
 
 
 def store_as_synchronized(directory: str, state: bytes) -> None:
-    """The server removes what ends in .tmp, and would not start with a directory without state."""
+    """Writes a slot's state file, marked as synchronized. It is staged in a .tmp directory, which
+    the server removes, because a slot directory without a state file prevents the start."""
     changed, temporary = bytearray(state), directory + ".tmp"
     changed[SYNCED] = 1
     changed[CHECKSUM] = checksum(changed)
@@ -62,7 +62,8 @@ def store_as_synchronized(directory: str, state: bytes) -> None:
 
 
 def convert_originals(server: "Server") -> None:
-    """For a former primary, whose own slots would stop the synchronization."""
+    """Marks a former primary's own failover slots as synchronized. Otherwise they would stop the
+    synchronization."""
     for directory in layout.entries(server.file("pg_replslot")):
         if not directory.endswith(".tmp") and os.path.exists(directory + "/state"):
             with open(directory + "/state", "rb") as file:
@@ -72,7 +73,7 @@ def convert_originals(server: "Server") -> None:
 
 
 def fetch_wal(server: "Server", primary: "Primary", position: int) -> bool:
-    """Returns whether the copy now has the WAL from that position up to its own."""
+    """Fetches the WAL from `position` up to the copy's oldest segment. Returns success."""
     size = primary.segment_size
     own = min(wal.segment_start(name, size) for name in timelines.segments(server))
     for start in reversed(range(position - position % size, own, size)):
@@ -86,8 +87,8 @@ def fetch_wal(server: "Server", primary: "Primary", position: int) -> bool:
 
 
 def lacking(server: "Server", primary: "Primary") -> list[str]:
-    """The failover slots of the primary that this copy lacks, and can be given. A slot counts as
-    lacking if it needs catalog rows that the primary has not kept for this node."""
+    """Returns the primary's failover slots that this copy lacks, and can be given. A slot also
+    counts as lacking if it needs catalog rows that the primary has not kept for this node."""
     if not logical.is_supported(server):
         return []
     if server.settings().get("wal_level", "").lower() != "logical":
@@ -106,7 +107,7 @@ def lacking(server: "Server", primary: "Primary") -> list[str]:
 
 
 def read_state(primary: "Primary", name: str) -> "bytes | None":
-    """The file of a failover slot, unless the slot is gone or its creation has not ended."""
+    """Returns a failover slot's state file, or None if the slot is gone or still being created."""
     state = primary.read(f"pg_replslot/{name}/state")[0].encode(errors="surrogateescape")
     return state if is_failover_slot(state) and any(state[CONFIRMED_FLUSH]) else None
 
@@ -125,7 +126,7 @@ def copy_from(server: "Server", primary: "Primary") -> None:
     for name in names:
         directory = server.file("pg_replslot/" + name)
         if len({directory, *layout.entries(server.file("pg_replslot"))}) > limit:
-            continue  # the server would not start
+            continue  # with more slots the server would not start
         state = read_state(primary, name)
         if state and fetch_wal(server, primary, int.from_bytes(state[RESTART_LSN], sys.byteorder)):
             store_as_synchronized(directory, state)

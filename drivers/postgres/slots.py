@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The physical replication slots through which the nodes receive."""
+"""The physical replication slots through which the nodes receive WAL."""
 
 from driver import Failure
 from postgres.server import until
@@ -16,7 +16,8 @@ RELEASE = 20  # seconds
 
 
 def stem(node: str) -> str:
-    """A slot's name has at most 63 characters, and fewer kinds of them than that of a node."""
+    """Returns the prefix of a node's slot names. A slot name has at most 63 characters, from a
+    smaller set than a node name, so a name that must be altered gets a checksum."""
     plain = "".join(letter if letter.isalnum() else "_" for letter in node.lower())[:32]
     if plain != node:
         import binascii
@@ -26,8 +27,8 @@ def stem(node: str) -> str:
 
 
 def drop(sql: "Connection", but: "Collection[str]" = ()) -> None:
-    """Drops the nodes' slots, in use or not. A receiver whose sender has ended may take its slot
-    again at once, but after a second loss it pauses."""
+    """Drops the nodes' slots, in use or not. This is repeated, because a receiver whose sender was
+    terminated may take its slot again at once; after a second loss it pauses."""
     others = (
         f"FROM pg_replication_slots WHERE starts_with(slot_name, '{PREFIX}') "
         f"AND slot_type = 'physical' AND slot_name <> ALL ('{{{','.join([ARCHIVE, *but])}}}')"

@@ -15,33 +15,34 @@ if TYPE_CHECKING:
     from driver import Facts
     from postgres.server import Server
 
-#: The startup process has found no more WAL, and waits before it looks again.
+#: An SQL condition: the startup process has found no more WAL, and waits before it checks again.
 IS_IDLE = """EXISTS (SELECT FROM pg_stat_get_activity(NULL)
                      WHERE wait_event = 'RecoveryRetrieveRetryInterval')"""
-#: A receiver is started only at the end of the local WAL.
+#: An SQL condition: all local WAL is replayed. A receiver is started only at its end.
 HAS_REPLAYED = f"(pg_last_wal_receive_lsn() IS NOT NULL OR {IS_IDLE})"
 REPLAYED = "pg_last_wal_replay_lsn() - '0/0'"
 RECEIVED = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'"
-#: The user of each sender, its slot if it streams under that name, and what it has confirmed.
+#: Lists each WAL sender's user, its slot if it streams under that name, and its confirmed position.
 SENDERS = """
     SELECT pg_get_userbyid(usesysid), slot_name, %s - '0/0'
     FROM pg_stat_get_wal_senders() w CROSS JOIN pg_stat_get_activity(w.pid)
         LEFT JOIN pg_get_replication_slots()
         ON w.pid = active_pid AND application_name = slot_name AND w.state = 'streaming'"""
-#: It has a row once the replica has replayed its own WAL. The positions are read after that check.
+#: This query has a row once the replica has replayed its own WAL, and reads the positions after
+#: that.
 REPLICA = f"""
     SELECT {RECEIVED}, {REPLAYED}, {IS_STREAMING}, pg_is_wal_replay_paused(),
         current_setting('primary_conninfo'), current_setting('primary_slot_name')
     WHERE {HAS_REPLAYED}"""
 FOREIGN = "it has replayed a timeline that failoverd did not make"
 STUCK = 0.5  # seconds
-#: More than the caches of the catalog take, which the first connection after a start writes.
+#: More than the catalog cache files take, which the first connection after a start writes.
 INIT_FILE_BYTES = 1 << 20
 
 
 def standby_names(nodes: list[str], tag: str) -> str:
-    """The value of synchronous_standby_names that waits for all of them. PostgreSQL believes any
-    receiver that gives such a name, so a node uses that of its slot, which nothing else has."""
+    """Returns the synchronous_standby_names that waits for all `nodes`. PostgreSQL believes any
+    receiver that gives a listed name, so a node uses its slot's name, which nothing else has."""
     quoted = ", ".join(f'"{slots.stem(node)}{tag}"' for node in nodes)
     return f"FIRST {len(nodes)} ({quoted})" if nodes else ""
 
@@ -54,7 +55,8 @@ def followed(conninfo: str, slot: str) -> "str | None":
 
 
 def unsafe_setting(server: "Server") -> "str | None":
-    """ALTER SYSTEM can override these only in a server that somebody else has started."""
+    """Returns a problem if fsync or synchronous_commit is unsafe. ALTER SYSTEM can override them
+    only in a server that the driver did not start."""
     if server.was_started_by_driver():
         return None
     return server.sql.value("""
@@ -64,19 +66,20 @@ def unsafe_setting(server: "Server") -> "str | None":
 
 
 def blocked_settings(server: "Server") -> "Facts":
-    """`promote`, `follow` and `wait-for` all depend on a reload."""
+    """Returns status keys that make the copy unready if a mistake blocks reloads, on which
+    `promote`, `follow` and `wait-for` all depend."""
     detail = server.cache.get(mistakes.describe)
     return {"ready": "no", "detail": detail} if detail and server.has_id else {}
 
 
 def is_managed(server: "Server") -> bool:
-    """Whether the access of the replicas is the driver's to keep."""
+    """Returns whether the driver is in charge of the replicas' access to this server."""
     return bool(server.has_id and driver.variable("SECRET") and driver.nodes())
 
 
 def renew_access(server: "Server") -> "str | None":
-    """No verb tells a primary of a new node or secret, or completes a promotion that was killed.
-    Returns what went wrong."""
+    """Updates a primary's access rules, and returns any problem. The status must do this, since no
+    verb tells a primary of a new node or secret, or completes a promotion that was killed."""
     if not is_managed(server) or not (server.has(layout.SIGNAL) or server.is_promoting()):
         return None
     try:
@@ -92,7 +95,8 @@ def renew_access(server: "Server") -> "str | None":
 
 
 def renew_access_of_replica(server: "Server") -> "Facts":
-    """A replica serves its data too. Returns the keys of a status for what went wrong."""
+    """Restricts access to a replica, which can serve its data too. Returns the status keys that
+    describe a failure."""
     try:
         if is_managed(server):
             access.restrict_running_replica(server)
@@ -102,8 +106,8 @@ def renew_access_of_replica(server: "Server") -> "Facts":
 
 
 def end_impostors(server: "Server") -> "str | None":
-    """Disconnects a receiver that has copied the name of a node. It may have acknowledged commits
-    in place of that node, which therefore has to catch up again."""
+    """Disconnects a receiver that has copied the name of a node, and returns the problem. It may
+    have acknowledged commits in place of that node, which therefore has to catch up again."""
     if not server.sql.query(f"""
             SELECT pg_terminate_backend(pid) FROM pg_stat_replication
             WHERE sync_priority > 0 AND usename <> '{layout.ROLE}'"""):
@@ -113,8 +117,9 @@ def end_impostors(server: "Server") -> "str | None":
 
 
 def awaited(server: "Server", names: str, tag: str) -> "tuple[list[str], str | None]":
-    """The nodes for which commits are known to wait, and what is wrong. While commits may wait for
-    others, the list is this node: that is never what the daemon wants, so it runs `wait-for`."""
+    """Returns the nodes for which commits are known to wait, and any problem. If commits may wait
+    for other nodes, the list is this node alone: the daemon never wants that, so it runs
+    `wait-for`."""
     known = {slots.stem(node) + tag: node for node in driver.nodes()}
     nodes = [known[name] for name in names.split('"')[1::2] if name in known]
     if not server.has_id:
@@ -137,8 +142,9 @@ def awaited(server: "Server", names: str, tag: str) -> "tuple[list[str], str | N
 
 
 def confirmed_column(server: "Server", has_whole_records: bool) -> str:
-    """A replica whose replay holds commits up has to count as lagging. But none can replay half a
-    record, which an idle primary may leave for many seconds."""
+    """Returns the column that shows what a replica has confirmed. With remote_apply, a replica
+    whose replay delays commits must count as lagging. But no replica can replay half a record,
+    which an idle primary may leave for many seconds."""
     if "=remote_apply" not in driver.read(server.file("postmaster.opts"), ""):
         return "flush_lsn"
     waiting = "SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep'"
@@ -177,7 +183,8 @@ def of_primary(server: "Server") -> "Facts":
 
 
 def why_not_streaming(server: "Server", node: str, slot: str, position: int) -> "Facts":
-    """Only the primary knows. Without `follows`, the daemon runs `follow` again."""
+    """Asks the primary why this replica is not streaming, and returns status keys. A status without
+    `follows` makes the daemon run `follow` again."""
     from postgres.upstream import Primary
 
     try:
@@ -194,13 +201,14 @@ def why_not_streaming(server: "Server", node: str, slot: str, position: int) -> 
 
 
 def no_space_message(path: str, needed: int) -> "str | None":
-    """The message if the file system of `path` has fewer bytes free, or None."""
+    """Returns an error text if the file system of `path` has fewer than `needed` bytes free."""
     space = os.statvfs(path)
     return f"{path}: No space left on device" if space.f_bavail * space.f_frsize < needed else None
 
 
 def wal_space_facts(server: "Server") -> "Facts":
-    """A receiver that cannot make its next segment says so only in the server's log."""
+    """Returns a `detail` if there is no room for another WAL segment. The receiver reports that
+    only in the server's log."""
     size = server.sql.value("SELECT pg_size_bytes(current_setting('wal_segment_size'))")
     detail = no_space_message(server.file("pg_wal"), int(size))
     return {"detail": detail} if detail else {}
@@ -216,7 +224,8 @@ def why_diverged(server: "Server") -> "str | None":
 
 
 def of_stuck_replica(server: "Server") -> "Facts":
-    """It can still receive, acknowledge and be promoted."""
+    """Returns the status of a replica that accepts no queries. Such a replica can still receive
+    WAL, acknowledge it and be promoted."""
     settings, position = server.settings(), wal.end_of_replay(server)
     slot = settings.get("primary_slot_name", "")
     node = followed(settings.get("primary_conninfo", ""), slot)
@@ -234,7 +243,7 @@ def of_stuck_replica(server: "Server") -> "Facts":
 def of_replica(server: "Server") -> "Facts":
     if server.is_promoting():
         raise Failure("the server may be about to become the primary")
-    # An idle startup process wakes once a second, for a moment.
+    # Retry briefly, because an idle startup process wakes for a moment once a second.
     if not (rows := until(lambda: server.sql.query(REPLICA), 0.1)):
         return {"state": "starting"}
     position, replayed, is_streaming, is_paused, conninfo, slot = rows[0]
@@ -264,14 +273,15 @@ def of_replica(server: "Server") -> "Facts":
 
 
 def has_restarted_itself(server: "Server") -> bool:
-    """Only for a server that is not open as a primary. After the crash of a backend the postmaster
-    starts all processes again, and they find standby.signal."""
+    """Returns whether a promoted server has restarted as a replica; call it only if the server is
+    not open as a primary. After the crash of a backend the postmaster starts all processes again,
+    and they find standby.signal."""
     is_same = driver.read(server.beside(layout.PROMOTED)) == server.identity()
     return is_same and server.is_ready() and bool(server.postmaster())
 
 
 def is_recovering(server: "Server") -> bool:
-    """Whether a server that cannot be asked is sure to accept no writes."""
+    """Returns whether a server that cannot be queried is sure to accept no writes."""
     return (
         server.has(layout.SIGNAL)
         and not server.is_promoting()
@@ -284,8 +294,8 @@ def is_recovering(server: "Server") -> bool:
 
 
 def is_stuck(server: "Server") -> bool:
-    """Whether it has replayed all that it has, and still accepts no connections: as while a
-    transaction with very many subtransactions is open in its WAL."""
+    """Returns whether the server has replayed all its WAL and still accepts no connections, as
+    while a transaction with very many subtransactions is open in that WAL."""
 
     def is_open_or_busy() -> bool:
         return "poll" not in server.of_process("startup", "wchan") or server.is_open()
@@ -299,7 +309,7 @@ def provide_tls(server: "Server") -> None:
 
 
 def renew_tls(server: "Server") -> "str | None":
-    """Follows a change of `ssl` by the administrator. Returns a warning, or None."""
+    """Adapts to the administrator's change of `ssl`. Returns a warning, or None."""
     if not is_managed(server):
         return None
     try:
@@ -334,7 +344,7 @@ def of_running(server: "Server") -> "Facts":
             raise
         return of_stuck_replica(server) if is_stuck(server) else {"state": "starting"}
     except Failure as failure:
-        # PostgreSQL 15 says only "could not write init file".
+        # Name a full disk as the cause: PostgreSQL 15 says only "could not write init file".
         if cause := no_space_message(server.data, INIT_FILE_BYTES):
             raise Failure(f"{cause}; {failure}") from None
         raise
@@ -363,7 +373,8 @@ def of_stopped(server: "Server") -> "Facts":
 
 
 def within_own_history(server: "Server", facts: "Facts") -> "Facts":
-    """Positions on a foreign timeline cannot be compared with those of other copies."""
+    """Corrects the status of a copy on a foreign timeline, whose positions cannot be compared with
+    those of other copies."""
     fork = timelines.foreign_from(server) if "position" in facts and server.has_id else None
     if fork is None:
         return facts

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Makes room for a new copy where no rename can exchange it: in a mount point, or with tablespaces.
+"""Makes room for a new copy where a rename cannot: in a mount point, or with tablespaces.
 
-Nothing is kept inside these directories, because pg_rewind would delete it there.
-"""
+No old data is kept inside these directories, because pg_rewind would delete it there."""
 
 import os
 import shutil
@@ -21,7 +20,7 @@ if TYPE_CHECKING:
 
 
 def unused(stem: str) -> str:
-    """A name with the time in it."""
+    """Returns an unused path that consists of `stem` and the current time."""
     name = f"{stem}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
     return next(name + "+" * n for n in range(100) if not os.path.lexists(name + "+" * n))
 
@@ -31,14 +30,14 @@ def can_rename(path: str) -> bool:
 
 
 def tablespaces(data: str) -> dict[str, str]:
-    """The location of each link."""
+    """Returns the target of each tablespace link, by the link's path."""
     links = filter(os.path.islink, layout.entries(data + "/pg_tblspc"))
     return {link: os.readlink(link) for link in links}
 
 
 def keep_aside(server: "Server", locations: "Collection[str]") -> None:
-    """Moves the contents of the data directory and of these tablespaces away. Each run has a place
-    of its own, so nothing is overwritten, and the data counts as incomplete in the meantime."""
+    """Moves the contents of the data directory and of these tablespaces aside. Each run has its own
+    destination, so nothing is overwritten, and the data counts as incomplete in the meantime."""
     place = unused(server.stem() + ".kept")
     suffix = place.removeprefix(server.stem())
     targets = {
@@ -76,7 +75,8 @@ def discard(server: "Server", locations: "Collection[str]") -> None:
 
 
 def check_location(server: "Server", location: str, version: str) -> None:
-    """pg_basebackup needs it empty, and what is not PostgreSQL's is not the driver's to move."""
+    """Checks that a tablespace directory is writable and has only PostgreSQL's files. pg_basebackup
+    needs it empty, and the driver must not move other files."""
     layout.remove_lost_and_found(location)
     try:
         os.makedirs(location, 0o700, exist_ok=True)

@@ -3,12 +3,11 @@
 
 PostgreSQL gives a new timeline the next number that it does not know. So two nodes that are
 promoted one after the other can both begin timeline 2, even at the same position, and neither a
-replica nor pg_rewind tells the two apart. The tags of the promotions do, and a timeline without a
-tag was not made by failoverd.
+replica nor pg_rewind tells the two apart. The tags of the promotions distinguish them, and a
+timeline without a tag was not made by failoverd.
 
-A stopped primary continues its timeline. It may have been restored from a backup, and then writes
-a second history there. So each such start has a tag too, and a position.
-"""
+A stopped primary continues its timeline. If it was restored from a backup, it writes a second
+history on that timeline. So each such start has a tag too, and a position."""
 
 import os
 
@@ -19,7 +18,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from postgres.server import Server
 
-#: A history file that only keeps PostgreSQL from using its number.
+#: The text of a history file whose only purpose is to keep PostgreSQL from using its number.
 PLACEHOLDER = "# The WAL archive has another timeline with this number.\n"
 
 
@@ -42,7 +41,7 @@ def is_placeholder(server: "Server", timeline: int) -> bool:
 
 
 def newest(server: "Server") -> int:
-    """The newest timeline that the copy knows, which is the one that it replays up to."""
+    """Returns the newest timeline that the copy knows, which is the one that it replays up to."""
     return next((n for n in reversed(histories(server)) if not is_placeholder(server, n)), 1)
 
 
@@ -52,7 +51,7 @@ def parse_lsn(text: str) -> int:
 
 
 def parse_history(text: str) -> dict[int, int]:
-    """The position at which each earlier timeline was left."""
+    """Parses a history file into the position at which each earlier timeline ended."""
     lines = (words for words in map(str.split, text.splitlines()) if words and words[0].isdigit())
     return {int(words[0]): parse_lsn(words[1]) for words in lines}
 
@@ -78,8 +77,8 @@ def write_tags(server: "Server", tags: dict[int, str]) -> None:
 
 
 def own(server: "Server") -> list[int]:
-    """The ancestry without timelines of which a receiver has fetched only the history. It does so
-    before it finds that its slot is gone."""
+    """Returns the copy's timelines, without those of which a receiver has fetched only the history
+    file. A receiver does that before it finds that its slot is gone."""
     timelines = ancestry(server)
     known = {*read_tags(server), *(int(name[:8], 16) for name in segments(server))}
     while timelines[1:] and timelines[-1] not in known:
@@ -92,14 +91,14 @@ def new_tag() -> str:
 
 
 def adopt(server: "Server") -> None:
-    """Makes the whole ancestry failoverd's own."""
+    """Tags every timeline in the copy's ancestry, so that none counts as foreign."""
     tags = read_tags(server)
     tags.setdefault(newest(server), driver.read(server.beside(layout.PROMOTING)) or new_tag())
     write_tags(server, {n: tags.get(n) or new_tag() for n in ancestry(server)})
 
 
 def foreign_from(server: "Server") -> "int | None":
-    """The position at which the copy has left the timelines of failoverd, or None."""
+    """Returns the position at which the copy left failoverd's timelines, or None."""
     tags = read_tags(server)
     if not tags or newest(server) in tags or own(server)[-1] in tags:
         return None
@@ -107,7 +106,7 @@ def foreign_from(server: "Server") -> "int | None":
 
 
 def forget_unused(server: "Server") -> None:
-    """Removes the later histories of a stopped server, which it would otherwise follow."""
+    """Removes the history files of later timelines, which a stopped server would follow."""
     if not (tags := read_tags(server)):
         return
     last = max([own(server)[-1], *(n for n in histories(server) if n in tags)])
@@ -118,7 +117,7 @@ def forget_unused(server: "Server") -> None:
 
 
 def parse_starts(text: str) -> list[tuple[int, int, str]]:
-    """The timeline, the position and the tag of each start of a stopped primary."""
+    """Returns the timeline, the position and the tag of each start of a stopped primary."""
     return [(int(n), int(position), tag) for n, position, tag in map(str.split, text.splitlines())]
 
 
@@ -127,7 +126,7 @@ def read_starts(server: "Server") -> str:
 
 
 def last_tag(tags: dict[int, str], starts: str, timeline: int) -> str:
-    """The tag of the primary that writes on this timeline. It is empty if there is none."""
+    """Returns the tag of the primary that writes on this timeline, or '' if there is none."""
     later = [tag for n, _, tag in parse_starts(starts) if n == timeline]
     return later[-1] if later else tags.get(timeline, "")
 

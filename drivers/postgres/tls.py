@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """How a replica authenticates the primary: by SCRAM with channel binding, over TLS.
 
-With channel_binding=require, libpq never sends the password, and accepts a server only when that
-has proved to know the password's verifier. The proof covers the server's certificate, so it cannot
-be relayed, and the certificate needs no authority. A server without one gets a self-signed one.
-"""
+With channel_binding=require, libpq never sends the password, and accepts only a server that proves
+that it knows the password's verifier. The proof covers the server's certificate, so it cannot be
+relayed, and the certificate needs no CA. A server without a certificate gets a self-signed one."""
 
 import os
 
@@ -16,7 +15,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from postgres.server import Server
 
-#: In the data directory, so that a backup has the file that its settings name.
+#: The driver's key and certificate. The file is in the data directory, so that backups include it.
 CERTIFICATE = "failoverd.pem"
 OWN_SETTINGS = {"ssl": "on", "ssl_cert_file": CERTIFICATE, "ssl_key_file": CERTIFICATE}
 #: This path keeps libpq from using the files in ~/.postgresql.
@@ -25,7 +24,7 @@ REQUIRE_AUTH_SINCE = 16
 
 
 def client_options(version: int) -> dict[str, str]:
-    """The keywords for every connection to the primary, for libpq of this major version."""
+    """Returns the TLS keywords for connections to the primary, for this major version of libpq."""
     if not driver.wants_tls():
         scram = {"require_auth": "scram-sha-256"} if version >= REQUIRE_AUTH_SINCE else {}
         return {"sslmode": "prefer", "channel_binding": "disable", **scram}
@@ -52,7 +51,7 @@ def keep_certificate(server: "Server") -> None:
     if not server.has(CERTIFICATE):
         from postgres import client
 
-        client.load()  # libpq may come with a newer libcrypto than Python, and only one is loaded
+        client.load()  # first: libpq may need a newer libcrypto than Python's, and only one loads
         import certificate
 
         driver.write(server.file(CERTIFICATE), certificate.ecdsa(os.urandom(32)))
@@ -80,7 +79,7 @@ def provide(server: "Server") -> bool:
 
 
 def may_need_change(server: "Server") -> bool:
-    """Whether a running server has no certificate of the administrator in force."""
+    """Returns whether a running server has TLS off, or uses the driver's certificate."""
     return server.sql.holds(
         f"current_setting('ssl') = 'off' OR current_setting('ssl_cert_file') = '{CERTIFICATE}'"
     )

@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The part of `status` that no takeover waits for: the archive, the slots and the configuration.
 
-It runs in no other verb, and in a resident driver only every few seconds. A problem makes the copy
-unready, and a warning is only shown.
-"""
+These checks run in no other verb, and in a resident driver only every few seconds. A problem makes
+the copy unready, and a warning is only shown."""
 
 import os
 import time
@@ -23,9 +22,9 @@ if TYPE_CHECKING:
     #: Problems and warnings, the most important first. None stands for a check that has passed.
     Findings = tuple[list["str | None"], list["str | None"]]
 
-#: Seconds between two rounds, without and with a problem; and for the primary's answer.
+#: In seconds: the interval of the checks, the same while unready, and the primary's timeout.
 PERIOD, PERIOD_UNREADY, ANSWER = 4, 0.5, 0.25
-#: A replica is not ready while it has more bytes to replay.
+#: A replica is not ready while it has more bytes than this to replay.
 REPLAY_LAG = 128 << 20
 MANUAL = "failoverd-postgresql(7)"
 
@@ -43,7 +42,8 @@ class Upkeep:
         self.unlogged: dict[str, tuple[int, bool]] = {}
 
     def has_unlogged_tables(self) -> bool:
-        """Each has a file that ends in _init. Only directories that have changed are listed."""
+        """Returns whether there are unlogged tables, each of which has a file that ends in _init.
+        Only directories that have changed are listed again."""
         spaces = [
             version
             for link in layout.entries(self.server.file("pg_tblspc"))
@@ -67,16 +67,18 @@ class Upkeep:
         return "a move " + " and ".join(costs) if costs else None
 
     def hasten_checkpoint(self) -> None:
-        """The checkpoint after a promotion is spread over minutes. Until it ends, pg_control has
-        the old timeline, and pgBackRest refuses to make a backup (seen with version 2.45)."""
+        """Requests an immediate checkpoint after a promotion. The usual one is spread over minutes;
+        until it ends, pg_control has the old timeline, and pgBackRest refuses to make a backup
+        (seen with version 2.45)."""
         timeline = timelines.newest(self.server)
         is_old = f"timeline_id < {timeline} FROM pg_control_checkpoint()"
         if timeline != self.checkpointed_timeline and self.server.sql.holds(is_old):
-            self.server.connect().submit("CHECKPOINT")  # it goes on without the connection
+            self.server.connect().submit("CHECKPOINT")  # continues without the connection
         self.checkpointed_timeline = timeline
 
     def note_archive(self, problems: "archive.Problems") -> "str | None":
-        """Monitoring must learn of the archiver even if `detail` shows another problem."""
+        """Returns the archive's problem, and remembers whether the archiver fails, which monitoring
+        must learn even if `detail` shows another problem."""
         failure, gap = problems
         self.fails_to_archive = failure is not None
         return failure or gap
@@ -105,7 +107,7 @@ class Upkeep:
         return problems, warnings
 
     def ask_primary(self, node: str) -> "str | None":
-        """Stores the primary's description, and returns its horizon. None: it does not answer."""
+        """Stores the primary's description. Returns its horizon, or None without an answer."""
         try:
             if not (self.primary and self.primary.node == node and self.primary.sql.is_idle()):
                 self.primary = upstream.Primary(self.server, node)
@@ -146,7 +148,7 @@ class Upkeep:
         return problems, [drift.surplus_rule(own, primary), *idle]
 
     def test_login(self) -> None:
-        """The lasting connection would hide rules that refuse the next one."""
+        """Tries a new connection, since the cached one would hide rules that refuse logins."""
         if driver.IS_RESIDENT and self.tested_at != self.server.cache.loaded_at:
             self.server.connect()
             self.tested_at = self.server.cache.loaded_at
@@ -167,9 +169,10 @@ class Upkeep:
         return {"ready": "no" if any(problems) else None, "detail": "; ".join(found) or None}
 
     def findings(self, facts: "Facts", is_after_verb: bool) -> "Facts":
-        """The keys `ready`, `detail` and `archiving-fails` for a server with this status."""
+        """Returns the keys `ready`, `detail` and `archiving-fails` for this status."""
         now = time.monotonic()
-        # A new detail or a new server may mean a change of the primary, which must not wait.
+        # Postpone the checks after a new detail or a new server: the primary may be changing, and
+        # that must not wait.
         sign = facts["state"], bool(facts.get("detail")), self.server.identity()
         is_changing = self.sign is not None and sign != self.sign
         if self.sign and self.sign[0] != sign[0]:

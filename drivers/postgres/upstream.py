@@ -12,19 +12,19 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from postgres.server import Server
 
-#: Seconds. `status` must not wait long for a lost primary. Other verbs must also succeed with a
-#: busy one, and the daemon ends them when there is a new owner.
+#: Timeouts in seconds. `status` must not wait long for a lost primary. Other verbs must succeed
+#: even with a busy primary, and the daemon cancels them when there is a new owner.
 REACH, ANSWER, LOGIN = 0.25, 2, 20
 CHUNK = 1 << 20
 
 
 def quoted(value: str) -> str:
-    """As a value in a connection string."""
+    """Quotes a value for a connection string."""
     return "'" + value.replace("\\", "\\\\").replace("'", "\\'") + "'"
 
 
 class Primary:
-    """What the server on another node says of itself, asked as the role for replication."""
+    """The state of another node's server, queried as the replication role."""
 
     def __init__(self, server: "Server", node: str, seconds: float = ANSWER) -> None:
         self.server, self.node, self.port = server, node, server.port()
@@ -53,7 +53,7 @@ class Primary:
         self.slot = slots.stem(driver.variable("NODE")) + tag
 
     def connect(self, seconds: "float | None", **keywords: str) -> client.Connection:
-        """Also leaves the node's addresses in `addresses`, first the one that has answered."""
+        """Connects to the node, and sets `addresses`, with the one that answered first."""
         addresses = driver.nodes().get(self.node)
         if not addresses:
             raise Failure(f"'{self.node}' is not a node of the role")
@@ -76,7 +76,7 @@ class Primary:
         raise last
 
     def read(self, *names: str) -> list[str]:
-        """Files in its data directory. One that is missing is empty."""
+        """Returns the texts of files in the primary's data directory; '' for a missing file."""
         calls = (
             f"encode(pg_read_binary_file('{name}', 0, 1000000, true), 'hex')" for name in names
         )
@@ -103,7 +103,7 @@ class Primary:
         return [location for (location,) in rows if location.startswith("/")]
 
     def conninfo(self) -> str:
-        """For the WAL receiver, pg_basebackup and pg_rewind."""
+        """Returns the connection string for the WAL receiver, pg_basebackup and pg_rewind."""
         options = {
             "passfile": self.server.beside(layout.PASSWORD),
             **tls.client_options(int(self.version)),
@@ -122,14 +122,14 @@ class Primary:
         }
 
     def slot_state(self) -> "str | None":
-        """'active', 'idle', 'lost', or None."""
+        """Returns the state of this node's slot: 'active', 'idle', 'lost', or None if missing."""
         return self.sql.value(f"""
             SELECT CASE WHEN wal_status = 'lost' THEN 'lost' WHEN active THEN 'active'
                 ELSE 'idle' END
             FROM pg_replication_slots WHERE slot_name = '{self.slot}'""")
 
     def claim_slot(self, anew: bool = False) -> None:
-        """Makes the slot usable. A connection that this node has lost may still hold it."""
+        """Makes this node's slot usable. A connection that the node has lost may still hold it."""
         state = self.slot_state()
         if state == "active":
             self.sql.query(
@@ -142,7 +142,7 @@ class Primary:
             self.sql.query(f"SELECT pg_create_physical_replication_slot('{self.slot}', true)")
 
     def mismatch(self) -> "str | None":
-        """Why the copy has nothing in common with the primary's data, if so."""
+        """Returns why the copy has nothing in common with the primary's data, or None."""
         version = driver.read(self.server.file("PG_VERSION"), "").strip()
         if version != self.version:
             return f"the data is of PostgreSQL {version}, but {self.node} runs {self.version}"
@@ -153,26 +153,26 @@ class Primary:
         return None
 
     def shared(self) -> tuple[list[int], bool]:
-        """The timelines of the copy whose numbers the primary has too, and whether all of these
-        are really the same."""
+        """Returns the copy's timelines whose numbers the primary has too, and whether all of them
+        are really the same timelines."""
         tags = timelines.read_tags(self.server)
         both = [n for n in timelines.own(self.server) if n in self.ends or n == self.timeline]
         return both, bool(both) and all(tags.get(n) == self.tags.get(n) for n in both)
 
     def agrees_after(self, timeline: int) -> bool:
-        """Whether the later histories that the copy has are those of the primary."""
+        """Returns whether the copy's history files after `timeline` match the primary's."""
         for name in map(history_name, range(timeline + 1, timelines.newest(self.server) + 1)):
             if driver.read(self.server.file(name)) not in (None, *self.read(name)):
                 return False
         return True
 
     def end_of(self, timeline: int) -> int:
-        """Up to where the primary's WAL is that of a timeline in its history."""
+        """Returns the position up to which the primary's WAL equals that of `timeline`."""
         return min([end for n, end in self.ends.items() if n >= timeline] + [self.position])
 
     def has_overwritten(self, position: int) -> bool:
-        """Whether the primary has continued a timeline of which the copy already had more. That
-        means that it was restored, and pg_rewind would not find where the two differ."""
+        """Returns whether the primary has continued a timeline of which the copy already had more.
+        The primary was then restored, and pg_rewind would not find where the two differ."""
         known = timelines.parse_starts(timelines.read_starts(self.server))
         own, ends = timelines.own(self.server), timelines.ends(self.server)
         return any(
@@ -181,7 +181,7 @@ class Primary:
         )
 
     def obstacle(self, position: int) -> "str | None":
-        """Why the copy cannot follow from this position, if so."""
+        """Returns why the copy cannot follow the primary from this position, or None."""
         if reason := self.mismatch():
             return reason
         both, are_same = self.shared()
@@ -198,9 +198,9 @@ class Primary:
         return None
 
     def begin_segment(self, old: int, position: int) -> None:
-        """The first segment of a timeline repeats the last of the one before. The receiver would
-        write a file of zeros, slowly, and then fill it: if the primary were lost in between, that
-        file would hide WAL that the copy has."""
+        """Creates the first segment of the primary's timeline from the last segment of the old one,
+        which it repeats. The receiver would slowly write a file of zeros, and then fill it: if the
+        primary were lost in between, that file would hide WAL that the copy has."""
         offset = position % self.segment_size
         name = wal.segment_name(old, position, self.segment_size)[8:]
         source = self.server.file(f"pg_wal/{old:08X}{name}")
@@ -215,7 +215,7 @@ class Primary:
         os.rename(temporary, self.server.file(f"pg_wal/{self.timeline:08X}{name}"))
 
     def copy_history(self, known: int) -> None:
-        """Gives the copy the tags, and the history files after a timeline."""
+        """Gives the copy the primary's tags, and the history files after timeline `known`."""
         timelines.write_tags(self.server, self.tags)
         if self.starts != timelines.read_starts(self.server):
             driver.write(self.server.file(layout.STARTS), self.starts)

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 # Offsets in pg_control and in the first page of a segment.
 CHECKPOINT, CHECKPOINT_TIMELINE, PAGE_SIZE = 32, 48, 36
-# Sizes of the headers of pages, and the alignment of records.
+# The sizes of WAL page headers, and the alignment of records.
 FIRST_HEADER, OTHER_HEADER, ALIGNMENT = 40, 24, 8
 
 
@@ -39,24 +39,24 @@ def segment_start(name: str, size: int) -> int:
 
 
 def timeline_of(start: int, size: int, ends: dict[int, int]) -> int:
-    """A segment belongs to the timeline of its last byte. Returns 0 if that has not ended."""
+    """Returns the timeline of a segment's last byte, or 0 if that timeline has not ended."""
     return min((n for n, end in ends.items() if end >= start + size), default=0)
 
 
 def segment_size(server: "Server") -> int:
-    """Of a stopped server, which removes no segment meanwhile."""
+    """Returns the WAL segment size. The server must be stopped, so that no segment vanishes."""
     names = timelines.segments(server)
     return max((os.path.getsize(server.file("pg_wal/" + name)) for name in names[:2]), default=0)
 
 
 def checkpoint(server: "Server") -> tuple[int, int]:
-    """The timeline and the position of the last checkpoint record."""
+    """Returns the timeline and the position of the last checkpoint record."""
     path = server.file("global/pg_control")
     return number_at(path, CHECKPOINT_TIMELINE, 4), number_at(path, CHECKPOINT, 8)
 
 
 def record_end(start: int, length: int, page: int, segment: int) -> int:
-    """Where a record ends that is shorter than a page."""
+    """Returns the position at which a record ends. The record must be shorter than a page."""
     end, next_page = start + length + -length % ALIGNMENT, start + page - start % page
     if end <= next_page:
         return end
@@ -64,7 +64,7 @@ def record_end(start: int, length: int, page: int, segment: int) -> int:
 
 
 def end_of_shutdown(server: "Server") -> "int | None":
-    """The end of the WAL of a primary that was shut down cleanly, or None if that WAL is gone."""
+    """Returns the end of the WAL of a cleanly stopped primary, or None if that WAL is gone."""
     (timeline, start), size = checkpoint(server), segment_size(server)
     path = size and server.file("pg_wal/" + segment_name(timeline, start, size))
     if not path or not os.path.exists(path):
@@ -74,9 +74,10 @@ def end_of_shutdown(server: "Server") -> "int | None":
 
 
 def end_of_replay(server: "Server") -> int:
-    """The end of the last whole record of a replica that has replayed all that it has. The search
-    may skip what lies before the minimum recovery point: without that, PostgreSQL refuses a
-    promotion. pg_waldump always fails at the end of the WAL, so only its summary counts."""
+    """Returns the end of the last whole record of a replica that has replayed all its WAL. The
+    search may skip what lies before the minimum recovery point, since PostgreSQL refuses a
+    promotion if that WAL is missing. pg_waldump always fails at the end of the WAL, so only its
+    summary counts."""
     least = timelines.parse_lsn(server.control_data()["Minimum recovery ending location"])
     position, ends = max(least, checkpoint(server)[1]), timelines.ends(server)
     for timeline in timelines.ancestry(server):
