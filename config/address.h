@@ -15,7 +15,7 @@ enum {
 	ADDRESS_BYTES = 16,
 	ADDRESS_BYTES_V4 = 4,
 	ADDRESS_TEXT_BYTES = 46, /* the longest address as text, with its terminating zero */
-	STATION_BYTES = 6,       /* the size of a MAC address */
+	MAC_ADDRESS_BYTES = 6,   /* the size of a MAC address */
 };
 
 /* An IPv4 or IPv6 address without a port. */

@@ -191,7 +191,7 @@ struct config_resource {
 	struct config_interfaces track; /* other interfaces that must be up too */
 	uint16_t vlan;                  /* the VLAN of the address on the interface; 0: none */
 	bool mac_is_virtual;            /* the address has its own MAC address */
-	uint8_t station[STATION_BYTES]; /* the virtual MAC, same on all nodes; zeros: none */
+	uint8_t mac[MAC_ADDRESS_BYTES]; /* the virtual MAC, same on all nodes; zeros: none */
 	bool tickle; /* a new owner sends tickle ACKs to the clients of the address */
 
 	/* A process resource has its command in `start`. A script sets all three commands; other

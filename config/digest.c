@@ -133,8 +133,8 @@ uint64_t digest_address(const struct config_resource *resource)
 	return digest_end(&hash);
 }
 
-void digest_station(uint64_t cluster, const struct config_resource *resource,
-                    uint8_t station[STATION_BYTES])
+void digest_mac(uint64_t cluster, const struct config_resource *resource,
+                uint8_t mac[MAC_ADDRESS_BYTES])
 {
 	enum { OF_GROUP = 1, LOCAL = 2 };
 	struct digest hash;
@@ -142,9 +142,9 @@ void digest_station(uint64_t cluster, const struct config_resource *resource,
 	write_number(&hash, cluster);
 	write_number(&hash, digest_address(resource));
 	const uint64_t digest = digest_end(&hash);
-	for (size_t i = 0; i < STATION_BYTES; i++)
-		station[i] = (uint8_t)(digest >> 8 * i);
-	station[0] = (uint8_t)((station[0] & ~OF_GROUP) | LOCAL);
+	for (size_t i = 0; i < MAC_ADDRESS_BYTES; i++)
+		mac[i] = (uint8_t)(digest >> 8 * i);
+	mac[0] = (uint8_t)((mac[0] & ~OF_GROUP) | LOCAL);
 }
 
 uint64_t digest_follow(const struct config_resource *resource)

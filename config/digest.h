@@ -70,5 +70,5 @@ uint64_t digest_record(const struct config_resource *resource);
 uint64_t digest_address(const struct config_resource *resource);
 /* Derives a locally administered unicast MAC address (IEEE 802) for the resource. The address is
  * the same on every member, and differs between clusters. */
-void digest_station(uint64_t cluster, const struct config_resource *resource,
-                    uint8_t station[STATION_BYTES]);
+void digest_mac(uint64_t cluster, const struct config_resource *resource,
+                uint8_t mac[MAC_ADDRESS_BYTES]);

@@ -43,11 +43,11 @@ static void address_list_name(const struct config_resource *resource, uint8_t tu
 	         (turn + 1U) % 100);
 }
 
-static void give_station(struct config *config, uint8_t index)
+static void give_mac(struct config *config, uint8_t index)
 {
 	struct config_resource *resource = &config->resources[index];
 	if (resource->mac_is_virtual)
-		digest_station(config->setup.name_hash, resource, resource->station);
+		digest_mac(config->setup.name_hash, resource, resource->mac);
 }
 
 /* Fills in resource `index` for a further address of resource `whole`. Only the first address has
@@ -68,7 +68,7 @@ static void fill(struct config *config, uint8_t index, uint8_t whole, uint8_t tu
 	resource->whole = whole;
 	resource->probe_standby = resource->probe_lease = false;
 	resource->probe_weight = 0;
-	give_station(config, index);
+	give_mac(config, index);
 }
 
 static void list(struct config_role *role, uint8_t resource, bool is_optional)
@@ -109,7 +109,7 @@ void address_list_expand(struct config *config)
 {
 	const uint8_t count = config->resource_count;
 	for (uint8_t whole = 0; whole < count; whole++) {
-		give_station(config, whole);
+		give_mac(config, whole);
 		for (uint8_t turn = 1; turn <= address_list_added(&config->resources[whole]);
 		     turn++) {
 			const uint8_t index = config->resource_count++;

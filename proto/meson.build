@@ -52,7 +52,7 @@ proto_sources = files(
   'policy/failback.c',
   'policy/fitness.c',
   'policy/flapping.c',
-  'policy/leftover.c',
+  'policy/orphan.c',
   'policy/maintenance.c',
   'policy/pace.c',
   'policy/penalty.c',

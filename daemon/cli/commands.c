@@ -330,7 +330,7 @@ static void offer_options(const struct subcommand *command, const char *begun)
 	offer(begun, "--help", "describe the command");
 }
 
-static void look_at_section(void *context, unsigned line, const char *inside)
+static void inspect_section(void *context, unsigned line, const char *inside)
 {
 	const struct names *names = context;
 	char kind[16], name[NAME_BYTES];
@@ -345,7 +345,7 @@ static void look_at_section(void *context, unsigned line, const char *inside)
 
 static void offer_names(const char *path, struct names *names)
 {
-	const struct lines_user user = {.context = names, .section = look_at_section};
+	const struct lines_user user = {.context = names, .section = inspect_section};
 	uint8_t *bytes = malloc(CONFIG_BYTES_MAX);
 	size_t length;
 

@@ -15,7 +15,7 @@
 enum {
 	NAME_WIDTH = 16,
 	LINE_BYTES = 512,
-	LOOK_EVERY_MS = 100,
+	POLL_EVERY_MS = 100,
 	/* The interval between progress lines for a copy whose state has not changed. */
 	REPEAT_MS = 2000,
 	/* How long a request waits for a copy that makes progress, unless --timeout is given. */
@@ -163,7 +163,7 @@ void copy_request_make(struct copy_request *request, const struct options *optio
 	    .stuck_at = wait_deadline(options->timeout)};
 }
 
-static enum code look_at_target(struct copy_request *request, struct error *error)
+static enum code inspect_target(struct copy_request *request, struct error *error)
 {
 	const struct options *options = request->options;
 	const struct control_request query = {.action = "status"};
@@ -195,7 +195,7 @@ enum code copy_request_receive(struct copy_request *request, struct client *clie
 		client_extend(client, (struct span){0});
 		enum code code = client_receive(client, answer, error);
 
-		if (code != CODE_TIMEOUT || (code = look_at_target(request, error)) != CODE_OK)
+		if (code != CODE_TIMEOUT || (code = inspect_target(request, error)) != CODE_OK)
 			return code;
 	}
 }
@@ -209,7 +209,7 @@ static void print_driver_failure(const struct options *options, const char *role
 	cJSON *status = NULL;
 	bool is_over = false;
 
-	while (!is_over && wait_again(end, 2 * LOOK_EVERY_MS)) {
+	while (!is_over && wait_again(end, 2 * POLL_EVERY_MS)) {
 		cJSON_Delete(status);
 		is_over = client_status(options, &status) != EXIT_DONE;
 		detail = json_string(copy_on(json_named(json_get(status, "roles"), role), node),
@@ -306,7 +306,7 @@ enum exit_code copies_await(const struct options *options, const char *name, con
 		cJSON_Delete(status);
 		if (is_over)
 			return result;
-	} while (wait_again(end, LOOK_EVERY_MS));
+	} while (wait_again(end, POLL_EVERY_MS));
 	return command_fail(
 	    options, "timed out: the copies of %s are not in sync; see `failoverd status %s`", name,
 	    name);

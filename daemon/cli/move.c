@@ -56,7 +56,7 @@ enum verdict_of_move { MOVE_GOES_ON, MOVE_DONE, MOVE_FAILED, MOVE_LATER };
 /* The delay before asking again after a refusal that may be temporary. */
 enum { ASK_AGAIN_MS = 200 };
 /* The polling interval for a role that takes longer than the default --timeout. */
-enum { LOOK_AGAIN_MS = 5000 };
+enum { RECHECK_MS = 5000 };
 
 static enum exit_code fail(const struct options *options, const struct error *error)
 {
@@ -297,8 +297,8 @@ static enum exit_code watch_move(struct client *client, struct move *move)
 		if (code == CODE_DENIED && move->accepted)
 			return EXIT_REFUSED;
 		if (code == CODE_TIMEOUT && !move->options->has_timeout && is_under_way(move)) {
-			client_extend(client, span_ms(LOOK_AGAIN_MS));
-			move->ends = uv_hrtime() + (uint64_t)span_ms(LOOK_AGAIN_MS).ns;
+			client_extend(client, span_ms(RECHECK_MS));
+			move->ends = uv_hrtime() + (uint64_t)span_ms(RECHECK_MS).ns;
 			continue;
 		}
 		if (code == CODE_TIMEOUT && asked) {

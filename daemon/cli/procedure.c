@@ -14,7 +14,7 @@
 
 enum {
 	ASK_AGAIN_MS = 200,
-	LOOK_EVERY_MS = 50,
+	POLL_EVERY_MS = 50,
 	/* The longest gap between the end of one role's start or stop and the beginning of the
 	 * next. */
 	GAP_MS = 1000,
@@ -326,7 +326,7 @@ enum exit_code procedure_await(const struct options *options, const char *role, 
 		cJSON_Delete(status);
 		if (result != EXIT_DONE || is_up)
 			return result;
-		if (!has_failed && wait_again(instant_later(end, busy_until), LOOK_EVERY_MS))
+		if (!has_failed && wait_again(instant_later(end, busy_until), POLL_EVERY_MS))
 			continue;
 		command_complain(options, "move", "%s %s %s; see `failoverd status %s`", role,
 		                 has_failed ? "has failed on" : "is not up on",
@@ -352,7 +352,7 @@ enum exit_code procedure_await_release(const struct options *options, const char
 		cJSON_Delete(status);
 		if (result != EXIT_DONE || is_down)
 			return result;
-	} while (wait_again(instant_later(end, busy_until), LOOK_EVERY_MS));
+	} while (wait_again(instant_later(end, busy_until), POLL_EVERY_MS));
 	command_complain(options, "move", "%s has not stopped on %s; see `failoverd status %s`",
 	                 role, node, role);
 	return EXIT_REFUSED;

@@ -302,7 +302,7 @@ static enum monitor_finding judge(struct search *search, const cJSON *member, un
 	return json_is(document, "rolls") ? RIVAL : ALONE;
 }
 
-static enum monitor_finding look(struct search *search, const cJSON *found)
+static enum monitor_finding examine(struct search *search, const cJSON *found)
 {
 	const char *self = json_string(found, "self", "");
 	enum monitor_finding worst = found == NULL ? UNKNOWN : ALONE;
@@ -349,7 +349,7 @@ static bool roll_is_alone(const struct options *options, const char *absent, boo
 		struct error error;
 
 		(void)gather_quietly(options->run_dir, &question, &found, &error);
-		finding = look(&search, found);
+		finding = examine(&search, found);
 		cJSON_Delete(found);
 		if (finding == ALONE)
 			return true;

@@ -13,7 +13,7 @@
 #include "daemon/cli/procedure.h"
 #include "daemon/io/wait.h"
 
-enum { LOOK_EVERY_MS = 100, PATIENCE_MS = 3000 };
+enum { POLL_EVERY_MS = 100, PATIENCE_MS = 3000 };
 
 static const struct cli_option loss_option = {
     .name = "--accept-data-loss",
@@ -120,7 +120,7 @@ static enum exit_code await_reports(const struct options *options, const char *r
 
 	while ((result = client_status(options, status)) == EXIT_DONE &&
 	       lacks_a_report(json_named(json_get(*status, "roles"), role)) &&
-	       wait_again(end, LOOK_EVERY_MS))
+	       wait_again(end, POLL_EVERY_MS))
 		cJSON_Delete(*status);
 	return result;
 }

@@ -17,7 +17,7 @@
 #include "daemon/io/wait.h"
 
 enum {
-	LOOK_EVERY_MS = 50,
+	POLL_EVERY_MS = 50,
 	STATUS_MS = 1000,
 	/* The longest gap between the end of one role's start or stop and the beginning of the
 	 * next. */
@@ -125,7 +125,7 @@ static void compare_role(struct phases *phases, const cJSON *before, const cJSON
 
 /* Fetches the status and prints the new phases. A failed fetch is ignored, because the command
  * itself reports a lost daemon. */
-static void look(struct phases *phases)
+static void examine(struct phases *phases)
 {
 	const struct control_request request = {.action = "status"};
 	cJSON *status = NULL;
@@ -147,7 +147,7 @@ static void look(struct phases *phases)
 	phases->status = status;
 }
 
-static enum exit_code send_and_look(struct phases *phases, const struct control_request *request)
+static enum exit_code send_and_check(struct phases *phases, const struct control_request *request)
 {
 	const struct options *options = phases->options;
 	struct client *client = NULL;
@@ -156,13 +156,13 @@ static enum exit_code send_and_look(struct phases *phases, const struct control_
 	enum code code = client_open(&client, options->run_dir, options->timeout, &error);
 
 	if (code == CODE_OK)
-		look(phases);
+		examine(phases);
 	phases->began = uv_hrtime();
 	if (code == CODE_OK)
 		code = client_send(client, request, &error);
 	while (code == CODE_OK && client_is_waiting(client)) {
-		(void)wait_again(INSTANT_NEVER, LOOK_EVERY_MS);
-		look(phases);
+		(void)wait_again(INSTANT_NEVER, POLL_EVERY_MS);
+		examine(phases);
 	}
 	if (code == CODE_OK)
 		code = client_receive(client, &answer, &error);
@@ -237,7 +237,7 @@ static enum exit_code await_goal(struct phases *phases, enum submit_goal goal)
 	struct progress progress;
 
 	do {
-		look(phases);
+		examine(phases);
 		progress = measure(phases, goal);
 		if (goal == GOAL_DOWN && progress.stuck != NULL)
 			return command_fail(options, "%s may still run; see `failoverd status %s`",
@@ -251,7 +251,7 @@ static enum exit_code await_goal(struct phases *phases, enum submit_goal goal)
 		if (options->has_timeout)
 			until = instant_earlier(until, end);
 	} while (!(goal == GOAL_UP && has_no_node_left(phases)) &&
-	         wait_again(until, LOOK_EVERY_MS));
+	         wait_again(until, POLL_EVERY_MS));
 	if (goal == GOAL_UP && progress.is_reached)
 		return EXIT_DONE;
 	return command_fail(options, "%s %s; see `failoverd status %s`", phases->name,
@@ -265,7 +265,7 @@ enum exit_code submit_and_watch(const struct options *options,
 
 	if (options->dry_run)
 		return submit_request(options, request);
-	enum exit_code result = send_and_look(&phases, request);
+	enum exit_code result = send_and_check(&phases, request);
 
 	if (result == EXIT_DONE && goal != GOAL_NONE)
 		result = await_goal(&phases, goal);

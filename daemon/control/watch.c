@@ -63,8 +63,8 @@ static void notify_follower(const struct followers *followers, const struct foll
 }
 
 /* Updates the follower's record of the role. Returns true if anything changed. */
-static bool look_again(const struct followers *followers, const struct runner *runner,
-                       struct follower *follower)
+static bool recheck(const struct followers *followers, const struct runner *runner,
+                    struct follower *follower)
 {
 	const struct where reported = follower->reported;
 	const bool was_whole = follower->missing == NULL;
@@ -99,7 +99,7 @@ void followers_add(struct followers *followers, const struct runner *runner,
 	} else {
 		*follower = (struct follower){.client = client, .role = role};
 		control_keep(client, true);
-		(void)look_again(followers, runner, follower);
+		(void)recheck(followers, runner, follower);
 		notify_follower(followers, follower);
 	}
 }
@@ -109,7 +109,7 @@ void followers_after_step(struct followers *followers, const struct runner *runn
 	for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++) {
 		struct follower *follower = &followers->followers[i];
 
-		if (follower->client != NULL && look_again(followers, runner, follower))
+		if (follower->client != NULL && recheck(followers, runner, follower))
 			notify_follower(followers, follower);
 	}
 }
@@ -124,7 +124,7 @@ void followers_forget(struct followers *followers, const struct control_client *
 
 /* --- watchers */
 
-static uint64_t look(const struct watchers *watchers, struct instant now)
+static uint64_t recheck_timer(const struct watchers *watchers, struct instant now)
 {
 	const struct status_sources sources =
 	    watchers->settings.sources(watchers->settings.context);
@@ -143,9 +143,9 @@ static struct span shorten(const struct watchers *watchers, int64_t ms)
 /* Returns whether the unchanged status is due to be repeated, rounding to the nearest poll. */
 static bool is_due(const struct watchers *watchers, struct instant now)
 {
-	const struct span look = shorten(watchers, WATCHERS_LOOK_MS);
+	const struct span recheck_timer = shorten(watchers, WATCHERS_POLL_MS);
 
-	return span_plus(instant_since(now, watchers->sent), span_divided(look, 2)).ns >=
+	return span_plus(instant_since(now, watchers->sent), span_divided(recheck_timer, 2)).ns >=
 	       shorten(watchers, WATCHERS_REPEAT_MS).ns;
 }
 
@@ -170,11 +170,11 @@ static void send_document(struct watcher *watcher, const char *text, struct inst
 	}
 }
 
-static void on_look(uv_timer_t *timer)
+static void on_poll(uv_timer_t *timer)
 {
 	struct watchers *watchers = timer->data;
 	const struct instant now = platform_now();
-	const uint64_t digest = look(watchers, now);
+	const uint64_t digest = recheck_timer(watchers, now);
 	char *text;
 
 	if (digest == watchers->seen && !is_due(watchers, now))
@@ -194,8 +194,8 @@ static void on_look(uv_timer_t *timer)
 void watchers_open(struct watchers *watchers, const struct watchers_settings *settings)
 {
 	*watchers = (struct watchers){.settings = *settings};
-	(void)uv_timer_init(settings->loop, &watchers->look);
-	watchers->look.data = watchers;
+	(void)uv_timer_init(settings->loop, &watchers->recheck_timer);
+	watchers->recheck_timer.data = watchers;
 }
 
 static struct watcher *find_watcher(struct watchers *watchers, const struct control_client *client)
@@ -210,7 +210,7 @@ static struct watcher *find_watcher(struct watchers *watchers, const struct cont
 /* Gives the client a watcher slot. Returns false if none is free. */
 static bool take_place(struct watchers *watchers, struct control_client *client)
 {
-	const uint64_t look_ms = (uint64_t)(shorten(watchers, WATCHERS_LOOK_MS).ns / span_ms(1).ns);
+	const uint64_t poll_ms = (uint64_t)(shorten(watchers, WATCHERS_POLL_MS).ns / span_ms(1).ns);
 	struct watcher *watcher = find_watcher(watchers, NULL);
 
 	if (watcher == NULL)
@@ -218,7 +218,7 @@ static bool take_place(struct watchers *watchers, struct control_client *client)
 	*watcher = (struct watcher){.client = client, .sent = platform_now()};
 	control_keep(client, true);
 	if (watchers->count++ == 0)
-		(void)uv_timer_start(&watchers->look, on_look, look_ms, look_ms);
+		(void)uv_timer_start(&watchers->recheck_timer, on_poll, poll_ms, poll_ms);
 	return true;
 }
 
@@ -247,11 +247,11 @@ void watchers_forget(struct watchers *watchers, const struct control_client *cli
 		return;
 	watcher->client = NULL;
 	if (--watchers->count == 0)
-		(void)uv_timer_stop(&watchers->look);
+		(void)uv_timer_stop(&watchers->recheck_timer);
 }
 
 void watchers_close(struct watchers *watchers)
 {
 	if (watchers->settings.loop != NULL)
-		uv_close((uv_handle_t *)&watchers->look, NULL);
+		uv_close((uv_handle_t *)&watchers->recheck_timer, NULL);
 }

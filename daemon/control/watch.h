@@ -64,7 +64,7 @@ enum {
 	/* Watchers may take half of the client slots; the rest are left for commands. */
 	WATCHERS_MAX = CONTROL_CLIENTS_MAX / 2,
 	/* The polling interval. Changes within one interval are sent together. */
-	WATCHERS_LOOK_MS = 100,
+	WATCHERS_POLL_MS = 100,
 	/* The status is sent this often even without a change. Readers consider the daemon dead
 	 * after three such intervals of silence. */
 	WATCHERS_REPEAT_MS = 1000,
@@ -88,7 +88,7 @@ struct watcher {
 
 struct watchers {
 	struct watchers_settings settings;
-	uv_timer_t look;
+	uv_timer_t recheck_timer;
 	unsigned count;
 	struct watcher watchers[WATCHERS_MAX];
 	uint64_t seen; /* a digest of what was sent last, without the times */

@@ -113,12 +113,12 @@ static bool slots_hold_gated(const struct config *config, const struct leases *l
 
 enum {
 	/* recheck delay after an interface changes, or while a gated role is held */
-	LOOK_SOON_MS = 1000,
+	RECHECK_SOON_MS = 1000,
 	/* delay before continuing, if one turn of the loop cannot cover all interfaces */
-	LOOK_ON_MS = 100,
+	POLL_ON_MS = 100,
 	TURN_MS = 5,           /* how long one turn of the loop may spend on attaching the gate */
 	TRY_AGAIN_MS = 10000,  /* recheck delay after a failure */
-	LOOK_EVERY_MS = 60000, /* regular recheck, in case another program has removed the gate */
+	POLL_EVERY_MS = 60000, /* regular recheck, in case another program has removed the gate */
 };
 
 static const struct config *config_of(const struct gatekeeper *keeper)
@@ -305,12 +305,12 @@ static void reassign_addresses(struct gatekeeper *keeper, uint8_t role)
 	}
 }
 
-static void look(uv_timer_t *timer);
+static void recheck(uv_timer_t *timer);
 
-static void look_soon(struct gatekeeper *keeper)
+static void recheck_soon(struct gatekeeper *keeper)
 {
-	if (uv_timer_get_due_in(&keeper->look) > LOOK_SOON_MS)
-		(void)uv_timer_start(&keeper->look, look, LOOK_SOON_MS, 0);
+	if (uv_timer_get_due_in(&keeper->recheck) > RECHECK_SOON_MS)
+		(void)uv_timer_start(&keeper->recheck, recheck, RECHECK_SOON_MS, 0);
 }
 
 void gatekeeper_update(struct gatekeeper *keeper)
@@ -331,7 +331,7 @@ void gatekeeper_update(struct gatekeeper *keeper)
 	/* For a gated role, only the gate keeps this host from answering alongside the next owner,
 	 * so check the gate often. */
 	if (slots_hold_gated(config_of(keeper), keeper->settings.leases))
-		look_soon(keeper);
+		recheck_soon(keeper);
 }
 
 static void take_over(struct gatekeeper *keeper)
@@ -391,7 +391,7 @@ static bool has_trouble(const struct gatekeeper *keeper)
 	return is_any;
 }
 
-static void look(uv_timer_t *timer)
+static void recheck(uv_timer_t *timer)
 {
 	struct gatekeeper *keeper = timer->data;
 	struct instant until = instant_plus(platform_now(), span_ms(TURN_MS));
@@ -406,13 +406,13 @@ static void look(uv_timer_t *timer)
 		if (is_all && gate_forget_rest(keeper->gate, &error) != CODE_OK)
 			log_trouble(keeper, error.text);
 	}
-	(void)uv_timer_start(timer, look,
-	                     !is_all               ? LOOK_ON_MS
+	(void)uv_timer_start(timer, recheck,
+	                     !is_all               ? POLL_ON_MS
 	                     : has_trouble(keeper) ? TRY_AGAIN_MS
-	                                           : LOOK_EVERY_MS,
+	                                           : POLL_EVERY_MS,
 	                     0);
 	if (keeper->gate != NULL && slots_hold_gated(config_of(keeper), keeper->settings.leases))
-		look_soon(keeper);
+		recheck_soon(keeper);
 	report_checked(keeper);
 }
 
@@ -435,7 +435,7 @@ void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *cha
 	case NEWS_ROUTE:
 		return;
 	}
-	look_soon(keeper);
+	recheck_soon(keeper);
 	report_checked(keeper);
 }
 
@@ -481,20 +481,20 @@ enum code gatekeeper_open(struct gatekeeper *keeper, const struct layer_settings
 	enum code code = network_open_unsubscribed(&keeper->network, error);
 	if (code != CODE_OK)
 		return code;
-	(void)uv_timer_init(settings->loop, &keeper->look); /* cannot fail */
-	keeper->look.data = keeper;
+	(void)uv_timer_init(settings->loop, &keeper->recheck); /* cannot fail */
+	keeper->recheck.data = keeper;
 	keeper->is_open = true;
 	open_gate(keeper);
 	/* An optional gate is not retried: the host probably does not support it. */
 	if (keeper->gate != NULL || is_required(keeper))
-		(void)uv_timer_start(&keeper->look, look, LOOK_SOON_MS, 0);
+		(void)uv_timer_start(&keeper->recheck, recheck, RECHECK_SOON_MS, 0);
 	return CODE_OK;
 }
 
 void gatekeeper_close(struct gatekeeper *keeper)
 {
 	if (keeper->is_open)
-		uv_close((uv_handle_t *)&keeper->look, NULL);
+		uv_close((uv_handle_t *)&keeper->recheck, NULL);
 	keeper->is_open = false;
 	network_close(keeper->network);
 	gate_close(keeper->gate);
@@ -517,7 +517,7 @@ static void report(const struct gatekeeper *keeper, uint8_t role, bool is_silenc
 
 /* The first result counts as a change even without a gate, because the previous worker may have had
  * a gate. */
-bool gated_roles_look(struct gated_roles *roles, const struct gatekeeper *keeper)
+bool gated_roles_recheck(struct gated_roles *roles, const struct gatekeeper *keeper)
 {
 	const struct setup *setup = &keeper->settings.config->setup;
 	bool has_changed = false;

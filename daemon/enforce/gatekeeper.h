@@ -44,7 +44,7 @@ struct gatekeeper {
 	struct layer_settings settings;
 	struct gate *gate;       /* owned; NULL if there is no gate */
 	struct network *network; /* owned */
-	uv_timer_t look;
+	uv_timer_t recheck;
 	bool is_open;   /* the timer is initialized and must be closed */
 	size_t covered; /* how many interfaces this round of attaching the gate has handled */
 	bool has_round_failed; /* attaching the gate to an interface has failed in this round */
@@ -104,4 +104,4 @@ struct gated_roles {
 /* Updates the set of gated roles. Returns true if the set has changed: the change is logged, and
  * the caller must inform the member. Always returns false if no role of this node has `release_mode
  * = gate`. */
-bool gated_roles_look(struct gated_roles *roles, const struct gatekeeper *keeper);
+bool gated_roles_recheck(struct gated_roles *roles, const struct gatekeeper *keeper);

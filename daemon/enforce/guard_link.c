@@ -14,7 +14,7 @@ enum {
 	 * members may have to write to disk, or a start may be in progress. The wait ends after 5
 	 * s. */
 	REPLACE_AFTER_MS = 20,
-	REPLACE_LOOKS = 250,
+	REPLACE_POLLS = 250,
 	/* If heartbeats are rare, a replacement waits this many heartbeats: a lease grows, or stops
 	 * needing the packet gate, only with the voters' next heartbeat. */
 	REPLACE_HEARTBEATS = 2,
@@ -109,8 +109,8 @@ void guard_link_wake_guard(struct guard_link *link)
 
 static bool has_waited_enough(const struct guard_link *link)
 {
-	return link->looks >= REPLACE_LOOKS &&
-	       span_times(span_ms(REPLACE_AFTER_MS), link->looks).ns >=
+	return link->polls >= REPLACE_POLLS &&
+	       span_times(span_ms(REPLACE_AFTER_MS), link->polls).ns >=
 	           span_times(link->settings.heartbeat, REPLACE_HEARTBEATS).ns;
 }
 
@@ -142,7 +142,7 @@ static void replace(uv_timer_t *timer)
 		return;
 	}
 	if (must_wait(link)) {
-		link->looks++;
+		link->polls++;
 		(void)uv_timer_start(timer, replace, REPLACE_AFTER_MS, 0);
 		return;
 	}
@@ -155,7 +155,7 @@ bool guard_link_replace(struct guard_link *link)
 	if (!link->is_open || guard_channel_is_dead(link->settings.channel))
 		return false;
 	link->is_replacing = true;
-	link->looks = 0;
+	link->polls = 0;
 	log_write(link->settings.log, LEVEL_INFO,
 	          "exiting to be replaced by the installed binary; resources stay up");
 	(void)link->settings.hooks.prolong(link->settings.hooks.context);

@@ -60,7 +60,7 @@ struct guard_link {
 	bool is_asked_to_end;
 	bool is_orphan; /* this worker's guard has died */
 	/* how often the replacement has checked whether the leases are long enough */
-	unsigned looks;
+	unsigned polls;
 	unsigned waited_ms; /* how long this worker has waited for a new guard */
 	int64_t revived;    /* process id of the guard being started; 0: none */
 };

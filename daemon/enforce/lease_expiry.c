@@ -20,7 +20,7 @@
 
 enum {
 	/* The retry interval for a resource that could not be brought down. */
-	STRIKE_AGAIN_MS = 5,
+	KILL_RETRY_MS = 5,
 	/* After a round of enforcement, the guard sleeps for this multiple of the round's duration,
 	 * up to a limit. */
 	REST_FACTOR = 4,
@@ -107,7 +107,7 @@ static bool bring_down(const struct ledger_entry *entry, struct network *network
 		return removes(entry, network, round);
 	if (entry->kind == LEDGER_ROUTE)
 		return removes_route(entry, network, round);
-	const bool is_down = guard_host_strike(&entry->child, &error);
+	const bool is_down = guard_host_try_kill(&entry->child, &error);
 	log_failure(entry, &error, round);
 	return is_down;
 }
@@ -148,7 +148,7 @@ static struct instant enforce_kind(struct shared_memory *memory, struct network 
 		if (bring_down(&entry, network, round))
 			mark_released(memory, i, &entry, round);
 		else
-			next = instant_plus(platform_now(), span_ms(STRIKE_AGAIN_MS));
+			next = instant_plus(platform_now(), span_ms(KILL_RETRY_MS));
 	}
 	return next;
 }
@@ -172,7 +172,7 @@ static struct instant enforce_services(struct shared_memory *memory, const struc
 			continue;
 		const struct service_mark mark = service_mark_of(&entry.child);
 		struct error error = {0};
-		const bool is_down = service_strike(entry.child.group, mark, &error);
+		const bool is_down = service_try_kill(entry.child.group, mark, &error);
 		log_failure(&entry, &error, round);
 		if (is_down && !was_down && mark.stop_limit.ns == 0)
 			mark_released(memory, i, &entry, round);
@@ -182,8 +182,8 @@ static struct instant enforce_services(struct shared_memory *memory, const struc
 		 * follows. */
 		if (!is_down || !round->everything)
 			next = instant_earlier(
-			    next, instant_plus(platform_now(), span_ms(is_down ? RETURN_AGAIN_MS
-			                                                       : STRIKE_AGAIN_MS)));
+			    next, instant_plus(platform_now(),
+			                       span_ms(is_down ? RETURN_AGAIN_MS : KILL_RETRY_MS)));
 	}
 	return next;
 }

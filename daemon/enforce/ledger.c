@@ -254,7 +254,7 @@ bool shared_memory_set_lease(struct shared_memory *memory, uint64_t id, struct i
 	atomic_store(&role->id, id);
 	/* Read the guard's wake-up time after storing the lease. The guard stores that time and
 	 * then reads the lease ends, so at least one process sees the other's write. */
-	return end.ns > INSTANT_PAST.ns && end.ns < atomic_load(&memory->guard_looks_at);
+	return end.ns > INSTANT_PAST.ns && end.ns < atomic_load(&memory->guard_recheck_at);
 }
 
 static const struct ledger_role *find_role(const struct shared_memory *memory, uint64_t id)
@@ -313,7 +313,7 @@ struct instant shared_memory_next_end(const struct shared_memory *memory, struct
 struct instant shared_memory_guard_sleeps(struct shared_memory *memory, struct instant now,
                                           struct instant at)
 {
-	atomic_store(&memory->guard_looks_at, at.ns);
+	atomic_store(&memory->guard_recheck_at, at.ns);
 	return instant_earlier(at, shared_memory_next_end(memory, now));
 }
 

@@ -103,7 +103,7 @@ struct shared_memory {
 	_Atomic bool escalates;      /* the host is rebooted when a release does not succeed */
 	_Atomic uint8_t worker_task; /* enum worker_task */
 	/* when the guard wakes up at the latest, in ns of the lease clock */
-	_Atomic int64_t guard_looks_at;
+	_Atomic int64_t guard_recheck_at;
 	_Atomic uint32_t failed_starts; /* consecutive guards whose first worker refused to run */
 	/* time of the last failed start, in ns of the lease clock */
 	_Atomic int64_t start_failed_at;

@@ -144,7 +144,7 @@ static enum code carry_out(struct watchdog_feeder *feeder, enum watchdog_action 
 		return CODE_OK;
 	case WATCHDOG_ARM:
 		if (!feeder->device.is_open)
-			(void)platform_watchdog_look(feeder->device.path, &feeder->facts, NULL);
+			(void)platform_watchdog_query(feeder->device.path, &feeder->facts, NULL);
 		return platform_watchdog_arm(&feeder->device, feeder->policy.timeout, armed, error);
 	case WATCHDOG_PET:
 		return platform_watchdog_pet(&feeder->device, error);

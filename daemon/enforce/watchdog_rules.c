@@ -32,7 +32,7 @@ void watchdog_init(struct watchdog *watchdog, struct span timeout, bool left_run
 
 /* Reconsiders feeding and arming after the reset deadline has moved: a feeding that was too late
  * may be possible now. Retries of failures keep their time. */
-static void look_again(struct watchdog *watchdog)
+static void recheck(struct watchdog *watchdog)
 {
 	watchdog->pet_at = INSTANT_PAST;
 	if (watchdog->arm_at.ns == INSTANT_NEVER.ns)
@@ -45,14 +45,14 @@ void watchdog_hold(struct watchdog *watchdog, uint8_t role, struct instant lease
 	assert(role < ROLES_MAX);
 	watchdog->owns[role] = true;
 	watchdog->reset_by[role] = instant_plus(lease_end, half(release));
-	look_again(watchdog);
+	recheck(watchdog);
 }
 
 void watchdog_released(struct watchdog *watchdog, uint8_t role)
 {
 	assert(role < ROLES_MAX);
 	watchdog->owns[role] = false;
-	look_again(watchdog); /* the remaining roles may allow a later reset */
+	recheck(watchdog); /* the remaining roles may allow a later reset */
 }
 
 static bool owns_any(const struct watchdog *watchdog)

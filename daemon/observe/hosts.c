@@ -19,7 +19,7 @@
 #include "proto/wire/wire.h"
 
 enum {
-	STRIKES = 3,
+	VIOLATIONS = 3,
 	/* A clock is judged wrong only among this many: with two, either could be the wrong one. */
 	MAJORITY_CLOCKS = 3,
 };
@@ -65,7 +65,7 @@ static void compare_clocks(struct hosts *hosts, struct instant now)
 	hosts->heard[setup->self].origin_ms = origin_of(wall_clock_ms(), now);
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		if (hosts_find(hosts, i, now) == NULL) {
-			hosts->heard[i].strikes = 0;
+			hosts->heard[i].violations = 0;
 			continue;
 		}
 		members[count] = i;
@@ -78,12 +78,12 @@ static void compare_clocks(struct hosts *hosts, struct instant now)
 
 		heard->off_ms = offsets[i];
 		if (!is_beyond(offsets[i], allowed))
-			heard->strikes = 0;
+			heard->violations = 0;
 		else if (is_beyond(offsets[i], span_plus(allowed, setup->timing.lease)) &&
 		         are_all_reachable(hosts, platform_now()))
-			heard->strikes = STRIKES;
-		else if (heard->strikes < STRIKES)
-			heard->strikes++;
+			heard->violations = VIOLATIONS;
+		else if (heard->violations < VIOLATIONS)
+			heard->violations++;
 	}
 }
 
@@ -102,9 +102,9 @@ static void compare_versions(struct hosts *hosts)
 
 		if (standings[i] == VERSION_NEAR)
 			heard->apart = 0;
-		else if (heard->apart < STRIKES)
+		else if (heard->apart < VIOLATIONS)
 			heard->apart++;
-		heard->standing = heard->apart < STRIKES ? VERSION_NEAR : standings[i];
+		heard->standing = heard->apart < VIOLATIONS ? VERSION_NEAR : standings[i];
 	}
 }
 
@@ -156,7 +156,7 @@ static void refuse_for_clock(struct hosts *hosts, struct instant now)
 {
 	const struct config *config = hosts->settings.config;
 	const struct host_heard *own = &hosts->heard[config->setup.self];
-	const bool is_wrong = config->clock_refuse.ns > 0 && own->strikes == STRIKES &&
+	const bool is_wrong = config->clock_refuse.ns > 0 && own->violations == VIOLATIONS &&
 	                      hosts->clocks >= MAJORITY_CLOCKS &&
 	                      is_beyond(own->off_ms, config->clock_refuse);
 
@@ -283,7 +283,7 @@ bool hosts_clock_sentence(const struct hosts *hosts, uint8_t member, char out[HO
 {
 	const struct host_heard *heard = &hosts->heard[member];
 
-	if (heard->strikes < STRIKES)
+	if (heard->violations < VIOLATIONS)
 		return false;
 	(void)snprintf(out, HOSTS_SENTENCE_BYTES,
 	               "the clock of %s is %" PRId64 "s %s the others: check its time daemon",

@@ -34,7 +34,7 @@ struct host_heard {
 	struct host_report report;
 	int64_t off_ms; /* the clock's offset from the median, at the last comparison */
 	/* consecutive comparisons that found the clock off by more than is allowed */
-	uint8_t strikes;
+	uint8_t violations;
 	bool is_logged;
 	/* how the member's version compared with the others at the last comparison */
 	enum version_standing standing;

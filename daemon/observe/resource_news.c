@@ -11,7 +11,7 @@
 #include "proto/wire/wire.h"
 
 enum {
-	LOOKS = 16, /* resources examined for one page, to bound the time */
+	EXAMINED_MAX = 16, /* resources examined for one page, to bound the time */
 };
 /* Reports are repeated at this interval, which makes up for lost pages. */
 static const struct span REPEAT = {1000000000LL};
@@ -118,7 +118,7 @@ void resource_news_fill_page(struct resource_news *news, struct resource_source 
 {
 	const uint8_t count = news->config->resource_count;
 	/* A page about fenced members carries nothing else. */
-	for (uint8_t i = 0; i < count && i < LOOKS && page->fenced_count == 0; i++) {
+	for (uint8_t i = 0; i < count && i < EXAMINED_MAX && page->fenced_count == 0; i++) {
 		const uint8_t resource = news->next < count ? news->next : 0;
 		const uint8_t role = news->role_of[resource];
 		bool is_ours = news->is_here[resource] ||
@@ -126,7 +126,7 @@ void resource_news_fill_page(struct resource_news *news, struct resource_source 
 		struct resource_view view;
 		const bool is_stray = source.find_stray(source.context, resource, &view);
 		if (is_ours && !is_stray)
-			source.look(source.context, resource, &view);
+			source.recheck(source.context, resource, &view);
 		if ((is_ours || is_stray) && (page->resource_count == RESOURCES_PER_PAGE ||
 		                              !add_report(news, resource, &view, page, now)))
 			return;

@@ -72,7 +72,7 @@ struct resource_news {
 void resource_news_open(struct resource_news *news, const struct config *config);
 /* Access to the resources of this host; see runner_view. */
 struct resource_source {
-	void (*look)(const void *context, uint8_t resource, struct resource_view *view);
+	void (*recheck)(const void *context, uint8_t resource, struct resource_view *view);
 	/* Fills in *view for a resource that is or recently was a stray. Otherwise returns false
 	 * and leaves *view untouched. */
 	bool (*find_stray)(const void *context, uint8_t resource, struct resource_view *view);

@@ -102,7 +102,7 @@ struct span guard_host_manager_interval(const struct guard_host *host);
 
 /* Kills the child and the descendants that can be found without scanning the host. Returns true if
  * none is left. `error`, which may be NULL, is set only if the system refused a call. */
-bool guard_host_strike(const struct child_id *id, struct error *error);
+bool guard_host_try_kill(const struct child_id *id, struct error *error);
 
 /* The worker's end of its channel to the guard. No function on it blocks. */
 

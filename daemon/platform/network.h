@@ -26,7 +26,7 @@ struct network_address {
 	 * address, or both. network_add creates what is missing and puts the address only there.
 	 * network_remove silences that MAC address; network_clear removes the subinterface. */
 	uint16_t vlan;                  /* the VLAN id; 0 for none */
-	uint8_t station[STATION_BYTES]; /* the private MAC address; zeros for the interface's */
+	uint8_t mac[MAC_ADDRESS_BYTES]; /* the private MAC address; zeros for the interface's */
 };
 
 struct network; /* a connection to this host's network configuration */
@@ -152,7 +152,7 @@ struct network_link {
 	unsigned index; /* identifies the interface, whatever its name; 0 if it is absent */
 	enum link_state state;
 	char interface[CONFIG_INTERFACE_BYTES]; /* the interface's name */
-	uint8_t station[6]; /* the MAC address; zeros if the interface has none */
+	uint8_t mac[6]; /* the MAC address; zeros if the interface has none */
 	uint32_t mtu;
 	unsigned master; /* the index of the interface that this one belongs to, or 0 */
 	bool is_part;    /* a port of a bridge or bond: frames are passed on to `master` */
@@ -264,7 +264,7 @@ struct rival_hooks {
 	/* Returns whether conflicts matter now. If not, received frames are dropped unexamined,
 	 * which is far cheaper. */
 	bool (*cares)(const void *context);
-	void (*heard)(void *context, const uint8_t station[6]);
+	void (*heard)(void *context, const uint8_t mac[6]);
 };
 
 /*

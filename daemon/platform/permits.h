@@ -50,5 +50,5 @@ bool permits_have_unit(const struct permits *permits, const char *unit);
 void permits_add_child(struct permits *permits, int64_t pid);
 /* Returns whether the daemon started this process or, for a negative number, this process group. */
 bool permits_have_process(const struct permits *permits, int64_t pid);
-/* Returns whether guard_host_strike would kill only processes that the daemon started. */
+/* Returns whether guard_host_try_kill would kill only processes that the daemon started. */
 bool permits_have_child(const struct permits *permits, const struct child_id *id);

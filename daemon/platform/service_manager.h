@@ -101,15 +101,15 @@ enum code service_manager_open(struct service_manager **manager, const char *nam
  * also does. Accepts NULL. */
 void service_manager_close(struct service_manager *manager);
 
-/* Declares that the service is not this daemon's. From now on service_look does not tie the
+/* Declares that the service is not this daemon's. From now on service_query does not tie the
  * service's processes to the daemon, on a system where it otherwise does. A request to start the
  * service undoes this. */
 void service_spare(struct service_manager *manager);
-enum code service_look(struct service_manager *manager, struct service_view *view,
-                       struct error *error);
+enum code service_query(struct service_manager *manager, struct service_view *view,
+                        struct error *error);
 /* Asks the manager to start, stop, reload or reset the service, and waits until that is complete,
  * which may take long. Completion proves nothing about the service's state: check it with
- * service_look. Returns CODE_DENIED, with a remedy in the error, if this user may not make the
+ * service_query. Returns CODE_DENIED, with a remedy in the error, if this user may not make the
  * request. */
 enum code service_order(struct service_manager *manager, enum service_order order,
                         struct error *error);
@@ -128,7 +128,7 @@ enum code service_may_order(struct service_manager *manager, struct error *error
 /* Finds the user who is stopping or restarting the service now; empty if unknown. For messages
  * only. Blocks for milliseconds. */
 void service_find_requester(const char *name, char *user, size_t size);
-/* Waits until the service may have changed since the last service_look, or at most `limit`. */
+/* Waits until the service may have changed since the last service_query, or at most `limit`. */
 void service_wait(struct service_manager *manager, struct span limit);
 
 /* The effects of one service's dependency on another service, as a bit set. */
@@ -179,7 +179,7 @@ enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
  * as identified by `mark`, are spared but count as processes: they may be the only way to end the
  * service's work. `error`, which may be NULL, is set only if the system refused a call.
  */
-bool service_strike(const char *name, struct service_mark mark, struct error *error);
+bool service_try_kill(const char *name, struct service_mark mark, struct error *error);
 /* Whether no process of the service runs. */
 bool service_is_empty(const char *name);
 /* Returns false if the service runs in a process that does other work too, so that only a stop

@@ -24,8 +24,8 @@ struct watchdog_facts {
  * such file, and CODE_INVALID if it is not a watchdog. Returns CODE_UNSUPPORTED if the device
  * cannot be stopped once armed, or that is unknown; such a device must not be used where it is
  * armed only at times. */
-enum code platform_watchdog_look(const char *path, struct watchdog_facts *facts,
-                                 struct error *error);
+enum code platform_watchdog_query(const char *path, struct watchdog_facts *facts,
+                                  struct error *error);
 
 struct watchdog_device {
 	bool is_open;

@@ -18,7 +18,7 @@
  * all. */
 static const struct {
 	const char *name, *characters;
-} occasions[] = {
+} reason_variables[] = {
     {"FAILOVERD_CLUSTER", WORD},
     {"FAILOVERD_DATA_ID", WORD},
     {"FAILOVERD_EPOCH", NUMBER},
@@ -57,13 +57,13 @@ static const char *value_of(const char *word, const char *name)
 	return strncmp(word, name, length) == 0 && word[length] == '=' ? word + length + 1 : NULL;
 }
 
-static bool is_occasion(const char *word)
+static bool is_reason_variable(const char *word)
 {
-	for (size_t i = 0; i < sizeof occasions / sizeof *occasions; i++) {
-		const char *value = value_of(word, occasions[i].name);
+	for (size_t i = 0; i < sizeof reason_variables / sizeof *reason_variables; i++) {
+		const char *value = value_of(word, reason_variables[i].name);
 		if (value != NULL)
-			return occasions[i].characters == NULL ||
-			       value[strspn(value, occasions[i].characters)] == '\0';
+			return reason_variables[i].characters == NULL ||
+			       value[strspn(value, reason_variables[i].characters)] == '\0';
 	}
 	return false;
 }
@@ -119,7 +119,7 @@ struct permit permit_of(const struct child_options *options, const struct user *
 	add(&hash, user->name, strlen(user->name));
 	add(&hash, user->identity, user->name[0] == '\0' ? sizeof user->identity : 0);
 	for (size_t i = 0; words[i] != NULL; i++)
-		if ((!is_occasion(words[i]) && !is_default(words[i], user)) ||
+		if ((!is_reason_variable(words[i]) && !is_default(words[i], user)) ||
 		    is_repeated(words, i))
 			add(&hash, words[i], strlen(words[i]));
 	(void)crypto_generichash_final(&hash, permit.bytes, sizeof permit.bytes);

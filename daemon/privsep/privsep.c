@@ -161,9 +161,9 @@ static void issue_probe(struct privsep *privsep, const struct resource *resource
 static void issue_resource(struct privsep *privsep, uint8_t index)
 {
 	const struct config_resource *config = &privsep->config->resources[index];
-	const struct resource_site site = {.node = ""};
+	const struct resource_context context = {.node = ""};
 	struct resource resource = {
-	    .config = config, .site = &site, .ops = resource_kind(config->type), .role = ""};
+	    .config = config, .context = &context, .ops = resource_kind(config->type), .role = ""};
 	struct task_call call;
 	if (config->driver[0] != '\0')
 		issue_verbs(privsep, &resource);

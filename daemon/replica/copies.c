@@ -18,7 +18,7 @@ enum { COPIES_HERE_MAX = 2 * REPLICATED_ROLES_MAX };
 
 struct copies {
 	struct copies_settings settings;
-	struct resource_site site;
+	struct resource_context context;
 	struct user self;
 	unsigned count;
 	struct copy *all[COPIES_HERE_MAX]; /* owned */
@@ -39,7 +39,7 @@ static enum code find_or_add(struct copies *copies, const char *name, struct cop
 		return CODE_OK;
 	if (copies->count == COPIES_HERE_MAX)
 		return error_set(error, CODE_TOO_LARGE, "%s has records of more than %d copies",
-		                 copies->site.run_dir, COPIES_HERE_MAX);
+		                 copies->context.run_dir, COPIES_HERE_MAX);
 	struct copy *copy = calloc(1, sizeof *copy);
 	if (copy == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
@@ -48,7 +48,7 @@ static enum code find_or_add(struct copies *copies, const char *name, struct cop
 	copy->role = ROLES_MAX;
 	copy->stirred_at = platform_now();
 	memcpy(copy->name, name, sizeof copy->name);
-	copy->timer = timer_open(copies->site.loop, copy_turn, copy);
+	copy->timer = timer_open(copies->context.loop, copy_turn, copy);
 	return copy->timer != NULL ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
 }
 
@@ -57,7 +57,7 @@ static enum code open_driver(struct copies *copies, struct copy *copy,
                              struct error *error)
 {
 	copy->driver = driver_open(&(struct driver_options){
-	    &copies->site, config, role, copy->secret.text, copy_ended, copy_progressed, copy});
+	    &copies->context, config, role, copy->secret.text, copy_ended, copy_progressed, copy});
 	return copy->driver != NULL ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
 }
 
@@ -92,11 +92,11 @@ static void find_successor(struct copies *copies, struct copy *former, const cha
 }
 
 static enum code add_outgoing(struct copies *copies, struct copy *copy,
-                              const struct leftover *record, struct error *error)
+                              const struct run_record *record, struct error *error)
 {
 	struct config_resource config = {.stop_timeout = record->stop_timeout};
 	memcpy(config.name, record->resource, sizeof config.name);
-	log_write(copies->site.log, LEVEL_INFO, "resource %s: %s: stopping its copy", copy->name,
+	log_write(copies->context.log, LEVEL_INFO, "resource %s: %s: stopping its copy", copy->name,
 	          copy->driver != NULL ? "its configuration has changed"
 	                               : "it is no longer configured for this node");
 	if (copy->driver == NULL) {
@@ -107,7 +107,7 @@ static enum code add_outgoing(struct copies *copies, struct copy *copy,
 	copy->driver = NULL;
 	copy->is_outgoing = true;
 	copy->needs_status = false;
-	if (copies->settings.replicated->parts->define(&copies->site, record, &config, error) !=
+	if (copies->settings.replicated->parts->define(&copies->context, record, &config, error) !=
 	    CODE_OK)
 		return error->code;
 	return open_driver(copies, copy, &config, record->role, error);
@@ -115,7 +115,7 @@ static enum code add_outgoing(struct copies *copies, struct copy *copy,
 
 /* Adds the copy that a run record describes; a primary's record counts too. The startup cleanup has
  * already removed the records of earlier boots. */
-static enum code add_recorded(void *context, const char *name, const struct leftover *record,
+static enum code add_recorded(void *context, const char *name, const struct run_record *record,
                               struct error *error)
 {
 	struct copies *copies = context;
@@ -150,14 +150,14 @@ enum code copies_open(struct copies **copies, const struct copies_settings *sett
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->settings = *settings;
-	made->site = (struct resource_site){
+	made->context = (struct resource_context){
 	    .config = settings->config,
 	    .loop = settings->loop,
 	    .log = settings->log,
 	    .run_dir = settings->run_dir,
 	    .node = setup->members[setup->self].name,
 	    .self = platform_self(&made->self, NULL) == CODE_OK ? &made->self : NULL};
-	enum code code = platform_boot(&made->site.boot, error);
+	enum code code = platform_boot(&made->context.boot, error);
 	for (uint8_t r = 0; code == CODE_OK && r < setup->role_count; r++)
 		code = add_configured(made, r, error);
 	if (code == CODE_OK)

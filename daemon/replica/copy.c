@@ -202,14 +202,14 @@ static bool is_obsolete(const struct copy *copy, const struct copy_order *order)
 	       has_lost_its_source(copy, order);
 }
 
-static struct occasion occasion_of(const struct copy *copy, enum copy_verb verb)
+static struct resource_reason reason_of(const struct copy *copy, enum copy_verb verb)
 {
 	if (copy->order.is_requested)
-		return (struct occasion){"command", ""};
+		return (struct resource_reason){"command", ""};
 	if (verb == VERB_DEMOTE && (copy->goal != GOAL_DEMOTE || copy->is_hurried))
-		return (struct occasion){"lease-over", ""};
-	return verb == VERB_DEMOTE || verb == VERB_PROMOTE ? copy->client->resource->occasion
-	                                                   : (struct occasion){"", ""};
+		return (struct resource_reason){"lease-over", ""};
+	return verb == VERB_DEMOTE || verb == VERB_PROMOTE ? copy->client->resource->reason
+	                                                   : (struct resource_reason){"", ""};
 }
 
 /* Returns the delay before the verb is retried. For a rebuild, the upper limit grows with the
@@ -270,7 +270,7 @@ static void run(struct copy *copy, enum copy_verb verb, const struct copy_order 
 			driver_record(copy->driver);
 		copy->is_recorded = copy->needs_status = true;
 	}
-	driver_run(copy->driver, verb, order, occasion_of(copy, verb));
+	driver_run(copy->driver, verb, order, reason_of(copy, verb));
 	announce(copy);
 }
 

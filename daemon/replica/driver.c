@@ -20,7 +20,7 @@
 #include "daemon/replica/environment.h"
 #include "daemon/replica/resident.h"
 #include "daemon/replica/status.h"
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 #include "daemon/resource/tracking.h"
 #include "daemon/run/output_lines.h"
 #include "proto/member.h"
@@ -125,7 +125,7 @@ static void finish(struct driver *driver)
 	driver->kept[0] = '\0';
 	timer_stop(driver->timer);
 	driver->stage = STAGE_IDLE;
-	driver->options.ended(driver->options.context, &result);
+	driver->options.ended(driver->options.owner, &result);
 }
 
 static void kill_slot(struct slot *slot)
@@ -251,7 +251,7 @@ static bool take_line(void *context, const char *line)
 	if (may_report_progress(driver->verb) &&
 	    strncmp(line, "progress=", strlen("progress=")) == 0) {
 		timer_set(driver->timer, limit_of(driver));
-		driver->options.progressed(driver->options.context);
+		driver->options.progressed(driver->options.owner);
 	}
 	if (has_secret(driver, line) || status_has_line(line))
 		return true;
@@ -282,7 +282,7 @@ static struct task_events events_of(struct slot *slot)
 static void add_variables(void *context, struct task_environment *environment)
 {
 	const struct driver *driver = context;
-	driver_add_variables(environment, &driver->config, &driver->options.site->config->setup,
+	driver_add_variables(environment, &driver->config, &driver->options.context->config->setup,
 	                     &driver->order);
 	if (resident_state(driver->resident) == RESIDENT_IDLE)
 		task_environment_add(environment, "FAILOVERD_RESIDENT=yes");
@@ -342,7 +342,7 @@ static void start_resident(struct driver *driver)
 static bool is_forced(const struct driver *driver)
 {
 	return driver->verb == VERB_DEMOTE &&
-	       strcmp(driver->resource.occasion.reason, "lease-over") == 0;
+	       strcmp(driver->resource.reason.word, "lease-over") == 0;
 }
 
 /* Returns whether the resident driver may run the verb. Verbs that run servers are excluded,
@@ -359,7 +359,7 @@ static void show_line(void *context, const char *line, uint64_t left_out)
 	const struct driver *driver = context;
 	(void)left_out;
 	if (driver->verb != VERB_STATUS)
-		log_output(driver->options.site->log, driver->config.name, LEVEL_INFO,
+		log_output(driver->options.context->log, driver->config.name, LEVEL_INFO,
 		           "resource %s: %s", driver->config.name, line);
 }
 
@@ -371,8 +371,8 @@ static bool delegate(struct driver *driver)
 	    driver->verb == VERB_STATUS ? span_divided(limit_of(driver), 2) : (struct span){0};
 	struct task_environment variables = {0};
 	task_environment_add(&variables, "FAILOVERD_EPOCH=%" PRIu64, driver->order.epoch);
-	task_environment_add(&variables, "FAILOVERD_REASON=%s", driver->resource.occasion.reason);
-	driver_add_order(&variables, &driver->config, &driver->options.site->config->setup,
+	task_environment_add(&variables, "FAILOVERD_REASON=%s", driver->resource.reason.word);
+	driver_add_order(&variables, &driver->config, &driver->options.context->config->setup,
 	                 &driver->order);
 	output_lines_init(&driver->lines, show_line, driver);
 	driver->lines.take = take_line;
@@ -417,7 +417,7 @@ static void begin(struct driver *driver)
 	const struct task_options options =
 	    options_for(driver, name_of(driver->slot), verb_word(driver->verb), &command);
 	read_secret(driver);
-	status_reader_begin(&driver->reader, &driver->options.site->config->setup);
+	status_reader_begin(&driver->reader, &driver->options.context->config->setup);
 	driver->result.status.asked_at = platform_now();
 	driver->stage = can_delegate(driver) && delegate(driver) ? STAGE_DELEGATED : STAGE_RUNNING;
 	if (driver->stage == STAGE_DELEGATED)
@@ -465,7 +465,7 @@ static enum slot_name slot_for(enum copy_verb verb, const struct copy_order *ord
 }
 
 void driver_run(struct driver *driver, enum copy_verb verb, const struct copy_order *order,
-                struct occasion occasion)
+                struct resource_reason reason)
 {
 	assert(driver->stage == STAGE_IDLE);
 	driver->stage = STAGE_WAITING;
@@ -474,9 +474,9 @@ void driver_run(struct driver *driver, enum copy_verb verb, const struct copy_or
 	driver->slot = &driver->slots[slot_for(verb, order)];
 	driver->result = (struct driver_result){.status.asked_at = platform_now()};
 	driver->resource.epoch = order->epoch;
-	driver->resource.occasion = occasion;
-	if (occasion.reason == NULL)
-		driver->resource.occasion.reason = "";
+	driver->resource.reason = reason;
+	if (reason.word == NULL)
+		driver->resource.reason.word = "";
 	if (is_forced(driver))
 		resident_kill(driver->resident);
 	timer_set(driver->timer, limit_of(driver));
@@ -516,12 +516,12 @@ void driver_progress(const struct driver *driver, char text[DETAIL_BYTES])
 
 void driver_record(const struct driver *driver)
 {
-	struct leftover record;
+	struct run_record record;
 	struct error error;
-	tracking_init_record(&driver->resource, LEFTOVER_SCRIPT, &record);
+	tracking_init_record(&driver->resource, RECORD_SCRIPT, &record);
 	tracking_add_commands(&driver->resource, &record);
 	if (tracking_add(&driver->resource, DRIVER_RECORD, &record, &error) != CODE_OK)
-		log_write(driver->options.site->log, LEVEL_WARNING, "%s", error.text);
+		log_write(driver->options.context->log, LEVEL_WARNING, "%s", error.text);
 }
 
 void driver_forget(const struct driver *driver)
@@ -531,13 +531,13 @@ void driver_forget(const struct driver *driver)
 
 enum code driver_adopt(struct driver *driver, struct error *error)
 {
-	const struct resource_site *site = driver->options.site;
+	const struct resource_context *context = driver->options.context;
 	struct slot *slot = &driver->slots[FOR_SERVER];
 	const struct task_options options = {.resource = &driver->resource, .what = name_of(slot)};
 	const struct task_events events = events_of(slot);
-	struct leftover record;
+	struct run_record record;
 	enum code code =
-	    run_record_find(site->run_dir, options.what, driver->config.name, &record, error);
+	    run_record_find(context->run_dir, options.what, driver->config.name, &record, error);
 	if (code != CODE_OK)
 		return code == CODE_NOT_FOUND ? CODE_OK : code;
 	code = task_adopt(&slot->task, &options, &record, &events, error);
@@ -557,13 +557,13 @@ struct driver *driver_open(const struct driver_options *options)
 	read_secret(driver);
 	(void)snprintf(driver->role, sizeof driver->role, "%s", options->role);
 	driver->resource = (struct resource){.config = &driver->config,
-	                                     .site = options->site,
+	                                     .context = options->context,
 	                                     .ops = &driver_ops,
 	                                     .role = driver->role};
 	for (unsigned i = 0; i < SLOTS; i++)
 		driver->slots[i].driver = driver;
-	account_choose(&driver->account, driver->config.user, options->site->self);
-	driver->timer = timer_open(options->site->loop, on_timer, driver);
+	account_choose(&driver->account, driver->config.user, options->context->self);
+	driver->timer = timer_open(options->context->loop, on_timer, driver);
 	driver->resident =
 	    resident_open(&driver->resource,
 	                  &(struct resident_events){driver, on_resident_line, on_resident_answered,

@@ -25,16 +25,16 @@ struct driver_result {
 };
 
 struct driver_options {
-	const struct resource_site *site;     /* borrowed until driver_close */
-	const struct config_resource *config; /* copied, as is the role's name */
+	const struct resource_context *context; /* borrowed until driver_close */
+	const struct config_resource *config;   /* copied, as is the role's name */
 	const char *role;
 	const char *secret; /* a borrowed buffer of DRIVER_SECRET_BYTES, read again for each verb */
 	/* Called from the event loop when a verb has ended. None of the verb's processes is still
 	 * running, unless it cannot be killed. */
-	void (*ended)(void *context, const struct driver_result *result);
+	void (*ended)(void *owner, const struct driver_result *result);
 	/* Called when the verb has reported progress, which restarts its timeout. */
-	void (*progressed)(void *context);
-	void *context;
+	void (*progressed)(void *owner);
+	void *owner; /* passed to the callbacks */
 };
 
 struct driver;
@@ -53,7 +53,7 @@ enum code driver_adopt(struct driver *driver, struct error *error);
  * the server first kills the remaining processes of the previous server; `stop` kills them when it
  * has finished. */
 void driver_run(struct driver *driver, enum copy_verb verb, const struct copy_order *order,
-                struct occasion occasion);
+                struct resource_reason reason);
 /* Kills the running verb. Returns true if the verb was `status`, which is then over at once,
  * without a call of `ended`. */
 bool driver_cancel(struct driver *driver);

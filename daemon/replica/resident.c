@@ -58,7 +58,7 @@ static void replace(struct resident *resident, const char *why)
 	const struct span most = span_ms(RESTART_LIMIT_MS);
 	const bool is_repeated = resident->pause.ns != 0 &&
 	                         instant_before(now, instant_plus(resident->restart_at, most));
-	log_write(resident->resource->site->log, is_repeated ? LEVEL_DEBUG : LEVEL_WARNING,
+	log_write(resident->resource->context->log, is_repeated ? LEVEL_DEBUG : LEVEL_WARNING,
 	          "resource %s: the resident driver %s: replacing it",
 	          resident->resource->config->name, why);
 	resident->pause =
@@ -173,7 +173,7 @@ struct resident *resident_open(const struct resource *resource,
 	resident->resource = resource;
 	resident->events = *events;
 	resident->restart_at = INSTANT_PAST;
-	resident->timer = timer_open(resource->site->loop, on_timer, resident);
+	resident->timer = timer_open(resource->context->loop, on_timer, resident);
 	if (resident->timer != NULL)
 		return resident;
 	free(resident);

@@ -155,7 +155,7 @@ bool address_conflict_persists(const struct address_conflict *conflict, struct i
 	       instant_since(now, conflict->heard_at).ns < span_plus(period, least).ns;
 }
 
-bool address_conflict_count(struct address_conflict *conflict, const uint8_t station[STATION_BYTES],
+bool address_conflict_count(struct address_conflict *conflict, const uint8_t mac[MAC_ADDRESS_BYTES],
                             struct instant now)
 {
 	const bool is_new =
@@ -163,7 +163,7 @@ bool address_conflict_count(struct address_conflict *conflict, const uint8_t sta
 	extend_series(conflict, now);
 	conflict->signs++;
 	conflict->heard_at = now;
-	memcpy(conflict->station, station, STATION_BYTES);
+	memcpy(conflict->mac, mac, MAC_ADDRESS_BYTES);
 	if (instant_before(now, conflict->answer_at))
 		return false;
 	conflict->pause = is_new ? PAUSE_FIRST : backoff(conflict->pause, PAUSE_LIMIT, 1);
@@ -171,9 +171,9 @@ bool address_conflict_count(struct address_conflict *conflict, const uint8_t sta
 	return true;
 }
 
-void station_format(const uint8_t station[STATION_BYTES], char text[STATION_TEXT_BYTES])
+void mac_format(const uint8_t mac[MAC_ADDRESS_BYTES], char text[MAC_TEXT_BYTES])
 {
-	const uint8_t *s = station;
-	(void)snprintf(text, STATION_TEXT_BYTES, "%02x:%02x:%02x:%02x:%02x:%02x", s[0], s[1], s[2],
+	const uint8_t *s = mac;
+	(void)snprintf(text, MAC_TEXT_BYTES, "%02x:%02x:%02x:%02x:%02x:%02x", s[0], s[1], s[2],
 	               s[3], s[4], s[5]);
 }

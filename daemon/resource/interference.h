@@ -77,12 +77,12 @@ void repairs_text(const struct repairs *repairs, struct instant now, char text[R
  * that never answered would leave its neighbours with a stale entry after one wrong frame. So the
  * first claim is answered at once, and later claims with back-off. */
 
-enum { STATION_TEXT_BYTES = 18 };
+enum { MAC_TEXT_BYTES = 18 };
 
 /* Other hosts' claims to one address. All zero if there has been no claim. */
 struct address_conflict {
 	uint32_t signs;
-	uint8_t station[STATION_BYTES]; /* the MAC address of the last claim */
+	uint8_t mac[MAC_ADDRESS_BYTES]; /* the MAC address of the last claim */
 	struct instant heard_at;        /* when the last claim was received */
 	struct instant answer_at;       /* the earliest time for the next answer */
 	struct span pause;              /* the interval between the last answer and `answer_at` */
@@ -93,9 +93,9 @@ struct address_conflict {
 
 /* Counts another host's claim to the address. Returns true if the claim should be answered and
  * logged. */
-bool address_conflict_count(struct address_conflict *conflict, const uint8_t station[STATION_BYTES],
+bool address_conflict_count(struct address_conflict *conflict, const uint8_t mac[MAC_ADDRESS_BYTES],
                             struct instant now);
 /* Returns whether the claims have continued for seconds, and the next claim is not overdue. */
 bool address_conflict_persists(const struct address_conflict *conflict, struct instant now);
 /* Formats a MAC address as "02:00:5e:00:53:01". */
-void station_format(const uint8_t station[STATION_BYTES], char text[STATION_TEXT_BYTES]);
+void mac_format(const uint8_t mac[MAC_ADDRESS_BYTES], char text[MAC_TEXT_BYTES]);

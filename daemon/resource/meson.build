@@ -22,7 +22,7 @@ resource_sources = files(
   'kinds/vip_announce.c',
   'kinds/vip_interface.c',
   'kinds/vip_teardown.c',
-  'leftover.c',
+  'orphan.c',
   'resource.c',
   'run_record.c',
   'stale_flows.c',

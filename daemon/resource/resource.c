@@ -65,8 +65,8 @@ void resource_set_unmonitored(struct resource *resource, enum resource_monitor m
                               const char *why)
 {
 	char *known = resource->unmonitored[monitor];
-	if (why[0] != '\0' && known[0] == '\0' && resource->site->log != NULL)
-		log_write(resource->site->log, LEVEL_WARNING, "resource %s is not monitored: %s",
+	if (why[0] != '\0' && known[0] == '\0' && resource->context->log != NULL)
+		log_write(resource->context->log, LEVEL_WARNING, "resource %s is not monitored: %s",
 		          resource->config->name, why);
 	(void)snprintf(known, DETAIL_BYTES, "%s", why);
 	plain_make(known); /* The text may have been cut within a character. */
@@ -91,7 +91,7 @@ bool resource_may_act(const struct resource *resource)
 
 void resource_has_processes(struct resource *resource, const struct gate_processes *processes)
 {
-	const struct runner_callbacks *hooks = resource->site->hooks;
+	const struct runner_callbacks *hooks = resource->context->hooks;
 	resource->is_gated =
 	    hooks != NULL && hooks->silence != NULL && !everywhere_is_role(resource->role) &&
 	    hooks->silence(hooks->context, resource->config->name,

@@ -29,7 +29,7 @@ enum { DETAIL_BYTES = 160 };
 struct copies;
 struct gate_processes;
 struct handover;
-struct leftover;
+struct run_record;
 struct runner_callbacks;
 struct teardown;
 
@@ -41,7 +41,7 @@ struct teardowns {
 };
 
 /* The context that all resources of one runner share and borrow. */
-struct resource_site {
+struct resource_context {
 	const struct config *config;
 	uv_loop_t *loop;
 	struct log *log;
@@ -96,8 +96,8 @@ struct resource_listener {
 };
 
 /* Why the commands of a resource run, for their environment. */
-struct occasion {
-	const char *reason; /* one word for why the resource last started or stopped; borrowed */
+struct resource_reason {
+	const char *word; /* one word for why the resource last started or stopped; borrowed */
 	/* the node that owned the role before; "" if unknown; borrowed */
 	const char *previous_owner;
 };
@@ -115,13 +115,13 @@ enum resource_monitor { MONITOR_STATUS, MONITOR_PROBES };
 enum { RESOURCE_MONITORS = MONITOR_PROBES + 1 };
 
 struct resource {
-	const struct config_resource *config; /* borrowed */
-	const struct resource_site *site;     /* borrowed */
+	const struct config_resource *config;   /* borrowed */
+	const struct resource_context *context; /* borrowed */
 	const struct resource_ops *ops;
 	const char *role; /* the role's name; borrowed */
 	uint64_t role_id;
 	uint64_t epoch; /* the role's epoch at the start; set before ops->start and ops->adopt */
-	struct occasion occasion; /* set before ops->start, ops->stop and ops->kill */
+	struct resource_reason reason; /* set before ops->start, ops->stop and ops->kill */
 	void *kind;    /* the kind's private state: made by ops->open, freed by ops->close */
 	int64_t pid;   /* the main process; 0 if there is none */
 	bool is_gated; /* the running resource is behind the packet gate */
@@ -161,7 +161,7 @@ struct resource {
 	bool is_found_dead; /* `adopt` found the resource dead, and is about to report that */
 	bool awaits_probe;  /* the probes have not succeeded since the resource was started */
 	/* The run record from which the `config` of an orphan was made; borrowed. */
-	const struct leftover *recorded;
+	const struct run_record *recorded;
 	struct probing *probing;         /* the resource's probes; NULL if it has none */
 	struct node_probes *node_probes; /* replaces `probing` for node probes; see probe/node.h */
 	uint16_t penalty; /* what the node probes add to the node's penalty, or PENALTY_UNKNOWN */
@@ -186,7 +186,7 @@ struct probing;
 
 /* A part of a resource that can outlive the daemon. It has a record in the run directory and, if
  * the guard must know of it, an entry in the ledger. Parts left by an earlier worker are adopted,
- * or stopped before the loop runs; see leftover.h. */
+ * or stopped before the loop runs; see orphan.h. */
 struct resource_part {
 	const char *what; /* the unique name of the part's run record; NULL ends the list */
 	bool is_in_ledger;
@@ -196,15 +196,16 @@ struct resource_part {
 	/* Only `failoverd cleanup` stops such parts, after all others: scripts, then processes. */
 	bool needs_no_lease;
 	/* Returns whether `config` describes the recorded part. Only set in the first part. */
-	bool (*matches)(const struct resource_site *site, const struct config_resource *config,
-	                const struct leftover *leftover);
+	bool (*matches)(const struct resource_context *context,
+	                const struct config_resource *config, const struct run_record *run_record);
 	/* Fills in the type and as much of *config as is needed to adopt and stop the recorded
 	 * resource. Blocks to look up users. Only set in the first part. */
-	enum code (*define)(const struct resource_site *site, const struct leftover *leftover,
-	                    struct config_resource *config, struct error *error);
+	enum code (*define)(const struct resource_context *context,
+	                    const struct run_record *run_record, struct config_resource *config,
+	                    struct error *error);
 	/* Kills the part, blocks until it is gone, and reports that. NULL if it cannot be
 	 * killed. */
-	enum code (*end)(const struct cleaning *cleaning, const struct leftover *leftover,
+	enum code (*end)(const struct cleaning *cleaning, const struct run_record *run_record,
 	                 struct error *error);
 };
 
@@ -240,8 +241,8 @@ struct resource_ops {
 	enum code (*adopt)(struct resource *resource, enum found *found, struct error *error);
 	/* Returns whether `adopt` can continue from the first part's run record, which matches
 	 * `config` and is not stopping. NULL means always. */
-	bool (*continues)(const struct resource_site *site, const struct config_resource *config,
-	                  const struct leftover *record);
+	bool (*continues)(const struct resource_context *context,
+	                  const struct config_resource *config, const struct run_record *record);
 	/* Starts the resource, and reports REPORT_UP, REPORT_FAILED or REPORT_REFUSED. Only called
 	 * when nothing of the resource is left from before. */
 	void (*start)(struct resource *resource);
@@ -262,7 +263,7 @@ struct resource_ops {
 	void (*clear)(struct resource *resource);
 	/* Rechecks a resource whose failure was deferred by a maintenance. Reports if it is still
 	 * failed; after a failed start, also if it is up. NULL if the kind never recovers. */
-	void (*look)(struct resource *resource);
+	void (*recheck)(struct resource *resource);
 	/* Announces the resource to the neighbours again; false if it is not up. May be NULL. */
 	bool (*announce)(struct resource *resource);
 	/* Tells a running resource to reload its configuration. `answer` is called once, possibly

@@ -19,62 +19,63 @@
 #include "daemon/io/run_file.h"
 
 static const struct keyvalue_field fields[] = {
-    {"kind", KEYVALUE_NUMBER, offsetof(struct leftover, kind), 8},
-    {"resource", KEYVALUE_TEXT, offsetof(struct leftover, resource), NAME_BYTES},
-    {"role", KEYVALUE_TEXT, offsetof(struct leftover, role), NAME_BYTES},
-    {"epoch", KEYVALUE_NUMBER, offsetof(struct leftover, epoch), 8},
-    {"boot", KEYVALUE_BYTES, offsetof(struct leftover, boot.bytes), sizeof(struct boot)},
-    {"pid", KEYVALUE_NUMBER, offsetof(struct leftover, child.pid), 8},
-    {"started", KEYVALUE_NUMBER, offsetof(struct leftover, child.started), 8},
-    {"group", KEYVALUE_TEXT, offsetof(struct leftover, child.group), CHILD_GROUP_BYTES},
-    {"family", KEYVALUE_NUMBER, offsetof(struct leftover, address.address.family), 1},
-    {"address", KEYVALUE_BYTES, offsetof(struct leftover, address.address.bytes), 16},
-    {"prefix", KEYVALUE_NUMBER, offsetof(struct leftover, address.prefix), 1},
-    {"interface", KEYVALUE_TEXT, offsetof(struct leftover, address.interface),
+    {"kind", KEYVALUE_NUMBER, offsetof(struct run_record, kind), 8},
+    {"resource", KEYVALUE_TEXT, offsetof(struct run_record, resource), NAME_BYTES},
+    {"role", KEYVALUE_TEXT, offsetof(struct run_record, role), NAME_BYTES},
+    {"epoch", KEYVALUE_NUMBER, offsetof(struct run_record, epoch), 8},
+    {"boot", KEYVALUE_BYTES, offsetof(struct run_record, boot.bytes), sizeof(struct boot)},
+    {"pid", KEYVALUE_NUMBER, offsetof(struct run_record, child.pid), 8},
+    {"started", KEYVALUE_NUMBER, offsetof(struct run_record, child.started), 8},
+    {"group", KEYVALUE_TEXT, offsetof(struct run_record, child.group), CHILD_GROUP_BYTES},
+    {"family", KEYVALUE_NUMBER, offsetof(struct run_record, address.address.family), 1},
+    {"address", KEYVALUE_BYTES, offsetof(struct run_record, address.address.bytes), 16},
+    {"prefix", KEYVALUE_NUMBER, offsetof(struct run_record, address.prefix), 1},
+    {"interface", KEYVALUE_TEXT, offsetof(struct run_record, address.interface),
      CONFIG_INTERFACE_BYTES},
-    {"words", KEYVALUE_NUMBER, offsetof(struct leftover, stop.word_count), 1},
-    {"length", KEYVALUE_NUMBER, offsetof(struct leftover, stop.length), 2},
-    {"stop", KEYVALUE_BYTES, offsetof(struct leftover, stop.words), CONFIG_COMMAND_BYTES},
-    {"timeout", KEYVALUE_NUMBER, offsetof(struct leftover, stop_timeout.ns), 8},
-    {"user", KEYVALUE_TEXT, offsetof(struct leftover, user), NAME_BYTES},
-    {"directory", KEYVALUE_TEXT, offsetof(struct leftover, directory), CONFIG_PATH_BYTES},
-    {"digest", KEYVALUE_NUMBER, offsetof(struct leftover, digest), 8},
-    {"up", KEYVALUE_NUMBER, offsetof(struct leftover, is_up), 8},
-    {"index", KEYVALUE_NUMBER, offsetof(struct leftover, address.index), 4},
-    {"variables", KEYVALUE_NUMBER, offsetof(struct leftover, environment.word_count), 1},
-    {"bytes", KEYVALUE_NUMBER, offsetof(struct leftover, environment.length), 2},
-    {"variable", KEYVALUE_BYTES, offsetof(struct leftover, environment.words),
+    {"words", KEYVALUE_NUMBER, offsetof(struct run_record, stop.word_count), 1},
+    {"length", KEYVALUE_NUMBER, offsetof(struct run_record, stop.length), 2},
+    {"stop", KEYVALUE_BYTES, offsetof(struct run_record, stop.words), CONFIG_COMMAND_BYTES},
+    {"timeout", KEYVALUE_NUMBER, offsetof(struct run_record, stop_timeout.ns), 8},
+    {"user", KEYVALUE_TEXT, offsetof(struct run_record, user), NAME_BYTES},
+    {"directory", KEYVALUE_TEXT, offsetof(struct run_record, directory), CONFIG_PATH_BYTES},
+    {"digest", KEYVALUE_NUMBER, offsetof(struct run_record, digest), 8},
+    {"up", KEYVALUE_NUMBER, offsetof(struct run_record, is_up), 8},
+    {"index", KEYVALUE_NUMBER, offsetof(struct run_record, address.index), 4},
+    {"variables", KEYVALUE_NUMBER, offsetof(struct run_record, environment.word_count), 1},
+    {"bytes", KEYVALUE_NUMBER, offsetof(struct run_record, environment.length), 2},
+    {"variable", KEYVALUE_BYTES, offsetof(struct run_record, environment.words),
      CONFIG_COMMAND_BYTES},
-    {"type", KEYVALUE_TEXT, offsetof(struct leftover, type), TYPE_WORD_BYTES},
-    {"asks", KEYVALUE_NUMBER, offsetof(struct leftover, status.word_count), 1},
-    {"extent", KEYVALUE_NUMBER, offsetof(struct leftover, status.length), 2},
-    {"status", KEYVALUE_BYTES, offsetof(struct leftover, status.words), CONFIG_COMMAND_BYTES},
-    {"patience", KEYVALUE_NUMBER, offsetof(struct leftover, status_timeout.ns), 8},
-    {"size", KEYVALUE_NUMBER, offsetof(struct leftover, parameters.length), 2},
-    {"parameter", KEYVALUE_BYTES, offsetof(struct leftover, parameters.bytes),
+    {"type", KEYVALUE_TEXT, offsetof(struct run_record, type), TYPE_WORD_BYTES},
+    {"asks", KEYVALUE_NUMBER, offsetof(struct run_record, status.word_count), 1},
+    {"extent", KEYVALUE_NUMBER, offsetof(struct run_record, status.length), 2},
+    {"status", KEYVALUE_BYTES, offsetof(struct run_record, status.words), CONFIG_COMMAND_BYTES},
+    {"patience", KEYVALUE_NUMBER, offsetof(struct run_record, status_timeout.ns), 8},
+    {"size", KEYVALUE_NUMBER, offsetof(struct run_record, parameters.length), 2},
+    {"parameter", KEYVALUE_BYTES, offsetof(struct run_record, parameters.bytes),
      CONFIG_OPTIONS_BYTES},
-    {"vlan", KEYVALUE_NUMBER, offsetof(struct leftover, address.vlan), 2},
-    {"station", KEYVALUE_BYTES, offsetof(struct leftover, address.station), STATION_BYTES},
-    {"final", KEYVALUE_NUMBER, offsetof(struct leftover, is_stop_final), 8},
-    {"signal", KEYVALUE_TEXT, offsetof(struct leftover, stop_signal), CONFIG_SIGNAL_BYTES},
-    {"stopping", KEYVALUE_NUMBER, offsetof(struct leftover, is_stopping), 8},
-    {"unprobed", KEYVALUE_NUMBER, offsetof(struct leftover, awaits_probe), 8},
-    {"identity", KEYVALUE_NUMBER, offsetof(struct leftover, place.identity), 8},
-    {"shared", KEYVALUE_NUMBER, offsetof(struct leftover, place.is_shared), 8},
-    {"needs", KEYVALUE_TEXT, offsetof(struct leftover, place.needs), NEEDS_BYTES},
-    {"advised", KEYVALUE_NUMBER, offsetof(struct leftover, is_timeout_advised), 8},
-    {"optional", KEYVALUE_NUMBER, offsetof(struct leftover, place.is_optional), 8},
-    {"stopped", KEYVALUE_NUMBER, offsetof(struct leftover, stopped_at.ns), 8},
-    {"grace", KEYVALUE_NUMBER, offsetof(struct leftover, grace_end.ns), 8},
-    {"by", KEYVALUE_TEXT, offsetof(struct leftover, stopped_by), NAME_BYTES},
-    {"node", KEYVALUE_TEXT, offsetof(struct leftover, node), NAME_BYTES},
-    {"failed", KEYVALUE_NUMBER, offsetof(struct leftover, failed_at.ns), 8},
-    {"unproven", KEYVALUE_NUMBER, offsetof(struct leftover, unproven_at.ns), 8},
-    {"failure", KEYVALUE_TEXT, offsetof(struct leftover, failure), FAILURE_BYTES},
-    {"secrets", KEYVALUE_NUMBER, offsetof(struct leftover, secret_files.word_count), 1},
-    {"span", KEYVALUE_NUMBER, offsetof(struct leftover, secret_files.length), 2},
-    {"files", KEYVALUE_BYTES, offsetof(struct leftover, secret_files.words), CONFIG_COMMAND_BYTES},
-    {"nodes", KEYVALUE_TEXT, offsetof(struct leftover, peers.nodes), DRIVER_NODES_BYTES},
+    {"vlan", KEYVALUE_NUMBER, offsetof(struct run_record, address.vlan), 2},
+    {"station", KEYVALUE_BYTES, offsetof(struct run_record, address.mac), MAC_ADDRESS_BYTES},
+    {"final", KEYVALUE_NUMBER, offsetof(struct run_record, is_stop_final), 8},
+    {"signal", KEYVALUE_TEXT, offsetof(struct run_record, stop_signal), CONFIG_SIGNAL_BYTES},
+    {"stopping", KEYVALUE_NUMBER, offsetof(struct run_record, is_stopping), 8},
+    {"unprobed", KEYVALUE_NUMBER, offsetof(struct run_record, awaits_probe), 8},
+    {"identity", KEYVALUE_NUMBER, offsetof(struct run_record, place.identity), 8},
+    {"shared", KEYVALUE_NUMBER, offsetof(struct run_record, place.is_shared), 8},
+    {"needs", KEYVALUE_TEXT, offsetof(struct run_record, place.needs), NEEDS_BYTES},
+    {"advised", KEYVALUE_NUMBER, offsetof(struct run_record, is_timeout_advised), 8},
+    {"optional", KEYVALUE_NUMBER, offsetof(struct run_record, place.is_optional), 8},
+    {"stopped", KEYVALUE_NUMBER, offsetof(struct run_record, stopped_at.ns), 8},
+    {"grace", KEYVALUE_NUMBER, offsetof(struct run_record, grace_end.ns), 8},
+    {"by", KEYVALUE_TEXT, offsetof(struct run_record, stopped_by), NAME_BYTES},
+    {"node", KEYVALUE_TEXT, offsetof(struct run_record, node), NAME_BYTES},
+    {"failed", KEYVALUE_NUMBER, offsetof(struct run_record, failed_at.ns), 8},
+    {"unproven", KEYVALUE_NUMBER, offsetof(struct run_record, unproven_at.ns), 8},
+    {"failure", KEYVALUE_TEXT, offsetof(struct run_record, failure), FAILURE_BYTES},
+    {"secrets", KEYVALUE_NUMBER, offsetof(struct run_record, secret_files.word_count), 1},
+    {"span", KEYVALUE_NUMBER, offsetof(struct run_record, secret_files.length), 2},
+    {"files", KEYVALUE_BYTES, offsetof(struct run_record, secret_files.words),
+     CONFIG_COMMAND_BYTES},
+    {"nodes", KEYVALUE_TEXT, offsetof(struct run_record, peers.nodes), DRIVER_NODES_BYTES},
 };
 
 static const struct keyvalue_format format = {.header = "failoverd-leftover 1",
@@ -116,86 +117,86 @@ static bool is_name(const char *text)
 }
 
 /* Validates a decoded run record; nothing in the record is trusted before this check. */
-static bool is_sound(const struct leftover *leftover)
+static bool is_sound(const struct run_record *record)
 {
-	if (leftover->kind >= LEFTOVER_KINDS || !is_name(leftover->resource) ||
-	    !is_name(leftover->role) || !is_command(&leftover->stop) ||
-	    !is_command(&leftover->status) || !is_command(&leftover->environment) ||
-	    !are_options(&leftover->parameters) || !is_command(&leftover->secret_files) ||
-	    leftover->secret_files.word_count > CONFIG_SECRETS_MAX)
+	if (record->kind >= RECORD_KINDS || !is_name(record->resource) || !is_name(record->role) ||
+	    !is_command(&record->stop) || !is_command(&record->status) ||
+	    !is_command(&record->environment) || !are_options(&record->parameters) ||
+	    !is_command(&record->secret_files) ||
+	    record->secret_files.word_count > CONFIG_SECRETS_MAX)
 		return false;
-	if (leftover->kind == LEFTOVER_CHILD)
-		return leftover->child.pid > 1;
-	if (leftover->kind == LEFTOVER_SCRIPT)
-		return leftover->stop.word_count > 0;
-	return leftover->kind == LEFTOVER_UNKNOWN || leftover->child.group[0] != '\0' ||
-	       (leftover->address.interface[0] != '\0' && leftover->address.address.family != 0);
+	if (record->kind == RECORD_CHILD)
+		return record->child.pid > 1;
+	if (record->kind == RECORD_SCRIPT)
+		return record->stop.word_count > 0;
+	return record->kind == RECORD_UNKNOWN || record->child.group[0] != '\0' ||
+	       (record->address.interface[0] != '\0' && record->address.address.family != 0);
 }
 
-size_t run_record_encode(const struct leftover *leftover, char out[RECORD_BYTES])
+size_t run_record_encode(const struct run_record *record, char out[RECORD_BYTES])
 {
-	return keyvalue_write(&format, leftover, out, RECORD_BYTES);
+	return keyvalue_write(&format, record, out, RECORD_BYTES);
 }
 
-bool run_record_decode(char *text, struct leftover *leftover)
+bool run_record_decode(char *text, struct run_record *record)
 {
-	memset(leftover, 0, sizeof *leftover);
-	return keyvalue_read(&format, &text, leftover) && is_sound(leftover);
+	memset(record, 0, sizeof *record);
+	return keyvalue_read(&format, &text, record) && is_sound(record);
 }
 
 /* --- files */
 
 static const char PREFIX[] = "left.";
 
-static void record_name(char name[LEFTOVER_NAME_BYTES], const char *what, const char *resource)
+static void record_name(char name[RECORD_NAME_BYTES], const char *what, const char *resource)
 {
-	snprintf(name, LEFTOVER_NAME_BYTES, "%s%s.%s", PREFIX, what, resource);
+	snprintf(name, RECORD_NAME_BYTES, "%s%s.%s", PREFIX, what, resource);
 }
 
-enum code run_record_write(const char *run_dir, const char *what, const struct leftover *leftover,
+enum code run_record_write(const char *run_dir, const char *what, const struct run_record *record,
                            struct error *error)
 {
-	char name[LEFTOVER_NAME_BYTES], text[RECORD_BYTES];
-	const size_t length = run_record_encode(leftover, text);
-	record_name(name, what, leftover->resource);
+	char name[RECORD_NAME_BYTES], text[RECORD_BYTES];
+	const size_t length = run_record_encode(record, text);
+	record_name(name, what, record->resource);
 	if (length >= sizeof text)
 		return error_set(error, CODE_TOO_LARGE, "the record of resource %s needs %zu bytes",
-		                 leftover->resource, length);
+		                 record->resource, length);
 	return run_file_replace_patiently(run_dir, name, text, length, error);
 }
 
-bool run_record_draft(const char *run_dir, const char *what, const struct leftover *leftover)
+bool run_record_draft(const char *run_dir, const char *what, const struct run_record *record)
 {
-	char name[LEFTOVER_NAME_BYTES], text[RECORD_BYTES];
-	const size_t length = run_record_encode(leftover, text);
-	record_name(name, what, leftover->resource);
+	char name[RECORD_NAME_BYTES], text[RECORD_BYTES];
+	const size_t length = run_record_encode(record, text);
+	record_name(name, what, record->resource);
 	return length < sizeof text && run_file_draft(run_dir, name, text, length);
 }
 
 bool run_record_commit(const char *run_dir, const char *what, const char *resource)
 {
-	char name[LEFTOVER_NAME_BYTES];
+	char name[RECORD_NAME_BYTES];
 	record_name(name, what, resource);
 	return run_file_commit(run_dir, name);
 }
 
 void run_record_discard(const char *run_dir, const char *what, const char *resource)
 {
-	char name[LEFTOVER_NAME_BYTES];
+	char name[RECORD_NAME_BYTES];
 	record_name(name, what, resource);
 	run_file_discard(run_dir, name);
 }
 
 bool run_record_has_name(const char *name, const char *what, const char *resource)
 {
-	char expected[LEFTOVER_NAME_BYTES];
+	char expected[RECORD_NAME_BYTES];
 	record_name(expected, what, resource);
 	return strcmp(name, expected) == 0;
 }
 
 void run_record_remove(const char *run_dir, const char *what, const char *resource)
 {
-	char name[LEFTOVER_NAME_BYTES], path[FILE_PATH_BYTES];
+	char name[RECORD_NAME_BYTES], path[FILE_PATH_BYTES];
 	record_name(name, what, resource);
 	if (file_path(path, run_dir, name, NULL) == CODE_OK)
 		(void)file_remove_patiently(path);
@@ -208,7 +209,7 @@ static const char *resource_of(const char *name)
 	return dot == NULL ? "?" : dot + 1;
 }
 
-static enum code read_record(const char *run_dir, const char *name, struct leftover *leftover,
+static enum code read_record(const char *run_dir, const char *name, struct run_record *record,
                              struct error *error)
 {
 	char path[FILE_PATH_BYTES], text[RECORD_BYTES];
@@ -219,7 +220,7 @@ static enum code read_record(const char *run_dir, const char *name, struct lefto
 	if (code != CODE_OK)
 		return code;
 	text[length] = '\0';
-	if (strlen(text) != length || !run_record_decode(text, leftover))
+	if (strlen(text) != length || !run_record_decode(text, record))
 		return error_set(
 		    error, CODE_DAMAGED,
 		    "%s is not valid: stop resource %s on this host by hand, then delete the file",
@@ -228,22 +229,22 @@ static enum code read_record(const char *run_dir, const char *name, struct lefto
 }
 
 enum code run_record_find(const char *run_dir, const char *what, const char *resource,
-                          struct leftover *leftover, struct error *error)
+                          struct run_record *record, struct error *error)
 {
-	char name[LEFTOVER_NAME_BYTES];
+	char name[RECORD_NAME_BYTES];
 	record_name(name, what, resource);
-	return read_record(run_dir, name, leftover, error);
+	return read_record(run_dir, name, record, error);
 }
 
 static bool is_record(const char *name)
 {
 	size_t length = strlen(name);
-	return strncmp(name, PREFIX, strlen(PREFIX)) == 0 && length < LEFTOVER_NAME_BYTES;
+	return strncmp(name, PREFIX, strlen(PREFIX)) == 0 && length < RECORD_NAME_BYTES;
 }
 
 enum code run_records_read(const char *run_dir,
                            enum code (*each)(void *context, const char *name,
-                                             const struct leftover *leftover, struct error *error),
+                                             const struct run_record *record, struct error *error),
                            void *context, struct error *error)
 {
 	return run_records_scan(run_dir, each, NULL, context, error);
@@ -251,7 +252,7 @@ enum code run_records_read(const char *run_dir,
 
 enum code run_records_scan(const char *run_dir,
                            enum code (*each)(void *context, const char *name,
-                                             const struct leftover *leftover, struct error *error),
+                                             const struct run_record *record, struct error *error),
                            enum code (*damaged)(void *context, const char *name,
                                                 const char *resource, struct error *error),
                            void *context, struct error *error)
@@ -264,12 +265,12 @@ enum code run_records_scan(const char *run_dir,
 		code = error_set(error, CODE_SYSTEM, "%s: %s", run_dir, uv_strerror(count));
 	/* Always read to the end: libuv frees an entry only when it is asked for the next. */
 	while (count > 0 && uv_fs_scandir_next(&request, &entry) != UV_EOF) {
-		struct leftover leftover;
+		struct run_record record;
 		if (code != CODE_OK || !is_record(entry.name))
 			continue;
-		code = read_record(run_dir, entry.name, &leftover, error);
+		code = read_record(run_dir, entry.name, &record, error);
 		if (code == CODE_OK)
-			code = each(context, entry.name, &leftover, error);
+			code = each(context, entry.name, &record, error);
 		/* the daemon has removed the record since the listing */
 		else if (code == CODE_NOT_FOUND)
 			code = CODE_OK;
@@ -284,7 +285,7 @@ enum code run_records_scan(const char *run_dir,
 
 /* Returns the position of the "," or "!" after the resource's name in `needs`, or 0 if the resource
  * is not listed. */
-static size_t find(const struct leftover_place *place, const char *resource)
+static size_t find(const struct run_record_place *place, const char *resource)
 {
 	const size_t length = strlen(resource);
 	for (const char *at = place->needs, *end; (end = strpbrk(at, ",!")) != NULL; at = end + 1)
@@ -293,18 +294,18 @@ static size_t find(const struct leftover_place *place, const char *resource)
 	return 0;
 }
 
-bool place_needs(const struct leftover_place *place, const char *resource)
+bool place_needs(const struct run_record_place *place, const char *resource)
 {
 	return find(place, resource) != 0;
 }
 
-bool place_restarts_with(const struct leftover_place *place, const char *resource)
+bool place_restarts_with(const struct run_record_place *place, const char *resource)
 {
 	const size_t sign = find(place, resource);
 	return sign != 0 && place->needs[sign] == '!';
 }
 
-static void add_need(struct leftover_place *place, const char *name, bool restarts)
+static void add_need(struct run_record_place *place, const char *name, bool restarts)
 {
 	const size_t used = strlen(place->needs), sign = find(place, name);
 	if (sign == 0)
@@ -314,7 +315,7 @@ static void add_need(struct leftover_place *place, const char *name, bool restar
 		place->needs[sign] = '!';
 }
 
-static void add_of_role(struct leftover_place *place, const struct config *config, uint8_t role,
+static void add_of_role(struct run_record_place *place, const struct config *config, uint8_t role,
                         uint8_t own)
 {
 	const struct config_role *of = &config->roles[role];
@@ -328,7 +329,7 @@ static void add_of_role(struct leftover_place *place, const struct config *confi
 
 /* Adds the leader's resources as dependencies, except for those that `role` shares with the leader,
  * which `role` orders itself. */
-static void add_of_leader(struct leftover_place *place, const struct config *config, uint8_t role,
+static void add_of_leader(struct run_record_place *place, const struct config *config, uint8_t role,
                           uint8_t leader)
 {
 	const struct config_role *own = &config->roles[role], *of = &config->roles[leader];
@@ -375,7 +376,7 @@ static bool place_is_shared(const struct config *config, const struct config_res
 }
 
 void place_find(const struct config *config, const struct config_resource *resource,
-                struct leftover_place *place)
+                struct run_record_place *place)
 {
 	bool is_critical = false;
 	memset(place, 0, sizeof *place);

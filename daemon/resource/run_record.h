@@ -18,19 +18,19 @@
 #include "daemon/platform/platform.h"
 #include "proto/base/error.h"
 
-enum leftover_kind {
-	LEFTOVER_CHILD,   /* a process, identified by `child` */
-	LEFTOVER_SCRIPT,  /* a script, whose `stop` command must be run */
-	LEFTOVER_ADDRESS, /* an address in `address`, or a route with its text in child.group */
-	LEFTOVER_UNKNOWN, /* something that only an operator can stop; see cleanup.h */
+enum run_record_kind {
+	RECORD_CHILD,   /* a process, identified by `child` */
+	RECORD_SCRIPT,  /* a script, whose `stop` command must be run */
+	RECORD_ADDRESS, /* an address in `address`, or a route with its text in child.group */
+	RECORD_UNKNOWN, /* something that only an operator can stop; see cleanup.h */
 };
-enum { LEFTOVER_KINDS = LEFTOVER_UNKNOWN + 1 };
+enum { RECORD_KINDS = RECORD_UNKNOWN + 1 };
 
 enum { RECORD_BYTES = 20480, TYPE_WORD_BYTES = 16, FAILURE_BYTES = 160 };
 enum { NEEDS_BYTES = CONFIG_RESOURCES_MAX * NAME_BYTES + 1 };
 
 /* The dependencies of a resource, as configured when it was recorded. */
-struct leftover_place {
+struct run_record_place {
 	uint64_t identity;    /* the resource's digest_identity */
 	uint64_t is_shared;   /* several roles share the resource */
 	uint64_t is_optional; /* the resource is critical for none of its roles */
@@ -39,8 +39,8 @@ struct leftover_place {
 	char needs[NEEDS_BYTES];
 };
 
-struct leftover {
-	uint64_t kind; /* enum leftover_kind */
+struct run_record {
+	uint64_t kind; /* enum run_record_kind */
 	char resource[NAME_BYTES];
 	char role[NAME_BYTES];
 	uint64_t epoch;
@@ -65,7 +65,7 @@ struct leftover {
 	char stop_signal[CONFIG_SIGNAL_BYTES];
 	uint64_t is_stopping;  /* the process has been sent its stop signal, or `stop` has begun */
 	uint64_t awaits_probe; /* the probes have not succeeded since the resource was started */
-	struct leftover_place place;
+	struct run_record_place place;
 	uint64_t is_timeout_advised; /* stop_timeout was advised, not configured */
 	/* for a service: `since` and `until` of struct manual_stop */
 	struct instant stopped_at, grace_end;
@@ -82,40 +82,40 @@ struct leftover {
 
 /* Encodes the run record as text, and returns its length. A length of RECORD_BYTES or more means
  * that the text was truncated. */
-size_t run_record_encode(const struct leftover *leftover, char out[RECORD_BYTES]);
+size_t run_record_encode(const struct run_record *record, char out[RECORD_BYTES]);
 /* Decodes the NUL-terminated `text`, which is modified. Returns false if the text is not a valid
  * run record. */
-bool run_record_decode(char *text, struct leftover *leftover);
+bool run_record_decode(char *text, struct run_record *record);
 
 /* --- files */
 
-enum { LEFTOVER_NAME_BYTES = NAME_BYTES + 24 };
+enum { RECORD_NAME_BYTES = NAME_BYTES + 24 };
 
 /* Writes the run record for the part `what` ("process", "start", ...) of a resource, replacing the
  * previous record. */
-enum code run_record_write(const char *run_dir, const char *what, const struct leftover *leftover,
+enum code run_record_write(const char *run_dir, const char *what, const struct run_record *record,
                            struct error *error);
 /* These functions write a run record in two steps, draft and commit; see run_file_draft. */
-bool run_record_draft(const char *run_dir, const char *what, const struct leftover *leftover);
+bool run_record_draft(const char *run_dir, const char *what, const struct run_record *record);
 bool run_record_commit(const char *run_dir, const char *what, const char *resource);
 void run_record_discard(const char *run_dir, const char *what, const char *resource);
 void run_record_remove(const char *run_dir, const char *what, const char *resource);
 /* Reads one run record. Returns CODE_NOT_FOUND if there is none. */
 enum code run_record_find(const char *run_dir, const char *what, const char *resource,
-                          struct leftover *leftover, struct error *error);
+                          struct run_record *record, struct error *error);
 
 /* Calls `each` for every run record, until a call fails. `name` is the record's file name, for
  * file_remove_in. A missing directory is not an error. Returns CODE_DAMAGED, with the file named in
  * the error, if a record is invalid. */
 enum code run_records_read(const char *run_dir,
                            enum code (*each)(void *context, const char *name,
-                                             const struct leftover *leftover, struct error *error),
+                                             const struct run_record *record, struct error *error),
                            void *context, struct error *error);
 /* Like run_records_read, but passes an invalid file to `damaged`, with the reason in *error and the
  * name of its resource, which may itself be invalid. */
 enum code run_records_scan(const char *run_dir,
                            enum code (*each)(void *context, const char *name,
-                                             const struct leftover *leftover, struct error *error),
+                                             const struct run_record *record, struct error *error),
                            enum code (*damaged)(void *context, const char *name,
                                                 const char *resource, struct error *error),
                            void *context, struct error *error);
@@ -128,10 +128,10 @@ bool run_record_has_name(const char *name, const char *what, const char *resourc
 /* Computes the dependencies of `resource`, which is one of config->resources. It needs what any of
  * its roles says, and all resources of the roles that those roles are `with`. */
 void place_find(const struct config *config, const struct config_resource *resource,
-                struct leftover_place *place);
+                struct run_record_place *place);
 /* Returns whether `a` and `b` are the same resource, so that two roles that list them share it. */
 bool place_is_same(const struct config_resource *a, const struct config_resource *b);
-bool place_needs(const struct leftover_place *place, const char *resource);
+bool place_needs(const struct run_record_place *place, const char *resource);
 /* Returns whether the recorded resource stops and starts with `resource`; see
  * needs_restarted_by. */
-bool place_restarts_with(const struct leftover_place *place, const char *resource);
+bool place_restarts_with(const struct run_record_place *place, const char *resource);

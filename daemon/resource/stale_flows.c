@@ -26,7 +26,7 @@ struct pass {
 };
 
 struct stale_flows {
-	const struct resource_site *site;
+	const struct resource_context *context;
 	struct timer *timer; /* owned */
 	struct pass *pass;   /* the running pass, which frees itself; NULL if there is none */
 	uint64_t roles;      /* the roles that the passes serve */
@@ -63,11 +63,11 @@ static void ended(uv_work_t *work, int status)
 	(void)status;
 	if (flows != NULL) {
 		if (pass->error.code != CODE_OK && !flows->has_failed)
-			log_write(flows->site->log, LEVEL_WARNING,
+			log_write(flows->context->log, LEVEL_WARNING,
 			          "%s; a steady UDP sender may not reach a published port",
 			          pass->error.text);
 		if (pass->deleted > 0)
-			log_write(flows->site->log, LEVEL_DEBUG,
+			log_write(flows->context->log, LEVEL_DEBUG,
 			          "deleted the conntrack entries of %zu UDP flows", pass->deleted);
 		flows->has_failed = pass->error.code != CODE_OK;
 		flows->rests_until =
@@ -99,10 +99,10 @@ static void begin_pass(void *context)
 	if (pass != NULL) {
 		pass->work.data = pass;
 		pass->flows = flows;
-		list_addresses(flows->site->config, flows->roles, pass);
+		list_addresses(flows->context->config, flows->roles, pass);
 	}
 	if (pass != NULL && pass->filter.count > 0 &&
-	    uv_queue_work(flows->site->loop, &pass->work, run, ended) == 0) {
+	    uv_queue_work(flows->context->loop, &pass->work, run, ended) == 0) {
 		flows->pass = pass;
 		return;
 	}
@@ -110,16 +110,16 @@ static void begin_pass(void *context)
 	schedule(flows);
 }
 
-struct stale_flows *stale_flows_open(const struct resource_site *site)
+struct stale_flows *stale_flows_open(const struct resource_context *context)
 {
 	struct stale_flows *flows = calloc(1, sizeof *flows);
 	if (flows != NULL)
-		flows->timer = timer_open(site->loop, begin_pass, flows);
+		flows->timer = timer_open(context->loop, begin_pass, flows);
 	if (flows == NULL || flows->timer == NULL) {
 		free(flows);
 		return NULL;
 	}
-	flows->site = site;
+	flows->context = context;
 	flows->rests_until = INSTANT_PAST;
 	timer_unref(flows->timer);
 	return flows;
@@ -127,7 +127,7 @@ struct stale_flows *stale_flows_open(const struct resource_site *site)
 
 void stale_flows_delete(struct stale_flows *flows, uint64_t roles)
 {
-	const struct setup *setup = &flows->site->config->setup;
+	const struct setup *setup = &flows->context->config->setup;
 	for (uint64_t before = 0; before != roles;) {
 		before = roles;
 		for (uint8_t r = 0; r < setup->role_count; r++)

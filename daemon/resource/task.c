@@ -66,19 +66,19 @@ static void add_user(struct task_environment *environment, const struct user *us
 static void fill_environment(struct task_environment *environment, const struct resource *resource,
                              const char *event, const struct user *user)
 {
-	const struct occasion *occasion = &resource->occasion;
+	const struct resource_reason *reason = &resource->reason;
 	char mark[LEDGER_MARK_BYTES];
 	memset(environment, 0, sizeof *environment);
 	add_configured(environment, &resource->config->environment);
 	ledger_mark(mark, resource->config->name);
 	task_environment_add(environment, "FAILOVERD_ROLE=%s", resource->role);
 	task_environment_add(environment, "FAILOVERD_EPOCH=%" PRIu64, resource->epoch);
-	task_environment_add(environment, "FAILOVERD_NODE=%s", resource->site->node);
+	task_environment_add(environment, "FAILOVERD_NODE=%s", resource->context->node);
 	task_environment_add(environment, "FAILOVERD_EVENT=%s", event);
 	task_environment_add(environment, "FAILOVERD_REASON=%s",
-	                     occasion->reason != NULL ? occasion->reason : "");
+	                     reason->word != NULL ? reason->word : "");
 	task_environment_add(environment, "FAILOVERD_PREVIOUS_OWNER=%s",
-	                     occasion->previous_owner != NULL ? occasion->previous_owner : "");
+	                     reason->previous_owner != NULL ? reason->previous_owner : "");
 	task_environment_add(environment, "%s", mark);
 	task_environment_add(environment, "PATH=%s", CHILD_PATH);
 	if (user != NULL && user->name[0] != '\0')
@@ -89,7 +89,7 @@ void task_call_fill(struct task_call *call, const struct resource *resource, con
                     const struct command *command, const struct user *user)
 {
 	fill_environment(&call->environment, resource, event,
-	                 user != NULL ? user : resource->site->self);
+	                 user != NULL ? user : resource->context->self);
 	call->options = (struct child_options){.command = command,
 	                                       .environment = call->environment.words,
 	                                       .directory = resource->config->directory,
@@ -108,8 +108,8 @@ enum {
 /* The polling intervals while waiting for processes to exit, because no event reports on a process
  * that is not our child. A killed process dies at once, while one that was asked takes its time.
  * Each check costs more the more processes the host has, so the interval grows. */
-static const struct span LOOK_AGAIN_FIRST = {1000000};
-static const struct span LOOK_AGAIN_LAST = {50 * 1000000LL};
+static const struct span RECHECK_FIRST = {1000000};
+static const struct span RECHECK_LAST = {50 * 1000000LL};
 
 static_assert((int)LEDGER_MARK_BYTES <= (int)CHILD_MARK_BYTES, "a mark fits into a child");
 static_assert((int)TASK_VARIABLES <= (int)CHILD_VARIABLES_MAX, "so do its variables");
@@ -139,12 +139,12 @@ struct task {
 	bool has_ended;
 	bool is_gone;
 	enum ending ending;
-	struct span look_again;
+	struct span recheck;
 };
 
 void task_account(struct resource *resource, struct account *account)
 {
-	account_choose(account, resource->config->user, resource->site->self);
+	account_choose(account, resource->config->user, resource->context->self);
 	struct error why = account->error;
 	if (why.code == CODE_OK && !platform_child_knows(resource->config->stop_signal))
 		error_set(&why, CODE_UNSUPPORTED, "this host has no signal %s",
@@ -156,16 +156,16 @@ static void show_line(void *context, const char *line, uint64_t left_out)
 {
 	const struct task *task = context;
 	const char *name = task->resource->config->name;
-	if (task->is_quiet || task->resource->site->log == NULL)
+	if (task->is_quiet || task->resource->context->log == NULL)
 		return; /* there is no log yet during the startup cleanup */
 	if (task->events.heard != NULL && line[0] == '\0' && left_out == 0)
 		return;
 	if (left_out > 0)
-		log_write(task->resource->site->log, LEVEL_WARNING,
+		log_write(task->resource->context->log, LEVEL_WARNING,
 		          "resource %s: %" PRIu64 " lines of output omitted: more than %d a second",
 		          name, left_out, LINES_PER_SECOND);
 	const bool is_news = task->throttle == NULL || log_throttle_is_due(task->throttle, line);
-	log_output(task->resource->site->log, name, is_news ? LEVEL_INFO : LEVEL_DEBUG,
+	log_output(task->resource->context->log, name, is_news ? LEVEL_INFO : LEVEL_DEBUG,
 	           "resource %s: %s", name, line);
 }
 
@@ -190,7 +190,7 @@ static void forget_if_gone(struct task *task)
 }
 
 /* Reports `gone` if all the task's processes are gone; otherwise checks again later. */
-static void look(void *context)
+static void recheck(void *context)
 {
 	struct task *task = context;
 	if (task->ending == ENDING_ASKED && !task->has_ended)
@@ -200,8 +200,8 @@ static void look(void *context)
 	bool is_gone = task->ending == ENDING_KILLED || platform_child_is_gone(task->child);
 	is_gone = is_gone && platform_child_kill(task->child);
 	if (!is_gone || !task->has_ended) {
-		timer_set(task->alarm, task->look_again);
-		task->look_again = backoff(task->look_again, LOOK_AGAIN_LAST, 1);
+		timer_set(task->alarm, task->recheck);
+		task->recheck = backoff(task->recheck, RECHECK_LAST, 1);
 		return;
 	}
 	task->ending = ENDING_NOT;
@@ -210,9 +210,9 @@ static void look(void *context)
 		task->events.gone(task->events.context);
 }
 
-static void look_soon(struct task *task)
+static void recheck_soon(struct task *task)
 {
-	task->look_again = LOOK_AGAIN_FIRST;
+	task->recheck = RECHECK_FIRST;
 	timer_set(task->alarm, (struct span){0});
 }
 
@@ -290,7 +290,7 @@ static void on_ended(void *context, struct child_end end)
 	describe_end(task, end);
 	forget_if_gone(task);
 	if (task->ending != ENDING_NOT)
-		look_soon(task);
+		recheck_soon(task);
 	/* The callback may close the task, so the task must not be touched afterwards. */
 	task->events.ended(task->events.context, task->problem[0] == '\0' ? NULL : task->problem);
 }
@@ -319,7 +319,7 @@ static enum code spawn(struct task *task, const struct task_options *options, st
 	call.options.listens = task->is_waiting || options->listens;
 	call.options.limits = options->limits;
 	const struct child_events events = child_events_of(task);
-	return platform_child_start(&task->child, resource->site->loop, &call.options, &events,
+	return platform_child_start(&task->child, resource->context->loop, &call.options, &events,
 	                            error);
 }
 
@@ -328,11 +328,11 @@ static enum code spawn(struct task *task, const struct task_options *options, st
  * cannot be recorded is killed before it runs. */
 static bool record_child(struct task *task)
 {
-	struct leftover leftover;
+	struct run_record run_record;
 	struct error error;
-	tracking_init_record(task->resource, LEFTOVER_CHILD, &leftover);
-	leftover.child = *platform_child_id(task->child);
-	if (tracking_add(task->resource, task->what, &leftover, &error) == CODE_OK)
+	tracking_init_record(task->resource, RECORD_CHILD, &run_record);
+	run_record.child = *platform_child_id(task->child);
+	if (tracking_add(task->resource, task->what, &run_record, &error) == CODE_OK)
 		return true;
 	snprintf(task->problem, sizeof task->problem, "%.*s", PROBLEM_BYTES - 1, error.text);
 	task->is_unrecorded = true;
@@ -357,7 +357,7 @@ static struct task *task_new(const struct task_options *options, const struct ta
 	made->events = *events;
 	output_lines_init(&made->lines, show_line, made);
 	made->lines.take = take_line;
-	made->alarm = timer_open(made->resource->site->loop, look, made);
+	made->alarm = timer_open(made->resource->context->loop, recheck, made);
 	if (made->alarm != NULL)
 		return made;
 	free(made);
@@ -400,7 +400,7 @@ bool task_begin(struct task *task, const struct task_events *events)
 	return true;
 }
 
-static enum code take_over(struct task *task, const struct leftover *record, struct error *error)
+static enum code take_over(struct task *task, const struct run_record *record, struct error *error)
 {
 	const struct resource *resource = task->resource;
 	char mark[LEDGER_MARK_BYTES], output[FILE_PATH_BYTES];
@@ -411,11 +411,11 @@ static enum code take_over(struct task *task, const struct leftover *record, str
 	const struct child_before before = {
 	    .id = &record->child, .mark = mark, .output_path = output};
 	const struct child_events events = child_events_of(task);
-	return platform_child_adopt(&task->child, resource->site->loop, &before, &events, error);
+	return platform_child_adopt(&task->child, resource->context->loop, &before, &events, error);
 }
 
 enum code task_adopt(struct task **task, const struct task_options *options,
-                     const struct leftover *record, const struct task_events *events,
+                     const struct run_record *record, const struct task_events *events,
                      struct error *error)
 {
 	struct task *made = task_new(options, events);
@@ -490,7 +490,7 @@ void task_await(struct task *task)
 	if (task->ending != ENDING_NOT)
 		return;
 	task->ending = ENDING_ASKED;
-	look_soon(task);
+	recheck_soon(task);
 }
 
 void task_ask(struct task *task)
@@ -504,7 +504,7 @@ void task_kill(struct task *task)
 {
 	task->ending = ENDING_KILLED;
 	platform_child_kill(task->child);
-	look_soon(task);
+	recheck_soon(task);
 }
 
 void task_close(struct task *task)

@@ -125,7 +125,7 @@ bool task_begin(struct task *task, const struct task_events *events);
  * loop, even if the task has already ended. Of the options, only `resource`, `what`, `keeps_record`
  * and `command`, which may be NULL, are used. On failure the processes are left alone. */
 enum code task_adopt(struct task **task, const struct task_options *options,
-                     const struct leftover *record, const struct task_events *events,
+                     const struct run_record *record, const struct task_events *events,
                      struct error *error);
 /* Sends text to the standard input of a task with `listens`, as platform_child_write does. */
 bool task_write(struct task *task, const char *text);

@@ -11,17 +11,17 @@
 #include "daemon/resource/run_record.h"
 
 /* Fills in the fields that all run records of a resource have in common. */
-void tracking_init_record(const struct resource *resource, enum leftover_kind kind,
-                          struct leftover *leftover);
+void tracking_init_record(const struct resource *resource, enum run_record_kind kind,
+                          struct run_record *run_record);
 /* Adds to the run record what is needed to run `stop` and `status` without a configuration. */
-void tracking_add_commands(const struct resource *resource, struct leftover *leftover);
+void tracking_add_commands(const struct resource *resource, struct run_record *run_record);
 /* Writes the run record and the ledger entry of a part. On failure neither exists, and the part
  * must not be started, because it could not be found again. */
 enum code tracking_add(const struct resource *resource, const char *what,
-                       const struct leftover *leftover, struct error *error);
+                       const struct run_record *run_record, struct error *error);
 /* Like tracking_add, for a run record that run_record_draft has already drafted. */
 enum code tracking_commit(const struct resource *resource, const char *what,
-                          const struct leftover *leftover, struct error *error);
+                          const struct run_record *run_record, struct error *error);
 enum run_mark {
 	MARK_UNCHANGED,
 	MARK_UP, /* the resource is up, not just started */
@@ -33,16 +33,16 @@ void tracking_update(const struct resource *resource, enum run_mark mark);
 /* Removes a part's run record, ledger entry and output pipe. */
 void tracking_remove(const struct resource *resource, const char *what);
 /* Like tracking_remove, but also works for resources that are no longer configured. */
-void tracking_remove_part(const struct resource_site *site, const struct resource_part *part,
+void tracking_remove_part(const struct resource_context *context, const struct resource_part *part,
                           const char *resource);
 
 /* Reads the part's run record. Returns CODE_NOT_FOUND unless it is from this boot, role and
  * epoch. */
 enum code tracking_find(const struct resource *resource, const char *what,
-                        struct leftover *leftover, struct error *error);
+                        struct run_record *run_record, struct error *error);
 /* Reads any run record of the resource, whichever role it ran for. Returns false if there is
  * none. */
-bool tracking_find_any(const struct resource *resource, struct leftover *leftover);
+bool tracking_find_any(const struct resource *resource, struct run_record *run_record);
 /* Records the resource's new role and epoch. If a record cannot be written, the next worker stops
  * that part. */
 void tracking_hand_over(const struct resource *resource);
@@ -57,7 +57,7 @@ bool tracking_guard_killed(const struct resource *resource);
 void tracking_observe(struct resource *resource, bool runs);
 /* Restores a recorded failure. For the `adopt` of a kind that will either report the failure again
  * or see the resource running. */
-void tracking_restore_failure(struct resource *resource, const struct leftover *record);
+void tracking_restore_failure(struct resource *resource, const struct run_record *record);
 /* The `matches` function of struct resource_part for kinds that run programs. */
-bool tracking_same_program(const struct resource_site *site, const struct config_resource *config,
-                           const struct leftover *record);
+bool tracking_same_program(const struct resource_context *context,
+                           const struct config_resource *config, const struct run_record *record);

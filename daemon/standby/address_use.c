@@ -33,7 +33,7 @@ struct use_finding {
 	bool is_down; /* the role was down at the last tick */
 	bool was_asked, has_answered;
 	bool is_in_use;
-	uint8_t station[STATION_BYTES]; /* the MAC address that answered last */
+	uint8_t mac[MAC_ADDRESS_BYTES]; /* the MAC address that answered last */
 	uint8_t silences;               /* consecutive probes without an answer */
 	uint8_t pause;                  /* the number of ticks until the next probe */
 	/* the role's epoch; a change means that the role has had an owner meanwhile */
@@ -62,12 +62,12 @@ static bool cares(const void *context)
 	return ((const struct sought *)context)->finding.was_asked;
 }
 
-static void heard(void *context, const uint8_t station[STATION_BYTES])
+static void heard(void *context, const uint8_t mac[MAC_ADDRESS_BYTES])
 {
 	struct use_finding *finding = &((struct sought *)context)->finding;
 
 	finding->has_answered = true;
-	memcpy(finding->station, station, STATION_BYTES);
+	memcpy(finding->mac, mac, MAC_ADDRESS_BYTES);
 }
 
 static bool ask(struct address_use *use, struct sought *sought)
@@ -108,11 +108,11 @@ static bool is_down(const struct member *member, uint8_t role, uint64_t *epoch)
 
 static void describe(const struct sought *sought, char text[ADDRESS_USE_TEXT_BYTES])
 {
-	char station[STATION_TEXT_BYTES];
+	char mac[MAC_TEXT_BYTES];
 
-	station_format(sought->finding.station, station);
+	mac_format(sought->finding.mac, mac);
 	(void)snprintf(text, ADDRESS_USE_TEXT_BYTES, "%s is in use by MAC address %s",
-	               address_string(&sought->address.address).text, station);
+	               address_string(&sought->address.address).text, mac);
 }
 
 static void report(const struct address_use *use, const struct sought *sought)

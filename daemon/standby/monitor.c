@@ -121,8 +121,8 @@ static void start(struct monitor *monitor, struct instant now)
 	monitor->is_discarded = false;
 	monitor->limit = instant_plus(now, has_unit(monitor) ? span_ms(UNIT_SILENT_MS)
 	                                                     : resource_times(resource).status);
-	if (program_start(&monitor->program, resource->site->loop, &call.options, PROGRAM_NO_LIMIT,
-	                  &events, &error) != CODE_OK)
+	if (program_start(&monitor->program, resource->context->loop, &call.options,
+	                  PROGRAM_NO_LIMIT, &events, &error) != CODE_OK)
 		conclude(monitor, FINDING_UNKNOWN);
 }
 
@@ -254,7 +254,7 @@ static void on_agent(uv_fs_t *request)
 static bool seek_agent(struct basis *basis)
 {
 	basis->request.data = basis;
-	return uv_fs_stat(basis->resource->site->loop, &basis->request,
+	return uv_fs_stat(basis->resource->context->loop, &basis->request,
 	                  basis->resource->config->start.words, on_agent) == 0;
 }
 
@@ -283,9 +283,9 @@ static bool seek_unit(struct basis *basis)
 
 	command_begin_self(&command, "unit", "find");
 	command_add(&command, resource->config->unit);
-	managed_list(&managed, resource->site->config, resource->config);
+	managed_list(&managed, resource->context->config, resource->config);
 	managed_format(&managed, units);
-	return program_start(&basis->program, resource->site->loop, &options, PROGRAM_NO_LIMIT,
+	return program_start(&basis->program, resource->context->loop, &options, PROGRAM_NO_LIMIT,
 	                     &events, &error) == CODE_OK;
 }
 
@@ -328,7 +328,7 @@ static void run_command(struct basis *basis)
 	               account_user(&basis->account));
 	call.options.name = "standby";
 	if (error.code != CODE_OK ||
-	    program_start(&basis->program, resource->site->loop, &call.options, PROGRAM_NO_LIMIT,
+	    program_start(&basis->program, resource->context->loop, &call.options, PROGRAM_NO_LIMIT,
 	                  &events, &error) != CODE_OK)
 		refuse(basis, error.text);
 }
@@ -418,7 +418,7 @@ struct basis *basis_open(const struct resource *resource, void (*concluded)(void
 	basis->context = context;
 	basis->due = INSTANT_PAST;
 	if (basis_is_command(basis))
-		account_choose(&basis->account, resource->config->user, resource->site->self);
+		account_choose(&basis->account, resource->config->user, resource->context->self);
 	return basis;
 }
 

@@ -51,7 +51,7 @@ struct subject {
 
 struct standby {
 	struct standby_settings settings;
-	struct resource_site site;
+	struct resource_context context;
 	struct user self;
 	struct timer *timer; /* owned */
 	uint64_t changes;    /* strays->changes as of the last standby_update */
@@ -499,11 +499,11 @@ static bool add_subject(struct standby *standby, uint8_t index)
 	subject->standby = standby;
 	subject->index = index;
 	subject->resource = (struct resource){.config = config,
-	                                      .site = &standby->site,
+	                                      .context = &standby->context,
 	                                      .ops = resource_kind(config->type),
 	                                      .role = role->name,
 	                                      .role_id = role->id,
-	                                      .occasion = {"stray", ""}};
+	                                      .reason = {"stray", ""}};
 	subject->bars = basis_roles(settings->config, index);
 	make_key(subject, key);
 	subject->has_failed_stop =
@@ -514,7 +514,7 @@ static bool add_subject(struct standby *standby, uint8_t index)
 		return false;
 	if (!can_stray(settings, index))
 		return true;
-	account_choose(&subject->account, config->user, standby->site.self);
+	account_choose(&subject->account, config->user, standby->context.self);
 	/* If the resource's user is missing, do not monitor: its commands must not run as the
 	 * daemon's user instead. */
 	if (subject->account.error.code != CODE_OK)
@@ -534,7 +534,7 @@ static enum code fill(struct standby *standby, struct error *error)
 
 	/* This context has no ledger, because the guard would kill anything that is entered there
 	 * without a lease. */
-	standby->site = (struct resource_site){
+	standby->context = (struct resource_context){
 	    .config = settings->config,
 	    .loop = settings->loop,
 	    .log = settings->log,
@@ -553,7 +553,7 @@ static enum code fill(struct standby *standby, struct error *error)
 	timer_set(standby->timer, span_ms(STAGGER_MS));
 	standby_update(standby);
 	check_for_unfencing(standby, false);
-	return platform_boot(&standby->site.boot, error);
+	return platform_boot(&standby->context.boot, error);
 }
 
 enum code standby_open(struct standby **standby, const struct standby_settings *settings,

@@ -15,8 +15,8 @@
 #include "daemon/platform/platform.h"
 
 enum {
-	LOOK_SOON_MS = 1,      /* defers a check to the event loop, out of a step of the member */
-	LOOK_EVERY_MS = 60000, /* the interval of periodic checks, in case a change was missed */
+	RECHECK_SOON_MS = 1,   /* defers a check to the event loop, out of a step of the member */
+	POLL_EVERY_MS = 60000, /* the interval of periodic checks, in case a change was missed */
 	QUIET_MS = 10000,      /* the least time between log lines about a flapping stray */
 	/* How long a stray that the daemon stopped stays in the status. */
 	STOPPED_FOR_MS = 10 * 60 * 1000,
@@ -134,7 +134,7 @@ static void change(struct stray *stray, bool runs, const char *detail)
 
 /* --- addresses */
 
-static void look_for(struct strays *strays, uint8_t resource)
+static void search_for(struct strays *strays, uint8_t resource)
 {
 	const struct config_resource *of = &config_of(strays)->resources[resource];
 	struct stray *stray = &strays->of[resource];
@@ -159,30 +159,30 @@ static void look_for(struct strays *strays, uint8_t resource)
 	change(stray, place.interface[0] != '\0', place.interface[0] != '\0' ? detail : "");
 }
 
-static void look(uv_timer_t *timer)
+static void recheck(uv_timer_t *timer)
 {
 	struct strays *strays = timer->data;
 	const struct config *config = config_of(strays);
-	struct instant now = platform_now(), next = instant_plus(now, span_ms(LOOK_EVERY_MS));
+	struct instant now = platform_now(), next = instant_plus(now, span_ms(POLL_EVERY_MS));
 	bool is_any = strays->settings.unadopted != NULL;
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		if (strays->of[i].roles != 0 && type_is_address(&config->resources[i]))
-			look_for(strays, i);
+			search_for(strays, i);
 		next = instant_earlier(next, record(strays, i, now));
 		is_any = is_any || strays->of[i].state == RESOURCE_STRAY;
 	}
 	int64_t wait_ms = instant_since(next, now).ns / 1000000 + 1;
-	(void)uv_timer_start(timer, look, (uint64_t)wait_ms, 0);
+	(void)uv_timer_start(timer, recheck, (uint64_t)wait_ms, 0);
 	if (is_any == strays->is_any)
 		return;
 	strays->is_any = is_any;
 	strays->settings.hooks.changed(strays->settings.hooks.context, is_any);
 }
 
-static void look_soon(struct strays *strays)
+static void recheck_soon(struct strays *strays)
 {
 	if (strays->is_open)
-		(void)uv_timer_start(&strays->look, look, LOOK_SOON_MS, 0);
+		(void)uv_timer_start(&strays->recheck, recheck, RECHECK_SOON_MS, 0);
 }
 
 void strays_set(struct strays *strays, uint8_t resource, bool runs, const char *detail)
@@ -194,7 +194,7 @@ void strays_set(struct strays *strays, uint8_t resource, bool runs, const char *
 	if (stray->state == before && stray->is_unrecorded == was_unrecorded)
 		return;
 	(void)record(strays, resource, platform_now());
-	look_soon(strays);
+	recheck_soon(strays);
 }
 
 static uint64_t claims_of(const struct leases *leases)
@@ -215,7 +215,7 @@ void strays_update(struct strays *strays)
 		if (((strays->claims ^ before) >> r & 1) != 0)
 			strays->stopped[r] = 0;
 	strays->changes++;
-	look_soon(strays);
+	recheck_soon(strays);
 }
 
 void strays_set_stopped(struct strays *strays, uint8_t role, slot_set slots)
@@ -224,7 +224,7 @@ void strays_set_stopped(struct strays *strays, uint8_t role, slot_set slots)
 		return;
 	strays->stopped[role] = slots;
 	strays->changes++;
-	look_soon(strays);
+	recheck_soon(strays);
 }
 
 /* Changes of claimed addresses are ignored: an owner gets an event for each renewal of its
@@ -238,7 +238,7 @@ void strays_hear(struct strays *strays, const struct network_change *change)
 		         memcmp(&change->address, &config->resources[i].address,
 		                sizeof change->address) == 0;
 	if (is_due)
-		look_soon(strays);
+		recheck_soon(strays);
 }
 
 const struct stray *strays_get(const struct strays *strays, uint8_t resource, struct instant now)
@@ -302,17 +302,17 @@ enum code strays_open(struct strays *strays, const struct strays_settings *setti
 	enum code code = network_open_unsubscribed(&strays->network, error);
 	if (code != CODE_OK)
 		return code;
-	(void)uv_timer_init(settings->loop, &strays->look); /* cannot fail */
-	strays->look.data = strays;
+	(void)uv_timer_init(settings->loop, &strays->recheck); /* cannot fail */
+	strays->recheck.data = strays;
 	strays->is_open = true;
-	look_soon(strays);
+	recheck_soon(strays);
 	return CODE_OK;
 }
 
 void strays_close(struct strays *strays)
 {
 	if (strays->is_open)
-		uv_close((uv_handle_t *)&strays->look, NULL);
+		uv_close((uv_handle_t *)&strays->recheck, NULL);
 	strays->is_open = false;
 	network_close(strays->network);
 	strays->network = NULL;

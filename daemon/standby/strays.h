@@ -80,7 +80,7 @@ struct stray {
 struct strays {
 	struct strays_settings settings;
 	struct network *network; /* owned */
-	uv_timer_t look;
+	uv_timer_t recheck;
 	bool is_open;    /* the timer `look` is initialized */
 	bool is_any;     /* whether there is a stray, as last passed to `changed` */
 	uint64_t claims; /* the roles that this host holds or is releasing */

@@ -82,7 +82,7 @@ static bool audit_all(struct merge *merge, struct audit *audit, struct error *er
 	const struct player *player;
 
 	while ((player = merge_turn(merge, error)) != NULL) {
-		if (!audit_look(audit, player, merge_time(merge, player)))
+		if (!audit_inspect(audit, player, merge_time(merge, player)))
 			return false;
 		if (player->differs) {
 			(void)snprintf(audit->violation, sizeof audit->violation,
@@ -281,7 +281,7 @@ static bool play(struct replay *replay, struct error *error)
 			break;
 		add_entry(replay, player);
 		replay->differs |= player->differs;
-		if (!audit_look(&replay->audit, player, now_ns)) {
+		if (!audit_inspect(&replay->audit, player, now_ns)) {
 			show_violation(replay);
 			return false;
 		}

@@ -383,7 +383,7 @@ static enum code try_write(struct vote_store *store, struct error *error)
 }
 
 /* Finds the oldest value, and removes the leftovers of killed writers and trials. */
-static void look_for_old(struct directory *directory, int64_t before)
+static void search_old(struct directory *directory, int64_t before)
 {
 	const struct instant now = platform_now();
 	if (instant_since(now, directory->swept_at).ns < span_ms(SWEEP_MS).ns)
@@ -410,7 +410,7 @@ static void sweep(struct vote_store *store)
 	if (directory->newest == 0 || enter(&store->place, NULL) != CODE_OK)
 		return;
 	const int64_t before = oldest_kept(directory);
-	look_for_old(directory, before);
+	search_old(directory, before);
 	for (int i = 0; i < SWEEP_VALUES && directory->oldest < directory->newest; i++) {
 		name_of(directory, directory->oldest, name);
 		const int64_t written = time_of(name);

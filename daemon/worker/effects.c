@@ -282,7 +282,7 @@ static void apply_turn(struct daemon *daemon, unsigned turn)
 	}
 }
 
-static void look(const void *context, uint8_t resource, struct resource_view *view)
+static void recheck(const void *context, uint8_t resource, struct resource_view *view)
 {
 	const struct daemon *daemon = context;
 
@@ -327,8 +327,8 @@ static void add_reports(struct daemon *daemon, struct instant now)
 	fault_news_fill_page(&daemon->fault_news, &daemon->page, now);
 	matcher_fill_page(daemon->matcher, &daemon->page, now);
 	resource_news_fill_page(&daemon->resource_news,
-	                        (struct resource_source){look, find_stray, daemon}, &daemon->leases,
-	                        &daemon->page, now);
+	                        (struct resource_source){recheck, find_stray, daemon},
+	                        &daemon->leases, &daemon->page, now);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		add_faults(daemon, r, now);
 	for (uint8_t r = 0; daemon->copies != NULL && r < daemon->config.setup.role_count; r++)

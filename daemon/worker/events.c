@@ -284,7 +284,7 @@ void events_gates(void *context)
 	struct self_fencing *layers = &((struct daemon *)context)->self_fencing;
 	struct event event = {.kind = EVENT_GATES};
 
-	if (!gated_roles_look(&layers->gated_roles, &layers->gatekeeper))
+	if (!gated_roles_recheck(&layers->gated_roles, &layers->gatekeeper))
 		return;
 	event.as.gates = layers->gated_roles.silenced;
 	events_step(context, event);

@@ -47,7 +47,7 @@ static void compare(struct refused_log *refused_log, const char *whose,
 	}
 }
 
-static void look(uv_timer_t *timer)
+static void recheck(uv_timer_t *timer)
 {
 	struct refused_log *refused_log = timer->data;
 	const struct admission *admission = refused_log->admission;
@@ -68,7 +68,7 @@ void refused_log_open(struct refused_log *refused_log, uv_loop_t *loop, struct l
 	refused_log->admission = admission;
 	(void)uv_timer_init(loop, &refused_log->timer);
 	refused_log->timer.data = refused_log;
-	(void)uv_timer_start(&refused_log->timer, look, EVERY_MS, EVERY_MS);
+	(void)uv_timer_start(&refused_log->timer, recheck, EVERY_MS, EVERY_MS);
 }
 
 void refused_log_malformed(struct refused_log *refused_log, const char *text)

@@ -317,7 +317,7 @@ void shutdown_close(struct shutdown *leave)
 /* --- the run directory. Inodes are compared, because a new file of the same name is no
  * substitute. */
 
-enum { LOOK_EVERY_MS = 2000 };
+enum { POLL_EVERY_MS = 2000 };
 
 static const char *const names[RUN_DIRECTORY_FILES] = {"memory", "control.sock"};
 
@@ -334,7 +334,7 @@ static bool is_lost(const struct run_directory_file *file)
 	return failed == UV_ENOENT || failed == UV_ENOTDIR;
 }
 
-static void look(uv_timer_t *timer)
+static void recheck(uv_timer_t *timer)
 {
 	struct run_directory *directory = timer->data;
 
@@ -363,16 +363,16 @@ enum code run_directory_open(struct run_directory *directory,
 		file->name = names[i];
 		file->number = platform_file_number(file->path);
 	}
-	(void)uv_timer_init(settings->loop, &directory->look); /* cannot fail */
-	directory->look.data = directory;
+	(void)uv_timer_init(settings->loop, &directory->recheck); /* cannot fail */
+	directory->recheck.data = directory;
 	directory->is_open = true;
-	(void)uv_timer_start(&directory->look, look, LOOK_EVERY_MS, LOOK_EVERY_MS);
+	(void)uv_timer_start(&directory->recheck, recheck, POLL_EVERY_MS, POLL_EVERY_MS);
 	return CODE_OK;
 }
 
 void run_directory_close(struct run_directory *directory)
 {
 	if (directory->is_open)
-		uv_close((uv_handle_t *)&directory->look, NULL);
+		uv_close((uv_handle_t *)&directory->recheck, NULL);
 	directory->is_open = false;
 }

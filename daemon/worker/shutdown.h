@@ -97,7 +97,7 @@ struct run_directory_settings {
 struct run_directory {
 	struct run_directory_settings settings;
 	bool is_open;
-	uv_timer_t look;
+	uv_timer_t recheck;
 	struct run_directory_file {
 		char path[FILE_PATH_BYTES];
 		const char *name;

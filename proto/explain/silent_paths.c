@@ -28,18 +28,18 @@ uint8_t silent_paths_between(const struct member *m, uint8_t peer)
 
 /* Returns true if the paths to member `p` are checked one by one. A member that is not heard at all
  * is reported as unreachable instead. */
-static bool is_looked_at(const struct member *m, uint8_t p)
+static bool is_checked(const struct member *m, uint8_t p)
 {
 	return p != m->setup->self && silent_paths_between(m, p) > 1 &&
 	       m->peers[p].link != PEER_SILENT;
 }
 
-static void look(struct step *step, uint8_t now[MEMBERS_MAX])
+static void examine(struct step *step, uint8_t now[MEMBERS_MAX])
 {
 	for (uint8_t p = 0; p < step->m->setup->member_count; p++) {
 		now[p] = 0;
-		for (uint8_t i = 0;
-		     is_looked_at(step->m, p) && i < silent_paths_between(step->m, p); i++)
+		for (uint8_t i = 0; is_checked(step->m, p) && i < silent_paths_between(step->m, p);
+		     i++)
 			if (is_silent(step, p, i))
 				now[p] |= (uint8_t)(1u << i);
 	}
@@ -52,7 +52,7 @@ static bool is_dead(const struct member *m, const uint8_t now[MEMBERS_MAX], uint
 	bool was_dead = (m->dead_paths >> path & 1) != 0;
 	unsigned with = 0, silent = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		if (!is_looked_at(m, p) || silent_paths_between(m, p) <= path)
+		if (!is_checked(m, p) || silent_paths_between(m, p) <= path)
 			continue;
 		with++;
 		silent += (now[p] >> path) & 1u;
@@ -80,7 +80,7 @@ static void log_path(struct step *step, const uint8_t now[MEMBERS_MAX], uint8_t 
 		/* A line about the whole network does not count as a line about this member. */
 		bool is_logged = !was_dead && (m->peers[p].silent_paths & bit) != 0;
 		bool is = (now[p] & bit) != 0;
-		if (!dead && is != is_logged && is_looked_at(m, p))
+		if (!dead && is != is_logged && is_checked(m, p))
 			log_change(step, is, path, p);
 	}
 	m->dead_paths = (uint8_t)(dead ? m->dead_paths | bit : m->dead_paths & ~bit);
@@ -93,10 +93,10 @@ void silent_paths_update(struct step *step)
 	bool changed = false;
 	if (m->setup->members[m->setup->self].path_count < 2)
 		return;
-	look(step, now);
+	examine(step, now);
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		/* The silent paths of a member that is gone altogether are forgotten. */
-		if (!is_looked_at(m, p))
+		if (!is_checked(m, p))
 			m->peers[p].silent_paths = 0;
 		changed |= now[p] != m->peers[p].silent_paths;
 	}

@@ -128,7 +128,7 @@ bool fence_is_last_owner(const struct member *m, uint8_t r, uint8_t p)
 
 /* Finds a silent owner even if its voters have lost their memory. An owner that is still heard is
  * waited for instead (candidacy.c). */
-static void look_for_owner(const struct step *step, uint8_t r, struct hope *hope)
+static void search_owner(const struct step *step, uint8_t r, struct hope *hope)
 {
 	const struct member *m = step->m;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
@@ -163,7 +163,7 @@ static uint8_t target_of(struct step *step, uint8_t r)
 	}
 	if (hope.votes < quorum_of(step->m->voters.count))
 		return NO_MEMBER;
-	look_for_owner(step, r, &hope);
+	search_owner(step, r, &hope);
 	if (hope.target != NO_MEMBER && witness != NO_MEMBER &&
 	    hope.votes == quorum_of(step->m->voters.count) &&
 	    !answered_since(step->m, witness, hope.target))

@@ -52,9 +52,9 @@ static void note_refusal(struct step *step, uint8_t r, const struct bid *bid,
 }
 
 /* A witness has a claim only to a role of which an earlier daemon left an orphan on its host. The
- * nodes wait for that claim only once they hear of it (policy/leftover.h), so the witness must not
+ * nodes wait for that claim only once they hear of it (policy/orphan.h), so the witness must not
  * complete the majority that starts a second copy. The witness still renews for an owner. */
-static bool has_leftover_of(const struct member *m, uint8_t r, const struct identities *what)
+static bool has_orphan_of(const struct member *m, uint8_t r, const struct identities *what)
 {
 	if (m->setup->members[m->setup->self].is_node)
 		return false;
@@ -76,7 +76,7 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 	 * itself. */
 	if ((is_closed || terms.relearning) && bid->claimant == step->m->self_id)
 		voter_inherit(&role->voter, bid->claimant, bid->by);
-	if (bid->claim == CLAIM_SEEKING && has_leftover_of(step->m, r, what)) {
+	if (bid->claim == CLAIM_SEEKING && has_orphan_of(step->m, r, what)) {
 		voter_raise_seen(&role->voter, bid->epoch);
 		return;
 	}

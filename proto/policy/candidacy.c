@@ -11,7 +11,7 @@
 #include "proto/lease/sharing.h"
 #include "proto/policy/fitness.h"
 #include "proto/policy/flapping.h"
-#include "proto/policy/leftover.h"
+#include "proto/policy/orphan.h"
 #include "proto/policy/penalty.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/rank.h"
@@ -349,7 +349,7 @@ static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 	if (sharing_hinders(step, r))
 		return OBSTACLE_SHARED;
 	enum obstacle obstacle = own_vote(step, r);
-	if (obstacle == OBSTACLE_NONE && leftover_hinders(step, r))
+	if (obstacle == OBSTACLE_NONE && orphan_blocks_start(step, r))
 		return OBSTACLE_CLAIMED;
 	if (obstacle == OBSTACLE_NONE)
 		obstacle = votes_of_others(step, r);

@@ -225,7 +225,7 @@ uint8_t proposal_dissenter(const struct member *m, struct instant now)
 	return NO_MEMBER;
 }
 
-static void look_around(struct scene *scene, struct change accepted)
+static void survey(struct scene *scene, struct change accepted)
 {
 	const struct member *m = scene->m;
 	const struct succession *own = &m->membership.stored;
@@ -242,7 +242,7 @@ static void look_around(struct scene *scene, struct change accepted)
 struct proposal proposal_of(const struct member *m, struct change accepted, struct instant now)
 {
 	struct scene scene = {m, now, membership_present(m, now), {.who = NO_MEMBER}};
-	look_around(&scene, accepted);
+	survey(&scene, accepted);
 	if (scene.desired.hindrance != HINDRANCE_NONE)
 		return scene.desired;
 	if (accepted.kind != CHANGE_NONE) {

@@ -17,7 +17,7 @@
 
 #include <ntsecapi.h>
 
-enum { NAME_BYTES = 257, LOOK_AGAIN_MS = 50, LINE_BYTES = 4096 };
+enum { NAME_BYTES = 257, RECHECK_MS = 50, LINE_BYTES = 4096 };
 
 static HANDLE stop; /* the handler of Ctrl+C gets no context */
 
@@ -111,7 +111,7 @@ static int hold(const char *mark, char **paths)
 	if (file == NULL || fclose(file) != 0)
 		return 1;
 	while (exists(mark))
-		Sleep(LOOK_AGAIN_MS);
+		Sleep(RECHECK_MS);
 	return 0;
 }
 
@@ -152,12 +152,12 @@ static int stall(const char *mark, char **words)
 	startup.hStdOutput = startup.hStdError;
 	if (!CreateProcessA(NULL, line, NULL, NULL, TRUE, 0, NULL, NULL, &startup, &made))
 		return 1;
-	while (!exists(mark) && WaitForSingleObject(made.hProcess, LOOK_AGAIN_MS) == WAIT_TIMEOUT)
+	while (!exists(mark) && WaitForSingleObject(made.hProcess, RECHECK_MS) == WAIT_TIMEOUT)
 		copy_output(pipe);
 	if (CreateThread(NULL, 0, fill_pipe, startup.hStdError, 0, NULL) == NULL)
 		return 1;
 	while (waiting_in(pipe) < LINE_BYTES)
-		Sleep(LOOK_AGAIN_MS);
+		Sleep(RECHECK_MS);
 	(void)DeleteFileA(mark);
 	return WaitForSingleObject(made.hProcess, INFINITE) == WAIT_OBJECT_0 ? 0 : 1;
 }

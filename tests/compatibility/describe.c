@@ -40,7 +40,7 @@ struct work {
 	struct heartbeat page;
 	struct witness_votes votes;
 	struct admission admission;
-	struct leftover leftover;
+	struct run_record leftover;
 };
 
 static bool read_file(struct work *work, const char *path)
@@ -140,18 +140,18 @@ static bool describe_config(struct work *work)
 		       setup->roles[i].definition);
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		const struct config_resource *resource = &config->resources[i];
-		uint8_t station[STATION_BYTES];
-		char hex[2 * STATION_BYTES + 1];
+		uint8_t mac[MAC_ADDRESS_BYTES];
+		char hex[2 * MAC_ADDRESS_BYTES + 1];
 		if (resource->type == RESOURCE_REPLICATED && !value_is_absolute(resource->driver)) {
 			depends_on_prefix = true;
 			continue;
 		}
 		printf("resource %s is %08" PRIx32 ", and runs %016" PRIx64 "\n", resource->name,
 		       digest_identity(resource), digest_program(resource));
-		digest_station(setup->name_hash, resource, station);
+		digest_mac(setup->name_hash, resource, mac);
 		if (resource->type == RESOURCE_VIP)
 			printf("resource %s would have the MAC address %s\n", resource->name,
-			       sodium_bin2hex(hex, sizeof hex, station, sizeof station));
+			       sodium_bin2hex(hex, sizeof hex, mac, sizeof mac));
 	}
 	if (!depends_on_prefix)
 		printf("the list of roles is %016" PRIx64 "\n", roles_digest(setup));

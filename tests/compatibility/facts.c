@@ -454,7 +454,7 @@ void print_memory(const struct shared_memory *memory)
 	                             {"guard", (uint64_t)memory->guard_pid},
 	                             {"escalates", memory->escalates},
 	                             {"task", memory->worker_task},
-	                             {"looks", (uint64_t)memory->guard_looks_at},
+	                             {"looks", (uint64_t)memory->guard_recheck_at},
 	                             {0}});
 	if (shared_memory_kept(memory, &kept))
 		print_kept(&kept);
@@ -475,7 +475,7 @@ void print_memory(const struct shared_memory *memory)
 	}
 }
 
-void print_leftover(const struct leftover *leftover)
+void print_leftover(const struct run_record *leftover)
 {
 	printf("names 0: %s of %s as %s\n", leftover->resource, leftover->role, leftover->user);
 	print_fields("record", 0,
@@ -546,8 +546,8 @@ static void print_file_numbers(void)
 	           (int[]){LEDGER_FREE, LEDGER_WRITING, LEDGER_UP, LEDGER_RELEASED, END});
 	print_list("worker-task", (int[]){WORKER_RUNS, WORKER_HANDS_OVER, WORKER_CLEANS_UP,
 	                                  WORKER_SHUTS_DOWN, END});
-	print_list("leftover", (int[]){LEFTOVER_CHILD, LEFTOVER_SCRIPT, LEFTOVER_ADDRESS,
-	                               LEFTOVER_UNKNOWN, END});
+	print_list("leftover",
+	           (int[]){RECORD_CHILD, RECORD_SCRIPT, RECORD_ADDRESS, RECORD_UNKNOWN, END});
 	print_list("release",
 	           (int[]){RELEASE_MOVE, RELEASE_STOP, RELEASE_FAILED, RELEASE_UNFIT, RELEASE_LEAVE,
 	                   RELEASE_FAILBACK, RELEASE_RESTARTED, RELEASE_RETIRED, RELEASE_NETWORK,

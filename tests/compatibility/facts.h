@@ -25,6 +25,6 @@ void print_page(const struct heartbeat *page);
 void print_durable(const struct durable *durable);
 void print_votes(const struct witness_votes *votes);
 void print_memory(const struct shared_memory *memory);
-void print_leftover(const struct leftover *leftover);
+void print_leftover(const struct run_record *leftover);
 /* The constants that are stored, sent or returned as numbers. */
 void print_numbers(void);

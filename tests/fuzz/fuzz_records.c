@@ -22,7 +22,7 @@ static size_t walk(const struct command *command)
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	char text[RECORD_BYTES], name[NAME_BYTES];
-	struct leftover leftover;
+	struct run_record leftover;
 	if (length >= sizeof text)
 		return 0;
 	memcpy(text, bytes, length);

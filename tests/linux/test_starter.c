@@ -277,7 +277,7 @@ START_TEST(no_other_process_is_signalled)
 	ck_assert(starter_kill(getppid(), SIGURG) < 0 && errno == EPERM);
 	ck_assert(starter_kill(0, SIGURG) < 0 && errno == EPERM);
 	ck_assert(starter_kill(-getpgid(0), SIGURG) < 0 && errno == EPERM);
-	ck_assert(procfs_look(getppid(), &parent));
+	ck_assert(procfs_query(getppid(), &parent));
 	ck_assert(!procfs_signal(parent.pid, parent.started, SIGURG));
 }
 END_TEST
@@ -389,7 +389,7 @@ static void strike_as_worker(const char *unit, const char *configured)
 		(void)snprintf(config.resources[0].unit, sizeof config.resources[0].unit, "%s",
 		               configured);
 		confine();
-		(void)starter_strike(unit, (struct service_mark){0});
+		(void)starter_try_kill(unit, (struct service_mark){0});
 		remove_place();
 		_exit(0);
 	}

@@ -545,7 +545,7 @@ MUTANTS = [
     Mutant(
         "owner-not-looked-for",
         "proto/fence/fence.c",
-        "\tlook_for_owner(step, r, &hope);\n",
+        "\tsearch_owner(step, r, &hope);\n",
         "",
         "an owner that was heard is switched off although its voters have forgotten it",
         killers=("proto/fence",),

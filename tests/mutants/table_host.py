@@ -87,10 +87,10 @@ HOST = [
     Mutant(
         "guard-sleeps-on",
         "daemon/enforce/ledger.c",
-        "\tatomic_store(&memory->guard_looks_at, at.ns);\n"
+        "\tatomic_store(&memory->guard_recheck_at, at.ns);\n"
         "\treturn instant_earlier(at, shared_memory_next_end(memory, now));",
         "\tstruct instant next = instant_earlier(at, shared_memory_next_end(memory, now));\n"
-        "\tatomic_store(&memory->guard_looks_at, at.ns);\n\treturn next;",
+        "\tatomic_store(&memory->guard_recheck_at, at.ns);\n\treturn next;",
         "the guard is told of a lease that is stored while it goes to sleep",
         killers=("daemon/ledger_race",),
     ),
@@ -106,10 +106,10 @@ HOST = [
         ),
     ),
     Mutant(
-        "witness-ignores-leftover",
+        "witness-ignores-orphan",
         "proto/lease/voting.c",
-        "bid->claim == CLAIM_SEEKING && has_leftover_of(",
-        "bid->claim == CLAIM_NONE && has_leftover_of(",
+        "bid->claim == CLAIM_SEEKING && has_orphan_of(",
+        "bid->claim == CLAIM_NONE && has_orphan_of(",
         "a witness helps to start no role of which it has a leftover",
         killers=("proto/retire",),
     ),
@@ -122,8 +122,8 @@ HOST = [
         killers=("netns/test_blocked_loop.py::test_the_network_lock_costs_no_lease",),
     ),
     Mutant(
-        "nodes-ignore-leftover",
-        "proto/policy/leftover.c",
+        "nodes-ignore-orphan",
+        "proto/policy/orphan.c",
         "report->phase == PHASE_STOPPING",
         "report->phase == PHASE_STARTING",
         "the nodes wait for a leftover on a member that cannot own its role",

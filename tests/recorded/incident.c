@@ -174,7 +174,7 @@ static void hear(struct scenario *scenario, const struct heartbeat *page, uint8_
 		sender->sign_ns = scenario->now_ns;
 }
 
-static void look_at_event(struct scenario *scenario, uint8_t self, const struct event *event)
+static void inspect_event(struct scenario *scenario, uint8_t self, const struct event *event)
 {
 	const struct scenario_name name = scenario_name(scenario, self);
 	struct scenario_member *seen = &scenario->members[self];
@@ -214,7 +214,7 @@ static void keep_longest(int64_t *longest_ms, struct span took)
 		*longest_ms = took.ns / NS_PER_MS;
 }
 
-static void look_at_decision(struct scenario *scenario, uint8_t self,
+static void inspect_decision(struct scenario *scenario, uint8_t self,
                              const struct decision *decision)
 {
 	const uint8_t role = setup_role_of(&scenario->setup, decision->role);
@@ -241,10 +241,10 @@ void scenario_look(struct scenario *scenario, const struct player *player, int64
 	follow_member(scenario, self, player);
 	if (player->entry.kind != ENTRY_STEP)
 		return;
-	look_at_event(scenario, self, &player->entry.event);
+	inspect_event(scenario, self, &player->entry.event);
 	for (uint16_t i = 0; i < player->effects.count; i++)
 		if (player->effects.items[i].kind == EFFECT_DECISION)
-			look_at_decision(scenario, self, &player->effects.items[i].as.decision);
+			inspect_decision(scenario, self, &player->effects.items[i].as.decision);
 }
 
 enum code scenario_end(struct scenario *scenario, struct error *error)

@@ -168,7 +168,7 @@ static bool device_is_stopped(const void *what)
 {
 	struct watchdog_facts facts;
 	(void)what;
-	return platform_watchdog_look(DEVICE, &facts, NULL) == CODE_OK && !facts.is_running;
+	return platform_watchdog_query(DEVICE, &facts, NULL) == CODE_OK && !facts.is_running;
 }
 
 static void ask_alpha(const char *action)

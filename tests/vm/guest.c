@@ -191,7 +191,7 @@ static void die_and_be_succeeded(void)
 	struct watchdog_facts facts;
 	struct owner owner = make_owner();
 	be_killed_as_owner();
-	if (platform_watchdog_look(DEVICE, &facts, NULL) != CODE_OK || !facts.is_running)
+	if (platform_watchdog_query(DEVICE, &facts, NULL) != CODE_OK || !facts.is_running)
 		box_say("it does not count");
 	watchdog_init(&owner.watchdog, owner.watchdog.timeout, true);
 	obey(&owner);
@@ -205,7 +205,7 @@ static void read_back(void)
 	struct span armed;
 	struct error error;
 	platform_watchdog_init(&device, DEVICE);
-	if (platform_watchdog_look(DEVICE, &facts, &error) != CODE_OK)
+	if (platform_watchdog_query(DEVICE, &facts, &error) != CODE_OK)
 		box_say("failed: %s", error.text);
 	box_say("facts '%s' running %d from %lld to %lld", facts.identity, facts.is_running,
 	        (long long)(facts.shortest.ns / NS_PER_MS),
@@ -220,7 +220,7 @@ static void read_back(void)
 	if (platform_watchdog_disarm(&device, &error) != CODE_OK)
 		box_say("failed: %s", error.text);
 	box_say("running %d",
-	        platform_watchdog_look(DEVICE, &facts, &error) == CODE_OK && facts.is_running);
+	        platform_watchdog_query(DEVICE, &facts, &error) == CODE_OK && facts.is_running);
 	hang();
 }
 

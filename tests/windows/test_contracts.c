@@ -70,7 +70,7 @@ static struct service_view look(struct service_manager *manager)
 {
 	struct service_view view;
 	struct error error;
-	ck_assert_msg(service_look(manager, &view, &error) == CODE_OK, "%s", error.text);
+	ck_assert_msg(service_query(manager, &view, &error) == CODE_OK, "%s", error.text);
 	return view;
 }
 
@@ -180,7 +180,7 @@ START_TEST(a_pending_service_without_a_process_number_is_not_down)
 	for (size_t i = 0; i < sizeof states / sizeof *states; i++) {
 		windows.state = states[i];
 		ck_assert(!service_is_empty(UNIT));
-		ck_assert(!service_strike(UNIT, (struct service_mark){0}, &error));
+		ck_assert(!service_try_kill(UNIT, (struct service_mark){0}, &error));
 		ck_assert(has_processes());
 	}
 }
@@ -258,11 +258,11 @@ START_TEST(an_answer_that_comes_after_its_round_counts_in_the_next)
 	may_answer = CreateEventA(NULL, FALSE, FALSE, NULL);
 	replace("advapi32.dll", "OpenSCManagerW", (void (*)(void))connect_late);
 	while (connections == 0)
-		ck_assert(!service_strike(UNIT, mark, NULL));
-	ck_assert(!service_strike(UNIT, mark, NULL));
+		ck_assert(!service_try_kill(UNIT, mark, NULL));
+	ck_assert(!service_try_kill(UNIT, mark, NULL));
 	ck_assert_int_eq(connections, 1);
 	ck_assert(SetEvent(may_answer));
-	for (int round = 0; !service_strike(UNIT, mark, NULL); round++)
+	for (int round = 0; !service_try_kill(UNIT, mark, NULL); round++)
 		ck_assert_int_lt(round, ROUNDS_MAX);
 }
 END_TEST

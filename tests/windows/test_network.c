@@ -424,7 +424,7 @@ START_TEST(an_interface_without_a_cable_is_down)
 	struct network_link link;
 	ck_assert_int_eq(network_link(network, "Ethernet", &link), LINK_UP);
 	ck_assert_str_eq(link.interface, "Ethernet");
-	ck_assert_uint_eq(link.station[5], ETHERNET);
+	ck_assert_uint_eq(link.mac[5], ETHERNET);
 	windows.links[1].MediaConnectState = MediaConnectStateDisconnected;
 	ck_assert_int_eq(network_link(network, "Ethernet", &link), LINK_DOWN);
 	windows.link_count = 1;

@@ -28,18 +28,18 @@ static void teardown(void)
 	(void)RegDeleteTreeW(HKEY_LOCAL_MACHINE, KEY);
 }
 
-static const uint8_t *digest_of(struct match_look *look)
+static const uint8_t *digest_of(struct match_sample *look)
 {
-	match_look_at(look);
+	match_take_sample(look);
 	ck_assert_msg(look->content.state == MATCH_READ, "%s", look->content.problem);
 	return look->content.digest;
 }
 
 START_TEST(a_value_of_the_registry_is_compared_with_its_type)
 {
-	struct match_look look = {.match = &match};
+	struct match_sample look = {.match = &match};
 	uint8_t before[CONTENT_BYTES];
-	match_look_at(&look);
+	match_take_sample(&look);
 	ck_assert_int_eq(look.content.state, MATCH_MISSING);
 	ck_assert_ptr_nonnull(strstr(look.content.problem, "Endpoint"));
 	set(REG_SZ, L"a", 4);
@@ -80,9 +80,9 @@ static void fill_key(void)
 
 START_TEST(a_key_is_the_same_whatever_the_order_and_the_case_of_its_names)
 {
-	struct match_look look = {.match = &whole};
+	struct match_sample look = {.match = &whole};
 	uint8_t before[CONTENT_BYTES];
-	match_look_at(&look);
+	match_take_sample(&look);
 	ck_assert_int_eq(look.content.state, MATCH_MISSING);
 	fill_key();
 	memcpy(before, digest_of(&look), sizeof before);
@@ -107,7 +107,7 @@ START_TEST(every_change_below_a_key_is_a_difference)
 	    {KEY, L"Port", L"secret", KEY, L"Name", L"443"},
 	    {KEY L"\\Sub\\Deep", L"", L"443", KEY, L"Port", L"x"},
 	};
-	struct match_look look = {.match = &whole};
+	struct match_sample look = {.match = &whole};
 	uint8_t before[CONTENT_BYTES];
 	fill_key();
 	memcpy(before, digest_of(&look), sizeof before);
@@ -124,8 +124,8 @@ END_TEST
 
 static void expect_too_large(void)
 {
-	struct match_look look = {.match = &whole};
-	match_look_at(&look);
+	struct match_sample look = {.match = &whole};
+	match_take_sample(&look);
 	ck_assert_int_eq(look.content.state, MATCH_UNREADABLE);
 	ck_assert_ptr_nonnull(strstr(look.content.problem, "compare a smaller key"));
 	teardown();
@@ -134,7 +134,7 @@ static void expect_too_large(void)
 START_TEST(a_key_is_read_up_to_its_limits_and_refused_beyond_them)
 {
 	static const uint8_t data[REGISTRY_BYTES_MAX];
-	struct match_look look = {.match = &whole};
+	struct match_sample look = {.match = &whole};
 	wchar_t name[MAX_PATH] = KEY;
 	for (unsigned i = 0; i < REGISTRY_DEPTH_MAX; i++)
 		ck_assert_int_eq(wcscat_s(name, MAX_PATH, L"\\d"), 0);

@@ -98,7 +98,7 @@ static struct service_view look(struct service_manager *manager)
 {
 	struct service_view view;
 	struct error error;
-	ck_assert_msg(service_look(manager, &view, &error) == CODE_OK, "%s", error.text);
+	ck_assert_msg(service_query(manager, &view, &error) == CODE_OK, "%s", error.text);
 	return view;
 }
 
@@ -270,7 +270,7 @@ static DWORD WINAPI strike_soon(void *context)
 	struct instant *struck = context;
 	Sleep(KILL_AFTER_MS);
 	*struck = platform_now();
-	while (!service_strike(UNIT, (struct service_mark){0}, NULL))
+	while (!service_try_kill(UNIT, (struct service_mark){0}, NULL))
 		Sleep(1);
 	return 0;
 }
@@ -325,7 +325,7 @@ START_TEST(a_service_that_stays_pending_is_killed)
 		ck_assert(instant_before(platform_now(), end));
 	until(manager, SERVICE_STARTING);
 	ck_assert_uint_eq(WaitForSingleObject(thread, DEATH_MS), WAIT_TIMEOUT);
-	while (!service_strike(STUCK, (struct service_mark){0}, NULL))
+	while (!service_try_kill(STUCK, (struct service_mark){0}, NULL))
 		Sleep(1);
 	ck_assert_uint_eq(WaitForSingleObject(thread, PATIENCE_MS), WAIT_OBJECT_0);
 	/* Some systems do not say that it failed. */
@@ -467,7 +467,7 @@ START_TEST(a_shared_process_is_never_killed)
 	order(manager, ORDER_START);
 	ck_assert(scm_query(service, &status));
 	HANDLE process = OpenProcess(SYNCHRONIZE | PROCESS_TERMINATE, FALSE, status.dwProcessId);
-	ck_assert(!service_strike(UNIT, (struct service_mark){0}, NULL));
+	ck_assert(!service_try_kill(UNIT, (struct service_mark){0}, NULL));
 	ck_assert_int_eq(look(manager).state, SERVICE_UP);
 	order(manager, ORDER_STOP);
 	until_empty(UNIT);
@@ -487,7 +487,7 @@ START_TEST(a_service_that_only_reports_a_shared_process_is_killed)
 	order(manager, ORDER_START);
 	ck_assert(!service_group_is_empty(UNIT));
 	order(manager, ORDER_STOP);
-	(void)service_strike(UNIT, (struct service_mark){0}, NULL);
+	(void)service_try_kill(UNIT, (struct service_mark){0}, NULL);
 	until_empty(UNIT);
 	service_manager_close(manager);
 }

@@ -9,7 +9,7 @@
 #include "tests/world/world.h"
 
 /* As daemon/enforce/guard_link.c does. */
-enum { LOOK_EVERY_MS = 20, LOOKS = 250 };
+enum { POLL_EVERY_MS = 20, LOOKS = 250 };
 
 static bool lists(const struct setup_role *role, uint8_t member)
 {
@@ -110,7 +110,7 @@ void file_change(struct world *world, uint8_t h, uint64_t looks)
 	if (host->state == HOST_RUNNING && (is_enough || looks >= LOOKS))
 		begin_anew(world, h);
 	else if (host_is_up(host))
-		world_plan(world, LOOK_EVERY_MS * INT64_C(1000000),
+		world_plan(world, POLL_EVERY_MS * INT64_C(1000000),
 		           &(struct happening){.kind = HAPPEN_CHANGE,
 		                               .host = h,
 		                               .life = host->life,

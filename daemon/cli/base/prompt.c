@@ -156,7 +156,7 @@ void propose_name(char name[ANSWER_BYTES])
 }
 
 /* Passes this host's externally usable addresses to `wants`, IPv4 first, until it returns true. */
-static void look_at_interfaces(bool (*wants)(void *context, const uv_interface_address_t *at,
+static void inspect_interfaces(bool (*wants)(void *context, const uv_interface_address_t *at,
                                              const struct address *address),
                                void *context)
 {
@@ -190,7 +190,7 @@ static bool take_address(void *context, const uv_interface_address_t *at,
 void propose_address(char address[ANSWER_BYTES])
 {
 	address[0] = '\0';
-	look_at_interfaces(take_address, address);
+	inspect_interfaces(take_address, address);
 }
 
 struct wanted_network {
@@ -218,5 +218,5 @@ void propose_interface(const char *network, char interface[ANSWER_BYTES])
 	struct wanted_network wanted = {.interface = interface};
 	interface[0] = '\0';
 	if (value_network(network, &wanted.address, &wanted.prefix, NULL) == CODE_OK)
-		look_at_interfaces(take_interface, &wanted);
+		inspect_interfaces(take_interface, &wanted);
 }

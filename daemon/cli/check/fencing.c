@@ -81,7 +81,7 @@ static enum code probe_watchdog(const struct config *config, bool daemon_runs, s
 	}
 	code = watchdog_fit(config->setup.timing, config->watchdog_timeout, &timeout, text);
 	if (code == CODE_OK)
-		code = platform_watchdog_look(config->watchdog_device, &facts, text);
+		code = platform_watchdog_query(config->watchdog_device, &facts, text);
 	if (code != CODE_OK)
 		return code;
 	(void)error_set(
@@ -126,7 +126,7 @@ void check_layers(struct check *check)
 	const struct {
 		const char *name;
 		enum config_use use;
-		enum code (*look)(const struct config *, bool, struct error *);
+		enum code (*query)(const struct config *, bool, struct error *);
 	} layers[] = {
 	    {"gate", check->config->gate, probe_gate},
 	    {"lifetime", USE_AUTO, probe_lifetime},
@@ -136,12 +136,12 @@ void check_layers(struct check *check)
 	for (size_t i = 0; i < sizeof layers / sizeof layers[0]; i++) {
 		struct error text;
 
-		if (layers[i].look == probe_lifetime && fallback_exists()) {
+		if (layers[i].query == probe_lifetime && fallback_exists()) {
 			if (gatekeeper_is_needed(check->config))
 				check_fallback(check);
 			continue;
 		}
-		if (layers[i].look(check->config, check->guard != 0, &text) == CODE_OK)
+		if (layers[i].query(check->config, check->guard != 0, &text) == CODE_OK)
 			check_ok(check, layers[i].name, "%s", text.text);
 		else if (layers[i].use == USE_REQUIRED)
 			check_missing(check, layers[i].name, "%s", text.text);

@@ -102,8 +102,8 @@ enum { LIST_BYTES = 128 };
 
 /* An address that is present without a daemon was left by a crash, or belongs to another
  * program. */
-static void check_leftover(struct check *check, struct network *network,
-                           const struct config_resource *resource)
+static void check_orphan(struct check *check, struct network *network,
+                         const struct config_resource *resource)
 {
 	const struct network_address address = vip_address(resource);
 	bool present = false;
@@ -209,7 +209,7 @@ static void check_subinterface(struct check *check, struct network *network,
                                const struct config_resource *resource)
 {
 	const struct network_address address = vip_address(resource);
-	const uint8_t *mac = resource->station;
+	const uint8_t *mac = resource->mac;
 	struct error error;
 
 	if (!network_has_subinterface(&address))
@@ -368,7 +368,7 @@ void check_vip(struct check *check, const struct config_resource *configured)
 	check_arp(check, network, resource);
 	check_interference(check, network, resource);
 	check_dnsmasq(check, network, resource);
-	check_leftover(check, network, configured);
+	check_orphan(check, network, configured);
 	network_close(network);
 }
 

@@ -412,9 +412,9 @@ static void ask_driver(struct check_subject *on, const struct config_resource *c
 {
 	const struct setup *setup = &on->check->config->setup;
 	const struct check_name row = check_name(config->name, "status");
-	const struct resource_site site = {.node = setup->members[setup->self].name};
+	const struct resource_context context = {.node = setup->members[setup->self].name};
 	struct resource resource = {
-	    .config = config, .site = &site, .ops = &replicated_ops, .role = ""};
+	    .config = config, .context = &context, .ops = &replicated_ops, .role = ""};
 	char text[4096], how[PROGRAM_TEXT_BYTES];
 	struct program_result result = {.text = text, .size = sizeof text};
 	struct status_reader reader;

@@ -212,13 +212,13 @@ static void check_conflicts(struct check *check, const cJSON *status)
 	cJSON_ArrayForEach(resource, json_get(status, "resources"))
 	{
 		const cJSON *conflicts = json_get(resource, "conflicts");
-		const char *station = json_string(conflicts, "station", NULL);
+		const char *mac = json_string(conflicts, "station", NULL);
 
-		if (station == NULL || json_double(conflicts, "ago_ms") > RECENT_MS)
+		if (mac == NULL || json_double(conflicts, "ago_ms") > RECENT_MS)
 			continue;
 		check_warning(check, "address",
-		              "%s is not free: station %s claims it; remove the address there",
-		              json_string(resource, "name", "?"), station);
+		              "%s is not free: MAC address %s claims it; remove the address there",
+		              json_string(resource, "name", "?"), mac);
 	}
 }
 
@@ -244,7 +244,7 @@ static void check_strays(struct check *check, const cJSON *status)
 
 /* Warns if a resource's process still uses a replaced library. A library upgrade restarts nothing
  * that the daemon has started. */
-static enum code check_libraries(void *context, const char *name, const struct leftover *record,
+static enum code check_libraries(void *context, const char *name, const struct run_record *record,
                                  struct error *error)
 {
 	char file[LIBRARY_PATH_BYTES];

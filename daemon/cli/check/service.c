@@ -342,7 +342,7 @@ static bool look_up_unit(const char *unit, struct service_view *view)
 		return false;
 	service_spare(manager);
 	const bool is_known =
-	    service_look(manager, view, &error) == CODE_OK && view->state != SERVICE_ABSENT;
+	    service_query(manager, view, &error) == CODE_OK && view->state != SERVICE_ABSENT;
 	service_manager_close(manager);
 	return is_known;
 }

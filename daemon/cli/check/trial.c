@@ -137,9 +137,9 @@ static enum code run(const struct check_subject *on, const struct config_resourc
                      struct program_result *result, struct error *error)
 {
 	const struct setup *setup = &on->check->config->setup;
-	struct resource_site site = {.node = setup->members[setup->self].name};
+	struct resource_context context = {.node = setup->members[setup->self].name};
 	const struct resource resource = {
-	    .config = config, .site = &site, .role = role_of(on->check->config, config)};
+	    .config = config, .context = &context, .role = role_of(on->check->config, config)};
 	struct task_call call;
 	struct user self;
 
@@ -148,7 +148,7 @@ static enum code run(const struct check_subject *on, const struct config_resourc
 	if (!subject_can_act(on))
 		return error_set(error, CODE_DENIED, "not run: this check cannot become its user");
 	if (on->user == NULL && platform_self(&self, NULL) == CODE_OK)
-		site.self = &self;
+		context.self = &self;
 	task_call_fill(&call, &resource, event, command, on->user);
 	call.options.name = "trial";
 	const struct span most = span_ms(config->type == RESOURCE_DNS ? DOMAIN_MS : ONE_MS);
@@ -428,21 +428,21 @@ static void try_command(struct check *check, const char *what, const struct conf
 
 static void check_files(struct check *check, const char *what, const struct config_match *match)
 {
-	struct match_look look = {.match = match};
+	struct match_sample sample = {.match = match};
 	struct certificate certificate;
 	struct error error;
 
 	if (match_in_store(match->certificate) != NULL)
-		look.content.state = MATCH_READ;
+		sample.content.state = MATCH_READ;
 	else
-		match_look_at(&look);
-	if (look.content.state == MATCH_READ && match->certificate[0] != '\0' &&
+		match_take_sample(&sample);
+	if (sample.content.state == MATCH_READ && match->certificate[0] != '\0' &&
 	    certificate_read(match->certificate, 0, &certificate, &error) != CODE_OK)
 		check_warning(check, what, "%s", error.text);
-	else if (look.content.state == MATCH_READ && match->private_key[0] != '\0')
+	else if (sample.content.state == MATCH_READ && match->private_key[0] != '\0')
 		try_command(check, what, match);
 	else
-		report(check, what, &look.content);
+		report(check, what, &sample.content);
 }
 
 /* Checks a match's command in the same way as a resource's command, and then tries it. */

@@ -15,7 +15,7 @@
 
 enum {
 	BACKLOG = 64,
-	LOOK_EVERY_MS = 100,
+	POLL_EVERY_MS = 100,
 	CONNECT_EVERY_MS = 500,
 	HANDSHAKE_MS = 10000, /* the time limit from connecting to the request */
 	STORE_MS = 20000,     /* the minimum wait for all guests to store the file */
@@ -110,7 +110,7 @@ static void refuse(struct visitor *visitor, const char *why)
 
 /* Finishes once every connected guest has stored the file. Guests that left earlier were reported
  * as missed then. */
-static void look_whether_stored(struct inviter *inviter)
+static void check_whether_stored(struct inviter *inviter)
 {
 	size_t stored = 0;
 	for (size_t i = 0; i < INVITER_VISITORS_MAX; i++) {
@@ -238,7 +238,7 @@ static void take_answer(struct visitor *visitor, uint8_t *message, size_t length
 		                   (const char *)message + JOIN_HEAD_BYTES, said);
 	} else if (kind == JOIN_STORED && settings->answered == NULL) {
 		visitor->stage = VISITOR_STORED;
-		look_whether_stored(visitor->inviter);
+		check_whether_stored(visitor->inviter);
 	}
 }
 
@@ -281,7 +281,7 @@ static void left(void *context, const char *why)
 		return;
 	}
 	hooks->missed(hooks->context, &visitor->guest);
-	look_whether_stored(inviter);
+	check_whether_stored(inviter);
 }
 
 /* Returns a free visitor slot, or else drops the oldest stranger and returns that slot. Returns
@@ -345,7 +345,7 @@ static void expire(struct inviter *inviter)
 	finish(inviter, inviter->is_complete ? INVITER_PARTLY : INVITER_EXPIRED);
 }
 
-static void look(uv_timer_t *timer)
+static void examine(uv_timer_t *timer)
 {
 	struct inviter *inviter = timer->data;
 	const struct instant now = platform_now();
@@ -392,7 +392,7 @@ enum code inviter_open(struct inviter **inviter, const struct inviter_settings *
 	(void)uv_tcp_init(settings->loop, &made->listener);
 	(void)uv_timer_init(settings->loop, &made->timer);
 	made->listener.data = made->timer.data = made;
-	(void)uv_timer_start(&made->timer, look, LOOK_EVERY_MS, LOOK_EVERY_MS);
+	(void)uv_timer_start(&made->timer, examine, POLL_EVERY_MS, POLL_EVERY_MS);
 	const enum code code = listen_there(made, error);
 	if (code == CODE_OK)
 		*inviter = made;

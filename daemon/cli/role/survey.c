@@ -27,7 +27,7 @@ struct survey {
 	bool needs_fix;
 };
 
-static void look_at_file(struct survey *survey, const struct options *options)
+static void inspect_file(struct survey *survey, const struct options *options)
 {
 	struct version *version = calloc(1, sizeof *version);
 	struct error error = {.text = "there is no memory for the configuration"};
@@ -55,7 +55,7 @@ enum code survey_service(const char *unit, struct found_service *found, struct e
 	if (code != CODE_OK)
 		return code;
 	service_spare(manager);
-	code = service_look(manager, &view, error);
+	code = service_query(manager, &view, error);
 	service_manager_close(manager);
 	if (code != CODE_OK)
 		return code;
@@ -75,7 +75,7 @@ static void note_change(void *context, const struct service_change *change)
 	survey->needs_fix |= change->is_setting;
 }
 
-static void look_at_service(struct survey *survey, const char *unit)
+static void inspect_service(struct survey *survey, const char *unit)
 {
 	struct found_service found;
 	struct error error;
@@ -170,7 +170,7 @@ static bool find_network(const struct address *address, struct network_of_host *
 	return is_here;
 }
 
-static void look_at_address(struct survey *survey, const struct address *address)
+static void inspect_address(struct survey *survey, const struct address *address)
 {
 	const struct address_string text = address_string(address);
 	struct ping_targets targets = {.count = 1, .items = {{.address = *address}}};
@@ -203,7 +203,7 @@ static void look_at_address(struct survey *survey, const struct address *address
 
 /* --- the name */
 
-static void look_at_name(struct survey *survey, const char *name, const struct address *address,
+static void inspect_name(struct survey *survey, const char *name, const struct address *address,
                          bool registers)
 {
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
@@ -243,7 +243,7 @@ cJSON *survey_member(const struct options *options, const cJSON *question)
 
 	survey.problems = cJSON_AddArrayToObject(survey.answer, "problems");
 	survey.changes = cJSON_AddArrayToObject(survey.answer, "changes");
-	look_at_file(&survey, options);
+	inspect_file(&survey, options);
 	json_bool(survey.answer, "runs",
 	          survey_service(json_string(question, "unit", ""), &found, &(struct error){0}) ==
 	                  CODE_OK &&
@@ -251,9 +251,9 @@ cJSON *survey_member(const struct options *options, const cJSON *question)
 	if (!json_is(question, "is_node") ||
 	    !address_read(json_string(question, "address", ""), &address))
 		return survey.answer;
-	look_at_service(&survey, json_string(question, "unit", ""));
-	look_at_address(&survey, &address);
+	inspect_service(&survey, json_string(question, "unit", ""));
+	inspect_address(&survey, &address);
 	if (name[0] != '\0')
-		look_at_name(&survey, name, &address, json_is(question, "registers"));
+		inspect_name(&survey, name, &address, json_is(question, "registers"));
 	return survey.answer;
 }

@@ -153,7 +153,7 @@ static bool add_seeding(struct plan *plan, uint8_t index)
 	return true;
 }
 
-static enum code add_copy(void *context, const char *name, const struct leftover *record,
+static enum code add_copy(void *context, const char *name, const struct run_record *record,
                           struct error *error)
 {
 	struct plan *plan = context;

@@ -95,7 +95,7 @@ static void report_all(const struct preview *preview, struct preview_listener li
 		     instance_users(instances, &instances->all[record->successor]) == 0))
 			listener.each(listener.context,
 			              record->is.is_everywhere ? ROLES_MAX : record->role,
-			              preview->records.all[k].leftover.resource, PREVIEW_STOPPED);
+			              preview->records.all[k].record.resource, PREVIEW_STOPPED);
 	}
 }
 
@@ -105,7 +105,7 @@ enum code reload_preview(const struct cleanup_options *asked, uint64_t stopped,
 	struct preview preview = {0};
 	struct cleaning cleaning;
 	enum code code = clean_begin(&cleaning, asked, error);
-	cleaning.site.handover = handover_open(asked->run_dir, NULL, NULL);
+	cleaning.context.handover = handover_open(asked->run_dir, NULL, NULL);
 	for (uint8_t r = 0; r < asked->config->setup.role_count; r++)
 		stopped |= (uint64_t)asked->config->setup.roles[r].retired << r;
 	if (code == CODE_OK)
@@ -126,7 +126,7 @@ enum code reload_preview(const struct cleanup_options *asked, uint64_t stopped,
 	records_clear(&preview.records);
 	history_close(&preview.histories);
 	table_close(&preview.table);
-	handover_close(cleaning.site.handover);
+	handover_close(cleaning.context.handover);
 	clean_end(&cleaning);
 	return code;
 }

@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 
 enum preview_change {
 	PREVIEW_KEPT,

@@ -37,7 +37,7 @@ static const struct cli_option from_option = {
     .name = "--from", .value = "FILE", .help = "send this file, also to this host"};
 
 struct push {
-	struct target_site site;
+	struct target_context context;
 	const char *action;           /* "push" or "rollback" */
 	const char *invited;          /* a member that already has the file, or NULL */
 	const struct push_edit *edit; /* NULL if the pushed version is a file on this host */
@@ -91,14 +91,14 @@ static enum exit_code find_targets(struct push *push, const struct setup *setup)
 {
 	struct turns turns = {0};
 	cJSON *status = NULL;
-	enum exit_code result = client_status(push->site.options, &status);
+	enum exit_code result = client_status(push->context.options, &status);
 
 	for (uint8_t i = 0; i < setup->member_count; i++)
 		if (!setup->members[i].is_passive)
 			turns_add(&turns, status, setup->members[i].name,
 			          setup->members[i].is_node);
 	if (result == EXIT_DONE &&
-	    !turns_leave_out(&turns, status, "config", push->site.options->without))
+	    !turns_leave_out(&turns, status, "config", push->context.options->without))
 		result = EXIT_REFUSED;
 	for (unsigned i = 0; i < turns.count; i++)
 		add_target(push, &turns.items[i], status);
@@ -130,13 +130,13 @@ static void print_word(const char *word, FILE *out)
 static void print_command(const struct push *push, const char *action, const char *without,
                           FILE *out)
 {
-	const struct transport *transport = &push->site.reach->transport;
-	const char *from = option_text(push->site.options, &from_option);
-	const bool is_forward = strcmp(action, "push") == 0 && !push->site.is_back;
+	const struct transport *transport = &push->context.reach->transport;
+	const char *from = option_text(push->context.options, &from_option);
+	const bool is_forward = strcmp(action, "push") == 0 && !push->context.is_back;
 
 	/* This host's file is still the previous version, so a push is what goes back. */
 	if (from != NULL &&
-	    version_read_meaning(from) != version_read_meaning(push->site.options->config))
+	    version_read_meaning(from) != version_read_meaning(push->context.options->config))
 		action = "push";
 	/* Without a command, a rollback concerns only this host. */
 	if (transport->count == 0 && strcmp(action, "rollback") == 0) {
@@ -148,7 +148,7 @@ static void print_command(const struct push *push, const char *action, const cha
 		(void)fputs(" --from", out);
 		print_word(from, out);
 	}
-	(void)fprintf(out, "%s%s%s%s", push->site.options->force ? " --force" : "",
+	(void)fprintf(out, "%s%s%s%s", push->context.options->force ? " --force" : "",
 	              without != NULL ? " --without " : "", without != NULL ? without : "",
 	              transport->count > 0 ? " --" : "");
 	for (int i = 0; i < transport->count; i++)
@@ -175,7 +175,7 @@ static void print_states(const struct push *push)
 	    [TARGET_LEFT_OUT] = "left out: uses the previous configuration",
 	};
 
-	const char *without = push->site.options->without;
+	const char *without = push->context.options->without;
 	/* A rollback exchanges the two files of this host when its turn comes. */
 	const char *on = push->action, *back = "rollback";
 
@@ -195,10 +195,10 @@ static void print_states(const struct push *push)
 
 static void print_left_out(const struct push *push)
 {
-	if (push->site.options->without == NULL)
+	if (push->context.options->without == NULL)
 		return;
 	(void)printf("\nLeft out: %s. To send them the file when they are back:\n\n",
-	             push->site.options->without);
+	             push->context.options->without);
 	print_command(push, "push", NULL, stdout);
 }
 
@@ -207,7 +207,7 @@ static void print_left_out(const struct push *push)
 static void discard_all(struct push *push)
 {
 	for (unsigned i = 0; i < push->count; i++)
-		target_discard(&push->site, &push->targets[i]);
+		target_discard(&push->context, &push->targets[i]);
 }
 
 /* Asks every member, so that one run reports every refusal. */
@@ -217,8 +217,8 @@ static enum exit_code stage_all(struct push *push)
 
 	for (unsigned i = 0; i < push->count; i++)
 		if (push->targets[i].state == TARGET_UNCHANGED)
-			is_accepted &= target_stage(&push->site, &push->targets[i]);
-	if (is_accepted && !push->site.options->dry_run)
+			is_accepted &= target_stage(&push->context, &push->targets[i]);
+	if (is_accepted && !push->context.options->dry_run)
 		return EXIT_DONE;
 	discard_all(push);
 	if (push->edit != NULL) /* the calling command reports the result */
@@ -243,7 +243,7 @@ static enum exit_code switch_some(struct push *push, const struct target **waits
 
 		if (target->state != TARGET_STAGED)
 			continue;
-		switch (target_switch(&push->site, target)) {
+		switch (target_switch(&push->context, target)) {
 		case TARGET_DONE:
 			*is_any = true;
 			if (push->verification != NULL && target->state == TARGET_SWITCHED &&
@@ -264,7 +264,7 @@ static enum exit_code switch_some(struct push *push, const struct target **waits
  * the other has switched. */
 static enum exit_code switch_all(struct push *push)
 {
-	struct instant end = wait_deadline(push->site.options->timeout);
+	struct instant end = wait_deadline(push->context.options->timeout);
 	const struct target *waits = NULL;
 	bool is_any = false;
 
@@ -272,7 +272,7 @@ static enum exit_code switch_all(struct push *push)
 		if (waits == NULL)
 			return EXIT_DONE;
 		if (is_any)
-			end = wait_deadline(push->site.options->timeout);
+			end = wait_deadline(push->context.options->timeout);
 		if (!wait_again(end, ASK_AGAIN_MS)) {
 			(void)fprintf(stderr, "%s: %s\n", waits->name, waits->why);
 			break;
@@ -299,7 +299,7 @@ static bool stage_again(struct push *push)
 			continue;
 		target->state = target->is_known ? TARGET_UNCHANGED : TARGET_LEFT_OUT;
 		if (target->is_known)
-			is_accepted &= target_stage(&push->site, target);
+			is_accepted &= target_stage(&push->context, target);
 		else
 			(void)printf("%s: not in the previous configuration: stop its daemon\n",
 			             target->name);
@@ -320,12 +320,12 @@ static void go_back(struct push *push, const struct version *before,
 	(void)fputs("failoverd: config: going back to the previous configuration\n", stderr);
 	if (push->edit != NULL) {
 		discard_all(push);
-		push->site.replaces = push->site.version->digest;
+		push->context.replaces = push->context.version->digest;
 	}
-	push->site.is_back = true;
-	push->site.is_forced |= push->is_new; /* a push that fails retires no key */
-	push->site.version = before;
-	push->site.config_digest = version_meaning(before);
+	push->context.is_back = true;
+	push->context.is_forced |= push->is_new; /* a push that fails retires no key */
+	push->context.version = before;
+	push->context.config_digest = version_meaning(before);
 	if (!stage_again(push) || switch_all(push) != EXIT_DONE) {
 		discard_all(push);
 		(void)fputs("failoverd: config: not all members have gone back: `failoverd check "
@@ -335,7 +335,7 @@ static void go_back(struct push *push, const struct version *before,
 		(void)fputs(push->edit != NULL ? "\n" : " When the cause is fixed:\n\n", stderr);
 		if (push->edit == NULL)
 			print_command(push, has_switched_here(push) ? "push" : "rollback",
-			              push->site.options->without, stderr);
+			              push->context.options->without, stderr);
 		return;
 	}
 	const bool is_up = verification_wait_restored(verification);
@@ -344,7 +344,7 @@ static void go_back(struct push *push, const struct version *before,
 	              is_up ? "and the roles are up again" : "but not all roles are up");
 	if (push->edit == NULL)
 		(void)fprintf(stderr, "; the file that failed is %s.previous",
-		              push->site.options->config);
+		              push->context.options->config);
 	(void)fputc('\n', stderr);
 }
 
@@ -369,7 +369,7 @@ static enum exit_code switch_and_verify(struct push *push, const struct version 
 		const struct target *target = &push->targets[i];
 
 		if (target->differs && target->state != TARGET_LEFT_OUT &&
-		    target_uses(&push->site, target, version_meaning(push->site.version)))
+		    target_uses(&push->context, target, version_meaning(push->context.version)))
 			verification_note_ahead(verification, target->name);
 	}
 	if (push->edit != NULL)
@@ -392,7 +392,7 @@ static enum exit_code switch_and_verify(struct push *push, const struct version 
 
 static bool is_used_here(const struct push *push, const struct version *version)
 {
-	const struct options *options = push->site.options;
+	const struct options *options = push->context.options;
 	const uint64_t in_use = client_local_digest(options->run_dir, options->timeout, 0);
 
 	return in_use != 0 && in_use == version_local_meaning(version);
@@ -405,7 +405,7 @@ static bool is_used_elsewhere(const struct push *push, const struct version *ver
 		const struct target *target = &push->targets[i];
 
 		if (target->differs && target->state != TARGET_LEFT_OUT &&
-		    target_uses(&push->site, target, version_meaning(version)))
+		    target_uses(&push->context, target, version_meaning(version)))
 			return true;
 	}
 	return false;
@@ -417,7 +417,7 @@ static bool find_replaced(const struct push *push, struct version *version)
 	struct versions versions;
 	const char *const paths[] = {versions.file, versions.applied, versions.previous};
 
-	if (versions_name(&versions, push->site.options->config, NULL) != CODE_OK)
+	if (versions_name(&versions, push->context.options->config, NULL) != CODE_OK)
 		return false;
 	for (size_t i = 0; i < sizeof paths / sizeof *paths; i++)
 		if (version_read(paths[i], version, NULL) == CODE_OK &&
@@ -436,14 +436,14 @@ static enum exit_code commit(struct push *push)
 {
 	struct version *before = calloc(1, sizeof *before);
 	const bool is_known = before != NULL && find_replaced(push, before);
-	const struct version *after = push->site.version;
+	const struct version *after = push->context.version;
 	struct verification *verification =
-	    verification_open(push->site.options, is_known ? before : NULL, after, push->is_new);
+	    verification_open(push->context.options, is_known ? before : NULL, after, push->is_new);
 	const enum exit_code result =
 	    verification == NULL ? EXIT_REFUSED
 				 : switch_and_verify(push, is_known ? before : NULL, verification);
 
-	push->site.version = after;
+	push->context.version = after;
 	verification_close(verification);
 	free(before);
 	return result;
@@ -453,12 +453,12 @@ static enum exit_code commit(struct push *push)
 static enum exit_code check_roles(const struct push *push, const struct config *config)
 {
 	cJSON *status = NULL;
-	const enum exit_code result = client_status(push->site.options, &status);
+	const enum exit_code result = client_status(push->context.options, &status);
 
 	if (result != EXIT_DONE)
 		return result;
 	const struct edit_verdict verdict =
-	    judge_edit(push->site.options, config, status, EDIT_DEADLOCK | EDIT_OUTAGE);
+	    judge_edit(push->context.options, config, status, EDIT_DEADLOCK | EDIT_OUTAGE);
 
 	cJSON_Delete(status);
 	if (verdict.objection == EDIT_ACCEPTED)
@@ -475,13 +475,13 @@ static enum exit_code run(struct push *push, struct config *config)
 
 	if (result != EXIT_DONE)
 		return result;
-	push->is_new = !is_used_here(push, push->site.version);
+	push->is_new = !is_used_here(push, push->context.version);
 	/* A rollback to the configuration that is already in use needs no check. */
-	if (push->is_new || !push->site.is_back)
+	if (push->is_new || !push->context.is_back)
 		result = check_roles(push, config);
 	if (result == EXIT_DONE)
 		result = stage_all(push);
-	if (result != EXIT_DONE || push->site.options->dry_run)
+	if (result != EXIT_DONE || push->context.options->dry_run)
 		return result;
 	result = push->edit == NULL || push->edit->before_switch(push->edit->context)
 	             ? commit(push)
@@ -511,7 +511,7 @@ static enum exit_code bring(const struct options *options, const char *action, c
 	         (result = reach_open(&reach, options, &host->config)) == EXIT_DONE) {
 		push->action = action;
 		push->invited = invited;
-		push->site = (struct target_site){
+		push->context = (struct target_context){
 		    .options = options,
 		    .reach = &reach,
 		    .version = version,
@@ -540,15 +540,16 @@ enum exit_code config_push_edit(const struct options *options, const struct push
 	} else {
 		push->action = "push";
 		push->edit = edit;
-		push->site = (struct target_site){.options = options,
-		                                  .reach = edit->reach,
-		                                  .version = edit->version,
-		                                  .config_digest = config->setup.config_digest,
-		                                  .replaces = edit->base->digest,
-		                                  .new_service = edit->service,
-		                                  .unfixed = edit->unfixed,
-		                                  .is_quiet = !options->dry_run,
-		                                  .problems = edit->problems};
+		push->context =
+		    (struct target_context){.options = options,
+		                            .reach = edit->reach,
+		                            .version = edit->version,
+		                            .config_digest = config->setup.config_digest,
+		                            .replaces = edit->base->digest,
+		                            .new_service = edit->service,
+		                            .unfixed = edit->unfixed,
+		                            .is_quiet = !options->dry_run,
+		                            .problems = edit->problems};
 		result = run(push, config);
 	}
 	free(config);

@@ -21,7 +21,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/state/applied.h"
 
-enum { LOOK_EVERY_MS = 20 };
+enum { POLL_EVERY_MS = 20 };
 
 static const struct cli_option keep_config_option = {
     .name = "--keep-config", .help = "switch only the binary, and apply no edit"};
@@ -78,7 +78,7 @@ static enum exit_code wait_for_another(const struct options *options, double bef
 			            stderr);
 			return EXIT_NOT_RUNNING;
 		}
-	} while ((!is_new || now.is_starting) && wait_again(until, LOOK_EVERY_MS));
+	} while ((!is_new || now.is_starting) && wait_again(until, POLL_EVERY_MS));
 	if (is_new) {
 		(void)printf("process %.0f replaced process %.0f\n", now.pid, before);
 		return EXIT_DONE;

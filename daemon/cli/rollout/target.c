@@ -33,50 +33,50 @@ static void talk_end(struct talk *talk)
 }
 
 /* Fills in the words that follow the digest, MORE_WORDS at most. */
-static void add_words(const struct target_site *site, const struct target *target,
+static void add_words(const struct target_context *context, const struct target *target,
                       const char *action, const char **more)
 {
 	const bool is_receive = strcmp(action, "receive") == 0;
 
 	if (strcmp(action, "discard") == 0)
 		return;
-	if (is_receive && (site->is_private || file_is_private(site->options->config)))
+	if (is_receive && (context->is_private || file_is_private(context->options->config)))
 		*more++ = RECEIVE_PRIVATE;
-	if (is_receive && site->is_forced)
+	if (is_receive && context->is_forced)
 		*more++ = "--force";
-	if (!is_receive && site->is_back)
+	if (!is_receive && context->is_back)
 		*more++ = SWITCH_BACK;
-	if (site->replaces != NULL) {
+	if (context->replaces != NULL) {
 		*more++ = "--replaces";
-		*more++ = site->replaces;
+		*more++ = context->replaces;
 	}
-	if (!is_receive || site->new_service == NULL)
+	if (!is_receive || context->new_service == NULL)
 		return;
 	*more++ = "--new-service";
-	*more++ = site->new_service;
-	if (turns_is_listed(site->unfixed, target->name))
+	*more++ = context->new_service;
+	if (turns_is_listed(context->unfixed, target->name))
 		*more = "--unfixed";
 }
 
 /* Runs `failoverd internal ACTION` on the member. `digest` is NULL if the action has no operands.
  * The step may take `limits` times --timeout. */
-static void ask(const struct target_site *site, const struct target *target, const char *action,
-                const char *digest, int limits, struct talk *talk)
+static void ask(const struct target_context *context, const struct target *target,
+                const char *action, const char *digest, int limits, struct talk *talk)
 {
 	char timeout[SPAN_TEXT_BYTES];
 	const bool has_input = strcmp(action, "receive") == 0;
 	const char *words[FIXED_WORDS + MORE_WORDS + 1] = {"failoverd", "internal", action,
 	                                                   "--timeout", timeout,    digest};
-	const struct transport_pipes pipes = {.input = has_input ? site->version->text : NULL,
-	                                      .length = has_input ? site->version->length : 0,
+	const struct transport_pipes pipes = {.input = has_input ? context->version->text : NULL,
+	                                      .length = has_input ? context->version->length : 0,
 	                                      .output = &talk->output,
 	                                      .problems = &talk->problems};
-	const struct span limit = span_times(site->options->timeout, limits);
+	const struct span limit = span_times(context->options->timeout, limits);
 
-	add_words(site, target, action, words + FIXED_WORDS);
-	span_text(site->options->timeout, timeout);
+	add_words(context, target, action, words + FIXED_WORDS);
+	span_text(context->options->timeout, timeout);
 	*talk = (struct talk){0};
-	talk->code = reach_run(site->reach, target->name, words, &pipes, limit);
+	talk->code = reach_run(context->reach, target->name, words, &pipes, limit);
 }
 
 /* Returns the rest of the output line that starts with `word`, or NULL. */
@@ -91,18 +91,19 @@ static const char *find_answer(const struct talk *talk, const char *word)
 	return line == NULL ? NULL : line + strlen(word);
 }
 
-static bool has_answered(const struct target_site *site, const struct talk *talk, const char *word)
+static bool has_answered(const struct target_context *context, const struct talk *talk,
+                         const char *word)
 {
-	const char *digest = find_answer(talk, word), *expected = site->version->digest;
+	const char *digest = find_answer(talk, word), *expected = context->version->digest;
 
 	return digest != NULL && strncmp(digest, expected, strlen(expected)) == 0;
 }
 
-static void print_failure(const struct target_site *site, const struct target *target,
+static void print_failure(const struct target_context *context, const struct target *target,
                           const char *what, const struct talk *talk)
 {
-	if (site->problems != NULL)
-		buffer_add(site->problems, "%s: %s: %s\n", target->name, what,
+	if (context->problems != NULL)
+		buffer_add(context->problems, "%s: %s: %s\n", target->name, what,
 		           talk->problems.text != NULL ? talk->problems.text : "no answer");
 	transport_print(stderr, target->name, talk->problems.text, '\0');
 	(void)fprintf(stderr, "%s: %s", target->name, what);
@@ -115,53 +116,54 @@ static void print_failure(const struct target_site *site, const struct target *t
 	(void)fputc('\n', stderr);
 }
 
-bool target_stage(const struct target_site *site, struct target *target)
+bool target_stage(const struct target_context *context, struct target *target)
 {
 	struct talk talk;
 
-	ask(site, target, "receive", site->version->digest, 1, &talk);
-	if (talk.code == 0 && has_answered(site, &talk, ANSWER_STAGED)) {
+	ask(context, target, "receive", context->version->digest, 1, &talk);
+	if (talk.code == 0 && has_answered(context, &talk, ANSWER_STAGED)) {
 		const char *rest = strchr(find_answer(&talk, ANSWER_STAGED), '\n');
 
 		target->state = TARGET_STAGED;
-		if (!site->is_quiet) {
+		if (!context->is_quiet) {
 			(void)printf("%s: accepts it\n", target->name);
 			/* The settings are the same on all members, so print them once. */
 			transport_print(stdout, target->name, rest == NULL ? "" : rest + 1,
-			                target->is_self && site->new_service == NULL ? '\0' : '[');
+			                target->is_self && context->new_service == NULL ? '\0'
+			                                                                : '[');
 		}
 	} else {
-		print_failure(site, target, "not accepted", &talk);
+		print_failure(context, target, "not accepted", &talk);
 	}
 	(void)fflush(stdout);
 	talk_end(&talk);
 	return target->state == TARGET_STAGED;
 }
 
-void target_discard(const struct target_site *site, struct target *target)
+void target_discard(const struct target_context *context, struct target *target)
 {
 	struct talk talk;
 
 	if (target->state != TARGET_STAGED)
 		return;
 	/* What cannot be removed now is replaced by the next file that is sent there. */
-	ask(site, target, "discard", site->replaces != NULL ? site->version->digest : NULL, 1,
-	    &talk);
+	ask(context, target, "discard", context->replaces != NULL ? context->version->digest : NULL,
+	    1, &talk);
 	target->state = TARGET_UNCHANGED;
 	talk_end(&talk);
 }
 
 /* --- switch */
 
-bool target_uses(const struct target_site *site, const struct target *target, uint64_t digest)
+bool target_uses(const struct target_context *context, const struct target *target, uint64_t digest)
 {
 	const struct gather_question question = {"config", "facts", target->name,
-	                                         site->options->timeout};
+	                                         context->options->timeout};
 	char text[DIGEST_TEXT_BYTES];
 	cJSON *found = NULL;
 
 	(void)snprintf(text, sizeof text, "%016" PRIx64, digest);
-	if (gather(site->options, &question, &found) != EXIT_DONE)
+	if (gather(context->options, &question, &found) != EXIT_DONE)
 		return false;
 	const cJSON *member = json_named(json_get(found, "members"), target->name);
 	const bool is_used = json_equals(json_get(member, "document"), "config", text);
@@ -171,12 +173,12 @@ bool target_uses(const struct target_site *site, const struct target *target, ui
 
 /* Waits until the member reports the new configuration over the cluster network, which also proves
  * that it and this host hear each other. */
-static bool wait_until_used(const struct target_site *site, const struct target *target)
+static bool wait_until_used(const struct target_context *context, const struct target *target)
 {
-	const struct instant end = wait_deadline(site->options->timeout);
+	const struct instant end = wait_deadline(context->options->timeout);
 
 	do {
-		if (target_uses(site, target, site->config_digest))
+		if (target_uses(context, target, context->config_digest))
 			return true;
 	} while (wait_again(end, ASK_AGAIN_MS));
 	(void)fprintf(stderr,
@@ -186,14 +188,14 @@ static bool wait_until_used(const struct target_site *site, const struct target 
 	return false;
 }
 
-static enum target_answer read_answer(const struct target_site *site, struct target *target,
+static enum target_answer read_answer(const struct target_context *context, struct target *target,
                                       const struct talk *talk)
 {
 	const char *why = find_answer(talk, ANSWER_WAITS);
 
-	if (talk->code == 0 && has_answered(site, talk, ANSWER_SWITCHED))
+	if (talk->code == 0 && has_answered(context, talk, ANSWER_SWITCHED))
 		target->state = TARGET_SWITCHED;
-	else if (talk->code == 0 && has_answered(site, talk, ANSWER_INSTALLED))
+	else if (talk->code == 0 && has_answered(context, talk, ANSWER_INSTALLED))
 		target->state = TARGET_INSTALLED;
 	else if (why != NULL) {
 		(void)snprintf(target->why, sizeof target->why, "%.*s", (int)strcspn(why, "\n"),
@@ -206,24 +208,24 @@ static enum target_answer read_answer(const struct target_site *site, struct tar
 		target->state = talk->code == EXIT_REFUSED || talk->code == EXIT_CONFIG
 		                    ? TARGET_STAGED
 		                    : TARGET_UNKNOWN;
-		print_failure(site, target, "not switched", talk);
+		print_failure(context, target, "not switched", talk);
 		return TARGET_FAILED;
 	}
 	return TARGET_DONE;
 }
 
-enum target_answer target_switch(const struct target_site *site, struct target *target)
+enum target_answer target_switch(const struct target_context *context, struct target *target)
 {
 	struct talk talk;
 
 	/* The member queries its daemon and waits for the new daemon, up to --timeout for each.
 	 * Interrupting the member would leave its state unknown. */
-	ask(site, target, "switch", site->version->digest, 3, &talk);
-	enum target_answer answer = read_answer(site, target, &talk);
+	ask(context, target, "switch", context->version->digest, 3, &talk);
+	enum target_answer answer = read_answer(context, target, &talk);
 	if (answer == TARGET_DONE && target->state == TARGET_SWITCHED && target->is_known &&
-	    !wait_until_used(site, target))
+	    !wait_until_used(context, target))
 		answer = TARGET_FAILED;
-	if (answer == TARGET_DONE && site->is_back && site->replaces != NULL)
+	if (answer == TARGET_DONE && context->is_back && context->replaces != NULL)
 		(void)printf("%s: has gone back\n", target->name);
 	else if (answer == TARGET_DONE)
 		(void)printf("%s: %s\n", target->name,

@@ -31,7 +31,7 @@ struct target {
 };
 
 /* The settings that all targets of a push share. All pointers are borrowed. */
-struct target_site {
+struct target_context {
 	const struct options *options;
 	struct reach *reach;
 	const struct version *version;
@@ -50,15 +50,16 @@ struct target_site {
 
 /* Has the member check the file and stage it; prints what it would change there, or why the member
  * refused. */
-bool target_stage(const struct target_site *site, struct target *target);
+bool target_stage(const struct target_context *context, struct target *target);
 /* Removes the file that the member has staged. */
-void target_discard(const struct target_site *site, struct target *target);
+void target_discard(const struct target_context *context, struct target *target);
 
 enum target_answer { TARGET_DONE, TARGET_WAITS, TARGET_FAILED };
 /* Makes the member switch to the staged file, and waits until its daemon reports using the file.
  * TARGET_WAITS means that nothing has changed and another member has to switch first. */
-enum target_answer target_switch(const struct target_site *site, struct target *target);
+enum target_answer target_switch(const struct target_context *context, struct target *target);
 
 /* Returns whether the member's daemon uses the configuration with this digest (config/digest.h),
  * according to its answer to the local daemon. */
-bool target_uses(const struct target_site *site, const struct target *target, uint64_t digest);
+bool target_uses(const struct target_context *context, const struct target *target,
+                 uint64_t digest);

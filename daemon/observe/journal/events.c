@@ -444,7 +444,7 @@ static enum ending how_it_ended(const struct journal_entry *before, const char *
 		return was_orderly ? ENDED_START : ENDED_KILLED;
 	if (was_orderly && strcmp(before->reason, "replaced") != 0)
 		return ENDED_BOOT;
-	return platform_watchdog_look(device, &watchdog, NULL) == CODE_OK && watchdog.caused_boot
+	return platform_watchdog_query(device, &watchdog, NULL) == CODE_OK && watchdog.caused_boot
 	           ? ENDED_WATCHDOG
 	           : ENDED_POWER;
 }

@@ -34,7 +34,7 @@ static_assert(CONTENT_BYTES == crypto_generichash_BYTES, "a digest has room");
 
 /* One scan of all files of a match. */
 struct round {
-	struct match_look *look;
+	struct match_sample *sample;
 	uint8_t mark[CONTENT_BYTES];
 	int64_t newest_s; /* when the most recently changed file changed */
 	unsigned files;
@@ -102,7 +102,7 @@ static enum code read_pieces(uv_file file, const char *path, crypto_generichash_
 	uint64_t total = 0;
 	char *piece = malloc(PIECE_BYTES);
 	ssize_t length = piece == NULL ? UV_ENOMEM : 1;
-	while (length > 0 && total <= LOOK_BYTES_MAX) {
+	while (length > 0 && total <= SAMPLE_BYTES_MAX) {
 		const uv_buf_t buffer = uv_buf_init(piece, PIECE_BYTES);
 		uv_fs_t request;
 		length = uv_fs_read(NULL, &request, file, &buffer, 1, -1, NULL);
@@ -198,7 +198,7 @@ static enum code each_file(struct round *round,
                                             struct error *error),
                            struct error *error)
 {
-	const struct config_match *match = round->look->match;
+	const struct config_match *match = round->sample->match;
 	if (match->glob[0] != '\0')
 		return each_of_glob(round, match->glob, act, error);
 	return act(round, match_path(match), error);
@@ -222,7 +222,7 @@ static void add_entry(void *sum, const uint8_t *bytes, size_t length)
 
 /* Digests a whole registry key, and writes an outline that helps to find a difference but holds
  * none of the data. */
-static void look_at_key(const char *path, struct match_content *content)
+static void inspect_key(const char *path, struct match_content *content)
 {
 	struct registry_walk walk = {.found = add_entry, .context = content->digest};
 	struct error error = {0};
@@ -243,10 +243,10 @@ static void look_at_key(const char *path, struct match_content *content)
 
 /* Digests a registry value or a service account. These are read every time: that is cheap, and they
  * have no modification time. */
-static void look_at_windows(struct match_look *look)
+static void inspect_windows(struct match_sample *sample)
 {
-	const struct config_match *match = look->match;
-	struct match_content *content = &look->content;
+	const struct config_match *match = sample->match;
+	struct match_content *content = &sample->content;
 	uint8_t *bytes = malloc(PIECE_BYTES);
 	size_t length = 0;
 	struct error error = {0};
@@ -266,7 +266,7 @@ static void look_at_windows(struct match_look *look)
 	/* A final backslash names the default value. */
 	if (code == CODE_NOT_FOUND && match->registry[0] != '\0' &&
 	    match->registry[strlen(match->registry) - 1] != '\\')
-		look_at_key(match->registry, content);
+		inspect_key(match->registry, content);
 }
 
 static enum code digest_version(struct round *round, const char *path, struct error *error)
@@ -279,36 +279,36 @@ static enum code digest_version(struct round *round, const char *path, struct er
 
 static enum code read_all(struct round *round, struct error *error)
 {
-	if (round->look->match->file_version[0] != '\0')
+	if (round->sample->match->file_version[0] != '\0')
 		return each_file(round, digest_version, error);
 	if (round->files == 0)
 		return error_set(error, CODE_NOT_FOUND, "%s: no such file",
-		                 round->look->match->glob);
-	if (round->bytes > LOOK_BYTES_MAX)
+		                 round->sample->match->glob);
+	if (round->bytes > SAMPLE_BYTES_MAX)
 		return error_set(error, CODE_TOO_LARGE, "more than %d MiB to compare",
-		                 LOOK_BYTES_MAX / 1024 / 1024);
+		                 SAMPLE_BYTES_MAX / 1024 / 1024);
 	return each_file(round, digest_file, error);
 }
 
-void match_look_at(struct match_look *look)
+void match_take_sample(struct match_sample *sample)
 {
-	struct round round = {.look = look};
-	struct match_content *content = &look->content;
+	struct round round = {.sample = sample};
+	struct match_content *content = &sample->content;
 	struct error error = {0};
-	if (match_path(look->match) == NULL) {
-		look_at_windows(look);
+	if (match_path(sample->match) == NULL) {
+		inspect_windows(sample);
 		return;
 	}
 	enum code code = each_file(&round, mark_file, &error);
-	if (code == CODE_OK && look->is_settled &&
-	    memcmp(look->mark, round.mark, CONTENT_BYTES) == 0)
+	if (code == CODE_OK && sample->is_settled &&
+	    memcmp(sample->mark, round.mark, CONTENT_BYTES) == 0)
 		return;
 	const int64_t now_s = wall_clock_s();
-	memcpy(look->mark, round.mark, CONTENT_BYTES);
+	memcpy(sample->mark, round.mark, CONTENT_BYTES);
 	content->ends_ms = INT64_MAX;
 	if (code == CODE_OK)
 		code = read_all(&round, &error);
-	look->is_settled = code == CODE_OK && now_s - round.newest_s > SETTLED_S;
+	sample->is_settled = code == CODE_OK && now_s - round.newest_s > SETTLED_S;
 	memcpy(content->digest, round.digest, CONTENT_BYTES);
 	conclude(content, code, &error);
 }

@@ -20,7 +20,7 @@ enum {
 	CONTENT_BYTES = 32,
 	GLOB_FILES_MAX = 1000, /* more files would be a growing directory, not configuration */
 	/* The size limit for all files of a match together, which takes a second or two to read. */
-	LOOK_BYTES_MAX = 512 * 1024 * 1024,
+	SAMPLE_BYTES_MAX = 512 * 1024 * 1024,
 };
 
 /* What a node has for a match. */
@@ -35,7 +35,7 @@ struct match_content {
 	};
 };
 
-struct match_look {
+struct match_sample {
 	/* borrowed; never a match on a command or a certificate store */
 	const struct config_match *match;
 	/* A digest of names, sizes and times: unchanged files are not read again. */
@@ -53,7 +53,7 @@ bool match_name_fits(const char *pattern, const char *name);
 
 /* Updates look->content. Blocks as long as the disk does, so the daemon calls it in the scanner's
  * thread. */
-void match_look_at(struct match_look *look);
+void match_take_sample(struct match_sample *sample);
 
 /* --- commands, one at a time */
 

@@ -37,7 +37,7 @@ struct scanner {
 		struct scanner *scanner;
 		const char *pattern; /* the file names in the directory that matter */
 	} watches[CONFIG_MATCHES_MAX];
-	struct match_look looks[CONFIG_MATCHES_MAX];
+	struct match_sample samples[CONFIG_MATCHES_MAX];
 
 	atomic_bool is_locked; /* protects `is_new` and `contents` */
 	bool is_new;
@@ -54,7 +54,7 @@ static void publish(struct scanner *scanner)
 		uv_sleep(1);
 	for (uint8_t i = 0; i < CONFIG_MATCHES_MAX; i++)
 		if ((scanner->which >> i & 1) != 0)
-			scanner->contents[i] = scanner->looks[i].content;
+			scanner->contents[i] = scanner->samples[i].content;
 	scanner->is_new = true;
 	atomic_store(&scanner->is_locked, false);
 }
@@ -66,7 +66,7 @@ static void on_timer(uv_timer_t *timer)
 
 	for (uint8_t i = 0; i < CONFIG_MATCHES_MAX; i++)
 		if ((scanner->which >> i & 1) != 0)
-			match_look_at(&scanner->looks[i]);
+			match_take_sample(&scanner->samples[i]);
 	publish(scanner);
 	const uint64_t rest_ms = (uv_hrtime() - began) * REST_TIMES / MILLION;
 	const uint64_t pause_ms = rest_ms > scanner->pause_ms ? rest_ms : scanner->pause_ms;
@@ -172,7 +172,7 @@ enum code scanner_open(struct scanner **scanner, const struct config *config, ui
 	made->pause_ms = (uint64_t)pause.ns / MILLION;
 	for (uint8_t i = 0; i < config->match_count; i++) {
 		made->matches[i] = config->matches[i];
-		made->looks[i].match = &made->matches[i];
+		made->samples[i].match = &made->matches[i];
 	}
 	const int failed = start(made);
 	if (failed != 0) {

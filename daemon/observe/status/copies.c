@@ -27,7 +27,7 @@ struct dataset {
 };
 
 /* Fills in *s for the role. Returns false if the role has no replicated data. */
-static bool look_at(struct dataset *s, const struct status_sources *from, uint8_t role,
+static bool inspect(struct dataset *s, const struct status_sources *from, uint8_t role,
                     struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
@@ -314,7 +314,7 @@ bool status_copies_outage(const struct status_sources *from, uint8_t role, struc
 	struct dataset s;
 
 	out[0] = '\0';
-	if (look_at(&s, from, role, now))
+	if (inspect(&s, from, role, now))
 		write_outage(&s, out);
 	return out[0] != '\0';
 }
@@ -325,7 +325,7 @@ void status_copies_behind(const struct status_sources *from, uint8_t role, uint8
 	struct dataset s;
 
 	out[0] = '\0';
-	if (!look_at(&s, from, role, now))
+	if (!inspect(&s, from, role, now))
 		return;
 	if (node == NO_MEMBER)
 		append_others(&s, s.view.in_sync, "", out);
@@ -387,7 +387,7 @@ void status_copies_forecast(cJSON *to, const struct status_sources *from,
 	char text[COPIES_TEXT_BYTES] = "";
 	struct dataset s;
 
-	if (!look_at(&s, from, r, forecast->now))
+	if (!inspect(&s, from, r, forecast->now))
 		return;
 	const struct copies_outlook left = copies_without(&s.view, forecast->down);
 	const bool runs = forecast->down != 0 && role->next != NO_MEMBER && !role->is_uncertain;
@@ -513,7 +513,7 @@ void status_judge_copies(const struct status_health *health, const struct status
 {
 	struct dataset s;
 
-	if (!look_at(&s, from, role->setup_role, now))
+	if (!inspect(&s, from, role->setup_role, now))
 		return;
 	const bool is_reconnecting =
 	    planned_is_reconnecting(from->planned, from->member, s.index, now);
@@ -544,7 +544,7 @@ void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, s
 	char outage[COPIES_TEXT_BYTES];
 	struct dataset s;
 
-	if (!look_at(&s, from, role, now)) {
+	if (!inspect(&s, from, role, now)) {
 		json_null(to, "replication");
 		return;
 	}

@@ -71,7 +71,7 @@ static void add_resource(const struct status_health *health, const struct status
                          uint8_t index, struct instant now)
 {
 	const struct config_resource *config = &from->config->resources[index];
-	char station[STATION_TEXT_BYTES];
+	char mac[MAC_TEXT_BYTES];
 	struct resource_view view;
 
 	runner_view(from->runner, index, &view);
@@ -81,16 +81,16 @@ static void add_resource(const struct status_health *health, const struct status
 	add_repairs(health->risks, config, &view.repairs, now);
 	if (view.conflict.signs == 0)
 		return;
-	station_format(view.conflict.station, station);
+	mac_format(view.conflict.mac, mac);
 	if (address_conflict_persists(&view.conflict, now))
 		json_sentence(health->problems,
 		              "%s: MAC address %s keeps claiming the address, so clients may not "
 		              "reach the role: remove the address there",
-		              config->name, station);
+		              config->name, mac);
 	else if (instant_since(now, view.conflict.heard_at).ns <= span_ms(CONFLICT_WARNS_MS).ns)
 		json_sentence(health->warnings,
 		              "%s: MAC address %s claims the address (seen %u times)", config->name,
-		              station, (unsigned)view.conflict.signs);
+		              mac, (unsigned)view.conflict.signs);
 }
 
 /* Reports a dead network while others work: once for all, or for each member on it. */

@@ -30,11 +30,11 @@ static bool is_ours(const struct status_sources *from, uint8_t role, struct inst
 static void add_conflicts(cJSON *to, const struct address_conflict *conflict, struct instant now)
 {
 	cJSON *json = cJSON_AddObjectToObject(to, "conflicts");
-	char station[STATION_TEXT_BYTES];
+	char mac[MAC_TEXT_BYTES];
 
-	station_format(conflict->station, station);
+	mac_format(conflict->mac, mac);
 	json_number(json, "signs", conflict->signs);
-	json_text(json, "station", station, conflict->signs > 0);
+	json_text(json, "station", mac, conflict->signs > 0);
 	json_ms_if(json, "ago_ms", instant_since(now, conflict->heard_at), conflict->signs > 0);
 }
 

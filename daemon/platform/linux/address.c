@@ -46,7 +46,7 @@ static bool is_equal(const struct address *a, const struct address *b)
 	return netlink_share_prefix(a, b, 8 * (unsigned)address_bytes(a->family));
 }
 
-static int look_for_own(const struct nlmsghdr *message, void *context)
+static int search_own(const struct nlmsghdr *message, void *context)
 {
 	struct own *own = context;
 	const struct network_address *role = own->role;
@@ -82,7 +82,7 @@ static bool is_prefixed(const struct netlink_address *found)
 	       (found->local.family == AF_INET || (found->flags & IFA_F_DEPRECATED) == 0);
 }
 
-static int look_for_company(const struct nlmsghdr *message, void *context)
+static int search_company(const struct nlmsghdr *message, void *context)
 {
 	struct company *company = context;
 	const struct network_address *role = company->role;
@@ -110,7 +110,7 @@ static bool is_alone(struct network *network, const struct network_address *addr
 	*company = (struct company){.role = address, .index = index};
 	return address->prefix < 8 * address_bytes(family) && index != LOOPBACK_INDEX &&
 	       !address_is_link_local(&address->address) &&
-	       netlink_each_address(network, family, 0, look_for_company, company) == 0 &&
+	       netlink_each_address(network, family, 0, search_company, company) == 0 &&
 	       !company->is_shared && !company->is_single;
 }
 
@@ -118,7 +118,7 @@ enum code network_has_own(struct network *network, unsigned index, uint8_t famil
                           struct error *error)
 {
 	struct own own = {.index = index};
-	int reason = netlink_each_address(network, family, index, look_for_own, &own);
+	int reason = netlink_each_address(network, family, index, search_own, &own);
 	*has = own.has;
 	if (reason == 0)
 		return CODE_OK;
@@ -128,14 +128,12 @@ enum code network_has_own(struct network *network, unsigned index, uint8_t famil
 
 /* Searches for the host's own addresses on the interface of a role's address, or on the parent
  * interface if the role's address has its own MAC address. Returns 0 or an errno. */
-static int look_around(struct network *network, const struct network_address *address,
-                       struct own *own)
+static int survey(struct network *network, const struct network_address *address, struct own *own)
 {
 	struct network_address shared = *address;
-	memset(shared.station, 0, sizeof shared.station);
+	memset(shared.mac, 0, sizeof shared.mac);
 	*own = (struct own){.index = netlink_place(network, &shared), .role = address};
-	return netlink_each_address(network, address->address.family, own->index, look_for_own,
-	                            own);
+	return netlink_each_address(network, address->address.family, own->index, search_own, own);
 }
 
 static bool has_network(const struct network_address *address)
@@ -149,7 +147,7 @@ bool network_needs_care(struct network *network, const struct network_address *a
 	struct company company;
 	(void)is_alone(network, address, netlink_place(network, address), &company);
 	return company.is_prefixed ||
-	       (address->address.family == AF_INET && look_around(network, address, &own) == 0 &&
+	       (address->address.family == AF_INET && survey(network, address, &own) == 0 &&
 	        (own.is_ahead || (!own.has && has_network(address))));
 }
 
@@ -368,7 +366,7 @@ static enum code fit_in(struct network *network, const struct network_address *a
                         unsigned index, uint32_t seconds, bool is_new, struct error *error)
 {
 	struct own own;
-	int reason = look_around(network, address, &own);
+	int reason = survey(network, address, &own);
 	if (reason == 0 && !own.has)
 		watch_route(network, address);
 	/* A new address has no route yet that would have to be removed. */
@@ -409,8 +407,7 @@ static uint32_t flags_of_new(struct network *network, const struct network_addre
 	struct own own;
 	/* A prefix route on the subinterface would compete with the host's own route on the
 	 * parent. */
-	if (network_has_subinterface(address) && look_around(network, address, &own) == 0 &&
-	    own.has)
+	if (network_has_subinterface(address) && survey(network, address, &own) == 0 && own.has)
 		return IFA_F_NODAD | IFA_F_NOPREFIXROUTE;
 	if (seconds != NETWORK_FOR_EVER && address->prefix < 128 &&
 	    netlink_on_link_for(network, address, index) > 2 * seconds + ABOUT_AS_SOON)
@@ -436,7 +433,7 @@ static enum code keep_behind(struct network *network, const struct network_addre
                              unsigned index, uint32_t seconds, struct error *error)
 {
 	struct own own;
-	int reason = look_around(network, address, &own);
+	int reason = survey(network, address, &own);
 	if (reason == 0 && own.is_ahead && own.index == index)
 		reason = step_behind(network, address, index, seconds, true);
 	return reason == 0 ? CODE_OK : failure(address, "reorder", reason, error);
@@ -639,7 +636,7 @@ enum code network_find(struct network *network, const struct address *address,
  * request, and with 2 only senders in a network of the interface, which a /32 does not provide.
  * With 3 to 7 every interface answers, each with its own MAC address. Replies from a subinterface
  * may leave by its parent, which rp_filter 1 refuses. (Linux, ip-sysctl.) */
-enum affected { AFFECTS_ALL, AFFECTS_APART, AFFECTS_STATION, AFFECTS_ALONE };
+enum affected { AFFECTS_ALL, AFFECTS_APART, AFFECTS_MAC, AFFECTS_ALONE };
 
 static const struct obstacle {
 	const char *name;
@@ -649,7 +646,7 @@ static const struct obstacle {
 	const char *expected;
 } obstacles[] = {
     {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 8, 8, AFFECTS_ALL, "expected 0 or 1"},
-    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 2, 7, AFFECTS_STATION, "its own MAC needs 0 or 1"},
+    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 2, 7, AFFECTS_MAC, "its own MAC needs 0 or 1"},
     {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 2, 2, AFFECTS_ALONE, "expected 0 or 1"},
     {"rp_filter", IPV4_DEVCONF_RP_FILTER, 1, 1, AFFECTS_APART, "expected 0 or 2"},
 };
@@ -660,10 +657,10 @@ static bool is_affected(struct network *network, const struct network_address *a
 	struct own own;
 	struct company company;
 	if (affected == AFFECTS_ALONE)
-		return look_around(network, address, &own) == 0 && !own.has &&
+		return survey(network, address, &own) == 0 && !own.has &&
 		       !is_alone(network, address, netlink_place(network, address), &company);
-	if (affected == AFFECTS_STATION)
-		return netlink_has_station(address);
+	if (affected == AFFECTS_MAC)
+		return netlink_has_mac(address);
 	return affected == AFFECTS_ALL || network_has_subinterface(address);
 }
 

@@ -38,14 +38,14 @@ struct frame {
 };
 
 /* Builds an ordinary ARP request for `address` from `sender`, which is an address of this host. */
-static void frame_arp_request(struct frame *frame, const uint8_t station[6],
-                              const uint8_t address[4], const uint8_t sender[4]);
+static void frame_arp_request(struct frame *frame, const uint8_t mac[6], const uint8_t address[4],
+                              const uint8_t sender[4]);
 
 struct link {
 	unsigned index;
 	char name[IF_NAMESIZE]; /* the interface's current name */
 	unsigned short type;    /* the hardware type, an ARPHRD_ constant */
-	uint8_t station[6];
+	uint8_t mac[6];
 };
 
 /* Ethernet frames as bytes. */
@@ -63,11 +63,11 @@ enum {
 	DISCOVERY_BYTES = 32,
 	FLAG_ROUTER = 0x80,
 	FLAG_OVERRIDE = 0x20,
-	OPTION_SOURCE_STATION = 1,
-	OPTION_TARGET_STATION = 2,
+	OPTION_SOURCE_MAC = 1,
+	OPTION_TARGET_MAC = 2,
 };
 
-static const uint8_t EVERYBODY[STATION_BYTES] = {0xff, 0xff, 0xff, 0xff, 0xff, 0xff};
+static const uint8_t EVERYBODY[MAC_ADDRESS_BYTES] = {0xff, 0xff, 0xff, 0xff, 0xff, 0xff};
 
 static void put(struct frame *frame, const void *bytes, size_t length)
 {
@@ -90,8 +90,8 @@ static void put_ethernet(struct frame *frame, const uint8_t to[6], const uint8_t
                          unsigned type)
 {
 	frame->length = 0;
-	put(frame, to, STATION_BYTES);
-	put(frame, from, STATION_BYTES);
+	put(frame, to, MAC_ADDRESS_BYTES);
+	put(frame, from, MAC_ADDRESS_BYTES);
 	put_half(frame, type);
 }
 
@@ -99,48 +99,48 @@ struct arp {
 	unsigned operation;
 	const uint8_t *sender; /* the sender's IPv4 address */
 	/* the target MAC in the ARP packet; the frame is broadcast */
-	const uint8_t *target_station;
+	const uint8_t *target_mac;
 };
 
-static void put_arp(struct frame *frame, const uint8_t station[6], const uint8_t address[4],
+static void put_arp(struct frame *frame, const uint8_t mac[6], const uint8_t address[4],
                     const struct arp *arp)
 {
-	put_ethernet(frame, EVERYBODY, station, TYPE_ARP);
+	put_ethernet(frame, EVERYBODY, mac, TYPE_ARP);
 	put_half(frame, 1); /* the hardware type is Ethernet */
 	put_half(frame, 0x0800);
-	put_byte(frame, STATION_BYTES);
+	put_byte(frame, MAC_ADDRESS_BYTES);
 	put_byte(frame, 4);
 	put_half(frame, arp->operation);
-	put(frame, station, STATION_BYTES);
+	put(frame, mac, MAC_ADDRESS_BYTES);
 	put(frame, arp->sender, 4);
-	put(frame, arp->target_station, STATION_BYTES);
+	put(frame, arp->target_mac, MAC_ADDRESS_BYTES);
 	put(frame, address, 4);
 }
 
 /* Gratuitous ARP for an IPv4 address, as a request and as a reply: some switches and hosts learn
  * from only one of the two. */
-static void frame_arp(struct frame frames[ANNOUNCEMENT_FORMS], const uint8_t station[6],
+static void frame_arp(struct frame frames[ANNOUNCEMENT_FORMS], const uint8_t mac[6],
                       const uint8_t address[4])
 {
 	static const unsigned operations[ANNOUNCEMENT_FORMS] = {ARP_REQUEST, ARP_REPLY};
 	for (int i = 0; i < ANNOUNCEMENT_FORMS; i++) {
 		const struct arp arp = {operations[i], address, EVERYBODY};
-		put_arp(&frames[i], station, address, &arp);
+		put_arp(&frames[i], mac, address, &arp);
 	}
 }
 
 /* Builds an ARP probe (RFC 5227), which has no sender address that neighbours could learn. */
-static void frame_arp_probe(struct frame *frame, const uint8_t station[6], const uint8_t address[4])
+static void frame_arp_probe(struct frame *frame, const uint8_t mac[6], const uint8_t address[4])
 {
-	frame_arp_request(frame, station, address, (const uint8_t[4]){0});
+	frame_arp_request(frame, mac, address, (const uint8_t[4]){0});
 }
 
-static void frame_arp_request(struct frame *frame, const uint8_t station[6],
-                              const uint8_t address[4], const uint8_t sender[4])
+static void frame_arp_request(struct frame *frame, const uint8_t mac[6], const uint8_t address[4],
+                              const uint8_t sender[4])
 {
-	static const uint8_t unknown[STATION_BYTES];
+	static const uint8_t unknown[MAC_ADDRESS_BYTES];
 	const struct arp arp = {ARP_REQUEST, sender, unknown};
-	put_arp(frame, station, address, &arp);
+	put_arp(frame, mac, address, &arp);
 }
 
 struct discovery {
@@ -148,12 +148,12 @@ struct discovery {
 	const uint8_t *from, *to;    /* IPv6 addresses; `to` is a multicast group */
 };
 
-static void put_discovery(struct frame *frame, const uint8_t station[6], const uint8_t target[16],
+static void put_discovery(struct frame *frame, const uint8_t mac[6], const uint8_t target[16],
                           const struct discovery *discovery)
 {
-	uint8_t to_station[STATION_BYTES] = {0x33, 0x33};
-	memcpy(to_station + 2, discovery->to + 12, 4);
-	put_ethernet(frame, to_station, station, TYPE_IPV6);
+	uint8_t to_mac[MAC_ADDRESS_BYTES] = {0x33, 0x33};
+	memcpy(to_mac + 2, discovery->to + 12, 4);
+	put_ethernet(frame, to_mac, mac, TYPE_IPV6);
 	put(frame, (const uint8_t[4]){0x60}, 4);
 	put_half(frame, DISCOVERY_BYTES);
 	put_byte(frame, NEXT_ICMPV6);
@@ -169,7 +169,7 @@ static void put_discovery(struct frame *frame, const uint8_t station[6], const u
 	put(frame, target, 16);
 	put_byte(frame, discovery->option);
 	put_byte(frame, 1); /* the option's length, in units of eight bytes */
-	put(frame, station, STATION_BYTES);
+	put(frame, mac, MAC_ADDRESS_BYTES);
 	/* The checksum's pseudo-header includes both IPv6 addresses, which directly precede the
 	 * message. */
 	internet_checksum_put(frame->bytes + message + 2,
@@ -177,48 +177,47 @@ static void put_discovery(struct frame *frame, const uint8_t station[6], const u
 	                          DISCOVERY_BYTES + NEXT_ICMPV6);
 }
 
-static void advertisement_form(struct frame *frame, const uint8_t station[6],
-                               const uint8_t address[16], uint8_t flags, uint8_t group)
+static void advertisement_form(struct frame *frame, const uint8_t mac[6], const uint8_t address[16],
+                               uint8_t flags, uint8_t group)
 {
 	const uint8_t to[16] = {0xff, 0x02, [15] = group};
 	const struct discovery discovery = {
 	    .type = ADVERTISEMENT,
 	    .flags = flags,
-	    .option = OPTION_TARGET_STATION,
+	    .option = OPTION_TARGET_MAC,
 	    .from = address,
 	    .to = to,
 	};
-	put_discovery(frame, station, address, &discovery);
+	put_discovery(frame, mac, address, &discovery);
 }
 
 /* Builds two unsolicited neighbour advertisements: one with Override to all nodes, which corrects
  * existing cache entries, and one to all routers, which create an entry from it (RFC 9131). */
-static void frame_advertisement(struct frame frames[ANNOUNCEMENT_FORMS], const uint8_t station[6],
+static void frame_advertisement(struct frame frames[ANNOUNCEMENT_FORMS], const uint8_t mac[6],
                                 const uint8_t address[16], bool is_router)
 {
 	uint8_t router = is_router ? FLAG_ROUTER : 0;
-	advertisement_form(&frames[0], station, address, router | FLAG_OVERRIDE, 1);
+	advertisement_form(&frames[0], mac, address, router | FLAG_OVERRIDE, 1);
 	/* The advertisement to routers has no Override, as RFC 9131 asks: it adds an entry, but
 	 * never replaces one. */
-	advertisement_form(&frames[1], station, address, router, 2);
+	advertisement_form(&frames[1], mac, address, router, 2);
 }
 
 /* Builds a neighbour solicitation that asks which host has the IPv6 address. The source is the
  * link-local address derived from our MAC address: the reply to an unspecified source goes to all
  * nodes, which would believe it. */
-static void frame_solicitation(struct frame *frame, const uint8_t station[6],
-                               const uint8_t address[16])
+static void frame_solicitation(struct frame *frame, const uint8_t mac[6], const uint8_t address[16])
 {
 	uint8_t from[16] = {0xfe, 0x80}, to[16] = {0xff, 0x02, [11] = 1, [12] = 0xff};
 	const struct discovery discovery = {
-	    .type = SOLICITATION, .option = OPTION_SOURCE_STATION, .from = from, .to = to};
-	memcpy(from + 8, station, 3);
+	    .type = SOLICITATION, .option = OPTION_SOURCE_MAC, .from = from, .to = to};
+	memcpy(from + 8, mac, 3);
 	from[8] ^= 2; /* invert the universal/local bit (RFC 4291, appendix A) */
 	from[11] = 0xff;
 	from[12] = 0xfe;
-	memcpy(from + 13, station + 3, 3);
+	memcpy(from + 13, mac + 3, 3);
 	memcpy(to + 13, address + 13, 3);
-	put_discovery(frame, station, address, &discovery);
+	put_discovery(frame, mac, address, &discovery);
 }
 
 /* Finds the interface that carries the address now. Returns CODE_NOT_FOUND if there is none. */
@@ -237,7 +236,7 @@ static enum code announce_find_link(struct network *network, const struct networ
 		return error_set(error, CODE_NOT_FOUND, "interface %s does not exist",
 		                 address->interface);
 	link->type = request.ifr_hwaddr.sa_family;
-	memcpy(link->station, request.ifr_hwaddr.sa_data, sizeof link->station);
+	memcpy(link->mac, request.ifr_hwaddr.sa_data, sizeof link->mac);
 	return CODE_OK;
 }
 
@@ -299,11 +298,11 @@ static void make_frames(struct frame frames[ANNOUNCEMENT_FRAMES], const struct l
 {
 	const uint8_t *bytes = address->address.bytes;
 	if (address->address.family == AF_INET) {
-		frame_arp(frames, link->station, bytes);
-		frame_arp_probe(&frames[ANNOUNCEMENT_FORMS], link->station, bytes);
+		frame_arp(frames, link->mac, bytes);
+		frame_arp_probe(&frames[ANNOUNCEMENT_FORMS], link->mac, bytes);
 	} else {
-		frame_advertisement(frames, link->station, bytes, routes(link->name));
-		frame_solicitation(&frames[ANNOUNCEMENT_FORMS], link->station, bytes);
+		frame_advertisement(frames, link->mac, bytes, routes(link->name));
+		frame_solicitation(&frames[ANNOUNCEMENT_FORMS], link->mac, bytes);
 	}
 }
 
@@ -377,9 +376,9 @@ enum code network_inquire(struct network *network, const struct network_address 
 	if (code != CODE_OK)
 		return code;
 	if (address->address.family != AF_INET)
-		frame_solicitation(&frame, link.station, address->address.bytes);
+		frame_solicitation(&frame, link.mac, address->address.bytes);
 	else if (find_sender(&link, &address->address, sender))
-		frame_arp_request(&frame, link.station, address->address.bytes, sender);
+		frame_arp_request(&frame, link.mac, address->address.bytes, sender);
 	else
 		return CODE_NOT_FOUND;
 	return send_frame(out->fd, &link, &frame) == 0 ? CODE_OK : CODE_SYSTEM;
@@ -408,7 +407,7 @@ enum { STALE_MAX = 4096 };
  * address that claims it. */
 static const struct claim_layout {
 	uint16_t protocol;
-	uint8_t address, address_bytes, station;
+	uint8_t address, address_bytes, mac;
 } ARP = {ETH_P_ARP, ARP_SENDER_IP, 4, ARP_SENDER_MAC}, ND = {ETH_P_IPV6, ND_TARGET, 16, SOURCE_MAC};
 
 struct network_conflicts {
@@ -417,7 +416,7 @@ struct network_conflicts {
 	struct rival_hooks hooks;
 	struct network_conflicts *next; /* the next watched address of the same family */
 	bool has_heard;                 /* a conflict was detected and is not yet reported */
-	uint8_t station[ETH_ALEN];
+	uint8_t mac[ETH_ALEN];
 };
 
 struct sign {
@@ -434,7 +433,7 @@ static const struct claim_layout *layout_of(const struct network_conflicts *riva
 
 /* Returns whether a MAC address belongs to this host: two interfaces on one switch answer for each
  * other's addresses. Called only when there seems to be a conflict. */
-static bool is_own_station(const struct network *network, const uint8_t station[ETH_ALEN])
+static bool is_own_mac(const struct network *network, const uint8_t mac[ETH_ALEN])
 {
 	struct if_nameindex *all = if_nameindex();
 	bool is_own = false;
@@ -444,7 +443,7 @@ static bool is_own_station(const struct network *network, const uint8_t station[
 		memset(&request, 0, sizeof request);
 		snprintf(request.ifr_name, sizeof request.ifr_name, "%s", at->if_name);
 		is_own = ioctl(network->control, SIOCGIFHWADDR, &request) == 0 &&
-		         memcmp(request.ifr_hwaddr.sa_data, station, ETH_ALEN) == 0;
+		         memcmp(request.ifr_hwaddr.sa_data, mac, ETH_ALEN) == 0;
 	}
 	if (all != NULL)
 		if_freenameindex(all);
@@ -477,16 +476,16 @@ static void judge(struct network_conflicts *rivals, const struct sign *signs, un
 	if (!rivals->hooks.cares(rivals->hooks.context))
 		return;
 	for (const struct sign *sign = signs; sign < signs + count; sign++) {
-		const uint8_t *said = sign->head + layout->station;
+		const uint8_t *said = sign->head + layout->mac;
 		if (memcmp(sign->head + layout->address, rivals->address->address.bytes,
 		           layout->address_bytes) != 0)
 			continue;
 		if (link.index == 0 &&
 		    announce_find_link(rivals->network, rivals->address, &link, NULL) != CODE_OK)
 			return;
-		if (sign->index == link.index && memcmp(said, link.station, ETH_ALEN) != 0 &&
-		    !is_own_station(rivals->network, said)) {
-			memcpy(rivals->station, said, ETH_ALEN);
+		if (sign->index == link.index && memcmp(said, link.mac, ETH_ALEN) != 0 &&
+		    !is_own_mac(rivals->network, said)) {
+			memcpy(rivals->mac, said, ETH_ALEN);
 			rivals->has_heard = true;
 		}
 	}
@@ -511,10 +510,10 @@ static void on_readable(void *context)
 	for (rivals = frames->rivals; rivals != NULL; rivals = rivals->next)
 		judge(rivals, signs, count);
 	while ((rivals = find_untold(frames)) != NULL) {
-		uint8_t station[ETH_ALEN];
-		memcpy(station, rivals->station, ETH_ALEN);
+		uint8_t mac[ETH_ALEN];
+		memcpy(mac, rivals->mac, ETH_ALEN);
 		rivals->has_heard = false;
-		rivals->hooks.heard(rivals->hooks.context, station);
+		rivals->hooks.heard(rivals->hooks.context, mac);
 	}
 }
 
@@ -533,7 +532,7 @@ static enum code attach_filter(const struct network_frames *frames,
 		filter_require(&filter, IPV6_NEXT_HEADER, &icmpv6, 1);
 		filter_require(&filter, ND_TYPE, &advertisement, 1);
 	}
-	filter_look_at(&filter, layout->address + last);
+	filter_load_at(&filter, layout->address + last);
 	for (const struct network_conflicts *each = frames->rivals; each != NULL; each = each->next)
 		if (!filter_pass_if(&filter, each->address->address.bytes + last))
 			return error_set(error, CODE_TOO_LARGE, "too many addresses to watch");

@@ -106,7 +106,7 @@ static void describe_end(const siginfo_t *info, const char *group, struct child_
 static bool never_began(const struct child *child)
 {
 	struct process dead;
-	return procfs_look(child->id.pid, &dead) && dead.started == child->id.started &&
+	return procfs_query(child->id.pid, &dead) && dead.started == child->id.started &&
 	       dead.is_only_forked;
 }
 
@@ -143,7 +143,7 @@ static bool collect(struct child *child)
 static bool is_pid_reused(const struct child *child)
 {
 	struct process leader;
-	return child->is_adopted && procfs_look(child->id.pid, &leader) &&
+	return child->is_adopted && procfs_query(child->id.pid, &leader) &&
 	       leader.started != child->id.started;
 }
 
@@ -215,7 +215,7 @@ bool platform_process_is_stopped(int64_t pid)
 {
 	struct process process;
 	blocking_begin("the state of a process");
-	const bool is_stopped = procfs_look(pid, &process) && process.state == 'T';
+	const bool is_stopped = procfs_query(pid, &process) && process.state == 'T';
 	blocking_end();
 	return is_stopped;
 }
@@ -525,7 +525,7 @@ static enum code start_process(struct child *child, const struct child_options *
 	if (child->fds[WATCHED_END] < 0)
 		error_set(error, CODE_UNSUPPORTED, "cannot watch a child: %s (needs Linux 5.3)",
 		          strerror(errno));
-	else if (procfs_look(pid, &facts)) {
+	else if (procfs_query(pid, &facts)) {
 		child->id.started = facts.started;
 		return CODE_OK;
 	} else
@@ -620,7 +620,7 @@ static int open_end(struct child *child, const char *mark)
 	int fd = procfs_open(child->id.pid);
 	if (fd < 0)
 		return errno == ESRCH ? open_past_end(child, mark) : -1;
-	if (procfs_look(child->id.pid, &leader) && leader.started == child->id.started)
+	if (procfs_query(child->id.pid, &leader) && leader.started == child->id.started)
 		return fd;
 	close(fd);
 	return open_past_end(child, mark);

@@ -34,7 +34,7 @@ void platform_descendants_collect(bool (*is_watched)(void *context, int64_t pid)
 static bool is_descendant(struct process process)
 {
 	while (process.parent != getpid())
-		if (process.parent <= 1 || !procfs_look(process.parent, &process))
+		if (process.parent <= 1 || !procfs_query(process.parent, &process))
 			return false;
 	return process.session != getsid(0);
 }
@@ -49,7 +49,7 @@ static bool signal_descendants(int signal)
 	for (const struct dirent *entry = readdir(all); entry != NULL; entry = readdir(all)) {
 		struct process process;
 		const int64_t pid = strtoll(entry->d_name, NULL, 10);
-		if (pid <= 1 || !procfs_look(pid, &process) || !is_descendant(process))
+		if (pid <= 1 || !procfs_query(pid, &process) || !is_descendant(process))
 			continue;
 		(void)procfs_signal(pid, process.started, signal);
 		has_any = true;

@@ -66,17 +66,17 @@ static bool is_closed(struct flow_targets *targets, uint16_t port)
 
 struct entry {
 	uint16_t state;
-	bool has_station;
-	uint8_t station[STATION_BYTES];
+	bool has_mac;
+	uint8_t mac[MAC_ADDRESS_BYTES];
 };
 
-static int take_station(const struct nlattr *attribute, void *context)
+static int take_mac(const struct nlattr *attribute, void *context)
 {
 	struct entry *entry = context;
 	if (mnl_attr_get_type(attribute) == NDA_LLADDR &&
-	    mnl_attr_get_payload_len(attribute) == STATION_BYTES) {
-		entry->has_station = true;
-		memcpy(entry->station, mnl_attr_get_payload(attribute), STATION_BYTES);
+	    mnl_attr_get_payload_len(attribute) == MAC_ADDRESS_BYTES) {
+		entry->has_mac = true;
+		memcpy(entry->mac, mnl_attr_get_payload(attribute), MAC_ADDRESS_BYTES);
 	}
 	return MNL_CB_OK;
 }
@@ -87,7 +87,7 @@ static int take_entry(const struct nlmsghdr *message, void *context)
 	const struct ndmsg *body = mnl_nlmsg_get_payload(message);
 	if (mnl_nlmsg_get_payload_len(message) >= sizeof *body) {
 		((struct entry *)context)->state = body->ndm_state;
-		(void)mnl_attr_parse(message, sizeof *body, take_station, context);
+		(void)mnl_attr_parse(message, sizeof *body, take_mac, context);
 	}
 	return MNL_CB_STOP;
 }
@@ -105,14 +105,14 @@ static struct nlmsghdr *begin(void *buffer, uint8_t family, unsigned index)
 
 /* Returns whether the bridge has no forwarding entry for the MAC address. An interface that is not
  * a bridge replies with another error than ENOENT. */
-static bool bridge_lacks(struct network *network, unsigned bridge, const uint8_t *station,
+static bool bridge_lacks(struct network *network, unsigned bridge, const uint8_t *mac,
                          uint16_t vlan)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	struct entry entry;
 	struct nlmsghdr *message = begin(buffer, AF_BRIDGE, 0);
 	mnl_attr_put_u32(message, NDA_MASTER, bridge);
-	mnl_attr_put(message, NDA_LLADDR, STATION_BYTES, station);
+	mnl_attr_put(message, NDA_LLADDR, MAC_ADDRESS_BYTES, mac);
 	if (vlan != 0)
 		mnl_attr_put_u16(message, NDA_VLAN, vlan);
 	return netlink_ask(network, message, take_entry, &entry) == ENOENT;
@@ -131,13 +131,13 @@ static bool neighbour_is_gone(struct network *network, const struct address *add
 	if (netlink_ask(network, message, take_entry, &entry) != 0)
 		return false;
 	return (entry.state & (NUD_INCOMPLETE | NUD_FAILED)) != 0 ||
-	       (entry.has_station && bridge_lacks(network, index, entry.station, 0) &&
-	        bridge_lacks(network, index, entry.station, DEFAULT_VLAN));
+	       (entry.has_mac && bridge_lacks(network, index, entry.mac, 0) &&
+	        bridge_lacks(network, index, entry.mac, DEFAULT_VLAN));
 }
 
 /* Determines where a target is. A target without a route does not count as gone: it may have a
  * route in the table that a rule selects for its clients. */
-static enum whereabouts look_for(struct network *network, const struct address *address)
+static enum whereabouts search_for(struct network *network, const struct address *address)
 {
 	unsigned index = 0;
 	if (netlink_is_local(network, address, 0))
@@ -154,7 +154,7 @@ static enum whereabouts find(struct flow_targets *targets, const struct address 
 			return targets->known[i].whereabouts;
 	const unsigned place = targets->count++ % KNOWN_MAX;
 	targets->known[place].address = *address;
-	targets->known[place].whereabouts = look_for(targets->network, address);
+	targets->known[place].whereabouts = search_for(targets->network, address);
 	return targets->known[place].whereabouts;
 }
 

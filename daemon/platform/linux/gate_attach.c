@@ -106,7 +106,7 @@ static int one_found(const struct nlmsghdr *message, void *context)
 	return MNL_CB_OK;
 }
 
-static int look_for_filters(struct network *network, unsigned index, uint32_t place, bool *found)
+static int search_filters(struct network *network, unsigned index, uint32_t place, bool *found)
 {
 	char buffer[REQUEST_BYTES];
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
@@ -125,9 +125,9 @@ static int gate_filter_give_back_room(unsigned index)
 	bool found = false;
 	if (network_open(&network, NULL) != CODE_OK)
 		return EIO;
-	int reason = look_for_filters(network, index, TC_H_MIN_INGRESS, &found);
+	int reason = search_filters(network, index, TC_H_MIN_INGRESS, &found);
 	if (reason == 0)
-		reason = look_for_filters(network, index, TC_H_MIN_EGRESS, &found);
+		reason = search_filters(network, index, TC_H_MIN_EGRESS, &found);
 	network_close(network);
 	if (reason == 0 && !found) {
 		struct bpf_tc_hook hook = tc_hook_at(index, BPF_TC_INGRESS | BPF_TC_EGRESS);

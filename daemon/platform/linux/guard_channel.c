@@ -241,7 +241,7 @@ void guard_channel_close(struct guard_channel *channel)
 
 void guard_channel_wake(struct guard_channel *channel)
 {
-	(void)send(channel->fd, &GUARD_WORD_LOOK, 1, MSG_NOSIGNAL | MSG_DONTWAIT);
+	(void)send(channel->fd, &GUARD_WORD_RECHECK, 1, MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
 void guard_channel_replace(struct guard_channel *channel)

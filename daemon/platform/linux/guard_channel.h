@@ -54,7 +54,7 @@ static const char GUARD_TUNABLES[] = "glibc.malloc.tcache_count=0";
 /* The worker's messages, one byte each. */
 static const char GUARD_WORD_READY = 'r';
 static const char GUARD_WORD_REPLACE = 'b';
-static const char GUARD_WORD_LOOK = 'l';
+static const char GUARD_WORD_RECHECK = 'l';
 static const char GUARD_WORD_KEEP = 'k'; /* KEEP and DROP each come with a socket */
 static const char GUARD_WORD_DROP = 'd';
 

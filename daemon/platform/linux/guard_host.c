@@ -316,7 +316,7 @@ enum code guard_host_spawn(struct guard_host *host, char *const argv[],
 	host->ready = false;
 	/* The worker is not reaped before guard_host_wait, so its /proc entry exists even if it has
 	 * died. */
-	(void)procfs_look(pid, &facts);
+	(void)procfs_query(pid, &facts);
 	*worker = (struct worker_id){pid, facts.started};
 	return CODE_OK;
 }
@@ -382,7 +382,7 @@ static unsigned read_channel(struct guard_host *host)
 		if (word == GUARD_WORD_REPLACE)
 			wake |= WAKE_WORKER_REPLACE;
 		if (word != GUARD_WORD_READY || host->ready)
-			continue; /* GUARD_WORD_LOOK only serves to wake the guard */
+			continue; /* GUARD_WORD_RECHECK only serves to wake the guard */
 		host->ready = true;
 		wake |= WAKE_WORKER_READY;
 	}
@@ -458,7 +458,7 @@ static bool may_be_worker(int64_t pid)
 /* Looks up the recorded worker process; a zombie counts as found. */
 static bool find_worker(const struct worker_id *worker, struct process *facts)
 {
-	return worker->pid > 1 && procfs_look(worker->pid, facts) &&
+	return worker->pid > 1 && procfs_query(worker->pid, facts) &&
 	       facts->started == worker->started && may_be_worker(worker->pid);
 }
 
@@ -506,13 +506,13 @@ struct span guard_host_manager_interval(const struct guard_host *host)
 
 /* A process group's id is not reused while the group has members, so the group is this child's if
  * its leader is this child, or is gone. */
-bool guard_host_strike(const struct child_id *id, struct error *error)
+bool guard_host_try_kill(const struct child_id *id, struct error *error)
 {
 	struct process leader;
 	bool group_gone = cgroup_is_empty(id->group);
 	if (!group_gone)
 		cgroup_kill(id->group);
-	bool has_leader = procfs_look(id->pid, &leader);
+	bool has_leader = procfs_query(id->pid, &leader);
 	if (has_leader && leader.started != id->started)
 		return group_gone; /* the pid has been reused */
 	/* EPERM means that the group belongs to another user: it is alive, and must not be

@@ -297,8 +297,8 @@ static int take_link_attribute(const struct nlattr *attribute, void *context)
 			         mnl_attr_get_str(attribute));
 		break;
 	case IFLA_ADDRESS:
-		if (length == STATION_BYTES)
-			memcpy(link->station, mnl_attr_get_payload(attribute), STATION_BYTES);
+		if (length == MAC_ADDRESS_BYTES)
+			memcpy(link->mac, mnl_attr_get_payload(attribute), MAC_ADDRESS_BYTES);
 		break;
 	case IFLA_MTU:
 		if (length == sizeof(uint32_t))

@@ -90,7 +90,7 @@ unsigned netlink_place(struct network *network, const struct network_address *ad
 enum code netlink_make_place(struct network *network, const struct network_address *address,
                              unsigned *place, struct error *error);
 /* Returns whether the address has its own MAC address. */
-bool netlink_has_station(const struct network_address *address);
+bool netlink_has_mac(const struct network_address *address);
 /* Switches off the address's own MAC address. Returns 0 or an errno. */
 int netlink_silence(struct network *network, const struct network_address *address);
 int netlink_is_silent(struct network *network, const struct network_address *address, bool *is);

@@ -233,7 +233,7 @@ static bool exists(int64_t pid)
 void permits_add_child(struct permits *permits, int64_t pid)
 {
 	struct process child;
-	if (!procfs_look(pid, &child))
+	if (!procfs_query(pid, &child))
 		return;
 	for (size_t i = 0; i < SESSIONS_MAX; i++) {
 		struct session *session = &permits->sessions[i];
@@ -250,7 +250,7 @@ static bool has_session(const struct permits *permits, int64_t pid)
 	struct process leader;
 	for (size_t i = 0; i < SESSIONS_MAX && permits->sessions[i].pid != 0; i++)
 		if (permits->sessions[i].pid == pid &&
-		    (!procfs_look(pid, &leader) || leader.started == permits->sessions[i].started))
+		    (!procfs_query(pid, &leader) || leader.started == permits->sessions[i].started))
 			return true;
 	return false;
 }
@@ -288,6 +288,6 @@ bool permits_have_child(const struct permits *permits, const struct child_id *id
 	if (id->pid <= 1 || (id->group[0] != '\0' && !cgroup_is_ours(id->group)))
 		return false;
 	/* A reused pid is harmless, because it is never signalled. */
-	return (procfs_look(id->pid, &leader) && leader.started != id->started) ||
+	return (procfs_query(id->pid, &leader) && leader.started != id->started) ||
 	       (permits_have_process(permits, id->pid) && permits_have_process(permits, -id->pid));
 }

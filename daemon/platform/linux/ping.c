@@ -64,7 +64,7 @@ static bool hear_arp_replies(int fd)
 	struct filter filter;
 	filter_begin(&filter);
 	filter_require(&filter, 2 * ETH_ALEN, reply, sizeof reply - FILTER_WORD_BYTES);
-	filter_look_at(&filter, 2 * ETH_ALEN + sizeof reply - FILTER_WORD_BYTES);
+	filter_load_at(&filter, 2 * ETH_ALEN + sizeof reply - FILTER_WORD_BYTES);
 	(void)filter_pass_if(&filter, reply + sizeof reply - FILTER_WORD_BYTES);
 	return filter_attach_strict(&filter, fd, NULL) == CODE_OK &&
 	       setsockopt(fd, SOL_SOCKET, SO_LOCK_FILTER, &yes, sizeof yes) == 0 &&
@@ -160,13 +160,13 @@ static bool solicit(const struct ping *ping, const struct address *target, unsig
 	enum { OPTION = HEAD_BYTES + ADDRESS_BYTES };
 	const int fd = ping->sockets[PING_ICMPV6].fd, hops = 255;
 	struct address group = {ADDRESS_IPV6, {0xff, 0x02, [11] = 1, [12] = 0xff}};
-	uint8_t message[OPTION + 2 + STATION_BYTES] = {SOLICITATION, [OPTION] = 1, 1};
+	uint8_t message[OPTION + 2 + MAC_ADDRESS_BYTES] = {SOLICITATION, [OPTION] = 1, 1};
 	struct network_link link;
 	if (!network_link_of(ping->network, index, &link))
 		return false;
 	memcpy(group.bytes + 13, target->bytes + 13, 3);
 	memcpy(message + HEAD_BYTES, target->bytes, ADDRESS_BYTES);
-	memcpy(message + OPTION + 2, link.station, STATION_BYTES);
+	memcpy(message + OPTION + 2, link.mac, MAC_ADDRESS_BYTES);
 	return setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, &hops, sizeof hops) == 0 &&
 	       send_to(fd, &group, index, message, sizeof message) == 0;
 }

@@ -92,7 +92,7 @@ void platform_end_family(int pid)
 		const struct dirent *entry;
 		struct process seen;
 		while (all != NULL && count < FAMILY_MAX && (entry = readdir(all)) != NULL)
-			if (procfs_look(strtoll(entry->d_name, NULL, 10), &seen) &&
+			if (procfs_query(strtoll(entry->d_name, NULL, 10), &seen) &&
 			    seen.parent == family[i])
 				family[count++] = (pid_t)seen.pid;
 		if (all != NULL)

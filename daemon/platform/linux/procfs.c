@@ -40,7 +40,7 @@ static ssize_t read_file(int64_t pid, const char *name, char *text, size_t size)
 	return got < 0 ? -1 : (ssize_t)length;
 }
 
-bool procfs_look(int64_t pid, struct process *process)
+bool procfs_query(int64_t pid, struct process *process)
 {
 	char text[STAT_BYTES];
 	struct process seen = {.pid = pid};
@@ -152,7 +152,7 @@ bool procfs_session_lives(int64_t session)
 		/* getsid is a thousand times cheaper than reading a file, and there may be
 		 * thousands of processes. */
 		if (pid > 1 && getsid((pid_t)pid) == session)
-			lives = procfs_look(pid, &process) && process.state != 'Z' &&
+			lives = procfs_query(pid, &process) && process.state != 'Z' &&
 			        process.state != 'X';
 	}
 	closedir(all);
@@ -200,7 +200,7 @@ bool procfs_session_is(int64_t session, const char *word)
 	for (const struct dirent *entry = readdir(all); entry != NULL; entry = readdir(all)) {
 		struct process process;
 		int64_t pid = strtoll(entry->d_name, NULL, 10);
-		if (pid <= 1 || getsid((pid_t)pid) != session || !procfs_look(pid, &process) ||
+		if (pid <= 1 || getsid((pid_t)pid) != session || !procfs_query(pid, &process) ||
 		    process.state == 'Z')
 			continue;
 		if (procfs_has_word(pid, word))
@@ -220,7 +220,7 @@ bool procfs_signal(int64_t pid, uint64_t started, int signal)
 	if (fd < 0)
 		return false;
 	struct process now;
-	const bool is_sent = procfs_look(pid, &now) && now.started == started &&
+	const bool is_sent = procfs_query(pid, &now) && now.started == started &&
 	                     syscall(SYS_pidfd_send_signal, fd, signal, NULL, 0) == 0;
 	close(fd);
 	return is_sent;

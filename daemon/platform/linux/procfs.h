@@ -18,7 +18,7 @@ struct process {
 };
 
 /* Reads a process's status from /proc. Returns false if there is no such process. */
-bool procfs_look(int64_t pid, struct process *process);
+bool procfs_query(int64_t pid, struct process *process);
 /* Returns the address at which the heap of this process begins, or 0 if it is unknown. */
 uintptr_t procfs_heap_start(void);
 /* Returns whether a process of this session is alive. Zombies do not count: they hold nothing. */
@@ -50,7 +50,7 @@ int64_t procfs_find_command(const char *name,
 /* Signals the process if its start time is `started`. Returns false if it is another process, or
  * the signal is denied. */
 bool procfs_signal(int64_t pid, uint64_t started, int signal);
-/* Kills the process, unless its pid has been reused since procfs_look. */
+/* Kills the process, unless its pid has been reused since procfs_query. */
 void procfs_kill(const struct process *process);
 /* Returns a descriptor that becomes readable when the process ends, or -1 with errno. */
 int procfs_open(int64_t pid);

@@ -42,13 +42,13 @@ static enum remains kill_session(struct hunt *hunt)
 	for (const struct dirent *entry = readdir(all); entry != NULL; entry = readdir(all)) {
 		struct process process;
 		int64_t pid = strtoll(entry->d_name, NULL, 10);
-		if (pid <= 1 || !procfs_look(pid, &process) || process.state == 'Z' ||
+		if (pid <= 1 || !procfs_query(pid, &process) || process.state == 'Z' ||
 		    process.session != hunt->id->pid)
 			continue;
 		if (hunt->is_ours || procfs_has_word(pid, hunt->mark)) {
 			procfs_kill(&process);
 			result = result == REMAINS_NONE ? REMAINS_KILLED : result;
-		} else if (procfs_look(pid, &process)) {
+		} else if (procfs_query(pid, &process)) {
 			hunt->unknown = pid;
 			result = REMAINS_UNKNOWN;
 		}
@@ -65,7 +65,7 @@ static enum remains kill_remains(struct hunt *hunt)
 		cgroup_kill(hunt->id->group);
 		result = REMAINS_KILLED;
 	}
-	bool has_leader = procfs_look(hunt->id->pid, &leader);
+	bool has_leader = procfs_query(hunt->id->pid, &leader);
 	/* The child's pid was reused, so its session has no members left. */
 	if (has_leader && leader.started != hunt->id->started)
 		return result;
@@ -169,7 +169,7 @@ bool platform_child_is_genuine(const struct child_id *id, const char *mark, cons
 	const struct proofs proofs = {mark, directory.st_uid,
 	                              unprivileged_or(user, directory.st_uid)};
 	/* A reused pid is harmless, because it is never signalled. */
-	if (procfs_look(id->pid, &leader) &&
+	if (procfs_query(id->pid, &leader) &&
 	    (leader.started != id->started || is_member_proven(id->pid, id, &proofs)))
 		return true;
 	return !is_running(id->pid) && are_members_proven(id, &proofs);

@@ -207,11 +207,11 @@ static void kill_below(int group, const struct service_mark *spared, int depth)
 	(void)closedir(stream);
 }
 
-bool service_strike(const char *name, struct service_mark mark, struct error *error)
+bool service_try_kill(const char *name, struct service_mark mark, struct error *error)
 {
 	(void)error; /* the kernel lets root, and so the starter, kill any process */
 	if (starter_pid() != 0)
-		return starter_strike(name, mark);
+		return starter_try_kill(name, mark);
 	const int group = service_group_find(name);
 	if (group < 0)
 		return true;

@@ -348,7 +348,7 @@ static bool is_launching(uint32_t pid)
  * active. A process that a debugger holds has another state. */
 static bool is_main_stopped(const struct unit_facts *facts, struct process *main_process)
 {
-	return facts->main_pid != 0 && procfs_look(facts->main_pid, main_process) &&
+	return facts->main_pid != 0 && procfs_query(facts->main_pid, main_process) &&
 	       main_process->state == 'T';
 }
 
@@ -373,8 +373,8 @@ static bool is_stale(const struct service_manager *manager)
 	        !manager->is_end_known);
 }
 
-enum code service_look(struct service_manager *manager, struct service_view *view,
-                       struct error *error)
+enum code service_query(struct service_manager *manager, struct service_view *view,
+                        struct error *error)
 {
 	const bool was_known = manager->is_known;
 	int result = was_known ? hear(manager) : ask_properties(manager);

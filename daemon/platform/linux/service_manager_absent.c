@@ -35,8 +35,8 @@ void service_spare(struct service_manager *manager)
 	(void)manager;
 }
 
-enum code service_look(struct service_manager *manager, struct service_view *view,
-                       struct error *error)
+enum code service_query(struct service_manager *manager, struct service_view *view,
+                        struct error *error)
 {
 	(void)manager;
 	(void)view;

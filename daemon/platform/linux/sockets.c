@@ -121,7 +121,7 @@ static enum code filter_attach(struct filter *filter, int fd, struct error *erro
 	return attach(filter, fd, SO_ATTACH_FILTER, UINT32_MAX, error);
 }
 
-void filter_look_at(struct filter *filter, uint32_t offset)
+void filter_load_at(struct filter *filter, uint32_t offset)
 {
 	append(filter, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset));
 }

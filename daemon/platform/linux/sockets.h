@@ -34,8 +34,8 @@ void filter_begin(struct filter *filter);
 void filter_require(struct filter *filter, uint32_t offset, const uint8_t *bytes, size_t length);
 
 /* Loads the word at `offset` for filter_pass_if; packets too short to have it are dropped. */
-void filter_look_at(struct filter *filter, uint32_t offset);
-/* Makes the filter pass packets in which filter_look_at has loaded this word. Returns false if the
+void filter_load_at(struct filter *filter, uint32_t offset);
+/* Makes the filter pass packets in which filter_load_at has loaded this word. Returns false if the
  * filter is full. */
 bool filter_pass_if(struct filter *filter, const uint8_t word[FILTER_WORD_BYTES]);
 /* Attaches the filter to the socket; packets that no rule has passed are dropped. */

@@ -177,12 +177,12 @@ static int send_signal(const struct starter *starter)
 	return procfs_signal(id->pid, id->started, starter->request.signal) ? 0 : refuse();
 }
 
-static int strike(const struct starter *starter)
+static int try_kill(const struct starter *starter)
 {
 	const struct child_id *id = &starter->request.id;
 	if (starter->checks_signals && !permits_have_unit(starter->settings->permits, id->group))
 		return service_is_empty(id->group);
-	return service_strike(id->group, service_mark_of(id), NULL);
+	return service_try_kill(id->group, service_mark_of(id), NULL);
 }
 
 /* Returns whether a process has a resource's mark in its environment, which only the process's user
@@ -211,8 +211,8 @@ static int carry_out(struct starter *starter)
 		return start_command(starter);
 	case STARTER_SIGNAL:
 		return send_signal(starter);
-	case STARTER_STRIKE:
-		return strike(starter);
+	case STARTER_TRY_KILL:
+		return try_kill(starter);
 	case STARTER_GUARD:
 		return start_guard(starter);
 	case STARTER_MARK:

@@ -151,12 +151,12 @@ bool starter_signal(int64_t pid, uint64_t started, int signal)
 	return ask_about(STARTER_SIGNAL, &id, signal) == 0;
 }
 
-bool starter_strike(const char *unit, struct service_mark mark)
+bool starter_try_kill(const char *unit, struct service_mark mark)
 {
 	struct child_id id = {0};
 	(void)snprintf(id.group, sizeof id.group, "%s", unit);
 	service_mark_put(mark, &id);
-	return ask_about(STARTER_STRIKE, &id, 0) == 1;
+	return ask_about(STARTER_TRY_KILL, &id, 0) == 1;
 }
 
 bool starter_has_mark(int64_t pid, const char *mark)

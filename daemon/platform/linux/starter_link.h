@@ -17,7 +17,7 @@
 
 enum { STARTER_ENVIRONMENT_BYTES = 16384 };
 
-enum starter_action { STARTER_RUN, STARTER_SIGNAL, STARTER_STRIKE, STARTER_GUARD, STARTER_MARK };
+enum starter_action { STARTER_RUN, STARTER_SIGNAL, STARTER_TRY_KILL, STARTER_GUARD, STARTER_MARK };
 /* The descriptors sent with STARTER_RUN; the input is sent only if the child listens. */
 enum { STARTER_CHANNEL, STARTER_OUTPUT, STARTER_INPUT, STARTER_FDS };
 
@@ -27,7 +27,7 @@ struct starter_request {
 	uint32_t action; /* enum starter_action */
 	int32_t signal;
 	/* The target of the request. For RUN it has the control group; for SIGNAL, the arguments of
-	 * starter_signal; for STRIKE, the unit and its mark; and for MARK, the process, with the
+	 * starter_signal; for TRY_KILL, the unit and its mark; and for MARK, the process, with the
 	 * environment word in place of the group. */
 	struct child_id id;
 
@@ -57,8 +57,8 @@ pid_t starter_run_guard(void);
 int starter_kill(int64_t pid, int signal);
 /* Asks the starter to signal a process, as procfs_signal does. */
 bool starter_signal(int64_t pid, uint64_t started, int signal);
-/* Asks the starter to kill a unit's processes, as service_strike does. */
-bool starter_strike(const char *unit, struct service_mark mark);
+/* Asks the starter to kill a unit's processes, as service_try_kill does. */
+bool starter_try_kill(const char *unit, struct service_mark mark);
 /* Asks the starter whether a process that the daemon started has a resource's mark in its
  * environment, as procfs_has_word does. */
 bool starter_has_mark(int64_t pid, const char *mark);

@@ -37,7 +37,7 @@ struct upper {
 	unsigned below; /* the index of the parent interface */
 	uint32_t flags; /* IFF_ constants */
 	uint16_t vlan;
-	uint8_t station[STATION_BYTES];
+	uint8_t mac[MAC_ADDRESS_BYTES];
 	/* the link kind, such as "macvlan", and the interface's description */
 	char kind[UPPER_KIND_BYTES], note[UPPER_NOTE_BYTES];
 };
@@ -94,8 +94,8 @@ static int take_attribute(const struct nlattr *attribute, void *context)
 			link->below = mnl_attr_get_u32(attribute);
 		break;
 	case IFLA_ADDRESS:
-		if (length == STATION_BYTES)
-			memcpy(link->station, mnl_attr_get_payload(attribute), STATION_BYTES);
+		if (length == MAC_ADDRESS_BYTES)
+			memcpy(link->mac, mnl_attr_get_payload(attribute), MAC_ADDRESS_BYTES);
 		break;
 	case IFLA_IFALIAS:
 		take_text(attribute, link->note, sizeof link->note);
@@ -193,14 +193,13 @@ static int upper_make_macvlan(struct network *network, const struct network_addr
                               unsigned below)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8))), name[IFNAMSIZ];
-	const uint8_t *station = address->station;
-	snprintf(name, sizeof name, "vip-%02x%02x%02x%02x", station[2], station[3], station[4],
-	         station[5]);
+	const uint8_t *mac = address->mac;
+	snprintf(name, sizeof name, "vip-%02x%02x%02x%02x", mac[2], mac[3], mac[4], mac[5]);
 	struct nlmsghdr *message =
 	    upper_begin(buffer, RTM_NEWLINK, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, 0);
 	mnl_attr_put_strz(message, IFLA_IFNAME, name);
 	mnl_attr_put_u32(message, IFLA_LINK, below);
-	mnl_attr_put(message, IFLA_ADDRESS, STATION_BYTES, station);
+	mnl_attr_put(message, IFLA_ADDRESS, MAC_ADDRESS_BYTES, mac);
 	struct nlattr *info = upper_put_kind(message, UPPER_MACVLAN);
 	struct nlattr *data = mnl_attr_nest_start(message, IFLA_INFO_DATA);
 	mnl_attr_put_u32(message, IFLA_MACVLAN_MODE, MACVLAN_MODE_BRIDGE);
@@ -214,20 +213,20 @@ enum { IGNORE_OTHERS = 1, ANNOUNCE_BEST = 2 };
 static const char OURS[] = "failoverd";
 static const char NOTE[] = "failoverd arp_ignore %u arp_announce %u";
 
-bool netlink_has_station(const struct network_address *address)
+bool netlink_has_mac(const struct network_address *address)
 {
-	static const uint8_t none[STATION_BYTES];
-	return memcmp(address->station, none, sizeof none) != 0;
+	static const uint8_t none[MAC_ADDRESS_BYTES];
+	return memcmp(address->mac, none, sizeof none) != 0;
 }
 
 bool network_has_subinterface(const struct network_address *address)
 {
-	return address->vlan != 0 || netlink_has_station(address);
+	return address->vlan != 0 || netlink_has_mac(address);
 }
 
 static bool is_its_macvlan(const struct upper_search *search, const struct upper *link)
 {
-	return memcmp(link->station, search->address->station, STATION_BYTES) == 0;
+	return memcmp(link->mac, search->address->mac, MAC_ADDRESS_BYTES) == 0;
 }
 
 static bool is_its_vlan(const struct upper_search *search, const struct upper *link)
@@ -293,7 +292,7 @@ unsigned netlink_place(struct network *network, const struct network_address *ad
 	unsigned place = bottom_of(network, address);
 	if (place != 0 && address->vlan != 0)
 		place = find_vlan(network, address, &vlan) == 0 ? vlan.index : 0;
-	if (place == 0 || !netlink_has_station(address))
+	if (place == 0 || !netlink_has_mac(address))
 		return place;
 	if (find_macvlan(network, address, &own) != 0 || (own.flags & IFF_UP) == 0 ||
 	    own.below != real_one(network, place))
@@ -468,7 +467,7 @@ enum code netlink_make_place(struct network *network, const struct network_addre
 		reason = have_vlan(network, address, place);
 	if (reason != 0)
 		return failure(address, UPPER_VLAN, reason, error);
-	if (netlink_has_station(address))
+	if (netlink_has_mac(address))
 		reason = have_macvlan(network, address, place);
 	return reason == 0 ? CODE_OK : failure(address, UPPER_MACVLAN, reason, error);
 }
@@ -531,7 +530,7 @@ static int find_left(struct network *network, const struct network_address *addr
 {
 	int reason = 0;
 	memset(link, 0, sizeof *link);
-	if (netlink_has_station(address))
+	if (netlink_has_mac(address))
 		reason = find_macvlan(network, address, link);
 	if (reason == 0 && link->index == 0 && address->vlan != 0)
 		reason = find_idle_vlan(network, address, link);
@@ -558,9 +557,8 @@ enum code network_clear(struct network *network, const struct network_address *a
 int netlink_silence(struct network *network, const struct network_address *address)
 {
 	struct upper own;
-	int reason = netlink_has_station(address) ? find_macvlan(network, address, &own) : 0;
-	if (!netlink_has_station(address) || reason != 0 || own.index == 0 ||
-	    (own.flags & IFF_UP) == 0)
+	int reason = netlink_has_mac(address) ? find_macvlan(network, address, &own) : 0;
+	if (!netlink_has_mac(address) || reason != 0 || own.index == 0 || (own.flags & IFF_UP) == 0)
 		return reason;
 	reason = upper_switch(network, own.index, false);
 	if (reason == 0)
@@ -571,7 +569,7 @@ int netlink_silence(struct network *network, const struct network_address *addre
 int netlink_is_silent(struct network *network, const struct network_address *address, bool *is)
 {
 	struct upper own = {.index = 0};
-	const int reason = netlink_has_station(address) ? find_macvlan(network, address, &own) : 0;
+	const int reason = netlink_has_mac(address) ? find_macvlan(network, address, &own) : 0;
 	*is = (own.flags & IFF_UP) == 0;
 	return reason;
 }
@@ -596,7 +594,7 @@ enum code network_can_make_subinterface(struct network *network,
 	snprintf(path, sizeof path, "/sys/class/net/%s/phy80211", address->interface);
 	if (address->vlan != 0 && !is_kind_known(network, UPPER_VLAN))
 		return failure(address, UPPER_VLAN, EOPNOTSUPP, error);
-	if (!netlink_has_station(address))
+	if (!netlink_has_mac(address))
 		return CODE_OK;
 	if (!is_kind_known(network, UPPER_MACVLAN))
 		return failure(address, UPPER_MACVLAN, EOPNOTSUPP, error);

@@ -98,8 +98,8 @@ static struct span read_seconds(const char *directory, const char *name)
 	return (struct span){(int64_t)(seconds > UINT32_MAX ? 0 : seconds) * NS_PER_SECOND};
 }
 
-enum code platform_watchdog_look(const char *path, struct watchdog_facts *facts,
-                                 struct error *error)
+enum code platform_watchdog_query(const char *path, struct watchdog_facts *facts,
+                                  struct error *error)
 {
 	char directory[DIRECTORY_BYTES], way_out[TEXT_BYTES], state[TEXT_BYTES], boot[TEXT_BYTES];
 	enum code code = find_directory(path, directory, error);
@@ -186,7 +186,7 @@ enum code platform_watchdog_disarm(struct watchdog_device *device, struct error 
 	if (written != 1)
 		return fail(error, device->path, "cannot stop it");
 	platform_watchdog_abandon(device);
-	enum code code = platform_watchdog_look(device->path, &facts, error);
+	enum code code = platform_watchdog_query(device->path, &facts, error);
 	if (code == CODE_OK && facts.is_running)
 		code = error_set(error, CODE_SYSTEM,
 		                 "%s: it does not stop, and will reset this host", device->path);
@@ -212,7 +212,7 @@ enum code platform_watchdog_arm(struct watchdog_device *device, struct span time
 	struct span set = {0};
 	enum code code = CODE_OK;
 	if (!was_open) {
-		code = platform_watchdog_look(device->path, &facts, error);
+		code = platform_watchdog_query(device->path, &facts, error);
 		if (code != CODE_OK)
 			return code;
 		device->handle = open(device->path, O_WRONLY | O_CLOEXEC);

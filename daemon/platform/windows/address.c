@@ -219,7 +219,7 @@ static DWORD remove_all(const struct network *network, const struct search *sear
 enum code network_remove(struct network *network, const struct network_address *address,
                          struct error *error)
 {
-	for (int looks = 0;; looks++) {
+	for (int polls = 0;; polls++) {
 		const struct search search = look_up(network, &address->address);
 		if (search.failed != NO_ERROR)
 			return failure(address, "look for", search.failed, error);
@@ -227,7 +227,7 @@ enum code network_remove(struct network *network, const struct network_address *
 			return CODE_OK;
 		if (network->api->delete_address == NULL)
 			return ip_api_refuse(error);
-		if (looks == REMOVALS_MAX)
+		if (polls == REMOVALS_MAX)
 			return error_set(error, CODE_SYSTEM,
 			                 "interface %u has the address again each time it is "
 			                 "removed",

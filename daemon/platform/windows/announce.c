@@ -195,7 +195,7 @@ struct advertisement {
 	uint8_t flags, reserved[3];
 	uint8_t target[ADDRESS_BYTES];
 	uint8_t option, option_length; /* in units of 8 bytes */
-	uint8_t station[STATION_BYTES];
+	uint8_t mac[MAC_ADDRESS_BYTES];
 };
 
 static bool is_router(const struct network *network, unsigned index)
@@ -212,13 +212,13 @@ static struct advertisement make_advertisement(const struct network *network,
                                                const struct network_address *address,
                                                const struct network_link *link)
 {
-	enum { ADVERTISEMENT = 136, ROUTER = 0x80, OVERRIDE = 0x20, TARGET_STATION = 2 };
+	enum { ADVERTISEMENT = 136, ROUTER = 0x80, OVERRIDE = 0x20, TARGET_MAC = 2 };
 	struct advertisement made = {
-	    .type = ADVERTISEMENT, .flags = OVERRIDE, .option = TARGET_STATION, .option_length = 1};
+	    .type = ADVERTISEMENT, .flags = OVERRIDE, .option = TARGET_MAC, .option_length = 1};
 	if (is_router(network, link->index))
 		made.flags |= ROUTER;
 	memcpy(made.target, address->address.bytes, sizeof made.target);
-	memcpy(made.station, link->station, sizeof made.station);
+	memcpy(made.mac, link->mac, sizeof made.mac);
 	return made;
 }
 
@@ -271,14 +271,14 @@ void network_flush_route_cache(struct network *network, const struct address *ad
 enum code network_announce(struct network *network, const struct network_address *address,
                            struct error *error)
 {
-	static const uint8_t none[STATION_BYTES];
+	static const uint8_t none[MAC_ADDRESS_BYTES];
 	struct network_link link;
 	const unsigned index =
 	    address->index != 0 ? address->index : network_index(network, address->interface);
 	if (!network_link_of(network, index, &link))
 		return error_set(error, CODE_NOT_FOUND, "interface %s does not exist",
 		                 address->interface);
-	if (memcmp(link.station, none, sizeof none) == 0)
+	if (memcmp(link.mac, none, sizeof none) == 0)
 		return CODE_OK; /* a link without a MAC address has no neighbours to notify */
 	return address->address.family == ADDRESS_IPV4
 	           ? announce_v4(network, address, index, error)

@@ -417,7 +417,7 @@ enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
 	return code;
 }
 
-bool child_strike(const struct child_id *id, DWORD *failed)
+bool child_try_kill(const struct child_id *id, DWORD *failed)
 {
 	HANDLE process, job;
 	*failed = open_child(id, &process, &job);
@@ -443,7 +443,7 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
 	DWORD failed;
 	(void)mark;
 	*was_there = false;
-	while (!child_strike(id, &failed)) {
+	while (!child_try_kill(id, &failed)) {
 		*was_there = true;
 		if (instant_reached(platform_now(), until) && failed == ERROR_ACCESS_DENIED)
 			return error_set(error, CODE_DENIED,

@@ -50,4 +50,4 @@ struct child_end child_end_of(HANDLE process);
 /* Kills a child that an earlier daemon started, without blocking or allocating. Returns true if
  * none of its processes is left. Sets *failed to the Windows error that prevented the check, or to
  * NO_ERROR. */
-bool child_strike(const struct child_id *id, DWORD *failed);
+bool child_try_kill(const struct child_id *id, DWORD *failed);

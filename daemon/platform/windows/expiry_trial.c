@@ -15,7 +15,7 @@ enum {
 	 * whose renewal had no effect expires earlier. */
 	EARLIEST_MS = SECONDS * 1000 - 550,
 	LATEST_MS = SECONDS * 1000 + EXPIRY_LATE_MS,
-	LOOK_MS = 20,
+	POLL_MS = 20,
 };
 
 static const struct round {
@@ -37,7 +37,7 @@ static enum code renew_and_watch(struct network *network, const struct network_a
 	enum code code = network_extend(network, spare, SECONDS, error);
 	const struct instant renewed = platform_now();
 	struct instant seen = renewed;
-	while (code == CODE_OK && !fallback_is_stopped(stop, LOOK_MS)) {
+	while (code == CODE_OK && !fallback_is_stopped(stop, POLL_MS)) {
 		bool is_present = true;
 		const struct instant before = platform_now();
 		code = network_present(network, spare, &is_present, error);

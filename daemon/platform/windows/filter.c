@@ -23,7 +23,7 @@
 #include "daemon/platform/windows/system.h"
 
 enum {
-	LOOK_MS = 1000,
+	POLL_MS = 1000,
 	LOCK_WAIT_MS = 2000,
 	SESSION_DYNAMIC = 1, /* FWPM_SESSION_FLAG_DYNAMIC */
 	LAYER_COUNT = 4,
@@ -73,7 +73,7 @@ struct filter {
 	struct wfp wfp;
 	GUID sublayer;
 	HANDLE session; /* the dynamic session, which holds the permits */
-	HANDLE thread, stop, looked;
+	HANDLE thread, stop, polled;
 	_Atomic DWORD failed; /* the result of the last check */
 
 	bool is_worker; /* the fields below are used only in the worker */
@@ -293,7 +293,7 @@ static DWORD keep_blocks(struct filter *filter)
 
 /* Checks and restores the sublayer, permits and blocks. Adds nothing if no worker has needed a
  * sublayer. */
-static DWORD look(struct filter *filter)
+static DWORD recheck(struct filter *filter)
 {
 	DWORD failed = find_sublayer(filter);
 	if (failed == (DWORD)FWP_E_SUBLAYER_NOT_FOUND) {
@@ -310,10 +310,10 @@ static DWORD WINAPI keep(void *context)
 {
 	struct filter *filter = context;
 	do {
-		filter->failed = look(filter);
-		(void)SetEvent(filter->looked);
+		filter->failed = recheck(filter);
+		(void)SetEvent(filter->polled);
 	} while (!(filter->is_off && filter->failed == NO_ERROR) &&
-	         !fallback_is_stopped(filter->stop, LOOK_MS));
+	         !fallback_is_stopped(filter->stop, POLL_MS));
 	close_session(filter);
 	return 0;
 }
@@ -331,8 +331,8 @@ struct filter *filter_open(const char *run_dir, DWORD guard, const struct filter
 		made->list = *list;
 	made->failed = STARTING;
 	made->stop = CreateEventW(NULL, TRUE, FALSE, NULL);
-	made->looked = CreateEventW(NULL, TRUE, FALSE, NULL);
-	if (made->stop != NULL && made->looked != NULL)
+	made->polled = CreateEventW(NULL, TRUE, FALSE, NULL);
+	if (made->stop != NULL && made->polled != NULL)
 		made->thread = CreateThread(NULL, 0, keep, made, 0, NULL);
 	if (made->thread == NULL)
 		made->failed = ERROR_NOT_ENOUGH_MEMORY;
@@ -368,7 +368,7 @@ struct filter *fallback_permit(const char *run_dir, struct instant until)
 	struct filter *made = filter_open(run_dir, 0, NULL);
 	const int64_t ms = instant_since(until, platform_now()).ns / NS_PER_MS;
 	if (made != NULL && made->thread != NULL && ms > 0)
-		(void)WaitForSingleObject(made->looked, (DWORD)ms);
+		(void)WaitForSingleObject(made->polled, (DWORD)ms);
 	return made;
 }
 

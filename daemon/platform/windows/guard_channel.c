@@ -108,7 +108,7 @@ void guard_channel_ready(struct guard_channel *channel)
 
 void guard_channel_wake(struct guard_channel *channel)
 {
-	(void)SetEvent(channel->handles[GUARD_LOOK]);
+	(void)SetEvent(channel->handles[GUARD_RECHECK]);
 }
 
 void guard_channel_replace(struct guard_channel *channel)

@@ -15,7 +15,7 @@ enum guard_handle {
 	GUARD_STOP,
 	GUARD_READY,   /* the worker is ready */
 	GUARD_REPLACE, /* the worker is exiting so that the installed program can take over */
-	GUARD_LOOK,    /* makes the guard recheck which resources are up */
+	GUARD_RECHECK, /* makes the guard recheck which resources are up */
 	GUARD_PROCESS, /* the guard process, which holds the jobs: see job.h */
 	GUARD_PORTS,   /* the list of UDP ports that the guard holds: see kept_ports.h */
 	GUARD_HANDLES

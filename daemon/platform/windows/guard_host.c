@@ -141,7 +141,7 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 	}
 	/* Wake the guard on resume: leases expire during sleep, and the time of day that its timer
 	 * uses may be wrong afterwards. libuv wakes the worker in the same way. */
-	made->power = power_open(made->shared[GUARD_LOOK]);
+	made->power = power_open(made->shared[GUARD_RECHECK]);
 	made->terminal = terminal_open();
 	if (manager_open(&made->manager, made->asked, error) != CODE_OK) {
 		guard_host_close(made);
@@ -332,7 +332,7 @@ unsigned guard_host_wait(struct guard_host *host, struct instant until, struct w
 	    {host->asked, WAKE_ASKED_TO_END},
 	    {host->shared[GUARD_READY], host->is_ready ? 0 : WAKE_WORKER_READY},
 	    {host->shared[GUARD_REPLACE], WAKE_WORKER_REPLACE},
-	    {host->shared[GUARD_LOOK], 0}, /* waking up is enough */
+	    {host->shared[GUARD_RECHECK], 0}, /* waking up is enough */
 	};
 	enum { EVENTS = sizeof events / sizeof *events };
 	HANDLE waited[EVENTS + 2];
@@ -436,10 +436,10 @@ struct span guard_host_manager_interval(const struct guard_host *host)
 }
 
 /* If a job no longer exists, none of its processes is running: see job.h. */
-bool guard_host_strike(const struct child_id *id, struct error *error)
+bool guard_host_try_kill(const struct child_id *id, struct error *error)
 {
 	DWORD failed;
-	const bool is_gone = child_strike(id, &failed);
+	const bool is_gone = child_try_kill(id, &failed);
 	if (failed != NO_ERROR)
 		(void)system_failure(error, failed, "cannot kill process %lld", (long long)id->pid);
 	return is_gone;

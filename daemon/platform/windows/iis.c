@@ -132,8 +132,8 @@ static bool is_stopped(SC_HANDLE manager, const wchar_t *name)
 	return is_so;
 }
 
-enum code iis_look(SC_HANDLE manager, const char *unit, struct service_view *view,
-                   struct error *error)
+enum code iis_query(SC_HANDLE manager, const char *unit, struct service_view *view,
+                    struct error *error)
 {
 	static const char *const states[] = {[SERVICE_DOWN] = "stopped",
 	                                     [SERVICE_STARTING] = "starting",
@@ -167,7 +167,7 @@ enum code iis_order(SC_HANDLE manager, const char *unit, bool is_start, struct e
 	struct answer answer;
 	enum code code;
 	/* IIS refuses commands during a transition, and refuses to stop a unit that is stopped. */
-	while ((code = iis_look(manager, unit, &view, error)) == CODE_OK &&
+	while ((code = iis_query(manager, unit, &view, error)) == CODE_OK &&
 	       (view.state == SERVICE_STARTING || view.state == SERVICE_STOPPING))
 		Sleep(PENDING_MS);
 	if (code != CODE_OK || (view.state == SERVICE_UP) == is_start)

@@ -13,8 +13,8 @@
 /* Returns whether the name denotes an IIS unit. The other functions accept only such names. */
 bool iis_is_unit(const char *unit);
 /* Queries the unit, and fills in the state, the state's text and the stop timeout of `view`. */
-enum code iis_look(SC_HANDLE manager, const char *unit, struct service_view *view,
-                   struct error *error);
+enum code iis_query(SC_HANDLE manager, const char *unit, struct service_view *view,
+                    struct error *error);
 /* Starts or stops the unit. The change may still be in progress on return. */
 enum code iis_order(SC_HANDLE manager, const char *unit, bool is_start, struct error *error);
 /* Finds out whether IIS starts the unit automatically. *is_automatic is true if that is unknown. */

@@ -121,8 +121,8 @@ static void link_read(const struct ip_api *api, const MIB_IF_ROW2 *row, struct n
 	link->state = is_up(row) ? LINK_UP : LINK_DOWN;
 	link->mtu = row->Mtu;
 	link->is_part = is_port(api, row);
-	if (row->PhysicalAddressLength == sizeof link->station)
-		memcpy(link->station, row->PhysicalAddress, sizeof link->station);
+	if (row->PhysicalAddressLength == sizeof link->mac)
+		memcpy(link->mac, row->PhysicalAddress, sizeof link->mac);
 	if (!text_from_wide(row->Alias, link->interface, sizeof link->interface))
 		(void)snprintf(link->interface, sizeof link->interface, "%u", link->index);
 }
@@ -148,7 +148,7 @@ struct seen {
 
 struct picture {
 	struct seen last, now; /* `now` is scratch space */
-	struct instant look_at;
+	struct instant inspect;
 	_Atomic(bool) has_changed; /* set by Windows' notification threads */
 };
 
@@ -338,10 +338,10 @@ enum code network_interfaces(struct network *network, unsigned *indexes, size_t 
 }
 
 enum {
-	LOOK_EVERY_MS = 1000,
+	POLL_EVERY_MS = 1000,
 	/* The poll interval if Windows sends notifications. A poll costs as much as a second of
 	 * heartbeats. */
-	LOOK_ANYWAY_MS = 10000,
+	RECHECK_ANYWAY_MS = 10000,
 };
 
 struct network_listener {
@@ -349,7 +349,7 @@ struct network_listener {
 	void (*heard)(void *context, const struct network_change *change);
 	void *context;
 	HANDLE link_news, address_news; /* NULL if Windows sends no notifications */
-	uv_timer_t look;
+	uv_timer_t recheck;
 	uv_async_t wake;
 	unsigned open; /* the number of open libuv handles */
 };
@@ -471,11 +471,11 @@ void network_news_read(struct network *network,
 	struct picture *picture = network->known;
 	const struct subscriber subscriber = {heard, context};
 	const struct instant now = platform_now();
-	if (!picture->has_changed && instant_before(now, picture->look_at))
+	if (!picture->has_changed && instant_before(now, picture->inspect))
 		return;
 	/* Clear the flag first, so that a change during the snapshot causes another one. */
 	picture->has_changed = false;
-	picture->look_at = instant_plus(now, span_ms(LOOK_EVERY_MS));
+	picture->inspect = instant_plus(now, span_ms(POLL_EVERY_MS));
 	if (see(network->api, &picture->now) != NO_ERROR)
 		return;
 	notify_differences(&subscriber, &picture->last, &picture->now);
@@ -494,7 +494,7 @@ static enum code news_open(struct network *network, struct error *error)
 		return system_failure(error, failed,
 		                      "cannot list the interfaces and addresses of this host");
 	}
-	made->look_at = instant_plus(platform_now(), span_ms(LOOK_EVERY_MS));
+	made->inspect = instant_plus(platform_now(), span_ms(POLL_EVERY_MS));
 	network->known = made;
 	return CODE_OK;
 }
@@ -531,9 +531,9 @@ static void WINAPI on_address(void *context, MIB_UNICASTIPADDRESS_ROW *row,
 		wake(context);
 }
 
-static void on_time(uv_timer_t *look)
+static void on_time(uv_timer_t *recheck)
 {
-	const struct network_listener *listener = look->data;
+	const struct network_listener *listener = recheck->data;
 	/* Force a snapshot: the loop's clock may fire this timer before the deadline. */
 	listener->network->known->has_changed = true;
 	network_news_read(listener->network, listener->heard, listener->context);
@@ -574,19 +574,19 @@ enum code network_listen(struct network_listener **listener, struct network *net
 	made->network = network;
 	made->heard = heard;
 	made->context = context;
-	(void)uv_timer_init(loop, &made->look); /* cannot fail, nor can uv_timer_start */
-	made->wake.data = made->look.data = made;
+	(void)uv_timer_init(loop, &made->recheck); /* cannot fail, nor can uv_timer_start */
+	made->wake.data = made->recheck.data = made;
 	made->open = 2;
 	/* The first scan finds what changed before the registration. */
-	(void)uv_timer_start(&made->look, on_time, LOOK_EVERY_MS,
-	                     subscribe(made) ? LOOK_ANYWAY_MS : LOOK_EVERY_MS);
+	(void)uv_timer_start(&made->recheck, on_time, POLL_EVERY_MS,
+	                     subscribe(made) ? RECHECK_ANYWAY_MS : POLL_EVERY_MS);
 	*listener = made;
 	return CODE_OK;
 }
 
 void network_listener_rest(struct network_listener *listener)
 {
-	(void)uv_timer_stop(&listener->look);
+	(void)uv_timer_stop(&listener->recheck);
 }
 
 static void on_closed(uv_handle_t *handle)
@@ -604,7 +604,7 @@ void network_listener_close(struct network_listener *listener)
 		(void)listener->network->api->cancel_notify(listener->link_news);
 	if (listener->address_news != NULL)
 		(void)listener->network->api->cancel_notify(listener->address_news);
-	uv_close((uv_handle_t *)&listener->look, on_closed);
+	uv_close((uv_handle_t *)&listener->recheck, on_closed);
 	uv_close((uv_handle_t *)&listener->wake, on_closed);
 }
 
@@ -683,8 +683,8 @@ enum code network_route(struct network *network, const struct address *from,
 
 bool network_has_subinterface(const struct network_address *address)
 {
-	static const uint8_t none[STATION_BYTES];
-	return address->vlan != 0 || memcmp(address->station, none, sizeof none) != 0;
+	static const uint8_t none[MAC_ADDRESS_BYTES];
+	return address->vlan != 0 || memcmp(address->mac, none, sizeof none) != 0;
 }
 
 enum code network_can_make_subinterface(struct network *network,

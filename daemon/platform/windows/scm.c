@@ -326,7 +326,7 @@ enum code service_links_ask(SC_HANDLE manager, const char *unit,
 /* Start and stop orders run one after the other, without timeouts: the process that gives them has
  * a timeout of its own. */
 
-enum { LOOK_MS = 5, PROCESS_UNKNOWN = 1 /* no process has an odd ID */ };
+enum { POLL_MS = 5, PROCESS_UNKNOWN = 1 /* no process has an odd ID */ };
 
 struct title {
 	char text[SCM_NAME_UNITS * 2];
@@ -385,7 +385,7 @@ static void wait_while(SC_HANDLE service, DWORD state, struct service_progress *
 	while (scm_query(service, &status) && status.dwCurrentState == state &&
 	       !scm_has_died(&status)) {
 		service_progress_update(progress, &status);
-		Sleep(LOOK_MS);
+		Sleep(POLL_MS);
 	}
 }
 
@@ -469,7 +469,7 @@ static void wait_for_end(SC_HANDLE service, DWORD pid, struct service_progress *
 	while (scm_query(service, &status) && status.dwCurrentState != SERVICE_STOPPED &&
 	       (pid == PROCESS_UNKNOWN || status.dwProcessId == pid) && !scm_has_died(&status)) {
 		service_progress_update(progress, &status);
-		Sleep(LOOK_MS);
+		Sleep(POLL_MS);
 	}
 }
 

@@ -206,7 +206,7 @@ struct search {
 	void *context;
 };
 
-static void look_at(const struct search *search, const wchar_t *name)
+static void inspect(const struct search *search, const wchar_t *name)
 {
 	union answer answer;
 	DWORD size;
@@ -230,11 +230,11 @@ static void look_at(const struct search *search, const wchar_t *name)
 		search->found(search->context, &service);
 }
 
-static void look_at_iis(const struct search *search, const char *unit)
+static void inspect_iis(const struct search *search, const char *unit)
 {
 	struct service service = {.is_named = true};
 	struct service_view view;
-	const bool is_known = iis_look(search->manager, unit, &view, &service.doubt) == CODE_OK;
+	const bool is_known = iis_query(search->manager, unit, &view, &service.doubt) == CODE_OK;
 	(void)snprintf(service.name, sizeof service.name, "%s", unit);
 	service.is_absent = is_known && view.state == SERVICE_ABSENT;
 	if (is_known && !service.is_absent) {
@@ -260,14 +260,14 @@ static void report_silence(const struct search *search, const char *name)
 }
 
 /* Examines every service. Returns false if they cannot be listed; see GetLastError. */
-static bool look_at_all(const struct search *search)
+static bool inspect_all(const struct search *search)
 {
 	DWORD count;
 	struct scm_entry *all = scm_list(search->manager, SERVICE_STATE_ALL, &count);
 	if (all == NULL)
 		return false;
 	for (DWORD i = 0; i < count; i++)
-		look_at(search, all[i].name);
+		inspect(search, all[i].name);
 	free(all);
 	return true;
 }
@@ -304,14 +304,14 @@ void services_of(const struct command *command,
 		return;
 	}
 	if (named != NULL && iis_is_unit(named)) {
-		look_at_iis(&search, named);
+		inspect_iis(&search, named);
 	} else if (named != NULL && scm_name_of(named, name)) {
-		look_at(&search, name);
+		inspect(&search, name);
 	} else if (named != NULL && GetLastError() != ERROR_INVALID_NAME) {
 		report_silence(&search, named);
 	} else if (text_to_wide(command->words, program, TEXT_PATH_UNITS)) {
 		search.program = program;
-		if (!look_at_all(&search))
+		if (!inspect_all(&search))
 			report_silence(&search, command->words);
 	}
 	CloseServiceHandle(search.manager);

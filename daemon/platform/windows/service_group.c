@@ -306,7 +306,7 @@ bool service_group_is_empty(const char *unit)
 
 /* Kills the job first, since that needs no answer from the manager. Windows services have no stop
  * commands to kill. */
-bool service_strike(const char *name, struct service_mark mark, struct error *error)
+bool service_try_kill(const char *name, struct service_mark mark, struct error *error)
 {
 	DWORD of_job, of_manager;
 	(void)mark;

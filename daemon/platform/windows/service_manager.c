@@ -17,15 +17,15 @@
 #include "proto/base/backoff.h"
 
 /* The poll interval for changes that the manager does not report. */
-static const struct span LOOK_AGAIN = {500 * 1000000LL};
-static const struct span LOOK_AT_START = {5 * 1000000LL};
+static const struct span RECHECK = {500 * 1000000LL};
+static const struct span POLL_AT_START = {5 * 1000000LL};
 /* The delay between attempts to put a service into its job. It doubles, since some failures
  * persist. */
 static const struct span TAKE_AGAIN_FIRST = {500 * 1000000LL};
 static const struct span TAKE_AGAIN_LAST = {32 * 1000000000LL};
 
 /* IIS is polled less often, because each poll starts a program. */
-static const struct span LOOK_AT_IIS = {5 * 1000000000LL};
+static const struct span POLL_IIS = {5 * 1000000000LL};
 enum { IIS_REST_MS = 200 };
 
 /* A .NET service that exits after an exception reports the code 0, as if it had been stopped. */
@@ -156,9 +156,9 @@ static void judge_process(const SERVICE_STATUS_PROCESS *status, struct service_v
 }
 
 /* A job that cannot be examined matters only once the main process has ended. */
-static enum code look_for_processes(const struct service_manager *manager,
-                                    const SERVICE_STATUS_PROCESS *status, struct service_view *view,
-                                    struct error *error)
+static enum code search_processes(const struct service_manager *manager,
+                                  const SERVICE_STATUS_PROCESS *status, struct service_view *view,
+                                  struct error *error)
 {
 	view->has_processes = scm_may_run(status);
 	if (view->has_processes || service_group_is_empty(manager->unit))
@@ -227,14 +227,14 @@ void service_spare(struct service_manager *manager)
 	manager->is_spared = true;
 }
 
-enum code service_look(struct service_manager *manager, struct service_view *view,
-                       struct error *error)
+enum code service_query(struct service_manager *manager, struct service_view *view,
+                        struct error *error)
 {
 	SERVICE_STATUS_PROCESS status;
 	memset(view, 0, sizeof *view);
 	memcpy(view->name, manager->unit, sizeof view->name);
 	if (iis_is_unit(manager->unit)) {
-		const enum code code = iis_look(manager->manager, manager->unit, view, error);
+		const enum code code = iis_query(manager->manager, manager->unit, view, error);
 		track_requests(manager, view);
 		view->is_ordered = manager->was_ordered;
 		return code;
@@ -268,7 +268,7 @@ enum code service_look(struct service_manager *manager, struct service_view *vie
 		               text_reason(manager->untaken).text);
 	track_requests(manager, view);
 	view->is_ordered = manager->was_ordered;
-	return look_for_processes(manager, &status, view, error);
+	return search_processes(manager, &status, view, error);
 }
 
 static VOID CALLBACK on_notice(void *notice)
@@ -311,7 +311,7 @@ static void ask_for_notice(struct service_manager *manager)
 void service_wait(struct service_manager *manager, struct span limit)
 {
 	const bool is_iis = iis_is_unit(manager->unit);
-	const struct span most = is_iis ? LOOK_AT_IIS : LOOK_AGAIN;
+	const struct span most = is_iis ? POLL_IIS : RECHECK;
 	const int64_t ns = limit.ns < most.ns ? limit.ns : most.ns;
 	const DWORD ms = (DWORD)(ns / 1000000) + (is_iis ? IIS_REST_MS : 0);
 	ask_for_notice(manager);
@@ -332,12 +332,12 @@ static enum code start(struct service_manager *manager, struct error *error)
 	manager->is_spared = false;
 	const enum code code = service_order_start(manager->manager, manager->name,
 	                                           manager->parameters, &manager->progress, error);
-	while (code == CODE_OK && service_look(manager, &view, NULL) == CODE_OK &&
+	while (code == CODE_OK && service_query(manager, &view, NULL) == CODE_OK &&
 	       view.state == SERVICE_STARTING) {
 		SERVICE_STATUS_PROCESS status;
 		if (scm_query(manager->service, &status))
 			service_progress_update(&manager->progress, &status);
-		service_wait(manager, LOOK_AT_START);
+		service_wait(manager, POLL_AT_START);
 	}
 	return code;
 }

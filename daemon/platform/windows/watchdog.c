@@ -21,8 +21,8 @@ static enum code refuse(struct error *error)
 	    "fencing");
 }
 
-enum code platform_watchdog_look(const char *path, struct watchdog_facts *facts,
-                                 struct error *error)
+enum code platform_watchdog_query(const char *path, struct watchdog_facts *facts,
+                                  struct error *error)
 {
 	(void)path;
 	memset(facts, 0, sizeof *facts);

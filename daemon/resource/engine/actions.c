@@ -23,9 +23,9 @@ void runner_assign(const struct runner *runner, struct resource *resource, uint8
 {
 	const bool is_node = role == instances_node(&runner->table.instances);
 	resource->role = role_name(runner, role);
-	resource->role_id = is_node ? 0 : runner->site.config->setup.roles[role].id;
+	resource->role_id = is_node ? 0 : runner->context.config->setup.roles[role].id;
 	resource->epoch = is_node ? EVERYWHERE_EPOCH : role_at(runner, role)->epoch;
-	resource->occasion = runner->roles[role].occasion;
+	resource->reason = runner->roles[role].reason;
 }
 
 static void ask_monitor(const struct runner *runner, uint16_t index, enum monitor_request request)
@@ -40,7 +40,7 @@ static void do_start(struct runner *runner, const struct reconcile_action *actio
 	struct resource *resource = runner->resources[action->instance];
 	runner_assign(runner, resource, action->role);
 	if (instance_was_up(instance) || instance->now.failure != FAILURE_NONE)
-		resource->occasion.reason = "restart";
+		resource->reason.word = "restart";
 	resource->ops->start(resource);
 }
 
@@ -54,17 +54,17 @@ static struct resource *explain_stop(struct runner *runner, const struct reconci
 	if (instance->stray.state != STRAY_NONE) {
 		resource->stop_mode = STOP_STRAY;
 		resource->epoch = 0;
-		resource->occasion = (struct occasion){"stray", ""};
+		resource->reason = (struct resource_reason){"stray", ""};
 		ask_monitor(runner, action->instance, MONITOR_PAUSE);
 	} else if (role_is_releasing(runner, action->role)) {
-		resource->occasion = runner->roles[action->role].occasion;
+		resource->reason = runner->roles[action->role].reason;
 	} else if (instance->fate != FATE_KEPT) {
-		resource->occasion =
-		    (struct occasion){instance->fate == FATE_DROPPED ? "reload" : "restart", ""};
+		resource->reason = (struct resource_reason){
+		    instance->fate == FATE_DROPPED ? "reload" : "restart", ""};
 	} else if (instance_users(&runner->table.instances, instance) == 0) {
-		resource->occasion.reason = "stop";
+		resource->reason.word = "stop";
 	} else {
-		resource->occasion.reason = instance_has_failed(instance) ? "failed" : "restart";
+		resource->reason.word = instance_has_failed(instance) ? "failed" : "restart";
 	}
 	return resource;
 }
@@ -97,7 +97,7 @@ static void do_recheck(struct runner *runner, const struct reconcile_action *act
 	const enum instance_state state = instance_at(runner, action->instance)->now.state;
 	if (state != INSTANCE_UP && state != INSTANCE_STARTING)
 		return; /* The same step has already begun to stop the resource. */
-	if (resource->ops->look == NULL) {
+	if (resource->ops->recheck == NULL) {
 		runner_listener.report(resource, REPORT_FAILED);
 		return;
 	}
@@ -105,7 +105,7 @@ static void do_recheck(struct runner *runner, const struct reconcile_action *act
 		resource->detail[0] = '\0'; /* The resource has recovered. */
 	else if (state == INSTANCE_UP)
 		report_found(resource, FOUND_DEAD); /* No dependent starts before the answer. */
-	resource->ops->look(resource);
+	resource->ops->recheck(resource);
 }
 
 static void do_confirm(struct runner *runner, const struct reconcile_action *action)
@@ -125,7 +125,7 @@ static void do_hook(struct runner *runner, const struct reconcile_action *action
 {
 	const struct runner_role *role = &runner->roles[action->role];
 	if (action->kind == ACTION_BEFORE_START)
-		hook_start(role->hook, role_at(runner, action->role)->epoch, role->occasion);
+		hook_start(role->hook, role_at(runner, action->role)->epoch, role->reason);
 	else
 		hook_down(role->hook);
 }
@@ -212,7 +212,7 @@ static void do_maintenance_over(struct runner *runner, const struct reconcile_ac
 		runner->histories.of_role[action->role].until = INSTANT_PAST;
 	else
 		runner->histories.of_instance[action->instance].until = INSTANT_PAST;
-	for (uint8_t i = 0; i < runner->site.config->resource_count; i++)
+	for (uint8_t i = 0; i < runner->context.config->resource_count; i++)
 		if ((is_role ? (instance_at(runner, i)->roles & roles) != 0
 		             : i == action->instance) &&
 		    runner->resources[i]->proven_at.ns != INSTANT_NEVER.ns)
@@ -280,7 +280,7 @@ static void publish(struct runner *runner)
 			journal_track_outage(runner, r);
 			news_update(runner, r);
 		}
-	for (uint8_t i = 0; i < runner->site.config->resource_count; i++)
+	for (uint8_t i = 0; i < runner->context.config->resource_count; i++)
 		if (runner->resources[i] != NULL)
 			history_save(&runner->histories, &runner->table, runner->resources[i]);
 }
@@ -464,9 +464,9 @@ static void on_hook_fitness(void *context)
 
 enum code runner_open_hook(struct runner *runner, uint8_t role, struct error *error)
 {
-	const struct hook_options options = {.site = &runner->site,
-	                                     .debts = runner->debts,
-	                                     .context = &runner->roles[role],
+	const struct hook_options options = {.context = &runner->context,
+	                                     .pending_hooks = runner->pending_hooks,
+	                                     .owner = &runner->roles[role],
 	                                     .role = role,
 	                                     .prepared = on_prepared,
 	                                     .released = on_finished,

@@ -7,7 +7,7 @@
 
 #include "config/config.h"
 #include "daemon/resource/engine/table.h"
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 #include "daemon/resource/resource.h"
 #include "daemon/resource/run_record.h"
 #include "proto/base/error.h"
@@ -61,14 +61,14 @@ void clean_end(struct cleaning *cleaning);
 enum { NOT_ADOPTED = UINT8_MAX };
 /* Returns the role that adopts the run record, instances_node for a resource that runs everywhere,
  * or NOT_ADOPTED. */
-uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct leftover *leftover);
+uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct run_record *record);
 /* Returns the resource part that the run record `name` describes, regardless of the configuration,
  * or NULL if the part is unknown. */
-const struct resource_part *clean_part_of(const char *name, const struct leftover *leftover);
+const struct resource_part *clean_part_of(const char *name, const struct run_record *record);
 /* Stops the scripts in dependency order, or all at once with `force_for`. Removes the run records
  * of the scripts that are down, and calls `failed` for the others. Blocks. Fails only if it cannot
  * begin. */
 enum code cleanup_scripts(struct cleaning *cleaning, struct run_records *scripts,
-                          void (*failed)(struct cleaning *cleaning, const struct run_record *script,
-                                         struct error *why),
+                          void (*failed)(struct cleaning *cleaning,
+                                         const struct record_entry *script, struct error *why),
                           struct error *error);

@@ -22,9 +22,9 @@ enum orphan_stage { NOT_BEGUN, UNDER_WAY, ANSWERED, CLOSED };
 struct orphan {
 	/* must be first, so that a resource pointer can be cast to its orphan */
 	struct resource resource;
-	struct resource_site site;
+	struct resource_context context;
 	struct config_resource config;
-	const struct run_record *record;
+	const struct record_entry *entry;
 	enum orphan_stage progress;
 	struct error error; /* why the stop failed; CODE_OK if it has not failed */
 };
@@ -57,7 +57,8 @@ static void on_stop_failed(struct resource *resource)
 		return;
 	script_describe_stop(resource, why, sizeof why);
 	error_set(&orphan->error, CODE_SYSTEM, "%s; stop it by hand, then delete %s/left.%s.%s",
-	          why, resource->site->run_dir, orphan->record->part->what, resource->config->name);
+	          why, resource->context->run_dir, orphan->entry->part->what,
+	          resource->config->name);
 	on_report(resource, REPORT_FAILED);
 }
 
@@ -76,29 +77,29 @@ static const struct resource_listener listener = {.report = on_report,
  * command is `demote`, and its copy's stop command is `stop`. */
 static enum code begin(struct run *run, struct orphan *orphan, struct error *error)
 {
-	const struct leftover *leftover = &orphan->record->leftover;
+	const struct run_record *record = &orphan->entry->record;
 	struct config_resource *config = &orphan->config;
 	struct error why;
-	orphan->site = run->cleaning->site;
-	orphan->site.loop = &run->loop;
-	orphan->site.self = platform_self(&run->self, NULL) == CODE_OK ? &run->self : NULL;
-	if (orphan->site.node[0] == '\0')
-		orphan->site.node = leftover->node;
-	if (script_check_unit(&orphan->site, leftover, &why) != CODE_OK)
+	orphan->context = run->cleaning->context;
+	orphan->context.loop = &run->loop;
+	orphan->context.self = platform_self(&run->self, NULL) == CODE_OK ? &run->self : NULL;
+	if (orphan->context.node[0] == '\0')
+		orphan->context.node = record->node;
+	if (script_check_unit(&orphan->context, record, &why) != CODE_OK)
 		run->cleaning->asked->report(run->cleaning->asked->context, why.text);
-	if (record_define(&(struct run_record){*leftover, script_parts, 0}, &orphan->site, config,
-	                  error) != CODE_OK)
+	if (record_define(&(struct record_entry){*record, script_parts, 0}, &orphan->context,
+	                  config, error) != CODE_OK)
 		return error->code;
-	if (orphan->record->part == driver_parts)
+	if (orphan->entry->part == driver_parts)
 		replicated_command(config, "stop", &config->stop);
 	orphan->resource = (struct resource){
 	    .config = config,
-	    .site = &orphan->site,
+	    .context = &orphan->context,
 	    .ops = resource_kind(config->type),
-	    .role = leftover->role,
-	    .epoch = leftover->epoch,
-	    .occasion = {config->type == RESOURCE_REPLICATED ? "lease-over" : "cleanup", ""},
-	    .recorded = leftover,
+	    .role = record->role,
+	    .epoch = record->epoch,
+	    .reason = {config->type == RESOURCE_REPLICATED ? "lease-over" : "cleanup", ""},
+	    .recorded = record,
 	    .listener = &listener,
 	    .owner = run,
 	    .is_fit = true};
@@ -128,7 +129,7 @@ static void execute(struct run *run, const struct reconcile_action *action)
 static void finish(struct run *run, uint16_t k)
 {
 	struct orphan *orphan = &run->orphans[k];
-	const char *name = orphan->record->leftover.resource;
+	const char *name = orphan->entry->record.resource;
 	if (orphan->resource.kind != NULL)
 		script_close(&orphan->resource);
 	orphan->progress = CLOSED;
@@ -138,10 +139,10 @@ static void finish(struct run *run, uint16_t k)
 	                                      .instance = run->table.config->resource_count + k});
 	if (orphan->error.code != CODE_OK)
 		return;
-	tracking_remove_part(&run->cleaning->site, orphan->record->part, name);
+	tracking_remove_part(&run->cleaning->context, orphan->entry->part, name);
 	clean_report(run->cleaning, name,
-	             orphan->record->part == driver_parts ? "its copy running: stopped"
-	                                                  : "it running: stopped");
+	             orphan->entry->part == driver_parts ? "its copy running: stopped"
+	                                                 : "it running: stopped");
 }
 
 static void take_turn(void *context)
@@ -164,14 +165,14 @@ static enum code run_loop(struct run *run, struct run_records *scripts, struct e
 {
 	const struct span force_for = run->cleaning->asked->force_for;
 	if (table_open(&run->table, run->cleaning->config, error) != CODE_OK ||
-	    table_load(&run->table, &run->cleaning->site, scripts, error) != CODE_OK)
+	    table_load(&run->table, &run->cleaning->context, scripts, error) != CODE_OK)
 		return error->code;
 	run->orphans = calloc(scripts->count, sizeof *run->orphans);
 	run->turn = run->orphans != NULL ? timer_open(&run->loop, take_turn, run) : NULL;
 	if (run->turn == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	for (; run->count < scripts->count; run->count++)
-		run->orphans[run->count].record = &scripts->all[run->count];
+		run->orphans[run->count].entry = &scripts->all[run->count];
 	run->give_up_at = instant_plus(platform_now(), force_for);
 	if (force_for.ns > 0)
 		table_record(&run->table,
@@ -184,8 +185,8 @@ static enum code run_loop(struct run *run, struct run_records *scripts, struct e
 }
 
 enum code cleanup_scripts(struct cleaning *cleaning, struct run_records *scripts,
-                          void (*failed)(struct cleaning *cleaning, const struct run_record *script,
-                                         struct error *why),
+                          void (*failed)(struct cleaning *cleaning,
+                                         const struct record_entry *script, struct error *why),
                           struct error *error)
 {
 	struct run run = {.cleaning = cleaning};
@@ -200,8 +201,8 @@ enum code cleanup_scripts(struct cleaning *cleaning, struct run_records *scripts
 		assert(orphan->progress == CLOSED);
 		if (orphan->error.code == CODE_OK)
 			continue;
-		(void)error_wrap(&orphan->error, "resource %s", orphan->record->leftover.resource);
-		failed(cleaning, orphan->record, &orphan->error);
+		(void)error_wrap(&orphan->error, "resource %s", orphan->entry->record.resource);
+		failed(cleaning, orphan->entry, &orphan->error);
 	}
 	table_close(&run.table);
 	free(run.orphans);

@@ -13,7 +13,7 @@
 
 const char *role_name(const struct runner *runner, uint8_t role)
 {
-	const struct setup *setup = &runner->site.config->setup;
+	const struct setup *setup = &runner->context.config->setup;
 	return role < setup->role_count ? setup->roles[role].name : EVERYWHERE_ROLE;
 }
 
@@ -210,7 +210,7 @@ void runner_view(const struct runner *runner, uint8_t resource, struct resource_
 		view_instance(runner, index, view);
 	else
 		*view = (struct resource_view){.state = RESOURCE_DOWN};
-	for (uint16_t i = runner->site.config->resource_count; i < runner->table.instances.count;
+	for (uint16_t i = runner->context.config->resource_count; i < runner->table.instances.count;
 	     i++) {
 		const struct instance *orphan = instance_at(runner, i);
 		if (!is_live_orphan(orphan) ||
@@ -301,7 +301,7 @@ const char *runner_missing(const struct runner *runner, uint8_t role)
 
 const char *runner_unstopped(const struct runner *runner, uint8_t role)
 {
-	for (uint16_t i = runner->site.config->resource_count; i < runner->table.instances.count;
+	for (uint16_t i = runner->context.config->resource_count; i < runner->table.instances.count;
 	     i++)
 		if (instance_at(runner, i)->role == role && role_is_active(runner, role) &&
 		    instance_at(runner, i)->stop_trouble != STOP_IS_FINE)
@@ -311,7 +311,7 @@ const char *runner_unstopped(const struct runner *runner, uint8_t role)
 
 struct role_times runner_times(const struct runner *runner, uint8_t role)
 {
-	const struct config *config = runner->site.config;
+	const struct config *config = runner->context.config;
 	const bool is_node = role == instances_node(&runner->table.instances);
 	const struct span hook = is_node ? (struct span){0} : hook_limit(config, role);
 	struct role_times all = {.start = hook, .stop = hook};

@@ -87,7 +87,7 @@ void history_save(struct histories *histories, const struct table *table,
 {
 	const struct instance *instance = &table->instances.all[resource->instance];
 	struct saved_history *saved = &histories->saved[resource->instance];
-	struct handover *record = resource->site->handover;
+	struct handover *record = resource->context->handover;
 	struct ownership ownership = ownership_of(table, instance->roles);
 	if (ownership.epoch == 0 && instance_users(&table->instances, instance) != 0)
 		ownership.epoch = EVERYWHERE_EPOCH;
@@ -161,15 +161,15 @@ struct search {
 	struct run_records *records;
 };
 
-static enum code add_if_adopted(void *context, const char *name, const struct leftover *leftover,
-                                struct error *error)
+static enum code add_if_adopted(void *context, const char *name,
+                                const struct run_record *run_record, struct error *error)
 {
 	const struct search *search = context;
-	const struct resource_part *part = clean_part_of(name, leftover);
-	const uint8_t role = clean_adopting_role(search->cleaning, leftover);
+	const struct resource_part *part = clean_part_of(name, run_record);
+	const uint8_t role = clean_adopting_role(search->cleaning, run_record);
 	return part == NULL || part->matches == NULL || role == NOT_ADOPTED
 	           ? CODE_OK
-	           : records_add(search->records, leftover, part, role, error);
+	           : records_add(search->records, run_record, part, role, error);
 }
 
 enum code history_adopt(struct histories *histories, struct table *table,
@@ -183,7 +183,7 @@ enum code history_adopt(struct histories *histories, struct table *table,
 			continue;
 		table_record(table, (struct reconcile_input){
 					.kind = INPUT_ADOPT, .role = r, .epoch = epochs[r]});
-		histories->of_role[r] = find_maintenance(table, cleaning->site.handover, "role",
+		histories->of_role[r] = find_maintenance(table, cleaning->context.handover, "role",
 		                                         config->setup.roles[r].name);
 		table_record(table, (struct reconcile_input){.kind = INPUT_MAINTAIN,
 		                                             .role = r,
@@ -192,10 +192,10 @@ enum code history_adopt(struct histories *histories, struct table *table,
 	}
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		if ((table->instances.all[i].roles & table->listed) != 0)
-			restore(histories, table, cleaning->site.handover, i);
-	const enum code code = run_records_read(cleaning->site.run_dir, add_if_adopted,
+			restore(histories, table, cleaning->context.handover, i);
+	const enum code code = run_records_read(cleaning->context.run_dir, add_if_adopted,
 	                                        &(struct search){cleaning, records}, error);
-	return code == CODE_OK ? table_load(table, &cleaning->site, records, error) : code;
+	return code == CODE_OK ? table_load(table, &cleaning->context, records, error) : code;
 }
 
 enum code history_open(struct histories *histories, const struct table *table, struct error *error)

@@ -19,7 +19,7 @@
 #include "daemon/io/handover.h"
 #include "daemon/io/writer.h"
 #include "daemon/resource/callbacks.h"
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 #include "daemon/resource/task.h"
 #include "daemon/run/account.h"
 #include "proto/base/backoff.h"
@@ -29,7 +29,7 @@
 
 enum { LINE_BYTES = 64 };
 
-static_assert(NAME_BYTES + sizeof "18446744073709551615\n" <= LINE_BYTES, "a debt fits a line");
+static_assert(NAME_BYTES + sizeof "18446744073709551615\n" <= LINE_BYTES, "an entry fits");
 
 struct entry {
 	char name[NAME_BYTES];
@@ -39,7 +39,7 @@ struct entry {
 	struct timer *timer; /* borrowed; may be NULL */
 };
 
-struct hook_debts {
+struct pending_hooks {
 	struct handover *handover;
 	struct writer *writer; /* owned */
 	uint8_t count;
@@ -50,21 +50,21 @@ struct hook_debts {
 
 static void file_written(void *context, bool has_failed)
 {
-	struct hook_debts *debts = context;
+	struct pending_hooks *pending_hooks = context;
 	(void)has_failed; /* the hook runs even if the write failed */
-	for (uint8_t r = 0; r < debts->count; r++) {
-		struct entry *entry = &debts->entries[r];
+	for (uint8_t r = 0; r < pending_hooks->count; r++) {
+		struct entry *entry = &pending_hooks->entries[r];
 		if (entry->is_in_write && entry->timer != NULL)
 			timer_set(entry->timer, (struct span){0});
 		entry->is_in_write = false;
 	}
 }
 
-static void encode_debts(void *context, struct buffer *content)
+static void encode_pending(void *context, struct buffer *content)
 {
-	struct hook_debts *debts = context;
-	for (uint8_t r = 0; r < debts->count; r++) {
-		struct entry *entry = &debts->entries[r];
+	struct pending_hooks *pending_hooks = context;
+	for (uint8_t r = 0; r < pending_hooks->count; r++) {
+		struct entry *entry = &pending_hooks->entries[r];
 		entry->is_in_write = entry->is_changed;
 		entry->is_changed = false;
 		if (entry->epoch != 0)
@@ -72,78 +72,80 @@ static void encode_debts(void *context, struct buffer *content)
 	}
 }
 
-static void store(struct hook_debts *debts, uint8_t role, uint64_t epoch)
+static void store(struct pending_hooks *pending_hooks, uint8_t role, uint64_t epoch)
 {
-	struct entry *entry = &debts->entries[role];
+	struct entry *entry = &pending_hooks->entries[role];
 	if (entry->epoch == epoch)
 		return;
 	entry->epoch = epoch;
 	entry->is_changed = true;
-	writer_save(debts->writer);
+	writer_save(pending_hooks->writer);
 }
 
-static void take_line(struct hook_debts *debts, const char *line)
+static void take_line(struct pending_hooks *pending_hooks, const char *line)
 {
-	for (uint8_t r = 0; r < debts->count; r++) {
-		struct entry *entry = &debts->entries[r];
+	for (uint8_t r = 0; r < pending_hooks->count; r++) {
+		struct entry *entry = &pending_hooks->entries[r];
 		const size_t length = strlen(entry->name);
 		if (strncmp(line, entry->name, length) == 0 && line[length] == ' ')
 			entry->epoch = strtoull(line + length, NULL, 10);
 	}
 }
 
-static enum code read_file(struct hook_debts *debts, struct error *error)
+static enum code read_file(struct pending_hooks *pending_hooks, struct error *error)
 {
-	char *text = writer_load(debts->writer, ROLES_MAX * LINE_BYTES, NULL);
+	char *text = writer_load(pending_hooks->writer, ROLES_MAX * LINE_BYTES, NULL);
 	if (text == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	for (const char *line = text, *end; (end = strchr(line, '\n')) != NULL; line = end + 1)
-		take_line(debts, line);
+		take_line(pending_hooks, line);
 	free(text);
 	return CODE_OK;
 }
 
 /* Pending hooks in the hand-over record. */
 
-static const struct keyvalue_field debt_fields[] = {
-    {"epoch", KEYVALUE_NUMBER, offsetof(struct hook_debt, epoch), 8},
-    {"prepared", KEYVALUE_FLAG, offsetof(struct hook_debt, is_prepared), sizeof(bool)},
+static const struct keyvalue_field pending_fields[] = {
+    {"epoch", KEYVALUE_NUMBER, offsetof(struct pending_hook, epoch), 8},
+    {"prepared", KEYVALUE_FLAG, offsetof(struct pending_hook, is_prepared), sizeof(bool)},
 };
-static const struct keyvalue_format debt_format = {"failoverd-hook 1", debt_fields, 2, 2};
+static const struct keyvalue_format pending_format = {"failoverd-hook 1", pending_fields, 2, 2};
 
 /* Returns the role's pending hook from the hand-over record or, if there is no entry (as after a
  * reboot), from the state directory. */
-static struct hook_debt hook_debt_find(struct hook_debts *debts, uint8_t role)
+static struct pending_hook pending_hook_find(struct pending_hooks *pending_hooks, uint8_t role)
 {
-	struct hook_debt debt = {0};
-	if (!handover_load(debts->handover, HANDOVER_HOOKS, debts->entries[role].name, &debt_format,
-	                   &debt))
-		return (struct hook_debt){.epoch = debts->entries[role].epoch};
+	struct pending_hook pending = {0};
+	if (!handover_load(pending_hooks->handover, HANDOVER_HOOKS,
+	                   pending_hooks->entries[role].name, &pending_format, &pending))
+		return (struct pending_hook){.epoch = pending_hooks->entries[role].epoch};
 	/* the previous worker may have exited before writing the file */
-	store(debts, role, debt.epoch);
-	return debt;
+	store(pending_hooks, role, pending.epoch);
+	return pending;
 }
 
 /* Records the role's pending hook in memory and on disk. Does not block; a failed write is
  * logged. */
-static void hook_debt_record(struct hook_debts *debts, uint8_t role, struct hook_debt debt)
+static void pending_hook_record(struct pending_hooks *pending_hooks, uint8_t role,
+                                struct pending_hook pending)
 {
-	handover_save(debts->handover, HANDOVER_HOOKS, debts->entries[role].name, &debt_format,
-	              &debt);
-	store(debts, role, debt.epoch);
+	handover_save(pending_hooks->handover, HANDOVER_HOOKS, pending_hooks->entries[role].name,
+	              &pending_format, &pending);
+	store(pending_hooks, role, pending.epoch);
 }
 
 /* Returns whether the role's latest change has yet to reach the disk. */
-static bool hook_debt_is_pending(const struct hook_debts *debts, uint8_t role)
+static bool pending_hook_exists(const struct pending_hooks *pending_hooks, uint8_t role)
 {
-	return debts->entries[role].is_changed || debts->entries[role].is_in_write;
+	return pending_hooks->entries[role].is_changed || pending_hooks->entries[role].is_in_write;
 }
 
 /* Makes `timer` fire whenever a write of the role's entry has finished or failed. The timer is
  * borrowed until it is replaced by NULL. */
-static void hook_debt_watch(struct hook_debts *debts, uint8_t role, struct timer *timer)
+static void pending_hook_watch(struct pending_hooks *pending_hooks, uint8_t role,
+                               struct timer *timer)
 {
-	debts->entries[role].timer = timer;
+	pending_hooks->entries[role].timer = timer;
 }
 
 static bool has_hooks(const struct config *config)
@@ -154,44 +156,45 @@ static bool has_hooks(const struct config *config)
 	return false;
 }
 
-enum code hook_debts_open(struct hook_debts **debts, const struct resource_site *site,
-                          const char *state_dir, struct error *error)
+enum code pending_hooks_open(struct pending_hooks **pending_hooks,
+                             const struct resource_context *context, const char *state_dir,
+                             struct error *error)
 {
-	const struct setup *setup = &site->config->setup;
-	if (!has_hooks(site->config))
+	const struct setup *setup = &context->config->setup;
+	if (!has_hooks(context->config))
 		return CODE_OK;
-	struct hook_debts *made =
+	struct pending_hooks *made =
 	    calloc(1, sizeof *made + setup->role_count * sizeof(struct entry));
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	made->handover = site->handover;
+	made->handover = context->handover;
 	made->count = setup->role_count;
 	for (uint8_t r = 0; r < made->count; r++)
 		memcpy(made->entries[r].name, setup->roles[r].name, NAME_BYTES);
-	const struct writer_settings file = {.loop = site->loop,
-	                                     .log = site->log,
+	const struct writer_settings file = {.loop = context->loop,
+	                                     .log = context->log,
 	                                     .topic = "hooks",
 	                                     .consequence =
 	                                         "a reboot may lose or repeat after-stop",
 	                                     .context = made,
-	                                     .encode = encode_debts,
+	                                     .encode = encode_pending,
 	                                     .written = file_written};
 	enum code code = writer_open(&made->writer, state_dir, "hooks", &file, error);
 	if (code == CODE_OK)
 		code = read_file(made, error);
 	if (code == CODE_OK)
-		*debts = made;
+		*pending_hooks = made;
 	else
-		hook_debts_close(made);
+		pending_hooks_close(made);
 	return code;
 }
 
-void hook_debts_close(struct hook_debts *debts)
+void pending_hooks_close(struct pending_hooks *pending_hooks)
 {
-	if (debts == NULL)
+	if (pending_hooks == NULL)
 		return;
-	writer_close(debts->writer);
-	free(debts);
+	writer_close(pending_hooks->writer);
+	free(pending_hooks);
 }
 
 /* The retry delay while the lease is not valid. A renewal or a release arrives within a round
@@ -213,7 +216,7 @@ struct hook {
 	struct resource resource;
 	struct account account;
 
-	struct hook_debt debt;
+	struct pending_hook pending;
 	bool is_due; /* `after-stop` is due: the role has gone down since `before-start` began */
 	uint64_t wanted; /* the epoch of a start that waits for `prepared`; 0 if there is none */
 	bool is_awaited; /* a release waits for the `released` callback */
@@ -224,7 +227,7 @@ struct hook {
 	struct instant not_before;
 	struct span rest;
 	char failure[DETAIL_BYTES]; /* why the pending `after-stop` has failed; "" if it has not */
-	struct occasion occasions[AFTER_STOP + 1];
+	struct resource_reason reasons[AFTER_STOP + 1];
 
 	struct task *task;     /* owned; NULL if no process of the last run is left */
 	enum hook_event event; /* the event of the last run */
@@ -236,14 +239,14 @@ static const struct resource_ops ops = {.parts = hook_parts};
 
 static struct span limit_of(const struct hook *hook)
 {
-	return hook_limit(hook->options.site->config, hook->options.role);
+	return hook_limit(hook->options.context->config, hook->options.role);
 }
 
-static void set_debt(struct hook *hook, struct hook_debt debt)
+static void set_pending(struct hook *hook, struct pending_hook pending)
 {
-	hook->debt = debt;
+	hook->pending = pending;
 	hook->is_due = hook->is_unbegun = false;
-	hook_debt_record(hook->options.debts, hook->options.role, debt);
+	pending_hook_record(hook->options.pending_hooks, hook->options.role, pending);
 }
 
 static bool has_failed(const struct hook *hook)
@@ -254,7 +257,7 @@ static bool has_failed(const struct hook *hook)
 static void answer_start(struct hook *hook, const char *problem)
 {
 	hook->wanted = 0;
-	hook->options.prepared(hook->options.context, problem);
+	hook->options.prepared(hook->options.owner, problem);
 }
 
 /* Must be called after each change: answers a release that need not wait any longer, and schedules
@@ -267,7 +270,7 @@ static void settle(struct hook *hook)
 	if (!hook->is_awaited || acts_as_owner || (is_first_run_due && !hook->is_forced))
 		return;
 	hook->is_awaited = false;
-	hook->options.released(hook->options.context);
+	hook->options.released(hook->options.owner);
 }
 
 /* Ends the current run, and kills all its processes. */
@@ -280,13 +283,13 @@ static void end_run(struct hook *hook)
 
 static void after_stop_succeeded(struct hook *hook)
 {
-	set_debt(hook, (struct hook_debt){0});
+	set_pending(hook, (struct pending_hook){0});
 	if (!has_failed(hook))
 		return;
-	log_write(hook->options.site->log, LEVEL_INFO, "%s: hook after-stop has succeeded",
+	log_write(hook->options.context->log, LEVEL_INFO, "%s: hook after-stop has succeeded",
 	          hook->resource.role);
 	hook->failure[0] = '\0';
-	hook->options.fitness(hook->options.context);
+	hook->options.fitness(hook->options.owner);
 }
 
 /* Schedules a retry of `after-stop`. The retry is not queued as a notification, because it could
@@ -298,11 +301,11 @@ static void after_stop_failed(struct hook *hook, const char *problem)
 	hook->rest = has_failed(hook) ? backoff(hook->rest, REST_LIMIT, 1) : REST_FIRST;
 	hook->not_before = instant_plus(platform_now(), hook->rest);
 	if (strcmp(failure, hook->failure) != 0) {
-		log_write(hook->options.site->log, LEVEL_ERROR,
+		log_write(hook->options.context->log, LEVEL_ERROR,
 		          "%s: %s; the role cannot start here until a retry succeeds",
 		          hook->resource.role, failure);
 		memcpy(hook->failure, failure, sizeof failure);
-		hook->options.fitness(hook->options.context);
+		hook->options.fitness(hook->options.owner);
 	}
 	(void)snprintf(refusal, sizeof refusal, "blocked by %s", failure);
 	if (hook->wanted != 0)
@@ -316,7 +319,7 @@ static void on_ended(void *context, const char *problem)
 		return;
 	end_run(hook);
 	if (hook->event == BEFORE_START) {
-		set_debt(hook, (struct hook_debt){hook->wanted, problem == NULL});
+		set_pending(hook, (struct pending_hook){hook->wanted, problem == NULL});
 		answer_start(hook, problem);
 		return;
 	}
@@ -348,7 +351,7 @@ static void on_limit(void *context)
 	else if (hook->wanted != 0 && !task_is_gone(hook->task))
 		answer_start(hook, "the previous run was killed but has not exited");
 	else if (hook->is_awaited && !task_is_gone(hook->task))
-		log_write(hook->options.site->log, LEVEL_ERROR,
+		log_write(hook->options.context->log, LEVEL_ERROR,
 		          "%s: hook %s was killed but has not exited: the release waits for it; is "
 		          "a disk hung?",
 		          hook->resource.role, hook_parts[hook->event].what);
@@ -359,7 +362,7 @@ static void add_variables(void *context, struct task_environment *environment)
 {
 	const struct hook *hook = context;
 	task_environment_add(environment, "FAILOVERD_CLUSTER=%s",
-	                     hook->options.site->config->cluster);
+	                     hook->options.context->config->cluster);
 	task_environment_add(environment, "FAILOVERD_TIME=%" PRId64, (int64_t)time(NULL));
 	task_environment_add(environment, "FAILOVERD_TEXT=%s: %s", hook->resource.role,
 	                     hook->event == BEFORE_START ? "about to start" : "stopped");
@@ -371,7 +374,7 @@ static void run(struct hook *hook, enum hook_event event)
 	    .resource = &hook->resource,
 	    .what = hook_parts[event].what,
 	    .event = hook_parts[event].what,
-	    .command = hook_command(hook->options.site->config, hook->options.role),
+	    .command = hook_command(hook->options.context->config, hook->options.role),
 	    .user = account_user(&hook->account),
 	    .add_variables = add_variables,
 	    .context = hook,
@@ -380,10 +383,10 @@ static void run(struct hook *hook, enum hook_event event)
 	struct error error = hook->account.error;
 	hook->event = event;
 	hook->is_over = hook->is_unbegun = false;
-	hook->resource.epoch = hook->debt.epoch;
-	hook->resource.occasion = hook->occasions[event];
-	log_write(hook->options.site->log, LEVEL_INFO, "%s: running hook %s", hook->resource.role,
-	          options.event);
+	hook->resource.epoch = hook->pending.epoch;
+	hook->resource.reason = hook->reasons[event];
+	log_write(hook->options.context->log, LEVEL_INFO, "%s: running hook %s",
+	          hook->resource.role, options.event);
 	if (error.code == CODE_OK && task_start(&hook->task, &options, &events, &error) == CODE_OK)
 		timer_set(hook->limit, limit_of(hook));
 	else
@@ -404,28 +407,29 @@ static bool is_too_early(struct hook *hook)
  * it. */
 static void begin(struct hook *hook)
 {
-	if (hook->debt.epoch != hook->wanted) {
-		set_debt(hook, (struct hook_debt){.epoch = hook->wanted});
+	if (hook->pending.epoch != hook->wanted) {
+		set_pending(hook, (struct pending_hook){.epoch = hook->wanted});
 		hook->is_unbegun = true;
 		hook->not_before = instant_plus(platform_now(), DISK_LIMIT);
 	}
-	if (hook->is_unbegun && hook_debt_is_pending(hook->options.debts, hook->options.role)) {
+	if (hook->is_unbegun &&
+	    pending_hook_exists(hook->options.pending_hooks, hook->options.role)) {
 		if (is_too_early(hook))
 			return;
-		log_write(hook->options.site->log, LEVEL_WARNING,
+		log_write(hook->options.context->log, LEVEL_WARNING,
 		          "%s: the disk is slow: starting although a power cut may lose after-stop",
 		          hook->resource.role);
 	}
 	/* After a crash, an older hand-over entry would override the disk and cancel
 	 * `after-stop`. */
-	handover_flush(hook->options.site->handover);
+	handover_flush(hook->options.context->handover);
 	run(hook, BEFORE_START);
 }
 
 static void proceed(void *context)
 {
 	struct hook *hook = context;
-	const struct runner_callbacks *daemon = hook->options.site->hooks;
+	const struct runner_callbacks *daemon = hook->options.context->hooks;
 	if (hook->task != NULL || (!hook->is_due && hook->wanted == 0))
 		return;
 	if (hook->is_due) {
@@ -438,41 +442,41 @@ static void proceed(void *context)
 	}
 }
 
-void hook_start(struct hook *hook, uint64_t epoch, struct occasion occasion)
+void hook_start(struct hook *hook, uint64_t epoch, struct resource_reason reason)
 {
 	hook->wanted = epoch;
-	hook->occasions[BEFORE_START] = occasion;
+	hook->reasons[BEFORE_START] = reason;
 	hook->is_awaited = hook->is_forced = false;
 	settle(hook);
 }
 
 bool hook_adopt(struct hook *hook, uint64_t epoch, bool has_begun)
 {
-	const bool is_same = hook->debt.epoch == epoch;
-	if (has_begun || (is_same && hook->debt.is_prepared)) {
-		set_debt(hook, (struct hook_debt){epoch, true});
+	const bool is_same = hook->pending.epoch == epoch;
+	if (has_begun || (is_same && hook->pending.is_prepared)) {
+		set_pending(hook, (struct pending_hook){epoch, true});
 		return true;
 	}
 	hook->is_due = hook->is_due && !is_same;
 	return false;
 }
 
-void hook_release(struct hook *hook, struct occasion occasion, bool forced)
+void hook_release(struct hook *hook, struct resource_reason reason, bool forced)
 {
 	hook->wanted = 0;
 	hook->is_forced = hook->is_forced || forced;
 	/* an `after-stop` that is already due keeps the earlier release's reason */
 	if (!hook->is_due)
-		hook->occasions[AFTER_STOP] = occasion;
+		hook->reasons[AFTER_STOP] = reason;
 	if (hook->is_unbegun)
-		set_debt(hook, (struct hook_debt){0});
+		set_pending(hook, (struct pending_hook){0});
 	if (hook->event == BEFORE_START)
 		end_run(hook);
 }
 
 void hook_down(struct hook *hook)
 {
-	hook->is_due = hook->debt.epoch != 0;
+	hook->is_due = hook->pending.epoch != 0;
 	hook->is_awaited = true;
 	settle(hook);
 }
@@ -488,44 +492,44 @@ const char *hook_obstacle(const struct hook *hook)
 
 static void make_resource(struct hook *hook)
 {
-	const struct resource_site *site = hook->options.site;
-	const struct setup_role *role = &site->config->setup.roles[hook->options.role];
+	const struct resource_context *context = hook->options.context;
+	const struct setup_role *role = &context->config->setup.roles[hook->options.role];
 	char *name = hook->config.name;
 	if (snprintf(name, NAME_BYTES, "%s@hook", role->name) >= NAME_BYTES)
 		(void)snprintf(name, NAME_BYTES, "%" PRIx64 "@hook", role->id);
 	hook->config.secret_files =
-	    role->retired ? site->config->retired_secret_files : site->config->secret_files;
+	    role->retired ? context->config->retired_secret_files : context->config->secret_files;
 	hook->resource = (struct resource){.config = &hook->config,
-	                                   .site = site,
+	                                   .context = context,
 	                                   .ops = &ops,
 	                                   .role = role->name,
 	                                   .role_id = role->id};
 	account_choose(&hook->account,
-	               role->retired ? site->config->retired_notify_user
-	                             : site->config->notify_user,
-	               site->self);
+	               role->retired ? context->config->retired_notify_user
+	                             : context->config->notify_user,
+	               context->self);
 }
 
 enum code hook_open(struct hook **hook, const struct hook_options *options, struct error *error)
 {
-	const struct resource_site *site = options->site;
-	if (hook_limit(site->config, options->role).ns == 0)
+	const struct resource_context *context = options->context;
+	if (hook_limit(context->config, options->role).ns == 0)
 		return CODE_OK;
 	struct hook *made = calloc(1, sizeof *made);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->options = *options;
-	made->next = timer_open(site->loop, proceed, made);
-	made->limit = timer_open(site->loop, on_limit, made);
+	made->next = timer_open(context->loop, proceed, made);
+	made->limit = timer_open(context->loop, on_limit, made);
 	if (made->next == NULL || made->limit == NULL) {
 		hook_close(made);
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}
 	make_resource(made);
-	made->debt = hook_debt_find(options->debts, options->role);
-	hook_debt_watch(options->debts, options->role, made->next);
-	made->is_due = made->debt.epoch != 0;
-	made->occasions[AFTER_STOP] = (struct occasion){"cleanup", ""};
+	made->pending = pending_hook_find(options->pending_hooks, options->role);
+	pending_hook_watch(options->pending_hooks, options->role, made->next);
+	made->is_due = made->pending.epoch != 0;
+	made->reasons[AFTER_STOP] = (struct resource_reason){"cleanup", ""};
 	settle(made);
 	*hook = made;
 	return CODE_OK;
@@ -537,7 +541,7 @@ void hook_close(struct hook *hook)
 		return;
 	end_run(hook);
 	task_close(hook->task);
-	hook_debt_watch(hook->options.debts, hook->options.role, NULL);
+	pending_hook_watch(hook->options.pending_hooks, hook->options.role, NULL);
 	timer_close(hook->next);
 	timer_close(hook->limit);
 	free(hook);

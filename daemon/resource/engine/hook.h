@@ -17,40 +17,41 @@
  * record, which is valid until the next boot, and in the state directory. Another thread writes the
  * state directory, because a disk may hang. */
 
-struct hook_debt {
+struct pending_hook {
 	/* the epoch for which `before-start` began; 0 if no `after-stop` is pending */
 	uint64_t epoch;
 	bool is_prepared; /* `before-start` has succeeded */
 };
 
-struct hook_debts;
+struct pending_hooks;
 
-/* Loads the pending hooks that an earlier worker left; blocks while reading. *debts stays NULL if
- * no role has a hook. Borrows `site` until hook_debts_close, and site->log until the event loop
+/* Loads the pending hooks that an earlier worker left; blocks while reading. The result stays NULL if
+ * no role has a hook. Borrows `site` until pending_hooks_close, and site->log until the event loop
  * ends. */
-enum code hook_debts_open(struct hook_debts **debts, const struct resource_site *site,
-                          const char *state_dir, struct error *error);
+enum code pending_hooks_open(struct pending_hooks **pending_hooks,
+                             const struct resource_context *context, const char *state_dir,
+                             struct error *error);
 /* Closes the list of pending hooks. Closing finishes in the event loop, once the list's file is
  * written. Accepts NULL. */
-void hook_debts_close(struct hook_debts *debts);
+void pending_hooks_close(struct pending_hooks *pending_hooks);
 
 struct hook;
-struct hook_debts;
+struct pending_hooks;
 
 struct hook_options {
-	/* borrowed until hook_close, as are `debts` and `context` */
-	const struct resource_site *site;
-	struct hook_debts *debts;
-	void *context;
+	/* borrowed until hook_close, as are `pending_hooks` and `owner` */
+	const struct resource_context *context;
+	struct pending_hooks *pending_hooks;
+	void *owner; /* passed to the callbacks */
 	uint8_t role;
 	/* Reports the result of hook_start, from the event loop. If `problem` is NULL, the
 	 * resources may start. */
-	void (*prepared)(void *context, const char *problem);
+	void (*prepared)(void *owner, const char *problem);
 	/* Reports, after hook_down, that the release need not wait for the hook any longer. May be
 	 * called from inside hook_down. */
-	void (*released)(void *context);
+	void (*released)(void *owner);
 	/* Reports that the result of hook_obstacle has changed; called from the event loop. */
-	void (*fitness)(void *context);
+	void (*fitness)(void *owner);
 };
 
 /* Opens the role's hook; *hook stays NULL if the role has none. Runs an `after-stop` that an
@@ -64,13 +65,13 @@ void hook_close(struct hook *hook);
 const char *hook_obstacle(const struct hook *hook);
 
 /* Runs `before-start` for a role that is about to start; the `prepared` callback follows. */
-void hook_start(struct hook *hook, uint64_t epoch, struct occasion occasion);
+void hook_start(struct hook *hook, uint64_t epoch, struct resource_reason reason);
 /* Adopts the role from an earlier worker. `has_begun` says whether some of the role's resources
  * were started. Returns whether `before-start` has finished; if it has not, hook_start must still
  * be called. */
 bool hook_adopt(struct hook *hook, uint64_t epoch, bool has_begun);
 /* Tells the hook that a release of its role begins, or becomes a forced release. A pending
  * hook_start is no longer answered. */
-void hook_release(struct hook *hook, struct occasion occasion, bool forced);
+void hook_release(struct hook *hook, struct resource_reason reason, bool forced);
 /* Tells the hook that all resources of its role are down, so that `after-stop` can run. */
 void hook_down(struct hook *hook);

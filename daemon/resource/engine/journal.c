@@ -95,7 +95,7 @@ static uint16_t find_edited(const struct runner *runner, uint8_t r)
 static uint16_t find_cause(const struct runner *runner, const struct instance_set *causes)
 {
 	uint16_t cause = NO_INSTANCE;
-	for (uint16_t i = 0; i < runner->site.config->resource_count; i++)
+	for (uint16_t i = 0; i < runner->context.config->resource_count; i++)
 		if (instance_set_has(causes, i) && instance_at(runner, i)->now.is_restarting &&
 		    (cause == NO_INSTANCE || instance_has_failed(instance_at(runner, i))))
 			cause = i;
@@ -111,7 +111,7 @@ static const char *explain_stop(const struct runner *runner, uint8_t r, uint16_t
 	const struct instance *instance = instance_at(runner, cause);
 	const uint16_t edited = find_edited(runner, r);
 	uint8_t leader = 0;
-	while (runner->site.config->setup.roles[r].with >> leader > 1)
+	while (runner->context.config->setup.roles[r].with >> leader > 1)
 		leader++;
 	const struct {
 		bool applies;
@@ -232,7 +232,7 @@ static void log_up(struct runner *runner, const struct reconcile_action *action)
 		if (!concerns(runner, action->instance, r, label))
 			continue;
 		snprintf(text, sizeof text, "resource %s: up", label);
-		log_write(runner->site.log, LEVEL_INFO, "%s", text);
+		log_write(runner->context.log, LEVEL_INFO, "%s", text);
 		record_resource(runner, r, action->instance, change);
 	}
 }
@@ -244,9 +244,9 @@ static void log_down(struct runner *runner, const struct reconcile_action *actio
 	char text[MESSAGE_BYTES];
 	snprintf(text, sizeof text, "resource %s: down", name_at(runner, action->instance));
 	if (instance->fate != FATE_KEPT)
-		log_write(runner->site.log, LEVEL_INFO, "%s", text);
+		log_write(runner->context.log, LEVEL_INFO, "%s", text);
 	else if (!is_released && instance_users(&runner->table.instances, instance) == 0)
-		log_write(runner->site.log, LEVEL_INFO, "%s, as its role is stopped", text);
+		log_write(runner->context.log, LEVEL_INFO, "%s, as its role is stopped", text);
 	if (is_released || instance->fate != FATE_KEPT)
 		record_resource(runner, action->role, action->instance,
 		                (struct resource_change){
@@ -307,7 +307,7 @@ static void log_failure(struct runner *runner, const struct reconcile_action *ac
 			continue;
 		snprintf(text, sizeof text, "resource %s: %s; ", label, resource->detail);
 		const enum log_level level = add_consequence(runner, resource, r, text);
-		log_event(runner->site.log, EVENT_ID_RESOURCE_FAILED, level, "%s", text);
+		log_event(runner->context.log, EVENT_ID_RESOURCE_FAILED, level, "%s", text);
 		if (level != LEVEL_DEBUG)
 			record_resource(runner, r, action->instance, change);
 	}
@@ -322,7 +322,7 @@ static void log_ignored(struct runner *runner, const struct reconcile_action *ac
 		    instant_before(instance->now.maintenance_until,
 		                   role_at(runner, r)->maintenance_until))
 			scope = role_name(runner, r);
-	log_write(runner->site.log, LEVEL_WARNING,
+	log_write(runner->context.log, LEVEL_WARNING,
 	          "resource %s: %s; ignored until the maintenance of %s %s ends", name,
 	          runner->resources[action->instance]->detail, scope == name ? "resource" : "role",
 	          scope);
@@ -335,7 +335,7 @@ static void log_stop(struct runner *runner, const struct reconcile_action *actio
 		return;
 	const uint16_t cause = find_cause(runner, &instance->restarts_with);
 	if (cause != NO_INSTANCE)
-		log_write(runner->site.log, LEVEL_INFO,
+		log_write(runner->context.log, LEVEL_INFO,
 		          "resource %s: stopping it while %s restarts",
 		          name_at(runner, action->instance), name_at(runner, cause));
 }
@@ -344,7 +344,7 @@ static void log_kill(struct runner *runner, const struct reconcile_action *actio
 {
 	if (role_at(runner, action->role)->phase == LOCAL_FORCING)
 		return;
-	log_write(runner->site.log, LEVEL_WARNING,
+	log_write(runner->context.log, LEVEL_WARNING,
 	          "resource %s: did not stop within %s: killing it",
 	          name_at(runner, action->instance),
 	          span_string_rounded(instance_at(runner, action->instance)->is.stop_timeout).text);
@@ -358,13 +358,13 @@ static void log_stuck(struct runner *runner, const struct reconcile_action *acti
 	if (!instance->is.is_everywhere && instance->stray.state == STRAY_NONE)
 		snprintf(text, sizeof text, ", so role %s is not released",
 		         role_name(runner, action->role));
-	log_write(runner->site.log, LEVEL_ERROR, "resource %s: cannot be stopped%s%s%s",
+	log_write(runner->context.log, LEVEL_ERROR, "resource %s: cannot be stopped%s%s%s",
 	          name_at(runner, action->instance), text, detail[0] == '\0' ? "" : ": ", detail);
 }
 
 static void log_retry(struct runner *runner, const struct reconcile_action *action)
 {
-	log_write(runner->site.log, LEVEL_INFO, "resource %s: retrying on request",
+	log_write(runner->context.log, LEVEL_INFO, "resource %s: retrying on request",
 	          name_at(runner, action->instance));
 }
 
@@ -372,7 +372,7 @@ static void log_maintenance_over(struct runner *runner, const struct reconcile_a
 {
 	const bool is_role = action->instance == NO_INSTANCE;
 	const enum local_phase phase = role_at(runner, action->role)->phase;
-	log_write(runner->site.log, LEVEL_INFO, "%s %s: %s", is_role ? "role" : "resource",
+	log_write(runner->context.log, LEVEL_INFO, "%s %s: %s", is_role ? "role" : "resource",
 	          is_role ? role_name(runner, action->role) : name_at(runner, action->instance),
 	          phase == LOCAL_DOWN || phase == LOCAL_FINISHING
 	              ? "maintenance ends, because it leaves this node"
@@ -420,7 +420,7 @@ void journal_probe_failed(struct resource *resource, unsigned fall)
 		role++;
 	snprintf(text, sizeof text, "resource %s: %s; the resource fails after %u in a row",
 	         resource->config->name, resource->detail, fall);
-	log_write(runner->site.log, LEVEL_WARNING, "%s", text);
+	log_write(runner->context.log, LEVEL_WARNING, "%s", text);
 	record_resource(runner, role, resource->instance,
 	                (struct resource_change){.kind = CHANGE_PROBE_FAILED, .text = text});
 }
@@ -441,14 +441,14 @@ void journal_fitness(const struct runner *runner, const struct resource *resourc
 	const uint64_t roles = instance->roles & runner->table.listed & ~instance->critical_for;
 	char text[MESSAGE_BYTES];
 	if (roles != 0 && resource->is_fit)
-		log_write(runner->site.log, LEVEL_INFO, "resource %s: can run on this node again",
-		          resource->config->name);
+		log_write(runner->context.log, LEVEL_INFO,
+		          "resource %s: can run on this node again", resource->config->name);
 	for (uint8_t r = 0; !resource->is_fit && r < runner->table.instances.role_count; r++) {
 		if (!roles_have(roles, r))
 			continue;
 		snprintf(text, sizeof text, "resource %s: %s; on this node role %s runs without it",
 		         resource->config->name, resource->unfit_why, role_name(runner, r));
-		log_write(runner->site.log, LEVEL_WARNING, "%s", text);
+		log_write(runner->context.log, LEVEL_WARNING, "%s", text);
 		if (role_is_active(runner, r))
 			record_resource(
 			    runner, r, resource->instance,

@@ -31,7 +31,7 @@ static struct resource *resource_in(const struct runner *runner, uint8_t role, u
 void runner_explain(struct runner *runner, uint8_t role, const char *reason,
                     const char *previous_owner)
 {
-	runner->roles[role].occasion = (struct occasion){reason, previous_owner};
+	runner->roles[role].reason = (struct resource_reason){reason, previous_owner};
 }
 
 /* Only one resource of the role is prepared, because creating a process blocks the event loop. */
@@ -77,7 +77,7 @@ void runner_release(struct runner *runner, uint8_t r, uint64_t epoch, bool force
 	role->news &= ~(1U << NEWS_STARTED | 1U << NEWS_FAILED | 1U << NEWS_DROPPED);
 	role->release_epoch = epoch;
 	if (role->hook != NULL)
-		hook_release(role->hook, role->occasion, forced);
+		hook_release(role->hook, role->reason, forced);
 	runner_step(runner, (struct reconcile_input){.kind = forced ? INPUT_FORCE : INPUT_RELEASE,
 	                                             .role = r,
 	                                             .limit = limit});
@@ -96,7 +96,7 @@ void runner_demand(struct runner *runner, struct role_demand demand)
 struct span runner_leave(struct runner *runner, bool forced, struct span limit)
 {
 	const uint8_t node = instances_node(&runner->table.instances);
-	runner->roles[node].occasion.reason = "shutdown";
+	runner->roles[node].reason.word = "shutdown";
 	if (role_is_releasing(runner, node) ? forced : role_at(runner, node)->phase == LOCAL_UP)
 		runner_release(runner, node, 0, forced, limit);
 	return role_is_releasing(runner, node) ? runner_times(runner, node).stop : (struct span){0};
@@ -104,11 +104,11 @@ struct span runner_leave(struct runner *runner, bool forced, struct span limit)
 
 void runner_lease(struct runner *runner, uint8_t role, struct lifetime_lease lease)
 {
-	const struct resource_site *site = &runner->site;
+	const struct resource_context *context = &runner->context;
 	struct error error;
-	address_lifetime_update(site->lifetime, role, lease);
-	if (address_lifetime_trouble(site->lifetime, &error))
-		log_write(site->log, error.code == CODE_DAMAGED ? LEVEL_ERROR : LEVEL_WARNING,
+	address_lifetime_update(context->lifetime, role, lease);
+	if (address_lifetime_trouble(context->lifetime, &error))
+		log_write(context->log, error.code == CODE_DAMAGED ? LEVEL_ERROR : LEVEL_WARNING,
 		          "address lifetimes: %s", error.text);
 }
 
@@ -179,7 +179,7 @@ void runner_maintain(struct runner *runner, uint8_t role, uint8_t scope,
 	char span[SPAN_TEXT_BYTES];
 	span_text(span_ms((left.ns / span_ms(1000).ns + 1) * 1000), span);
 	if (left.ns > span_ms(1).ns)
-		log_write(runner->site.log, LEVEL_WARNING,
+		log_write(runner->context.log, LEVEL_WARNING,
 		          "%s %s: in maintenance for %s: failures are ignored%s%s",
 		          resource != NULL ? "resource" : "role",
 		          resource != NULL ? resource->config->name : role_name(runner, role), span,
@@ -188,14 +188,15 @@ void runner_maintain(struct runner *runner, uint8_t role, uint8_t scope,
 		runner->histories.of_instance[index] = *maintenance;
 	} else {
 		runner->histories.of_role[role] = *maintenance;
-		history_save_role(&runner->histories, &runner->table, runner->site.handover, role);
+		history_save_role(&runner->histories, &runner->table, runner->context.handover,
+		                  role);
 	}
 	news_add(runner, UINT64_C(1) << role, NEWS_MAINTENANCE);
 	runner_step(runner, (struct reconcile_input){.kind = INPUT_MAINTAIN,
 	                                             .role = role,
 	                                             .instance = index,
 	                                             .until = maintenance->until});
-	handover_flush(runner->site.handover);
+	handover_flush(runner->context.handover);
 }
 
 static void answer(void *context, enum verdict verdict)
@@ -215,7 +216,7 @@ static void restart(struct runner *runner, uint8_t role, const struct resource *
 		if (part == named ||
 		    (part->config->turn != 0 && part->config->whole == named->instance))
 			instance_set_add(&instances, part->instance);
-	log_write(runner->site.log, LEVEL_INFO, "%s %s: restarting on request",
+	log_write(runner->context.log, LEVEL_INFO, "%s %s: restarting on request",
 	          named != NULL ? "resource" : "role",
 	          named != NULL ? named->config->name : role_name(runner, role));
 	runner_step(runner,
@@ -242,7 +243,7 @@ void runner_command(struct runner *runner, uint8_t r, uint64_t name, bool reload
 	} else if (instance_at(runner, resource->instance)->now.state != INSTANCE_UP) {
 		answer(role, VERDICT_NOT_UP);
 	} else {
-		log_write(runner->site.log, LEVEL_INFO, "resource %s: reloading on request",
+		log_write(runner->context.log, LEVEL_INFO, "resource %s: reloading on request",
 		          resource->config->name);
 		resource->ops->reload(resource, (struct reload_answer){answer, role});
 	}
@@ -254,7 +255,7 @@ void runner_command(struct runner *runner, uint8_t r, uint64_t name, bool reload
  * whole orphan. */
 struct orphan {
 	struct resource resource;
-	struct leftover record;
+	struct run_record entry;
 	struct config_resource config;
 };
 
@@ -264,7 +265,7 @@ static enum code open_resource(struct runner *runner, struct resource *resource,
                                enum code (*open)(struct resource *, struct error *),
                                struct error *error)
 {
-	resource->site = &runner->site;
+	resource->context = &runner->context;
 	resource->listener = &runner_listener;
 	resource->owner = runner;
 	resource->instance = index;
@@ -287,7 +288,7 @@ static enum code open_configured(struct runner *runner, uint8_t index, struct er
 	struct resource *resource = roles != 0 ? calloc(1, sizeof *resource) : NULL;
 	if (resource == NULL)
 		return roles == 0 ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
-	resource->config = &runner->site.config->resources[index];
+	resource->config = &runner->context.config->resources[index];
 	resource->ops = resource_kind(resource->config->type);
 	return open_resource(runner, resource, index,
 	                     (roles & runner->table.listed) != 0 ? probing_open : script_open,
@@ -302,8 +303,8 @@ static enum code open_configured(struct runner *runner, uint8_t index, struct er
 static void define_by_file(struct orphan *orphan, const struct config_resource *file)
 {
 	const struct action_times times =
-	    times_of(file, &(struct action_times){.stop = orphan->record.stop_timeout,
-	                                          .status = orphan->record.status_timeout});
+	    times_of(file, &(struct action_times){.stop = orphan->entry.stop_timeout,
+	                                          .status = orphan->entry.status_timeout});
 	orphan->config = *file;
 	if (resource_kind(file->type)->basis != BASIS_AGENT)
 		return;
@@ -313,7 +314,7 @@ static void define_by_file(struct orphan *orphan, const struct config_resource *
 	orphan->config.status_interval = times.interval;
 }
 
-static enum code adopt_orphan(struct runner *runner, const struct run_record *record,
+static enum code adopt_orphan(struct runner *runner, const struct record_entry *entry,
                               const struct adopted_record *adopted, uint16_t index,
                               struct error *error)
 {
@@ -329,26 +330,26 @@ static enum code adopt_orphan(struct runner *runner, const struct run_record *re
 	if (orphan == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	struct resource *resource = &orphan->resource;
-	orphan->record = record->leftover;
+	orphan->entry = entry->record;
 	if (adopted->fate == FATE_STOPPING) {
-		define_by_file(orphan, &runner->site.config->resources[adopted->successor]);
-	} else if (record_define(record, &runner->site, &orphan->config, error) != CODE_OK) {
+		define_by_file(orphan, &runner->context.config->resources[adopted->successor]);
+	} else if (record_define(entry, &runner->context, &orphan->config, error) != CODE_OK) {
 		free(orphan);
-		return error_wrap(error, "resource %s", record->leftover.resource);
+		return error_wrap(error, "resource %s", entry->record.resource);
 	}
 	resource->config = &orphan->config;
-	resource->recorded = &orphan->record;
+	resource->recorded = &orphan->entry;
 	resource->ops =
-	    record->part == unknown_parts ? &unknown_ops : resource_kind(orphan->config.type);
+	    entry->part == unknown_parts ? &unknown_ops : resource_kind(orphan->config.type);
 	if (open_resource(runner, resource, index, resource->ops->open, error) != CODE_OK)
 		return error->code;
-	if (adopted->role != record->role)
+	if (adopted->role != entry->role)
 		tracking_hand_over(resource);
 	else
-		resource->epoch = orphan->record.epoch;
+		resource->epoch = orphan->entry.epoch;
 	runner_listener.retimed(resource);
-	if (record->part != unknown_parts)
-		log_write(runner->site.log, LEVEL_INFO, "resource %s: %s: stopping it",
+	if (entry->part != unknown_parts)
+		log_write(runner->context.log, LEVEL_INFO, "resource %s: %s: stopping it",
 		          orphan->config.name, reasons[adopted->fate]);
 	return resource->ops->adopt(resource, &(enum found){0}, error);
 }
@@ -399,10 +400,10 @@ static void adopt_hook(struct runner *runner, const struct run_records *records,
 
 enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct error *error)
 {
-	const struct config *config = runner->site.config;
+	const struct config *config = runner->context.config;
 	const struct cleaning cleaning = {.asked = &(struct cleanup_options){.adopted = epochs},
 	                                  .config = config,
-	                                  .site = runner->site};
+	                                  .context = runner->context};
 	struct run_records records = {0};
 	assert(runner->table.instances.count == config->resource_count);
 	runner->is_busy = true; /* The reconciler must not run on a half-loaded table. */
@@ -412,7 +413,7 @@ enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct err
 		if (!role_is_active(runner, r))
 			continue;
 		/* Missing resources are restarted, and the previous owner is no longer known. */
-		runner->roles[r].occasion = (struct occasion){"restart", ""};
+		runner->roles[r].reason = (struct resource_reason){"restart", ""};
 		runner->roles[r].service = SERVICE_ADOPTED;
 		runner->roles[r].interrupted_at = platform_now();
 		if (runner->roles[r].hook != NULL)
@@ -425,7 +426,7 @@ enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct err
 	/* A resource that was removed from the configuration must not get its old history back if
 	 * it is added again. */
 	if (code == CODE_OK)
-		handover_clear(runner->site.handover, HANDOVER_RESOURCES);
+		handover_clear(runner->context.handover, HANDOVER_RESOURCES);
 	for (uint8_t i = 0; code == CODE_OK && i < config->resource_count; i++)
 		code = adopt_configured(runner, &records, i, error);
 	records_clear(&records);
@@ -450,7 +451,7 @@ static void on_network(void *context, const struct network_change *change)
 	    (change->news == NEWS_LINK &&
 	     (change->link.is_part || change->link.state == LINK_ABSENT)))
 		stale_flows_delete(runner->flows, runner_roles_served(runner));
-	for (uint8_t i = 0; i < runner->site.config->resource_count; i++)
+	for (uint8_t i = 0; i < runner->context.config->resource_count; i++)
 		if (runner->resources[i] != NULL && runner->resources[i]->ops->network != NULL)
 			runner->resources[i]->ops->network(runner->resources[i], change);
 }
@@ -468,24 +469,25 @@ static bool follows_network(const struct config *config)
 static enum code open_site(struct runner *runner, const struct runner_settings *settings,
                            struct error *error)
 {
-	struct resource_site *site = &runner->site;
-	enum code code = platform_boot(&site->boot, error);
-	site->self = platform_self(&runner->self, NULL) == CODE_OK ? &runner->self : NULL;
+	struct resource_context *context = &runner->context;
+	enum code code = platform_boot(&context->boot, error);
+	context->self = platform_self(&runner->self, NULL) == CODE_OK ? &runner->self : NULL;
 	if (code == CODE_OK)
-		code = hook_debts_open(&runner->debts, site, settings->state_dir, error);
+		code =
+		    pending_hooks_open(&runner->pending_hooks, context, settings->state_dir, error);
 	if (code == CODE_OK)
-		code = network_open(&site->network, error);
+		code = network_open(&context->network, error);
 	if (code != CODE_OK)
 		return code;
-	network_share(site->network, settings->guard);
-	code = address_lifetime_open(&site->lifetime,
-	                             address_lifetime_is_possible(site->config->setup.timing) ||
-	                                 fallback_was_measured(site->config),
+	network_share(context->network, settings->guard);
+	code = address_lifetime_open(&context->lifetime,
+	                             address_lifetime_is_possible(context->config->setup.timing) ||
+	                                 fallback_was_measured(context->config),
 	                             error);
 	if (code == CODE_OK)
-		code = network_listen(&runner->listener, site->network, site->loop, on_network,
-		                      runner, error);
-	if (code == CODE_OK && !follows_network(site->config))
+		code = network_listen(&runner->listener, context->network, context->loop,
+		                      on_network, runner, error);
+	if (code == CODE_OK && !follows_network(context->config))
 		network_listener_rest(runner->listener);
 	return code;
 }
@@ -494,9 +496,9 @@ static enum code open_all(struct runner *runner, const struct runner_settings *s
                           struct error *error)
 {
 	const struct config *config = settings->config;
-	runner->alarm = timer_open(runner->site.loop, on_alarm, runner);
-	runner->flows = stale_flows_open(&runner->site);
-	runner->roles[config->setup.role_count].occasion = (struct occasion){"start", ""};
+	runner->alarm = timer_open(runner->context.loop, on_alarm, runner);
+	runner->flows = stale_flows_open(&runner->context);
+	runner->roles[config->setup.role_count].reason = (struct resource_reason){"start", ""};
 	enum code code = runner->alarm != NULL && runner->flows != NULL
 	                     ? table_open(&runner->table, config, error)
 	                     : error_set(error, CODE_SYSTEM, "out of memory");
@@ -529,16 +531,16 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->hooks = *hooks;
-	made->site = (struct resource_site){.config = settings->config,
-	                                    .loop = loop,
-	                                    .log = settings->log,
-	                                    .hooks = &made->hooks,
-	                                    .run_dir = settings->run_dir,
-	                                    .node = setup->members[setup->self].name,
-	                                    .memory = settings->memory,
-	                                    .teardowns = &made->teardowns,
-	                                    .handover = settings->handover,
-	                                    .copies = settings->copies};
+	made->context = (struct resource_context){.config = settings->config,
+	                                          .loop = loop,
+	                                          .log = settings->log,
+	                                          .hooks = &made->hooks,
+	                                          .run_dir = settings->run_dir,
+	                                          .node = setup->members[setup->self].name,
+	                                          .memory = settings->memory,
+	                                          .teardowns = &made->teardowns,
+	                                          .handover = settings->handover,
+	                                          .copies = settings->copies};
 	(void)uv_idle_init(loop, &made->idle); /* cannot fail */
 	made->idle.data = made;
 	const enum code code = open_all(made, settings, error);
@@ -554,8 +556,8 @@ static void on_closed(uv_handle_t *handle)
 	struct runner *runner = handle->data;
 	void (*closed)(void *context) = runner->closed;
 	void *context = runner->closed_context;
-	address_lifetime_close(runner->site.lifetime);
-	network_close(runner->site.network);
+	address_lifetime_close(runner->context.lifetime);
+	network_close(runner->context.network);
 	for (uint16_t i = 0; i < INSTANCES_MAX; i++)
 		free(runner->resources[i]);
 	history_close(&runner->histories);
@@ -573,12 +575,12 @@ void runner_close(struct runner *runner, void (*closed)(void *context), void *co
 	for (uint16_t i = 0; i < INSTANCES_MAX; i++)
 		if (runner->resources[i] != NULL)
 			runner->resources[i]->ops->close(runner->resources[i]);
-	for (uint8_t r = 0; r < runner->site.config->setup.role_count; r++)
+	for (uint8_t r = 0; r < runner->context.config->setup.role_count; r++)
 		hook_close(runner->roles[r].hook);
 	timer_close(runner->alarm);
 	stale_flows_close(runner->flows);
 	vip_abandon_teardowns(&runner->teardowns);
-	hook_debts_close(runner->debts);
+	pending_hooks_close(runner->pending_hooks);
 	network_listener_close(runner->listener);
 	uv_close((uv_handle_t *)&runner->idle, on_closed);
 }

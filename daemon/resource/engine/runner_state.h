@@ -34,8 +34,8 @@ enum service { SERVICE_STARTING, SERVICE_ADOPTED, SERVICE_UP, SERVICE_INTERRUPTE
 /* The runner's state for one role, in addition to the reconciler's struct local_role. */
 struct runner_role {
 	struct runner *runner;
-	struct hook *hook;        /* owned; NULL if the role has no hook */
-	struct occasion occasion; /* the reason for the last start or release */
+	struct hook *hook;             /* owned; NULL if the role has no hook */
+	struct resource_reason reason; /* the reason for the last start or release */
 	uint64_t release_epoch;
 	/* the time until which runner_expect has prepared the role */
 	struct instant expected_until;
@@ -62,13 +62,14 @@ struct runner {
 	/* The resource of each instance; owned. NULL if the instance can neither run here nor be a
 	 * stray. */
 	struct resource *resources[INSTANCES_MAX];
-	struct resource_site site;
+	struct resource_context context;
 	struct runner_callbacks hooks;
 	struct stray_monitors monitors;
 	struct role_demand demand;
 	struct user self;
 	struct teardowns teardowns;
-	struct hook_debts *debts; /* the pending hooks; owned; NULL if no role has a hook */
+	struct pending_hooks
+	    *pending_hooks; /* the pending hooks; owned; NULL if no role has a hook */
 	struct network_listener *listener; /* owned */
 	struct stale_flows *flows;         /* owned */
 	struct timer *alarm;               /* owned */
@@ -107,7 +108,7 @@ static inline bool role_is_releasing(const struct runner *runner, uint8_t role)
 static inline uint64_t runner_roles_served(const struct runner *runner)
 {
 	uint64_t roles = 0;
-	for (uint8_t r = 0; r < runner->site.config->setup.role_count; r++)
+	for (uint8_t r = 0; r < runner->context.config->setup.role_count; r++)
 		if (role_at(runner, r)->phase == LOCAL_STARTING ||
 		    role_at(runner, r)->phase == LOCAL_UP)
 			roles |= UINT64_C(1) << r;

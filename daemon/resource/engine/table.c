@@ -156,18 +156,18 @@ void table_record(struct table *table, struct reconcile_input input)
 
 /* --- run records */
 
-enum code records_add(struct run_records *records, const struct leftover *leftover,
+enum code records_add(struct run_records *records, const struct run_record *record,
                       const struct resource_part *part, uint8_t role, struct error *error)
 {
 	if (records->count == INSTANCES_MAX - CONFIG_RESOURCES_MAX)
 		return error_set(error, CODE_TOO_LARGE,
 		                 "the run directory has records of more than %u resources",
 		                 records->count);
-	struct run_record *all = realloc(records->all, (records->count + 1U) * sizeof *all);
+	struct record_entry *all = realloc(records->all, (records->count + 1U) * sizeof *all);
 	if (all == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	records->all = all;
-	all[records->count++] = (struct run_record){*leftover, part, role};
+	all[records->count++] = (struct record_entry){*record, part, role};
 	return CODE_OK;
 }
 
@@ -178,52 +178,52 @@ void records_clear(struct run_records *records)
 	*records = (struct run_records){0};
 }
 
-static void compare_with_file(const struct config *config, const struct resource_site *site,
-                              const struct run_record *record, struct adopted_record *adopted)
+static void compare_with_file(const struct config *config, const struct resource_context *context,
+                              const struct record_entry *entry, struct adopted_record *adopted)
 {
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		const struct config_resource *resource = &config->resources[i];
 		const struct resource_ops *kind = resource_kind(resource->type);
-		if (strcmp(resource->name, record->leftover.resource) != 0 ||
-		    kind->parts != record->part ||
-		    !record->part->matches(site, resource, &record->leftover))
+		if (strcmp(resource->name, entry->record.resource) != 0 ||
+		    kind->parts != entry->part ||
+		    !entry->part->matches(context, resource, &entry->record))
 			continue;
 		instance_set_add(&adopted->matches, i);
 		if (adopted->state == RECORD_CONTINUES && kind->continues != NULL &&
-		    !kind->continues(site, resource, &record->leftover))
+		    !kind->continues(context, resource, &entry->record))
 			adopted->state = RECORD_INTERRUPTED;
 	}
 }
 
 static struct adopted_record translate(const struct table *table, const struct run_records *records,
-                                       const struct run_record *record)
+                                       const struct record_entry *entry)
 {
-	const struct leftover *leftover = &record->leftover;
+	const struct run_record *record = &entry->record;
 	const uint16_t first = table->instances.count;
-	const bool is_everywhere = record->role == instances_node(&table->instances);
+	const bool is_everywhere = entry->role == instances_node(&table->instances);
 	struct adopted_record adopted = {
-	    .is = {.name = name_id(leftover->resource),
-	           .identity = (uint32_t)leftover->place.identity,
-	           .stop_timeout = leftover->stop_timeout,
-	           .is_address = leftover->kind == LEFTOVER_ADDRESS,
+	    .is = {.name = name_id(record->resource),
+	           .identity = (uint32_t)record->place.identity,
+	           .stop_timeout = record->stop_timeout,
+	           .is_address = record->kind == RECORD_ADDRESS,
 	           .is_everywhere = is_everywhere},
-	    .role = record->role,
-	    .epoch = leftover->epoch,
-	    .state = leftover->is_stopping ? RECORD_STOPPING : RECORD_CONTINUES,
-	    .is_shared = leftover->place.is_shared || everywhere_is_role(leftover->role),
-	    .is_optional = leftover->place.is_optional};
-	for (uint16_t i = 0; leftover->place.needs[0] != '\0' && i < first + records->count; i++) {
+	    .role = entry->role,
+	    .epoch = record->epoch,
+	    .state = record->is_stopping ? RECORD_STOPPING : RECORD_CONTINUES,
+	    .is_shared = record->place.is_shared || everywhere_is_role(record->role),
+	    .is_optional = record->place.is_optional};
+	for (uint16_t i = 0; record->place.needs[0] != '\0' && i < first + records->count; i++) {
 		const char *name = i < first ? table->config->resources[i].name
-		                             : records->all[i - first].leftover.resource;
-		if (place_needs(&leftover->place, name))
+		                             : records->all[i - first].record.resource;
+		if (place_needs(&record->place, name))
 			instance_set_add(&adopted.needs, i);
-		if (place_restarts_with(&leftover->place, name))
+		if (place_restarts_with(&record->place, name))
 			instance_set_add(&adopted.restarts_with, i);
 	}
 	return adopted;
 }
 
-enum code table_load(struct table *table, const struct resource_site *site,
+enum code table_load(struct table *table, const struct resource_context *context,
                      struct run_records *records, struct error *error)
 {
 	records->adopted = calloc(records->count + 1U, sizeof *records->adopted);
@@ -231,7 +231,7 @@ enum code table_load(struct table *table, const struct resource_site *site,
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	for (uint16_t k = 0; k < records->count; k++) {
 		records->adopted[k] = translate(table, records, &records->all[k]);
-		compare_with_file(table->config, site, &records->all[k], &records->adopted[k]);
+		compare_with_file(table->config, context, &records->all[k], &records->adopted[k]);
 	}
 	adoption_load(&table->instances, records->adopted, records->count, platform_now());
 	return CODE_OK;
@@ -246,13 +246,13 @@ bool table_keeps(const struct table *table, const struct run_records *records, u
 	return instance->is.is_stateless && instance_users(&table->instances, instance) != 0;
 }
 
-enum code record_define(const struct run_record *record, const struct resource_site *site,
+enum code record_define(const struct record_entry *entry, const struct resource_context *context,
                         struct config_resource *config, struct error *error)
 {
-	memcpy(config->name, record->leftover.resource, sizeof config->name);
-	config->stop_timeout = record->leftover.stop_timeout;
+	memcpy(config->name, entry->record.resource, sizeof config->name);
+	config->stop_timeout = entry->record.stop_timeout;
 	/* These two values are not used, but if they were unset, an OCF agent would be asked for
 	 * its advised times. */
 	config->start_timeout = config->status_interval = times_of(config, NULL).stop;
-	return record->part->define(site, &record->leftover, config, error);
+	return entry->part->define(context, &entry->record, config, error);
 }

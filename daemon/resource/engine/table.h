@@ -5,7 +5,7 @@
  */
 #pragma once
 
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 #include "proto/resource/adoption.h"
 #include "proto/resource/reconcile.h"
 
@@ -25,8 +25,8 @@ struct table {
 /* Run records, each with what adoption has decided about it. The arrays are owned. */
 struct run_records {
 	uint16_t count;
-	struct run_record {
-		struct leftover leftover;
+	struct record_entry {
+		struct run_record record;
 		const struct resource_part *part;
 		uint8_t role;
 	} * all;
@@ -42,18 +42,18 @@ void table_record(struct table *table, struct reconcile_input input);
 
 /* Appends a copy of the run record, which belongs to `role` or to instances_node. *records must be
  * all zero initially. Returns CODE_TOO_LARGE if the table would have no room. */
-enum code records_add(struct run_records *records, const struct leftover *leftover,
+enum code records_add(struct run_records *records, const struct run_record *record,
                       const struct resource_part *part, uint8_t role, struct error *error);
 void records_clear(struct run_records *records);
 /* Loads the run records into the table with adoption_load; call it only once for a table. The
  * instance of record k is config->resource_count + k. Blocks on the run directory. Fails only if
  * out of memory. */
-enum code table_load(struct table *table, const struct resource_site *site,
+enum code table_load(struct table *table, const struct resource_context *context,
                      struct run_records *records, struct error *error);
 /* Returns whether the configured instance keeps a resource that an earlier worker started, so that
  * its kind has to adopt that resource. */
 bool table_keeps(const struct table *table, const struct run_records *records, uint16_t index);
 /* Fills in as much of *config, which must be all zero, as is needed to stop the recorded resource.
  * Blocks to look up users. */
-enum code record_define(const struct run_record *record, const struct resource_site *site,
+enum code record_define(const struct record_entry *entry, const struct resource_context *context,
                         struct config_resource *config, struct error *error);

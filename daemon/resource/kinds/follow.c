@@ -69,7 +69,7 @@ static bool follows_address(const struct follow *follow)
 	return !follows_command(follow) && follow->resource->config->followed_unit[0] == '\0';
 }
 
-static void look_for_address(struct follow *follow)
+static void search_address(struct follow *follow)
 {
 	const struct config_resource *config = follow->resource->config;
 	struct network_place place;
@@ -80,7 +80,7 @@ static void look_for_address(struct follow *follow)
 		const struct address *address =
 		    i == 0 ? &config->address : &config->more[i - 1].address;
 		const enum code code =
-		    network_find(follow->resource->site->network, address, &place, &error);
+		    network_find(follow->resource->context->network, address, &place, &error);
 		if (code == CODE_OK) {
 			conclude(follow, true, true, "");
 			return;
@@ -103,7 +103,7 @@ static void catch_up_hear(struct resource *resource, const struct network_change
 {
 	struct follow *follow = resource->kind;
 	if (follows_address(follow) && change->news != NEWS_LINK)
-		look_for_address(follow);
+		search_address(follow);
 }
 
 /* Following a command's exit status. */
@@ -150,7 +150,7 @@ static void run_command(struct follow *follow)
 	task_call_fill(&call, follow->resource, "status", &config->start,
 	               account_user(&follow->account));
 	const struct program_events events = {.context = follow, .ended = on_ended};
-	if (program_start(&follow->program, follow->resource->site->loop, &call.options,
+	if (program_start(&follow->program, follow->resource->context->loop, &call.options,
 	                  config->status_timeout, &events, &error) == CODE_OK)
 		return;
 	timer_set(follow->next, config->status_interval);
@@ -224,7 +224,7 @@ static void watch_service(struct follow *follow)
 	    .context = follow, .line = on_sight, .cut = replace_watcher, .ended = on_watcher_ended};
 	command_begin_self(&command, "unit", "follow");
 	command_add(&command, resource->config->followed_unit);
-	if (program_start(&follow->program, resource->site->loop, &options, PROGRAM_NO_LIMIT,
+	if (program_start(&follow->program, resource->context->loop, &options, PROGRAM_NO_LIMIT,
 	                  &events, &error) == CODE_OK)
 		return;
 	timer_set(follow->next, resource->config->status_interval);
@@ -238,7 +238,7 @@ static void on_next(void *context)
 	if (follows_command(follow))
 		run_command(follow);
 	else if (follows_address(follow))
-		look_for_address(follow);
+		search_address(follow);
 	else
 		watch_service(follow);
 }
@@ -291,8 +291,8 @@ static enum code follow_open(struct resource *resource, struct error *error)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	follow->resource = resource;
 	resource->kind = follow;
-	follow->next = timer_open(resource->site->loop, on_next, follow);
-	follow->silence = timer_open(resource->site->loop, on_silence, follow);
+	follow->next = timer_open(resource->context->loop, on_next, follow);
+	follow->silence = timer_open(resource->context->loop, on_silence, follow);
 	if (follow->next == NULL || follow->silence == NULL) {
 		follow_close(resource);
 		return error_set(error, CODE_SYSTEM, "out of memory");

@@ -29,8 +29,9 @@ struct query {
 static void prepare(struct query *query, const struct config_resource *config, const char *action,
                     const struct user *user)
 {
-	const struct resource_site site = {.node = ""};
-	struct resource resource = {.config = config, .site = &site, .ops = &ocf_ops, .role = ""};
+	const struct resource_context context = {.node = ""};
+	struct resource resource = {
+	    .config = config, .context = &context, .ops = &ocf_ops, .role = ""};
 	struct command *command = &query->command;
 	*command = (struct command){.word_count = 2};
 	command->length = (uint16_t)(snprintf(command->words, sizeof command->words, "%s%c%s",
@@ -97,7 +98,7 @@ static void on_ended(void *context, const struct program_end *end)
 		/* Treat an agent that timed out as advising nothing, so that no takeover waits for
 		 * it again. */
 		advice->resource->advised = &advice->times;
-		log_write(advice->resource->site->log, LEVEL_WARNING,
+		log_write(advice->resource->context->log, LEVEL_WARNING,
 		          "resource %s: meta-data took longer than %d s; set its timeouts and "
 		          "status_interval in the configuration",
 		          advice->resource->config->name, OCF_ASK_S);
@@ -125,7 +126,7 @@ static bool advice_ask(struct advice *advice)
 	struct error error; /* ignored: a start hits the same error, and reports it */
 	struct query query;
 	prepare(&query, resource->config, "meta-data", advice->user);
-	return program_start(&advice->program, resource->site->loop, &query.call.options,
+	return program_start(&advice->program, resource->context->loop, &query.call.options,
 	                     span_ms(OCF_ASK_S * 1000), &events, &error) == CODE_OK;
 }
 
@@ -145,13 +146,13 @@ static struct advice *advice_open(struct resource *resource, const struct user *
 	if (advice == NULL)
 		return NULL;
 	*advice = (struct advice){.resource = resource, .user = user, .done = done};
-	advice->timer = timer_open(resource->site->loop, on_timer, advice);
+	advice->timer = timer_open(resource->context->loop, on_timer, advice);
 	if (advice->timer == NULL) {
 		free(advice);
 		return NULL;
 	}
 	timer_set(advice->timer,
-	          span_times(STAGGER, resource->config - resource->site->config->resources));
+	          span_times(STAGGER, resource->config - resource->context->config->resources));
 	return advice;
 }
 

@@ -19,7 +19,7 @@
 #include "daemon/platform/gate.h"
 #include "daemon/resource/kinds/health_port.h"
 #include "daemon/resource/kinds/sd_notify.h"
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 #include "daemon/resource/task.h"
 #include "daemon/resource/tracking.h"
 
@@ -57,7 +57,7 @@ static void on_poll(void *context)
 		*stop = (struct manual_stop){.since = is_stopped ? now : (struct instant){0},
 		                             .until = instant_plus(now, UNIT_GRACE),
 		                             .is_paused = true};
-		log_write(resource->site->log, LEVEL_INFO, "resource %s: its process %s",
+		log_write(resource->context->log, LEVEL_INFO, "resource %s: its process %s",
 		          resource->config->name,
 		          is_stopped ? "was stopped by a signal" : "runs again");
 		resource->listener->observed(resource);
@@ -93,7 +93,8 @@ static void save_messages(const struct process *process)
 	const struct resource *resource = process->resource;
 	if (process->task != NULL && process->readiness != NULL)
 		handover_save(
-		    resource->site->handover, HANDOVER_READINESS, resource->config->name, &format,
+		    resource->context->handover, HANDOVER_READINESS, resource->config->name,
+		    &format,
 		    &(struct saved_messages){resource->pid, process->is_ready, process->says});
 }
 
@@ -101,7 +102,7 @@ static void load_messages(struct process *process)
 {
 	struct resource *resource = process->resource;
 	struct saved_messages saved;
-	if (!handover_load(resource->site->handover, HANDOVER_READINESS, resource->config->name,
+	if (!handover_load(resource->context->handover, HANDOVER_READINESS, resource->config->name,
 	                   &format, &saved) ||
 	    saved.pid != resource->pid || (unsigned)saved.says.phase > SD_NOTIFY_STOPPING)
 		return;
@@ -135,7 +136,7 @@ static void become_ready(struct process *process)
 	}
 	timer_set(process->delay, process->resource->config->ready_delay);
 	save_messages(process);
-	handover_flush(process->resource->site->handover);
+	handover_flush(process->resource->context->handover);
 }
 
 static void put_behind_gate(struct process *process)
@@ -170,7 +171,7 @@ static void refuse_message(struct process *process, int64_t pid)
 	const struct resource *resource = process->resource;
 	if (!log_throttle_is_due(&process->refusals, ""))
 		return;
-	log_write(resource->site->log, LEVEL_WARNING,
+	log_write(resource->context->log, LEVEL_WARNING,
 	          "resource %s: ignored a message to its NOTIFY_SOCKET from process %" PRId64
 	          ", which does not belong to the resource or has exited",
 	          resource->config->name, pid);
@@ -198,8 +199,8 @@ static enum code listen_to(struct process *process, struct error *error)
 	if (!resource->config->tells_ready)
 		return CODE_OK;
 	(void)snprintf(name, sizeof name, "notify.%s", resource->config->name);
-	enum code code = file_path(path, resource->site->run_dir, name, error);
-	return code == CODE_OK ? readiness_open(&process->readiness, resource->site->loop, path,
+	enum code code = file_path(path, resource->context->run_dir, name, error);
+	return code == CODE_OK ? readiness_open(&process->readiness, resource->context->loop, path,
 	                                        on_heard, process, error)
 	                       : code;
 }
@@ -262,7 +263,7 @@ static void warn_of_limits(const struct resource *resource)
 	const struct child_limits limits = limits_of(resource->config);
 	struct error error;
 	if (has_limits(resource->config) && platform_child_can_limit(&limits, 0, &error) != CODE_OK)
-		log_write(resource->site->log, LEVEL_WARNING,
+		log_write(resource->context->log, LEVEL_WARNING,
 		          "resource %s: starts without memory_max and tasks_max: %s",
 		          resource->config->name, error.text);
 }
@@ -327,7 +328,7 @@ static void listen_again(struct process *process)
 {
 	struct error error;
 	if (listen_to(process, &error) != CODE_OK)
-		log_write(process->resource->site->log, LEVEL_WARNING, "resource %s: %s",
+		log_write(process->resource->context->log, LEVEL_WARNING, "resource %s: %s",
 		          process->resource->config->name, error.text);
 	if (process->readiness == NULL)
 		return;
@@ -337,12 +338,12 @@ static void listen_again(struct process *process)
 	sd_notify_describe(&process->says, process->resource->says);
 }
 
-static enum found resume(struct process *process, const struct leftover *record)
+static enum found resume(struct process *process, const struct run_record *record)
 {
 	const struct config_resource *config = process->resource->config;
 	process->was_asked = record->is_stopping;
-	process->is_leaving =
-	    record->is_stopping || !tracking_same_program(process->resource->site, config, record);
+	process->is_leaving = record->is_stopping ||
+	                      !tracking_same_program(process->resource->context, config, record);
 	if (process->is_leaving)
 		return FOUND_REMAINS;
 	process->is_ready = record->is_up || is_ready_at_once(config);
@@ -361,7 +362,7 @@ static enum code process_adopt(struct resource *resource, enum found *found, str
 	struct process *process = resource->kind;
 	const struct task_options options = options_of(process);
 	const struct task_events events = events_of(process);
-	struct leftover record;
+	struct run_record record;
 	enum code code = tracking_find(resource, "process", &record, error);
 	*found = FOUND_NOTHING;
 	if (code == CODE_NOT_FOUND)
@@ -379,9 +380,9 @@ static enum code process_adopt(struct resource *resource, enum found *found, str
 	}
 	resource->is_found_dead = *found != FOUND_REMAINS && task_is_gone(process->task);
 	if (*found != FOUND_REMAINS && !resource->is_found_dead)
-		log_write(resource->site->log, LEVEL_INFO, "resource %s: process %lld continues%s",
-		          resource->config->name, (long long)resource->pid,
-		          *found == FOUND_STARTING ? " to start" : "");
+		log_write(resource->context->log, LEVEL_INFO,
+		          "resource %s: process %lld continues%s", resource->config->name,
+		          (long long)resource->pid, *found == FOUND_STARTING ? " to start" : "");
 	return CODE_OK;
 }
 
@@ -452,8 +453,8 @@ static enum code process_open(struct resource *resource, struct error *error)
 	resource->kind = process;
 	task_account(resource, &process->account);
 	const bool has_delay = resource->config->ready_delay.ns != 0;
-	process->poll = timer_open(resource->site->loop, on_poll, process);
-	process->delay = has_delay ? timer_open(resource->site->loop, come_up, process) : NULL;
+	process->poll = timer_open(resource->context->loop, on_poll, process);
+	process->delay = has_delay ? timer_open(resource->context->loop, come_up, process) : NULL;
 	if (process->poll != NULL && (!has_delay || process->delay != NULL))
 		return CODE_OK;
 	timer_close(process->poll);
@@ -462,10 +463,10 @@ static enum code process_open(struct resource *resource, struct error *error)
 	return error_set(error, CODE_SYSTEM, "out of memory");
 }
 
-static enum code define(const struct resource_site *site, const struct leftover *record,
+static enum code define(const struct resource_context *context, const struct run_record *record,
                         struct config_resource *config, struct error *error)
 {
-	(void)site, (void)error;
+	(void)context, (void)error;
 	config->type = RESOURCE_PROCESS;
 	memcpy(config->stop_signal, record->stop_signal, sizeof config->stop_signal);
 	return CODE_OK;

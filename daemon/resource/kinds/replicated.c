@@ -113,7 +113,7 @@ static void hear_of_demotion(struct resource *resource, enum copy_verb verb, enu
 		return;
 	(void)snprintf(resource->detail, DETAIL_BYTES, "%s", why);
 	if (!resource->may_run)
-		log_write(resource->site->log, LEVEL_ERROR,
+		log_write(resource->context->log, LEVEL_ERROR,
 		          "resource %s: may still run here: %s; repeating the demotion",
 		          resource->config->name, why);
 	resource->may_run = true;
@@ -130,7 +130,7 @@ static bool awaits_recovery(struct resource *resource, enum copy_verb verb)
 	const bool recovers = copy_is_recovering(primary->copy) && verb != VERB_PROMOTE;
 	if (primary->phase == PRIMARY_UP && recovers && !primary->has_failed &&
 	    instant_reached(now, primary->stable_at)) {
-		log_write(resource->site->log, LEVEL_WARNING,
+		log_write(resource->context->log, LEVEL_WARNING,
 		          "resource %s: its server is recovering from a crash: waiting for it",
 		          resource->config->name);
 		primary->began_at = now;
@@ -217,13 +217,13 @@ static void replicated_clear(struct resource *resource)
 	const struct primary *primary = resource->kind;
 	if (!resource->may_run || copy_last_status(primary->copy)->state == COPY_PRIMARY)
 		return;
-	log_write(resource->site->log, LEVEL_WARNING,
+	log_write(resource->context->log, LEVEL_WARNING,
 	          "resource %s: counts as down: cleared by an operator", resource->config->name);
 	go_down(resource);
 }
 
 /* Forgets the failure, so that the next status reports it again if it persists. */
-static void replicated_look(struct resource *resource)
+static void replicated_recheck(struct resource *resource)
 {
 	struct primary *primary = resource->kind;
 	primary->has_failed = false;
@@ -232,7 +232,7 @@ static void replicated_look(struct resource *resource)
 static enum code replicated_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct primary *primary = resource->kind;
-	struct leftover record;
+	struct run_record record;
 	*found = FOUND_NOTHING;
 	const enum code code = tracking_find(resource, "script", &record, error);
 	if (code != CODE_OK)
@@ -242,7 +242,7 @@ static enum code replicated_adopt(struct resource *resource, enum found *found, 
 	enter(primary, PRIMARY_UP, GOAL_PRIMARY);
 	if (resource->recorded != NULL || !record.is_up)
 		return CODE_OK;
-	log_write(resource->site->log, LEVEL_INFO, "resource %s: adopted; last seen up",
+	log_write(resource->context->log, LEVEL_INFO, "resource %s: adopted; last seen up",
 	          resource->config->name);
 	tracking_restore_failure(resource, &record);
 	return script_task_record(resource, SCRIPT_IS_UP, error);
@@ -254,7 +254,7 @@ static enum code replicated_open(struct resource *resource, struct error *error)
 	struct account account;
 	if (primary == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	primary->copy = copies_lookup(resource->site->copies, resource->config->name);
+	primary->copy = copies_lookup(resource->context->copies, resource->config->name);
 	primary->client = (struct copy_client){resource, on_promoting, on_heard, on_progressed};
 	task_account(resource, &account);
 	return CODE_OK;
@@ -302,7 +302,7 @@ const struct resource_ops replicated_ops = {
     .stop = replicated_stop,
     .kill = replicated_kill,
     .clear = replicated_clear,
-    .look = replicated_look,
+    .recheck = replicated_recheck,
     .may_provide = true,
     .dialect = &dialect,
     .parts = script_parts,

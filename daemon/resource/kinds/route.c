@@ -16,7 +16,7 @@
 #include "daemon/base/timer.h"
 #include "daemon/platform/routes.h"
 #include "daemon/resource/kinds/table.h"
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 #include "daemon/resource/tracking.h"
 
 enum {
@@ -62,25 +62,25 @@ struct route {
 
 static enum code write_record(const struct route *route, struct error *error)
 {
-	struct leftover leftover;
-	tracking_init_record(route->resource, LEFTOVER_ADDRESS, &leftover);
-	memcpy(leftover.child.group, route->text, sizeof route->text);
-	return tracking_add(route->resource, WHAT, &leftover, error);
+	struct run_record run_record;
+	tracking_init_record(route->resource, RECORD_ADDRESS, &run_record);
+	memcpy(run_record.child.group, route->text, sizeof route->text);
+	return tracking_add(route->resource, WHAT, &run_record, error);
 }
 
-static bool matches(const struct resource_site *site, const struct config_resource *config,
-                    const struct leftover *leftover)
+static bool matches(const struct resource_context *context, const struct config_resource *config,
+                    const struct run_record *run_record)
 {
 	char text[ROUTE_TEXT_BYTES];
-	(void)site, (void)route_text(config, text), (void)routes_resolve(text, NULL);
-	return strcmp(text, leftover->child.group) == 0;
+	(void)context, (void)route_text(config, text), (void)routes_resolve(text, NULL);
+	return strcmp(text, run_record->child.group) == 0;
 }
 
-static enum code define(const struct resource_site *site, const struct leftover *leftover,
+static enum code define(const struct resource_context *context, const struct run_record *run_record,
                         struct config_resource *config, struct error *error)
 {
-	const char *text = leftover->child.group, *words = text + strcspn(text, " ");
-	(void)site;
+	const char *text = run_record->child.group, *words = text + strcspn(text, " ");
+	(void)context;
 	words += *words == ' ';
 	config->type = RESOURCE_ROUTE;
 	return strncmp(text, "rule", 4) == 0 ? route_parse_rule(words, config->rule, error)
@@ -97,17 +97,18 @@ static enum code remove_and_report(const struct cleaning *cleaning, const char *
 	bool was_present = false;
 	if (route_read(text, &entry, NULL) != CODE_OK)
 		return CODE_OK;
-	const enum code code = routes_remove(cleaning->site.network, &entry, &was_present, error);
+	const enum code code =
+	    routes_remove(cleaning->context.network, &entry, &was_present, error);
 	snprintf(line, sizeof line, "%s: removed", text);
 	if (was_present)
 		clean_report(cleaning, resource, line);
 	return code;
 }
 
-static enum code end(const struct cleaning *cleaning, const struct leftover *leftover,
+static enum code end(const struct cleaning *cleaning, const struct run_record *run_record,
                      struct error *error)
 {
-	return remove_and_report(cleaning, leftover->resource, leftover->child.group, error);
+	return remove_and_report(cleaning, run_record->resource, run_record->child.group, error);
 }
 
 /* Removes a configured route that has no run record. Errors are ignored: a daemon without the right
@@ -115,11 +116,11 @@ static enum code end(const struct cleaning *cleaning, const struct leftover *lef
 static enum code route_sweep(const struct cleaning *cleaning, const struct config_resource *config,
                              struct error *error)
 {
-	struct leftover record;
+	struct run_record record;
 	char text[ROUTE_TEXT_BYTES];
 	(void)error;
 	if (route_text(config, text) && routes_resolve(text, NULL) == CODE_OK &&
-	    run_record_find(cleaning->site.run_dir, WHAT, config->name, &record, NULL) ==
+	    run_record_find(cleaning->context.run_dir, WHAT, config->name, &record, NULL) ==
 	        CODE_NOT_FOUND)
 		(void)remove_and_report(cleaning, config->name, text, NULL);
 	return CODE_OK;
@@ -144,7 +145,7 @@ static bool may_create_interface(const struct config_resource *config)
  * nothing that starts before it could bring the interface up. */
 static bool needs_link(const struct resource *resource)
 {
-	const struct config *config = resource->site->config;
+	const struct config *config = resource->context->config;
 	bool is_needed = false;
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
 		const struct setup_role *role = &config->setup.roles[r];
@@ -166,7 +167,7 @@ static void report_fitness(struct route *route)
 	struct network_link link;
 	char why[DETAIL_BYTES];
 	const enum link_state state =
-	    network_link(route->resource->site->network, route->entry.device, &link);
+	    network_link(route->resource->context->network, route->entry.device, &link);
 	snprintf(why, sizeof why, "interface %s %s", route->entry.device,
 	         state == LINK_ABSENT ? "does not exist" : "is down or has no carrier");
 	resource_set_fit(route->resource, state == LINK_UP, why);
@@ -176,7 +177,7 @@ static void report_fitness(struct route *route)
  * keeps such a route but may no longer report its interface. */
 static enum code check_carrier(struct route *route, struct error *error)
 {
-	struct network *network = route->resource->site->network;
+	struct network *network = route->resource->context->network;
 	struct network_link link;
 	const unsigned index = routes_interface(network, &route->entry);
 	if (index != 0)
@@ -196,7 +197,7 @@ static bool is_missing(const struct route *route)
 
 static bool is_critical(const struct resource *resource)
 {
-	const struct config *config = resource->site->config;
+	const struct config *config = resource->context->config;
 	const uint8_t role = resource_role(resource);
 	for (uint8_t i = 0;
 	     role < config->setup.role_count && i < config->roles[role].resource_count; i++)
@@ -211,7 +212,7 @@ static void note_missing(struct route *route, const struct error *error)
 	const struct instant now = platform_now();
 	if (!is_missing(route)) {
 		route->missing_since = now;
-		log_write(resource->site->log, LEVEL_WARNING, "resource %s: %s; trying again",
+		log_write(resource->context->log, LEVEL_WARNING, "resource %s: %s; trying again",
 		          resource->config->name, error->text);
 	}
 	const bool is_late = instant_since(now, route->missing_since).ns >= span_ms(GRACE_MS).ns;
@@ -239,7 +240,7 @@ static void note_repair(struct route *route)
 	if (!is_missing(route) && instant_before(now, route->log_at))
 		return;
 	route->log_at = instant_plus(now, span_ms(LOG_AGAIN_MS));
-	log_write(resource->site->log, LEVEL_WARNING, "resource %s: %s was missing; restored",
+	log_write(resource->context->log, LEVEL_WARNING, "resource %s: %s was missing; restored",
 	          resource->config->name, route->text);
 }
 
@@ -267,7 +268,7 @@ static void leave(struct route *route, enum kind_report report)
 	bool was_present;
 	timer_stop(route->timer);
 	if (!route->is_none &&
-	    routes_remove(resource->site->network, &route->entry, &was_present, &error) !=
+	    routes_remove(resource->context->network, &route->entry, &was_present, &error) !=
 	        CODE_OK &&
 	    route->may_exist) {
 		route->state = ROUTE_REMOVING;
@@ -284,7 +285,7 @@ static void leave(struct route *route, enum kind_report report)
 
 static enum code put(struct route *route, bool *is_new, struct error *error)
 {
-	struct network *network = route->resource->site->network;
+	struct network *network = route->resource->context->network;
 	bool was_present;
 	if (route->is_spoilt)
 		(void)routes_remove(network, &route->entry, &was_present, NULL);
@@ -302,7 +303,7 @@ static enum code put(struct route *route, bool *is_new, struct error *error)
 static void add(struct route *route)
 {
 	struct resource *resource = route->resource;
-	struct network *network = resource->site->network;
+	struct network *network = resource->context->network;
 	struct error error;
 	enum code code = CODE_OK;
 	bool is_new = false;
@@ -358,7 +359,7 @@ static void route_kill(struct resource *resource, struct span limit)
 	route_stop(resource);
 }
 
-static void route_look(struct resource *resource)
+static void route_recheck(struct resource *resource)
 {
 	struct route *route = resource->kind;
 	if (route->state == ROUTE_FAILED)
@@ -371,7 +372,7 @@ static void route_look(struct resource *resource)
 static enum code route_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct route *route = resource->kind;
-	struct leftover record;
+	struct run_record record;
 	const enum code code = tracking_find(resource, WHAT, &record, error);
 	*found = FOUND_NOTHING;
 	if (code != CODE_OK)
@@ -433,7 +434,7 @@ static enum code route_open(struct resource *resource, struct error *error)
 	struct error why = {.code = CODE_OK};
 	struct route *route = calloc(1, sizeof *route);
 	if (route != NULL)
-		route->timer = timer_open(resource->site->loop, resume, route);
+		route->timer = timer_open(resource->context->loop, resume, route);
 	if (route == NULL || route->timer == NULL) {
 		free(route);
 		return error_set(error, CODE_SYSTEM, "out of memory");
@@ -445,7 +446,7 @@ static enum code route_open(struct resource *resource, struct error *error)
 	route->is_none = !route_text(resource->config, route->text);
 	const bool is_possible =
 	    route->is_none || (routes_resolve(route->text, &why) == CODE_OK &&
-	                       routes_follow(resource->site->network, &why) == CODE_OK);
+	                       routes_follow(resource->context->network, &why) == CODE_OK);
 	route->is_none |= route_read(route->text, &route->entry, NULL) != CODE_OK;
 	route->needs_link = is_possible && !route->is_none && !route->entry.is_rule &&
 	                    route->entry.device[0] != '\0' && needs_link(resource);
@@ -463,7 +464,7 @@ const struct resource_ops route_ops = {
     .start = route_start,
     .stop = route_stop,
     .kill = route_kill,
-    .look = route_look,
+    .recheck = route_recheck,
     .network = route_network,
     .parts = parts,
     .sweep = route_sweep,

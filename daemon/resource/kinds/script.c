@@ -13,7 +13,7 @@
 #include "config/text.h"
 #include "daemon/platform/gate.h"
 #include "daemon/resource/kinds/table.h"
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 #include "daemon/resource/tracking.h"
 
 static const struct span OBSERVE_AGAIN = {1000000000LL};
@@ -325,7 +325,7 @@ static void on_sweep(void *context)
 	if (script->phase != SCRIPT_VERIFYING)
 		script_task_kill(&script->commands[COMMAND_STATUS]);
 	if (script_kill_unit(script->resource))
-		timer_set(script->sweep, STRIKE_AGAIN);
+		timer_set(script->sweep, KILL_RETRY);
 }
 
 /* --- resource_ops */
@@ -358,20 +358,20 @@ void script_start(struct resource *resource)
 
 /* Returns whether a recorded script can be adopted as up or starting. Only the parent learns the
  * exit status of a running `start`, so an adopted start needs a `status` command to judge it. */
-bool script_continues(const struct resource_site *site, const struct config_resource *config,
-                      const struct leftover *record)
+bool script_continues(const struct resource_context *context, const struct config_resource *config,
+                      const struct run_record *record)
 {
-	struct leftover start;
+	struct run_record start;
 	return record->is_up ||
 	       (config->status.word_count > 0 &&
-	        run_record_find(site->run_dir, "start", config->name, &start, NULL) == CODE_OK);
+	        run_record_find(context->run_dir, "start", config->name, &start, NULL) == CODE_OK);
 }
 
-static enum found find_state(const struct resource *resource, const struct leftover *record)
+static enum found find_state(const struct resource *resource, const struct run_record *record)
 {
 	if (record->is_stopping ||
-	    !tracking_same_program(resource->site, resource->config, record) ||
-	    !script_continues(resource->site, resource->config, record))
+	    !tracking_same_program(resource->context, resource->config, record) ||
+	    !script_continues(resource->context, resource->config, record))
 		return FOUND_REMAINS;
 	return record->is_up ? FOUND_UP : FOUND_STARTING;
 }
@@ -380,7 +380,7 @@ static enum found find_state(const struct resource *resource, const struct lefto
 enum code script_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct script *script = resource->kind;
-	struct leftover record;
+	struct run_record record;
 	*found = FOUND_NOTHING;
 	enum code code = tracking_find(resource, "script", &record, error);
 	if (code == CODE_NOT_FOUND)
@@ -401,7 +401,7 @@ enum code script_adopt(struct resource *resource, enum found *found, struct erro
 	/* The message says "last seen" because only the run record was read: the resource may have
 	 * stopped while no worker was running. */
 	if (*found != FOUND_REMAINS)
-		log_write(resource->site->log, LEVEL_INFO, "resource %s: adopted; last seen %s",
+		log_write(resource->context->log, LEVEL_INFO, "resource %s: adopted; last seen %s",
 		          resource->config->name, *found == FOUND_STARTING ? "starting" : "up");
 	if (*found == FOUND_STARTING) {
 		script->phase = SCRIPT_STARTING;
@@ -430,7 +430,7 @@ void script_reload(struct resource *resource, struct reload_answer answer)
 }
 
 /* Rechecks a resource whose start failed, because it may have been started by hand since. */
-static void look_after_start(struct script *script)
+static void check_after_start(struct script *script)
 {
 	const struct task *start = script->commands[COMMAND_START].task;
 	if (script->resource->config->status.word_count == 0 ||
@@ -449,7 +449,7 @@ void script_recheck(struct resource *resource)
 {
 	struct script *script = resource->kind;
 	if (script->phase != SCRIPT_RUNNING) {
-		look_after_start(script);
+		check_after_start(script);
 		return;
 	}
 	/* The exit of the killed observer must not be taken for a status. */
@@ -529,7 +529,7 @@ enum code script_clean_up(struct resource *resource, struct error *error)
 	/* If the unit's stop has failed before, a second stop would only appear to succeed. */
 	resource->is_stop_final =
 	    resource->recorded->is_stop_final && dialect_of(script)->final_stop != NULL;
-	script_kill(resource, STRIKE_AGAIN);
+	script_kill(resource, KILL_RETRY);
 	return CODE_OK;
 }
 
@@ -552,10 +552,10 @@ enum code script_open(struct resource *resource, struct error *error)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	script->resource = resource;
 	resource->kind = script;
-	resource->stop_time = stop_time_find(resource->site->handover, resource->config);
-	script->next = timer_open(resource->site->loop, on_next, script);
-	script->limit = timer_open(resource->site->loop, on_limit, script);
-	script->sweep = timer_open(resource->site->loop, on_sweep, script);
+	resource->stop_time = stop_time_find(resource->context->handover, resource->config);
+	script->next = timer_open(resource->context->loop, on_next, script);
+	script->limit = timer_open(resource->context->loop, on_limit, script);
+	script->sweep = timer_open(resource->context->loop, on_sweep, script);
 	script_stop_init(script);
 	if (script->next == NULL || script->limit == NULL || script->sweep == NULL) {
 		script_close(resource);

@@ -10,7 +10,7 @@
 
 #include "daemon/base/timer.h"
 #include "daemon/resource/kinds/script_command.h"
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 #include "daemon/resource/resource.h"
 
 enum script_phase {
@@ -29,7 +29,7 @@ enum clearance { NOT_CLEARED, CLEAR_ASKED, CLEAR_CHECKING };
 
 /* The interval between kill attempts: a killed process dies quickly, but may have started
  * others. */
-static const struct span STRIKE_AGAIN = {20 * 1000000LL};
+static const struct span KILL_RETRY = {20 * 1000000LL};
 
 struct script {
 	struct resource *resource;
@@ -70,7 +70,7 @@ struct script {
 	unsigned not_up;             /* consecutive "not running" answers after a kill */
 	unsigned attempts;           /* the number of stop attempts since the resource was up */
 	/* the number of kill attempts at a service during the current stop attempt */
-	unsigned strikes;
+	unsigned kill_attempts;
 	struct instant stop_began; /* when the last stop attempt began */
 	struct span rest;          /* the delay before the next stop attempt */
 	struct timer *next;        /* owned; starts the next `status` or the next stop attempt */
@@ -114,8 +114,8 @@ void script_stop_clear(struct script *script);
 enum code script_open(struct resource *resource, struct error *error);
 void script_close(struct resource *resource);
 enum code script_adopt(struct resource *resource, enum found *found, struct error *error);
-bool script_continues(const struct resource_site *site, const struct config_resource *config,
-                      const struct leftover *record);
+bool script_continues(const struct resource_context *context, const struct config_resource *config,
+                      const struct run_record *record);
 void script_start(struct resource *resource);
 /* Called after the resource's times have changed: brings the first `status` forward if it is still
  * to come. */
@@ -132,19 +132,19 @@ extern const struct resource_part script_parts[];
 /* Initialisers for struct resource_ops; a kind adds its own members. */
 #define SCRIPT_OPS_ONCE_STARTED                                                                    \
 	.adopt = script_adopt, .continues = script_continues, .stop = script_stop,                 \
-	.kill = script_kill, .clear = script_clear, .look = script_recheck,                        \
+	.kill = script_kill, .clear = script_clear, .recheck = script_recheck,                     \
 	.reload = script_reload, .parts = script_parts
 #define SCRIPT_OPS                                                                                 \
 	.open = script_open, .close = script_close, .start = script_start, SCRIPT_OPS_ONCE_STARTED
 
 /* Defines a script from its run record; see `define` in struct resource_part. Commands that
  * site->config does not confirm get no more rights than the user who can write the record. */
-enum code script_define(const struct resource_site *site, const struct leftover *leftover,
+enum code script_define(const struct resource_context *context, const struct run_record *run_record,
                         struct config_resource *config, struct error *error);
 /* Checks the service unit that a run record names. Returns CODE_DENIED if the name may be forged,
  * in which case script_define leaves the unit out. */
-enum code script_check_unit(const struct resource_site *site, const struct leftover *leftover,
-                            struct error *error);
+enum code script_check_unit(const struct resource_context *context,
+                            const struct run_record *run_record, struct error *error);
 /* Opens a recorded script that no lease covers, and begins to stop it with STOP_CLEANUP. The
  * processes of a unit are killed at once. On success, script_close must be called later. */
 enum code script_clean_up(struct resource *resource, struct error *error);

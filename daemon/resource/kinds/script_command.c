@@ -150,7 +150,7 @@ enum code script_task_run(struct script_task *task, struct error *error)
 		                 task->resource->unfit_why);
 	if (task->spare == NULL || !task_begin(task->spare, &events))
 		return task_start(&task->task, &options, &events, error);
-	log_write(task->resource->site->log, LEVEL_DEBUG, "resource %s: its start was prepared",
+	log_write(task->resource->context->log, LEVEL_DEBUG, "resource %s: its start was prepared",
 	          task->resource->config->name);
 	task->task = task->spare;
 	task->spare = NULL;
@@ -186,7 +186,7 @@ void script_task_prepare(struct script_task *task, const struct command *command
 	options.command = command;
 	options.waits = true;
 	if (task->spare_limit == NULL)
-		task->spare_limit = timer_open(task->resource->site->loop, end_spare, task);
+		task->spare_limit = timer_open(task->resource->context->loop, end_spare, task);
 	if (task->spare_limit == NULL)
 		return;
 	timer_set(task->spare_limit, limit);
@@ -198,7 +198,7 @@ enum code script_task_adopt(struct script_task *task, struct error *error)
 {
 	const struct task_options options = options_of(task);
 	const struct task_events events = events_of(task);
-	struct leftover record;
+	struct run_record record;
 	enum code code = tracking_find(task->resource, options.what, &record, error);
 	if (code == CODE_NOT_FOUND)
 		return CODE_OK;
@@ -239,22 +239,22 @@ static bool can_be_killed(const struct config_resource *config, enum script_mome
 enum code script_task_record(const struct resource *resource, enum script_moment moment,
                              struct error *error)
 {
-	struct leftover leftover;
+	struct run_record run_record;
 	const struct config_resource *config = resource->config;
 	if (resource->stop_mode != STOP_RECORDED)
 		return CODE_OK;
-	tracking_init_record(resource, LEFTOVER_SCRIPT, &leftover);
-	leftover.is_up = moment == SCRIPT_IS_UP;
-	leftover.is_stopping = moment == SCRIPT_ENDS;
+	tracking_init_record(resource, RECORD_SCRIPT, &run_record);
+	run_record.is_up = moment == SCRIPT_IS_UP;
+	run_record.is_stopping = moment == SCRIPT_ENDS;
 	if (can_be_killed(config, moment))
-		memcpy(leftover.child.group, config->unit, sizeof leftover.child.group);
-	service_mark_put(resource->mark, &leftover.child);
-	leftover.is_stop_final = resource->is_stop_final;
-	leftover.stopped_at = resource->manual_stop.since;
-	leftover.grace_end = resource->manual_stop.until;
-	memcpy(leftover.stopped_by, resource->manual_stop.by, sizeof leftover.stopped_by);
-	tracking_add_commands(resource, &leftover);
-	return tracking_add(resource, "script", &leftover, error);
+		memcpy(run_record.child.group, config->unit, sizeof run_record.child.group);
+	service_mark_put(resource->mark, &run_record.child);
+	run_record.is_stop_final = resource->is_stop_final;
+	run_record.stopped_at = resource->manual_stop.since;
+	run_record.grace_end = resource->manual_stop.until;
+	memcpy(run_record.stopped_by, resource->manual_stop.by, sizeof run_record.stopped_by);
+	tracking_add_commands(resource, &run_record);
+	return tracking_add(resource, "script", &run_record, error);
 }
 
 bool script_task_has_processes(const struct config_resource *config)
@@ -274,7 +274,7 @@ bool script_kill_unit(struct resource *resource)
 			return script_task_has_processes(resource->config);
 	}
 	return has_killable_unit(resource->config) &&
-	       !service_strike(resource->config->unit, resource->mark, NULL);
+	       !service_try_kill(resource->config->unit, resource->mark, NULL);
 }
 
 /* A failed reload is not a failure of the resource: `status` decides that. Processes that it leaves
@@ -298,7 +298,7 @@ static void fail(struct script_reload *reload, const char *problem)
 	(void)snprintf(resource->detail, DETAIL_BYTES, PREFIX "%.*s",
 	               DETAIL_BYTES - (int)sizeof PREFIX, problem);
 	plain_make(resource->detail); /* the truncated text may end within a UTF-8 character */
-	log_write(resource->site->log, LEVEL_WARNING, "resource %s: %s", resource->config->name,
+	log_write(resource->context->log, LEVEL_WARNING, "resource %s: %s", resource->config->name,
 	          resource->detail);
 	give(reload, VERDICT_FAILED);
 }
@@ -372,7 +372,7 @@ static enum code run(struct script_reload *reload, const struct script_task *sta
 	const struct task_events events = {
 	    .context = reload, .ended = on_reload_ended, .gone = on_reload_gone};
 	if (reload->limit == NULL)
-		reload->limit = timer_open(resource->site->loop, on_limit, reload);
+		reload->limit = timer_open(resource->context->loop, on_limit, reload);
 	if (reload->limit == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	timer_set(reload->limit, resource_times(resource).start);

@@ -33,64 +33,65 @@ static bool is_configured(const struct config *config, struct config_resource *r
  * able to run commands as root when root cleans up. So commands that the configuration does not
  * confirm run as the user who could write the record, and get no secrets, as that user could name
  * any file. Returns CODE_NOT_FOUND if the commands may run as the recorded user. */
-static enum code find_writer(const struct resource_site *site, struct config_resource *recorded,
-                             struct user *user, struct error *error)
+static enum code find_writer(const struct resource_context *context,
+                             struct config_resource *recorded, struct user *user,
+                             struct error *error)
 {
-	const enum code code = is_configured(site->config, recorded)
+	const enum code code = is_configured(context->config, recorded)
 	                           ? CODE_NOT_FOUND
-	                           : platform_lesser_writer(site->run_dir, user, error);
+	                           : platform_lesser_writer(context->run_dir, user, error);
 	if (code != CODE_NOT_FOUND)
 		recorded->secret_files = (struct command){0};
 	return code;
 }
 
-enum code script_check_unit(const struct resource_site *site, const struct leftover *leftover,
+enum code script_check_unit(const struct resource_context *context, const struct run_record *record,
                             struct error *error)
 {
-	const struct validation validation = {site->run_dir, site->config};
-	return validate_target(&validation, LEDGER_SCRIPT, leftover->resource, &leftover->child,
-	                       error);
+	const struct validation validation = {context->run_dir, context->config};
+	return validate_target(&validation, LEDGER_SCRIPT, record->resource, &record->child, error);
 }
 
 /* Copies the run record into `config`. Fails if the unit's name may be forged and is left out; only
  * the stop command can then end the service. */
-static enum code read_record(const struct resource_site *site, const struct leftover *leftover,
-                             struct config_resource *config, struct error *error)
+static enum code read_record(const struct resource_context *context,
+                             const struct run_record *record, struct config_resource *config,
+                             struct error *error)
 {
-	memcpy(config->directory, leftover->directory, sizeof config->directory);
-	memcpy(config->user, leftover->user, sizeof config->user);
-	config->stop = leftover->stop;
-	config->environment = leftover->environment;
-	config->secret_files = leftover->secret_files;
-	config->status = leftover->status;
-	config->status_timeout = leftover->status_timeout;
-	config->parameters = leftover->parameters;
-	config->peers = leftover->peers;
+	memcpy(config->directory, record->directory, sizeof config->directory);
+	memcpy(config->user, record->user, sizeof config->user);
+	config->stop = record->stop;
+	config->environment = record->environment;
+	config->secret_files = record->secret_files;
+	config->status = record->status;
+	config->status_timeout = record->status_timeout;
+	config->parameters = record->parameters;
+	config->peers = record->peers;
 	config->type = RESOURCE_SCRIPT;
-	(void)type_find(leftover->type, &config->type);
-	const enum code code = script_check_unit(site, leftover, error);
+	(void)type_find(record->type, &config->type);
+	const enum code code = script_check_unit(context, record, error);
 	if (code == CODE_OK)
-		memcpy(config->unit, leftover->child.group, sizeof config->unit);
+		memcpy(config->unit, record->child.group, sizeof config->unit);
 	return code;
 }
 
-enum code script_define(const struct resource_site *site, const struct leftover *leftover,
+enum code script_define(const struct resource_context *context, const struct run_record *record,
                         struct config_resource *config, struct error *error)
 {
 	struct user writer;
 	struct error why;
-	if (read_record(site, leftover, config, &why) != CODE_OK)
-		log_write(site->log, LEVEL_WARNING, "%s", why.text);
+	if (read_record(context, record, config, &why) != CODE_OK)
+		log_write(context->log, LEVEL_WARNING, "%s", why.text);
 	/* A unit reports its own timeout while it stops, and may extend that timeout. */
-	if (leftover->is_timeout_advised && config->type == RESOURCE_SERVICE)
+	if (record->is_timeout_advised && config->type == RESOURCE_SERVICE)
 		config->stop_timeout = (struct span){0};
-	const enum code code = find_writer(site, config, &writer, error);
+	const enum code code = find_writer(context, config, &writer, error);
 	if (code != CODE_OK)
 		return code == CODE_NOT_FOUND ? CODE_OK : code;
 	/* An empty name would mean this process's user. */
 	if (writer.name[0] == '\0' || strlen(writer.name) >= sizeof config->user)
 		return error_set(error, CODE_DENIED, "the owner of %s has no usable name",
-		                 site->run_dir);
+		                 context->run_dir);
 	memcpy(config->user, writer.name, strlen(writer.name) + 1);
 	return CODE_OK;
 }

@@ -32,7 +32,7 @@ static const struct span GRACE = {5 * 1000000000LL};
  * believed only after this many attempts. */
 enum { NOT_UP_NEEDED_AFTER_KILL = 2 };
 /* A process that survives this many kills is stuck in the kernel. */
-enum { STRIKES_MAX = 250 };
+enum { KILL_ATTEMPTS_MAX = 250 };
 
 static bool has_processes(const struct script *script)
 {
@@ -54,7 +54,7 @@ void script_stop_init(struct script *script)
 void script_stop_retime(struct script *script)
 {
 	struct span limit = resource_times(script->resource).stop;
-	if (script->phase != SCRIPT_STOPPING || script->strikes > 0)
+	if (script->phase != SCRIPT_STOPPING || script->kill_attempts > 0)
 		return;
 	if (script->resource->is_stop_final)
 		limit = span_plus(limit, dialect_of(script)->final_wait);
@@ -86,7 +86,7 @@ static void enter_stop(struct script *script)
 	script->phase = SCRIPT_STOPPING;
 	script->stop_failed = script->stop_was_killed = script->is_sparing = false;
 	script->attempts++;
-	script->strikes = 0;
+	script->kill_attempts = 0;
 	script->ends_in_time = script_task_has_processes(config);
 	script->stop_began = platform_now();
 	script_stop_retime(script);
@@ -101,7 +101,7 @@ static void measure(struct script *script)
 	struct resource *resource = script->resource;
 	if (script->ends_in_time || resource->is_stop_final || resource->stop_mode != STOP_RECORDED)
 		return;
-	stop_time_add(&resource->stop_time, resource->site->handover, resource->config,
+	stop_time_add(&resource->stop_time, resource->context->handover, resource->config,
 	              instant_since(platform_now(), script->stop_began));
 }
 
@@ -123,12 +123,13 @@ static void finish(struct script *script)
 {
 	struct resource *resource = script->resource;
 	if (script->clearance != NOT_CLEARED)
-		log_write(resource->site->log, LEVEL_WARNING,
+		log_write(resource->context->log, LEVEL_WARNING,
 		          "resource %s: counts as down: cleared by an operator",
 		          resource->config->name);
 	else if (script->attempts > 1)
-		log_write(resource->site->log, LEVEL_WARNING, "resource %s: down after %u attempts",
-		          resource->config->name, script->attempts);
+		log_write(resource->context->log, LEVEL_WARNING,
+		          "resource %s: down after %u attempts", resource->config->name,
+		          script->attempts);
 	script->phase = SCRIPT_STOPPED;
 	script->clearance = NOT_CLEARED;
 	resource->may_run = resource->is_stop_final = false;
@@ -159,7 +160,7 @@ static void enter_resting(struct script *script, const char *why)
 {
 	struct resource *resource = script->resource;
 	const struct span rest = script->rest;
-	log_write(resource->site->log, LEVEL_ERROR,
+	log_write(resource->context->log, LEVEL_ERROR,
 	          "resource %s: may still run here: %s%s%s; repeating the stop in %s",
 	          resource->config->name, resource->detail, resource->detail[0] == '\0' ? "" : "; ",
 	          why, span_string_rounded(rest).text);
@@ -176,12 +177,12 @@ static void await_operator(struct script *script)
 	const struct instant again =
 	    resource->may_run ? instant_plus(script->stop_began, REST_FIRST) : platform_now();
 	log_write(
-	    resource->site->log, LEVEL_ERROR,
+	    resource->context->log, LEVEL_ERROR,
 	    "resource %s: may still run here, and its stop cannot be repeated: start and stop "
 	    "%s, or stop its work by hand and run `failoverd clear %s %s`",
 	    resource->config->name,
 	    resource->config->unit[0] != '\0' ? resource->config->unit : "its unit", resource->role,
-	    resource->site->node);
+	    resource->context->node);
 	rest_for(script, instant_since(again, platform_now()));
 }
 
@@ -338,7 +339,7 @@ static void note_stop_failure(struct script *script, const char *problem)
 	snprintf(resource->detail, sizeof resource->detail, "%s%s", is_final ? "" : "stop ",
 	         is_final ? end.last_line : problem);
 	if (!is_final) {
-		log_write(resource->site->log, LEVEL_ERROR, "resource %s: stop %s",
+		log_write(resource->context->log, LEVEL_ERROR, "resource %s: stop %s",
 		          resource->config->name, problem);
 		return;
 	}
@@ -368,12 +369,12 @@ void script_stop_timed_out(struct script *script)
 {
 	struct resource *resource = script->resource;
 	/* Kill the unit's processes first; `stop` then notices that and exits by itself. */
-	if (script->strikes < STRIKES_MAX && script_kill_unit(resource)) {
-		if (script->strikes++ == 0)
-			log_write(resource->site->log, LEVEL_WARNING,
+	if (script->kill_attempts < KILL_ATTEMPTS_MAX && script_kill_unit(resource)) {
+		if (script->kill_attempts++ == 0)
+			log_write(resource->context->log, LEVEL_WARNING,
 			          "resource %s: its processes did not end in time: killing them",
 			          resource->config->name);
-		timer_set(script->limit, STRIKE_AGAIN);
+		timer_set(script->limit, KILL_RETRY);
 		return;
 	}
 	snprintf(resource->detail, sizeof resource->detail, "stop took longer than %s",

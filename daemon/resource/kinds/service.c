@@ -59,9 +59,9 @@ static void add_variables(struct task_environment *environment, const struct scr
 	                     (int)kill_suffices(task->resource));
 	if (task->resource->mark.stop_limit.ns > 0)
 		task_environment_add(environment, SERVICE_DUE_VARIABLE "=1");
-	if (task->resource->site->config == NULL)
+	if (task->resource->context->config == NULL)
 		return;
-	managed_list(&managed, task->resource->site->config, task->resource->config);
+	managed_list(&managed, task->resource->context->config, task->resource->config);
 	managed_format(&managed, word);
 	task_environment_add(environment, "%s", word);
 	if (stop->since.ns != 0)

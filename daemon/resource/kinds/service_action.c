@@ -167,9 +167,9 @@ static const char *doubt_of(const struct service_view *view)
  * the watcher prints a sign of life this often instead. */
 static const struct span WATCH_FOR = {30 * 1000000000LL};
 /* The polling interval for program starts and orphan exits, which the manager does not signal. */
-static const struct span LOOK_AGAIN = {10 * 1000000LL};
+static const struct span RECHECK = {10 * 1000000LL};
 /* The polling interval that notices the end of a stopped service's grace period. */
-static const struct span LOOK_AWAY = {1000000000LL};
+static const struct span POLL_AWAY = {1000000000LL};
 
 /* The delay before a service manager that did not answer is asked again. */
 enum { ASK_AGAIN_MS = 1000 };
@@ -210,7 +210,7 @@ static enum service_result begin(struct service_manager **manager, const char *n
 	struct error error;
 	enum code code = *manager != NULL ? CODE_OK : service_manager_open(manager, name, &error);
 	if (code == CODE_OK)
-		code = service_look(*manager, view, &error);
+		code = service_query(*manager, view, &error);
 	if (code == CODE_OK)
 		return is_of_another(name, view) ? SERVICE_IS_DOWN : SERVICE_IS_FINE;
 	return print_result(code == CODE_INVALID ? SERVICE_IS_DOWN : SERVICE_IS_UNKNOWN,
@@ -284,13 +284,13 @@ static enum service_result carry_out(struct service_manager *manager, enum servi
 {
 	struct error error;
 	enum code code = service_order(manager, order, &error);
-	while (code == CODE_OK && (code = service_look(manager, view, &error)) == CODE_OK) {
+	while (code == CODE_OK && (code = service_query(manager, view, &error)) == CODE_OK) {
 		const enum service_judgement judgement = judge(view);
 		if (judgement == JUDGED_FINE)
 			return SERVICE_IS_FINE;
 		if (judgement == JUDGED_FAILED)
 			return print_result(SERVICE_IS_NOT, view->text);
-		service_wait(manager, LOOK_AGAIN);
+		service_wait(manager, RECHECK);
 	}
 	return print_result(code == CODE_DENIED ? SERVICE_IS_NOT : SERVICE_IS_UNKNOWN, error.text);
 }
@@ -361,19 +361,19 @@ enum service_result service_await(const char *name, const char *const *parameter
 	if (service_manager_open(&manager, name, NULL) == CODE_OK)
 		service_spare(manager);
 	if (manager != NULL &&
-	    (service_look(manager, &view, NULL) != CODE_OK || view.state == SERVICE_ABSENT)) {
+	    (service_query(manager, &view, NULL) != CODE_OK || view.state == SERVICE_ABSENT)) {
 		service_manager_close(manager);
 		manager = NULL;
 	}
 	return getchar() == '\n' ? start(manager, name, parameters) : end(manager, SERVICE_IS_NOT);
 }
 
-static enum service_result look_again(struct service_manager *manager, struct service_view *view,
-                                      struct span limit)
+static enum service_result recheck(struct service_manager *manager, struct service_view *view,
+                                   struct span limit)
 {
 	struct error error;
 	service_wait(manager, limit);
-	return service_look(manager, view, &error) == CODE_OK
+	return service_query(manager, view, &error) == CODE_OK
 	           ? SERVICE_IS_FINE
 	           : print_result(SERVICE_IS_UNKNOWN, error.text);
 }
@@ -396,7 +396,7 @@ static enum service_result stop(struct service_manager *manager, struct service_
 		if (view->is_reloading &&
 		    instant_since(platform_now(), progress.began).ns < view->start_timeout.ns)
 			report_progress(&progress, INSTANT_NEVER);
-		result = look_again(manager, view, LOOK_AWAY);
+		result = recheck(manager, view, POLL_AWAY);
 	}
 	/* Leave the unit active, so that it can be stopped properly once its unit file is back. */
 	if (result == SERVICE_IS_FINE && lacks_stop_command(view))
@@ -444,7 +444,7 @@ enum service_result service_confirm(const char *name)
 	while (result == SERVICE_IS_FINE && !can_run_stop_command(&view)) {
 		if (instant_reached(platform_now(), until))
 			return end(manager, print_result(SERVICE_MAY_RUN, doubt_of(&view)));
-		result = look_again(manager, &view, LOOK_AWAY);
+		result = recheck(manager, &view, POLL_AWAY);
 	}
 	return stop(manager, &view, result);
 }
@@ -646,9 +646,9 @@ enum service_result service_watch(const char *name, struct span grace)
 		if (judgement == JUDGED_FAILED ||
 		    (judgement == JUDGED_WAIT && note_absence(&absence, name, &view, now)))
 			return end(manager, print_result(SERVICE_IS_NOT, view.text));
-		service_wait(manager, judgement == JUDGED_FINE ? WATCH_FOR : LOOK_AWAY);
+		service_wait(manager, judgement == JUDGED_FINE ? WATCH_FOR : POLL_AWAY);
 		/* The manager drops the connection when it restarts for an upgrade. */
-		if (service_look(manager, &view, &error) != CODE_OK)
+		if (service_query(manager, &view, &error) != CODE_OK)
 			return watch_alone(
 			    name, end(manager, print_result(SERVICE_IS_UNKNOWN, error.text)));
 	}
@@ -734,7 +734,7 @@ static enum code watch_connection(struct service_manager *manager, const char *n
 	const struct instant began = platform_now();
 	enum service_sight said = SIGHT_UNKNOWN;
 	struct service_view view;
-	while (service_look(manager, &view, error) == CODE_OK) {
+	while (service_query(manager, &view, error) == CODE_OK) {
 		/* An alias is refused: under its real name, the unit may be another resource whose
 		 * role is here. */
 		if (watcher != WATCHER_FOLLOWER && strcmp(name, view.name) != 0)

@@ -15,7 +15,7 @@
 #include "daemon/io/handover.h"
 #include "daemon/platform/connections.h"
 #include "daemon/resource/kinds/table.h"
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 #include "daemon/resource/tracking.h"
 
 /* The run record. Writing it takes longer than adding the address, so it is drafted while this node
@@ -26,26 +26,26 @@ static void vip_discard_draft(struct vip *vip)
 {
 	const struct resource *resource = vip->resource;
 	if (vip->draft.epoch != 0)
-		run_record_discard(resource->site->run_dir, vip_parts->what,
+		run_record_discard(resource->context->run_dir, vip_parts->what,
 		                   resource->config->name);
 	vip->draft.epoch = 0;
 }
 
-static void describe(const struct vip *vip, uint64_t epoch, struct leftover *leftover)
+static void describe(const struct vip *vip, uint64_t epoch, struct run_record *run_record)
 {
-	tracking_init_record(vip->resource, LEFTOVER_ADDRESS, leftover);
-	leftover->epoch = epoch;
-	leftover->address = vip->address;
+	tracking_init_record(vip->resource, RECORD_ADDRESS, run_record);
+	run_record->epoch = epoch;
+	run_record->address = vip->address;
 }
 
 /* Drafts the run record for a start at this epoch. A failure only makes that start slower. */
 static void vip_draft_record(struct vip *vip, uint64_t epoch)
 {
 	const struct resource *resource = vip->resource;
-	struct leftover leftover;
-	describe(vip, epoch, &leftover);
+	struct run_record run_record;
+	describe(vip, epoch, &run_record);
 	vip->draft = (struct vip_draft){.epoch = epoch, .index = vip->address.index};
-	if (!run_record_draft(resource->site->run_dir, vip_parts->what, &leftover))
+	if (!run_record_draft(resource->context->run_dir, vip_parts->what, &run_record))
 		vip_discard_draft(vip);
 }
 
@@ -53,14 +53,14 @@ static void vip_draft_record(struct vip *vip, uint64_t epoch)
 static enum code vip_write_record(struct vip *vip, struct error *error)
 {
 	const struct resource *resource = vip->resource;
-	struct leftover leftover;
-	describe(vip, resource->epoch, &leftover);
+	struct run_record run_record;
+	describe(vip, resource->epoch, &run_record);
 	if (vip->draft.epoch != resource->epoch || vip->draft.index != vip->address.index) {
 		vip_discard_draft(vip);
-		return tracking_add(resource, vip_parts->what, &leftover, error);
+		return tracking_add(resource, vip_parts->what, &run_record, error);
 	}
 	vip->draft.epoch = 0;
-	return tracking_commit(resource, vip_parts->what, &leftover, error);
+	return tracking_commit(resource, vip_parts->what, &run_record, error);
 }
 
 /* --- repairs after a removal by another program; interference.h has the limits */
@@ -87,11 +87,11 @@ static void vip_log_repairs(void *context)
 	if (!instant_reached(now, repairs_log_at(repairs)))
 		return;
 	if (repairs_mark_logged(repairs, now))
-		log_write(vip->resource->site->log, LEVEL_WARNING,
+		log_write(vip->resource->context->log, LEVEL_WARNING,
 		          "resource %s: another program removed %s; restored%s%s", name, vip->text,
 		          repairs->by[0] != '\0' ? "; the program was " : "", repairs->by);
 	else
-		log_write(vip->resource->site->log, LEVEL_WARNING,
+		log_write(vip->resource->context->log, LEVEL_WARNING,
 		          "resource %s: another program keeps removing %s; restored each time: %s",
 		          name, vip->text, text);
 }
@@ -105,7 +105,7 @@ static void vip_restored(struct vip *vip, bool ran_out)
 	const struct instant now = platform_now();
 	if (ran_out) {
 		repairs_give_up(repairs);
-		log_write(resource->site->log, LEVEL_WARNING,
+		log_write(resource->context->log, LEVEL_WARNING,
 		          "resource %s: %s expired before its lease was confirmed again; restored",
 		          resource->config->name, vip->text);
 		return;
@@ -121,12 +121,12 @@ static void vip_restored(struct vip *vip, bool ran_out)
  * must not be NULL. */
 static enum code vip_remove(struct vip *vip, struct error *error)
 {
-	const struct resource_site *site = vip->resource->site;
+	const struct resource_context *context = vip->resource->context;
 	enum code code =
-	    address_lifetime_remove(site->lifetime, site->network, &vip->address, error);
+	    address_lifetime_remove(context->lifetime, context->network, &vip->address, error);
 	if (code != CODE_DAMAGED)
 		return code;
-	log_write(site->log, LEVEL_ERROR, "resource %s: %s", vip->resource->config->name,
+	log_write(context->log, LEVEL_ERROR, "resource %s: %s", vip->resource->config->name,
 	          error->text);
 	return CODE_OK;
 }
@@ -149,30 +149,29 @@ enum { LINE_BYTES = 256 };
 
 /* Returns whether the run record describes the configured address. The interface matches by name,
  * or by the index that the name has now. Any interface matches if the configuration names none. */
-static bool matches(const struct resource_site *site, const struct config_resource *config,
-                    const struct leftover *leftover)
+static bool matches(const struct resource_context *context, const struct config_resource *config,
+                    const struct run_record *run_record)
 {
-	const struct network_address asked = vip_address(config), *found = &leftover->address;
+	const struct network_address asked = vip_address(config), *found = &run_record->address;
 	return asked.address.family == found->address.family && asked.prefix == found->prefix &&
 	       memcmp(asked.address.bytes, found->address.bytes, sizeof asked.address.bytes) == 0 &&
-	       asked.vlan == found->vlan &&
-	       memcmp(asked.station, found->station, sizeof asked.station) == 0 &&
+	       asked.vlan == found->vlan && memcmp(asked.mac, found->mac, sizeof asked.mac) == 0 &&
 	       (config->interface[0] == '\0' || strcmp(asked.interface, found->interface) == 0 ||
 	        (found->index != 0 &&
-	         network_index(site->network, asked.interface) == found->index));
+	         network_index(context->network, asked.interface) == found->index));
 }
 
-static enum code define(const struct resource_site *site, const struct leftover *leftover,
+static enum code define(const struct resource_context *context, const struct run_record *run_record,
                         struct config_resource *config, struct error *error)
 {
-	const struct network_address *address = &leftover->address;
-	(void)site, (void)error;
+	const struct network_address *address = &run_record->address;
+	(void)context, (void)error;
 	config->type = RESOURCE_VIP;
 	config->address = address->address;
 	config->prefix = address->prefix;
 	config->vlan = address->vlan;
 	memcpy(config->interface, address->interface, sizeof config->interface);
-	memcpy(config->station, address->station, sizeof config->station);
+	memcpy(config->mac, address->mac, sizeof config->mac);
 	return CODE_OK;
 }
 
@@ -180,7 +179,7 @@ static enum code remove_and_report(const struct cleaning *cleaning, const char *
                                    const struct network_address *address, struct error *error)
 {
 	struct error why;
-	enum code code = network_remove(cleaning->site.network, address, &why);
+	enum code code = network_remove(cleaning->context.network, address, &why);
 	if (code != CODE_DAMAGED)
 		return code == CODE_OK ? code : error_set(error, code, "%s", why.text);
 	(void)error_wrap(&why, "the first address of a network");
@@ -196,19 +195,19 @@ static enum code remove_address(const struct cleaning *cleaning, const char *res
 	bool is_here = false;
 	char text[ADDRESS_TEXT_BYTES], detail[LINE_BYTES];
 	struct network_place place;
-	enum code code = network_present(cleaning->site.network, address, &is_here, error);
+	enum code code = network_present(cleaning->context.network, address, &is_here, error);
 	if (code == CODE_OK && !is_here && network_has_subinterface(address))
-		return network_clear(cleaning->site.network, address, error);
+		return network_clear(cleaning->context.network, address, error);
 	if (code != CODE_OK || !is_here)
 		return code;
 	/* The address may have expired, and left only its MAC address. */
-	if (network_find(cleaning->site.network, &address->address, &place, NULL) != CODE_OK)
+	if (network_find(cleaning->context.network, &address->address, &place, NULL) != CODE_OK)
 		memcpy(place.interface, address->interface, sizeof place.interface);
 	address_format(&address->address, text);
 	snprintf(detail, sizeof detail, "%s on interface %s: removed", text, place.interface);
 	code = remove_and_report(cleaning, resource, address, error);
 	if (code == CODE_OK)
-		code = network_present(cleaning->site.network, address, &is_here, error);
+		code = network_present(cleaning->context.network, address, &is_here, error);
 	if (code == CODE_OK && is_here)
 		return error_set(error, CODE_SYSTEM, "%s on interface %s cannot be removed", text,
 		                 place.interface);
@@ -216,20 +215,20 @@ static enum code remove_address(const struct cleaning *cleaning, const char *res
 		return code;
 	clean_report(cleaning, resource, detail);
 	return network_has_subinterface(address)
-	           ? network_clear(cleaning->site.network, address, error)
+	           ? network_clear(cleaning->context.network, address, error)
 	           : CODE_OK;
 }
 
-static enum code end(const struct cleaning *cleaning, const struct leftover *leftover,
+static enum code end(const struct cleaning *cleaning, const struct run_record *run_record,
                      struct error *error)
 {
 	size_t count;
 	const enum code code =
-	    remove_address(cleaning, leftover->resource, &leftover->address, error);
+	    remove_address(cleaning, run_record->resource, &run_record->address, error);
 	/* Connections are reset only after the removal, because another node may have the address
 	 * by now. */
 	if (code == CODE_OK && connections_may_exist())
-		(void)connections_reset(&leftover->address.address, false, &count, NULL);
+		(void)connections_reset(&run_record->address.address, false, &count, NULL);
 	return code;
 }
 
@@ -237,7 +236,7 @@ static enum code end(const struct cleaning *cleaning, const struct leftover *lef
  * possible, because each query lists all addresses while the leases wait. */
 static enum code find_address(struct vip *vip, bool *is_present, bool *is_here, struct error *error)
 {
-	struct network *network = vip->resource->site->network;
+	struct network *network = vip->resource->context->network;
 	vip_confirm_link(vip);
 	(void)network_is_in_place(network, &vip->address, is_present, NULL);
 	*is_here = *is_present;
@@ -250,8 +249,8 @@ static enum code find_address(struct vip *vip, bool *is_present, bool *is_here, 
 static enum code vip_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct vip *vip = resource->kind;
-	const struct resource_site *site = resource->site;
-	struct leftover record;
+	const struct resource_context *context = resource->context;
+	struct run_record record;
 	bool is_present = false, is_here = false;
 	*found = FOUND_NOTHING;
 	enum code code = tracking_find(resource, "address", &record, error);
@@ -268,7 +267,7 @@ static enum code vip_adopt(struct resource *resource, enum found *found, struct 
 	/* The address still has the lifetime that the previous worker gave it, which must be
 	 * extended from now on. */
 	if (code == CODE_OK && is_here)
-		code = address_lifetime_adopt(site->lifetime, site->network,
+		code = address_lifetime_adopt(context->lifetime, context->network,
 		                              resource_role(resource), &vip->address, error);
 	if (code != CODE_OK || !is_here)
 		return code;
@@ -277,9 +276,9 @@ static enum code vip_adopt(struct resource *resource, enum found *found, struct 
 	vip->state = VIP_PRESENT;
 	/* The name may refer to another interface by now, or the host's own address may have
 	 * changed. */
-	if (!vip->is_present || network_needs_care(site->network, &vip->address))
+	if (!vip->is_present || network_needs_care(context->network, &vip->address))
 		timer_set(vip->retry, span_ms(VIP_RETRY_MS));
-	log_write(site->log, LEVEL_INFO, "resource %s: %s on interface %s continues",
+	log_write(context->log, LEVEL_INFO, "resource %s: %s on interface %s continues",
 	          resource->config->name, vip->text, vip->address.interface);
 	/* One announcement is enough, because this host has answered for the address all along. */
 	vip_announce_once(vip);
@@ -329,7 +328,7 @@ static void stop_announcing(struct vip *vip, enum vip_state state)
  * may have been paused for any length of time between the check and the addition. */
 static enum code add(struct vip *vip, bool *had_right, struct error *error)
 {
-	const struct resource_site *site = vip->resource->site;
+	const struct resource_context *context = vip->resource->context;
 	struct error removal;
 	*had_right = resource_may_act(vip->resource);
 	if (!*had_right)
@@ -339,8 +338,8 @@ static enum code add(struct vip *vip, bool *had_right, struct error *error)
 	enum code code = vip_write_record(vip, error);
 	if (code != CODE_OK)
 		return code;
-	code = address_lifetime_add(site->lifetime, site->network, resource_role(vip->resource),
-	                            &vip->address, error);
+	code = address_lifetime_add(context->lifetime, context->network,
+	                            resource_role(vip->resource), &vip->address, error);
 	*had_right = resource_may_act(vip->resource);
 	vip->is_present = code == CODE_OK && *had_right;
 	if (vip->is_present)
@@ -404,12 +403,12 @@ static void leave(struct vip *vip)
 	struct resource *resource = vip->resource;
 	struct error error;
 	bool is_here = true;
-	const struct resource_site *site = resource->site;
+	const struct resource_context *context = resource->context;
 	vip_cancel_teardown(vip);
 	timer_stop(vip->retry);
 	enum code code = vip_remove(vip, &error);
 	if (code == CODE_OK)
-		code = network_present(site->network, &vip->address, &is_here, &error);
+		code = network_present(context->network, &vip->address, &is_here, &error);
 	if (code == CODE_OK && is_here)
 		code = error_set(&error, CODE_SYSTEM, "%s is still on this host", vip->text);
 	if (code != CODE_OK) {
@@ -429,7 +428,7 @@ static void leave(struct vip *vip)
  * must be renewed in between. */
 static void leave_in_turn(struct vip *vip)
 {
-	struct instant *next_at = &vip->resource->site->teardowns->next_at;
+	struct instant *next_at = &vip->resource->context->teardowns->next_at;
 	if (!network_has_subinterface(&vip->address)) {
 		leave(vip);
 	} else if (instant_before(platform_now(), *next_at)) {
@@ -469,10 +468,11 @@ static void vip_kill(struct resource *resource, struct span limit)
  * interface, and the address must be on that interface only. */
 static void put_back(struct vip *vip)
 {
-	const struct resource_site *site = vip->resource->site;
+	const struct resource_context *context = vip->resource->context;
 	struct error error;
 	enum code code = CODE_OK;
-	bool had_right = false, ran_out = address_lifetime_ran_out(site->lifetime, &vip->address);
+	bool had_right = false,
+	     ran_out = address_lifetime_ran_out(context->lifetime, &vip->address);
 	vip->is_present = false;
 	if (vip_waits(vip) || vip_pauses(vip))
 		return;
@@ -495,7 +495,7 @@ static bool looks_fine(struct vip *vip)
 {
 	bool is_present = false;
 	enum code code =
-	    network_is_in_place(vip->resource->site->network, &vip->address, &is_present, NULL);
+	    network_is_in_place(vip->resource->context->network, &vip->address, &is_present, NULL);
 	if (code == CODE_OK)
 		vip->is_present = is_present;
 	else
@@ -506,18 +506,18 @@ static bool looks_fine(struct vip *vip)
 /* Restores an address that has vanished with the link, which does not count as a removal. An
  * address that is still there is added once more, to restore what depends on the carrier or on the
  * host's own addresses: the route to its network, and its position behind those addresses. */
-static void look_for_address(struct vip *vip)
+static void search_address(struct vip *vip)
 {
-	const struct resource_site *site = vip->resource->site;
+	const struct resource_context *context = vip->resource->context;
 	if (!looks_fine(vip))
 		put_back(vip);
 	else if (resource_may_act(vip->resource))
-		(void)address_lifetime_add(site->lifetime, site->network,
+		(void)address_lifetime_add(context->lifetime, context->network,
 		                           resource_role(vip->resource), &vip->address, NULL);
 }
 
 /* Checks whether another program has removed the address, and restores it if so. */
-static void look_for_removal(struct vip *vip, const char *by)
+static void check_removal(struct vip *vip, const char *by)
 {
 	if (looks_fine(vip))
 		return;
@@ -548,7 +548,7 @@ static void resume(void *context)
 		break;
 	case VIP_PRESENT:
 		if (is_on_link(vip))
-			look_for_address(vip);
+			search_address(vip);
 		break;
 	case VIP_REMOVING:
 		leave_in_turn(vip);
@@ -564,14 +564,14 @@ static void resume(void *context)
 static void restore(struct vip *vip)
 {
 	vip_watch_conflicts(vip);
-	look_for_address(vip);
+	search_address(vip);
 }
 
 static void announce_again(struct vip *vip, const char *interface)
 {
 	if (!is_on_link(vip) || !vip->is_present)
 		return;
-	log_write(vip->resource->site->log, LEVEL_INFO,
+	log_write(vip->resource->context->log, LEVEL_INFO,
 	          "resource %s: interface %s has changed; announcing %s again",
 	          vip->resource->config->name, interface, vip->text);
 	vip_begin_burst(vip);
@@ -602,16 +602,16 @@ static void link_changed(struct vip *vip, unsigned change)
  * down takes the address off the network, but not off the host. */
 static bool is_of_own_link(const struct vip *vip, const struct network_link *link)
 {
-	static const uint8_t none[STATION_BYTES];
-	return memcmp(link->station, none, sizeof none) != 0 &&
-	       memcmp(link->station, vip->address.station, sizeof none) == 0;
+	static const uint8_t none[MAC_ADDRESS_BYTES];
+	return memcmp(link->mac, none, sizeof none) != 0 &&
+	       memcmp(link->mac, vip->address.mac, sizeof none) == 0;
 }
 
 static void on_link_event(struct vip *vip, const struct network_change *change)
 {
 	const unsigned index = vip_link_index(vip);
 	if (is_of_own_link(vip, &change->link) && is_on_link(vip))
-		look_for_removal(vip, "");
+		check_removal(vip, "");
 	/* The name now refers to another interface, or to none. */
 	if (index != vip->address.index)
 		link_changed(vip, vip_query_link(vip));
@@ -659,7 +659,7 @@ static void on_address_event(struct vip *vip, const struct network_change *chang
 	} else if (change->news == NEWS_ADDRESS_GONE && is_on_link(vip)) {
 		/* A late event for our own removal is recognised by checking. Without a link, the
 		 * address returns with the carrier. */
-		look_for_removal(vip, change->by);
+		check_removal(vip, change->by);
 		vip_report_fitness(vip);
 	}
 }
@@ -686,9 +686,9 @@ static void vip_network(struct resource *resource, const struct network_change *
 		link_changed(vip, vip_query_link(vip));
 		on_tracked(vip, NULL);
 		if (is_on_link(vip))
-			look_for_removal(vip, "");
+			check_removal(vip, "");
 		if (is_on_link(vip) && vip->is_present)
-			look_for_address(vip); /* the host's own addresses may have changed */
+			search_address(vip); /* the host's own addresses may have changed */
 		break;
 	}
 }
@@ -709,7 +709,7 @@ static void vip_close(struct resource *resource)
 {
 	struct vip *vip = resource->kind;
 	if (resource->repairs.total > 0 || resource->conflict.signs > 0)
-		handover_carry(resource->site->handover, HANDOVER_SAVE, vip->text, &interference,
+		handover_carry(resource->context->handover, HANDOVER_SAVE, vip->text, &interference,
 		               resource);
 	timer_close(vip->announcer);
 	timer_close(vip->waiter);
@@ -730,18 +730,19 @@ static enum code vip_open(struct resource *resource, struct error *error)
 	vip->resource = resource;
 	vip->address = vip_address(resource->config);
 	address_format(&vip->address.address, vip->text);
-	handover_carry(resource->site->handover, HANDOVER_LOAD, vip->text, &interference, resource);
+	handover_carry(resource->context->handover, HANDOVER_LOAD, vip->text, &interference,
+	               resource);
 	resource->kind = vip;
-	vip->announcer = timer_open(resource->site->loop, vip_send_announcement, vip);
-	vip->waiter = timer_open(resource->site->loop, resume, vip);
-	vip->retry = timer_open(resource->site->loop, resume, vip);
-	vip->counter = timer_open(resource->site->loop, vip_log_repairs, vip);
+	vip->announcer = timer_open(resource->context->loop, vip_send_announcement, vip);
+	vip->waiter = timer_open(resource->context->loop, resume, vip);
+	vip->retry = timer_open(resource->context->loop, resume, vip);
+	vip->counter = timer_open(resource->context->loop, vip_log_repairs, vip);
 	if (vip->announcer == NULL || vip->waiter == NULL || vip->retry == NULL ||
 	    vip->counter == NULL) {
 		vip_close(resource);
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}
-	(void)network_link(resource->site->network, vip->address.interface, &link);
+	(void)network_link(resource->context->network, vip->address.interface, &link);
 	vip_set_link(vip, &link);
 	interface_state_init(&vip->interface_state, &link, vip_has_own(vip));
 	(void)vip_update_tracked(vip, NULL);

@@ -15,7 +15,7 @@ enum { BURST_PAUSES = sizeof BURST / sizeof BURST[0] };
  * switches restart. */
 static const struct span REFRESH = {60 * 1000000000LL};
 
-static void on_conflict(void *context, const uint8_t who[STATION_BYTES]);
+static void on_conflict(void *context, const uint8_t who[MAC_ADDRESS_BYTES]);
 
 static bool is_here(const void *context)
 {
@@ -26,10 +26,10 @@ static bool is_here(const void *context)
  * socket's input is discarded. */
 void vip_watch_conflicts(struct vip *vip)
 {
-	const struct resource_site *site = vip->resource->site;
+	const struct resource_context *context = vip->resource->context;
 	const struct rival_hooks hooks = {.context = vip, .cares = is_here, .heard = on_conflict};
 	if (vip->conflicts == NULL)
-		(void)network_conflicts_open(&vip->conflicts, site->network, site->loop,
+		(void)network_conflicts_open(&vip->conflicts, context->network, context->loop,
 		                             &vip->address, &hooks, NULL);
 }
 
@@ -38,10 +38,10 @@ void vip_watch_conflicts(struct vip *vip)
 static void doubt_answers(struct vip *vip)
 {
 	char why[NETWORK_WHY_BYTES];
-	const struct resource_site *site = vip->resource->site;
+	const struct resource_context *context = vip->resource->context;
 	vip->is_doubted = false;
-	if (network_answers(site->network, &vip->address, why) != CODE_OK)
-		log_write(site->log, LEVEL_ERROR,
+	if (network_answers(context->network, &vip->address, why) != CODE_OK)
+		log_write(context->log, LEVEL_ERROR,
 		          "resource %s: %s is up, but this host does not answer ARP requests for "
 		          "it on interface %s: %s",
 		          vip->resource->config->name, vip->text, vip->address.interface, why);
@@ -62,26 +62,26 @@ static struct span next_pause(const struct vip *vip)
 	return is_contested ? last : REFRESH;
 }
 
-void vip_send_announcement(void *context)
+void vip_send_announcement(void *data)
 {
-	struct vip *vip = context;
+	struct vip *vip = data;
 	struct error error;
-	const struct resource_site *site = vip->resource->site;
+	const struct resource_context *context = vip->resource->context;
 	/* After a pause of this process the lease may have expired without having been noticed
 	 * yet. */
 	if (!resource_may_act(vip->resource)) {
 		timer_set(vip->announcer, span_ms(VIP_RETRY_MS));
 		return;
 	}
-	bool is_lost = network_announce(site->network, &vip->address, &error) != CODE_OK;
+	bool is_lost = network_announce(context->network, &vip->address, &error) != CODE_OK;
 	if (is_lost && !vip->is_losing)
-		log_write(site->log, LEVEL_WARNING, "resource %s: %s", vip->resource->config->name,
-		          error.text);
+		log_write(context->log, LEVEL_WARNING, "resource %s: %s",
+		          vip->resource->config->name, error.text);
 	vip->is_losing = is_lost;
 	/* Flush the route cache for clients on this host, but only during the burst, because
 	 * routing daemons see each flush. */
 	if (vip->pause <= BURST_PAUSES)
-		network_flush_route_cache(site->network, &vip->address.address);
+		network_flush_route_cache(context->network, &vip->address.address);
 	vip_watch_conflicts(vip); /* in case conflict detection could not be started earlier */
 	if (vip->is_doubted && vip->pause > 0)
 		doubt_answers(vip);
@@ -114,18 +114,18 @@ void vip_announce_soon(struct vip *vip)
 	timer_set(vip->announcer, instant_since(due, now));
 }
 
-static void on_conflict(void *context, const uint8_t who[STATION_BYTES])
+static void on_conflict(void *data, const uint8_t who[MAC_ADDRESS_BYTES])
 {
-	struct vip *vip = context;
-	char station[STATION_TEXT_BYTES];
+	struct vip *vip = data;
+	char mac[MAC_TEXT_BYTES];
 	struct resource *resource = vip->resource;
-	const struct resource_site *site = resource->site;
+	const struct resource_context *context = resource->context;
 	if (!address_conflict_count(&resource->conflict, who, platform_now()))
 		return;
-	station_format(resource->conflict.station, station);
-	log_write(site->log, LEVEL_WARNING,
+	mac_format(resource->conflict.mac, mac);
+	log_write(context->log, LEVEL_WARNING,
 	          "resource %s: the host with MAC address %s claims %s (seen %u times); announcing "
 	          "it again",
-	          resource->config->name, station, vip->text, (unsigned)resource->conflict.signs);
+	          resource->config->name, mac, vip->text, (unsigned)resource->conflict.signs);
 	vip_begin_burst(vip);
 }

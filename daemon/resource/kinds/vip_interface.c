@@ -18,7 +18,7 @@ struct network_address vip_address(const struct config_resource *resource)
 	struct network_address address = {.address = resource->address, .prefix = resource->prefix};
 	address_interface(resource, address.interface);
 	address.vlan = resource->vlan;
-	memcpy(address.station, resource->station, sizeof address.station);
+	memcpy(address.mac, resource->mac, sizeof address.mac);
 	return address;
 }
 
@@ -54,7 +54,7 @@ void interface_state_init(struct interface_state *state, const struct network_li
 static bool is_other(const struct network_link *a, const struct network_link *b)
 {
 	return strcmp(a->interface, b->interface) != 0 || a->mtu != b->mtu ||
-	       a->master != b->master || memcmp(a->station, b->station, sizeof a->station) != 0;
+	       a->master != b->master || memcmp(a->mac, b->mac, sizeof a->mac) != 0;
 }
 
 unsigned interface_state_update(struct interface_state *state, const struct network_link *link,
@@ -117,7 +117,7 @@ bool interface_state_is_fit(const struct interface_state *state, bool is_owner, 
 const char *vip_update_tracked(struct vip *vip, const struct network_change *change)
 {
 	const struct config_interfaces *track = &vip->resource->config->track;
-	struct network *network = vip->resource->site->network;
+	struct network *network = vip->resource->context->network;
 	const char *returned = NULL;
 	for (uint8_t i = 0; i < track->count; i++) {
 		struct tracked *known = &vip->tracked[i];
@@ -166,7 +166,7 @@ bool vip_has_own(const struct vip *vip)
 {
 	bool has = false;
 	return vip->address.index != 0 &&
-	       (network_has_own(vip->resource->site->network, vip->address.index,
+	       (network_has_own(vip->resource->context->network, vip->address.index,
 	                        vip->address.address.family, &has, NULL) != CODE_OK ||
 	        has);
 }
@@ -180,8 +180,9 @@ void vip_set_link(struct vip *vip, const struct network_link *link)
 
 unsigned vip_link_index(const struct vip *vip)
 {
-	return is_named(vip) ? network_index(vip->resource->site->network, vip->address.interface)
-	                     : vip->address.index;
+	return is_named(vip)
+	           ? network_index(vip->resource->context->network, vip->address.interface)
+	           : vip->address.index;
 }
 
 unsigned vip_update_link(struct vip *vip, const struct network_link *link)
@@ -195,7 +196,7 @@ unsigned vip_update_link(struct vip *vip, const struct network_link *link)
 unsigned vip_query_link(struct vip *vip)
 {
 	struct network_link link;
-	struct network *network = vip->resource->site->network;
+	struct network *network = vip->resource->context->network;
 	const struct network_address configured = vip_address(vip->resource->config);
 	if (network_link(network, configured.interface, &link) == LINK_ABSENT && !is_named(vip) &&
 	    vip->address.index != 0)
@@ -206,7 +207,7 @@ unsigned vip_query_link(struct vip *vip)
 unsigned vip_follow_network(struct vip *vip)
 {
 	const struct network_address configured = vip_address(vip->resource->config);
-	const unsigned index = network_index(vip->resource->site->network, configured.interface);
+	const unsigned index = network_index(vip->resource->context->network, configured.interface);
 	return index == 0 || index == vip->address.index ? 0 : vip_query_link(vip);
 }
 
@@ -229,10 +230,10 @@ void vip_confirm_link(struct vip *vip)
 /* Returns true while the host's network manager must add its address first. */
 bool vip_waits(struct vip *vip)
 {
-	const struct resource_site *site = vip->resource->site;
+	const struct resource_context *context = vip->resource->context;
 	if (!interface_state_waits(&vip->interface_state, platform_now())) {
 		if (vip->is_waiting && !vip->interface_state.has_own)
-			log_write(site->log, LEVEL_WARNING,
+			log_write(context->log, LEVEL_WARNING,
 			          "resource %s: interface %s has had no address of its own for %d "
 			          "s; %s no longer waits",
 			          vip->resource->config->name, vip->address.interface,
@@ -241,7 +242,7 @@ bool vip_waits(struct vip *vip)
 		return false;
 	}
 	if (!vip->is_waiting)
-		log_write(site->log, LEVEL_INFO,
+		log_write(context->log, LEVEL_INFO,
 		          "resource %s: %s waits up to %d s until interface %s has an address of "
 		          "its own again",
 		          vip->resource->config->name, vip->text, INTERFACE_WAIT_S,

@@ -49,13 +49,14 @@ static void log_reset(const struct vip *vip, const struct teardown *teardown)
 {
 	const struct resource *resource = vip->resource;
 	if (teardown->error.code != CODE_OK)
-		log_write(resource->site->log, LEVEL_WARNING,
+		log_write(resource->context->log, LEVEL_WARNING,
 		          "resource %s: %s; clients of %s may wait until their own timeout",
 		          resource->config->name, teardown->error.text, vip->text);
 	else if (teardown->count > 0)
-		log_write(resource->site->log, LEVEL_INFO, "resource %s: %s %zu connection%s of %s",
-		          resource->config->name, teardown->is_removed ? "dropped" : "reset",
-		          teardown->count, teardown->count == 1 ? "" : "s", vip->text);
+		log_write(resource->context->log, LEVEL_INFO,
+		          "resource %s: %s %zu connection%s of %s", resource->config->name,
+		          teardown->is_removed ? "dropped" : "reset", teardown->count,
+		          teardown->count == 1 ? "" : "s", vip->text);
 }
 
 static void take_off_list(struct teardown *teardown)
@@ -84,7 +85,7 @@ static void ended(uv_work_t *work, int status)
 
 static bool begin(struct vip *vip, bool is_removed, void (*done)(void *vip))
 {
-	struct teardowns *all = vip->resource->site->teardowns;
+	struct teardowns *all = vip->resource->context->teardowns;
 	const bool resets = vip->has_connections && connections_may_exist();
 	vip->has_connections = resets;
 	if (!resets && !(is_removed && network_has_subinterface(&vip->address)))
@@ -96,7 +97,7 @@ static bool begin(struct vip *vip, bool is_removed, void (*done)(void *vip))
 		/* Mark the run record first, so that no later worker adopts an address that refuses
 		 * connections. */
 		tracking_update(vip->resource, MARK_STOPPING);
-		connections_refuse(vip->resource->site->network, &vip->address.address);
+		connections_refuse(vip->resource->context->network, &vip->address.address);
 	}
 	*teardown = (struct teardown){.work.data = teardown,
 	                              .address = vip->address,
@@ -106,7 +107,7 @@ static bool begin(struct vip *vip, bool is_removed, void (*done)(void *vip))
 	                              .done = done,
 	                              .all = all,
 	                              .next = all->first};
-	if (uv_queue_work(vip->resource->site->loop, &teardown->work, run, ended) != 0) {
+	if (uv_queue_work(vip->resource->context->loop, &teardown->work, run, ended) != 0) {
 		free(teardown);
 		return false;
 	}
@@ -144,7 +145,7 @@ void vip_forget_teardown(struct vip *vip)
 bool vip_is_in_teardown(const struct vip *vip)
 {
 	const struct address *address = &vip->address.address;
-	const struct teardown *at = vip->resource->site->teardowns->first;
+	const struct teardown *at = vip->resource->context->teardowns->first;
 	while (at != NULL && memcmp(&at->address.address, address, sizeof *address) != 0)
 		at = at->next;
 	return at != NULL;

@@ -10,7 +10,7 @@
 
 #include "config/probe.h"
 #include "config/text.h"
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 #include "daemon/resource/probe/run.h"
 
 struct entry {
@@ -205,7 +205,7 @@ static void probed_close(struct resource *resource)
 static enum code open_entries(struct node_probes *all, struct error *error)
 {
 	struct resource *resource = all->resource;
-	const struct config *config = resource->site->config;
+	const struct config *config = resource->context->config;
 	const uint8_t index = (uint8_t)(resource->config - config->resources);
 	const struct config_probe *probe = NULL;
 	while ((probe = probe_next(config, index, probe)) != NULL) {

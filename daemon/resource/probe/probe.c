@@ -11,7 +11,7 @@
 
 #include "config/probe.h"
 #include "config/text.h"
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 #include "daemon/resource/probe/node.h"
 #include "daemon/resource/tracking.h"
 #include "daemon/run/account.h"
@@ -209,7 +209,7 @@ static void note_recovery(const struct entry *entry, unsigned failures)
 	struct resource *resource = entry->probing->resource;
 	(void)snprintf(resource->detail, DETAIL_BYTES, "probe %s succeeds again after %u failure%s",
 	               probe_name(entry->config).text, failures, failures == 1 ? "" : "s");
-	log_write(resource->site->log, LEVEL_INFO, "resource %s: %s", resource->config->name,
+	log_write(resource->context->log, LEVEL_INFO, "resource %s: %s", resource->config->name,
 	          resource->detail);
 }
 
@@ -370,7 +370,7 @@ static void on_fitness(struct resource *resource)
 static enum code probed_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct probing *probing = resource->probing;
-	struct leftover record;
+	struct run_record record;
 	const bool is_recorded = tracking_find_any(resource, &record);
 	resource->awaits_probe = is_recorded && record.awaits_probe;
 	resource->unproven_at = is_recorded ? record.unproven_at : (struct instant){0};
@@ -419,18 +419,18 @@ static void probed_kill(struct resource *resource, struct span limit)
 
 /* Rechecks a failed resource. Its probes have not counted since the failure, and count again now,
  * unless the resource cannot recover. */
-static void probed_look(struct resource *resource)
+static void probed_recheck(struct resource *resource)
 {
 	struct probing *probing = resource->probing;
 	const bool asks_kind = probing->kind_failed || probing->kind_is_starting;
-	if (asks_kind && probing->kind->look == NULL) {
+	if (asks_kind && probing->kind->recheck == NULL) {
 		probing->listener->report(resource, REPORT_FAILED);
 		return;
 	}
 	if (!probing->kind_is_starting)
 		begin_all(probing, !resource->awaits_probe);
 	if (asks_kind)
-		probing->kind->look(resource);
+		probing->kind->recheck(resource);
 }
 
 static void free_probing(struct probing *probing)
@@ -453,7 +453,7 @@ static enum code open_entries(struct probing *probing, uint8_t index, struct err
 {
 	const struct resource *resource = probing->resource;
 	const struct config_probe *probe = NULL;
-	while ((probe = probe_next(resource->site->config, index, probe)) != NULL) {
+	while ((probe = probe_next(resource->context->config, index, probe)) != NULL) {
 		struct entry *entry = &probing->entries[probing->count];
 		entry->probing = probing;
 		entry->config = probe;
@@ -485,7 +485,7 @@ static void step_between(struct probing *probing)
 	probing->ops.start = probed_start;
 	probing->ops.stop = probed_stop;
 	probing->ops.kill = probed_kill;
-	probing->ops.look = probed_look;
+	probing->ops.recheck = probed_recheck;
 	probing->ops.close = probed_close;
 	resource->ops = &probing->ops;
 	probing->between = *resource->listener;
@@ -498,7 +498,7 @@ static void step_between(struct probing *probing)
 
 enum code probing_open(struct resource *resource, struct error *error)
 {
-	const struct config *config = resource->site->config;
+	const struct config *config = resource->context->config;
 	const struct resource_ops *kind = resource->ops;
 	const uint8_t index = (uint8_t)(resource->config - config->resources);
 	if (probe_next(config, index, NULL) == NULL)

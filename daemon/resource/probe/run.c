@@ -107,7 +107,7 @@ static void on_ended(void *context, const char *problem)
 	/* Output that was redacted from the reason goes only to this host's log. */
 	if (problem != NULL && !is_plain && strstr(problem, end.last_line) == NULL &&
 	    log_throttle_is_due(&run->throttle, problem))
-		log_output(resource->site->log, resource->config->name, LEVEL_INFO,
+		log_output(resource->context->log, resource->config->name, LEVEL_INFO,
 		           "resource %s: probe: %s", resource->config->name, end.last_line);
 	task_kill(run->task); /* kills any processes that the probe left behind */
 	set_next(run, problem == NULL);
@@ -223,7 +223,7 @@ struct probe_run *probe_run_open(const struct probe_run_options *options)
 	if (run == NULL)
 		return NULL;
 	run->options = *options;
-	run->timer = timer_open(options->resource->site->loop, on_timer, run);
+	run->timer = timer_open(options->resource->context->loop, on_timer, run);
 	if (run->timer != NULL)
 		return run;
 	free(run);
@@ -263,7 +263,7 @@ const char *probe_user(const struct config_resource *resource, enum probe_kind k
 const struct account *probe_account(struct account *account, const struct resource *resource,
                                     enum probe_kind kind)
 {
-	const struct user *self = resource->site->self;
+	const struct user *self = resource->context->self;
 	account_choose(account, probe_user(resource->config, kind, true), self);
 	if (account_can_run(account))
 		return account;

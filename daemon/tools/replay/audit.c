@@ -19,7 +19,7 @@
  * were given, and a member that is back at or before that place has lost the command. `clear` acts
  * at once and leaves nothing to lose. */
 
-struct command_look {
+struct command_check {
 	struct acknowledged *all;
 	const struct player *player;
 	unsigned self; /* the member's index in all->members */
@@ -55,47 +55,47 @@ static struct acknowledgement *subject_of(struct acknowledged *all, const struct
 	return request->kind == REQUEST_MOVE ? &all->roles[role].move : &all->roles[role].wanted;
 }
 
-static void acknowledge(struct command_look *look, const struct request *request)
+static void acknowledge(struct command_check *inspection, const struct request *request)
 {
-	struct acknowledgement *last = subject_of(look->all, request);
+	struct acknowledgement *last = subject_of(inspection->all, request);
 
-	look->all->count++;
+	inspection->all->count++;
 	if (last != NULL && request->follows >= last->request.follows)
-		*last = (struct acknowledgement){*request, look->now_ns};
+		*last = (struct acknowledgement){*request, inspection->now_ns};
 }
 
-static void look_at_answer(struct command_look *look, const struct effect *effect)
+static void inspect_answer(struct command_check *inspection, const struct effect *effect)
 {
-	const struct acknowledged_member *self = &look->all->members[look->self];
-	const struct player *player = look->player;
+	const struct acknowledged_member *self = &inspection->all->members[inspection->self];
+	const struct player *player = inspection->player;
 	const struct event *event = &player->entry.event;
 	const uint64_t id = effect->as.answer.answer.request;
 
 	for (uint8_t i = 0; i < self->open_count; i++)
 		if (self->open[i].request.id == id && !self->open[i].is_held_back)
-			acknowledge(look, &self->open[i].request);
+			acknowledge(inspection, &self->open[i].request);
 	/* On the owner, a move is requested and answered in the same step. */
 	if (event->kind == EVENT_REQUEST && event->as.request.kind == REQUEST_MOVE &&
 	    event->as.request.handle == effect->as.answer.handle) {
 		const struct role *role = &player->member.roles[event->as.request.role];
-		acknowledge(look, &(struct request){.id = id,
-		                                    .kind = REQUEST_MOVE,
-		                                    .role = role->id,
-		                                    .follows = role->claim.epoch});
+		acknowledge(inspection, &(struct request){.id = id,
+		                                          .kind = REQUEST_MOVE,
+		                                          .role = role->id,
+		                                          .follows = role->claim.epoch});
 	}
 }
 
-static void look_at_answers(struct command_look *look)
+static void inspect_answers(struct command_check *inspection)
 {
-	struct acknowledged_member *self = &look->all->members[look->self];
-	const struct player *player = look->player;
+	struct acknowledged_member *self = &inspection->all->members[inspection->self];
+	const struct player *player = inspection->player;
 
 	for (uint16_t i = 0; player->entry.kind == ENTRY_STEP && i < player->effects.count; i++) {
 		const struct effect *effect = &player->effects.items[i];
 
 		if (effect->kind == EFFECT_ANSWER &&
 		    effect->as.answer.answer.verdict == VERDICT_ACCEPTED)
-			look_at_answer(look, effect);
+			inspect_answer(inspection, effect);
 	}
 	self->open_count = player->member.request_count;
 	memcpy(self->open, player->member.requests, self->open_count * sizeof self->open[0]);
@@ -103,57 +103,61 @@ static void look_at_answers(struct command_look *look)
 
 /* Returns whether a command was acknowledged more than a lease ago, so that no clock offset can
  * excuse a member for ignoring it. */
-static bool binds(const struct command_look *look, const struct acknowledgement *last)
+static bool binds(const struct command_check *inspection, const struct acknowledgement *last)
 {
 	return last->request.id != 0 &&
-	       look->now_ns - last->at_ns > look->player->setup.timing.lease.ns;
+	       inspection->now_ns - last->at_ns > inspection->player->setup.timing.lease.ns;
 }
 
-static const char *own_name(const struct command_look *look)
+static const char *own_name(const struct command_check *inspection)
 {
-	return look->player->setup.members[look->player->setup.self].name;
+	return inspection->player->setup.members[inspection->player->setup.self].name;
 }
 
 /* Returns whether some member may still know the role's last command. A member without a recording
  * is assumed to know it. */
-static bool may_be_known(const struct command_look *look, const struct acknowledged_role *role)
+static bool may_be_known(const struct command_check *inspection,
+                         const struct acknowledged_role *role)
 {
-	const struct setup *setup = &look->player->setup;
+	const struct setup *setup = &inspection->player->setup;
 
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		const unsigned at =
-		    place_of(look->all->member_ids, MEMBERS_MAX, setup->members[i].id);
+		    place_of(inspection->all->member_ids, MEMBERS_MAX, setup->members[i].id);
 
-		if (at == MEMBERS_MAX || (look->all->recorded >> at & 1) == 0 ||
+		if (at == MEMBERS_MAX || (inspection->all->recorded >> at & 1) == 0 ||
 		    role->counters[at] > role->wanted.request.follows)
 			return true;
 	}
 	return false;
 }
 
-static enum code look_at_role(struct command_look *look, uint8_t r, struct acknowledged_role *known)
+static enum code inspect_role(struct command_check *inspection, uint8_t r,
+                              struct acknowledged_role *known)
 {
-	const struct member *m = &look->player->member;
+	const struct member *m = &inspection->player->member;
 	const struct role *role = &m->roles[r];
-	const char *name = look->player->setup.roles[r].name;
+	const char *name = inspection->player->setup.roles[r].name;
 	const char *action = request_word(known->wanted.request.kind);
 	const bool owns = role->claim.state == CLAIM_HOLDING && !role->claim.is_held &&
 	                  instant_before(m->now, role->claim.lease_end);
 
-	known->counters[look->self] = role->record.counter;
-	if (owns && binds(look, &known->move) && role->claim.epoch == known->move.request.follows)
-		return error_set(look->error, CODE_INVALID,
+	known->counters[inspection->self] = role->record.counter;
+	if (owns && binds(inspection, &known->move) &&
+	    role->claim.epoch == known->move.request.follows)
+		return error_set(inspection->error, CODE_INVALID,
 		                 "%s still owns %s at epoch %" PRIu64 " after \"move %s\"",
-		                 own_name(look), name, role->claim.epoch, name);
-	if (!binds(look, &known->wanted) || role->record.counter > known->wanted.request.follows)
+		                 own_name(inspection), name, role->claim.epoch, name);
+	if (!binds(inspection, &known->wanted) ||
+	    role->record.counter > known->wanted.request.follows)
 		return CODE_OK;
 	if (owns)
-		return error_set(look->error, CODE_INVALID,
-		                 "%s owns %s and does not know of \"%s %s\"", own_name(look), name,
-		                 action, name);
-	if (!may_be_known(look, known))
-		return error_set(look->error, CODE_INVALID, "no member knows of \"%s %s\" any more",
-		                 action, name);
+		return error_set(inspection->error, CODE_INVALID,
+		                 "%s owns %s and does not know of \"%s %s\"", own_name(inspection),
+		                 name, action, name);
+	if (!may_be_known(inspection, known))
+		return error_set(inspection->error, CODE_INVALID,
+		                 "no member knows of \"%s %s\" any more", action, name);
 	return CODE_OK;
 }
 
@@ -167,31 +171,31 @@ static void forget_removed(struct acknowledged *all, const struct setup *setup)
 
 /* Checks the acknowledged commands after a turn of `player`; `now_ns` is on a clock that all
  * players share. Returns CODE_INVALID if a command was lost, and `error` says which. */
-static enum code acknowledged_look(struct acknowledged *all, const struct player *player,
-                                   int64_t now_ns, struct error *error)
+static enum code acknowledged_check(struct acknowledged *all, const struct player *player,
+                                    int64_t now_ns, struct error *error)
 {
 	const struct member *m = &player->member;
-	struct command_look look = {all, player, place_of(all->member_ids, MEMBERS_MAX, m->self_id),
-	                            now_ns, error};
+	struct command_check inspection = {
+	    all, player, place_of(all->member_ids, MEMBERS_MAX, m->self_id), now_ns, error};
 
-	if (look.self == MEMBERS_MAX)
+	if (inspection.self == MEMBERS_MAX)
 		return CODE_OK;
-	all->recorded |= UINT32_C(1) << look.self;
+	all->recorded |= UINT32_C(1) << inspection.self;
 	if (player->entry.kind == ENTRY_IMAGE)
 		forget_removed(all, &player->setup);
-	look_at_answers(&look);
+	inspect_answers(&inspection);
 	for (uint8_t r = 0; r < player->setup.role_count; r++) {
 		const unsigned at = place_of(all->role_ids, ROLES_MAX, player->setup.roles[r].id);
 
-		if (at < ROLES_MAX && look_at_role(&look, r, &all->roles[at]) != CODE_OK)
+		if (at < ROLES_MAX && inspect_role(&inspection, r, &all->roles[at]) != CODE_OK)
 			return CODE_INVALID;
 	}
-	const struct acknowledgement *pause = &all->members[look.self].pause;
-	if (binds(&look, pause) && m->pause_counter <= pause->request.follows)
+	const struct acknowledgement *pause = &all->members[inspection.self].pause;
+	if (binds(&inspection, pause) && m->pause_counter <= pause->request.follows)
 		return error_set(error, CODE_INVALID,
 		                 "%s does not know of \"%s %s\"; was its state file replaced?",
-		                 own_name(&look), request_word(pause->request.kind),
-		                 own_name(&look));
+		                 own_name(&inspection), request_word(pause->request.kind),
+		                 own_name(&inspection));
 	return CODE_OK;
 }
 
@@ -200,22 +204,23 @@ static const int64_t CLOCK_ERROR_NS = 1000000;
 /* Of two commands that were typed within this time, either may take effect last. */
 static const int64_t CONTESTED_NS = 60 * INT64_C(1000000000);
 
-struct look {
+struct inspection {
 	struct audit *audit;
 	const struct player *player;
 	unsigned member; /* index in audit->members */
 	int64_t now_ns;
 };
 
-__attribute__((format(__printf__, 2, 3))) static void violated(struct look *look,
+__attribute__((format(__printf__, 2, 3))) static void violated(struct inspection *inspection,
                                                                const char *format, ...)
 {
 	va_list arguments;
 
-	if (look->audit->violation[0] != '\0')
+	if (inspection->audit->violation[0] != '\0')
 		return;
 	va_start(arguments, format);
-	(void)vsnprintf(look->audit->violation, sizeof look->audit->violation, format, arguments);
+	(void)vsnprintf(inspection->audit->violation, sizeof inspection->audit->violation, format,
+	                arguments);
 	va_end(arguments);
 }
 
@@ -264,146 +269,151 @@ static void note_rival(struct audit_reign *reign, unsigned rival, uint64_t epoch
 /* Handles the loss of the packet gate. The member now considers its lease to end one release
  * earlier, which may be in the past. The release still begins no earlier than now, and another
  * member may already have the role. */
-static void lose_gate(struct look *look, struct audit_role *role, struct span release)
+static void lose_gate(struct inspection *inspection, struct audit_role *role, struct span release)
 {
-	struct audit_reign *reign = &role->reigns[look->member];
-	const int64_t begins_ns = reign->until_ns < look->now_ns ? reign->until_ns : look->now_ns;
+	struct audit_reign *reign = &role->reigns[inspection->member];
+	const int64_t begins_ns =
+	    reign->until_ns < inspection->now_ns ? reign->until_ns : inspection->now_ns;
 
 	reign->ungated_until_ns = begins_ns + release.ns;
-	if (reign->ungated_until_ns <= look->now_ns + CLOCK_ERROR_NS)
+	if (reign->ungated_until_ns <= inspection->now_ns + CLOCK_ERROR_NS)
 		return;
-	for (unsigned i = 0; i < look->audit->member_count; i++) {
+	for (unsigned i = 0; i < inspection->audit->member_count; i++) {
 		const struct audit_reign *other = &role->reigns[i];
 
 		if (other->may_be_up && other->epoch > reign->epoch && !reign->is_held &&
-		    !reign->has_rival && other->until_ns > look->now_ns + CLOCK_ERROR_NS)
-			note_rival(reign, i, other->epoch, look->now_ns);
+		    !reign->has_rival && other->until_ns > inspection->now_ns + CLOCK_ERROR_NS)
+			note_rival(reign, i, other->epoch, inspection->now_ns);
 	}
 }
 
-static void track_lease(struct look *look, struct audit_role *role, uint8_t r)
+static void track_lease(struct inspection *inspection, struct audit_role *role, uint8_t r)
 {
-	const struct member *m = &look->player->member;
-	struct audit_reign *reign = &role->reigns[look->member];
+	const struct member *m = &inspection->player->member;
+	struct audit_reign *reign = &role->reigns[inspection->member];
 	const struct instant end = member_lease_end(m, r);
 
 	if (!reign->may_be_up)
 		return;
 	reign->is_held = m->roles[r].claim.is_held;
-	look->audit->has_held |= reign->is_held;
+	inspection->audit->has_held |= reign->is_held;
 	if (end.ns == INSTANT_PAST.ns)
 		return;
 	if (reign->is_gated && !m->roles[r].claim.is_gated)
-		lose_gate(look, role, member_release_limit(m, r));
+		lose_gate(inspection, role, member_release_limit(m, r));
 	reign->is_gated = m->roles[r].claim.is_gated;
 	reign->until_ns =
-	    look->now_ns + instant_since(end, m->now).ns + member_silent_after(m, r).ns;
+	    inspection->now_ns + instant_since(end, m->now).ns + member_silent_after(m, r).ns;
 	if (!reign->is_gated && reign->until_ns < reign->ungated_until_ns)
 		reign->until_ns = reign->ungated_until_ns;
 }
 
-static void started(struct look *look, struct audit_role *role, uint64_t epoch)
+static void started(struct inspection *inspection, struct audit_role *role, uint64_t epoch)
 {
-	struct audit_reign *reign = &role->reigns[look->member];
+	struct audit_reign *reign = &role->reigns[inspection->member];
 
-	look->audit->reigns++;
-	for (unsigned i = 0; i < look->audit->member_count; i++) {
+	inspection->audit->reigns++;
+	for (unsigned i = 0; i < inspection->audit->member_count; i++) {
 		struct audit_reign *other = &role->reigns[i];
 
-		if (i == look->member || !other->may_be_up || other->is_held ||
-		    other->until_ns <= look->now_ns + CLOCK_ERROR_NS)
+		if (i == inspection->member || !other->may_be_up || other->is_held ||
+		    other->until_ns <= inspection->now_ns + CLOCK_ERROR_NS)
 			continue;
-		note_rival(other, look->member, epoch, look->now_ns);
+		note_rival(other, inspection->member, epoch, inspection->now_ns);
 	}
 	if (role->is_stopped)
-		violated(look, "a command was lost: %s starts on %s after it was stopped",
-		         role->name, look->audit->names[look->member]);
-	*reign = (struct audit_reign){.may_be_up = true, .epoch = epoch, .until_ns = look->now_ns};
+		violated(inspection, "a command was lost: %s starts on %s after it was stopped",
+		         role->name, inspection->audit->names[inspection->member]);
+	*reign =
+	    (struct audit_reign){.may_be_up = true, .epoch = epoch, .until_ns = inspection->now_ns};
 }
 
 /* Reports two owners if this member is still running, and has not released a role that another
  * member has started. */
-static void meet_rival(struct look *look, const struct audit_role *role)
+static void meet_rival(struct inspection *inspection, const struct audit_role *role)
 {
-	const struct audit_reign *reign = &role->reigns[look->member];
+	const struct audit_reign *reign = &role->reigns[inspection->member];
 
-	if (reign->may_be_up && reign->has_rival && look->now_ns > reign->rival_ns + CLOCK_ERROR_NS)
-		violated(look,
+	if (reign->may_be_up && reign->has_rival &&
+	    inspection->now_ns > reign->rival_ns + CLOCK_ERROR_NS)
+		violated(inspection,
 		         "two owners: %s started on %s at epoch %" PRIu64
 		         ", while %s owned it at epoch %" PRIu64,
-		         role->name, look->audit->names[reign->rival], reign->rival_epoch,
-		         look->audit->names[look->member], reign->epoch);
+		         role->name, inspection->audit->names[reign->rival], reign->rival_epoch,
+		         inspection->audit->names[inspection->member], reign->epoch);
 }
 
-static void taken(struct look *look, struct audit_role *role, uint64_t epoch)
+static void taken(struct inspection *inspection, struct audit_role *role, uint64_t epoch)
 {
-	const uint64_t self = look->player->member.self_id;
+	const uint64_t self = inspection->player->member.self_id;
 
 	if (epoch < role->epoch || (epoch == role->epoch && role->owner != self))
-		violated(look,
+		violated(inspection,
 		         "epochs do not grow: %s acquires %s at epoch %" PRIu64
 		         ", which was at %" PRIu64,
-		         look->audit->names[look->member], role->name, epoch, role->epoch);
+		         inspection->audit->names[inspection->member], role->name, epoch,
+		         role->epoch);
 	role->epoch = epoch;
 	role->owner = self;
 }
 
 /* Handles a daemon's start. Before it starts, a daemon releases every role that it does not
  * continue to hold. */
-static void begun(struct look *look)
+static void begun(struct inspection *inspection)
 {
-	const struct member *m = &look->player->member;
+	const struct member *m = &inspection->player->member;
 
-	for (uint8_t r = 0; r < look->player->setup.role_count; r++) {
-		struct audit_role *role = role_at(look->audit, &look->player->setup.roles[r]);
+	for (uint8_t r = 0; r < inspection->player->setup.role_count; r++) {
+		struct audit_role *role =
+		    role_at(inspection->audit, &inspection->player->setup.roles[r]);
 		const bool goes_on =
 		    m->roles[r].claim.state >= CLAIM_HOLDING && m->roles[r].phase != PHASE_DOWN;
 
 		if (role == NULL)
 			continue;
-		role->reigns[look->member].may_be_up = goes_on;
-		role->reigns[look->member].epoch = m->roles[r].claim.epoch;
-		track_lease(look, role, r);
+		role->reigns[inspection->member].may_be_up = goes_on;
+		role->reigns[inspection->member].epoch = m->roles[r].claim.epoch;
+		track_lease(inspection, role, r);
 	}
 }
 
 /* --- stop commands */
 
-static void typed(struct look *look, const struct event *event)
+static void typed(struct inspection *inspection, const struct event *event)
 {
-	struct audit *audit = look->audit;
+	struct audit *audit = inspection->audit;
 	const struct setup_role *named;
 	struct audit_role *role;
 
 	/* Forget an older request with this handle, since each worker numbers its handles from the
 	 * start. */
 	for (unsigned i = 0; i < AUDIT_REQUESTS_MAX; i++)
-		if (audit->requests[i].member == look->player->member.self_id &&
+		if (audit->requests[i].member == inspection->player->member.self_id &&
 		    audit->requests[i].handle == event->as.request.handle)
 			audit->requests[i] = (struct audit_request){0};
 	if (event->as.request.kind != REQUEST_START && event->as.request.kind != REQUEST_STOP)
 		return;
-	if (event->as.request.role >= look->player->setup.role_count)
+	if (event->as.request.role >= inspection->player->setup.role_count)
 		return;
-	named = &look->player->setup.roles[event->as.request.role];
+	named = &inspection->player->setup.roles[event->as.request.role];
 	role = role_at(audit, named);
 	audit->requests[audit->next_request] =
-	    (struct audit_request){look->player->member.self_id, event->as.request.handle,
+	    (struct audit_request){inspection->player->member.self_id, event->as.request.handle,
 	                           event->as.request.kind, named->id};
 	audit->next_request = (audit->next_request + 1) % AUDIT_REQUESTS_MAX;
 	if (role != NULL && event->as.request.kind == REQUEST_START) {
 		role->is_stopped = false;
-		role->start_typed_ns = look->now_ns;
+		role->start_typed_ns = inspection->now_ns;
 	}
 }
 
-static void answered(struct look *look, uint64_t handle, enum verdict verdict)
+static void answered(struct inspection *inspection, uint64_t handle, enum verdict verdict)
 {
-	const uint64_t self = look->player->member.self_id;
+	const uint64_t self = inspection->player->member.self_id;
 
 	for (unsigned i = 0; i < AUDIT_REQUESTS_MAX; i++) {
-		const struct audit_request *request = &look->audit->requests[i];
-		struct audit_role *role = look->audit->roles;
+		const struct audit_request *request = &inspection->audit->requests[i];
+		struct audit_role *role = inspection->audit->roles;
 
 		if (request->member != self || request->handle != handle ||
 		    request->kind != REQUEST_STOP ||
@@ -411,87 +421,87 @@ static void answered(struct look *look, uint64_t handle, enum verdict verdict)
 			continue;
 		while (role->id != request->role)
 			role++;
-		role->is_stopped =
-		    role->start_typed_ns == 0 || look->now_ns - role->start_typed_ns > CONTESTED_NS;
+		role->is_stopped = role->start_typed_ns == 0 ||
+		                   inspection->now_ns - role->start_typed_ns > CONTESTED_NS;
 	}
 }
 
 /* --- steps */
 
-static void look_at_decision(struct look *look, const struct decision *decision)
+static void inspect_decision(struct inspection *inspection, const struct decision *decision)
 {
-	const struct setup *setup = &look->player->setup;
+	const struct setup *setup = &inspection->player->setup;
 	const uint8_t r = setup_role_of(setup, decision->role);
 	struct audit_role *role =
-	    r < setup->role_count ? role_at(look->audit, &setup->roles[r]) : NULL;
+	    r < setup->role_count ? role_at(inspection->audit, &setup->roles[r]) : NULL;
 
 	if (role != NULL && decision->kind == DECISION_TAKEN)
-		taken(look, role, decision->epoch);
+		taken(inspection, role, decision->epoch);
 	/* Accept this decision as a start, since the recording of the member where `start` was
 	 * typed may be missing. */
 	if (role != NULL && decision->kind == DECISION_WANTED && decision->detail == WANTED_STARTED)
 		role->is_stopped = false;
 }
 
-static void look_at_effect(struct look *look, const struct effect *effect)
+static void inspect_effect(struct inspection *inspection, const struct effect *effect)
 {
-	const struct setup *setup = &look->player->setup;
+	const struct setup *setup = &inspection->player->setup;
 	struct audit_role *role;
 
 	if (effect->kind == EFFECT_ANSWER) {
-		answered(look, effect->as.answer.handle, effect->as.answer.answer.verdict);
+		answered(inspection, effect->as.answer.handle, effect->as.answer.answer.verdict);
 	} else if (effect->kind == EFFECT_START) {
-		role = role_at(look->audit, &setup->roles[effect->as.resources.role]);
+		role = role_at(inspection->audit, &setup->roles[effect->as.resources.role]);
 		if (role != NULL)
-			started(look, role, effect->as.resources.epoch);
+			started(inspection, role, effect->as.resources.epoch);
 	} else if (effect->kind == EFFECT_DECISION) {
-		look_at_decision(look, &effect->as.decision);
+		inspect_decision(inspection, &effect->as.decision);
 	}
 }
 
-static void look_at_step(struct look *look)
+static void inspect_step(struct inspection *inspection)
 {
-	const struct player *player = look->player;
+	const struct player *player = inspection->player;
 	const struct event *event = &player->entry.event;
 
 	if (player->effects.broken != NULL)
-		violated(look, "internal error of %s: not \"%s\"", look->audit->names[look->member],
-		         player->effects.broken);
+		violated(inspection, "internal error of %s: not \"%s\"",
+		         inspection->audit->names[inspection->member], player->effects.broken);
 	for (unsigned i = 0; i < ROLES_MAX; i++)
-		meet_rival(look, &look->audit->roles[i]);
+		meet_rival(inspection, &inspection->audit->roles[i]);
 	if (event->kind == EVENT_REQUEST)
-		typed(look, event);
+		typed(inspection, event);
 	if (event->kind == EVENT_RELEASED && event->as.resources.role < player->setup.role_count) {
 		struct audit_role *role =
-		    role_at(look->audit, &player->setup.roles[event->as.resources.role]);
+		    role_at(inspection->audit, &player->setup.roles[event->as.resources.role]);
 
 		if (role != NULL)
-			role->reigns[look->member].may_be_up = false;
+			role->reigns[inspection->member].may_be_up = false;
 	}
 	for (uint16_t i = 0; i < player->effects.count; i++)
-		look_at_effect(look, &player->effects.items[i]);
+		inspect_effect(inspection, &player->effects.items[i]);
 	for (uint8_t r = 0; r < player->setup.role_count; r++) {
-		struct audit_role *role = role_at(look->audit, &player->setup.roles[r]);
+		struct audit_role *role = role_at(inspection->audit, &player->setup.roles[r]);
 
 		if (role != NULL)
-			track_lease(look, role, r);
+			track_lease(inspection, role, r);
 	}
 }
 
-bool audit_look(struct audit *audit, const struct player *player, int64_t now_ns)
+bool audit_inspect(struct audit *audit, const struct player *player, int64_t now_ns)
 {
-	struct look look = {audit, player, member_at(audit, player), now_ns};
+	struct inspection inspection = {audit, player, member_at(audit, player), now_ns};
 	struct error error;
 
 	audit->from_ns = audit->from_ns == 0 ? now_ns : audit->from_ns;
 	audit->to_ns = now_ns;
-	if (look.member == MEMBERS_MAX)
+	if (inspection.member == MEMBERS_MAX)
 		return true;
 	if (player->entry.kind == ENTRY_IMAGE)
-		begun(&look);
+		begun(&inspection);
 	else if (player->entry.kind == ENTRY_STEP)
-		look_at_step(&look);
-	if (acknowledged_look(&audit->acknowledged, player, now_ns, &error) != CODE_OK)
-		violated(&look, "a command was lost: %s", error.text);
+		inspect_step(&inspection);
+	if (acknowledged_check(&audit->acknowledged, player, now_ns, &error) != CODE_OK)
+		violated(&inspection, "a command was lost: %s", error.text);
 	return audit->violation[0] == '\0';
 }

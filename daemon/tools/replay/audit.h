@@ -93,4 +93,4 @@ struct audit {
 
 /* Audits the player's last entry; call this after each turn. `now_ns` is on a clock that all
  * players share. Returns false on a violation, which audit->violation describes. */
-bool audit_look(struct audit *audit, const struct player *player, int64_t now_ns);
+bool audit_inspect(struct audit *audit, const struct player *player, int64_t now_ns);

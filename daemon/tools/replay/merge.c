@@ -60,7 +60,7 @@ static void note_heartbeat(struct clocks *clocks, const struct player *player)
 }
 
 /* Collects clock data from the player's last entry. Call this after each turn of each player. */
-static void clocks_look(struct clocks *clocks, const struct player *player)
+static void clocks_inspect(struct clocks *clocks, const struct player *player)
 {
 	if (player->entry.kind == ENTRY_IMAGE)
 		note_offset(clocks, player);
@@ -141,7 +141,7 @@ static enum code read_through(struct player *player, struct clocks *clocks, stru
 	while (code == CODE_OK && !player->has_ended) {
 		code = player_turn(player, error);
 		if (code == CODE_OK)
-			clocks_look(clocks, player);
+			clocks_inspect(clocks, player);
 	}
 	player->only_reads = false;
 	if (code != CODE_OK && !player->is_of_this_version)

@@ -53,7 +53,7 @@ struct incarnation {
 };
 
 struct cluster {
-	struct cluster_site *site; /* borrowed */
+	struct cluster_context *context; /* borrowed */
 	char name[NAME_BYTES];
 	struct incarnation *incarnation; /* owned */
 	struct store *store;             /* owned */
@@ -75,7 +75,7 @@ static bool restart(struct cluster *cluster);
 
 static void wake_at(struct cluster *cluster, struct instant due)
 {
-	agenda_set(&cluster->site->agenda, &cluster->deadline, due);
+	agenda_set(&cluster->context->agenda, &cluster->deadline, due);
 }
 
 /* --- effects */
@@ -111,18 +111,18 @@ static void send_to(struct cluster *cluster, uint8_t member, struct instant now)
 /* Sends the heartbeat, if one is due. */
 static void send_pages(struct cluster *cluster)
 {
-	struct cluster_site *site = cluster->site;
+	struct cluster_context *context = cluster->context;
 	struct incarnation *incarnation = cluster->incarnation;
 	const struct instant now = platform_now();
 	struct host_report own = {0};
 	struct error error;
 
 	memcpy(own.version, failoverd_version, strnlen(failoverd_version, sizeof own.version - 1));
-	while (!cluster->is_broken && member_next_page(&incarnation->member, now, &site->page)) {
-		host_fill_page(&own, &site->page);
-		if (statement_add(&incarnation->statement, &site->page, site->secret, &error) !=
-		    CODE_OK)
-			log_write(site->log, LEVEL_ERROR, "%s: a page was not sent: %s",
+	while (!cluster->is_broken && member_next_page(&incarnation->member, now, &context->page)) {
+		host_fill_page(&own, &context->page);
+		if (statement_add(&incarnation->statement, &context->page, context->secret,
+		                  &error) != CODE_OK)
+			log_write(context->log, LEVEL_ERROR, "%s: a page was not sent: %s",
 			          cluster->name, error.text);
 	}
 	if (!statement_finish(&incarnation->statement))
@@ -135,7 +135,7 @@ static void send_pages(struct cluster *cluster)
  * it. */
 static void cluster_write_state(struct cluster *cluster)
 {
-	struct durable *durable = &cluster->site->durable;
+	struct durable *durable = &cluster->context->durable;
 	const uint64_t write_seq = member_durable(&cluster->incarnation->member, durable);
 
 	store_write(cluster->store, durable, cluster->earlier_writes + write_seq);
@@ -143,20 +143,20 @@ static void cluster_write_state(struct cluster *cluster)
 
 /* Returns whether the decision is a pause that has been logged already. Every cluster notices a
  * pause of this process, but it is logged only once. */
-static bool is_logged(struct cluster_site *site, const struct decision *decision,
+static bool is_logged(struct cluster_context *context, const struct decision *decision,
                       struct instant now)
 {
 	if (decision->kind != DECISION_PAUSE_NOTICED)
 		return false;
-	if (instant_since(now, site->pause_logged_at).ns < span_ms(PAUSE_LOG_MS).ns)
+	if (instant_since(now, context->pause_logged_at).ns < span_ms(PAUSE_LOG_MS).ns)
 		return true;
-	site->pause_logged_at = now;
+	context->pause_logged_at = now;
 	return false;
 }
 
 static void apply(struct cluster *cluster)
 {
-	const struct effects *effects = &cluster->site->effects;
+	const struct effects *effects = &cluster->context->effects;
 	char text[DECISION_TEXT_BYTES];
 
 	for (uint16_t i = 0; i < effects->count; i++) {
@@ -164,12 +164,12 @@ static void apply(struct cluster *cluster)
 
 		/* A witness has nothing to start, release or fence, and takes no commands. */
 		if (effect->kind != EFFECT_DECISION ||
-		    is_logged(cluster->site, &effect->as.decision,
+		    is_logged(cluster->context, &effect->as.decision,
 		              cluster->incarnation->member.now))
 			continue;
 		decision_format(&cluster->incarnation->setup, &effect->as.decision, text,
 		                sizeof text);
-		log_write(cluster->site->log, decision_level(&effect->as.decision), "%s: %s",
+		log_write(cluster->context->log, decision_level(&effect->as.decision), "%s: %s",
 		          cluster->name, text);
 	}
 	if (effects->persist)
@@ -180,18 +180,19 @@ static void apply(struct cluster *cluster)
  * and the other clusters are not affected. */
 static void end_broken(struct cluster *cluster, enum event_kind kind)
 {
-	log_write(cluster->site->log, LEVEL_ERROR,
+	log_write(cluster->context->log, LEVEL_ERROR,
 	          "%s: internal error: after event %d not \"%s\": this member of the cluster is "
 	          "silent for %d s and restarts from its state file; please report this with "
 	          "the lines before it",
-	          cluster->name, (int)kind, cluster->site->effects.broken, RESTART_AFTER_MS / 1000);
+	          cluster->name, (int)kind, cluster->context->effects.broken,
+	          RESTART_AFTER_MS / 1000);
 	cluster->is_broken = true;
 	wake_at(cluster, instant_plus(platform_now(), span_ms(RESTART_AFTER_MS)));
 }
 
 static void step_silently(struct cluster *cluster, struct event event)
 {
-	struct effects *effects = &cluster->site->effects;
+	struct effects *effects = &cluster->context->effects;
 
 	event.behind = platform_behind();
 	event.now = platform_now();
@@ -237,7 +238,7 @@ static uint8_t member_at(const struct incarnation *incarnation, const struct soc
 static void hear_page(struct cluster *cluster, struct message *message)
 {
 	struct incarnation *incarnation = cluster->incarnation;
-	struct heartbeat *page = &cluster->site->page;
+	struct heartbeat *page = &cluster->context->page;
 	struct event event = {.kind = EVENT_HEARTBEAT};
 
 	incarnation->admission.cluster_id = member_cluster_id(&incarnation->member);
@@ -316,7 +317,7 @@ static void written(void *context, uint64_t write_seq)
 	if (write_seq <= cluster->earlier_writes || cluster->is_broken)
 		return;
 	if (cluster->is_asked_to_join &&
-	    file_path(directory, cluster->site->state_dir, cluster->name, NULL) == CODE_OK)
+	    file_path(directory, cluster->context->state_dir, cluster->name, NULL) == CODE_OK)
 		join_flag_clear(directory);
 	cluster->is_asked_to_join = false;
 	cluster->has_begun = true;
@@ -332,12 +333,12 @@ static void store_in_trouble(void *context, const struct error *error)
 		step(cluster,
 		     (struct event){.kind = EVENT_WRITES, .as.writes.disk_fails = error != NULL});
 	if (error != NULL)
-		log_write(cluster->site->log, LEVEL_ERROR,
+		log_write(cluster->context->log, LEVEL_ERROR,
 		          "%s: state: %s; retrying every second; until then this member grants no "
 		          "votes that have to be stored first",
 		          cluster->name, error->text);
 	else
-		log_write(cluster->site->log, LEVEL_INFO, "%s: state: writable again",
+		log_write(cluster->context->log, LEVEL_INFO, "%s: state: writable again",
 		          cluster->name);
 }
 
@@ -398,7 +399,7 @@ static_assert(offsetof(struct setup, roles) + sizeof(struct setup_role[ROLES_MAX
                   sizeof(struct setup),
               "what precedes the roles is all the rest");
 
-static struct incarnation *make_incarnation(const struct cluster_site *site,
+static struct incarnation *make_incarnation(const struct cluster_context *context,
                                             const struct config *config)
 {
 	const struct config_member *self = &config->members[config->setup.self];
@@ -409,7 +410,7 @@ static struct incarnation *make_incarnation(const struct cluster_site *site,
 	memcpy(&incarnation->setup, &config->setup, offsetof(struct setup, roles));
 	memcpy(incarnation->setup.roles, config->setup.roles,
 	       config->setup.role_count * sizeof config->setup.roles[0]);
-	member_keys_load(&incarnation->admission, config, site->secret);
+	member_keys_load(&incarnation->admission, config, context->secret);
 	for (uint8_t i = 0; i < config->setup.member_count; i++) {
 		const struct config_member *member = &config->members[i];
 		struct peer_place *peer = &incarnation->peers[i];
@@ -443,7 +444,7 @@ static void begin_incarnation(struct cluster *cluster, struct incarnation *incar
 
 	randombytes_buf(&seed, sizeof seed);
 	cluster->is_asked_to_join =
-	    file_path(directory, cluster->site->state_dir, cluster->name, NULL) == CODE_OK &&
+	    file_path(directory, cluster->context->state_dir, cluster->name, NULL) == CODE_OK &&
 	    join_flag_is_set(directory);
 	if (cluster->is_asked_to_join && durable != NULL)
 		durable->state_id = STATE_ID_UNKNOWN;
@@ -453,7 +454,7 @@ static void begin_incarnation(struct cluster *cluster, struct incarnation *incar
 	end_incarnation(cluster->incarnation);
 	cluster->incarnation = incarnation;
 	cluster->has_begun = cluster->is_broken = false;
-	agenda_set(&cluster->site->agenda, &cluster->deadline, INSTANT_NEVER);
+	agenda_set(&cluster->context->agenda, &cluster->deadline, INSTANT_NEVER);
 	cluster_write_state(cluster);
 	if (reserved_write != 0)
 		written(cluster, cluster->earlier_writes + reserved_write);
@@ -467,13 +468,14 @@ static enum code load_state(const struct cluster *cluster, const struct incarnat
 	    .directory = directory,
 	    .owner = {incarnation->setup.name_hash,
 	              incarnation->setup.members[incarnation->setup.self].id},
-	    .log = cluster->site->log,
+	    .log = cluster->context->log,
 	    .head = head,
 	};
-	const enum code code = file_path(directory, cluster->site->state_dir, cluster->name, error);
+	const enum code code =
+	    file_path(directory, cluster->context->state_dir, cluster->name, error);
 
 	(void)snprintf(head, sizeof head, "%s: ", cluster->name);
-	return code == CODE_OK ? state_load(&source, &cluster->site->durable, remembered, error)
+	return code == CODE_OK ? state_load(&source, &cluster->context->durable, remembered, error)
 	                       : code;
 }
 
@@ -486,14 +488,15 @@ static bool restart(struct cluster *cluster)
 	if (incarnation == NULL ||
 	    load_state(cluster, cluster->incarnation, &remembered, &error) != CODE_OK) {
 		platform_pages_return(incarnation, sizeof *incarnation);
-		log_write(cluster->site->log, LEVEL_ERROR, "%s: %s", cluster->name, error.text);
+		log_write(cluster->context->log, LEVEL_ERROR, "%s: %s", cluster->name, error.text);
 		return false;
 	}
 	incarnation->setup = cluster->incarnation->setup;
 	incarnation->admission = cluster->incarnation->admission;
 	memcpy(incarnation->peers, cluster->incarnation->peers, sizeof incarnation->peers);
 	cluster->earlier_writes += cluster->incarnation->member.write_seq;
-	begin_incarnation(cluster, incarnation, remembered ? &cluster->site->durable : NULL, NULL);
+	begin_incarnation(cluster, incarnation, remembered ? &cluster->context->durable : NULL,
+	                  NULL);
 	return true;
 }
 
@@ -503,13 +506,13 @@ static void leave_ports(struct port *ports[PATHS_MAX])
 		ports_leave(ports[i]);
 }
 
-static enum code take_ports(const struct cluster_site *site, const struct config *config,
+static enum code take_ports(const struct cluster_context *context, const struct config *config,
                             struct port *ports[PATHS_MAX], struct error *error)
 {
 	const struct config_member *self = &config->members[config->setup.self];
 
 	for (uint8_t i = 0; i < self->address_count; i++) {
-		const enum code code = ports_take(site->ports, config_local_address(self, i),
+		const enum code code = ports_take(context->ports, config_local_address(self, i),
 		                                  self->port, config->dscp, &ports[i], error);
 
 		if (code != CODE_OK)
@@ -519,14 +522,14 @@ static enum code take_ports(const struct cluster_site *site, const struct config
 }
 
 /* Acquires the sockets and tables for a configuration. On failure it keeps none of them. */
-static enum code prepare(const struct cluster_site *site, const struct config *config,
+static enum code prepare(const struct cluster_context *context, const struct config *config,
                          struct port *ports[PATHS_MAX], struct incarnation **incarnation,
                          struct error *error)
 {
-	enum code code = take_ports(site, config, ports, error);
+	enum code code = take_ports(context, config, ports, error);
 
 	if (code == CODE_OK) {
-		*incarnation = make_incarnation(site, config);
+		*incarnation = make_incarnation(context, config);
 		if (*incarnation == NULL)
 			code = error_set(error, CODE_SYSTEM, "out of memory");
 	}
@@ -549,39 +552,39 @@ static enum code open_store(struct cluster *cluster, const struct incarnation *i
 	                                  incarnation->setup.members[incarnation->setup.self].id};
 	const struct store_hooks hooks = cluster_store_hooks(cluster);
 	char directory[FILE_PATH_BYTES];
-	enum code code = file_path(directory, cluster->site->state_dir, cluster->name, error);
+	enum code code = file_path(directory, cluster->context->state_dir, cluster->name, error);
 
 	if (code == CODE_OK)
 		code = file_make_directory(directory, 0700, error);
-	return code == CODE_OK ? store_open(&cluster->store, cluster->site->loop, directory, &owner,
-	                                    &hooks, error)
+	return code == CODE_OK ? store_open(&cluster->store, cluster->context->loop, directory,
+	                                    &owner, &hooks, error)
 	                       : code;
 }
 
 static enum code open_parts(struct cluster *cluster, const struct incarnation *incarnation,
                             struct error *error)
 {
-	enum code code = agenda_add(&cluster->site->agenda, &cluster->deadline, error);
+	enum code code = agenda_add(&cluster->context->agenda, &cluster->deadline, error);
 
 	if (code != CODE_OK)
 		return code;
 	cluster->deadline.context = cluster;
 	code = open_store(cluster, incarnation, error);
 	if (code != CODE_OK)
-		agenda_remove(&cluster->site->agenda, &cluster->deadline);
+		agenda_remove(&cluster->context->agenda, &cluster->deadline);
 	return code;
 }
 
-static bool is_closing(const struct cluster_site *site, const char *name)
+static bool is_closing(const struct cluster_context *context, const char *name)
 {
-	const struct cluster *cluster = site->closing;
+	const struct cluster *cluster = context->closing;
 
 	while (cluster != NULL && strcmp(cluster->name, name) != 0)
 		cluster = cluster->next;
 	return cluster != NULL;
 }
 
-enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
+enum code cluster_open(struct cluster **cluster, struct cluster_context *context,
                        const struct config *config, struct error *error)
 {
 	struct cluster *made = calloc(1, sizeof *made);
@@ -592,14 +595,14 @@ enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
 
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	if (is_closing(site, config->cluster)) {
+	if (is_closing(context, config->cluster)) {
 		free(made);
-		site->is_awaited = true;
+		context->is_awaited = true;
 		return error_set(error, CODE_TIMEOUT, "its earlier state is still being written");
 	}
-	made->site = site;
+	made->context = context;
 	memcpy(made->name, config->cluster, sizeof made->name);
-	code = prepare(site, config, ports, &incarnation, error);
+	code = prepare(context, config, ports, &incarnation, error);
 	if (code != CODE_OK) {
 		free(made);
 		return code;
@@ -614,7 +617,7 @@ enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
 		return code;
 	}
 	use_ports(made, config, ports);
-	begin_incarnation(made, incarnation, remembered ? &site->durable : NULL, NULL);
+	begin_incarnation(made, incarnation, remembered ? &context->durable : NULL, NULL);
 	*cluster = made;
 	return CODE_OK;
 }
@@ -625,12 +628,12 @@ enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
 static enum code take_over(const struct cluster *cluster, const struct incarnation *next,
                            bool *remembered, struct error *error)
 {
-	struct cluster_site *site = cluster->site;
+	struct cluster_context *context = cluster->context;
 
 	if (cluster->is_broken)
 		return load_state(cluster, next, remembered, error);
-	(void)member_durable(&cluster->incarnation->member, &site->durable);
-	member_keep(&cluster->incarnation->member, &site->kept);
+	(void)member_durable(&cluster->incarnation->member, &context->durable);
+	member_keep(&cluster->incarnation->member, &context->kept);
 	*remembered = true;
 	return CODE_OK;
 }
@@ -655,7 +658,7 @@ static enum code may_change(const struct cluster *cluster, const struct config *
 		    error, CODE_UNSUPPORTED,
 		    "this host is witness %s there, and a new name would be a different voter: "
 		    "keep the name, or remove the file and %s/%s first",
-		    was->name, cluster->site->state_dir, cluster->name);
+		    was->name, cluster->context->state_dir, cluster->name);
 	return trouble == NULL
 	           ? CODE_OK
 	           : error_set(error, CODE_SYSTEM,
@@ -664,7 +667,7 @@ static enum code may_change(const struct cluster *cluster, const struct config *
 
 enum code cluster_change(struct cluster *cluster, const struct config *config, struct error *error)
 {
-	struct cluster_site *site = cluster->site;
+	struct cluster_context *context = cluster->context;
 	struct port *ports[PATHS_MAX] = {NULL};
 	struct incarnation *incarnation = NULL;
 	bool remembered = false;
@@ -674,7 +677,7 @@ enum code cluster_change(struct cluster *cluster, const struct config *config, s
 		return CODE_OK;
 	code = may_change(cluster, config, error);
 	if (code == CODE_OK)
-		code = prepare(site, config, ports, &incarnation, error);
+		code = prepare(context, config, ports, &incarnation, error);
 	if (code != CODE_OK)
 		return code;
 	code = take_over(cluster, incarnation, &remembered, error);
@@ -688,34 +691,34 @@ enum code cluster_change(struct cluster *cluster, const struct config *config, s
 	leave_ports(cluster->ports);
 	use_ports(cluster, config, ports);
 	cluster->earlier_writes += cluster->incarnation->member.write_seq;
-	begin_incarnation(cluster, incarnation, remembered ? &site->durable : NULL,
-	                  cluster->is_broken ? NULL : &site->kept);
+	begin_incarnation(cluster, incarnation, remembered ? &context->durable : NULL,
+	                  cluster->is_broken ? NULL : &context->kept);
 	return CODE_OK;
 }
 
-static void store_closed(void *context)
+static void store_closed(void *data)
 {
-	struct cluster *cluster = context;
-	struct cluster_site *site = cluster->site;
-	struct cluster **place = &site->closing;
+	struct cluster *cluster = data;
+	struct cluster_context *context = cluster->context;
+	struct cluster **place = &context->closing;
 
 	while (*place != cluster)
 		place = &(*place)->next;
 	*place = cluster->next;
 	end_incarnation(cluster->incarnation);
 	free(cluster);
-	if (!site->is_awaited)
+	if (!context->is_awaited)
 		return;
-	site->is_awaited = false;
-	site->awaited_closed(site->context);
+	context->is_awaited = false;
+	context->awaited_closed(context->context);
 }
 
 void cluster_close(struct cluster *cluster)
 {
 	leave_ports(cluster->ports);
-	cluster->next = cluster->site->closing;
-	cluster->site->closing = cluster;
-	agenda_remove(&cluster->site->agenda, &cluster->deadline);
+	cluster->next = cluster->context->closing;
+	cluster->context->closing = cluster;
+	agenda_remove(&cluster->context->agenda, &cluster->deadline);
 	store_close(cluster->store, store_closed, cluster);
 }
 

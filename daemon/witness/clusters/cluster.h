@@ -28,7 +28,7 @@ struct log;
 struct ports;
 
 /* What all clusters share. Borrowed until the loop has ended. */
-struct cluster_site {
+struct cluster_context {
 	uv_loop_t *loop;
 	struct log *log;
 	struct ports *ports;
@@ -52,13 +52,13 @@ struct cluster_site {
 };
 
 struct cluster;
-struct cluster_site;
+struct cluster_context;
 struct port;
 
 /* Opens a cluster, which starts voting once its state is on disk. Blocks to read the state.
  * `config`, whose setup.self is a witness, is not needed afterwards. Returns CODE_TIMEOUT if an
  * earlier cluster of this name is still closing; retry after site->awaited_closed. */
-enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
+enum code cluster_open(struct cluster **cluster, struct cluster_context *context,
                        const struct config *config, struct error *error);
 
 /* Applies a new configuration of the same cluster; votes and promises remain. On failure nothing
@@ -91,7 +91,7 @@ struct cluster_sources {
 };
 struct cluster_sources cluster_sources(const struct cluster *cluster);
 
-struct cluster_site;
+struct cluster_context;
 struct port;
 
 /* --- the clusters by the id in their datagrams */

@@ -77,7 +77,7 @@ struct clusters {
 	struct public_key public;
 	struct secret_key *secret; /* owned, in locked memory */
 	struct log *log;           /* owned */
-	struct cluster_site site;
+	struct cluster_context context;
 	uv_loop_t loop;
 	bool is_open;  /* the loop is initialized */
 	bool is_ready; /* every configuration file has been read once */
@@ -140,7 +140,7 @@ static enum code begin_cluster(struct clusters *witness, struct file *file, stru
 		    error, CODE_EXISTS,
 		    "the name %s has the same hash as that of another cluster here: rename it",
 		    config->cluster);
-	code = cluster_open(&made, &witness->site, config, error);
+	code = cluster_open(&made, &witness->context, config, error);
 	if (code != CODE_OK)
 		return code;
 	code = table_add(&witness->table, id, made, error);
@@ -300,7 +300,7 @@ static enum code open_parts(struct clusters *witness, struct error *error)
 		                          HOST_STOP | HOST_INTERRUPT | HOST_RELOAD, asked, witness,
 		                          error);
 	if (code == CODE_OK)
-		code = ports_open(&witness->site.ports, &witness->loop, &ports, error);
+		code = ports_open(&witness->context.ports, &witness->loop, &ports, error);
 	if (code == CODE_OK)
 		code = config_dir_open(&witness->files, &witness->loop, settings->directory, &files,
 		                       error);
@@ -321,13 +321,13 @@ static enum code open_loop(struct clusters *witness, struct error *error)
 	(void)uv_timer_init(&witness->loop, &witness->last_words);
 	witness->alive.data = witness;
 	(void)uv_timer_start(&witness->alive, show_alive, 0, ALIVE_MS);
-	agenda_open(&witness->site.agenda, &witness->loop, cluster_wake);
-	witness->site.loop = &witness->loop;
-	witness->site.log = witness->log;
-	witness->site.secret = witness->secret;
-	witness->site.state_dir = witness->settings.state_dir;
-	witness->site.context = witness;
-	witness->site.awaited_closed = awaited_closed;
+	agenda_open(&witness->context.agenda, &witness->loop, cluster_wake);
+	witness->context.loop = &witness->loop;
+	witness->context.log = witness->log;
+	witness->context.secret = witness->secret;
+	witness->context.state_dir = witness->settings.state_dir;
+	witness->context.context = witness;
+	witness->context.awaited_closed = awaited_closed;
 	return open_parts(witness, error);
 }
 
@@ -368,7 +368,7 @@ static void close_loop(struct clusters *witness)
 	config_dir_close(&witness->files);
 	for (size_t i = 0; i < witness->table.count; i++)
 		cluster_close(witness->table.rows[i].cluster);
-	agenda_close(&witness->site.agenda);
+	agenda_close(&witness->context.agenda);
 	host_requests_close(witness->requests);
 	realtime_close(&witness->realtime);
 	uv_close((uv_handle_t *)&witness->alive, NULL);
@@ -378,7 +378,7 @@ static void close_loop(struct clusters *witness)
 	while (uv_run(&witness->loop, UV_RUN_DEFAULT) != 0)
 		;
 	(void)uv_loop_close(&witness->loop);
-	ports_free(witness->site.ports);
+	ports_free(witness->context.ports);
 	table_free(&witness->table);
 }
 

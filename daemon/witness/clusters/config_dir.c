@@ -74,7 +74,7 @@ static struct file *take(struct config_dir *files, const char *name)
 	return file;
 }
 
-static void look_at(struct config_dir *files, const char *name)
+static void inspect(struct config_dir *files, const char *name)
 {
 	char path[FILE_PATH_BYTES];
 	struct file *file;
@@ -160,7 +160,7 @@ enum code config_dir_scan(struct config_dir *files, struct error *error)
 		files->items[i]->is_there = false;
 	while (uv_fs_scandir_next(&request, &entry) != UV_EOF) {
 		if (is_configuration(entry.name))
-			look_at(files, entry.name);
+			inspect(files, entry.name);
 	}
 	uv_fs_req_cleanup(&request);
 	forget_gone(files);

@@ -50,7 +50,7 @@ static void fitness(void *context, uint8_t role, enum fitness_source source, con
 static void looked(void *context)
 {
 	struct scene *scene = context;
-	scene->gated_news += gated_roles_look(&scene->gated, &scene->keeper);
+	scene->gated_news += gated_roles_recheck(&scene->gated, &scene->keeper);
 }
 
 static void open_keeper(struct scene *scene)
@@ -311,19 +311,19 @@ static void lack(struct scene *scene)
 }
 
 /* What the child found, which has no privileges and cannot be checked from inside. */
-static int in_child(struct scene *scene, int (*look)(struct scene *scene))
+static int in_child(struct scene *scene, int (*recheck)(struct scene *scene))
 {
 	int status = 0;
 	pid_t pid = fork();
 	if (pid == 0) {
 		lack(scene);
-		_exit(look(scene));
+		_exit(recheck(scene));
 	}
 	ck_assert_int_eq(waitpid(pid, &status, 0), pid);
 	return status;
 }
 
-static int look_at_required(struct scene *scene)
+static int inspect_required(struct scene *scene)
 {
 	static const char begin[] = "the packet gate is required: ";
 	return scene->told == ROLES && strncmp(scene->why[0], begin, sizeof begin - 1) == 0 &&
@@ -332,7 +332,7 @@ static int look_at_required(struct scene *scene)
 	           : 1;
 }
 
-static int look_at_auto(struct scene *scene)
+static int inspect_auto(struct scene *scene)
 {
 	struct gatekeeper_view view;
 	bool has_address = gatekeeper_view(&scene->keeper, 0, &view);
@@ -344,7 +344,7 @@ static int look_at_auto(struct scene *scene)
 START_TEST(without_a_gate_that_is_required_roles_with_addresses_are_unfit)
 {
 	struct scene *scene = enter(USE_REQUIRED);
-	ck_assert_int_eq(in_child(scene, look_at_required), 0);
+	ck_assert_int_eq(in_child(scene, inspect_required), 0);
 	open_keeper(scene);
 	ck_assert_uint_eq(scene->told, ROLES);
 	ck_assert_str_eq(scene->why[0], "");
@@ -355,7 +355,7 @@ END_TEST
 START_TEST(without_a_gate_that_is_not_required_roles_are_fit)
 {
 	struct scene *scene = enter(USE_AUTO);
-	ck_assert_int_eq(in_child(scene, look_at_auto), 0);
+	ck_assert_int_eq(in_child(scene, inspect_auto), 0);
 	leave(scene);
 }
 END_TEST
@@ -393,8 +393,8 @@ END_TEST
 static void look_now(struct scene *scene)
 {
 	do
-		scene->keeper.look.timer_cb(&scene->keeper.look);
-	while (uv_timer_get_due_in(&scene->keeper.look) < 1000);
+		scene->keeper.recheck.timer_cb(&scene->keeper.recheck);
+	while (uv_timer_get_due_in(&scene->keeper.recheck) < 1000);
 }
 
 /* A directory is in the place of the file that would keep the gate there. */
@@ -424,15 +424,15 @@ END_TEST
 START_TEST(a_gate_that_is_detached_is_put_back_soon_while_a_gated_role_is_held)
 {
 	struct scene *scene = enter(USE_AUTO);
-	const uv_timer_t *look = &scene->keeper.look;
+	const uv_timer_t *recheck = &scene->keeper.recheck;
 	char path[HOME_BYTES];
 	scene->config.setup.roles[0].is_gated = true;
 	open_keeper(scene);
 	hold(scene, 1, 60000);
 	look_now(scene);
-	ck_assert_uint_gt(uv_timer_get_due_in(look), 1000);
+	ck_assert_uint_gt(uv_timer_get_due_in(recheck), 1000);
 	hold(scene, 0, 60000);
-	ck_assert_uint_le(uv_timer_get_due_in(look), 1000);
+	ck_assert_uint_le(uv_timer_get_due_in(recheck), 1000);
 	path_of_link(scene, "left0", path);
 	ck_assert_int_eq(unlink(path), 0);
 	/* The kernel detaches the old link a little later, and takes no second one until then. */
@@ -441,7 +441,7 @@ START_TEST(a_gate_that_is_detached_is_put_back_soon_while_a_gated_role_is_held)
 		look_now(scene);
 	while (!is_covered(scene, "left0") && instant_before(platform_now(), until));
 	ck_assert(is_covered(scene, "left0"));
-	ck_assert_uint_le(uv_timer_get_due_in(look), 1000);
+	ck_assert_uint_le(uv_timer_get_due_in(recheck), 1000);
 	leave(scene);
 }
 END_TEST

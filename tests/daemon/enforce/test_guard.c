@@ -72,7 +72,7 @@ static void hang_with_something_new(const char *directory, struct guard_channel 
 {
 	struct shared_memory *memory = map(directory);
 	const struct ledger_entry sleeper = new_sleeper();
-	while (atomic_load(&memory->guard_looks_at) <
+	while (atomic_load(&memory->guard_recheck_at) <
 	       instant_plus(platform_now(), span_ms(LEASE_MS + LATE_MS)).ns)
 		(void)poll(NULL, 0, 1);
 	struct instant end = instant_plus(platform_now(), span_ms(LEASE_MS));

@@ -41,8 +41,8 @@ static enum code act(const char *what, struct error *error)
 	return CODE_OK;
 }
 
-enum code platform_watchdog_look(const char *path, struct watchdog_facts *facts,
-                                 struct error *error)
+enum code platform_watchdog_query(const char *path, struct watchdog_facts *facts,
+                                  struct error *error)
 {
 	(void)path;
 	(void)error;

@@ -51,53 +51,53 @@ static void teardown(void)
 	ck_assert_int_eq(rmdir(place), 0);
 }
 
-static const uint8_t *digest_of(struct match_look *look)
+static const uint8_t *digest_of(struct match_sample *sample)
 {
-	match_look_at(look);
-	ck_assert_msg(look->content.state == MATCH_READ, "%s", look->content.problem);
-	return look->content.digest;
+	match_take_sample(sample);
+	ck_assert_msg(sample->content.state == MATCH_READ, "%s", sample->content.problem);
+	return sample->content.digest;
 }
 
 START_TEST(a_changed_file_has_another_digest_until_it_is_changed_back)
 {
 	struct config_match match = {0};
-	struct match_look look = {.match = &match};
+	struct match_sample sample = {.match = &match};
 	uint8_t before[CONTENT_BYTES];
 	(void)snprintf(match.file, sizeof match.file, "%s", path_of("a.conf"));
-	match_look_at(&look);
-	ck_assert_int_eq(look.content.state, MATCH_MISSING);
-	ck_assert_ptr_nonnull(strstr(look.content.problem, "a.conf"));
+	match_take_sample(&sample);
+	ck_assert_int_eq(sample.content.state, MATCH_MISSING);
+	ck_assert_ptr_nonnull(strstr(sample.content.problem, "a.conf"));
 	write_file("a.conf", "one");
-	memcpy(before, digest_of(&look), sizeof before);
+	memcpy(before, digest_of(&sample), sizeof before);
 	/* At once and with as many bytes: the times may be the same. */
 	write_file("a.conf", "two");
-	ck_assert_mem_ne(digest_of(&look), before, sizeof before);
+	ck_assert_mem_ne(digest_of(&sample), before, sizeof before);
 	write_file("a.conf", "one");
-	ck_assert_mem_eq(digest_of(&look), before, sizeof before);
+	ck_assert_mem_eq(digest_of(&sample), before, sizeof before);
 }
 END_TEST
 
 START_TEST(of_a_glob_names_and_contents_count)
 {
 	struct config_match match = {0};
-	struct match_look look = {.match = &match};
+	struct match_sample sample = {.match = &match};
 	uint8_t both[CONTENT_BYTES];
 	(void)snprintf(match.glob, sizeof match.glob, "%s", path_of("*.c?nf"));
-	match_look_at(&look);
-	ck_assert_int_eq(look.content.state, MATCH_MISSING);
+	match_take_sample(&sample);
+	ck_assert_int_eq(sample.content.state, MATCH_MISSING);
 	write_file("a.conf", "one");
 	write_file("b.conf", "two");
-	memcpy(both, digest_of(&look), sizeof both);
+	memcpy(both, digest_of(&sample), sizeof both);
 	write_file("a.txt", "no matter");
 	write_file(".c.conf", "likewise");
 	ck_assert_int_eq(mkdir(path_of("dir.conf"), 0700), 0);
-	ck_assert_mem_eq(digest_of(&look), both, sizeof both);
+	ck_assert_mem_eq(digest_of(&sample), both, sizeof both);
 	write_file("a.conf", "two");
 	write_file("b.conf", "one");
-	ck_assert_mem_ne(digest_of(&look), both, sizeof both);
+	ck_assert_mem_ne(digest_of(&sample), both, sizeof both);
 	write_file("a.conf", "one");
 	ck_assert_int_eq(remove(path_of("b.conf")), 0);
-	ck_assert_mem_ne(digest_of(&look), both, sizeof both);
+	ck_assert_mem_ne(digest_of(&sample), both, sizeof both);
 }
 END_TEST
 

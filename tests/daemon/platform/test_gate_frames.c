@@ -119,7 +119,7 @@ START_TEST(a_host_without_a_claim_forwards_what_is_for_the_owner_and_comes_from_
 		length = net_fixture_receive(far, frame, sizeof frame);
 	while (length > 0 && memcmp(frame, owner, sizeof owner) != 0);
 	ck_assert_uint_gt(length, 0);
-	net_fixture_station("near0", router);
+	net_fixture_mac("near0", router);
 	const struct frame back = frame_datagram(router, four, "10.9.0.2");
 	net_fixture_send("far0", back.bytes, back.length);
 	struct instant when;
@@ -138,18 +138,18 @@ START_TEST(a_closed_host_neither_announces_nor_probes_nor_sends_from_the_address
 {
 	struct gate_fixture lab;
 	struct gate *gate = gate_fixture_stand(&lab, _i);
-	const uint8_t station[6] = {2, 0, 0, 0, 0, 3};
+	const uint8_t mac[6] = {2, 0, 0, 0, 0, 3};
 	const struct frame claims[] = {
 	    gateframe_arp(1, four, four),
 	    gateframe_arp(2, four, four),
 	    gateframe_arp(1, four, "10.9.0.3"),
 	    gateframe_arp(1, "0.0.0.0", four),
-	    frame_datagram(station, four, "10.9.0.3"),
+	    frame_datagram(mac, four, "10.9.0.3"),
 	    gateframe_advertisement(six, six),
 	    gateframe_advertisement("fd00:9::1", six),
 	    gateframe_solicitation(six, "fd00:9::3"),
 	    gateframe_solicitation("::", six),
-	    frame_datagram(station, six, "fd00:9::3"),
+	    frame_datagram(mac, six, "fd00:9::3"),
 	};
 	for (size_t i = 0; i < sizeof claims / sizeof claims[0]; i++) {
 		gate_pass(gate, GATELAB_SLOT);
@@ -176,14 +176,14 @@ static void reach_owner(int way, bool has_claim)
 {
 	struct gate_fixture lab;
 	struct gate *gate = gate_fixture_stand(&lab, way);
-	const uint8_t station[6] = {2, 0, 0, 0, 0, 3};
+	const uint8_t mac[6] = {2, 0, 0, 0, 0, 3};
 	const struct network_address own = gate_fixture_address("10.9.0.1"),
 				     own_six = gate_fixture_address("fd00:9::1");
 	const struct frame questions[] = {
 	    gateframe_arp(1, "10.9.0.1", four),
-	    frame_datagram(station, "10.9.0.1", four),
+	    frame_datagram(mac, "10.9.0.1", four),
 	    gateframe_solicitation("fd00:9::1", six),
-	    frame_datagram(station, "fd00:9::1", six),
+	    frame_datagram(mac, "fd00:9::1", six),
 	};
 	const struct frame from_there = gateframe_arp(1, four, "10.9.0.1"),
 			   from_there_six = gateframe_solicitation(six, "fd00:9::1");

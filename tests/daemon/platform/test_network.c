@@ -310,8 +310,8 @@ START_TEST(an_ipv4_address_is_announced_as_request_and_as_reply)
 {
 	struct network *network = open_lab();
 	struct network_address address = address_on_left("10.9.0.100/24");
-	uint8_t frame[256], station[6];
-	net_fixture_station("left0", station);
+	uint8_t frame[256], mac[6];
+	net_fixture_mac("left0", mac);
 	address_must_add(network, &address);
 	int ear = net_fixture_listen("right0");
 	ck_assert_int_eq(network_announce(network, &address, NULL), CODE_OK);
@@ -320,9 +320,9 @@ START_TEST(an_ipv4_address_is_announced_as_request_and_as_reply)
 			ck_assert_uint_ge(net_fixture_receive(ear, frame, sizeof frame), 42);
 		while (frame[12] != 0x08 || frame[13] != 0x06);
 		ck_assert_mem_eq(frame, "\xff\xff\xff\xff\xff\xff", 6);
-		ck_assert_mem_eq(frame + 6, station, 6);
+		ck_assert_mem_eq(frame + 6, mac, 6);
 		ck_assert_uint_eq(frame[21], operation);
-		ck_assert_mem_eq(frame + 22, station, 6);
+		ck_assert_mem_eq(frame + 22, mac, 6);
 		ck_assert_mem_eq(frame + 28, address.address.bytes, 4);
 		ck_assert_mem_eq(frame + 38, address.address.bytes, 4);
 	}
@@ -346,7 +346,7 @@ START_TEST(another_station_that_only_answers_is_found_with_the_announcement)
 	struct network_address address = address_on_left(texts[_i]);
 	uint8_t expected[6];
 	struct rival_fixture ear;
-	net_fixture_station("right0", expected);
+	net_fixture_mac("right0", expected);
 	int host = net_fixture_part(have_silently);
 	address_must_add(network, &address);
 	rival_fixture_open(&ear, network, &address);
@@ -357,7 +357,7 @@ START_TEST(another_station_that_only_answers_is_found_with_the_announcement)
 		heard = rival_fixture_hears(&ear, PATIENCE_MS / 2);
 	}
 	ck_assert(heard);
-	ck_assert_mem_eq(ear.station, expected, 6);
+	ck_assert_mem_eq(ear.mac, expected, 6);
 	net_fixture_switch_off(host);
 	rival_fixture_close(&ear);
 	network_close(network);
@@ -398,8 +398,8 @@ START_TEST(an_ipv6_address_is_announced_to_all_nodes_and_all_routers)
 	static const uint8_t groups[] = {1, 2}, flags[] = {0x20, 0x00};
 	struct network *network = open_lab();
 	struct network_address address = address_on_left("fd00:9::100/64");
-	uint8_t frame[256], station[6];
-	net_fixture_station("left0", station);
+	uint8_t frame[256], mac[6];
+	net_fixture_mac("left0", mac);
 	address_must_add(network, &address);
 	int ear = net_fixture_listen("right0");
 	ck_assert_int_eq(network_announce(network, &address, NULL), CODE_OK);
@@ -417,7 +417,7 @@ START_TEST(an_ipv6_address_is_announced_to_all_nodes_and_all_routers)
 		                  flags[i]); /* never Solicited, and a host is no router */
 		ck_assert_mem_eq(frame + 62, address.address.bytes, 16);
 		ck_assert_mem_eq(frame + 78, "\2\1", 2);
-		ck_assert_mem_eq(frame + 80, station, 6);
+		ck_assert_mem_eq(frame + 80, mac, 6);
 	}
 	close(ear);
 	network_close(network);
@@ -457,7 +457,7 @@ START_TEST(another_station_that_claims_the_address_is_heard)
 	};
 	net_fixture_send("right0", frame, sizeof frame);
 	ck_assert(rival_fixture_hears(&ear, PATIENCE_MS));
-	ck_assert_mem_eq(ear.station, frame + 6, 6);
+	ck_assert_mem_eq(ear.mac, frame + 6, 6);
 	frame[31] = 101; /* another address */
 	net_fixture_send("right0", frame, sizeof frame);
 	ck_assert(!rival_fixture_hears(&ear, SILENCE_MS));
@@ -472,7 +472,7 @@ START_TEST(another_station_that_claims_the_address_is_heard)
 		is_heard = rival_fixture_hears(&ear, SILENCE_MS);
 	}
 	ck_assert(is_heard);
-	net_fixture_station("left0", frame + 22); /* an echo of its own */
+	net_fixture_mac("left0", frame + 22); /* an echo of its own */
 	net_fixture_send("right0", frame, sizeof frame);
 	ck_assert(!rival_fixture_hears(&ear, SILENCE_MS));
 	ck_assert_int_eq(network_announce(network, &address, NULL), CODE_OK);
@@ -506,10 +506,10 @@ START_TEST(another_station_that_advertises_the_ipv6_address_is_heard)
 	struct network *other_network = NULL; /* each fixture has a loop of its own */
 	ck_assert_int_eq(network_open_unsubscribed(&other_network, NULL), CODE_OK);
 	rival_fixture_open(&other_ear, other_network, &other);
-	net_fixture_station("right0", expected);
+	net_fixture_mac("right0", expected);
 	int host = net_fixture_part(advertise_neighbour);
 	ck_assert(rival_fixture_hears(&ear, PATIENCE_MS));
-	ck_assert_mem_eq(ear.station, expected, 6);
+	ck_assert_mem_eq(ear.mac, expected, 6);
 	ck_assert(!rival_fixture_hears(&other_ear, SILENCE_MS));
 	net_fixture_switch_off(host);
 	rival_fixture_close(&ear);

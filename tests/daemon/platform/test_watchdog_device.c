@@ -26,7 +26,7 @@ START_TEST(what_is_no_watchdog_is_reported)
 {
 	struct watchdog_facts facts = {.identity = "untouched"};
 	struct error error;
-	ck_assert_int_eq(platform_watchdog_look(strangers[_i].path, &facts, &error),
+	ck_assert_int_eq(platform_watchdog_query(strangers[_i].path, &facts, &error),
 	                 strangers[_i].code);
 	ck_assert_msg(strstr(error.text, strangers[_i].says) != NULL, "%s", error.text);
 	ck_assert_str_eq(facts.identity, "untouched");

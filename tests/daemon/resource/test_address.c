@@ -295,7 +295,7 @@ START_TEST(an_interface_that_answers_for_no_role_says_by_which_setting)
 		ck_assert_int_eq(network_answers(network, &address, why), CODE_OK);
 	}
 	struct network_address apart = address;
-	apart.station[0] = 2;
+	apart.mac[0] = 2;
 	ck_assert_int_eq(network_answers(network, &apart, why), CODE_UNSUPPORTED);
 	net_fixture_ip("address del 10.9.0.1/24 dev left0");
 	set_ignored("left0", 2);

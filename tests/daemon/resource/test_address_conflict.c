@@ -8,7 +8,7 @@
 
 #include "tests/suite.h"
 
-static const uint8_t OTHER[STATION_BYTES] = {2, 0, 0x5e, 0, 0x53, 1};
+static const uint8_t OTHER[MAC_ADDRESS_BYTES] = {2, 0, 0x5e, 0, 0x53, 1};
 
 static struct instant at_s(int64_t seconds)
 {
@@ -18,10 +18,10 @@ static struct instant at_s(int64_t seconds)
 START_TEST(the_first_sign_is_answered_at_once)
 {
 	struct address_conflict conflict = {0};
-	char text[STATION_TEXT_BYTES];
+	char text[MAC_TEXT_BYTES];
 	ck_assert(address_conflict_count(&conflict, OTHER, at_s(7)));
 	ck_assert_uint_eq(conflict.signs, 1);
-	station_format(conflict.station, text);
+	mac_format(conflict.mac, text);
 	ck_assert_str_eq(text, "02:00:5e:00:53:01");
 }
 END_TEST

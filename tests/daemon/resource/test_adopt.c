@@ -289,10 +289,10 @@ START_TEST(a_process_with_another_command_is_asked_to_end_and_started_anew)
 END_TEST
 
 /* As if it had been started under another epoch, and never been released. */
-static enum code age(void *context, const char *name, const struct leftover *leftover,
+static enum code age(void *context, const char *name, const struct run_record *record,
                      struct error *error)
 {
-	struct leftover older = *leftover;
+	struct run_record older = *record;
 	if (!run_record_has_name(name, "process", "old"))
 		return CODE_OK;
 	older.epoch += 5;

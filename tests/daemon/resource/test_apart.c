@@ -17,8 +17,8 @@
 
 enum { ANSWER_BYTES = 512 };
 
-static const uint8_t FIRST[STATION_BYTES] = {2, 0x10, 0x20, 0x30, 0x40, 0x50};
-static const uint8_t SECOND[STATION_BYTES] = {2, 0x10, 0x20, 0x30, 0x40, 0x51};
+static const uint8_t FIRST[MAC_ADDRESS_BYTES] = {2, 0x10, 0x20, 0x30, 0x40, 0x50};
+static const uint8_t SECOND[MAC_ADDRESS_BYTES] = {2, 0x10, 0x20, 0x30, 0x40, 0x51};
 
 static struct network *open_lab(void)
 {
@@ -30,12 +30,12 @@ static struct network *open_lab(void)
 	return network;
 }
 
-static struct network_address apart(const char *text, uint16_t vlan, const uint8_t *station)
+static struct network_address apart(const char *text, uint16_t vlan, const uint8_t *mac)
 {
 	struct network_address address = {.interface = "left0", .vlan = vlan};
 	ck_assert_int_eq(value_network(text, &address.address, &address.prefix, NULL), CODE_OK);
-	if (station != NULL)
-		memcpy(address.station, station, sizeof address.station);
+	if (mac != NULL)
+		memcpy(address.mac, mac, sizeof address.mac);
 	return address;
 }
 
@@ -64,22 +64,22 @@ static void must_clear(struct network *network, const struct network_address *ad
 
 /* A neighbour asks for the address: how many stations answer, and the last that does. */
 static unsigned ask(const char *from, const struct network_address *address,
-                    uint8_t station[STATION_BYTES])
+                    uint8_t mac[MAC_ADDRESS_BYTES])
 {
-	uint8_t asker[STATION_BYTES], frame[ANSWER_BYTES];
+	uint8_t asker[MAC_ADDRESS_BYTES], frame[ANSWER_BYTES];
 	char text[ADDRESS_TEXT_BYTES];
 	struct question question;
 	uint32_t number;
 	unsigned count = 0;
 	size_t length;
 	address_format(&address->address, text);
-	net_fixture_station(from, asker);
+	net_fixture_mac(from, asker);
 	ck_assert(question_init(&question, text, asker));
 	length = question_frame(&question, 1, frame);
 	int fd = net_fixture_listen(from);
 	net_fixture_send(from, frame, length);
 	while ((length = net_fixture_receive(fd, frame, sizeof frame)) > 0)
-		if (question_answered(&question, frame, length, &number, station))
+		if (question_answered(&question, frame, length, &number, mac))
 			count++;
 	close(fd);
 	return count;
@@ -93,17 +93,17 @@ START_TEST(neighbours_hear_the_station_of_the_address_and_no_other)
 	const struct network_address address = apart(families[_i], 0, FIRST);
 	const struct network_address host =
 	    apart(_i == 0 ? "10.9.0.1/24" : "fd00:9::1/64", 0, NULL);
-	uint8_t station[STATION_BYTES];
+	uint8_t mac[MAC_ADDRESS_BYTES];
 	address_must_add(network, &address);
 	address_must_add(network, &address);
 	ck_assert(stands(network, &address));
-	ck_assert_uint_eq(ask("right0", &address, station), 1);
-	ck_assert_mem_eq(station, FIRST, sizeof station);
+	ck_assert_uint_eq(ask("right0", &address, mac), 1);
+	ck_assert_mem_eq(mac, FIRST, sizeof mac);
 	/* Nor does that station speak for the host. */
-	ck_assert_uint_eq(ask("right0", &host, station), 1);
-	ck_assert_mem_ne(station, FIRST, sizeof station);
+	ck_assert_uint_eq(ask("right0", &host, mac), 1);
+	ck_assert_mem_ne(mac, FIRST, sizeof mac);
 	must_remove(network, &address);
-	ck_assert_uint_eq(ask("right0", &address, station), 0);
+	ck_assert_uint_eq(ask("right0", &address, mac), 0);
 	must_remove(network, &address);
 	network_close(network);
 }
@@ -226,16 +226,16 @@ START_TEST(a_vlan_is_there_as_long_as_one_address_needs_it)
 		return;
 	const struct network_address plain = apart("10.7.0.100/24", 7, NULL);
 	const struct network_address own = apart("10.7.0.101/24", 7, SECOND);
-	uint8_t station[STATION_BYTES];
+	uint8_t mac[MAC_ADDRESS_BYTES];
 	address_must_add(network, &plain);
 	address_must_add(network, &own);
 	net_fixture_ip("link add link right0 name right0.7 type vlan id 7");
 	net_fixture_ip("link set right0.7 up");
 	ck_assert(stands(network, &plain) && stands(network, &own));
 	ck_assert(net_fixture_ip_says("-d link show left0.7", "vlan protocol 802.1Q id 7"));
-	ck_assert_uint_eq(ask("right0.7", &plain, station), 1);
-	ck_assert_uint_eq(ask("right0.7", &own, station), 1);
-	ck_assert_mem_eq(station, SECOND, sizeof station);
+	ck_assert_uint_eq(ask("right0.7", &plain, mac), 1);
+	ck_assert_uint_eq(ask("right0.7", &own, mac), 1);
+	ck_assert_mem_eq(mac, SECOND, sizeof mac);
 	must_clear(network, &plain);
 	ck_assert(stands(network, &own));
 	must_clear(network, &own);

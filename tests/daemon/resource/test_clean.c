@@ -172,10 +172,10 @@ START_TEST(a_stop_that_the_file_does_not_confirm_runs_as_who_could_write_its_rec
 }
 END_TEST
 
-static enum code age(void *context, const char *name, const struct leftover *leftover,
+static enum code age(void *context, const char *name, const struct run_record *record,
                      struct error *error)
 {
-	struct leftover older = *leftover;
+	struct run_record older = *record;
 	(void)name;
 	older.boot.bytes[0] ^= 1;
 	return run_record_write(context, "script", &older, error);
@@ -224,10 +224,10 @@ START_TEST(an_agent_is_called_and_understood_as_when_it_was_started)
 }
 END_TEST
 
-static enum code change_type(void *context, const char *name, const struct leftover *leftover,
+static enum code change_type(void *context, const char *name, const struct run_record *record,
                              struct error *error)
 {
-	struct leftover newer = *leftover;
+	struct run_record newer = *record;
 	(void)name;
 	snprintf(newer.type, sizeof newer.type, "vip");
 	return run_record_write(context, "script", &newer, error);
@@ -251,11 +251,11 @@ START_TEST(a_script_of_a_type_that_is_none_is_not_stopped)
 }
 END_TEST
 
-static enum code rename_record(void *context, const char *name, const struct leftover *leftover,
+static enum code rename_record(void *context, const char *name, const struct run_record *record,
                                struct error *error)
 {
 	file_remove_in(context, name);
-	return run_record_write(context, "unheard-of", leftover, error);
+	return run_record_write(context, "unheard-of", record, error);
 }
 
 /* After a downgrade: a newer version may have kinds of resources that this one has not. */
@@ -264,22 +264,20 @@ START_TEST(a_record_that_no_kind_knows_is_an_error_until_the_next_boot)
 	net_fixture_enter();
 	struct stage *stage = stage_new();
 	struct error error = {.text = ""};
-	struct leftover leftover;
+	struct run_record record;
 	char report[STAGE_REPORT_BYTES];
 	stage_script(stage, 0, "fs", "/bin/true", "/bin/false");
 	leave_behind(stage);
-	ck_assert_int_eq(run_record_find(stage->directory, "script", "fs", &leftover, NULL),
-	                 CODE_OK);
+	ck_assert_int_eq(run_record_find(stage->directory, "script", "fs", &record, NULL), CODE_OK);
 	ck_assert_int_eq(
 	    run_records_read(stage->directory, rename_record, stage->directory, &error), CODE_OK);
 	ck_assert_int_eq(stage_clean(stage, NULL, report, &error), CODE_DAMAGED);
 	ck_assert_ptr_nonnull(strstr(error.text, "left.unheard-of.fs"));
 	ck_assert_ptr_nonnull(strstr(error.text, "stop resource fs on this host by hand"));
-	leftover.boot.bytes[0] ^= 1;
-	ck_assert_int_eq(run_record_write(stage->directory, "unheard-of", &leftover, NULL),
-	                 CODE_OK);
+	record.boot.bytes[0] ^= 1;
+	ck_assert_int_eq(run_record_write(stage->directory, "unheard-of", &record, NULL), CODE_OK);
 	ck_assert_msg(stage_clean(stage, NULL, report, &error) == CODE_OK, "%s", error.text);
-	ck_assert_int_eq(run_record_find(stage->directory, "unheard-of", "fs", &leftover, NULL),
+	ck_assert_int_eq(run_record_find(stage->directory, "unheard-of", "fs", &record, NULL),
 	                 CODE_NOT_FOUND);
 	finish(stage);
 }

@@ -21,20 +21,20 @@ enum { FOUND_MAX = 8 };
 
 struct found {
 	unsigned count;
-	char names[FOUND_MAX][LEFTOVER_NAME_BYTES];
-	struct leftover items[FOUND_MAX];
+	char names[FOUND_MAX][RECORD_NAME_BYTES];
+	struct run_record items[FOUND_MAX];
 	bool forgets;
 	const char *directory;
 };
 
-static enum code collect(void *context, const char *name, const struct leftover *leftover,
+static enum code collect(void *context, const char *name, const struct run_record *record,
                          struct error *error)
 {
 	struct found *found = context;
 	(void)error;
 	ck_assert_uint_lt(found->count, FOUND_MAX);
-	snprintf(found->names[found->count], LEFTOVER_NAME_BYTES, "%s", name);
-	found->items[found->count++] = *leftover;
+	snprintf(found->names[found->count], RECORD_NAME_BYTES, "%s", name);
+	found->items[found->count++] = *record;
 	if (found->forgets)
 		file_remove_in(found->directory, name);
 	return CODE_OK;
@@ -47,37 +47,36 @@ static void make_directory(char directory[64])
 }
 
 /* Every byte is set, so that every byte must come back. */
-static struct leftover sample(void)
+static struct run_record sample(void)
 {
-	struct leftover leftover;
-	memset(&leftover, 0, sizeof leftover);
-	leftover.kind = LEFTOVER_SCRIPT;
-	snprintf(leftover.resource, sizeof leftover.resource, "db.main@1");
-	snprintf(leftover.role, sizeof leftover.role, "ledger");
-	leftover.epoch = 1234567890123;
-	memset(leftover.boot.bytes, 0xa5, sizeof leftover.boot.bytes);
-	leftover.child.pid = 4711;
-	leftover.child.started = 98765;
-	snprintf(leftover.child.group, sizeof leftover.child.group, "/sys/fs/cgroup/a b%%c\nd");
-	ck_assert_int_eq(value_network("10.9.0.100/24", &leftover.address.address,
-	                               &leftover.address.prefix, NULL),
-	                 CODE_OK);
-	snprintf(leftover.address.interface, sizeof leftover.address.interface, "eth0");
-	ck_assert_int_eq(value_command("/bin/sh -c 'exit 0' ''", &leftover.stop, NULL), CODE_OK);
+	struct run_record record;
+	memset(&record, 0, sizeof record);
+	record.kind = RECORD_SCRIPT;
+	snprintf(record.resource, sizeof record.resource, "db.main@1");
+	snprintf(record.role, sizeof record.role, "ledger");
+	record.epoch = 1234567890123;
+	memset(record.boot.bytes, 0xa5, sizeof record.boot.bytes);
+	record.child.pid = 4711;
+	record.child.started = 98765;
+	snprintf(record.child.group, sizeof record.child.group, "/sys/fs/cgroup/a b%%c\nd");
+	ck_assert_int_eq(
+	    value_network("10.9.0.100/24", &record.address.address, &record.address.prefix, NULL),
+	    CODE_OK);
+	snprintf(record.address.interface, sizeof record.address.interface, "eth0");
+	ck_assert_int_eq(value_command("/bin/sh -c 'exit 0' ''", &record.stop, NULL), CODE_OK);
 	struct error doubt;
 	ck_assert_int_eq(
-	    value_environment("A=1 'B=two words' C=", &leftover.environment, &doubt, NULL),
-	    CODE_OK);
-	leftover.stop_timeout = span_ms(30000);
-	snprintf(leftover.user, sizeof leftover.user, "postgres");
-	snprintf(leftover.directory, sizeof leftover.directory, "/var/lib/\xc3\xa4");
-	return leftover;
+	    value_environment("A=1 'B=two words' C=", &record.environment, &doubt, NULL), CODE_OK);
+	record.stop_timeout = span_ms(30000);
+	snprintf(record.user, sizeof record.user, "postgres");
+	snprintf(record.directory, sizeof record.directory, "/var/lib/\xc3\xa4");
+	return record;
 }
 
-static void write_sample(const char *directory, const char *what, const struct leftover *leftover)
+static void write_sample(const char *directory, const char *what, const struct run_record *record)
 {
 	struct error error;
-	enum code code = run_record_write(directory, what, leftover, &error);
+	enum code code = run_record_write(directory, what, record, &error);
 	ck_assert_msg(code == CODE_OK, "%s", error.text);
 }
 
@@ -94,7 +93,7 @@ START_TEST(what_was_written_comes_back_whole)
 {
 	char directory[64];
 	struct found found = {.count = 0};
-	struct leftover written = sample();
+	struct run_record written = sample();
 	make_directory(directory);
 	write_sample(directory, "script", &written);
 	read_all(directory, &found);
@@ -110,7 +109,7 @@ START_TEST(what_stands_behind_the_end_of_a_text_is_not_written)
 {
 	char directory[64];
 	struct found found = {.count = 0};
-	struct leftover written = sample(), expected = sample();
+	struct run_record written = sample(), expected = sample();
 	make_directory(directory);
 	memset(written.child.group + strlen(written.child.group) + 1, 0x5a, 64);
 	write_sample(directory, "script", &written);
@@ -125,7 +124,7 @@ START_TEST(a_later_record_of_the_same_task_replaces_the_earlier)
 {
 	char directory[64];
 	struct found found = {.count = 0, .forgets = true};
-	struct leftover written = sample();
+	struct run_record written = sample();
 	make_directory(directory);
 	write_sample(directory, "start", &written);
 	write_sample(directory, "stop", &written);
@@ -151,7 +150,7 @@ END_TEST
 START_TEST(a_record_that_cannot_be_written_is_an_error_that_says_what_to_do)
 {
 	struct error error;
-	struct leftover written = sample();
+	struct run_record written = sample();
 	ck_assert_int_eq(
 	    run_record_write("/tmp/failoverd-no-such-directory", "start", &written, &error),
 	    CODE_SYSTEM);
@@ -179,7 +178,7 @@ START_TEST(a_record_cut_short_is_damaged_and_named)
 {
 	char directory[64], path[128], text[8192];
 	struct found found = {.count = 0};
-	struct leftover written = sample();
+	struct run_record written = sample();
 	struct error error;
 	make_directory(directory);
 	write_sample(directory, "script", &written);
@@ -211,7 +210,7 @@ static unsigned count_words(const struct command *command)
 START_TEST(a_record_with_a_changed_byte_is_refused_or_sound)
 {
 	char directory[64], path[128], text[8192];
-	struct leftover written = sample();
+	struct run_record written = sample();
 	struct error error;
 	make_directory(directory);
 	write_sample(directory, "script", &written);
@@ -225,7 +224,7 @@ START_TEST(a_record_with_a_changed_byte_is_refused_or_sound)
 			text[i] = changes[j];
 			write_file(path, text, length);
 			if (run_records_read(directory, collect, &found, &error) == CODE_OK) {
-				ck_assert_uint_lt(found.items[0].kind, LEFTOVER_KINDS);
+				ck_assert_uint_lt(found.items[0].kind, RECORD_KINDS);
 				ck_assert_uint_le(found.items[0].stop.length, CONFIG_COMMAND_BYTES);
 				ck_assert_uint_eq(count_words(&found.items[0].stop),
 				                  found.items[0].stop.word_count);
@@ -244,7 +243,7 @@ END_TEST
 START_TEST(a_record_that_cannot_be_used_as_it_is_is_refused)
 {
 	char text[RECORD_BYTES];
-	struct leftover read, records[4] = {sample(), sample(), sample(), sample()};
+	struct run_record read, records[4] = {sample(), sample(), sample(), sample()};
 	snprintf(records[1].resource, sizeof records[1].resource, "../../etc/passwd");
 	snprintf(records[2].role, sizeof records[2].role, "a/b");
 	records[3].environment.word_count++;
@@ -275,12 +274,12 @@ START_TEST(other_files_of_the_directory_are_left_alone)
 END_TEST
 
 static enum code collect_and_remove_both(void *context, const char *name,
-                                         const struct leftover *leftover, struct error *error)
+                                         const struct run_record *record, struct error *error)
 {
 	const struct found *found = context;
-	run_record_remove(found->directory, "script", leftover->resource);
-	run_record_remove(found->directory, "process", leftover->resource);
-	return collect(context, name, leftover, error);
+	run_record_remove(found->directory, "script", record->resource);
+	run_record_remove(found->directory, "process", record->resource);
+	return collect(context, name, record, error);
 }
 
 /* As when a status command ends while `reload` reads the records. */
@@ -288,7 +287,7 @@ START_TEST(a_record_that_is_removed_during_the_scan_is_left_out)
 {
 	char directory[64];
 	struct found found = {.directory = directory};
-	const struct leftover written = sample();
+	const struct run_record written = sample();
 	struct error error;
 	make_directory(directory);
 	write_sample(directory, "script", &written);

@@ -28,16 +28,15 @@ static struct stage *open_lab(void)
  * reply. */
 static unsigned count_announcements(int ear)
 {
-	uint8_t frame[256], station[6];
+	uint8_t frame[256], mac[6];
 	unsigned count = 0;
-	net_fixture_station("left0", station);
+	net_fixture_mac("left0", mac);
 	for (;;) {
 		ssize_t length = recv(ear, frame, sizeof frame, MSG_DONTWAIT);
 		if (length < 0)
 			return count;
 		count += length >= 42 && frame[12] == 8 && frame[13] == 6 && frame[21] == 1 &&
-		         memcmp(frame + 28, frame + 38, 4) == 0 &&
-		         memcmp(frame + 6, station, 6) == 0;
+		         memcmp(frame + 28, frame + 38, 4) == 0 && memcmp(frame + 6, mac, 6) == 0;
 	}
 }
 
@@ -167,9 +166,9 @@ START_TEST(a_rival_is_answered_by_a_burst_and_never_by_a_storm)
 	/* At most a burst a second, of which three fall into its first second. */
 	ck_assert_uint_le(count, 3 * (1 + (uv_hrtime() - begin) / 900000000));
 	struct address_conflict conflict = stage_view(stage, "ip").conflict;
-	char station[STATION_TEXT_BYTES];
-	station_format(conflict.station, station);
-	ck_assert_str_eq(station, "02:02:03:04:05:06");
+	char mac[MAC_TEXT_BYTES];
+	mac_format(conflict.mac, mac);
+	ck_assert_str_eq(mac, "02:02:03:04:05:06");
 	ck_assert_uint_ge(conflict.signs, 10);
 	ck_assert_uint_le(conflict.signs, 50);
 	stage_release(stage, 0, 1, false);

@@ -13,7 +13,7 @@
 
 enum { ROUNDS = 20 };
 
-static const uint8_t station[STATION_BYTES] = {2, 0x10, 0x20, 0x30, 0x40, 0x50};
+static const uint8_t mac[MAC_ADDRESS_BYTES] = {2, 0x10, 0x20, 0x30, 0x40, 0x50};
 static const char NAME[] = "vip-20304050";
 
 static struct stage *open_lab(void)
@@ -22,7 +22,7 @@ static struct stage *open_lab(void)
 	struct stage *stage = stage_new();
 	struct config_resource *ip = stage_vip(stage, 0, "ip", "10.9.0.100/24");
 	ip->mac_is_virtual = true;
-	memcpy(ip->station, station, sizeof ip->station);
+	memcpy(ip->mac, mac, sizeof ip->mac);
 	stage_open(stage);
 	return stage;
 }

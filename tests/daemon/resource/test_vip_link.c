@@ -138,7 +138,7 @@ START_TEST(a_role_whose_interface_becomes_a_part_of_a_bridge_is_not_possible_her
 END_TEST
 
 /* Requests of gratuitous ARP from this link address, within a second. */
-static bool is_announced_from(struct stage *stage, int ear, const uint8_t station[6])
+static bool is_announced_from(struct stage *stage, int ear, const uint8_t mac[6])
 {
 	uint8_t frame[256];
 	for (int i = 0; i < 1500; i++) {
@@ -147,7 +147,7 @@ static bool is_announced_from(struct stage *stage, int ear, const uint8_t statio
 		while ((length = recv(ear, frame, sizeof frame, MSG_DONTWAIT)) >= 0)
 			if (length >= 42 && frame[12] == 8 && frame[13] == 6 &&
 			    memcmp(frame + 28, frame + 38, 4) == 0 &&
-			    memcmp(frame + 22, station, 6) == 0)
+			    memcmp(frame + 22, mac, 6) == 0)
 				return true;
 	}
 	return false;
@@ -155,13 +155,13 @@ static bool is_announced_from(struct stage *stage, int ear, const uint8_t statio
 
 START_TEST(another_link_address_is_announced)
 {
-	static const uint8_t station[6] = {2, 0, 0, 0, 0, 0x99};
+	static const uint8_t mac[6] = {2, 0, 0, 0, 0, 0x99};
 	struct stage *stage = open_lab();
 	stage_start(stage, 0, 1);
 	stage_for(stage, 100);
 	int ear = net_fixture_listen("right0");
 	net_fixture_ip("link set left0 address 02:00:00:00:00:99");
-	ck_assert(is_announced_from(stage, ear, station));
+	ck_assert(is_announced_from(stage, ear, mac));
 	ck_assert(stage_logged(stage, "interface left0 has changed; announcing 10.9.0.100 again"));
 	ck_assert_uint_eq(stage_view(stage, "ip").restarts, 0);
 	stage_release(stage, 0, 1, false);

@@ -21,7 +21,7 @@ struct scene {
 static bool step(struct scene *scene, unsigned member)
 {
 	scene->now_ns += span_ms(2 * LEASE_MS).ns;
-	return audit_look(&scene->audit, &scene->players[member], scene->now_ns);
+	return audit_inspect(&scene->audit, &scene->players[member], scene->now_ns);
 }
 
 /* Typed on alpha, about web or beta. Both members have the outcome; only alpha was looked at. */

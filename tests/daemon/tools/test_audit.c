@@ -26,7 +26,7 @@ static bool step(struct scene *scene, unsigned member, int64_t ms, enum event_ki
 	player->entry.event.kind = kind;
 	if (kind == EVENT_GATES)
 		gated_hear(&player->member, 0);
-	const bool is_kept = audit_look(&scene->audit, player, span_ms(ms).ns);
+	const bool is_kept = audit_inspect(&scene->audit, player, span_ms(ms).ns);
 	player->effects.count = 0;
 	return is_kept;
 }

@@ -35,7 +35,7 @@ struct knocker {
 	int wire, timer, stop; /* owned */
 	struct sockaddr_ll interface;
 	struct address address;
-	uint8_t station[ETH_ALEN];
+	uint8_t mac[ETH_ALEN];
 	double wall_ahead_s; /* of CLOCK_BOOTTIME */
 	unsigned long asked, answered[QUESTIONS];
 	double last[QUESTIONS]; /* CLOCK_BOOTTIME in seconds; 0: never */
@@ -67,14 +67,14 @@ static double arrival_s(const struct knocker *knocker, struct msghdr *message)
 	return now_s(CLOCK_BOOTTIME);
 }
 
-static bool read_station(const char *text, uint8_t station[ETH_ALEN])
+static bool read_mac(const char *text, uint8_t mac[ETH_ALEN])
 {
 	unsigned part[ETH_ALEN];
 	if (sscanf(text, "%2x:%2x:%2x:%2x:%2x:%2x", &part[0], &part[1], &part[2], &part[3],
 	           &part[4], &part[5]) != ETH_ALEN)
 		return false;
 	for (int i = 0; i < ETH_ALEN; i++)
-		station[i] = (uint8_t)part[i];
+		mac[i] = (uint8_t)part[i];
 	return true;
 }
 
@@ -120,7 +120,7 @@ static void ask(struct knocker *knocker)
 	knocker->asked++;
 	for (int i = 0; i < QUESTIONS; i++) {
 		struct frame frame =
-		    frame_question((enum question)i, knocker->station, &knocker->address);
+		    frame_question((enum question)i, knocker->mac, &knocker->address);
 		(void)sendto(knocker->wire, frame.bytes, frame.length, 0,
 		             (const struct sockaddr *)&knocker->interface,
 		             sizeof knocker->interface);
@@ -142,7 +142,7 @@ static void listen_once(struct knocker *knocker)
 			continue;
 		if (got < 0)
 			return;
-		if (got < ETH_HLEN || memcmp(frame + ETH_ALEN, knocker->station, ETH_ALEN) != 0)
+		if (got < ETH_HLEN || memcmp(frame + ETH_ALEN, knocker->mac, ETH_ALEN) != 0)
 			continue;
 		for (int i = 0; i < QUESTIONS; i++) {
 			if (!frame_is_answer(frame, (size_t)got, (enum question)i,
@@ -167,7 +167,7 @@ int main(int argc, char **argv)
 {
 	struct knocker knocker = {.wire = -1};
 	if (argc != 4 || !read_address(argv[1], &knocker.address) ||
-	    !read_station(argv[2], knocker.station)) {
+	    !read_mac(argv[2], knocker.mac)) {
 		(void)fputs("usage: knocker ADDRESS STATION INTERFACE\n", stderr);
 		return 2;
 	}

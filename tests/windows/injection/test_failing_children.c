@@ -188,7 +188,7 @@ START_TEST(a_protected_process_with_the_number_of_a_child_is_not_that_child)
 	    _i == 0 ? "D:(A;;0x101000;;;WD)" : "D:(D;;0x1fffff;;;WD)", SDDL_REVISION_1, &rights,
 	    NULL));
 	ck_assert(SetKernelObjectSecurity(act.child->process, DACL_SECURITY_INFORMATION, rights));
-	ck_assert(guard_host_strike(&earlier, NULL));
+	ck_assert(guard_host_try_kill(&earlier, NULL));
 	LocalFree(rights);
 	finish(&act);
 }

@@ -93,16 +93,16 @@ START_TEST(a_file_of_the_run_directory_is_gone_only_if_it_was_removed)
 	(void)platform_file_remove(memory);
 	ck_assert_int_eq(_close(platform_file_make(memory, 0600)), 0);
 	ck_assert_int_eq(run_directory_open(&directory, &settings, NULL), CODE_OK);
-	const uv_timer_cb look = directory.look.timer_cb;
+	const uv_timer_cb recheck = directory.recheck.timer_cb;
 	while (sweep_next()) {
 		sweep_begin();
-		look(&directory.look);
+		recheck(&directory.recheck);
 		sweep_end();
 		sweep_expect(!is_lost, "the file counts as gone");
 		is_lost = false;
 	}
 	ck_assert(DeleteFileA(memory) && RemoveDirectoryA(settings.path));
-	look(&directory.look);
+	recheck(&directory.recheck);
 	ck_assert(is_lost);
 	run_directory_close(&directory);
 }

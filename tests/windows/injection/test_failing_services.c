@@ -104,7 +104,7 @@ static enum code look(bool is_spared, struct service_view *view, struct error *e
 	if (code == CODE_OK && is_spared)
 		service_spare(manager);
 	if (code == CODE_OK)
-		code = service_look(manager, view, error);
+		code = service_query(manager, view, error);
 	service_manager_close(manager);
 	return code;
 }
@@ -169,7 +169,7 @@ START_TEST(the_guard_kills_a_service_or_names_the_cause)
 		bool is_down = false;
 		sweep_begin();
 		while (!is_down && error.code == CODE_OK && instant_before(platform_now(), end))
-			is_down = service_strike(UNITS[0], (struct service_mark){0}, &error);
+			is_down = service_try_kill(UNITS[0], (struct service_mark){0}, &error);
 		sweep_end();
 		sweep_expect(is_down ? !process_runs(process) : sweep_is_named(error.text),
 		             is_down ? "it still runs" : error.text);

@@ -5,7 +5,7 @@
  */
 #include "tests/windows/stand_ins/habits.h"
 
-enum { LOOK_MS = 20 };
+enum { POLL_MS = 20 };
 
 static BOOL WINAPI create_process(const wchar_t *program, wchar_t *line,
                                   SECURITY_ATTRIBUTES *process_rights,
@@ -14,7 +14,7 @@ static BOOL WINAPI create_process(const wchar_t *program, wchar_t *line,
                                   STARTUPINFOW *startup, PROCESS_INFORMATION *made)
 {
 	while (GetFileAttributesA("C:\\lab\\stalled") != INVALID_FILE_ATTRIBUTES)
-		Sleep(LOOK_MS);
+		Sleep(POLL_MS);
 	return CreateProcessW(program, line, process_rights, thread_rights, inherits, flags,
 	                      environment, directory, startup, made);
 }

@@ -2,7 +2,7 @@
 /*
  * Kills orphaned processes, and defines the parts for the processes of hooks and probes.
  */
-#include "daemon/resource/leftover.h"
+#include "daemon/resource/orphan.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -18,50 +18,50 @@ void clean_report(const struct cleaning *cleaning, const char *resource, const c
 	cleaning->asked->report(cleaning->asked->context, line);
 }
 
-enum code clean_child(const struct cleaning *cleaning, const struct leftover *leftover,
+enum code clean_child(const struct cleaning *cleaning, const struct run_record *record,
                       struct error *error)
 {
 	char mark[LEDGER_MARK_BYTES], detail[LINE_BYTES];
-	ledger_mark(mark, leftover->resource);
+	ledger_mark(mark, record->resource);
 	bool was_there = false;
-	enum code code = platform_child_end(&leftover->child, mark, KILL_LIMIT, &was_there, error);
+	enum code code = platform_child_end(&record->child, mark, KILL_LIMIT, &was_there, error);
 	if (code != CODE_OK)
-		return error_wrap(error, "resource %s", leftover->resource);
+		return error_wrap(error, "resource %s", record->resource);
 	if (!was_there)
 		return CODE_OK;
-	snprintf(detail, sizeof detail, "process %lld: killed", (long long)leftover->child.pid);
-	clean_report(cleaning, leftover->resource, detail);
+	snprintf(detail, sizeof detail, "process %lld: killed", (long long)record->child.pid);
+	clean_report(cleaning, record->resource, detail);
 	return CODE_OK;
 }
 
 /* A process that hangs on a dead disk must neither delay nor stop the daemon. */
-enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *leftover,
+enum code clean_quietly(const struct cleaning *cleaning, const struct run_record *record,
                         struct error *error)
 {
 	char mark[LEDGER_MARK_BYTES];
 	bool was_there = false;
-	ledger_mark(mark, leftover->resource);
+	ledger_mark(mark, record->resource);
 	if (cleaning->asked->adopted == NULL)
-		return platform_child_end(&leftover->child, mark, KILL_LIMIT, &was_there, error) ==
+		return platform_child_end(&record->child, mark, KILL_LIMIT, &was_there, error) ==
 		               CODE_OK
 		           ? CODE_OK
-		           : error_wrap(error, "resource %s", leftover->resource);
-	(void)platform_child_end(&leftover->child, mark, GLANCE_LIMIT, &was_there, error);
+		           : error_wrap(error, "resource %s", record->resource);
+	(void)platform_child_end(&record->child, mark, GLANCE_LIMIT, &was_there, error);
 	return CODE_OK;
 }
 
 /* Kills an orphaned `after-stop` without waiting long, because it may run beside the next owner. If
  * it hangs on a dead disk, it must not keep this daemon from renewing the leases of other roles. */
-static enum code clean_after_stop(const struct cleaning *cleaning, const struct leftover *leftover,
+static enum code clean_after_stop(const struct cleaning *cleaning, const struct run_record *record,
                                   struct error *error)
 {
 	char mark[LEDGER_MARK_BYTES];
 	bool was_there = false;
-	ledger_mark(mark, leftover->resource);
-	if (platform_child_end(&leftover->child, mark, GLANCE_LIMIT, &was_there, error) != CODE_OK)
-		clean_report(cleaning, leftover->resource, "a process: killed, and not gone yet");
+	ledger_mark(mark, record->resource);
+	if (platform_child_end(&record->child, mark, GLANCE_LIMIT, &was_there, error) != CODE_OK)
+		clean_report(cleaning, record->resource, "a process: killed, and not gone yet");
 	else if (was_there)
-		clean_report(cleaning, leftover->resource, "a process: killed");
+		clean_report(cleaning, record->resource, "a process: killed");
 	return CODE_OK;
 }
 

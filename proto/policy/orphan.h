@@ -9,4 +9,4 @@
 
 /* Returns true if this node has to wait for another member's orphaned resources before it requests
  * votes for role `r` of its setup. If so, the step wakes up when the report expires. */
-bool leftover_hinders(struct step *step, uint8_t r);
+bool orphan_blocks_start(struct step *step, uint8_t r);

@@ -32,11 +32,11 @@ struct run_records;
 struct cleaning {
 	const struct cleanup_options *asked;
 	const struct config *config;
-	struct resource_site site; /* has no event loop and no log */
-	enum leftover_kind kind;   /* the kind of run record that the current pass handles */
-	bool is_everywhere;        /* the current pass handles resources that run everywhere */
-	bool is_last;              /* the current pass handles the parts that need no lease */
-	unsigned kinds[2]; /* one bit for each kind of record seen; indexed by is_everywhere */
+	struct resource_context context; /* has no event loop and no log */
+	enum run_record_kind kind;       /* the kind of run record that the current pass handles */
+	bool is_everywhere; /* the current pass handles resources that run everywhere */
+	bool is_last;       /* the current pass handles the parts that need no lease */
+	unsigned kinds[2];  /* one bit for each kind of record seen; indexed by is_everywhere */
 	/* why the last run record that had to stay could not go; CODE_OK if none had to */
 	struct error doubt;
 	struct run_records *scripts; /* the scripts that the current pass has found; borrowed */
@@ -55,9 +55,9 @@ void clean_report(const struct cleaning *cleaning, const char *resource, const c
 
 /* The `end` function for parts that are processes: kills the recorded process and its
  * descendants. */
-enum code clean_child(const struct cleaning *cleaning, const struct leftover *leftover,
+enum code clean_child(const struct cleaning *cleaning, const struct run_record *record,
                       struct error *error);
 /* Like clean_child, but without a report. Meant for monitoring commands, one of which is nearly
  * always running. */
-enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *leftover,
+enum code clean_quietly(const struct cleaning *cleaning, const struct run_record *record,
                         struct error *error);

@@ -3,7 +3,7 @@
  * Finds orphaned resources in the reports of other members. Believing such a report gives its
  * sender neither a vote nor an epoch. A liar can only keep a role down, as it can with `stop`.
  */
-#include "proto/policy/leftover.h"
+#include "proto/policy/orphan.h"
 
 #include "proto/state/peers.h"
 
@@ -28,7 +28,7 @@ static bool is_stopping_without_claim(struct step *step, uint8_t r, uint8_t p)
 /* Returns true if member `p` may run an orphan of role `r` that it cannot name. A member without
  * room for the orphan's role can only report that it has a stray. That stray may belong to any role
  * that has had an owner, and that the member's file seems to lack. */
-static bool has_unnamed_leftover(struct step *step, uint8_t r, uint8_t p)
+static bool has_unnamed_orphan(struct step *step, uint8_t r, uint8_t p)
 {
 	const struct member *m = step->m;
 	const struct peer *peer = &m->peers[p];
@@ -40,7 +40,7 @@ static bool has_unnamed_leftover(struct step *step, uint8_t r, uint8_t p)
 	return !has_role && !step_reached(step, peer->fresh_until);
 }
 
-bool leftover_hinders(struct step *step, uint8_t r)
+bool orphan_blocks_start(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	const struct role *role = &m->roles[r];
@@ -50,7 +50,7 @@ bool leftover_hinders(struct step *step, uint8_t r)
 		return false;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (p != m->setup->self && !m->peers[p].leaving &&
-		    (is_stopping_without_claim(step, r, p) || has_unnamed_leftover(step, r, p)))
+		    (is_stopping_without_claim(step, r, p) || has_unnamed_orphan(step, r, p)))
 			return true;
 	return false;
 }
