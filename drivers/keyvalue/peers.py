@@ -144,6 +144,6 @@ class Primary:
         readable = own[1] if own[0] == theirs[0] else (7, 2) if own[0] == "valkey" else (0, 0)
         if theirs[1] > readable:
             raise Failure(
-                "%s has %s %s.%s, whose data %s %s.%s cannot read: install the same here"
+                "%s has %s %s.%s, whose data %s %s.%s cannot read: install that version here"
                 % (self.node, theirs[0], *theirs[1], own[0], *own[1])
             )

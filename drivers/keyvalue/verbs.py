@@ -174,7 +174,7 @@ class Copy:
         except Failure:
             raise Failure(
                 f"the server on port {self.settings.port} has lost its files, and cannot "
-                "save: end it by hand"
+                "save: stop it by hand"
             ) from None
         wait(lambda: not self.stranger())
 

@@ -173,7 +173,7 @@ class Agent:
             await asyncio.sleep(RETRY_S)
 
     async def open_tunnel(self) -> None:
-        """Anew if it has ended, or the addresses or the secret have changed."""
+        """Starts stunnel, or restarts it if it has exited or the addresses or secret changed."""
         wanted = programs.server_settings(), programs.key()
         if wanted != self.tunnel_made or not self.tunnel or self.tunnel.done():
             await end(self.tunnel)
@@ -184,7 +184,7 @@ class Agent:
     # --- The verbs
 
     async def obey(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        """A request is a verb and the driver's variables. The answer is a status, or a failure."""
+        """Answers a request, which is a verb and its variables, with a status or a failure."""
         verb, *variables = os.fsdecode(await reader.read()).split("\0")
         self.check_place()
         try:
@@ -327,7 +327,7 @@ class Agent:
             task.add_done_callback(self.connections.discard)
 
     async def serve(self, connection: socket.socket) -> None:
-        """A connection that stunnel has authenticated: from an agent, or from its rsync."""
+        """Serves a connection that stunnel has authenticated, from an agent or its rsync."""
         with connection, contextlib.suppress(Failure, OSError, ValueError):
             connection.settimeout(replica.ANSWER_S)
             if not await asyncio.to_thread(programs.is_from_node, connection):

@@ -143,7 +143,7 @@ def server_settings() -> str:
 async def running(
     command: list[str], descriptors: list[int], **options: "Any"
 ) -> "AsyncIterator[asyncio.subprocess.Process]":
-    """The program and its children end with the block, and also if this process is killed."""
+    """Runs a program that is killed, with its children, when the block or this process ends."""
     child = await asyncio.create_subprocess_exec(
         find("setpriv"),
         "--pdeathsig",
@@ -177,7 +177,7 @@ async def listen() -> None:
 async def connected(
     path: tuple[str, str],
 ) -> "AsyncIterator[tuple[asyncio.StreamReader, asyncio.StreamWriter]]":
-    """A reader and a writer for the agent at the end of that path."""
+    """Connects to the agent at the other end of `path`, and yields a reader and a writer."""
     with contextlib.ExitStack() as stack:
         ours, theirs = map(stack.enter_context, socket.socketpair())
         async with running(*tunnel(stack, client_settings(path)), stdin=theirs, stdout=theirs):
@@ -264,7 +264,7 @@ async def changed_directories(output: asyncio.StreamReader) -> set[bytes]:
 
 
 async def first_error(output: asyncio.StreamReader) -> str:
-    """A file that has vanished is only a warning, and never the reason for a failure."""
+    """Returns rsync's first error, skipping the warnings about files that have vanished."""
     while (line := await output.readline()).startswith((b"file has van", b"directory has van")):
         pass
     while await output.read(4096):
@@ -281,9 +281,9 @@ def sync_all(directories: set[bytes]) -> None:
 async def fetch_files(
     source: "Source", replaced: str, suffix: str = "", is_thorough: bool = False
 ) -> bool:
-    """One pass, which is on disk afterwards. Returns whether it changed anything.
+    """Runs one rsync pass, and flushes it to disk. Returns whether it changed anything.
 
-    What it replaces or deletes goes to the directory `replaced`.
+    Files that the pass replaces or deletes go to the directory `replaced`.
     """
     node, term = source.node, source.term
     await asyncio.to_thread(shutil.rmtree, TEMPORARY, ignore_errors=True)

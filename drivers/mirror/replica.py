@@ -41,7 +41,7 @@ def interval() -> float:
 async def expect(
     reader: asyncio.StreamReader, word: str, count: int, timeout: "float | None"
 ) -> list[str]:
-    """The rest of a line that begins with `word`."""
+    """Reads a line that begins with `word`, and returns its other words."""
     try:
         line = await asyncio.wait_for(reader.readline(), timeout)
     except (asyncio.TimeoutError, ValueError, ConnectionError):
@@ -78,7 +78,7 @@ class Source:
         return not mark.is_dirty and (mark.term == self.term or is_former)
 
     async def next_pass(self) -> int:
-        """Its position."""
+        """Waits until the primary announces a pass, and returns the position of that pass."""
         return int(*await self.expect("pass", 1, interval() + ANSWER_S))
 
     def confirm(self, position: int, has_changed: bool) -> None:
@@ -105,7 +105,7 @@ async def source_at(node: str, data_id: str) -> "AsyncIterator[Source]":
 
 
 async def fetch(source: Source) -> bool:
-    """An ordinary pass. Returns whether it changed anything."""
+    """Runs an ordinary pass. Returns whether it changed anything."""
     has_changed = await programs.fetch_files(source, REPLACED)
     # If all files vanished at once, keep them aside: that is more likely an accident than intended.
     if has_changed and not has_files() and os.path.isdir(REPLACED) and os.listdir(REPLACED):
@@ -117,7 +117,7 @@ async def fetch(source: Source) -> bool:
 async def rebuild(
     node: str, data_id: str, former: "Mark | None", stop: "Callable[[], None]"
 ) -> None:
-    """`former` is the mark that the directory has; `stop` ends the agent."""
+    """Copies the directory from `node`. `former` is its current mark; `stop` kills the agent."""
     async with source_at(node, data_id) as source:
         stop()
         # Until the copy is complete, its mark names the directory for replaced files, and counts

@@ -33,7 +33,7 @@ def enter() -> None:
     # Anyone who can replace the driver's files in the directory can run commands as the driver's
     # user.
     if os.geteuid() == 0 and (facts.st_uid != 0 or facts.st_mode & 0o022):
-        raise Failure("others than root can write to the directory: set `user` to its owner")
+        raise Failure("non-root users can write to the directory: set `user` to its owner")
 
 
 def connect(timeout: "float | None") -> "_socket.socket | None":

@@ -74,7 +74,7 @@ def replace(path: str, text: str) -> None:
     if earlier is not None and not os.path.exists(path + EARLIER):
         driver.write(path + EARLIER, earlier, mode)
     driver.write(path, text, mode)
-    driver.say(f"{path} is now that of the primary")
+    driver.say(f"{path} was replaced with the primary's version")
 
 
 def read_bundle(primary: "Primary") -> dict[str, str]:
@@ -120,4 +120,4 @@ def install(server: "Server", primary: "Primary") -> None:
                 path = server.config if name in MAIN_FILES else f"{top}/{name}"
                 replace(path, adapt(text, own, local))
     except OSError as error:
-        driver.say(f"cannot take over the configuration of {primary.node}: {error}")
+        driver.say(f"cannot copy the configuration of {primary.node}: {error}")

@@ -331,7 +331,7 @@ def rewind(server: "Server", primary: upstream.Primary, lock: int) -> None:
     if primary.has_overwritten(position):
         raise Failure(f"{primary.node} has other WAL on the same timeline")
     if min(position, primary.end_of(both[-1])) < primary.oldest:
-        raise Failure(f"{primary.node} no longer has the WAL that it needs")
+        raise Failure(f"{primary.node} no longer has the WAL that this copy needs")
     primary.claim_slot()
     if not primary.obstacle(position):
         return
@@ -352,7 +352,7 @@ def rewind(server: "Server", primary: upstream.Primary, lock: int) -> None:
     if not has_begun and any("error:" in line or "no rewind" in line for line in lines):
         driver.remove(server.beside(layout.REWINDING))
     if not is_done or not has_begun:
-        raise Failure("pg_rewind has not rewound it")
+        raise Failure("pg_rewind did not rewind the copy")
     # The rewound data is consistent only after it has replayed newer WAL from the primary.
     driver.write(server.file(layout.SIGNAL), "")
     server.configure({**layout.AS_REPLICA, **primary.receiver_settings()})

@@ -87,7 +87,7 @@ def mend_role(server: "Server") -> None:
         sql = server.connect()
         sql.query("SET lock_timeout = '100ms'")
         define_role(sql, sql.holds(ROLE_EXISTS), access.verifier(server))
-        driver.say(f"the role {ROLE} was changed, and is now as it was")
+        driver.say(f"the role {ROLE} was changed, and has been restored")
 
 
 def keep_role(server: "Server", verifier: "str | None") -> None:
@@ -257,7 +257,7 @@ def promote(server: "Server") -> None:
         replica.start(server)
         until(server.is_open)
     if not server.is_open() and server.settings().get("synchronous_standby_names") != layout.NOBODY:
-        raise Failure("the server does not open after its crash, and has to be restarted")
+        raise Failure("the server accepts no queries after its crash, and has to be restarted")
     server.store_password()
     if not server.is_open():
         tag_next_timeline(server)

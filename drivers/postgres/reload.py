@@ -27,5 +27,5 @@ def reload(server: "Server") -> None:
     before = server.sql.value(LOADED_AT)
     server.signal(signal.SIGHUP)
     if not until(lambda: server.sql.value(LOADED_AT) != before, ANSWER):
-        raise Failure("the server has not read its files")
+        raise Failure("the server has not reloaded its configuration")
     server.connect()  # the new rules may refuse the driver

@@ -124,7 +124,7 @@ def disconnect(server: "Server") -> None:
     ):
         server.reload(AS_REPLICA)
     if not until(lambda: end_receiver(server), REPLAY):
-        raise Failure("the WAL receiver does not end")
+        raise Failure("the WAL receiver does not stop")
 
 
 def obstacle(server: "Server", primary: "Primary") -> "str | None":

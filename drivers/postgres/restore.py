@@ -27,7 +27,7 @@ def recover(server: "Server", has_recovered: "Callable[[], bool]", more: "Overri
 
     def is_over() -> bool:
         if progress.stalled_for() > NO_PROGRESS:
-            raise Failure("the server does not get on with its recovery")
+            raise Failure("the server's recovery makes no progress")
         return has_recovered()
 
     try:

@@ -308,7 +308,7 @@ class Server(layout.Layout):
             self.signal(signal.SIGHUP)
         if not until(lambda: self.sql.holds(condition), ANSWER):
             raise Failure(
-                "the server does not take new settings: "
+                "the server does not accept new settings: "
                 + (mistakes.describe(self) or "see its command line")
             )
 

@@ -145,7 +145,7 @@ class Primary:
         """Returns why the copy has nothing in common with the primary's data, or None."""
         version = driver.read(self.server.file("PG_VERSION"), "").strip()
         if version != self.version:
-            return f"the data is of PostgreSQL {version}, but {self.node} runs {self.version}"
+            return f"the data is from PostgreSQL {version}, but {self.node} runs {self.version}"
         if self.server.data_id() != self.data_id or self.server.control()[0] != self.system:
             return f"{self.node} has other data"
         if self.server.has(layout.BY_HAND):
@@ -194,7 +194,7 @@ class Primary:
         if position > self.end_of(both[-1]) or self.has_overwritten(position):
             return f"it has WAL that {self.node} does not have"
         if position < self.oldest:
-            return f"{self.node} no longer has the WAL that it needs"
+            return f"{self.node} no longer has the WAL that this copy needs"
         return None
 
     def begin_segment(self, old: int, position: int) -> None:

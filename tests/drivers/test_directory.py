@@ -372,7 +372,7 @@ def test_mistakes_are_named(make):
         alpha.refuses("start", "its own param.port")
     alpha.mount("ro,mode=777")
     assert (
-        "others than root can write"
+        "non-root users can write"
         in make("beta", user="root").run("status", PARAM_path=alpha.data)["detail"]
     )
     assert "ReadWritePaths=" in alpha.status()["detail"]

@@ -52,7 +52,7 @@ def test_root_refuses_a_directory_that_others_can_write(make, owner, mode):
     alpha = make("alpha", user="root")
     os.chown(alpha.data, owner, 1)
     alpha.data.chmod(mode)
-    alpha.refuses("create", "others than root can write")
+    alpha.refuses("create", "non-root users can write")
     assert alpha.status()["state"] == "broken" and os.listdir(alpha.data) == []
 
 

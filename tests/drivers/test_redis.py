@@ -685,7 +685,7 @@ def test_a_newer_server_follows_an_older_one_but_not_the_reverse(make):
     alpha.run("demote")
     beta.run("promote")
     for verb in ("follow", "rebuild"):
-        alpha.refuses(verb, "cannot read: install the same here", PRIMARY="beta")
+        alpha.refuses(verb, "cannot read: install that version here", PRIMARY="beta")
     assert alpha.keys() == beta.keys() == {"first"}
 
 

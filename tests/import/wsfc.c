@@ -99,7 +99,7 @@ START_TEST(what_is_no_export_is_refused)
 	} cases[] = {
 	    {"", "not JSON; expected what export-wsfc.ps1 writes"},
 	    {"[cluster]\n", "not JSON; expected what export-wsfc.ps1 writes"},
-	    {"{}", "nothing from Get-ClusterNode in it; expected what export-wsfc.ps1 writes"},
+	    {"{}", "it has no output of Get-ClusterNode; expected what export-wsfc.ps1 writes"},
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
 		struct output *output = golden_allocate(sizeof *output);

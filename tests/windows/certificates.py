@@ -42,7 +42,7 @@ def main(program):
         for name in "web", "app.example.org", "*.web.example.org", "fd00::1", LONG:
             assert find(name) == web, name
         for name in "example.org", "authority", "m@il":
-            assert "no certificate there" in find(name, expected=3), name
+            assert "no certificate in the store" in find(name, expected=3), name
 
         expired = add("expired", subject="/CN=worker", days=-1)
         assert find("worker") == expired

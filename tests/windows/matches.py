@@ -218,7 +218,7 @@ def main(program):
         store_certificate(certificate("other.app.example", 400), "beta")
         a_stored_certificate_is_like_its_file(program, der, store_certificate(der, "alpha"))
         said = run(program, "check", *files("beta"), expected=None)
-        assert said.count("can be compared") == 4 and "no certificate there" in said, said
+        assert said.count("can be compared") == 4 and "no certificate in the store" in said, said
         for node in NODES:
             stack.enter_context(running(program, node))
         differences_are_found(program, der)

@@ -213,7 +213,7 @@ def main(program, web=None):
         # A new member votes only after it has written its state.
         wait_for(lambda: ": healthy" in run(program, "status", expected=None), "it is healthy")
         assert "alpha of cluster ledger" in (place / "failoverd.log").read_text()
-        assert "it is running" in run(program, "service", "uninstall", expected=REFUSED)
+        assert "the service is running" in run(program, "service", "uninstall", expected=REFUSED)
         if web is not None:
             look_at_pages(program, web)
         run(program, "service", "stop")

@@ -100,7 +100,7 @@ def a_port_may_be_plain_or_closed(probe):
         expect(probe("http", f"http://{place}/"), ".*(is not HTTP|closed the connection).*")
         expect(probe("http", f"https://{place}/"), ".*TLS handshake.*")
         expect(probe("tls", place), ".*TLS handshake.*")
-    expect(probe("http", f"http://{place}/"), ".* accepts no connection .*")
+    expect(probe("http", f"http://{place}/"), ".* cannot connect to the server .*")
     expect(probe("tls", place), "cannot connect .* refused")
 
 

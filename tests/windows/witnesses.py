@@ -221,7 +221,7 @@ def check_refuses_a_key_that_windows_cannot_use(node):
     tls.openssl("pkey", "-in", rsa, "-aes128", "-passout", "pass:secret", "-out", locked)
     etcd = {"type": "etcd", "url": "https://127.0.0.1:1", "id": "0" * 32}
     for files, why in (
-        ({"certificate": issue("edwards", kind=["ed25519"])}, "cannot use a key of this kind"),
+        ({"certificate": issue("edwards", kind=["ed25519"])}, "cannot use this kind of key"),
         ({"certificate": rsa, "private_key": other}, "does not belong to the certificate"),
         ({"certificate": rsa, "private_key": locked}, "has no unencrypted private key"),
     ):

@@ -481,7 +481,7 @@ static DWORD read_body(struct exchange *exchange, const struct http_response *re
 static enum code explain(const struct exchange *exchange, DWORD failure, struct error *error)
 {
 	static const char no_key[] = "Windows does not let this process use TLS, or the private "
-	                             "key of its client certificate";
+				     "key of its client certificate";
 	static const char no_means[] = "this host is short of memory, handles or ports";
 	static const char no_end[] =
 	    "the server closed the connection before the end of its answer";

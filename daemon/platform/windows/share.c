@@ -84,7 +84,7 @@ enum code platform_share_enter(const char *path, struct error *error)
 	return is_refused_login(reason)
 	           ? error_set(error, CODE_DENIED, "%s: the server refuses the login: %s", path,
 	                       text_reason(reason).text)
-	           : system_failure(error, reason, "%s: cannot change to this directory", path);
+	           : system_failure(error, reason, "%s: cannot be entered", path);
 }
 
 /* Changes to the system directory, because "/" would be the root of the share. */

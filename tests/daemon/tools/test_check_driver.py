@@ -141,13 +141,13 @@ def test_a_fault_in_an_optional_feature_is_named(tmp_path, old, new, line):
     [
         ("case $1 in", "exit 0\ncase $1 in", "alpha: it is empty: status printed no state"),
         ("echo state=empty", "echo state=void", "alpha: it is empty: printed a wrong 'state'"),
-        ('put id "$FAILOVERD_DATA_ID"', "put id 0000abcd", "alpha: create: its id is not"),
+        ('put id "$FAILOVERD_DATA_ID"', "put id 0000abcd", "alpha: create: the copy's id is not"),
         (
             'mv "$me.id" "$me.old"',
             "echo it exists; exit 1",
             "alpha: create, when repeated: create failed: it exists",
         ),
-        ("start)\n", "start)\nsleep 1000\n", "alpha: start: start has not ended within --timeout"),
+        ("start)\n", "start)\nsleep 1000\n", "alpha: start: start did not finish within --timeout"),
         (
             "start)\n\tput mode state=replica",
             "start)\n\tput mode state=primary",
@@ -185,7 +185,7 @@ def test_a_fault_of_the_driver_is_named(tmp_path, old, new, line):
             "beta: the replica refuses a write: it was acknowledged",
         ),
         ("sleep 0.05", "break", "alpha: a write waits: it was acknowledged while"),
-        ("sleep 0.05", "sleep 1000", "alpha: that write continues: the client still waits"),
+        ("sleep 0.05", "sleep 1000", "alpha: that write continues: the client is still waiting"),
         ("grep -q =", ": ", "alpha: that write is given up: it was acknowledged"),
         (">>words", ">words", r"beta: it has every write: the acknowledged write \w+ is lost"),
     ],
