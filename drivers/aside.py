@@ -2,7 +2,8 @@
 """Sets aside the data that a copy would lose by following the primary, and reports that.
 
 Only an operator's command removes writes that the primary may lack. In all functions, `parent` is a
-directory of the driver that is not replicated."""
+directory of the driver that is not replicated.
+"""
 
 import os
 import time

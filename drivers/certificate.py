@@ -3,7 +3,8 @@
 
 The cryptography comes from the libcrypto that Python itself uses. The openssl program is avoided:
 it may be missing, and it dates a certificate by the clock, so that a node with an earlier clock
-would refuse the certificate."""
+would refuse the certificate.
+"""
 
 import _hashlib
 import binascii

@@ -4,7 +4,8 @@
 failoverd-driver(7) is the contract. A driver begins with `#!/usr/bin/python3 -ES` and imports
 little, because its start is part of every takeover: `re`, `subprocess`, `socket` and `typing` each
 cost as much as the interpreter. Each module therefore defines its own TYPE_CHECKING, which mypy
-takes as true, and quotes the annotations that Python 3.9 could not evaluate."""
+takes as true, and quotes the annotations that Python 3.9 could not evaluate.
+"""
 
 import os
 import sys
@@ -72,10 +73,10 @@ def wait_for() -> list[str]:
 
 
 def may_rewind() -> bool:
-    """Returns whether the daemon has proved that the primary has all acknowledged writes of this
-    copy.
+    """Returns whether the primary is proved to have all acknowledged writes of this copy.
 
-    `start` gets that proof only after a status with rewinds-at-start=yes."""
+    The daemon gives `start` that proof only after a status with rewinds-at-start=yes.
+    """
     return variable("MAY_REWIND") == "yes"
 
 
@@ -257,7 +258,8 @@ def main(
 
     `verbs` has a function for each verb but `status`. `status` returns a dictionary, whose None
     values are left out. Any of these functions may raise Failure or OSError. A driver that can be
-    resident passes `refresh`, which discards cached state before each request."""
+    resident passes `refresh`, which discards cached state before each request.
+    """
     verb = sys.argv[1] if len(sys.argv) == 2 else ""
     if IS_RESIDENT and refresh:
         code = serve(verbs, status, refresh)

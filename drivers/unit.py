@@ -8,7 +8,8 @@ PostgreSQL's restore_command is run in the same way.
 The daemon must still be able to stop the server by killing the processes that the driver has left.
 So the driver leaves a process that only holds the connection, and the server has asked the kernel
 for SIGKILL when that connection closes (F_SETSIG in fcntl(2)). systemd then kills the rest of the
-unit."""
+unit.
+"""
 
 import _socket  # `socket` takes as long to import as the interpreter takes to start
 import os

@@ -7,4 +7,5 @@ a promoted server, under a name that is new with each promotion: the ticket. A r
 ticket from `follow`, which first checks that the replica has nothing that this primary lacks.
 
 The driver keeps a running server's state in the server's setting `masteruser`, which needs no disk
-space, and disappears with the process."""
+space, and disappears with the process.
+"""

@@ -3,7 +3,8 @@
 
 Redis replicates neither settings nor users nor modules. Other nodes may not read them, because they
 contain passwords. So the primary publishes a description as the name of a disabled user, with keyed
-digests in place of passwords and permissions."""
+digests in place of passwords and permissions.
+"""
 
 import time
 

@@ -3,7 +3,8 @@
 
 The id of the data is stored as the name of a function library. Unlike a key, a library does not get
 in the way of clients, neither FLUSHALL nor eviction removes it, and it is at the head of a
-snapshot, before the keys."""
+snapshot, before the keys.
+"""
 
 import os
 
@@ -144,7 +145,8 @@ class Files:
 
         The files can then be of any age, and no durable position tells the daemon so. For example,
         a replica abandons its log in a full resynchronization, and confirms writes before it has
-        the next log."""
+        the next log.
+        """
         if not self._log():
             return os.path.exists(DIRTY) and os.path.exists(self.snapshot)
         manifest = driver.read(self.manifest)
@@ -160,7 +162,8 @@ class Files:
         """Records that the log is outdated, if it is. The pending log shows that too, but
         disappears if its rewrite fails.
 
-        `is_log_off` asks the server whether it writes to no log at all."""
+        `is_log_off` asks the server whether it writes to no log at all.
+        """
         manifest = driver.read(self.manifest)  # read first: the rewrite may end at any time
         if not manifest or self._has_twins():
             return
@@ -200,7 +203,8 @@ class Files:
         """Returns the manifest of a log from earlier settings that a start would not load.
 
         `former` is the manifest that the settings named at the last start. If that is unknown, any
-        log may be the current one."""
+        log may be the current one.
+        """
         if former:
             is_named = self.settings.appends and former == self.manifest
             return former if os.path.exists(former) and not is_named else None

@@ -3,7 +3,8 @@
 
 Such a server is alive, and a failover would only take its load to the next node. The server refuses
 to report its state, so the driver repeats the last status. That is safe only for a primary: a
-server that was a replica may have been promoted since."""
+server that was a replica may have been promoted since.
+"""
 
 import os
 import time

@@ -61,7 +61,8 @@ def replicas(link: Connection, info: "Info") -> dict[str, int]:
 
     INFO has the offsets and CLIENT LIST has the users, and nothing links the two. So if more
     replicas announce a node's address than have logged in as that node, the lowest offsets count.
-    Backup tools announce no port, and are left out."""
+    Backup tools announce no port, and are left out.
+    """
     entries = [
         dict(field.partition("=")[::2] for field in value.split(","))
         for key, value in info.items()

@@ -4,7 +4,8 @@
 A server that loads an append-only file begins a new history at offset 0, so a backup of any age
 would look like the newest data. Therefore the driver records the position beside that file, where a
 backup includes it, and reports the server's offset plus a base. Replicas get the base with their
-first copy, so positions can be compared and never decrease."""
+first copy, so positions can be compared and never decrease.
+"""
 
 import os
 import time

@@ -2,7 +2,8 @@
 """Starts, finds and stops the server process.
 
 The server inherits a lock on a file that says how to reach it. So the driver knows whether the
-server runs without asking it, and never uses the ID of a process that has exited."""
+server runs without asking it, and never uses the ID of a process that has exited.
+"""
 
 import fcntl
 import os

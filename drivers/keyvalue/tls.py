@@ -4,7 +4,8 @@
 The Redis protocol cannot do that: a replica sends its password to whatever answers, even when it
 reconnects by itself, and loads what it gets. Only TLS prevents this. Unless the administrator has
 set up TLS, all nodes derive one key and certificate from the secret, trust no other certificate,
-and replicate on a separate port."""
+and replicate on a separate port.
+"""
 
 import os
 

@@ -89,7 +89,8 @@ def request_confirmations(link: Connection) -> "int | None":
     """Makes the replicas confirm at once, which is quicker than a TLS connection to each.
 
     Returns an offset after which the stream has a GETACK, or None. WAIT sends a GETACK only after a
-    write by its own client, hence the PUBLISH, and only while no pause is in force."""
+    write by its own client, hence the PUBLISH, and only while no pause is in force.
+    """
     info = link.info()
     confirmed = peers.replicas(link, info).values()
     if all(offset >= history(info)[1] for offset in confirmed):
@@ -375,7 +376,8 @@ class Copy:
         """Makes sure that replicas can copy from a promoted server, and only while it is primary.
 
         `status` repeats this, because any client can undo it: FUNCTION FLUSH, ACL LOAD,
-        REPLICAOF."""
+        REPLICAOF.
+        """
         nodes = driver.nodes() if info["role"] == "master" else {}
         users = [peers.node_user(ticket, node) for node in nodes]
         for user in set(peers.users(link, peers.TICKET)) - set(users):
@@ -422,7 +424,8 @@ class Copy:
 
         A log that was just turned on, which a full resynchronization also does, counts only after
         its first rewrite. INFO does not distinguish the first rewrite from later ones, but a
-        temporary file does."""
+        temporary file does.
+        """
         was_first = os.path.exists(self.files.pending_log)  # INFO may race with a rewrite
         info = link.info()
         if info["aof_rewrite_in_progress"] == "1":

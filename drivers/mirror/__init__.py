@@ -8,4 +8,5 @@ confirmed a position has every change from before that moment, and its lag is th
 failure would lose.
 
 Paths are relative to the directory, so that a process working there cannot be led into an empty
-directory that takes its place."""
+directory that takes its place.
+"""

@@ -2,7 +2,8 @@
 """The agent: the process that `start` leaves running.
 
 Only the agent's memory says that the copy is the primary, so nothing is served after a restart. The
-agent exits when the directory is no longer the one in which it started."""
+agent exits when the directory is no longer the one in which it started.
+"""
 
 import asyncio
 import contextlib

@@ -4,7 +4,8 @@
 A copy is idle while it is not the primary and does not receive from one. No pass undoes a change
 then, and `rm -r *` leaves the mark in place. If such a copy were promoted on the strength of its
 mark, the other copies would permanently delete the same files. So the files are listed when a copy
-becomes idle."""
+becomes idle.
+"""
 
 import contextlib
 import os

@@ -3,7 +3,8 @@
 
 A replica cannot change the role's password, and may never receive the WAL with a new one. So a
 replica rejects that role unless its data is known to have the current secret. Nothing needs to log
-in to a replica, and each promotion sets the password before it admits the nodes again."""
+in to a replica, and each promotion sets the password before it admits the nodes again.
+"""
 
 import os
 
@@ -33,7 +34,8 @@ def verifier(server: "Server") -> str:
 
     Iterations only slow down guessing, and each login during a move would wait for them. The
     daemon's own secret has 128 random bits and needs none. Any other secret gets the server's
-    default number."""
+    default number.
+    """
     if not is_random_secret():
         return server.sql.verifier(ROLE, driver.variable("SECRET"))
     return quick_verifier(os.urandom(16))

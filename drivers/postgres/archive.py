@@ -7,7 +7,8 @@ copy keeps the WAL from the horizon on, in a slot of its own, and a new primary 
 WAL. A new copy fetches the part that is older than its slot can be.
 
 A copy's horizon may be out of date, so a file can be archived twice. If the archive_command refuses
-that, the driver compares the file with the archive and then marks it as done."""
+that, the driver compares the file with the archive and then marks it as done.
+"""
 
 import os
 import time

@@ -3,7 +3,8 @@
 
 The replication role can read only the data directory, so the primary keeps a bundle of the files
 there: names and texts, each NUL-terminated. Only the first copy on a node installs the bundle. From
-then on the files are the administrator's, and drift.py reports differences."""
+then on the files are the administrator's, and drift.py reports differences.
+"""
 
 import os
 

@@ -2,7 +2,8 @@
 """The verbs `create`, `rebuild` and `clear`.
 
 New data is written as NEW, in the directory beside the data. It is renamed to WHOLE when it is on
-disk, and only then replaces the old data. Where that is impossible, storage.py makes room first."""
+disk, and only then replaces the old data. Where that is impossible, storage.py makes room first.
+"""
 
 import fcntl
 import os

@@ -95,7 +95,8 @@ def hold_catalog(sender: "Connection", slot: str) -> None:
     and VACUUM removes rows, and the replay of that would invalidate the replica's copy of their
     slots. No function sets the horizon of a physical slot, so the driver sends the feedback itself:
     see "Hot standby feedback message" in PostgreSQL's streaming replication protocol. `sender` is a
-    connection to the primary with `client.AS_SENDER`."""
+    connection to the primary with `client.AS_SENDER`.
+    """
     import struct
 
     for xmin, following_xid, position in sender.query("""

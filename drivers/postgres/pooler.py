@@ -2,7 +2,8 @@
 """Pauses PgBouncer for a planned stop of the primary, and resumes it when there is a primary again.
 
 A pooler that fails delays nothing: its clients then see the errors that they would see without a
-pooler. The commands are those of the admin console in pgbouncer(1)."""
+pooler. The commands are those of the admin console in pgbouncer(1).
+"""
 
 import os
 

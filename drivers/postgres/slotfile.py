@@ -6,7 +6,8 @@ any time. A takeover before that would lose the slot. So the driver copies the s
 Patroni does, and marks it as synchronized. PostgreSQL keeps the slot up to date from there, and
 invalidates it if the WAL removes a row that it needs.
 
-The layout is ReplicationSlotOnDisk of slot.c. A file with another version is left to PostgreSQL."""
+The layout is ReplicationSlotOnDisk of slot.c. A file with another version is left to PostgreSQL.
+"""
 
 import os
 import sys

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Makes room for a new copy where a rename cannot: in a mount point, or with tablespaces.
 
-No old data is kept inside these directories, because pg_rewind would delete it there."""
+No old data is kept inside these directories, because pg_rewind would delete it there.
+"""
 
 import os
 import shutil

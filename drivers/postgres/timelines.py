@@ -7,7 +7,8 @@ replica nor pg_rewind tells the two apart. The tags of the promotions distinguis
 timeline without a tag was not made by failoverd.
 
 A stopped primary continues its timeline. If it was restored from a backup, it writes a second
-history on that timeline. So each such start has a tag too, and a position."""
+history on that timeline. So each such start has a tag too, and a position.
+"""
 
 import os
 

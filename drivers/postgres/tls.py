@@ -3,7 +3,8 @@
 
 With channel_binding=require, libpq never sends the password, and accepts only a server that proves
 that it knows the password's verifier. The proof covers the server's certificate, so it cannot be
-relayed, and the certificate needs no CA. A server without a certificate gets a self-signed one."""
+relayed, and the certificate needs no CA. A server without a certificate gets a self-signed one.
+"""
 
 import os
 

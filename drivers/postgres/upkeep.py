@@ -2,7 +2,8 @@
 """The part of `status` that no takeover waits for: the archive, the slots and the configuration.
 
 These checks run in no other verb, and in a resident driver only every few seconds. A problem makes
-the copy unready, and a warning is only shown."""
+the copy unready, and a warning is only shown.
+"""
 
 import os
 import time

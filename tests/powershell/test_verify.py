@@ -198,7 +198,8 @@ POINTS = {
     ),
     "service principal names": (
         """Fake Get-CimInstance @{ PartOfDomain = $true; Name = 'HOST' }; Fake Get-ToolResult `
-           (Ran 0 'spn: no account has this name') (Ran 0 'spn: belongs to HOST$; runs as localsystem')""",
+           (Ran 0 'spn: no account has this name') `
+           (Ran 0 'spn: belongs to HOST$; runs as localsystem')""",
         "HOST$>other",
     ),
     "fencing by Hyper-V": (

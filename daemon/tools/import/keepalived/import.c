@@ -218,7 +218,7 @@ static void keepalived_members(struct keepalived *import)
 
 /* --- hosts */
 
-/* The router_id of keepalived's sample file, which many sites keep on every host. */
+/* The router_id of keepalived's sample file, which many users keep on every host. */
 static const char SAMPLE_ROUTER_ID[] = "LVS_DEVEL";
 
 /* Returns the host's router_id, or "" if it has none or shares it with another host. */

@@ -70,8 +70,8 @@ struct block {
 };
 
 struct tree {
-	struct block
-	    *root; /* owned, like `text` and `words`; its `inner` lines are the top level */
+	/* owned, like `text` and `words`; its `inner` lines are the top level */
+	struct block *root;
 	unsigned last_line; /* the source line at which an error was found */
 	char *text;
 	size_t word_count;

@@ -15,8 +15,8 @@ struct cJSON;
 
 struct wsfc_setting {
 	const char *name;
-	const char
-	    *text; /* numbers are decimal, booleans are 1 or 0, and a list has one item per line */
+	/* numbers are decimal, booleans are 1 or 0, and a list has one item per line */
+	const char *text;
 	struct cJSON *source; /* the JSON value of `text`; for a checkpoint, of `name` */
 	struct wsfc_setting *next;
 };
