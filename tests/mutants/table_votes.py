@@ -98,7 +98,7 @@ VOTES = [
         "records-command-root",
         "daemon/resource/kinds/script_record.c",
         "const enum code code = is_configured(context->config, recorded)",
-        "const enum code code = (is_configured(context->config, recorded) || recorded->name[0] != 0)",
+        "const enum code code = (is_configured(context->config, recorded) || *recorded->name != 0)",
         "root runs no command that only the daemon's user vouches for",
         killers=("daemon/clean",),
     ),

@@ -25,7 +25,7 @@ struct pending_hook {
 
 struct pending_hooks;
 
-/* Loads the pending hooks that an earlier worker left; blocks while reading. The result stays NULL if
+/* Loads the pending hooks that an earlier worker left; blocks while reading. The result is NULL if
  * no role has a hook. Borrows `site` until pending_hooks_close, and site->log until the event loop
  * ends. */
 enum code pending_hooks_open(struct pending_hooks **pending_hooks,

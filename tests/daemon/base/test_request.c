@@ -82,7 +82,7 @@ static const struct garbage {
     {"{\"verb\":\"move\",\"timeout_ms\":1e99}", "\"timeout_ms\": expected milliseconds"},
     {"{\"verb\":\"move\",\"timeout_ms\":\"1\"}", "\"timeout_ms\": expected milliseconds"},
     {"{\"verb\":\"move\",\"force\":true}", "\"force\" is unknown"},
-    {"{\"verb\":\"status\"} {}", "is followed by"},
+    {"{\"verb\":\"status\"} {}", "extra text"},
 };
 
 START_TEST(garbage_gets_a_sentence_that_names_it)
