@@ -20,7 +20,7 @@
  * further, which leaves it the first half of `release` to bring the roles down and to disarm:
  * a host that is cut off but can still release is not reset.
  *
- * watchdog_fit chooses a time-out that leaves room for all this.
+ * watchdog_fit chooses a timeout that leaves room for all this.
  *
  * Not covered: a host that is frozen as a whole, with its watchdog, between the
  * reading of the clock and the feeding; watchdog_done reports that.

@@ -24,10 +24,10 @@
 
 Four things hold for data that has an id:
 
-- It has standby.signal, even while it is the primary. So whoever starts it gets a replica, and if
-  the file is missing, somebody else has made the server writable.
+- It has standby.signal, even while it is the primary. So any start gives a replica, and if
+  the file is missing, another program has made the server writable.
 - A replica names a synchronous standby that does not exist. So commits wait from the first moment
-  after a promotion, whoever caused it.
+  after any promotion.
 - Each promotion has a random tag, which is part of the names of its slots. So a replica receives
   only from the promotion that `follow` has compared it with.
 - The server has no restore_command. So it gets WAL only from a primary of the role.

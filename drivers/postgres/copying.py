@@ -219,7 +219,7 @@ def check_top_directory(primary: upstream.Primary) -> None:
 
 
 def base_backup(server: "Server", primary: upstream.Primary, lock: int, *options: str) -> None:
-    primary.claim_slot(anew=True)
+    primary.claim_slot(recreate=True)
     fixed = "--no-password --checkpoint=fast --no-manifest --no-sync --no-clean --label=failoverd"
     source = "-d", primary.conninfo(), "--slot", primary.slot
     is_done, lines = run(server, lock, "pg_basebackup", *source, *fixed.split(), *options)

@@ -79,7 +79,7 @@ def define_role(sql: "Connection", exists: bool, verifier: str) -> None:
         GRANT pg_checkpoint TO {ROLE}""")
 
 
-def mend_role(server: "Server") -> None:
+def repair_role(server: "Server") -> None:
     """Restores the replication role if it was changed, as by the dump of another cluster, which
     would otherwise show only when a replica reconnects. The transaction that made the change may
     still hold locks."""

@@ -136,7 +136,7 @@ def catch_up(server: "Server", primary: "Primary") -> None:
     if not fetch.command(server):  # only the backup's own settings had a restore_command
         server.configure({layout.SAVED_RESTORE_COMMAND: more["restore_command"]})
     primary.copy_history(1)
-    primary.claim_slot(anew=True)
+    primary.claim_slot(recreate=True)
     server.configure({**layout.AS_REPLICA, **primary.receiver_settings()})
     recover(server, server.is_streaming, more)
     if timelines.ends(server) != primary.ends:

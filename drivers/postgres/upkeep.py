@@ -13,7 +13,7 @@ import unit
 from driver import Failure
 from postgres import archive, configuration, drift, layout, logical, pooler, preflight
 from postgres import timelines, upstream
-from postgres.primary import mend_role
+from postgres.primary import repair_role
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -104,7 +104,7 @@ class Upkeep:
             self.cost_of_a_move(),
             server.cache.get(drift.pending_restart),
         ]
-        mend_role(server)
+        repair_role(server)
         return problems, warnings
 
     def ask_primary(self, node: str) -> "str | None":

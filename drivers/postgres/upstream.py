@@ -128,7 +128,7 @@ class Primary:
                 ELSE 'idle' END
             FROM pg_replication_slots WHERE slot_name = '{self.slot}'""")
 
-    def claim_slot(self, anew: bool = False) -> None:
+    def claim_slot(self, recreate: bool = False) -> None:
         """Makes this node's slot usable. A connection that the node has lost may still hold it."""
         state = self.slot_state()
         if state == "active":
@@ -136,9 +136,9 @@ class Primary:
                 "SELECT pg_terminate_backend(active_pid, 1000) "
                 f"FROM pg_replication_slots WHERE slot_name = '{self.slot}'"
             )
-        if state == "lost" or state and anew:
+        if state == "lost" or state and recreate:
             self.sql.query(f"SELECT pg_drop_replication_slot('{self.slot}')")
-        if state in (None, "lost") or anew:
+        if state in (None, "lost") or recreate:
             self.sql.query(f"SELECT pg_create_physical_replication_slot('{self.slot}', true)")
 
     def mismatch(self) -> "str | None":

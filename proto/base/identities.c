@@ -20,7 +20,7 @@ bool identities_meet(const struct identities *a, const struct identities *b)
 	return false;
 }
 
-/* This test runs forevery heartbeat, mostly on two sets from the same configuration file. Such
+/* This test runs for every heartbeat, mostly on two sets from the same configuration file. Such
  * sets have the same order, so they need no search. */
 bool identities_cover(const struct identities *whole, const struct identities *part)
 {

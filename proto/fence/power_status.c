@@ -155,7 +155,7 @@ static bool test_is_due(const struct step *step, uint8_t member)
 	       instant_reached(step->now, instant_plus(peer->status.tested_at, pause));
 }
 
-/* The agent is queried once per silence of the member, and not forevery hiccup of a bad
+/* The agent is queried once per silence of the member, and not for every hiccup of a bad
  * network. */
 static bool question_is_due(struct step *step, uint8_t member)
 {

@@ -60,7 +60,7 @@ void epochs_jump(struct step *step)
 }
 
 /* Gives back unneeded reserved epochs. Each start reserves a block beyond what may have been used,
- * so without this the next restart would have to jump a block forevery earlier restart. Every
+ * so without this the next restart would have to jump a block for every earlier restart. Every
  * epoch that was ever granted is below `top` now, and `top` is below the end of the block that
  * stays reserved. */
 static void shrink(struct step *step)

@@ -193,7 +193,7 @@ static bool it_wakes_for_the_next_heartbeat(const struct member *m)
 	        !instant_before(m->next_heartbeat, m->wake));
 }
 
-/* The last page of a member that leaves says `none` forevery role. */
+/* The last page of a member that leaves says `none` for every role. */
 static bool it_leaves_without_a_claim(const struct member *m)
 {
 	for (uint8_t r = 0; m->left && r < m->role_count; r++)

@@ -77,7 +77,7 @@ enum witness_answer {
 	/* No answer, or another store answered. A write may have succeeded. */
 	WITNESS_SILENT,
 	/* The content is damaged, of another version, or signed by an unknown member. Only a mark
-	 * is returned, which differs forevery write. */
+	 * is returned, which differs for every write. */
 	WITNESS_UNREADABLE,
 };
 enum { WITNESS_ANSWERS = WITNESS_UNREADABLE + 1 };

@@ -4,7 +4,7 @@
  * step records one input in the table (instances.h), compares what runs with what should run, and
  * returns actions. It does no I/O, reads no clock, allocates nothing and calls nobody back.
  *
- * The reconciler does not know the leases. Whoever executes ACTION_START checks the lease at the
+ * The reconciler does not know the leases. The executor of ACTION_START checks the lease at the
  * last moment, and answers INPUT_REFUSED without one. "Resources" in ARCHITECTURE.md has the rules.
  */
 #pragma once

@@ -25,7 +25,7 @@ struct survey {
 
 	/* The next four sets have the instances that must not stop yet, because a dependent has to
 	 * stop first. may_stop chooses the set by the reason for the stop. */
-	/* A release waits forevery dependent that is leaving or may be a stray. */
+	/* A release waits for every dependent that is leaving or may be a stray. */
 	struct instance_set needed;
 	/* A stray may be a second copy, so it does not wait for a dependent whose stop has
 	 * failed. */

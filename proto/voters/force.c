@@ -8,7 +8,7 @@
  * majority without one of them, so its leases end with their promises, and they know its epochs and
  * commands. The same must hold of its neighbours. The one before is over, as the maker has settled.
  * The one after exists only if a named voter accepted it; unless that one is blocked, too, such a
- * voter contests the force, which then waits forevery member. Only one side may be forced: two
+ * voter contests the force, which then waits for every member. Only one side may be forced: two
  * halves block each other.
  *
  * Anywhere else it is safe only while all other members are off, voters or not, for one may have

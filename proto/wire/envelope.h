@@ -94,7 +94,7 @@ struct envelope_head {
 };
 
 /* Reads the unauthenticated head of a datagram. Returns CODE_INVALID for a wrong size or magic, and
- * CODE_UNSUPPORTED for another major version. There is no error text, because this runs forevery
+ * CODE_UNSUPPORTED for another major version. There is no error text, because this runs for every
  * datagram of a flood. */
 enum code envelope_peek(const uint8_t *datagram, size_t length, struct envelope_head *head);
 

@@ -130,7 +130,7 @@ static inline bool request_is_for_resources(enum request_kind kind)
 struct request {
 	uint64_t id; /* unique for its sender, even across restarts; 0: none */
 	enum request_kind kind;
-	/* the purpose of a move; MOVE_PLACES forevery other kind of request */
+	/* the purpose of a move; MOVE_PLACES for every other kind of request */
 	enum move_purpose purpose;
 	uint64_t role; /* the role's id; 0 for pause and resume */
 	/* The target's member id; for a move, 0 means the best other node. For restart and reload,

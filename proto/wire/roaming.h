@@ -112,7 +112,7 @@ void roaming_resume(struct roaming *roaming, const struct roaming_memory *memory
 /* Returns whether two machines have answered as the peer, and the rival still does. */
 bool roaming_is_contested(const struct roaming *roaming, struct instant now);
 
-/* Notes an authentic datagram; call it forevery one, even a replayed one. Returns whether the
+/* Notes an authentic datagram; call it for every one, even a replayed one. Returns whether the
  * datagram's source is the current endpoint, or a candidate that is in use. */
 bool roaming_hear(struct roaming *roaming, const struct roaming_arrival *arrival);
 /* Notes a page; call it for each page that was admitted, or that arrived on this path for the first

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Everything that the page shows. Whoever changes this state calls draw() afterwards.
+// Everything that the page shows. Code that changes this state calls draw() afterwards.
 
 const state = {
 	// "connecting", "live" or "lost". While the connection is lost, `status` is the last one known.
