@@ -24,6 +24,7 @@ from measure import (
     resident_mib,
     verdict_of,
 )
+from at_rest import measure_at_rest
 from beside import BESIDE_MEASUREMENTS
 from cost import measure_crowd, measure_floor, measure_large
 from database import measure_database
@@ -226,6 +227,7 @@ ROWS = {
     "windows-move": measure_windows_move,
     "calm": measure_calm,
     "weighted-probe": measure_weighted_probe,
+    "at-rest": measure_at_rest,
     "console": measure_console,
     "cockpit": measure_cockpit,
     "clients": measure_clients,
@@ -250,6 +252,7 @@ def parse():
         "clients (that wait on a TCP connection, beside keepalived; as root); "
         "lost-route (until it is back, beside keepalived); "
         "weighted-probe (until it has moved the address, beside keepalived); "
+        "at-rest (processor time, beside keepalived); "
         "console (until a change is on the page); cockpit (likewise; boots containers, as root); "
         "database (PostgreSQL, beside Patroni; boots containers, as root); "
         "mariadb (beside PostgreSQL and plain replication; likewise); "
