@@ -13,6 +13,7 @@ manuals = files(
   'failoverd-guide-scale-out.7.md',
   'failoverd-guide-secret-server.7.md',
   'failoverd-guide-ssis.7.md',
+  'failoverd-limits.7.md',
   'failoverd-match.5.md',
   'failoverd-network.7.md',
   'failoverd-notify.7.md',
