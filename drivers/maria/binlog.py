@@ -17,9 +17,11 @@ if TYPE_CHECKING:
 HEADER, MAGIC_BYTES, CHECKSUM_BYTES = struct.Struct("<4xBII6x"), 4, 4
 GTID_BODY = struct.Struct("<QIB")
 # Types of events.
-QUERY, XID, XA_PREPARE, GTID, COMPRESSED_QUERY = 2, 16, 38, 162, 165
-#: The flag of a transaction that is one statement, such as a change of the schema.
-STANDALONE = 1
+QUERY, XID, TABLE_MAP, XA_PREPARE, GTID, COMPRESSED_QUERY = 2, 16, 19, 38, 162, 165
+#: Transaction flags: a single statement such as a schema change, and XA COMMIT or XA ROLLBACK.
+STANDALONE, COMPLETES_XA = 1, 128
+#: The header flag of an event that uses a temporary table, and the offset of the header flags.
+THREAD_SPECIFIC, FLAGS_OFFSET = 4, 17
 
 
 def is_last(kind: int, event: bytes, flags: int) -> bool:
@@ -32,7 +34,8 @@ def is_last(kind: int, event: bytes, flags: int) -> bool:
 
 
 def events(path: str, start: int = MAGIC_BYTES) -> "Iterator[tuple[int, int, bytes]]":
-    """The offset, type and bytes of each event that may begin or end a transaction."""
+    """The offset, type and bytes of each event that may begin or end a transaction, or that
+    announces row changes."""
     with open(path, "rb") as file:
         file.seek(start)
         content, offset = file.read(), 0
@@ -40,7 +43,7 @@ def events(path: str, start: int = MAGIC_BYTES) -> "Iterator[tuple[int, int, byt
         kind, _, length = HEADER.unpack_from(content, offset)
         if length < HEADER.size or offset + length > len(content):
             return  # a crash has torn the event, or the server is still writing it
-        if kind in (QUERY, XID, XA_PREPARE, GTID, COMPRESSED_QUERY):
+        if kind in (QUERY, XID, TABLE_MAP, XA_PREPARE, GTID, COMPRESSED_QUERY):
             yield start + offset, kind, content[offset : offset + length]
         offset += length
 
@@ -64,6 +67,7 @@ class Transaction:
     def __init__(self, gtid: "Gtid", flags: int, first: str, offset: int) -> None:
         self.gtid, self.flags, self.offset = gtid, flags, offset
         self.first = self.last = first
+        self.has_rows = self.uses_temporary_table = False
 
 
 def transactions(paths: "Iterable[str]") -> "Iterator[Transaction]":
@@ -73,7 +77,10 @@ def transactions(paths: "Iterable[str]") -> "Iterator[Transaction]":
         for offset, kind, event in events(path):
             if found := begins(kind, event):
                 current = Transaction(*found, path, offset)
+            elif current and kind == TABLE_MAP:
+                current.has_rows = True
             elif current and is_last(kind, event, current.flags):
                 current.last = path
+                current.uses_temporary_table = bool(event[FLAGS_OFFSET] & THREAD_SPECIFIC)
                 yield current
                 current = None

@@ -41,6 +41,15 @@ def check_is_no_replica(server: Server) -> None:
         raise Failure("the server is a replica of another: run STOP SLAVE and RESET SLAVE ALL")
 
 
+def apply_relay_logs(server: Server) -> None:
+    """The operator has chosen this copy, so transactions that cannot be applied are given up."""
+    try:
+        relay.apply_rest(server, is_promotion=True)
+    except relay.Mismatch as failure:
+        driver.say(f"discarding the rest of the relay logs: {failure}")
+        relay.discard(server)
+
+
 def create(server: Server) -> None:
     preflight.check(server)
     check_is_no_replica(server)
@@ -52,7 +61,7 @@ def create(server: Server) -> None:
     server.claim()
     relay.note(server)
     server.start_alone()
-    relay.apply_rest(server, is_promotion=True)
+    apply_relay_logs(server)
     # With a first transaction, no copy has the empty position, which fits any history.
     server.sql.run("SET sql_log_bin = 1", "FLUSH PRIVILEGES")
     # What a former replica has left there is in no binary log, so no copy could ever reach it.

@@ -41,18 +41,17 @@ def begin_new_history(server: Server) -> None:
 
 
 def finish_replication(server: Server) -> None:
-    """The daemon promotes a copy that is marked as incomplete only with --accept-data-loss."""
+    """An incomplete copy is never promoted, because the daemon may have decided on the promotion
+    before the status showed the gap. With --accept-data-loss, `create` removes the mark first."""
     from maria import gaps, relay
 
-    is_loss_accepted = server.has(layout.INCOMPLETE)
+    if reason := driver.read(server.file(layout.INCOMPLETE)):
+        raise Failure(reason)
     try:
         relay.apply_rest(server, is_promotion=True)
     except relay.Mismatch as failure:
-        if not is_loss_accepted:
-            gaps.mark_incomplete(server, str(failure))
-            raise
-        relay.discard(server)
-    driver.remove(server.file(layout.INCOMPLETE))
+        gaps.mark_incomplete(server, str(failure))
+        raise
 
 
 def allow_writes(server: Server) -> None:

@@ -188,7 +188,53 @@ def test_a_replica_that_has_skipped_a_commit_counts_as_rolled_back(pair, how, ve
     facts = beta.status()
     assert (facts["state"], facts["position"]) == ("diverged", "0") and "skipped" in facts["detail"]
     assert "replica.beta" not in alpha.status()
-    assert int(beta.lead()["position"]) > 0
+    beta.refuses("promote", "skipped")  # the daemon may have decided before that status
+    beta.seed()
+    assert beta.words() == {"later"}
+
+
+def test_a_skip_is_noticed_if_the_driver_starts_the_sql_thread(pair):
+    alpha, beta = pair
+    beta.sql("STOP SLAVE SQL_THREAD")
+    alpha.write("skipped")
+    alpha.crash()
+    beta.sql("SET GLOBAL sql_slave_skip_counter = 1")
+    if beta.attempt("promote") == 0:
+        assert beta.words() == {"skipped"}
+    else:
+        assert "skipped" in beta.output
+
+
+def test_data_loss_can_be_accepted_on_a_replica_that_cannot_apply_its_relay_log(pair):
+    alpha, beta = pair
+    beta.sql("STOP SLAVE SQL_THREAD", "SET sql_log_bin = 0", "INSERT INTO words VALUES ('twice')")
+    alpha.write("twice")
+    alpha.crash()
+    beta.refuses("promote", "cannot apply")
+    beta.seed()
+
+
+@pytest.mark.parametrize("verb", ["status", "promote"])
+def test_transactions_that_a_replica_does_not_log_are_not_taken_for_skipped(pair, verb):
+    alpha, beta = pair
+    beta.sql("STOP SLAVE SQL_THREAD")
+    alpha.sql(
+        "CREATE TABLE plain (a int) ENGINE = MyISAM",
+        *("XA START 'x'", "INSERT INTO plain VALUES (1)", "XA END 'x'", "XA PREPARE 'x'"),
+        "XA COMMIT 'x'",
+        "SET gtid_seq_no = 1000",
+        "INSERT INTO words VALUES ('jumped')",
+        "SET binlog_format = STATEMENT",
+        "CREATE TEMPORARY TABLE scratch (a int)",
+        "INSERT INTO scratch VALUES (1)",
+        "DROP TABLE scratch",
+        "INSERT INTO words VALUES ('last')",
+        "DELETE FROM words WHERE word = 'absent'",
+    )
+    beta.sql("START SLAVE SQL_THREAD")
+    assert beta.value(f"MASTER_GTID_WAIT('{alpha.value('@@gtid_binlog_pos')}', 30)") == 0
+    assert beta.run(verb)["state"] == {"status": "replica", "promote": "primary"}[verb]
+    assert beta.words() == {"jumped", "last"}
 
 
 def test_a_backup_that_pauses_the_replica_costs_no_copy(pair):
