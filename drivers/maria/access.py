@@ -19,6 +19,7 @@ GRANTS = (
 )
 CHECK_EVERY = 5  # seconds
 UNKNOWN_THREAD = 1094
+NO_SUCH_ACCOUNT = (1133, 1141)
 
 
 def password() -> str:
@@ -53,15 +54,27 @@ def end_clients(server: Server) -> None:
     end_sessions(server, [each["Id"] for each in sessions if each["User"] not in spared])
 
 
-def description(server: Server) -> str:
-    """It changes when the account, the credentials or the process do."""
+def show(server: Server, what: str) -> list[list[str]]:
+    """The rows of a SHOW statement about an account, or none if the account does not exist."""
     try:
-        rows = server.sql.query(f"SHOW GRANTS FOR {ACCOUNT}")
-        rows += server.sql.query(f"SHOW CREATE USER {ACCOUNT}")
+        return server.sql.query(f"SHOW {what}")
     except client.Error as error:
-        if error.code not in (1133, 1141):  # there is no such account
+        if error.code not in NO_SUCH_ACCOUNT:
             raise
-        rows = []
+        return []
+
+
+def repair_local_account(server: Server) -> None:
+    """Loading a dump of the `mysql` database drops the driver's local account on both nodes, or
+    gives it another node's password. The open session of a resident driver keeps its rights."""
+    expected = server.sql.value(f"PASSWORD('{server.password()}')")
+    if expected not in repr(show(server, f"CREATE USER {LOCAL_USER}@localhost")):
+        server.sql.run(*server.account_statements())
+
+
+def description(server: Server) -> str:
+    """Text that changes when the account, the credentials or the server process changes."""
+    rows = show(server, f"GRANTS FOR {ACCOUNT}") + show(server, f"CREATE USER {ACCOUNT}")
     return f"{digest()} {server.own_pid()} {driver.sha256(repr(rows).encode()).hex()}"
 
 
@@ -89,6 +102,7 @@ def keep_up(server: Server) -> None:
     is_current = driver.read(server.own(layout.ADMITTED), "").startswith(digest())
     # A commit that waits may hold the lock of the accounts.
     if not is_current or server.is_due("account", CHECK_EVERY) and not server.waiting_commits():
+        repair_local_account(server)
         admit(server)
 
 

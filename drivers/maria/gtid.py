@@ -28,6 +28,12 @@ def position(*texts: str) -> int:
     return sum(number for _, _, number in latest(*texts))
 
 
+def within(text: str, other: str) -> str:
+    """The GTIDs of `text` whose domains also occur in `other`."""
+    domains = {each[0] for each in parse(other)}
+    return join([each for each in parse(text) if each[0] in domains])
+
+
 def includes(state: str, *texts: str) -> bool:
     """Whether a server with this gtid_binlog_state has all of these transactions."""
     return all(contains(parse(state), each) for each in parse(",".join(texts)))

@@ -179,6 +179,13 @@ class Server(layout.Layout):
             self.forget_settings()
             self._due.clear()
 
+    def account_statements(self) -> list[str]:
+        return [
+            f"CREATE OR REPLACE USER {USER}@localhost IDENTIFIED BY '{self.password()}'"
+            " PASSWORD EXPIRE NEVER",
+            f"GRANT {RIGHTS} ON *.* TO {USER}@localhost WITH GRANT OPTION",
+        ]
+
     def write_init_file(self) -> str:
         """Each start makes the local account anew, so a new copy and a mistake cannot lock the
         driver out. The administrator's own file still runs."""
@@ -188,9 +195,7 @@ class Server(layout.Layout):
         driver.write(
             self.own("init.sql"),
             "SET sql_log_bin = 0, tx_read_only = 0;\n"
-            f"CREATE OR REPLACE USER {USER}@localhost IDENTIFIED BY '{password}'"
-            " PASSWORD EXPIRE NEVER;\n"
-            f"GRANT {RIGHTS} ON *.* TO {USER}@localhost WITH GRANT OPTION;\n"
+            + "".join(f"{statement};\n" for statement in self.account_statements())
             + (driver.read(os.path.join(self.data, theirs), "") if theirs else ""),
         )
         return self.own("init.sql")

@@ -64,6 +64,18 @@ def has_third_replica(server: "Server", clients: int, expected: int) -> bool:
     return clients > senders.count(access.USER) and set(senders) != {access.USER} and bool(senders)
 
 
+def forget_foreign_domains(server: "Server") -> None:
+    """A dump that was made with --gtid sets gtid_slave_pos to the position of another server. No
+    binary log has those transactions, so the replica could never catch up with them."""
+    from maria import access
+
+    try:
+        if access.has_credentials(server):
+            server.sql.run("SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos")
+    except Failure:  # a commit or a lock has interfered, and the next status tries again
+        pass
+
+
 def of_primary(server: "Server") -> "Facts":
     """The order matters: first who waits, then the position, and then that of the replica."""
     from maria import access, events, gtid
@@ -71,7 +83,10 @@ def of_primary(server: "Server") -> "Facts":
     counters = server.sql.counters("Rpl_semi_sync_master_")
     stuck = stuck_queries(server) if counters["wait_sessions"] != "0" else []
     variables = server.sql.variables(*VARIABLES)
-    position = gtid.position(variables["gtid_binlog_pos"], variables["gtid_slave_pos"])
+    logged, replicated = variables["gtid_binlog_pos"], variables["gtid_slave_pos"]
+    position = gtid.position(logged, own_domains := gtid.within(replicated, logged))
+    if gtid.parse(own_domains) != gtid.parse(replicated) and not stuck:
+        forget_foreign_domains(server)
     awaited, problem = driver.read(server.own(layout.WAITING), ""), unsafe(variables, SAFE)
     if not server.may_be_writable():
         problem = "it was made writable by hand"

@@ -305,3 +305,24 @@ def test_parallel_replication_applies_on_a_read_only_replica(pair):
     beta.follow(alpha)
     alpha.write("second")
     until(lambda: beta.words() == {"first", "second"}, "it applies")
+
+
+@pytest.mark.parametrize(
+    "change", ["DELETE FROM mysql.global_priv", "UPDATE mysql.global_priv SET Priv = '{}'"]
+)
+def test_the_driver_recreates_its_account_after_a_dump_has_replaced_the_accounts(pair, change):
+    _, beta = pair
+    with beta.resident() as run:
+        run("status")
+        beta.sql("SET sql_log_bin = 0", f"{change} WHERE User = 'failoverd'", "FLUSH PRIVILEGES")
+        assert beta.attempt("status") != 0
+        until(lambda: run("status") and beta.attempt("status") == 0, "a new connection works")
+
+
+def test_the_position_in_a_dump_from_another_server_does_not_count(pair):
+    alpha, beta = pair
+    alpha.sql("SET GLOBAL gtid_slave_pos = CONCAT(@@gtid_binlog_pos, ',7-1-5000')")
+    assert alpha.status()["position"] == beta.status()["position"]
+    alpha.run("demote", REASON="move")
+    beta.lead(alpha)
+    alpha.follow(beta)
