@@ -3,12 +3,12 @@
 
     layout     where the files are, and the settings
     client     connections, through PyMySQL
-    server     its process
+    server     the server process
     tls        how a node authenticates the other
     access     the accounts, and connections to the other node
     gtid       positions, and whether one history contains another
     binlog     the transactions in a binary log or relay log
-    retention  relay logs that outlive their deletion by an operator
+    retention  hard links that keep relay logs which an operator has deleted
     gaps       commits that a replica has skipped
     canary     servers that were started without the driver
     relay      what a replica has received but not applied
@@ -17,15 +17,15 @@
     places     which files make up the data
     donor, listener, backup, transfer: how the primary sends a physical copy
     maintenance  Debian's account on a new copy
-    upkeep     warnings that no takeover waits for
+    upkeep     periodic checks that produce warnings
     status, create, replica, primary, copying: the verbs
 
-Four things hold for data that has an id:
+Four invariants hold for data that has an id:
 
-- Each start gives a read-only server that follows nobody and runs no events.
+- Each start gives a read-only server that follows no primary and runs no events.
 - Each start gives the server a new random server_id. The binary log only grows while a server runs,
   so two transactions never get the same GTID, and a GTID identifies all the history before it.
 - Relay logs are deleted only after their last whole transaction is applied, since the replica has
   acknowledged them.
-- The password for the replication depends on the id, so no copy receives from other data.
+- The replication password depends on the id, so a copy cannot replicate from unrelated data.
 """

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The account with which the nodes log in to each other, and those connections.
 
-Each node makes the account for itself, outside the binary log. It can read that log, the state of
-the replication, and which events are enabled. It can read no other table, and change nothing.
+Each node creates the account locally, outside the binary log. The account can read the binary log,
+the replication status, and which events are enabled. It cannot read other tables or write.
 """
 
 import driver
@@ -23,7 +23,7 @@ NO_SUCH_ACCOUNT = (1133, 1141)
 
 
 def password() -> str:
-    """It is for the role's data only. MariaDB takes at most 32 characters for a replica."""
+    """The password depends on the data id. MariaDB allows a replica at most 32 characters."""
     return driver.derived_secret("mariadb account " + driver.variable("DATA_ID"))[:28] + MIXED
 
 
@@ -33,7 +33,7 @@ def has_credentials(server: Server) -> bool:
 
 
 def digest() -> str:
-    """It changes with all that a connection between the nodes depends on."""
+    """A digest of everything that a connection between the nodes depends on."""
     parts = password(), driver.variable("NODES"), str(driver.wants_tls()), driver.param("ca", "")
     return driver.sha256(" ".join(parts).encode()).hex()
 
@@ -48,7 +48,8 @@ def end_sessions(server: Server, ids: list[str], what: str = "CONNECTION") -> No
 
 
 def end_clients(server: Server) -> None:
-    """No commit may be waiting: the other commits of its group would be acknowledged."""
+    """Closes all client sessions. Do not call this while a commit is waiting, because killing that
+    session would acknowledge the other commits in its group."""
     spared = (USER, LOCAL_USER, "system user", "event_scheduler")
     sessions = server.sql.rows("SHOW PROCESSLIST")
     end_sessions(server, [each["Id"] for each in sessions if each["User"] not in spared])
@@ -79,7 +80,7 @@ def description(server: Server) -> str:
 
 
 def admit(server: Server) -> None:
-    """Puts the account and the certificate in force, and ends the logins with earlier ones."""
+    """Installs the account and the certificate, and closes sessions that used older credentials."""
     before = driver.read(server.own(layout.ADMITTED), "")
     if before == description(server):
         return
@@ -98,9 +99,9 @@ def admit(server: Server) -> None:
 
 
 def keep_up(server: Server) -> None:
-    """For `status`: takes up a new secret at once, and mends the account now and then."""
+    """For `status`: applies a new secret immediately, and repairs the accounts periodically."""
     is_current = driver.read(server.own(layout.ADMITTED), "").startswith(digest())
-    # A commit that waits may hold the lock of the accounts.
+    # A waiting commit may hold the lock on the grant tables.
     if not is_current or server.is_due("account", CHECK_EVERY) and not server.waiting_commits():
         repair_local_account(server)
         admit(server)
@@ -131,7 +132,7 @@ def connect(server: Server, node: str, seconds: float) -> client.Connection:
 
 
 def peer(server: Server, node: str, seconds: float) -> client.Connection:
-    """A connection to another node that is kept for the next time."""
+    """A cached connection to another node."""
     key = node, digest()
     if key not in server.peers or not server.peers[key].is_idle():
         while server.peers:

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs mariadb-backup on the primary, and sends its stream to the node that asks for a copy.
 
-A backup ends with a lock that waits for all commits. With `min_copies = 2` those commits wait for
-the very replica that is being made. The data then stands still, so it is copied without that lock,
-and its position is that of the last commit that got through.
+At its end, a backup takes a lock that waits for all commits. With `min_copies = 2` those commits
+wait for the replica that is being built. The data cannot change in that state, so the backup runs
+without the lock, and takes the position of the last completed commit.
 """
 
 import contextlib
@@ -23,18 +23,18 @@ from maria import client, layout, places, transfer
 from maria.server import Server
 from maria.transfer import Channel
 
-SCRATCH, LOG = "backup", "backup.log"  # files of the node
+SCRATCH, LOG = "backup", "backup.log"  # in DATA/.failoverd
 LOCK_WAIT_TIMEOUT = 1205
 SEMI_SYNC = "Rpl_semi_sync_master_"
 #: Statements that change the data before they wait, and that no recovery undoes.
 LASTING = re.compile(r"\s*(XA|GRANT|REVOKE|CREATE|ALTER|DROP|RENAME|SET\s+PASSWORD)\b", re.I)
 IS_ARIA = """SELECT 1 FROM information_schema.tables
     WHERE table_schema = {} AND table_name = {} AND engine = 'Aria'"""
-DEADLOCK = "set min_copies = 1 for now: more than a change of rows waits for this replica"
+DEADLOCK = "set min_copies = 1 for now: a non-transactional statement is waiting for this replica"
 
 
 class Again(Exception):
-    """Commits have begun or ceased to wait, so the other kind of backup is needed."""
+    """Commits have started or stopped waiting, so the other kind of backup is needed."""
 
 
 class Backup:
@@ -44,7 +44,7 @@ class Backup:
         self.place: "dict[str, str] | None" = None
 
     def last_commit(self) -> dict[str, str]:
-        """Unlike SHOW MASTER STATUS, this leaves out the commits that wait, and is not held up."""
+        """Unlike SHOW MASTER STATUS, this excludes waiting commits, and never blocks."""
         return self.sql.counters("Binlog_snapshot_")
 
     def has_waiting_commits(self) -> bool:
@@ -123,7 +123,7 @@ class Backup:
             raise Failure(places.complaint("mariadb-backup", driver.read(self.server.own(LOG), "")))
 
     def run(self) -> dict[str, str]:
-        """What the other node has to know beside the stream."""
+        """Sends the stream, and returns the GTID information that the other node needs."""
         with contextlib.closing(self.sql):
             if self.is_still:
                 self.block_ddl()
@@ -148,7 +148,7 @@ def send_copy(server: Server, channel: Channel) -> None:
     channel.receive()
     channel.link.settimeout(transfer.PATIENCE)
     lock = os.open(server.own(), os.O_RDONLY)
-    while not trees.try_lock(lock):  # a copy for a receiver that has vanished ends soon
+    while not trees.try_lock(lock):  # a transfer to a lost receiver will soon time out
         channel.send(transfer.ALIVE)
         time.sleep(0.2)
     is_still = server.sql.counters(SEMI_SYNC)["status"] == "ON"
@@ -162,11 +162,11 @@ def send_copy(server: Server, channel: Channel) -> None:
             is_still = not is_still
         else:
             return channel.send(transfer.DONE, json.dumps(facts).encode())
-    raise Failure("commits wait for a replica now and then, and no backup gets through")
+    raise Failure("no backup can finish, because commits wait for a replica intermittently")
 
 
 def serve(server: Server, link: socket.socket, key: str) -> None:
-    """Runs in a process of its own, which ends afterwards."""
+    """Serves one request, in a child process that exits afterwards."""
     link.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
     link.setsockopt(socket.SOL_TCP, socket.TCP_KEEPIDLE, transfer.PATIENCE)
     channel = Channel(link, key, is_server=True)

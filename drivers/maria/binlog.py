@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 #: The header of an event has its type and its length. Its last four bytes are a checksum.
 HEADER, MAGIC_BYTES, CHECKSUM_BYTES = struct.Struct("<4xBII6x"), 4, 4
 GTID_BODY = struct.Struct("<QIB")
-# Types of events.
+# Event types.
 QUERY, XID, TABLE_MAP, XA_PREPARE, GTID, COMPRESSED_QUERY = 2, 16, 19, 38, 162, 165
 #: Transaction flags: a single statement such as a schema change, and XA COMMIT or XA ROLLBACK.
 STANDALONE, COMPLETES_XA = 1, 128

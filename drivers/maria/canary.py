@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Notices that a server was started on the data without the driver, even if it has ended since.
+"""Notices that a server was started on the data without the driver, even if it has since exited.
 
 Such a server is writable and may have no binary log, so the GTIDs no longer describe the data.
 InnoDB replaces the file of its temporary tablespace at every start. The driver gives its own

@@ -11,7 +11,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
-# The driver runs without `site`, whose search for packages takes long.
+# The driver runs without the `site` module, because its package search is slow.
 sys.path += site.getsitepackages()
 # PyMySQL would load this large package in each verb, for logins that only MySQL has.
 sys.modules.setdefault("cryptography", None)  # type: ignore[arg-type]
@@ -28,7 +28,7 @@ SESSION = (
 
 
 class Error(Failure):
-    """`code` is MariaDB's number of the error."""
+    """`code` is the MariaDB error number."""
 
     def __init__(self, who: str, cause: Exception) -> None:
         has_code = len(cause.args) == 2 and isinstance(cause.args[0], int)
@@ -74,7 +74,7 @@ class Connection:
             self.rows(statement, seconds)
 
     def query(self, statement: str) -> list[list[str]]:
-        """The rows without the names of their columns, which have to differ."""
+        """The rows as lists of values. The column names must be unique."""
         return [list(row.values()) for row in self.rows(statement)]
 
     def row(self, statement: str) -> dict[str, str]:
@@ -88,7 +88,7 @@ class Connection:
         return self.row("SELECT " + ", ".join(f"@@global.{name} AS `{name}`" for name in names))
 
     def counters(self, prefix: str) -> dict[str, str]:
-        """The status variables that begin with `prefix`, by the rest of their names."""
+        """The status variables that begin with `prefix`, keyed by the rest of the name."""
         rows = self.query(f"SHOW GLOBAL STATUS LIKE '{prefix}%'")
         return {name[len(prefix) :]: value for name, value in rows}
 

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The verbs `rebuild` and `clear`.
 
-The new copy grows among the node's own files, as NEW, while the old data stays as it is. The old
-files then gather in LEAVING, and the new ones take their place. All of that happens within the data
-directory, which may be a mount point. The id comes last.
+The new copy is received into DATA/.failoverd/new, while the old data is left untouched. The old
+files are then moved to LEAVING, and the new files take their place. Every step stays within the
+data directory, which may be a mount point. The id is written last.
 """
 
 import contextlib
@@ -27,10 +27,10 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
-NEW, LEAVING, OLD = "new", "leaving", "old"  # directories of the node
+NEW, LEAVING, OLD = "new", "leaving", "old"  # directories in DATA/.failoverd
 # Files in the data directory.
 UNFINISHED = "failoverd.unfinished"  # without an id, the data is only a part of the primary's
-WAS_KEPT = "failoverd.kept"  # the daemon's proofs are not about data that was put back
+WAS_KEPT = "failoverd.kept"  # data that an operator has put back is always kept again
 #: MariaDB 11.1 has renamed the files that describe a backup.
 BACKUP_FILES = ("xtrabackup_", "mariadb_backup_")
 CONNECT, SHUTDOWN = 3, 60  # seconds
@@ -42,7 +42,7 @@ def megabytes(count: int) -> str:
 
 
 def connect(node: str) -> Channel:
-    """The source address is set, because the kernel may prefer one that the primary refuses."""
+    """The source address is set, because the primary may refuse the kernel's choice."""
     nodes, errors = driver.nodes(), ["it is not a node of the role"]
 
     def attempt() -> "socket.socket | None":
@@ -80,7 +80,7 @@ def discard(path: str) -> None:
 
 
 def must_keep(server: Server) -> bool:
-    if os.path.exists(server.own(LEAVING)):  # a killed run has moved what would tell
+    if os.path.exists(server.own(LEAVING)):  # a killed run has moved the marker files
         return True
     if not server.data_id():
         return not server.has(UNFINISHED)
@@ -89,7 +89,7 @@ def must_keep(server: Server) -> bool:
 
 
 def put_aside(server: Server) -> None:
-    """Gives the files in LEAVING their lasting place."""
+    """Moves the files in LEAVING to a permanent directory under `aside`."""
     data_id = driver.read(server.own(f"{LEAVING}/{layout.ID}"), "").strip()
     if data_id:
         aside.report(server.own())
@@ -101,7 +101,7 @@ def put_aside(server: Server) -> None:
 
 
 def vacate(server: Server) -> None:
-    """Empties the data directory. What need not be kept is in OLD afterwards, or deleted."""
+    """Empties the data directory. Data that need not be kept is moved to OLD or deleted."""
     if not server.data_id() and server.has(UNFINISHED):
         for path in set(places.of_data(server)) - {server.file(UNFINISHED)}:
             discard(path)
@@ -110,7 +110,7 @@ def vacate(server: Server) -> None:
     is_kept, leaving = must_keep(server), server.own(LEAVING)
     for path in places.of_data(server):
         target = f"{leaving}/{os.path.basename(path)}"
-        if os.path.lexists(target):  # somebody has put other data here since a run was killed
+        if os.path.lexists(target):  # an operator has put other data here since a killed run
             put_aside(server)
         os.makedirs(leaving, 0o700, exist_ok=True)
         driver.sync(server.own())
@@ -150,8 +150,8 @@ def make_room(server: Server, wanted: int) -> None:
 
 
 def run(lock: int, name: str, *arguments: str, script: str = "") -> "str | None":
-    """Returns the complaint of a program that has failed. It may be silent for long, as a recovery
-    is, but is no longer reported as alive when it has ceased to use the processor."""
+    """Runs a program, and returns its error message if it fails. A recovery can be silent for a
+    long time, so progress is reported for as long as the program uses CPU time."""
     with open(os.memfd_create("output"), "w+", errors="replace") as output:
         child = subprocess.Popen(
             [layout.program(name), *arguments],
@@ -174,7 +174,7 @@ def run(lock: int, name: str, *arguments: str, script: str = "") -> "str | None"
 
 
 def receive(server: Server, channel: Channel, total: int, lock: int) -> "dict[str, str] | None":
-    """Unpacks one stream into NEW. Returns the facts at its end, or None if another follows."""
+    """Unpacks one stream into NEW. Returns its metadata, or None if the transfer restarts."""
     discard(server.own(NEW))
     os.mkdir(server.own(NEW), 0o700)
     command = [layout.program("mbstream"), "-x", "-C", server.own(NEW)]
@@ -207,10 +207,10 @@ def fetch(server: Server, node: str, lock: int) -> "dict[str, Any]":
         check_version(offer["version"])
         make_room(server, offer["bytes"])
         if server.data_id():
-            driver.write(server.file(layout.DIVERGED), "a rebuild has begun, and not ended")
+            driver.write(server.file(layout.DIVERGED), "a rebuild was started but has not finished")
         channel.send(transfer.BEGIN)
         while (facts := receive(server, channel, offer["bytes"], lock)) is None:
-            say("beginning anew, because commits have begun or ceased to wait for a replica")
+            say("starting again, because commits have started or stopped waiting for a replica")
     return {**offer, **facts}
 
 
@@ -223,7 +223,7 @@ def position_of(new: str) -> str:
 
 
 def prepare(server: Server, facts: "dict[str, Any]", lock: int) -> str:
-    """Makes data of the backup in NEW, and returns its position."""
+    """Turns the backup in NEW into a usable data directory, and returns its position."""
     new = server.own(NEW)
     position: str = facts["position"] if "position" in facts else position_of(new)
     for database in places.listing(new):
@@ -264,7 +264,7 @@ def bootstrap(server: Server, lock: int, *options: str, script: str = "") -> "st
 def adapt(server: Server, facts: "dict[str, Any]", lock: int) -> None:
     if "position" in facts:
         # The commits that waited come after the position, so the replica will receive them. Only
-        # the next start tells whether they are undone: this run may end with an error anyway.
+        # the next start shows whether they were rolled back; this run may fail in either case.
         bootstrap(server, lock, "--tc-heuristic-recover=ROLLBACK")
     if statements := maintenance.statements(server):
         if complaint := bootstrap(server, lock, script=statements):
@@ -289,7 +289,7 @@ def set_position(server: Server, position: str, state: str) -> None:
 
 
 def begin(server: Server) -> int:
-    """Returns a lock, which the programs that outlive a killed run keep."""
+    """Returns a lock that child programs inherit, and hold even if they outlive this run."""
     preflight.check(server)
     os.makedirs(server.data, 0o700, exist_ok=True)
     driver.check_writable(server.data)
@@ -309,6 +309,8 @@ def rebuild(server: Server) -> None:
     node = driver.variable("PRIMARY")
     if not node or not driver.variable("DATA_ID"):
         raise Failure("FAILOVERD_PRIMARY and FAILOVERD_DATA_ID have to be set")
+    if reason := driver.read(server.file(layout.DIVERGED)):
+        say(f"the copy has to be replaced: {reason}")
     lock = begin(server)
     try:
         facts = fetch(server, node, lock)

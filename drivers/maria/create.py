@@ -9,11 +9,11 @@ from driver import Failure
 from maria import layout, preflight, relay
 from maria.server import Server
 
-NEW = "new"  # a directory of the node
+NEW = "new"  # a directory in DATA/.failoverd
 
 
 def initialize(server: Server) -> None:
-    """In a directory of its own, so that a run that is killed leaves no half of a database."""
+    """Uses a separate directory, so that a killed run leaves no partial database behind."""
     if set(os.listdir(server.data)) - {layout.OWN, "lost+found"}:
         raise Failure("the data directory has files, but no database: empty it")
     trees.delete(new := server.own(NEW))
@@ -29,13 +29,13 @@ def initialize(server: Server) -> None:
         "--skip-name-resolve",
     )
     trees.sync_tree(new)
-    for name in sorted(os.listdir(new), key="mysql".__eq__):  # that one makes the data whole
+    for name in sorted(os.listdir(new), key="mysql".__eq__):  # `mysql` marks the data as complete
         trees.move_entry(f"{new}/{name}", server.file(name))
     os.rmdir(new)
 
 
 def check_is_no_replica(server: Server) -> None:
-    """The driver would end that replication, and lose what it has not applied."""
+    """Adopting a replica would stop its replication, and lose its unapplied transactions."""
     has_source = server.has("master.info") or driver.read(server.file("multi-master.info"))
     if has_source and not server.data_id():
         raise Failure("the server is a replica of another: run STOP SLAVE and RESET SLAVE ALL")
@@ -62,9 +62,9 @@ def create(server: Server) -> None:
     relay.note(server)
     server.start_alone()
     apply_relay_logs(server)
-    # With a first transaction, no copy has the empty position, which fits any history.
+    # Write a first transaction, because an empty position would match any history.
     server.sql.run("SET sql_log_bin = 1", "FLUSH PRIVILEGES")
-    # What a former replica has left there is in no binary log, so no copy could ever reach it.
+    # A former replica's gtid_slave_pos is in no binary log, so no copy could ever reach it.
     server.sql.run("SET sql_log_bin = 0", "SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos")
     server.stop()
     server.mark()

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Makes the primary offer physical copies. mariadb-backup can only run on the host of its server.
 
-Only `start` may leave a process behind, so each running server has one beside it: see listener.py.
-That process listens while there is a file with the terms, which the primary's `status` writes.
+Only `start` may leave a process behind, so `start` launches a listener beside each server; see
+listener.py. The listener accepts connections while the file TERMS exists. The primary's `status`
+writes that file.
 """
 
 import os
@@ -13,11 +14,11 @@ from driver import Failure, param
 from maria import layout
 from maria.server import Server, identity, send, signal
 
-# Files of the node.
+# Files in DATA/.failoverd.
 PROCESS = "donor"  # identifies the process
 TERMS = "donor.terms"  # the key, the port, the addresses of this node, and those of all nodes
 TROUBLE = "donor.trouble"  # why the process cannot listen
-#: The usual port for the state transfers of MariaDB.
+#: The usual port for MariaDB state transfers.
 PORT = "4444"
 PROGRAM = "import sys; sys.path.insert(0, sys.argv[1]); import maria.listener as m; m.main()"
 
@@ -34,14 +35,15 @@ def key() -> str:
 
 
 def pid(server: Server) -> "int | None":
-    """A process that was made for an earlier server does not count: it is about to end."""
+    """The listener's process id. The listener of an earlier server is about to exit, and is
+    ignored."""
     own, _, its_server = driver.read(server.own(PROCESS), "").partition("\n")
     is_current = own and its_server == driver.read(server.own(layout.PROCESS))
     return int(own.split()[0]) if is_current and identity(own.split()[0]) == own else None
 
 
 def launch(server: Server) -> None:
-    """For `start`, once the server has its process."""
+    """Starts the listener. The server process must already exist."""
     if pid(server):
         return
     driver.remove(server.own(TERMS))
@@ -60,8 +62,8 @@ def notify(server: Server) -> None:
 
 
 def keep_up(server: Server) -> None:
-    """For the `status` of a primary. A process that has died is replaced, though the new one lasts
-    only as long as this driver."""
+    """For the `status` of a primary. A listener that has died is replaced, although the new
+    listener lasts only as long as this driver."""
     nodes = driver.nodes()
     everyone = [address for addresses in nodes.values() for address in addresses]
     own = nodes.get(driver.variable("NODE"), [])
@@ -71,7 +73,7 @@ def keep_up(server: Server) -> None:
 
 
 def end(server: Server) -> None:
-    """Ends the listening, and a copy that is under way, whose locks would hold up a demotion."""
+    """Stops listening, and aborts any running copy, whose locks would delay a demotion."""
     try:
         os.unlink(server.own(TERMS))  # `launch` repeats that after a power cut
     except FileNotFoundError:

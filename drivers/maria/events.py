@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Scheduled events run on the primary only, and go on after a promotion.
+"""Scheduled events run on the primary only, and continue after a promotion.
 
 A replica marks each event that it receives as SLAVESIDE_DISABLED, and so forgets whether it was
-enabled. Its driver therefore asks the primary, and notes the answer for its own promotion.
+enabled. The replica's driver therefore asks the primary, and saves the answer for a promotion.
 """
 
 import driver
@@ -14,7 +14,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from maria.server import Server
 
-#: With the time in it, a key does not fit an event that was altered since.
+#: The key includes the modification time, so it does not match an event that was altered later.
 KEY = "CONCAT_WS('-', HEX(db), HEX(name), UNIX_TIMESTAMP(modified))"
 FORGOTTEN = f"""SELECT {KEY} AS id, db, name, definer, UNIX_TIMESTAMP(modified) AS at
     FROM mysql.event WHERE status = 'SLAVESIDE_DISABLED'"""
@@ -28,7 +28,7 @@ def noted(server: "Server") -> dict[str, str]:
 
 
 def learn(server: "Server", node: str, is_due: bool) -> None:
-    """Asks if `is_due`, or if an event is new. A node that does not answer is asked next time."""
+    """Asks the node which events are enabled, if `is_due` or if an event is new."""
     keys, known = [row["id"] for row in server.sql.rows(FORGOTTEN)], noted(server)
     if not keys or not is_due and all(key in known for key in keys):
         return
@@ -61,13 +61,13 @@ def resume(server: "Server") -> None:
                     f" ALTER DEFINER = {definer} EVENT {name} {clause}"
                 )
             except Failure as failure:
-                driver.say(failure)  # `warning` goes on reporting the event
+                driver.say(failure)  # `warning` keeps reporting the event
     if server.is_on("event_scheduler"):
         server.sql.run("SET GLOBAL event_scheduler = ON")
 
 
 def warning(server: "Server") -> "str | None":
-    """For a primary."""
+    """A warning about an event that the promotion could not enable."""
     event = server.sql.row(FORGOTTEN) if server.is_on("event_scheduler") else None
     name = event and f"{event['db']}.{event['name']}"
     return f"the event {name} does not run: ALTER EVENT with ENABLE or DISABLE" if name else None

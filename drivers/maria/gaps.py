@@ -46,7 +46,6 @@ def mark_incomplete(server: "Server", reason: str) -> None:
     operator accepts the loss, and replaces it as soon as there is a primary."""
     for name in (layout.INCOMPLETE, layout.ALTERED, layout.DIVERGED):
         driver.write(server.file(name), reason)
-    driver.say(f"the copy is incomplete: {reason}")
     forget(server)
     server.sql.run("STOP SLAVE IO_THREAD")  # it must acknowledge no further commits
 

@@ -15,7 +15,7 @@ def join(gtids: list[Gtid]) -> str:
 
 
 def latest(*texts: str) -> list[Gtid]:
-    """The GTID with the highest number in each domain. Of equal numbers, the first counts."""
+    """The GTID with the highest number in each domain. The first GTID wins a tie."""
     found: dict[int, Gtid] = {}
     for each in parse(",".join(texts)):
         if each[0] not in found or each[2] > found[each[0]][2]:

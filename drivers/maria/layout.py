@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Where the data and the programs are, and the settings that the driver owns.
 
-The server's user can neither rename /var/lib/mysql nor make anything beside it. So the files of the
-node are in a subdirectory of the data, which the server ignores and which no copy includes.
+The server's user can neither rename /var/lib/mysql nor create anything beside it. So the driver
+keeps node-local files in DATA/.failoverd, which the server ignores and which no copy includes.
 """
 
 import os
@@ -16,9 +16,9 @@ if TYPE_CHECKING:
 
 # Files in the data directory, which are replaced with the data.
 ID = "failoverd.id"
-DIVERGED = "failoverd.diverged"  # it says why the copy cannot follow
-ALTERED = "failoverd.altered"  # it says why the GTIDs may not describe the data
-INCOMPLETE = "failoverd.incomplete"  # it says why the copy may lack acknowledged commits
+DIVERGED = "failoverd.diverged"  # the reason why the copy cannot follow
+ALTERED = "failoverd.altered"  # the reason why the GTIDs may not describe the data
+INCOMPLETE = "failoverd.incomplete"  # the reason why the copy may lack acknowledged commits
 CANARY = "failoverd.canary"  # the path of the canary; see canary.py
 RETAINED = "failoverd.relay."  # the stem of the links; see retention.py
 EVENTS = "failoverd.events"  # see events.py
@@ -49,7 +49,7 @@ DIFFERENT_DATA = (
     "1007 1008 1032 1049 1050 1051 1054 1060 1061 1062 1091 1146 1396 1451 1452 1677 1950 1397 1440"
 ).split()
 
-#: With these, a commit waits for the replica before anybody sees it, and never gives up.
+#: With these, a commit waits for the replica before it becomes visible, and never times out.
 SEMI_SYNC = {
     "rpl_semi_sync_master_wait_point": "AFTER_SYNC",
     "rpl_semi_sync_master_wait_no_slave": "1",
@@ -57,7 +57,7 @@ SEMI_SYNC = {
 }
 #: With these, a commit is on the disks of both nodes when it is acknowledged.
 DURABLE = {"sync_binlog": "1", "innodb_flush_log_at_trx_commit": "1", "sync_relay_log": "1"}
-#: They are given on the command line, which overrides the option files.
+#: These settings are given on the command line, which overrides the option files.
 REQUIRED = {
     **SEMI_SYNC,
     **DURABLE,
@@ -74,7 +74,7 @@ REQUIRED = {
     "relay_log_index": RELAY + ".index",
     "relay_log_recovery": "0",
     "relay_log_purge": "1",
-    "max_relay_log_size": "16M",  # the driver may have to read one to find its place
+    "max_relay_log_size": "16M",  # the driver may have to scan a whole relay log
     "master_info_file": CONNECTION_FILES[0],
     "relay_log_info_file": CONNECTION_FILES[1],
     "slave_net_timeout": "4",
@@ -85,7 +85,7 @@ REQUIRED = {
     "init_rpl_role": "MASTER",
     "ignore_db_dirs": OWN,
 }
-#: They hold unless the administrator has set them.
+#: These settings apply unless the administrator has set them.
 DEFAULTS = {
     "log_bin": "mariadb-bin",
     "expire_logs_days": "10",
@@ -95,7 +95,7 @@ DEFAULTS = {
 
 
 def assignments(settings: dict[str, str]) -> str:
-    """The list for a statement SET."""
+    """The assignment list for a SET statement."""
     return ", ".join(f"GLOBAL {name} = {value}" for name, value in settings.items())
 
 
@@ -138,7 +138,7 @@ def defaults() -> list[str]:
 
 
 def read_settings() -> dict[str, str]:
-    """The server's options, by names with underscores. One without a value has an empty one."""
+    """The server's options, with underscores in their names. A bare option has an empty value."""
     if not all(os.path.isabs(param(name, "/")) for name in ("data", "config", "basedir", "ca")):
         raise Failure("param.data, param.config, param.basedir and param.ca must be absolute paths")
     program("mariadbd")  # MySQL has a my_print_defaults too
@@ -148,7 +148,7 @@ def read_settings() -> dict[str, str]:
         if word.startswith("--"):
             name, _, value = word[2:].partition("=")
             name = name.replace("-", "_").removeprefix("loose_")
-            settings.pop(name, None)  # the order tells which of two opposites wins
+            settings.pop(name, None)  # keep the order, because the later option wins
             settings[name] = value
     return settings
 
@@ -160,7 +160,7 @@ class Layout:
     _data = ""
 
     def settings(self) -> dict[str, str]:
-        """Those of the administrator: the option files, and param.options."""
+        """The administrator's settings, from the option files and param.options."""
         if self._settings is None:
             self._settings = read_settings()
         return self._settings
@@ -189,7 +189,7 @@ class Layout:
         return f"{self.data}/{OWN}/{name}"
 
     def claim(self) -> None:
-        """Makes that directory. From now on the distribution's unit does not start the server."""
+        """Creates DATA/.failoverd, which keeps the distribution's unit from starting the server."""
         os.makedirs(self.own(), 0o700, exist_ok=True)
         if driver.write(self.own(MANAGED), ""):
             driver.sync(self.data)
@@ -211,7 +211,7 @@ class Layout:
         return self._number(param("port") or self.settings().get("port") or "3306")
 
     def extra_port(self) -> int:
-        """The nodes connect to each other there, because clients cannot use up its connections."""
+        """The port on which the nodes connect to each other, where clients use no connections."""
         return self._number(self.settings().get("extra_port") or "0") or self.port() + 1
 
     @staticmethod

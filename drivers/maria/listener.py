@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The process beside a server that takes requests for a copy. It ends when that server does.
+"""The process that runs beside a server and accepts requests for a copy. It exits with the server.
 
-SIGHUP makes it read the terms of donor.py. Any change of them ends the copies that are under way.
+SIGHUP makes the listener reread the file donor.TERMS. Any change aborts running copies.
 """
 
 import contextlib
@@ -17,7 +17,7 @@ from maria import backup, donor
 from maria.server import Server, identity
 
 IP_FREEBIND = 15  # an address of the node may be missing for a while
-PERIOD = 2  # seconds between two looks at the server
+PERIOD = 2  # seconds between checks that the server is still running
 MAX_CONNECTIONS = 4
 
 

@@ -14,7 +14,7 @@ import trees
 from maria import layout
 
 USER = "debian-sys-maint"
-SAVED, SCRATCH = "maintenance", "accounts"  # files of the node
+SAVED, SCRATCH = "maintenance", "accounts"  # in DATA/.failoverd
 TABLE = "mysql/global_priv"
 ALONE = "--no-defaults --bootstrap --skip-innodb --default-storage-engine=Aria".split()
 READ = (
@@ -24,7 +24,7 @@ READ = (
 
 
 def save(server: layout.Layout) -> None:
-    """Reads a copy of the one table, since a start would change the old data, or fail on it."""
+    """Reads a copy of the account table, because a start could change the old data, or fail."""
     if USER not in driver.read(server.file(TABLE + ".MAD"), ""):
         return
     scratch = server.own(SCRATCH)

@@ -7,7 +7,7 @@ import driver
 from driver import param
 from maria import layout
 
-#: Settings that name a directory, with the beginnings of the names of the files that belong there.
+#: Settings that name a directory, with the name prefixes of the files that belong there.
 HOMES = {
     "innodb_data_home_dir": ("ibdata", "ib_buffer_pool"),
     "innodb_log_group_home_dir": ("ib_logfile",),
@@ -16,7 +16,7 @@ HOMES = {
 }
 #: Settings that name a file of the host, which stays even if it is in the data directory.
 HOST_FILES = "ssl_ca ssl_cert ssl_key init_file log_error file_key_management_filename".split()
-#: They say for which version the system tables are, and mariadb-backup leaves them out.
+#: These files record the version of the system tables, and mariadb-backup omits them.
 UPGRADE_FILES = ("mysql_upgrade_info", "mariadb_upgrade_info")
 
 
@@ -45,7 +45,7 @@ def engine_files(server: layout.Layout) -> list[str]:
 
 
 def binary_logs(server: layout.Layout) -> list[str]:
-    """Those that the settings name. The server drops an extension from the name of the log."""
+    """The binary logs that the settings name. The server drops any extension from log_bin."""
     found = [resolve(server, server.settings().get("log_bin_index") or "-")]
     if name := server.settings().get("log_bin"):
         stem = os.path.splitext(resolve(server, name))[0]
@@ -56,7 +56,7 @@ def binary_logs(server: layout.Layout) -> list[str]:
 
 
 def of_data(server: layout.Layout) -> list[str]:
-    """All that a new copy replaces. The id is first, and then what makes the data whole."""
+    """All paths that a new copy replaces. The id comes first, and then the `mysql` directory."""
     named = [server.settings().get(name) for name in HOST_FILES]
     named += [param(name) for name in ("config", "log", "ca")]
     named += [layout.OWN, "lost+found", *(server.settings().get(name) for name in HOMES)]

@@ -17,7 +17,7 @@ FORBIDDEN = (
 
 
 def check_settings(server: layout.Layout) -> None:
-    """It is cheap enough for a `status`."""
+    """Checks the option files. This is cheap enough for every `status`."""
     if server.has("mysql.ibd"):
         raise Failure("the data is that of MySQL, which is not supported: migrate it to MariaDB")
     if server.is_on("wsrep_on"):

@@ -6,7 +6,7 @@ from driver import Failure
 from maria import layout
 from maria.server import ANSWER, Server, until
 
-# The other modules are imported where they are needed: the end of a lease must not wait for them.
+# The other modules are imported where they are needed: a demotion must not wait for imports.
 
 FORCED = "lease-over"
 #: Seconds that a demotion waits for running writes, and then for the replica.
@@ -14,7 +14,7 @@ LAST_WRITES = 1
 
 
 def wait_for(server: Server) -> None:
-    """The server waits for any one replica, so the note says which node that is."""
+    """The server waits for any one replica, so the file WAITING records which node is meant."""
     if not server.own_pid() or not server.may_be_writable():
         raise Failure("the server is not the primary")
     if len(nodes := driver.wait_for()) > 1:
@@ -29,7 +29,7 @@ def wait_for(server: Server) -> None:
 
 
 def begin_new_history(server: Server) -> None:
-    """No other copy can then follow without a rebuild, whatever its GTIDs say."""
+    """Resets the binary log, so that no other copy can follow without a rebuild."""
     from maria import gtid, relay
 
     own = int(server.sql.value("@@global.server_id"))
@@ -81,7 +81,7 @@ def promote(server: Server) -> None:
 
 
 def checkpoint(server: Server) -> None:
-    """Lets the replica apply its backlog now, or the clients would have to wait for that."""
+    """Waits for the replica to apply its backlog before a move, while clients can still write."""
     from maria import access, relay
 
     if not (node := driver.read(server.own(layout.WAITING))):
@@ -91,7 +91,7 @@ def checkpoint(server: Server) -> None:
         replica = access.peer(server, node, ANSWER)
         while replica.value(f"MASTER_GTID_WAIT('{written}', {LAST_WRITES})") != "0":
             if mark == (mark := relay.work_done(replica)):
-                return  # its promotion removes what holds it up
+                return  # the promotion closes the sessions that block the replica
             driver.progress(mark)
     except Failure as failure:
         driver.say(failure)
@@ -100,7 +100,7 @@ def checkpoint(server: Server) -> None:
 def end_writes(server: Server) -> None:
     """Leaves a server that is read-only and has no clients, or raises Failure.
 
-    The server goes on waiting for acknowledgements, also of accounts that read_only does not stop.
+    Semi-synchronous replication stays on, in case an account writes in spite of read_only.
     """
     from maria import access, donor, gtid, relay, status
 
@@ -128,7 +128,7 @@ def end_writes(server: Server) -> None:
 
 
 def demote(server: Server) -> None:
-    """A server that goes on running can acknowledge the first commit of the next primary."""
+    """Keeps the server running if possible, so it can acknowledge the next primary's commits."""
     reason = driver.variable("REASON")
     if not server.own_pid():
         server.note_stranger()
@@ -146,7 +146,7 @@ def demote(server: Server) -> None:
 
 
 def stop(server: Server) -> None:
-    """A shutdown would commit what waits, so that is ended first. The relay logs stay."""
+    """Demotes first, because a shutdown would complete waiting commits. The relay logs are kept."""
     if server.may_be_writable() or not server.own_pid():
         demote(server)
     server.stop()

@@ -32,7 +32,7 @@ def noted(server: "Server") -> str:
 
 
 def note(server: "Server", known: str = "") -> None:
-    """Notes the last GTIDs that were received, which a server forgets with its connection."""
+    """Records the last received GTIDs, which the server forgets when replication is reset."""
     last = {each.gtid[0]: each.gtid for each in binlog.transactions(retention.update(server))}
     if received := gtid.latest(gtid.join(list(last.values())), noted(server), known):
         driver.write(server.file(layout.RECEIVED), gtid.join(received))
@@ -65,7 +65,7 @@ def has_lost_logs(server: "Server") -> bool:
 
 
 def stop_receiving(server: "Server") -> dict[str, str]:
-    """Returns the state of the replication after that."""
+    """Stops the I/O thread, and returns the resulting replication status."""
     if (state := server.sql.row("SHOW SLAVE STATUS")).get("Slave_IO_Running", "No") == "No":
         return state
     server.sql.run("STOP SLAVE IO_THREAD", seconds=STOPPING)
@@ -73,8 +73,8 @@ def stop_receiving(server: "Server") -> dict[str, str]:
 
 
 def stop_waiting(server: "Server") -> None:
-    """A replica must not wait for acknowledgements itself. But turning that off tells the clients
-    of all waiting commits that they have succeeded."""
+    """A replica must not wait for acknowledgements itself. But turning the wait off would report
+    success to the clients of all waiting commits."""
     if server.waiting_commits():
         server.kill()
         raise Failure("a commit was waiting on a replica, so the server was killed")
@@ -136,7 +136,7 @@ def resume(server: "Server", is_promotion: bool) -> list[gtid.Gtid]:
 
 
 def work_done(sql: "Connection") -> str:
-    """It changes while the server applies, also within a large transaction."""
+    """A value that changes while the server is applying, even within a large transaction."""
     rows = sql.counters("Handler_")
     changed = sum(int(rows[name]) for name in ("write", "update", "delete"))
     return f"{changed}-{sql.counters('Innodb_data_written')['']}"
@@ -173,7 +173,7 @@ def check_gaps(server: "Server") -> None:
 
 
 def discard(server: "Server") -> None:
-    """Ends the replication, and deletes the relay logs with whatever is still in them."""
+    """Stops replication, and deletes the relay logs even if they are not fully applied."""
     if server.sql.row("SHOW SLAVE STATUS") or noted(server):
         server.sql.run("STOP SLAVE", "RESET SLAVE ALL", seconds=STOPPING)
     retention.clear(server)
@@ -183,7 +183,7 @@ def discard(server: "Server") -> None:
 
 
 def apply_rest(server: "Server", is_promotion: bool = False) -> None:
-    """Ends the replication. The relay logs are deleted only when all in them is applied."""
+    """Stops replication. The relay logs are deleted only after they are fully applied."""
     target: list[gtid.Gtid] = []
     while True:
         state = stop_receiving(server)

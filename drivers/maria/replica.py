@@ -9,7 +9,7 @@ from maria import access, donor, gtid, layout, preflight, relay, tls
 from maria.client import Connection, literal
 from maria.server import ANSWER, Server, until
 
-#: Seconds. After a longer recovery from a crash, `status` tells when the server is up.
+#: Seconds that `start` waits. If crash recovery takes longer, `status` reports when it is done.
 START = 10
 #: With these, a recovery from a crash undoes the transactions that were not committed in InnoDB.
 REWIND = {"init_rpl_role": "SLAVE", "rpl_semi_sync_slave_enabled": "1"}
@@ -18,7 +18,7 @@ NOT_IN_BINLOG = "1236"
 
 
 def last_binlog(server: Server) -> "str | None":
-    """Of a server that has ended as the primary."""
+    """The path of the last binary log, if the server was the primary when it exited."""
     index = server.may_be_writable() and driver.read(server.own(layout.BINLOG_INDEX))
     names = driver.read(os.path.join(server.data, index), "").splitlines() if index else []
     paths = [os.path.join(server.data, name) for name in names[-1:]]
@@ -26,14 +26,15 @@ def last_binlog(server: Server) -> "str | None":
 
 
 def rewind(server: Server, binlog: str) -> bool:
-    """It also undoes the last acknowledged commits, until the primary sends them again."""
+    """Starts the server with a recovery that undoes unacknowledged commits. The recovery may also
+    undo the last acknowledged commits, which the primary then sends again."""
     import shutil
 
     try:
         shutil.copyfile(binlog, server.own(layout.REWOUND))
         driver.sync(server.own(layout.REWOUND))
         server.start(REWIND, START)
-    except (Failure, OSError) as failure:  # it cannot undo a change of the schema
+    except (Failure, OSError) as failure:  # the recovery cannot undo a schema change
         driver.say(f"cannot rewind: {failure}")
         server.kill()
         return False
@@ -54,7 +55,7 @@ def start_server(server: Server) -> None:
     server.kill()
     relay.note(server)
     if binlog := last_binlog(server):
-        driver.sync(binlog)  # the recovery commits all that is in it, and a power cut may follow
+        driver.sync(binlog)  # recovery commits all of the log, and a power cut may follow
     if not (binlog and driver.may_rewind() and rewind(server, binlog)):
         server.start(seconds=START)
 
@@ -65,7 +66,7 @@ def start(server: Server) -> None:
 
 
 def following(node: str) -> str:
-    """The text of the note about the connection to this primary."""
+    """The content of the file FOLLOWING for a connection to this primary."""
     return f"{node} {access.digest()}"
 
 
@@ -92,7 +93,7 @@ def obstacle(server: Server, primary: Connection) -> "str | None":
         return driver.read(server.file(layout.ALTERED)) or doubtful_xa(server)
     reason = f"it has the transaction {gtid.join(extra[:1])}, which the primary lacks"
     if any(str(each[1]) != driver.read(server.own(layout.WRITER)) for each in extra):
-        raise relay.Mismatch(reason)  # it is no commit that waited, so it has to be kept
+        raise relay.Mismatch(reason)  # not a waiting commit, so the data must be kept
     return reason
 
 

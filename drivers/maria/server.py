@@ -26,7 +26,7 @@ ANSWER = 5  # seconds
 FOREVER = float("inf")
 LOG_BYTES = 10 << 20
 NAMES = ("mariadbd\n", "mysqld\n")
-#: The error of a client that finds nobody listening.
+#: The client error for a socket on which no server is listening.
 NOT_LISTENING = 2003
 #: The driver's local account. It may change no table.
 USER = "failoverd"
@@ -40,7 +40,7 @@ MIXED = "aA1-"
 
 
 def until(condition: "Callable[[], Result]", seconds: float = FOREVER) -> "Result":
-    """The first true result, or the last. Looks often at first, and then ever less."""
+    """The first true result, or the last. Polls quickly at first, and then more slowly."""
     begin = time.monotonic()
     while not (result := condition()) and (waited := time.monotonic() - begin) < seconds:
         time.sleep(min(0.002 + waited / 60, 0.1))
@@ -55,7 +55,7 @@ def send(pid: int, number: int) -> None:
 
 
 def identity(pid: "int | str") -> str:
-    """Words that no other process has had. They are empty when its last thread has ended."""
+    """A string that identifies a process uniquely, or is empty once all its threads have exited."""
     fields = driver.read(f"/proc/{pid}/stat", "").rpartition(") ")[2].split()
     if not fields or fields[0] in "ZX" and int(fields[17]) <= 1:
         return ""
@@ -95,12 +95,12 @@ class Server(layout.Layout):
         return True
 
     def own_pid(self) -> "int | None":
-        """The server, if the driver has started it."""
+        """The server's process id, if the driver started the server."""
         noted = driver.read(self.own(layout.PROCESS), "")
         return int(noted.split()[0]) if noted and identity(noted.split()[0]) == noted else None
 
     def pid(self) -> "int | None":
-        """The server, whoever has started it."""
+        """The server's process id, even if the driver did not start the server."""
         return self.own_pid() or lock_holder(self.file("aria_log_control"))
 
     def works_here(self, pid: str) -> bool:
@@ -111,7 +111,7 @@ class Server(layout.Layout):
         return is_here and driver.read(f"/proc/{pid}/comm") in NAMES
 
     def processes(self) -> set[int]:
-        """Also a server that has no lock yet, or whose files were deleted."""
+        """All servers on the data, even without a lock or after their files were deleted."""
         found = {int(pid) for pid in os.listdir("/proc") if pid.isdigit() and self.works_here(pid)}
         return found | {pid} if (pid := self.pid()) else found
 
@@ -127,7 +127,7 @@ class Server(layout.Layout):
         from maria import client  # a `demote` at the end of a lease does not need it
 
         if not (pid := self.own_pid()):
-            raise Failure("the server does not run")
+            raise Failure("the server is not running")
         # The option files may have changed since the start.
         words = driver.read(f"/proc/{pid}/cmdline", "").split("\0")
         sockets = [word.partition("=")[2] for word in words if word.startswith("--socket=")]
@@ -146,7 +146,7 @@ class Server(layout.Layout):
         return self._connection
 
     def is_open(self) -> bool:
-        """Whether it answers. It does not listen until it has recovered from a crash."""
+        """Whether the server answers. It does not listen until crash recovery has finished."""
         from maria.client import Error
 
         try:
@@ -187,8 +187,8 @@ class Server(layout.Layout):
         ]
 
     def write_init_file(self) -> str:
-        """Each start makes the local account anew, so a new copy and a mistake cannot lock the
-        driver out. The administrator's own file still runs."""
+        """Each start recreates the local account, so neither a new copy nor a mistake can lock the
+        driver out. The administrator's own init_file still runs."""
         password = self.password() or os.urandom(14).hex() + MIXED
         driver.write(self.own(layout.LOGIN), f"[client]\nuser={USER}\npassword={password}\n")
         theirs = self.settings().get("init_file")
@@ -224,14 +224,14 @@ class Server(layout.Layout):
         return os.open(self.log(), os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o640)
 
     def last_error(self, offset: int) -> str:
-        """Why the server has ended, from what it has written after `offset`."""
+        """Why the server has exited, according to its log after `offset`."""
         lines = driver.read(self.log(), "")[offset:].splitlines()
         errors = [line.partition("[ERROR] ")[2] for line in lines if "[ERROR] " in line]
         return errors[0] if errors else "see its error log"
 
     def start(self, more: "Mapping[str, str] | None" = None, seconds: float = FOREVER) -> None:
         """Starts the server read-only, with `more` settings. Waits until it answers, or for
-        `seconds`. Raises Failure if it ends."""
+        `seconds`. Raises Failure if the server exits."""
         unit.reserve()
         self.claim()
         for name in layout.CONNECTION_FILES:  # a power cut may have torn them; see relay.py
@@ -250,7 +250,7 @@ class Server(layout.Layout):
                 return self.is_open()
             except Failure:
                 if until(lambda: os.waitpid(child, os.WNOHANG)[0], 1):
-                    raise Failure(f"the server has ended: {self.last_error(offset)}") from None
+                    raise Failure(f"the server has exited: {self.last_error(offset)}") from None
                 raise
 
         until(is_up, seconds)
@@ -260,7 +260,7 @@ class Server(layout.Layout):
         self.start({"skip_networking": "1", "extra_port": "0", "socket": self.own("socket")})
 
     def end(self, number: int, seconds: float) -> bool:
-        """Sends a signal, and returns whether the server has ended within `seconds`."""
+        """Sends a signal, and returns whether the server has exited within `seconds`."""
         if pid := self.own_pid():
             send(pid, number)  # before the search, which takes a moment
         pids = self.processes()
@@ -270,11 +270,11 @@ class Server(layout.Layout):
         return until(lambda: not any(map(identity, pids)), seconds)
 
     def kill(self) -> None:
-        """Only this ends a commit that waits with no risk that its client is told of success."""
+        """Only SIGKILL aborts a waiting commit without reporting success to its client."""
         if not self.end(signal.SIGKILL, ANSWER):
             raise Failure("the server cannot be killed")
 
     def stop(self, patience: float = FOREVER) -> None:
-        """Shuts the server down, whoever has started it, and kills it after `patience` seconds."""
+        """Shuts down any server on the data, and kills it after `patience` seconds."""
         if not self.end(signal.SIGTERM, patience):
             self.kill()

@@ -28,7 +28,7 @@ def unsafe(variables: dict[str, str], wanted: dict[str, str]) -> "str | None":
 
 
 def confirmed(server: "Server", node: str) -> "int | None":
-    """What that node has on its disk, if it receives from this very server now."""
+    """The position that the node has on disk, if it is now replicating from this server."""
     from maria import access, gtid
 
     try:
@@ -77,7 +77,7 @@ def forget_foreign_domains(server: "Server") -> None:
 
 
 def of_primary(server: "Server") -> "Facts":
-    """The order matters: first who waits, then the position, and then that of the replica."""
+    """The order matters: waiting commits first, then the own position, then the replica's."""
     from maria import access, events, gtid
 
     counters = server.sql.counters("Rpl_semi_sync_master_")
@@ -112,7 +112,7 @@ def of_primary(server: "Server") -> "Facts":
 
 
 def followed(server: "Server", state: dict[str, str]) -> "str | None":
-    """None also if the connection is not as `follow` would make it now."""
+    """The node that the replica follows, or None if `follow` has to set up the connection again."""
     from maria import access
 
     node, _, digest = driver.read(server.own(layout.FOLLOWING), "").partition(" ")
@@ -128,13 +128,13 @@ def followed(server: "Server", state: dict[str, str]) -> "str | None":
 
 
 def hindrance(state: dict[str, str]) -> "str | None":
-    """What a replica that follows has to say."""
+    """A warning about a replica that follows the primary, if any applies."""
     if state["Slave_IO_Running"] != "Yes":
         return state["Last_IO_Error"].rpartition("message: ")[2] or None
     if state["Slave_SQL_Running"] != "Yes":
         return "its SQL thread is stopped, which delays a takeover: run START SLAVE"
     if int(state["Seconds_Behind_Master"] or 0) > APPLY_LAG:
-        return f"it applies {state['Seconds_Behind_Master']} s late, which delays a takeover"
+        return f"its SQL thread is {state['Seconds_Behind_Master']} s late, which delays a takeover"
     return None
 
 
@@ -166,7 +166,7 @@ def of_replica(server: "Server") -> "Facts":
 
 
 def keep_up(server: "Server", facts: "Facts") -> "Facts":
-    """No verb tells a server of a new secret. Returns the keys for what went wrong."""
+    """Applies a new secret, which no other verb does. Returns status keys for any problem."""
     from maria import access, donor, events
 
     if not access.has_credentials(server):

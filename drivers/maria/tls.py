@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """How a node authenticates the other: by TLS, with an authority whose key comes from the secret.
 
-Each node issues itself a certificate for its addresses, so only who knows the role's secret can
-pose as the primary. A server that has a certificate of the administrator keeps it.
+Each node issues itself a certificate for its addresses, so posing as the primary requires the
+role's secret. A server for which the administrator has configured a certificate keeps using it.
 """
 
 import os
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from maria.layout import Layout
 
-# Files of the node.
+# Files in DATA/.failoverd.
 AUTHORITY, CERTIFICATE, MADE_FOR = "authority.pem", "server.pem", "certified"
 
 
@@ -30,7 +30,7 @@ def check(server: "Layout") -> None:
 
 
 def keep_files(server: "Layout") -> None:
-    """Makes the authority and the certificate anew if the secret or an address has changed."""
+    """Recreates the authority and the certificate if the secret or an address has changed."""
     addresses = driver.nodes().get(driver.variable("NODE"), [])
     purpose = " ".join([driver.derived_secret("mariadb certified"), *addresses])
     if driver.read(server.own(MADE_FOR)) == purpose:

@@ -16,7 +16,7 @@ from driver import Failure
 # stream of mariadb-backup. AGAIN voids what was sent so far. DONE or FAILED is the last message.
 OFFER, BEGIN, DATA, ALIVE, AGAIN, DONE, FAILED = (bytes([letter]) for letter in b"OBDLAZF")
 BLOCK_BYTES = 1 << 20
-#: Seconds. A receiver that stalls at the end of a backup holds up the primary's commits so long.
+#: Seconds. A receiver that stalls at the end of a backup blocks the primary's commits this long.
 PATIENCE = 15
 
 
@@ -43,11 +43,11 @@ class Channel:
 
     def _read(self, count: int) -> bytes:
         if count > BLOCK_BYTES or len(content := self.input.read(count)) < count:
-            raise Failure("the other node has ended the connection")
+            raise Failure("the other node has closed the connection")
         return content
 
     def receive(self) -> tuple[bytes, bytes]:
-        """The next message but ALIVE. FAILED is raised."""
+        """The next message other than ALIVE. A FAILED message raises Failure."""
         while True:
             head = self._read(5)
             kind, content = head[:1], self._read(int.from_bytes(head[1:], "big"))

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The warnings of `status` that no takeover waits for: tables, settings, readers and locks.
 
-They are sought in no other verb, and in a resident driver only every few seconds. The first 79
-bytes of each say what is wrong and what to do, since other members see no more.
+These checks run in no other verb, and in a resident driver only every few seconds. The first 79
+bytes of each warning say what is wrong and what to do, because other members see only those bytes.
 """
 
 import os
@@ -17,20 +17,20 @@ if TYPE_CHECKING:
 
     from maria.server import Server
 
-#: Seconds between two rounds, between two questions to the primary, and for its answer.
+#: Seconds between checks, between comparisons with the primary, and for the primary's answer.
 PERIOD, COMPARE_EVERY, ANSWER = 5, 30, 0.25
 #: Seconds for which a lock may hold up writes without a warning.
 LOCK_WAIT = 3
 #: With less room than this, a disk counts as full.
 SPARE_BYTES = 16 << 20
 SYSTEM_DATABASES = ("mysql", "sys", "performance_schema", "lost+found", layout.OWN)
-#: The engines without transactions, by the ending of a file of their tables.
+#: The engines without transactions, by the file extension of their tables.
 ENGINES = {".MYI": "MyISAM", ".MAI": "Aria", ".CSV": "CSV", ".ARZ": "ARCHIVE"}
 #: A MEMORY table has only its definition, which begins with these bytes and this fourth one.
 DEFINITION, MEMORY = b"\xfe\x01", b"\x06"
-#: The driver sets them at each start. status.py watches those that decide about acknowledgements.
+#: The driver sets these at each start. status.py checks the settings that affect durability.
 EXPECTED = {"binlog_format": "ROW", "gtid_strict_mode": "ON"}
-#: If one of them differs, clients notice a move.
+#: If one of these settings differs between the nodes, clients notice a move.
 ALIKE = (
     "lower_case_table_names sql_mode character_set_server collation_server time_zone tx_isolation"
     " max_allowed_packet max_connections innodb_strict_mode"
@@ -44,7 +44,7 @@ def is_memory_table(definition: str) -> bool:
 
 
 def unsafe_table(database: str) -> "str | None":
-    """The files tell, because information_schema would wait for any change of the schema."""
+    """Checks the files, because a query of information_schema would wait for schema changes."""
     names = set(os.listdir(database))
     for name in sorted(each for each in names if not each.startswith("#sql")):
         table, ending = os.path.splitext(name)
@@ -67,7 +67,7 @@ def copy_warnings(server: "Server") -> "Iterator[str]":
     index = server.sql.value("@@log_bin_index")
     for name in driver.read(os.path.join(server.data, index), "").splitlines()[:-1]:
         if not os.path.exists(os.path.join(server.data, name)):
-            yield "a binary log was deleted by hand: use PURGE BINARY LOGS to mend their index"
+            yield "a binary log was deleted by hand: use PURGE BINARY LOGS to fix the index"
             return
 
 
@@ -88,9 +88,9 @@ def session_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
         if session["Command"] == "Binlog Dump" and user != access.USER and is_primary:
             yield f"a reader of the binary log may get commits that a takeover undoes: {user}"
         elif is_held_up and is_primary and state == "Waiting for backup lock":
-            yield "writes wait for the lock of a backup: end it, and use --single-transaction"
+            yield "writes wait for a backup's lock: stop the backup, and use --single-transaction"
         elif is_held_up and user == "system user":
-            yield "a lock keeps it from applying: end that backup or session, as a takeover would"
+            yield "a lock blocks the SQL thread: stop the backup or session that holds the lock"
 
 
 def setting_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
@@ -99,7 +99,7 @@ def setting_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
         yield f"a replica with a filter loses commits: clear {name}"
     for name, value in EXPECTED.items():
         if now[name].replace("1", "ON") != value:
-            yield f"the copies can come to differ: SET GLOBAL {name} = {value}"
+            yield f"the copies can diverge: SET GLOBAL {name} = {value}"
     if now["event_scheduler"] == "ON" and not is_primary:
         yield "events can write to the replica: SET GLOBAL event_scheduler = OFF"
     for source in server.sql.rows("SHOW ALL SLAVES STATUS"):
@@ -108,7 +108,7 @@ def setting_warnings(server: "Server", is_primary: bool) -> "Iterator[str]":
 
 
 def differences(server: "Server", node: str) -> list[str]:
-    """A primary that does not answer is no matter for this module."""
+    """Compares the history and settings with the primary's, if the primary answers."""
     history = server.sql.value("@@gtid_binlog_state")
     try:
         theirs = access.peer(server, node, ANSWER).variables("version", "gtid_binlog_state", *ALIKE)

@@ -123,7 +123,7 @@ def test_a_copy_begins_anew_when_commits_begin_to_wait(alpha, beta):
         alpha.run("wait-for", WAIT_FOR="beta")
         waiting = alpha.begin_write("waiting")
         holder.close()
-    assert rebuild.result()["id"] == ID and "beginning anew" in beta.output
+    assert rebuild.result()["id"] == ID and "starting again" in beta.output
     beta.run("start")
     beta.follow(alpha)
     waiting.result(PATIENCE)

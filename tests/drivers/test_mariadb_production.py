@@ -146,10 +146,10 @@ def test_the_lock_of_a_backup_is_named_and_stops_no_move(pair, lock):
     alpha, beta = pair
     ask(on_replica := beta.connect(), *lock)
     alpha.write("received")
-    assert warns(beta, "a lock keeps it from applying")
+    assert warns(beta, "a lock blocks the SQL thread")
     ask(on_primary := alpha.connect(), *lock)
     held = concurrent.futures.ThreadPoolExecutor(1).submit(alpha.write, "held")
-    assert warns(alpha, "lock of a backup")
+    assert warns(alpha, "a backup's lock")
     alpha.run("checkpoint")
     assert alpha.run("demote", REASON="move")["state"] in ("replica", "stopped")
     beta.lead()
