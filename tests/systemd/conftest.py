@@ -35,6 +35,7 @@ from nodes.mariadb import NEWER  # noqa: E402
 OWN_MACHINES = (
     "test_campaign.py",
     "test_copies.py",
+    "test_mariadb.py",
     "test_readme.py",
     "test_cookbook.py",
     "test_add_role.py",
