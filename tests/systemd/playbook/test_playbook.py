@@ -111,6 +111,30 @@ def port_closed(cluster, name, protocol):
     host.plumb(["nft", "delete", "table", "ip", "closed"])
 
 
+def migrate_carelessly(cluster, ansible):
+    """The first attempts of a keepalived user start no daemon."""
+    edit(ansible, "interface", "interfaec")
+    failed = ansible.run("new_cluster")
+    assert failed.code != 0 and re.search(r"in \[resource ip\]: error: .*interfaec", failed.text)
+    edit(ansible, "interfaec", "interface")
+
+    address = "10.0.0.100/24 dev eth0"
+    cluster.members["alpha"].host.ip(f"addr add {address}")
+    cluster.shell("alpha", "systemd-run --unit keepalived sleep infinity")
+    witness = ansible.hosts.pop("w1")
+    ansible.save()
+    failed = ansible.run("new_cluster")
+    assert failed.code != 0 and "systemctl disable --now keepalived" in failed.text
+    assert re.search(r"\[WARNING\]:[^{]*add\s+a\s+\[witness", failed.text)
+    for name in ("alpha", "beta"):
+        cluster.shell(name, f"test ! -e {CONFIGURATION}")
+
+    ansible.hosts["w1"] = witness
+    ansible.save()
+    cluster.shell("alpha", "systemctl stop keepalived")
+    cluster.members["alpha"].host.ip(f"addr del {address}")
+
+
 def create(cluster, ansible):
     """A firewall holds the cluster up, and meanwhile the inventory is corrected."""
     refused(cluster, ansible, "create it with -e failoverd_new_cluster=true")
@@ -118,6 +142,7 @@ def create(cluster, ansible):
     trial = ansible.must("new_cluster", "--check --diff")
     assert "+[witness w1]" in trial.text and trial.changed == set(FIRST)
     assert fingerprints(cluster) == before
+    migrate_carelessly(cluster, ansible)
 
     with port_closed(cluster, "w1", "udp"):
         for timing in ("wan", "lan"):

@@ -124,6 +124,26 @@ def test_a_host_that_is_not_what_the_inventory_says_is_refused(hosts, gamma, rea
     assert reason in plan(hosts)["report"]["refusal"]
 
 
+@pytest.mark.parametrize(
+    "section, variable",
+    [
+        ("[cluster]\nnotify_user = root", "failoverd_settings"),
+        ("[node beta]\naddress = 10.0.0.4", "failoverd_member_settings"),
+        ("[witness  gamma] ; pasted", "failoverd_member_settings"),
+    ],
+)
+def test_a_section_that_the_role_writes_is_refused_in_the_inventory(section, variable):
+    """Users paste a whole file. With --check, no host checks the file of a new cluster."""
+    made = plan({name: fresh(name) for name in NAMES}, config=f"{section}\n{ROLES}")
+    assert variable in made["report"]["refusal"]
+
+
+def test_a_limit_to_a_new_host_is_named_as_the_obstacle(hosts):
+    hosts["gamma"] = fresh("gamma")
+    hosts["alpha"]["is_seen"] = hosts["beta"]["is_seen"] = False
+    assert "without --limit" in plan(hosts)["report"]["refusal"]
+
+
 def test_a_member_that_runs_is_not_removed_by_omission(hosts):
     del hosts["gamma"]
     assert "gamma: this member runs" in plan(hosts)["report"]["refusal"]

@@ -144,6 +144,7 @@ class Planner:
         self.wish, self.hosts = wish, hosts
         self.seen = [host for host in hosts if host["is_seen"]]
         self.unseen = [host for host in hosts if not host["is_seen"]]
+        self.check_config()
         self.check_hosts()
         self.staying = [host for host in self.seen if not host["leaves"]]
         self.running = [host for host in self.seen if host["status"]]
@@ -153,6 +154,18 @@ class Planner:
         self.leader = self.choose_leader()
         self.listed = members_of(self.leader["text"]) if self.leader else {}
         self.heard = self.leader["status"]["reachable"] if self.leader else []
+
+    def check_config(self):
+        """Users paste a whole file, such as the output of `failoverd import`."""
+        written = {"cluster"} | {
+            f"{kind} {host['name']}" for host in self.hosts for kind in ("node", "witness")
+        }
+        if heads := [head for head in parse(self.wish["config"]) if head in written]:
+            raise Refusal(
+                f"failoverd_config contains [{'], ['.join(heads)}], but the role writes [cluster] "
+                "and the section of each host. Remove these sections. Keys of [cluster] belong in "
+                "failoverd_settings, and further keys of a member in failoverd_member_settings"
+            )
 
     def check_hosts(self):
         all_names = [host["name"] for host in self.hosts]
@@ -217,8 +230,10 @@ class Planner:
     def check_founding(self):
         refuse_any(
             self.unseen,
-            "not part of this run, and no other host has a running cluster. A cluster is created "
-            "only with all hosts of the group",
+            "not part of this run, and no host in this run has a running cluster. A member is "
+            "added or replaced only together with the running members, and a cluster is created "
+            "only with all hosts of the group. Run without --limit and serial, with all hosts "
+            "reachable",
         )
         known = {host["name"] for host in self.staying} | set(members_of(self.wish["config"]))
         refuse_any(

@@ -36,6 +36,10 @@ POLL_S = 0.1
 IN_SYNC = ("primary", "in-sync")
 #: A push waits for each of up to 16 members, and may have to go back.
 STEPS_OF_A_PUSH = 32
+#: These systemd units add an address again after failoverd has removed it.
+ADDRESS_MANAGERS = ("keepalived", "pacemaker")
+#: The warning of `failoverd check` about a role's address that is already in use on this host.
+ADDRESS_IN_USE = r"^warning +(\S+): .*address is on this host"
 
 
 class Failure(Exception):
@@ -80,6 +84,30 @@ def write_private(path, text):
         os.fchmod(file.fileno(), 0o640)
         os.fsync(file.fileno())
     os.replace(file.name, path)
+
+
+def name_sections(messages, text):
+    """Replaces each "FILE:LINE:" with a section of `text`, because the operator has no file with
+    these line numbers."""
+
+    def place(match):
+        heads = re.findall(r"^\s*(\[.*?\])", "\n".join(text.split("\n")[: int(match[1])]), re.M)
+        return f"in {heads[-1]}:" if heads else match[0]
+
+    return re.sub(rf"^{re.escape(CONFIG.name)}:(\d+):", place, messages, flags=re.M)
+
+
+def refuse_address_managers(report):
+    """Fails if `report`, the output of `failoverd check`, shows an address of a role on this host,
+    and another program would continue to move that address."""
+    resources = re.findall(ADDRESS_IN_USE, report, re.M)
+    for unit in ADDRESS_MANAGERS if resources else ():
+        if run("systemctl", "is-active", unit).returncode == 0:
+            raise Failure(
+                f"{unit} is running, and this host has the address of {', '.join(resources)}. "
+                f"failoverd was not started. Run `systemctl disable --now {unit}` on all nodes, "
+                "and then run the playbook again"
+            )
 
 
 def reachable(status):
@@ -275,9 +303,14 @@ class Member:
             file = Path(directory, CONFIG.name)
             write_private(file, self.given["text"])
             done = run(self.program, "check", "--config", file)
+        about_file = name_sections(done.stderr.replace(f"{directory}/", ""), self.given["text"])
         if done.returncode != 0:
-            missing = re.findall("^MISSING.*\n", done.stdout, re.M)
-            raise Failure("".join([done.stderr, *missing]).replace(f"{directory}/", ""))
+            raise Failure("".join([about_file, *re.findall("^MISSING.*\n", done.stdout, re.M)]))
+        for line in about_file.splitlines():
+            self.module.warn(line.replace(" warning:", "", 1))
+        for text in re.findall("^warning +(.*)", done.stdout, re.M):
+            self.module.warn(f"{self.given['member']['name']}: {text}")
+        refuse_address_managers(done.stdout)
         return {}
 
     def start(self):
@@ -363,6 +396,8 @@ class Member:
             self.module.warn(f"{text}. {advice}")
         for role in unseeded(status):
             self.module.warn(f"{role['name']} {role['replication']['outage']}")
+        for text in status["risks"]:
+            self.module.warn(f"{status['self']}: {text}")
         return {}
 
     def restart(self):

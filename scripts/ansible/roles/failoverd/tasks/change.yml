@@ -21,6 +21,8 @@
       failoverd_member:
         step: check
         timeout: "{{ failoverd_timeout }}"
+        member:
+          name: "{{ failoverd_name | string }}"
         text: "{{ failoverd_plan.text }}"
       when:
         - inventory_hostname in failoverd_plan.staying
