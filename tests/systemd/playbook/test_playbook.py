@@ -149,7 +149,7 @@ def create(cluster, ansible):
             more = json.dumps({"failoverd_settings": {"timing": timing}, "failoverd_timeout": 10})
             failed = ansible.run("new_cluster", f"-e '{more}'")
             assert failed.code != 0 and "has not become healthy" in failed.text
-    ansible.must("new_cluster")
+    assert "losing" not in ansible.must("new_cluster").text
 
     assert {cluster.status(name).json["timing"]["lease_ms"] for name in FIRST} == {2000}
     assert "digest_key" in assert_healthy(cluster, *FIRST)

@@ -36,6 +36,8 @@ POLL_S = 0.1
 IN_SYNC = ("primary", "in-sync")
 #: A push waits for each of up to 16 members, and may have to go back.
 STEPS_OF_A_PUSH = 32
+#: After a member has started, the others report risks until they have exchanged a few heartbeats.
+PASSING_RISK_S = 5
 #: These systemd units add an address again after failoverd has removed it.
 ADDRESS_MANAGERS = ("keepalived", "pacemaker")
 #: The warning of `failoverd check` about a role's address that is already in use on this host.
@@ -383,6 +385,18 @@ class Member:
         self.await_status(lambda _: None)
         return {}
 
+    def lasting_risks(self, status):
+        """Returns the risks of `status` that do not pass by themselves."""
+        risks = status["risks"]
+
+        def are_over():
+            current = (self.status() or status)["risks"]
+            risks[:] = [text for text in risks if text in current]
+            return not risks
+
+        wait_until(are_over, PASSING_RISK_S)
+        return risks
+
     def finish(self):
         """Also waits for the copies: whoever sees a run succeed may reinstall the next node."""
         advice = "Take no other node down until `failoverd status` shows the copies in sync"
@@ -396,7 +410,7 @@ class Member:
             self.module.warn(f"{text}. {advice}")
         for role in unseeded(status):
             self.module.warn(f"{role['name']} {role['replication']['outage']}")
-        for text in status["risks"]:
+        for text in self.lasting_risks(status):
             self.module.warn(f"{status['self']}: {text}")
         return {}
 
