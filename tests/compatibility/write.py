@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Writes the directory of the version that is built, for check.py. Takes about 20 seconds.
 
-usage: write.py
+usage: write.py [--check]
 
 Three daemons on the loopback interface produce its files. A version with a tag is refused: the
-directory of a release never changes.
+directory of a release never changes. With --check, nothing is written: the script only verifies
+that every key appears in a valid configuration that the next release can keep.
 """
 
 import gzip
@@ -231,4 +232,9 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    if sys.argv[1:] == ["--check"]:
+        write_configurations(lambda name, content: None)
+    elif sys.argv[1:]:
+        sys.exit(__doc__)
+    else:
+        main()
