@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The measurements of scripts/bench, each on real daemons in network namespaces: outages, memory,
-processor time, and what floods and losses do. Called with everything built."""
+"""Measures outages, memory, processor time, and the effects of floods and packet loss, with real
+daemons in network namespaces."""
 
 import argparse
 import json
@@ -9,6 +9,7 @@ import signal
 import statistics
 import subprocess
 import sys
+import textwrap
 from pathlib import Path
 
 from mariadb import measure_mariadb
@@ -236,60 +237,80 @@ ROWS = {
 }
 
 
-def parse():
-    parser = argparse.ArgumentParser(prog="scripts/bench", description=__doc__.split("\n\n")[0])
-    parser.add_argument(
-        "rows",
-        nargs="*",
-        metavar="ROW",
-        help=", ".join(MEASUREMENTS)
-        + "; and only if asked for: peers (failoverd beside keepalived, ucarp and "
-        "Pacemaker), or some of it: "
-        + ", ".join(PEERS)
-        + "; beside (this build beside another), or some of it: "
-        + ", ".join(BESIDE)
-        + "; death (of a unit; boots a container, as root); "
-        "clients (that wait on a TCP connection, beside keepalived; as root); "
-        "lost-route (until it is back, beside keepalived); "
-        "weighted-probe (until it has moved the address, beside keepalived); "
-        "at-rest (processor time, beside keepalived); "
-        "console (until a change is on the page); cockpit (likewise; boots containers, as root); "
-        "database (PostgreSQL, beside Patroni; boots containers, as root); "
-        "mariadb (beside PostgreSQL and plain replication; likewise); "
-        "replicated-move (PostgreSQL and Redis, beside another build; as root); "
-        "windows (under wine); windows-move (likewise, beside another "
-        "failoverd.exe); calm (half an hour without a fault)",
+OTHER_ROWS = """These rows run only if you name them:
+  peers            failover times, compared with keepalived, ucarp and Pacemaker
+  beside           this build, compared with another build
+  death            the failure of a systemd unit (needs root)
+  clients          clients that wait on a TCP connection, compared with keepalived (needs root)
+  lost-route       the time to restore a deleted route, compared with keepalived
+  weighted-probe   the time until a weighted probe moves the address, compared with keepalived
+  at-rest          idle processor time, compared with keepalived
+  console          the time until the console shows a change
+  cockpit          the time until Cockpit shows a change (needs root)
+  database         PostgreSQL, compared with Patroni (needs root)
+  mariadb          MariaDB, compared with PostgreSQL and with plain replication (needs root)
+  replicated-move  moves of PostgreSQL and Redis, compared with another build (needs root)
+  windows          the Windows build under wine
+  windows-move     moves under wine, compared with another failoverd.exe
+  calm             half an hour without a fault"""
+
+
+def describe_rows():
+    lists = (
+        ("These rows run by default", MEASUREMENTS),
+        ("The row peers consists of", PEERS),
+        ("The row beside consists of", BESIDE),
     )
+    paragraphs = (
+        textwrap.fill(f"{title}: {', '.join(rows)}.", 100, break_on_hyphens=False)
+        for title, rows in lists
+    )
+    return "\n\n".join([next(paragraphs), OTHER_ROWS, *paragraphs])
+
+
+def parse():
+    parser = argparse.ArgumentParser(
+        prog="scripts/bench",
+        description=__doc__,
+        epilog=describe_rows(),
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+    )
+    parser.add_argument("rows", nargs="*", metavar="ROW", help="a measurement; see below")
+    parser.add_argument("--yes", action="store_true", help="install packages without asking")
     parser.add_argument(
         "--other",
         type=Path,
         metavar="PROGRAM",
-        help="the failoverd of beside, replicated-move or windows-move",
+        help="the failoverd of another build, for beside, replicated-move and windows-move",
     )
-    parser.add_argument("--json", action="store_true", help="a JSON document in place of the table")
+    parser.add_argument("--json", action="store_true", help="print JSON instead of a table")
     parser.add_argument(
         "--runs",
         type=int,
-        help="of what is done again and again (takeovers and moves 30, faults 20, "
-        "restarts 50, peers 10)",
+        help="the number of repetitions (takeovers and moves 30, faults 20, restarts 50, peers 10)",
     )
     parser.add_argument(
         "--timing",
         choices=("lan", "fast", "ultra"),
         default="lan",
-        help="of the rows about faults, restarts, losses and calm (lan)",
+        help="the timing in the rows for faults, restarts, packet loss and calm (lan)",
     )
     parser.add_argument(
         "--gate",
         choices=("auto", "off"),
         default="auto",
-        help="the packet gate in the rows about faults (auto)",
+        help="the packet gate in the rows for faults (auto)",
     )
-    parser.add_argument("--starve-seconds", type=int, default=60, help="of each want (60)")
-    parser.add_argument("--seconds", type=int, default=30, help="of memory and processor (30)")
-    parser.add_argument("--flood-seconds", type=int, default=20, help="of each flood (20)")
-    parser.add_argument("--loss-seconds", type=int, default=60, help="of each loss (60)")
-    parser.add_argument("--calm-seconds", type=int, default=1800, help="of calm (1800)")
+    for option, seconds, what in (
+        ("--starve-seconds", 60, "each shortage of processor time, memory or disk"),
+        ("--seconds", 30, "each measurement of memory and processor use"),
+        ("--flood-seconds", 20, "each flood"),
+        ("--loss-seconds", 60, "each period of packet loss"),
+        ("--calm-seconds", 1800, "the row calm"),
+    ):
+        parser.add_argument(
+            option, type=int, default=seconds, help=f"the duration of {what} ({seconds})"
+        )
     options = parser.parse_args()
     options.rows = [name for row in options.rows or MEASUREMENTS for name in GROUPS.get(row, [row])]
     if options.other is None and {*BESIDE, "replicated-move", "windows-move"} & set(options.rows):

@@ -76,7 +76,7 @@ ended() {
 	cat "$logs/$1.report"
 	end_leftovers "$1"
 	if ! read -r -a counts 2>/dev/null <"$logs/$1.counts"; then
-		printf '%-15s did not come to its end\n' "$1"
+		printf '%-15s exited without a result\n' "$1"
 		counts=(0 1 0)
 	fi
 	add "${counts[@]}"

@@ -82,8 +82,8 @@ need_packages() {
 	local -a missing=()
 	local package
 	if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
-		say "This is neither Debian nor Ubuntu: nothing is installed. Needed are what these packages"
-		say "of theirs contain: $*"
+		say "This system is neither Debian nor Ubuntu, so no packages are installed automatically."
+		say "Install the equivalents of these Debian packages: $*"
 		return 0
 	fi
 	for package in "$@"; do
@@ -93,7 +93,7 @@ need_packages() {
 	say "Missing packages, to be installed with apt-get: ${missing[*]}"
 	may_install || die "packages are missing; run again with --yes to install them"
 	[ "$(id -u)" -eq 0 ] || command -v sudo >/dev/null ||
-		die "there is no sudo; as root, run: apt-get install ${missing[*]}"
+		die "sudo is not installed; as root, run: apt-get install ${missing[*]}"
 	say "installing"
 	install_packages "${missing[@]}" || die "apt-get could not install: ${missing[*]}"
 }
@@ -148,7 +148,7 @@ need_conda() {
 	local prefix=$root/build/$1 wanted=${*:2}
 	[ "$(cat "$prefix/versions" 2>/dev/null)" != "$wanted" ] || return 0
 	if ! command -v micromamba >/dev/null; then
-		say "micromamba is missing: install it to run the tests with $wanted."
+		say "micromamba is not in PATH, so these packages cannot be installed: $wanted"
 		return 0
 	fi
 	say "Missing packages, to be installed with micromamba in $prefix: $wanted"
@@ -194,15 +194,19 @@ configure() {
 # caller may set `targets` to less than all.
 build() {
 	local log
+	mkdir -p "$1" || return
+	if [ ! -w "$1" ]; then
+		say "$1 is not writable, perhaps because root built there; run: sudo chown -R $(id -un) $1"
+		return 1
+	fi
 	log=$(mktemp)
-	mkdir -p "$1"
 	# Parts of scripts/test that run beside each other may want the same build.
 	# shellcheck disable=SC2094 # the directory is only locked
 	if ! { flock 9 && configure "$@" && ninja -C "$1" ${targets[@]+"${targets[@]}"}; } \
 		>"$log" 2>&1 9<"$1"; then
 		tail -n 60 "$log" >&2
 		! grep -qF '[-Werror' "$log" ||
-			say "If only a warning stopped it: meson configure $1 -Dwerror=false"
+			say "To build in spite of compiler warnings, run: meson configure $1 -Dwerror=false"
 		rm -f "$log"
 		return 1
 	fi

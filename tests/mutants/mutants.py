@@ -10,6 +10,7 @@ A rule of drivers/ is broken in a copy of that directory, and only tests marked 
 
 import argparse
 import concurrent.futures
+import difflib
 import json
 import os
 import pathlib
@@ -295,7 +296,8 @@ def choose(names: list[str]) -> list[Mutant]:
     known = [mutant.name for mutant in MUTANTS]
     unknown = [name for name in names if name not in known]
     if unknown:
-        fail(f"no such mutant: {' '.join(unknown)}; there are: {' '.join(known)}")
+        similar = " ".join(difflib.get_close_matches(unknown[0], known, cutoff=0))
+        fail(f"no such mutant: {' '.join(unknown)}; the closest names are: {similar}")
     return [mutant for mutant in MUTANTS if not names or mutant.name in names]
 
 

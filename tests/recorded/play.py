@@ -49,7 +49,10 @@ def play(failoverd, directory, is_update):
 
 def main(words):
     is_update = "--update" in words
-    failoverd, *named = [word for word in words if word != "--update"]
+    operands = [word for word in words if word != "--update"]
+    if not operands or any(word.startswith("-") for word in operands):
+        sys.exit(__doc__)
+    failoverd, *named = operands
     directories = [pathlib.Path(name) for name in named] or sorted(
         path for path in pathlib.Path(__file__).parent.iterdir() if path.is_dir()
     )
