@@ -229,8 +229,8 @@ const struct rule cluster_rules[] = {
     {RULE_WARNING | RULE_COUNTS, voter_is_single, .keys = {{SECTION_NODE, "votes"}},
      .sentence = "there is only one voter; without it nothing can run or fail over"},
     {RULE_WARNING | RULE_COUNTS, voters_are_even, .keys = {{SECTION_NODE, "votes"}},
-     .sentence = "{x} voters are an even number; when {y} of them are lost, the rest have no "
-                 "quorum: {z}"},
+     .sentence = "{x} voters are an even number; after the loss of {y}, there is no quorum and "
+                 "nothing fails over: {z}"},
     {RULE_WARNING | RULE_COUNTS, drop_voter_after_is_idle,
      .keys = {{SECTION_CLUSTER, "drop_voter_after"},
               {SECTION_CLUSTER, "min_voters"},
