@@ -149,7 +149,8 @@ static bool skips_fencing(const struct edit *edit, struct edit_verdict *verdict)
 				return object(
 				    verdict,
 				    "%s may still run %s, and the new file lacks that node, so the "
-				    "role would start without fencing: make sure that %s is off",
+				    "role would start without fencing: make sure that %s is off, "
+				    "and then run `failoverd reload --force`",
 				    name, before->roles[old].name, name);
 	}
 	return false;
@@ -616,7 +617,7 @@ static bool is_deadlock(const struct edit *edit, struct edit_verdict *verdict)
 	    delay.role, stuck, delay.wait.moves->name, other, delay.wait.moves->name, stuck);
 }
 
-struct edit_verdict edit_judge(const struct edit *edit, unsigned objections)
+static struct edit_verdict judge_from(const struct edit *edit, unsigned objections, uint8_t first)
 {
 	static const struct {
 		enum edit_objection objection;
@@ -643,9 +644,22 @@ struct edit_verdict edit_judge(const struct edit *edit, unsigned objections)
 
 	verdict.stopped = find_renamed_stopped(edit, &of_started);
 	verdict.stopped &= ~of_started;
-	for (size_t i = 0; i < sizeof rules / sizeof *rules && verdict.objection == EDIT_ACCEPTED;
-	     i++)
-		if ((objections & rules[i].objection) != 0 && rules[i].objects(edit, &verdict))
+	for (uint8_t i = first; i < sizeof rules / sizeof *rules; i++)
+		if ((objections & rules[i].objection) != 0 && rules[i].objects(edit, &verdict)) {
 			verdict.objection = rules[i].objection;
+			verdict.rule = i;
+			break;
+		}
 	return verdict;
+}
+
+struct edit_verdict edit_judge(const struct edit *edit, unsigned objections)
+{
+	return judge_from(edit, objections, 0);
+}
+
+struct edit_verdict edit_judge_next(const struct edit *edit, unsigned objections,
+                                    const struct edit_verdict *last)
+{
+	return judge_from(edit, objections, last->rule + 1);
 }

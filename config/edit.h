@@ -63,6 +63,7 @@ struct edit {
 struct edit_verdict {
 	enum edit_objection objection;
 	struct error why; /* the objection as a sentence, with its remedy */
+	uint8_t rule;     /* the number of the rule that objects, for edit_judge_next */
 	uint8_t unplaced; /* the role of edit.unplaced that `why` is about; ROLES_MAX: none */
 	/* A bit for each role of `after` that is a stopped role under a new name. The member has to
 	 * record it as stopped when it switches, also if it overrides an objection. */
@@ -71,6 +72,9 @@ struct edit_verdict {
 
 /* Returns the first objection of the kinds in `objections`. */
 struct edit_verdict edit_judge(const struct edit *edit, unsigned objections);
+/* Returns the objection that follows `last`, which is an objection to the same edit. */
+struct edit_verdict edit_judge_next(const struct edit *edit, unsigned objections,
+                                    const struct edit_verdict *last);
 
 /* Returns the roles of `after`, a bit each, in which role `index` of `before` continues: the role
  * of the same name, and the roles that get a resource which the old role loses. */

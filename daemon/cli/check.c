@@ -241,7 +241,7 @@ static bool would_refuse_reload(const struct check *check, const cJSON *status,
 	struct config *config = config_for_daemon(check->options, check->config->setup.self);
 	const struct edit_verdict verdict =
 	    judge_edit(check->options, config != NULL ? config : check->config, status,
-	               EDIT_OF_MEMBER & ~EDIT_NO_PROGRAM);
+	               EDIT_OF_MEMBER & ~EDIT_NO_PROGRAM, NULL);
 
 	free(config);
 	(void)snprintf(why, CHECK_TEXT_BYTES, "%.*s", CHECK_TEXT_BYTES - 1, verdict.why.text);

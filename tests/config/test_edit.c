@@ -97,7 +97,8 @@ START_TEST(a_node_stays_in_the_file_until_it_is_fenced)
 	edit.had[0].holder = name_id("gamma");
 	assert_refused(EDIT_UNSAFE,
 	               "gamma may still run web, and the new file lacks that node, so the role "
-	               "would start without fencing: make sure that gamma is off");
+	               "would start without fencing: make sure that gamma is off, and then run "
+	               "`failoverd reload --force`");
 }
 END_TEST
 

@@ -158,7 +158,7 @@ def test_a_reload_does_not_cut_this_member_off(make):
         file.write_text(before.replace(*edit))
         for words in ([], ["--dry-run"]):
             code, _, text = cluster.command("beta", "reload", *words)
-            assert code == 1 and says in text and "--force" in text, text
+            assert code == 1 and says in text and "--force" not in text, text
         rows = cluster.command("beta", "check")[1]
         assert re.search(f"^warning  reload: .*{says}", rows, re.M), rows
     assert cluster.status("beta").heard() >= {"alpha", "w1"}

@@ -185,22 +185,15 @@ static void find_programs(struct edit *edit)
 	}
 }
 
-static struct edit_verdict judge_with_status(struct edit *edit, const cJSON *status,
-                                             unsigned objections)
+/* Adds the scheduler's reason to an objection about a role that no node could start. */
+static struct edit_verdict explain(struct edit_verdict verdict, struct reload_schedule *placed)
 {
-	struct reload_schedule placed;
 	struct buffer why = {0};
-
-	observe(edit, status);
-	find_programs(edit);
-	reload_schedule_make(&placed, &edit->after->setup, status);
-	edit->unplaced = reload_schedule_unplaced(&placed);
-	struct edit_verdict verdict = edit_judge(edit, objections);
 
 	if (verdict.unplaced == ROLES_MAX)
 		return verdict;
 	buffer_add(&why, "%s: ", verdict.why.text);
-	reload_schedule_explain(&placed, verdict.unplaced, &why);
+	reload_schedule_explain(placed, verdict.unplaced, &why);
 	if (!why.has_failed)
 		(void)error_set(&verdict.why, CODE_DENIED,
 		                "%s; if that is intended, `failoverd stop` the role first",
@@ -209,8 +202,27 @@ static struct edit_verdict judge_with_status(struct edit *edit, const cJSON *sta
 	return verdict;
 }
 
+static struct edit_verdict judge_with_status(struct edit *edit, const cJSON *status,
+                                             unsigned objections, struct buffer *others)
+{
+	struct reload_schedule placed;
+
+	observe(edit, status);
+	find_programs(edit);
+	reload_schedule_make(&placed, &edit->after->setup, status);
+	edit->unplaced = reload_schedule_unplaced(&placed);
+	const struct edit_verdict first = explain(edit_judge(edit, objections), &placed);
+
+	for (struct edit_verdict next = first; others != NULL && next.objection != EDIT_ACCEPTED;) {
+		next = explain(edit_judge_next(edit, objections, &next), &placed);
+		if (next.objection != EDIT_ACCEPTED)
+			buffer_add(others, "also: %s\n", next.why.text);
+	}
+	return first;
+}
+
 struct edit_verdict judge_edit(const struct options *options, const struct config *after,
-                               const cJSON *status, unsigned objections)
+                               const cJSON *status, unsigned objections, struct buffer *others)
 {
 	struct config *before = config_in_use(options, status != NULL);
 	struct edit edit = {.before = before, .after = after};
@@ -224,9 +236,9 @@ struct edit_verdict judge_edit(const struct options *options, const struct confi
 	local_apply(before);
 	account_fill(before, client_lock_holder(options->run_dir));
 	edit_read_facts(&edit, options->state_dir, options->run_dir);
-	const struct edit_verdict verdict = status != NULL
-	                                        ? judge_with_status(&edit, status, objections)
-	                                        : edit_judge(&edit, objections);
+	const struct edit_verdict verdict =
+	    status != NULL ? judge_with_status(&edit, status, objections, others)
+			   : edit_judge(&edit, objections);
 
 	free(before);
 	return verdict;

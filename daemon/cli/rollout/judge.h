@@ -7,6 +7,7 @@
 #include <cjson/cJSON.h>
 
 #include "config/edit.h"
+#include "daemon/base/buffer.h"
 #include "daemon/main/host.h"
 #include "daemon/main/options.h"
 
@@ -33,6 +34,7 @@ struct config *config_as_member(struct config *config, const struct options *opt
 
 /* Judges the edit from config_in_use to `after`. `status` comes from this host's daemon, and is
  * NULL if none runs. Missing information does not block the edit. Blocks on the disk and on the
- * daemon. */
+ * daemon. Returns the first objection. If a daemon runs, each further objection is added as a line
+ * to `others`, which may be NULL. */
 struct edit_verdict judge_edit(const struct options *options, const struct config *after,
-                               const cJSON *status, unsigned objections);
+                               const cJSON *status, unsigned objections, struct buffer *others);

@@ -350,8 +350,8 @@ static enum exit_code take_over(const struct options *options, const struct vers
 	if (result == EXIT_DONE)
 		code = reload_plan_make(&plan, options, &host->config, EDIT_TOO_EARLY, &error);
 	/* The next start needs the old copy to keep a renamed role stopped. */
-	const bool needs_old_copy =
-	    code == CODE_NOT_FOUND && judge_edit(options, &host->config, NULL, 0).stopped != 0;
+	const bool needs_old_copy = code == CODE_NOT_FOUND &&
+	                            judge_edit(options, &host->config, NULL, 0, NULL).stopped != 0;
 	host_close(host);
 	*answer = code == CODE_OK ? ANSWER_SWITCHED : ANSWER_INSTALLED;
 	if (result == EXIT_DONE && code != CODE_OK && code != CODE_NOT_FOUND)

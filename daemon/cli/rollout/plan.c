@@ -458,7 +458,7 @@ enum code reload_plan_make(struct reload_plan *plan, const struct options *optio
 	*plan = (struct reload_plan){0};
 	find_self(after, json_string(status, "self", ""));
 	if (code == CODE_OK || code == CODE_NOT_FOUND)
-		plan->verdict = judge_edit(options, after, status, objections);
+		plan->verdict = judge_edit(options, after, status, objections, &plan->others);
 	if (code != CODE_OK)
 		return code;
 	plan->obstacle = find_obstacle(status);
@@ -470,5 +470,6 @@ enum code reload_plan_make(struct reload_plan *plan, const struct options *optio
 
 void reload_plan_clear(struct reload_plan *plan)
 {
+	buffer_clear(&plan->others);
 	buffer_clear(&plan->changes);
 }

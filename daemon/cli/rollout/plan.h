@@ -18,6 +18,7 @@ struct reload_plan {
 	bool is_current;      /* the daemon has this configuration already */
 	const char *obstacle; /* why no new worker could replace the current one, or NULL */
 	struct edit_verdict verdict;
+	struct buffer others;  /* a line for each objection after the first */
 	struct buffer changes; /* a line for each change, or "nothing changes" */
 };
 

@@ -458,7 +458,7 @@ static enum exit_code check_roles(const struct push *push, const struct config *
 	if (result != EXIT_DONE)
 		return result;
 	const struct edit_verdict verdict =
-	    judge_edit(push->context.options, config, status, EDIT_DEADLOCK | EDIT_OUTAGE);
+	    judge_edit(push->context.options, config, status, EDIT_DEADLOCK | EDIT_OUTAGE, NULL);
 
 	cJSON_Delete(status);
 	if (verdict.objection == EDIT_ACCEPTED)

@@ -145,6 +145,17 @@ static bool speaks_first_protocol(const struct options *options)
 	return is_old;
 }
 
+/* Prints all objections, because --force overrides them together. The unsafe objections come first,
+ * and name a remedy of their own; --force is not offered for them. */
+static void print_objections(const struct reload_plan *plan, bool is_forced)
+{
+	const bool offers_force = !is_forced && plan->verdict.objection != EDIT_UNSAFE;
+
+	(void)fprintf(stderr, "failoverd: reload: %s%s\n%s", plan->verdict.why.text,
+	              offers_force ? " (--force overrides this)" : "",
+	              plan->others.text != NULL ? plan->others.text : "");
+}
+
 /* Prints the plan and reloads. If no plan can be made the reload still proceeds, since the daemons
  * prevent a second owner in any order. */
 static enum exit_code plan_and_replace(const struct options *options, struct config *after,
@@ -166,8 +177,7 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 	if (plan.obstacle != NULL)
 		(void)fprintf(stderr, "failoverd: reload: %s\n", plan.obstacle);
 	else if (objects)
-		(void)fprintf(stderr, "failoverd: reload: %s%s\n", plan.verdict.why.text,
-		              options->force ? "" : " (--force overrides this)");
+		print_objections(&plan, options->force);
 	if (plan.obstacle != NULL || (objects && !options->force))
 		result = EXIT_REFUSED;
 	const bool is_known = plan.changes.text != NULL && !plan.changes.has_failed;

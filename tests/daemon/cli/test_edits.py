@@ -128,6 +128,16 @@ def test_a_start_runs_the_applied_file_until_a_refused_edit_is_undone_or_forced(
     assert role(beta, "shop") and not refusals(beta)
 
 
+def test_a_reload_shows_every_objection_and_offers_no_force_for_an_unsafe_edit(hosts):
+    alpha = hosts.start().alpha
+    changes = (RENAME, ("= app", "= job"), (" app]", " job]"), (base.DIGEST_KEY, "5a" * 16))
+    hosts.edit(alpha, *changes, (hosts.cluster.w1.section(), ""))
+    for words, expected in ([], REFUSED), (["--force"], DONE):
+        text = reload(alpha, "--dry-run", *words, expected=expected)
+        assert "does not have this voter" in text and "could run twice" in text
+        assert "--force" not in text
+
+
 def test_a_start_applies_a_harmless_edit_and_survives_a_broken_one(hosts):
     beta = hosts.start().beta
     before = in_use(beta)
