@@ -2,7 +2,8 @@
 /*
  * `failoverd clear`: lets a role be retried at once where it has failed. It acts on one node, or on
  * every node that the status document shows with failures, in quarantine, with a resource that was
- * given up, with a stray, or with data that was kept aside.
+ * given up, or with data that was kept aside. The request also confirms that the role
+ * is down on the node, so the operator has to name a node where the role may still run.
  */
 #include <stdio.h>
 #include <string.h>
@@ -25,6 +26,19 @@ static bool has_given_up(const cJSON *role, const char *node)
 	}
 	return json_equals(role, "owner", node) &&
 	       json_find(json_get(role, "resources"), "state", "failed") != NULL;
+}
+
+/* A stray counts too, because the status does not show whether the stray's stop has failed. */
+static bool may_run_on(const cJSON *role, const cJSON *node, const cJSON *member)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, json_get(role, "resources"))
+	{
+		if (json_lists(json_get(member, "strays"), json_string(resource, "name", "")))
+			return true;
+	}
+	return json_is(node, "may_still_run");
 }
 
 /* Returns the role called `name`, or else a role that runs a resource called `name`, preferably a
@@ -76,9 +90,15 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 		const cJSON *member = json_named(json_get(status, "members"), node_name);
 		enum exit_code code;
 
-		if (!json_is(node, "may_still_run") && json_double(node, "failures") <= 0 &&
+		if (may_run_on(role, node, member)) {
+			result = command_fail(options,
+			                      "%s may still run on %s: make sure that it is down "
+			                      "there, then run `failoverd clear %s %s`",
+			                      name, node_name, name, node_name);
+			continue;
+		}
+		if (json_double(node, "failures") <= 0 &&
 		    json_double(member, "quarantine_ms") <= 0 && !has_given_up(role, node_name) &&
-		    cJSON_GetArraySize(json_get(member, "strays")) == 0 &&
 		    !json_is(copy_on(role, node_name), "kept_aside"))
 			continue;
 		code = clear_on(options, name, node_name, count++ > 0 ? earlier : NULL);
@@ -86,7 +106,7 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 		if (code != EXIT_DONE)
 			result = code;
 	}
-	if (count == 0)
+	if (count == 0 && result == EXIT_DONE)
 		(void)printf("%s has no failures on any reachable node\n", name);
 	return result;
 }
@@ -117,5 +137,6 @@ const struct subcommand command_clear = {
 	"On NODE, or on every node where it has failed. Use it once the cause is fixed: otherwise "
 	"a node waits longer after each failure. Also ends a quarantine and the report of data "
 	"that was kept aside, and restarts resources "
-	"that were given up. Without NODE, a resource may stand for its role.",
+	"that were given up. Without NODE, a resource may stand for its role. With NODE, the "
+	"command also confirms that the role is down there after a failed stop.",
 };

@@ -125,7 +125,8 @@ def guests(shared_guests):
     for unit in UNITS:
         if cluster.owner(unit) != "alpha" and "alpha" in cluster.where(unit):
             cluster.systemctl("alpha", "stop", f"{unit}-work")
-        cluster.command("beta", "clear", unit)
+        for name in cluster.nodes:
+            cluster.command("beta", "clear", unit, name)
         cluster.bring(unit, "alpha")
     cluster.wait_well()
     return cluster
@@ -209,7 +210,7 @@ def test_a_stop_command_that_systemd_kills_may_have_left_its_work(guests):
         guests.wait_blocked(unit)
     assert "its ExecStop= was killed" in guests.command("alpha", "status", "guest")[1]
     guests.systemctl("alpha", "stop", "client-work")
-    guests.must("beta", "clear", "client")
+    guests.must("beta", "clear", "client", "alpha")
     guests.stop_by_hand("guest")
 
 

@@ -153,7 +153,8 @@ def fenced(product):
 def put_all_on_alpha(cluster):
     if cluster.command("beta", "status")[0] != 0:  # a test that failed may have left this
         for unit in UNITS:
-            cluster.command("beta", "clear", unit)
+            for name in cluster.nodes:
+                cluster.command("beta", "clear", unit, name)
     for name in cluster.nodes:
         for unit in UNITS:
             if cluster.is_beating(name, unit) and cluster.owner(unit) not in (None, name):

@@ -151,5 +151,7 @@ def test_the_failed_stop_of_a_stray_outlasts_a_reset_and_a_restart_of_the_daemon
     cluster.systemctl("beta", "restart", UNIT, timeout=PATIENCE)
     all_say(cluster, "problems", words)
     beta.must("rm", "/run/guest-is-stuck", "/run/guest")
-    cluster.must("alpha", "clear", "web")
+    code, _, err = cluster.command("alpha", "clear", "web")
+    assert code == 1 and "`failoverd clear web beta`" in err, err
+    cluster.must("alpha", "clear", "web", "beta")
     all_say(cluster, "warnings", "guest: ran on beta, which did not own its role: cleared")

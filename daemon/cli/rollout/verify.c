@@ -171,13 +171,14 @@ static struct node *find_node(struct watched *role, const char *name)
 	return node;
 }
 
-/* Ends the role's back-off on the node. If that is refused, the role just comes up later. */
+/* Ends the role's back-off on the node, unless that would confirm a failed stop. */
 static void clear(const struct verification *verification, const struct watched *role,
-                  struct node *node, double failures)
+                  struct node *node, const cJSON *report)
 {
-	(void)client_command(verification->options, "clear", role->name, node->name);
+	if (!json_is(report, "may_still_run"))
+		(void)client_command(verification->options, "clear", role->name, node->name);
 	node->clears++;
-	node->failures = failures; /* until a newer document shows them cleared */
+	node->failures = json_double(report, "failures"); /* until a newer document arrives */
 }
 
 /* Whether the role has newly failed on the node. Failures of another definition are cleared. */
@@ -190,14 +191,13 @@ static bool has_failed_on(const struct verification *verification, struct watche
 	if (node == NULL)
 		return false;
 	const bool is_new = failures > node->failures;
-	if (!is_new)
-		node->failures = failures;
+	node->failures = is_new ? node->failures : failures;
 	if (failures > 0 && node->clears == 0 && role->is_changed &&
 	    (verification->is_restoring || !role->was_up ||
 	     (role->is_expected && !report_has_failed_since(report, verification->began))))
-		clear(verification, role, node, failures);
+		clear(verification, role, node, report);
 	else if (is_new && verification->is_restoring && node->clears < CLEARS_MAX)
-		clear(verification, role, node, failures);
+		clear(verification, role, node, report);
 	else if (is_new && role->was_up) {
 		complain(verification, "role %s failed on %s: %s", role->name, node->name,
 		         json_string(report, "detail", "see the log there"));

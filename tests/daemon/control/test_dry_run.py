@@ -201,7 +201,10 @@ def test_clear_warns_that_it_vouches_for_a_failed_stop(cluster):
     result = cluster.w1.ask("stop", "web", "--wait")
     try:
         assert result.returncode == REFUSED and "web may still run" in result.stderr, result
-        assert "web may still run on alpha. This would confirm" in foretell(cluster, "clear", "web")
+        said = foretell(cluster, "clear", "web", "alpha")
+        assert "web may still run on alpha. This would confirm" in said
+        result = cluster.w1.ask("clear", "web")
+        assert result.returncode == REFUSED and "`failoverd clear web alpha`" in result.stderr
     finally:
         (cluster.path / "app.stop.fails").unlink()
 

@@ -156,7 +156,7 @@ def test_clear_does_not_postpone_the_next_attempt_to_stop(farm):
     stuck.touch()
     farm.must(farm.w1, "move", "web", "beta")
     until(lambda: "4s" in pauses(), "the stop has failed three times")
-    farm.alpha.ask("clear", "web")
+    farm.alpha.ask("clear", "web", "alpha")
     until(lambda: len(pauses()) > 3, "the status command overrules the operator")
     stuck.unlink()
     assert "1s" in pauses()[3:]

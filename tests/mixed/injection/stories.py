@@ -194,7 +194,8 @@ class Stage(WindowsNodes, Cluster):
         self.heal()
         self.end_alpha()
         self._start_alpha()
-        self.command("alpha", "clear", ROLE)
+        for name in self.nodes:
+            self.command("alpha", "clear", ROLE, name)
 
     def reboot(self):
         """Wine's service manager may wait for ever for a service that was killed in its start."""
