@@ -216,6 +216,36 @@ static bool outgrows_witness(const struct edit *edit, struct edit_verdict *verdi
 	return false;
 }
 
+/* Objects if silent voters are removed or lose their keys, and would have a majority together with
+ * the passive witness. The witness checks no node key, so it still votes for the old machines. */
+static bool leaves_witness_access(const struct edit *edit, struct edit_verdict *verdict)
+{
+	const struct setup *before = &edit->before->setup, *after = &edit->after->setup;
+	const uint8_t w = setup_passive(before);
+	const unsigned voters = (unsigned)__builtin_popcount(edit->voting);
+	unsigned votes = 1;
+
+	if (!set_has(edit->voting, w) || setup_member_of(after, before->members[w].id) == NO_MEMBER)
+		return false;
+	for (uint8_t i = 0; i < before->member_count; i++) {
+		const uint8_t now = setup_member_of(after, before->members[i].id);
+
+		if (i == w || i == before->self || !set_has(edit->voting & ~edit->heard, i) ||
+		    (now != NO_MEMBER &&
+		     cut_off_keeps_key(&edit->before->members[i], &edit->after->members[now])))
+			continue;
+		if (2 * ++votes > voters)
+			return object(
+			    verdict,
+			    "if the old machine of %s returns, the vote of %s lets it run "
+			    "roles a second time: first wipe the machine or revoke its access "
+			    "to %s; see REPLACE A DEAD MEMBER in failoverd-cookbook(7)",
+			    before->members[i].name, before->members[w].name,
+			    before->members[w].name);
+	}
+	return false;
+}
+
 static bool lists_retired_key(const struct edit *edit, struct edit_verdict *verdict)
 {
 	return edit->retired_key.code != CODE_OK &&
@@ -631,6 +661,7 @@ static struct edit_verdict judge_from(const struct edit *edit, unsigned objectio
 	    {EDIT_UNSAFE, loses_identity},
 	    {EDIT_UNSAFE, drops_current_copies},
 	    {EDIT_UNSAFE, moves_data_in_use},
+	    {EDIT_NEEDS_FORCE, leaves_witness_access},
 	    {EDIT_NEEDS_FORCE, lists_retired_key},
 	    {EDIT_NEEDS_FORCE, loses_in_sync_set},
 	    {EDIT_NEEDS_FORCE, loses_stop},

@@ -14,7 +14,8 @@ enum edit_objection {
 	EDIT_ACCEPTED = 0,
 	/* A member would be cut off, a resource could run twice, or data could be lost. */
 	EDIT_UNSAFE = 1,
-	/* The edit discards an in-sync set or a `stop`, or brings a retired key back. */
+	/* The edit discards an in-sync set or a `stop`, brings a retired key back, or is
+	 * safe only under a condition that the operator has to check. */
 	EDIT_NEEDS_FORCE = 2,
 	EDIT_TOO_EARLY = 4, /* another member has to switch first */
 	EDIT_DEADLOCK = 8,  /* in whatever order the members switch, one would be too early */

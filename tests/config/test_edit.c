@@ -114,6 +114,21 @@ START_TEST(a_reservation_key_stays_while_the_role_has_an_owner)
 }
 END_TEST
 
+START_TEST(a_silent_voter_is_replaced_only_by_force_if_the_witness_gives_it_a_majority)
+{
+	begin(SHARE GAMMA WEB APP, SHARE GAMMA WEB APP);
+	memset(after.members[setup_member_of(&after.setup, name_id("beta"))].keys, 1,
+	       sizeof *after.members->keys);
+	edit.voting = bit_of("alpha") | bit_of("beta") | member_bit(setup_passive(&before.setup));
+	assert_refused(EDIT_NEEDS_FORCE,
+	               "if the old machine of beta returns, the vote of share lets it run roles a "
+	               "second time: first wipe the machine or revoke its access to share; see "
+	               "REPLACE A DEAD MEMBER in failoverd-cookbook(7)");
+	edit.voting |= bit_of("gamma");
+	assert_accepted();
+}
+END_TEST
+
 START_TEST(a_witness_whose_vote_is_needed_must_have_room_for_a_new_role)
 {
 	begin(SHARE WEB APP, SHARE SHOP APP);
@@ -300,6 +315,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_node_stays_in_the_file_until_it_is_fenced,
 	    a_reservation_key_stays_while_the_role_has_an_owner,
+	    a_silent_voter_is_replaced_only_by_force_if_the_witness_gives_it_a_majority,
 	    a_witness_whose_vote_is_needed_must_have_room_for_a_new_role,
 	    a_retired_key_needs_force,
 	    a_stray_may_be_renamed_but_not_removed,

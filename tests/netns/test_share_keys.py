@@ -86,7 +86,9 @@ def test_the_node_that_wrote_last_dies_and_is_replaced(share):
     cluster.start("alpha")
     wait_holder(cluster, "alpha", "beta")
     replace_beta(cluster)
-    cluster.must("alpha", "reload")
+    code, _, err = cluster.command("alpha", "reload")
+    assert code == 1 and "revoke its access to share" in err, err
+    cluster.must("alpha", "reload", "--force")
     cluster.power_on("beta")
     cluster.wait_up("web", "beta")
     wait_witness_votes(cluster, "beta")

@@ -215,7 +215,7 @@ def test_a_dead_node_must_lose_its_access_to_a_passive_witness(hosts, act):
     else:
         del hosts["gamma"]
     assert "-e failoverd_revoked=gamma" in plan(hosts, config=config)["report"]["refusal"]
-    assert plan(hosts, config=config, revoked=["gamma"])["first_push"]
+    assert plan(hosts, config=config, revoked=["gamma"])["first_push"]["is_forced"]
 
 
 def test_only_nodes_that_get_another_driver_may_be_restarted(hosts):

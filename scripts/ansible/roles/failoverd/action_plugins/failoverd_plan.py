@@ -341,6 +341,15 @@ class Planner:
                 + ",".join(dropped)
             )
 
+    def drops_revoked(self, text, base):
+        """`config push` needs --force to replace or remove a node whose access was revoked."""
+        old, new = members_of(base), members_of(text)
+        return has_passive_witness(base) and any(
+            name not in new or new[name][1].get("key") != old[name][1].get("key")
+            for name in self.wish["revoked"]
+            if name in old
+        )
+
     def push(self, text, base):
         """Returns the push of a file that replaces the leader's file `base`."""
         guests = {host["name"]: host["host"] for host in self.running}
@@ -356,6 +365,7 @@ class Planner:
             "text": text,
             "replaces": hashlib.sha256(base.encode()).hexdigest(),
             "without": without,
+            "is_forced": self.drops_revoked(text, base),
             "guests": [
                 host
                 for name, host in guests.items()

@@ -332,6 +332,7 @@ class Member:
         job, without = Job(), self.given["without"]
         words = [self.program, "config", "push", "--from", JOBS / "new.ini", "--by-hand"]
         words += [*self.timeout, *(["--without", ",".join(without)] if without else [])]
+        words += ["--force"] if self.given["is_forced"] else []
         try:
             if hashlib.sha256(read(CONFIG).encode()).hexdigest() != self.given["replaces"]:
                 raise Failure(f"{CONFIG} was changed during this run: run the playbook again")
@@ -476,6 +477,7 @@ def main():
             "member": {"type": "dict"},
             "members": {"type": "list", "elements": "str"},
             "without": {"type": "list", "elements": "str"},
+            "is_forced": {"type": "bool"},
             "replaces": {},
             "error": {},
             "text": {"no_log": True},

@@ -13,6 +13,7 @@
         text: "{{ failoverd_push.text }}"
         replaces: "{{ failoverd_push.replaces }}"
         without: "{{ failoverd_push.without }}"
+        is_forced: "{{ failoverd_push.is_forced }}"
         members: "{{ failoverd_push.guests }}"
       when: inventory_hostname == failoverd_plan.leader
       register: failoverd_push_begun
