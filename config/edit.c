@@ -196,6 +196,37 @@ static bool changes_reservation_key(const struct edit *edit, struct edit_verdict
 	return false;
 }
 
+/* Objects if reservations are introduced while a fenced role runs. The first node that registers
+ * its key reserves the disk, and locks out an owner that has not registered yet. The file does not
+ * show which role uses the disk. */
+static bool locks_out_owner(const struct edit *edit, struct edit_verdict *verdict)
+{
+	const struct setup *before = &edit->before->setup, *after = &edit->after->setup;
+
+	for (uint8_t r = 0; r < after->role_count; r++) {
+		const struct setup_role *role = &after->roles[r];
+		const uint64_t id =
+		    edit->have[r].owner != 0 ? edit->have[r].owner : edit->have[r].holder;
+		const uint8_t owner = setup_member_of(before, id);
+
+		if (!role->fences || owner == NO_MEMBER ||
+		    reservation_key(edit->before, id) != NULL)
+			continue;
+		for (uint8_t i = 0; i < role->node_count; i++) {
+			const struct setup_member *node = &after->members[role->nodes[i]];
+
+			if (reservation_key(edit->before, node->id) == NULL &&
+			    reservation_key(edit->after, node->id) != NULL)
+				return object(
+				    verdict,
+				    "the new fence agent reserves its disks, which could lock "
+				    "out %s: if %s uses those disks, first `failoverd stop %s`",
+				    before->members[owner].name, role->name, role->name);
+		}
+	}
+	return false;
+}
+
 /* Objects to new roles for which the passive witness has no room, if its vote is needed. A renamed
  * role would stop under its old name, and get no majority under the new name. */
 static bool outgrows_witness(const struct edit *edit, struct edit_verdict *verdict)
@@ -662,6 +693,7 @@ static struct edit_verdict judge_from(const struct edit *edit, unsigned objectio
 	    {EDIT_UNSAFE, drops_current_copies},
 	    {EDIT_UNSAFE, moves_data_in_use},
 	    {EDIT_NEEDS_FORCE, leaves_witness_access},
+	    {EDIT_NEEDS_FORCE, locks_out_owner},
 	    {EDIT_NEEDS_FORCE, lists_retired_key},
 	    {EDIT_NEEDS_FORCE, loses_in_sync_set},
 	    {EDIT_NEEDS_FORCE, loses_stop},

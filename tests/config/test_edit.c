@@ -129,6 +129,19 @@ START_TEST(a_silent_voter_is_replaced_only_by_force_if_the_witness_gives_it_a_ma
 }
 END_TEST
 
+START_TEST(reservations_are_introduced_while_the_role_has_no_owner)
+{
+	begin(WEB APP, WEB FENCED APP "[fence alpha]\nagent = fence_scsi\nkey = a1\n"
+	                              "[fence beta]\nagent = fence_scsi\nkey = b1\n");
+	edit.had[0] = edit.have[0] = up_on("alpha");
+	assert_refused(EDIT_NEEDS_FORCE,
+	               "the new fence agent reserves its disks, which could lock out "
+	               "alpha: if web uses those disks, first `failoverd stop web`");
+	edit.before = &after;
+	assert_accepted();
+}
+END_TEST
+
 START_TEST(a_witness_whose_vote_is_needed_must_have_room_for_a_new_role)
 {
 	begin(SHARE WEB APP, SHARE SHOP APP);
@@ -316,6 +329,7 @@ int main(void)
 	    a_node_stays_in_the_file_until_it_is_fenced,
 	    a_reservation_key_stays_while_the_role_has_an_owner,
 	    a_silent_voter_is_replaced_only_by_force_if_the_witness_gives_it_a_majority,
+	    reservations_are_introduced_while_the_role_has_no_owner,
 	    a_witness_whose_vote_is_needed_must_have_room_for_a_new_role,
 	    a_retired_key_needs_force,
 	    a_stray_may_be_renamed_but_not_removed,
