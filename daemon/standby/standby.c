@@ -158,8 +158,9 @@ static const char *describe_stray(const struct subject *subject, const struct st
 		return "stopping it again";
 	if (subject->resource.config->stray == STRAY_REPORT)
 		return "stop it there (stray = report)";
-	if (subject->standby->is_drained && !view->is_pending)
-		return "left alone while the node is drained";
+	if (subject->standby->is_drained && !view->is_pending &&
+	    view->watch->spared_until.ns != INSTANT_PAST.ns)
+		return "left alone for five minutes, because the node is drained";
 	if (state != STRAY_PERSISTS)
 		return state == STRAY_FOUND || view->watch->count != subject->reported
 		           ? "stopping it"

@@ -215,11 +215,16 @@ uint8_t instance_recent_restarts(const struct instance *instance, struct instant
 	return count;
 }
 
-/* A drained node leaves a stray alone, but only until the stray's role comes to the node. */
+bool instance_is_spared_stray(const struct instances *table, const struct instance *instance)
+{
+	return table->is_drained && instance->stray.spared_until.ns != INSTANT_PAST.ns;
+}
+
+/* A drained node spares a stray only until the stray's role comes to the node. */
 bool instance_is_pending_stray(const struct instances *table, const struct instance *instance)
 {
 	if (instance->now.state != INSTANCE_DOWN)
 		return instance->stray.state != STRAY_NONE;
 	return instance->stray.state == STRAY_FOUND && !instance->is.leaves_strays &&
-	       (!table->is_drained || !instance->stray.is_on);
+	       (!instance_is_spared_stray(table, instance) || !instance->stray.is_on);
 }

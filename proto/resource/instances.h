@@ -112,7 +112,9 @@ struct stray_watch {
 	uint32_t count;             /* how often the instance has become a stray */
 	uint32_t attempts;          /* how many stops the last stray has had */
 	struct instant stop_at;     /* the earliest time for the stray's next stop */
-	struct instant seen_at;     /* when a stop last ended or the monitor last answered */
+	/* A drained node spares the stray until this time; INSTANT_PAST afterwards. */
+	struct instant spared_until;
+	struct instant seen_at; /* when a stop last ended or the monitor last answered */
 	/* The instance's dependencies are not stopped until the monitor answers, or until this
 	 * time. INSTANT_PAST if no answer is awaited. */
 	struct instant confirm_by;
@@ -211,7 +213,7 @@ struct instances {
 	uint64_t active;     /* the roles that are starting, up or failed */
 	uint64_t present;    /* the roles that are not down */
 	uint64_t enabled;    /* the roles that list this node and that no operator has stopped */
-	bool is_drained;     /* The node is drained, so its strays are left alone. */
+	bool is_drained;     /* The node is drained, so the stops of its strays are delayed. */
 	bool is_order_stale; /* The order of the shared instances has to be derived again. */
 	struct instant starts_from; /* No instance starts before this time. */
 	struct instance_set wanted; /* the instances that should run, as of the last step */
@@ -265,3 +267,5 @@ bool instance_was_up(const struct instance *instance);
 uint8_t instance_recent_restarts(const struct instance *instance, struct instant at);
 /* Returns whether the instance is a stray that awaits its first stop, or is being stopped now. */
 bool instance_is_pending_stray(const struct instances *table, const struct instance *instance);
+/* Returns true while a drain delays the stop of the instance as a stray. */
+bool instance_is_spared_stray(const struct instances *table, const struct instance *instance);

@@ -12,6 +12,9 @@ enum {
 	/* Cancelling the start of a unit would fail the command that asked for it, such as the
 	 * upgrade of a package. */
 	STARTING_MS = 5000,
+	/* The upgrade of a package on a drained node may need the service that it has started.
+	 * But the stray is a second copy, and the node may stay drained for days. */
+	DRAINED_MS = 5 * 60 * 1000,
 	/* How long a stray's stop waits for the monitors of its dependents. A stray unit is found
 	 * the moment that it starts, and is to be stopped within a second. */
 	CONFIRM_MS = 60000,
@@ -60,6 +63,7 @@ static void open_stray(struct reconciler *step, struct instance *instance)
 	instance->stray.count++;
 	instance->stray.attempts = 0;
 	instance->stray.stop_at = instant_plus(step->now, span_ms(STARTING_MS));
+	instance->stray.spared_until = instant_plus(step->now, span_ms(DRAINED_MS));
 	for (uint16_t i = 0; i < step->table->count; i++)
 		if (instance_set_has(&step->table->all[i].needs, index_of(step, instance)))
 			ask_monitor(step, &step->table->all[i],
@@ -156,6 +160,9 @@ void stray_update(struct reconciler *step, struct instance *instance)
 	}
 	if (stray->state == STRAY_NONE || instance->now.state != INSTANCE_DOWN)
 		return;
+	if (instance_is_spared_stray(step->table, instance) &&
+	    reconciler_reached(step, stray->spared_until))
+		stray->spared_until = INSTANT_PAST;
 	if (is_left_to_release(step->table, instance) && !is_doubtful(instance)) {
 		/* The release still has the lease, so it insists on this stop as it did on the
 		 * first. */
@@ -180,6 +187,6 @@ bool stray_is_due(struct reconciler *step, const struct instance *instance)
 	if (instance_is_pending_stray(step->table, instance))
 		return !is_watched(step->table, instance) ||
 		       reconciler_reached(step, stray->stop_at);
-	return stray->state == STRAY_PERSISTS && !step->table->is_drained &&
+	return stray->state == STRAY_PERSISTS && !instance_is_spared_stray(step->table, instance) &&
 	       reconciler_reached(step, stray->stop_at);
 }
