@@ -107,6 +107,8 @@ struct fencer_run {
 	bool is_off;
 	/* the last successful run cut the node off from its storage and left it running */
 	bool is_cut_off;
+	/* the node was heard running after a confirmed power-off; `clear` resets this */
+	bool is_disproved;
 	struct instant ended;
 	struct span took;
 	char text[FENCE_TEXT_BYTES]; /* what each agent did */

@@ -192,6 +192,8 @@ static void apply_decision(struct daemon *daemon, const struct effect *effect)
 
 	if (is_fabric && effect->as.decision.kind != DECISION_FENCED)
 		return;
+	if (effect->as.decision.kind == DECISION_NOT_OFF)
+		daemon->fencer.runs[effect->as.decision.peer].is_disproved = true;
 	if (is_fabric)
 		(void)snprintf(text, sizeof text,
 		               "%s fenced, cut off from its storage: the votes for it are free",
@@ -258,6 +260,8 @@ static void apply_clear(struct daemon *daemon, const struct effect *effect)
 {
 	runner_clear(daemon->runner, effect->as.resources.role);
 	states_retry(daemon->states, effect->as.resources.role);
+	for (uint8_t i = 0; i < daemon->config.setup.member_count; i++)
+		daemon->fencer.runs[i].is_disproved = false;
 }
 
 static const struct applier {

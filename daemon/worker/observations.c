@@ -35,8 +35,9 @@ static const struct keyvalue_field fencing_fields[] = {
     {"took", KEYVALUE_NUMBER, offsetof(struct fencer_run, took), 8},
     {"text", KEYVALUE_TEXT, offsetof(struct fencer_run, text), FENCE_TEXT_BYTES},
     {"known", KEYVALUE_FLAG, offsetof(struct fencer_run, is_known), sizeof(bool)},
+    {"disproved", KEYVALUE_FLAG, offsetof(struct fencer_run, is_disproved), sizeof(bool)},
 };
-static const struct keyvalue_format fencing = {"fencing 1", fencing_fields, 6, 6};
+static const struct keyvalue_format fencing = {"fencing 1", fencing_fields, 7, 6};
 static_assert(3 * FENCE_TEXT_BYTES + 128 < HANDOVER_TEXT_BYTES, "the text fits when escaped");
 
 static const struct keyvalue_field refusal_field = {"counts", KEYVALUE_BYTES, 0,

@@ -246,3 +246,12 @@ def test_an_agent_that_lies_is_found_out(plugs):
     lab.cluster.wait_up("web", "beta")
     lab.cluster.heal()
     lab.cluster.wait_log("beta", "alpha was not fenced: its fence agent reported success")
+
+    def is_shown(name):
+        return "for alpha reported it off" in " ".join(lab.cluster.status(name).json["risks"])
+
+    lab.cluster.wait_for(lambda: is_shown("w1"), "another member shows the fault")
+    lab.cluster.must("beta", "reload")
+    assert is_shown("beta")
+    lab.cluster.must("w1", "clear", "web", "beta")
+    lab.cluster.wait_for(lambda: not is_shown("beta"), "the report ends")

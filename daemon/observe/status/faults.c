@@ -148,6 +148,11 @@ static void add_peer(const struct status_health *health, const struct status_sou
 	const char *name = from->config->setup.members[peer].name;
 	const struct udp_endpoint *rival = admission_rival(from->admission, peer, now);
 
+	if (from->fencer->runs[peer].is_disproved)
+		json_sentence(health->risks,
+		              "the fence agent for %s reported it off while it ran: fix the agent, "
+		              "then run `failoverd clear ROLE %s`",
+		              name, from->config->setup.members[from->config->setup.self].name);
 	if (rival != NULL)
 		json_sentence(health->problems,
 		              "two machines send as %s: stop the clone; if the one at %s is the "
