@@ -105,6 +105,7 @@ running_sources = files(
   'state/provenance.c',
   'state/rehearsals.c',
   'state/roll_lock.c',
+  'state/suspension.c',
   'state/slot.c',
   'state/slot_file.c',
   'state/state_file.c',

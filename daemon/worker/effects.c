@@ -192,6 +192,9 @@ static void apply_decision(struct daemon *daemon, const struct effect *effect)
 
 	if (is_fabric && effect->as.decision.kind != DECISION_FENCED)
 		return;
+	if (effect->as.decision.kind == DECISION_DISARMED ||
+	    effect->as.decision.kind == DECISION_ARMED)
+		suspension_note(&daemon->suspension, &daemon->member.disarm.said);
 	if (effect->as.decision.kind == DECISION_NOT_OFF)
 		daemon->fencer.runs[effect->as.decision.peer].is_disproved = true;
 	if (is_fabric)

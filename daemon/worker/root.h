@@ -34,6 +34,7 @@
  *   │  ├─ fencer               switches other nodes off
  *   │  ├─ unfencer             gives this node access to its storage
  *   │  ├─ rehearsals           when each role was last on all of its nodes
+ *   │  ├─ suspension           keeps `maintenance --cluster` across a reboot
  *   │  ├─ notifier             runs the commands of `notify`
  *   │  ├─ states               and those of `notify_state`
  *   │  ├─ self_check           what `check` finds here now
@@ -86,6 +87,7 @@
 #include "daemon/state/host_role.h"
 #include "daemon/state/rehearsals.h"
 #include "daemon/state/store.h"
+#include "daemon/state/suspension.h"
 #include "daemon/witness/passive.h"
 #include "daemon/worker/realtime.h"
 #include "daemon/worker/refused_log.h"
@@ -170,6 +172,7 @@ struct daemon {
 	struct fencer fencer;
 	struct unfencer *unfencer; /* owned; NULL if this node has no fence agent */
 	struct rehearsals rehearsals;
+	struct suspension suspension;
 	struct journal *journal; /* owned */
 	struct command_log command_log;
 	struct notifier *notifier; /* owned; NULL if no `notify` command is configured */

@@ -583,6 +583,12 @@ static enum code open_rehearsals(struct daemon *daemon, struct error *error)
 	                       daemon->log, daemon->state_dir, error);
 }
 
+static enum code open_suspension(struct daemon *daemon, struct error *error)
+{
+	return suspension_open(&daemon->suspension, &daemon->loop, daemon->log, daemon->state_dir,
+	                       error);
+}
+
 /* --- strays */
 
 static bool is_silent(void *context, uint8_t role)
@@ -670,6 +676,7 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 	    {AFTER_RUNNER, open_self_check},
 	    {AFTER_RUNNER, open_address_use},
 	    {AFTER_RUNNER, open_rehearsals},
+	    {AFTER_RUNNER, open_suspension},
 	    {AFTER_RUNNER, open_remote},
 	    {AFTER_RUNNER, open_tickler},
 	    {AFTER_RUNNER, open_control},
@@ -719,6 +726,7 @@ void wiring_close(struct daemon *daemon)
 	states_close(daemon->states);
 	daemon->states = NULL;
 	journal_close(daemon->journal);
+	suspension_close(&daemon->suspension);
 	rehearsals_close(&daemon->rehearsals);
 	self_check_close(&daemon->self_check);
 	standby_close(daemon->standby);

@@ -391,6 +391,9 @@ static void begin_heartbeats(struct daemon *daemon)
 		event.as.write_seq = daemon->reserved_write;
 	}
 	events_step(daemon, event);
+	if (daemon->member.disarm.said.counter == 0 &&
+	    suspension_recall(&daemon->suspension, &event))
+		events_step(daemon, event);
 }
 
 bool daemon_run(struct daemon *daemon)

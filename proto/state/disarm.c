@@ -2,7 +2,7 @@
 /*
  * Spreads `maintenance --cluster`, which suspends failover. Leases expire as always, but only the
  * last owner acquires a role again, or a node that an operator or that owner has named
- * (policy/candidacy.c). This affects availability, not safety, so it is not kept on disk.
+ * (policy/candidacy.c). This affects availability, not safety, so it is not in the state file.
  *
  * The last command counts. Each member repeats it in its heartbeats, so that it reaches those that
  * were away, and survives the restart of any of them. Its counter wraps around (RFC 1982), so a

@@ -118,6 +118,33 @@ def test_what_is_still_down_after_a_failed_restart_is_restarted_in_place(scene):
     all_are_healthy(cluster)
 
 
+def test_a_cluster_maintenance_and_its_end_outlast_a_reboot_of_all_members(make):
+    cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24")]).boot()
+
+    def stored(name):
+        file = cluster.members[name].directory / "state" / "maintenance"
+        return file.read_text() if file.exists() else ""
+
+    def reboot(*running):
+        for name in running:
+            cluster.power_off(name)
+        for name in cluster.members:
+            cluster.power_on(name)
+
+    cluster.must("alpha", "maintenance", "--cluster", "--reason", "new racks")
+    cluster.wait_for(lambda: all("racks" in stored(name) for name in cluster.members), "stored")
+    reboot(*cluster.members)
+    status = cluster.wait_for(lambda: cluster.status("beta"), "beta answers")
+    assert status.json["maintenance"]["note"] == "new racks"
+
+    cluster.power_off("w1")
+    cluster.must("beta", "maintenance", "--cluster", "--end")
+    cluster.wait_for(lambda: all("racks" not in stored(name) for name in cluster.nodes), "ended")
+    reboot(*cluster.nodes)
+    cluster.wait_up("web")
+    cluster.wait_for(lambda: "racks" not in stored("w1"), "w1 has learned of the end")
+
+
 @pytest.mark.parametrize("order", [("alpha", "beta", "w1"), ("w1", "beta", "alpha")], ids="-".join)
 def test_a_role_that_is_renamed_in_cluster_maintenance_stays_on_its_node(make, order):
     cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24")])

@@ -310,6 +310,7 @@ SPARE = [f"run/{name}" for name in ("new-left", "running.ini", "control.sock", "
         "recording",
         "recording.old",
         "notices",
+        "maintenance",
         "rehearsals",
         "last-escalation",
         "roll",
