@@ -195,6 +195,9 @@ static void add_data(struct plan *plan, const cJSON *role, uint8_t index)
 			buffer_add(plan->lines, "role %s: %s has its newest data\n", name,
 			           json_string(copy, "member", "?"));
 	}
+	if (json_equals(copy_on(role, plan->self), "state", "rebuilding"))
+		buffer_add(plan->lines,
+		           "role %s: the rebuild of the copy on this node is aborted\n", name);
 	if (receiving > 0 && receiving < least && least > json_double(data, "min_copies") &&
 	    !json_is(data, "async"))
 		buffer_add(plan->lines,

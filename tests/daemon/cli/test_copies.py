@@ -598,6 +598,18 @@ def test_a_replica_is_rebuilt_on_request_and_the_primary_is_not(pair):
     assert pair.calls(pair.beta, "rebuild")[1:] == ["rebuild|command|alpha|"] * 2
 
 
+def test_the_plan_of_a_reload_names_the_rebuild_that_it_aborts(pair):
+    pair.fault(pair.beta, "rebuild", "sleep 100")
+    pair.start().must(pair.w1, "seed", "web", "alpha")
+    until(lambda: pair.copy(pair.beta)["state"] == "rebuilding", "the rebuild has begun")
+
+    def plan(member):
+        return member.command("reload", "--dry-run", *member.options()).stdout
+
+    until(lambda: "rebuild of the copy on this node is aborted" in plan(pair.beta), "it is named")
+    assert "aborted" not in plan(pair.alpha)
+
+
 def test_a_rebuild_that_would_hold_up_all_writes_is_refused(pair):
     pair.write("min_copies = 2\n").start().seed()
     refused = pair.w1.ask("rebuild", "web", "beta")
