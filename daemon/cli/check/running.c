@@ -19,6 +19,8 @@
 #include "daemon/platform/library.h"
 #include "daemon/platform/share.h"
 #include "daemon/resource/run_record.h"
+#include "daemon/state/applied.h"
+#include "daemon/state/versions.h"
 #include "daemon/witness/passive.h"
 #include "proto/explain/version_skew.h"
 
@@ -176,6 +178,24 @@ static void check_reload(struct check *check, const cJSON *status)
 		check_warning(check, "reload", "%s", why);
 }
 
+/* Warns of an outdated applied copy, as SIGHUP leaves it if the daemon may not write the copy. The
+ * daemon's own check omits this row, because it runs before a reload has renewed the copy. */
+static void check_applied_copy(struct check *check)
+{
+	struct versions versions;
+
+	if (check->is_periodic || versions_name(&versions, check->options->config, NULL) != CODE_OK)
+		return;
+	const uint64_t copy = version_read_meaning(versions.applied);
+	const uint64_t in_use = applied_digest(check->options->state_dir);
+
+	if (copy != 0 && in_use != 0 && copy != in_use)
+		check_warning(
+		    check, "applied copy",
+		    "it is outdated, so a start would apply even an unsafe edit, and a push "
+		    "could not roll back: run `failoverd reload`");
+}
+
 /* Warns if this host yields its roles to others because of its version. */
 static void check_version(struct check *check, const cJSON *status)
 {
@@ -269,6 +289,8 @@ void check_status(struct check *check)
 	check_strays(check, status);
 	check_conflicts(check, status);
 	check_reload(check, status);
+	if (status != NULL)
+		check_applied_copy(check);
 	check_version(check, status);
 	(void)run_records_read(check->run_dir, check_libraries, check, &(struct error){0});
 	cJSON_Delete(status);

@@ -138,6 +138,20 @@ def test_a_reload_shows_every_objection_and_offers_no_force_for_an_unsafe_edit(h
         assert "--force" not in text
 
 
+def test_check_warns_of_an_outdated_applied_copy(hosts):
+    beta = hosts.start().beta
+
+    def warns():
+        return "applied copy" in beta.command("check", *beta.options()).stdout
+
+    hosts.edit(beta, ("release = 200ms", "release = 250ms"))
+    reload(beta)
+    (beta.path / "failoverd.ini.applied").write_text(hosts.text)  # as SIGHUP leaves it
+    assert warns()
+    reload(beta)
+    assert not warns()
+
+
 def test_a_start_applies_a_harmless_edit_and_survives_a_broken_one(hosts):
     beta = hosts.start().beta
     before = in_use(beta)
