@@ -99,11 +99,11 @@ static void carry_endpoints(const struct observed_parts *parts, uint8_t member,
 
 	for (uint8_t path = 0; peer->roams && path < setup->path_count; path++) {
 		struct roaming *roaming = &peer->paths[path];
-		const struct address address = endpoint_address(&roaming->configured);
 		struct roaming_memory memory = roaming_remember(roaming, platform_now());
 
 		(void)snprintf(key, sizeof key, "%" PRIx64 "-%u",
-		               setup->id ^ name_id(address_string(&address).text), path);
+		               setup->id ^ name_id(endpoint_string(&roaming->configured).text),
+		               path);
 		handover_carry(parts->handover, direction, key, &endpoint_format, &memory);
 		if (direction == HANDOVER_LOAD)
 			roaming_resume(roaming, &memory);
