@@ -36,6 +36,14 @@ const char *command_word(const struct command *command, unsigned number)
 	return word;
 }
 
+bool command_has_word(const struct command *command, const char *wanted)
+{
+	for (uint8_t i = 0; i < command->word_count; i++)
+		if (strcmp(command_word(command, i), wanted) == 0)
+			return true;
+	return false;
+}
+
 void command_begin_self(struct command *command, const char *helper, const char *action)
 {
 	memset(command, 0, sizeof *command);

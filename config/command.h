@@ -17,6 +17,9 @@ void command_add(struct command *command, const char *word);
  * borrowed from the command. */
 const char *command_word(const struct command *command, unsigned number);
 
+/* Returns whether one of the command's words is `wanted`. */
+bool command_has_word(const struct command *command, const char *wanted);
+
 /* Parses words separated by blanks; '...' and "..." quote, and a backslash quotes the next
  * character. The first word must be an absolute path. */
 enum code value_command(const char *text, struct command *command, struct error *error);

@@ -22,6 +22,7 @@
 #include "config/member.h"
 #include "config/ocf.h"
 #include "config/option.h"
+#include "config/overlap.h"
 #include "config/print.h"
 #include "config/probe.h"
 #include "config/ranking.h"
@@ -330,9 +331,10 @@ static void complete_config(struct config *config)
 
 static void check_rules(const struct draft *draft)
 {
-	static const struct rule *const tables[] = {
-	    cluster_rules, member_rules,   witness_rules,    role_rules,   fence_rules, probe_rules,
-	    match_rules,   watchdog_rules, everywhere_rules, follow_rules, local_rules};
+	static const struct rule *const tables[] = {cluster_rules, member_rules,   witness_rules,
+	                                            role_rules,    fence_rules,    probe_rules,
+	                                            match_rules,   watchdog_rules, everywhere_rules,
+	                                            follow_rules,  local_rules,    overlap_rules};
 
 	for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++)
 		config_rules_apply(draft, tables[i], NULL);

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/command.h"
 #include "config/ocf.h"
 #include "config/print.h"
 #include "config/resource_type.h"
@@ -66,3 +67,24 @@ bool overlap_find(const struct config *config, const struct config_resource *res
 	    release);
 	return true;
 }
+
+/* Returns the file name of the command's program. The program of an OCF agent has its name. */
+static const char *program_of(const struct command *command)
+{
+	const char *slash = strrchr(command->words, '/');
+	return slash == NULL ? command->words : slash + 1;
+}
+
+static bool stop_does_not_wait(const struct subject *on, struct evidence *evidence)
+{
+	const struct command *stop = &on->draft->config->resources[on->a->index].stop;
+	(void)evidence;
+	return strcmp(program_of(stop), "systemctl") == 0 && command_has_word(stop, "--no-block");
+}
+
+const struct rule overlap_rules[] = {
+    {RULE_ERROR, stop_does_not_wait, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "stop"}},
+     .sentence = "{a}: with --no-block, systemctl returns while the unit still runs, and another "
+                 "node would start it too; remove the option"},
+    {.sentence = NULL},
+};

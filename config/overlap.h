@@ -7,6 +7,7 @@
 #pragma once
 
 #include "config/config.h"
+#include "config/rules.h"
 
 enum { OVERLAP_TEXT_BYTES = 256 };
 
@@ -18,3 +19,6 @@ enum { OVERLAP_TEXT_BYTES = 256 };
  */
 bool overlap_find(const struct config *config, const struct config_resource *resource,
                   struct span unit_stop, char text[OVERLAP_TEXT_BYTES]);
+
+/* Rules that refuse a stop which is known to leave the resource running. */
+extern const struct rule overlap_rules[];

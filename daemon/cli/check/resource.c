@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/command.h"
 #include "config/print.h"
 #include "config/redact.h"
 #include "config/replicated.h"
@@ -28,22 +29,12 @@
 
 /* --- scripts */
 
-static bool has_word(const struct command *command, const char *wanted)
-{
-	const char *word = command->words;
-
-	for (uint8_t i = 0; i < command->word_count; i++, word += strlen(word) + 1)
-		if (strcmp(word, wanted) == 0)
-			return true;
-	return false;
-}
-
 /* `systemctl is-active` exits with 3 both for a stopped and a stopping unit; only its output tells
  * them apart. */
 static bool is_quiet_status(const struct command *status)
 {
-	return has_word(status, "is-active") &&
-	       (has_word(status, "--quiet") || has_word(status, "-q"));
+	return command_has_word(status, "is-active") &&
+	       (command_has_word(status, "--quiet") || command_has_word(status, "-q"));
 }
 
 static void check_stop(struct check *check, const struct config_resource *resource)

@@ -191,6 +191,20 @@ static const char *why_not(const struct check *check)
 	return check->guard == 0 ? "the daemon is not running" : "this host does not own its role";
 }
 
+/* Only a resource of type service waits until the unit's control group is empty. */
+static void check_children(const struct service_rows *row, const struct service *service)
+{
+	const struct config_resource *resource = row->resource;
+
+	if (service->leaves_children && service->is_named && resource->type == RESOURCE_SCRIPT &&
+	    !resource->everywhere && !resource->accepts_overlap)
+		check_warning(
+		    row->check, check_name(resource->name, "stop").text,
+		    "the KillMode of %s lets its child processes outlive a stop, so they may run "
+		    "on two nodes: use type = service",
+		    service->name);
+}
+
 static void check_starter(void *context, const struct service *found)
 {
 	struct service copy = *found, *service = &copy;
@@ -206,6 +220,7 @@ static void check_starter(void *context, const struct service *found)
 		return;
 	}
 	row->has_named |= service->is_named;
+	check_children(row, service);
 	if (service->is_named && !service->is_absent && !row->is_guess)
 		check_dependencies(row->check, row->resource, service);
 	if (service->is_absent) {

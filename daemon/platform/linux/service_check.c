@@ -211,6 +211,9 @@ static void take_line(const char *line, struct block *block)
 		service->is_outdated = strcmp(value, "yes") == 0;
 	else if ((value = value_of(line, "Restart")) != NULL)
 		service->is_restarted = strcmp(value, "no") != 0;
+	else if ((value = value_of(line, "KillMode")) != NULL)
+		service->leaves_children =
+		    strcmp(value, "process") == 0 || strcmp(value, "none") == 0;
 	else if ((value = value_of(line, "ActiveState")) != NULL)
 		service->is_active = strcmp(value, "active") == 0;
 	else if ((value = value_of(line, "LoadState")) != NULL) {
@@ -275,7 +278,7 @@ void services_of(const struct command *command,
 {
 	static const char keys[] =
 	    "Id,ExecStart,WantedBy,RequiredBy,TriggeredBy,ActiveState,LoadState,Restart,"
-	    "NeedDaemonReload";
+	    "NeedDaemonReload,KillMode";
 	const char *words[WORDS_MAX + UNIT_NAMES_MAX] = {
 	    "systemctl", "show", "--all", "--no-pager", "--property", keys, "--"};
 	unsigned count = 7;
