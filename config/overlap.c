@@ -82,7 +82,27 @@ static bool stop_does_not_wait(const struct subject *on, struct evidence *eviden
 	return strcmp(program_of(stop), "systemctl") == 0 && command_has_word(stop, "--no-block");
 }
 
+/* Detects kill_suffices = yes for an agent or a program whose work is done by the kernel or by
+ * another daemon. */
+static bool kill_cannot_suffice(const struct subject *on, struct evidence *evidence)
+{
+	static const char *const agents[] = {"Filesystem",     "LVM",    "LVM-activate", "Raid1",
+	                                     "VirtualDomain",  "Xen",    "ZFS",          "docker",
+	                                     "docker-compose", "mdraid", "podman",       NULL};
+	static const char *const programs[] = {"docker", "docker-compose", "mount", "virsh", NULL};
+	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
+	const char *program = program_of(&resource->start);
+	const char *const *name = resource->type == RESOURCE_OCF ? agents : programs;
+	while (*name != NULL && strcmp(*name, program) != 0)
+		name++;
+	evidence_add(evidence, 'x', program);
+	return resource->kill_suffices == KILL_SUFFICES && *name != NULL;
+}
+
 const struct rule overlap_rules[] = {
+    {RULE_ERROR, kill_cannot_suffice, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "kill_suffices"}},
+     .sentence = "{a}: killing processes does not stop what {x} starts; remove kill_suffices"},
     {RULE_ERROR, stop_does_not_wait, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "stop"}},
      .sentence = "{a}: with --no-block, systemctl returns while the unit still runs, and another "
                  "node would start it too; remove the option"},

@@ -30,6 +30,7 @@ struct service {
 	bool is_outdated;  /* the service's files have changed, and the manager has not read them */
 	bool is_restarted; /* the service manager restarts the service when it fails */
 	bool leaves_children; /* the service manager does not stop the child processes */
+	bool escapes_kill;    /* the service starts a container outside its own processes */
 	/* If its code is not CODE_OK, a query about the service has failed, and only the name is
 	 * certain. */
 	struct error doubt;

@@ -522,6 +522,11 @@ static void judge_unit(void *context, const struct service *service)
 	}
 	check_shutdown(unit);
 	check_parameters(unit);
+	if (service->escapes_kill && unit->resource->kill_suffices == KILL_SUFFICES)
+		check_unsafe(unit->check, unit->row,
+		             "killing the processes of %s does not stop its container: remove "
+		             "kill_suffices, or use podman run --cgroups split",
+		             name);
 	if (!service_can_be_killed(name) && !unit->resource->everywhere)
 		check_warning(
 		    unit->check, unit->row,

@@ -177,6 +177,17 @@ static bool runs_command(const char *line, const struct command *command)
 	return strstr(line, expected) != NULL;
 }
 
+/* Returns whether `line`, as for runs_program, starts a container outside the unit's control group.
+ * Podman stays inside with --cgroups split or disabled. */
+static bool runs_container_outside(const char *line)
+{
+	if (strstr(line, "/podman ; argv") != NULL)
+		return strstr(line, " run ") != NULL && strstr(line, "split") == NULL &&
+		       strstr(line, "disabled") == NULL;
+	return strstr(line, "/docker ; argv") != NULL ||
+	       strstr(line, "/docker-compose ; argv") != NULL;
+}
+
 /* --- the answer: blocks of KEY=VALUE with a blank line between them */
 
 struct block {
@@ -206,6 +217,7 @@ static void take_line(const char *line, struct block *block)
 		copy_word(service->name, value);
 	else if ((value = value_of(line, "ExecStart")) != NULL) {
 		block->is_meant |= block->command != NULL && runs_command(value, block->command);
+		service->escapes_kill |= runs_container_outside(value);
 		service->is_hollow |= runs_program(value, "/bin/true");
 	} else if ((value = value_of(line, "NeedDaemonReload")) != NULL)
 		service->is_outdated = strcmp(value, "yes") == 0;

@@ -40,3 +40,19 @@ def test_a_script_is_warned_of_a_unit_that_leaves_its_children(host, mode, is_ri
     )
     out = check_with_unit(host, f"KillMode={mode}")
     assert ("warning  app stop: the KillMode of app.service" in out) == is_risky, out
+
+
+@pytest.mark.parametrize(
+    "command, is_risky",
+    [
+        ("docker run app", True),
+        ("podman run app", True),
+        ("podman run --cgroups=split app", False),
+        ("dockerd", False),
+    ],
+)
+def test_kill_suffices_is_refused_for_a_container_outside_its_unit(host, command, is_risky):
+    with_resource(host, "type = service", "unit = app", "kill_suffices = yes")
+    start = f"ExecStart={{ path=/usr/bin/{command.split()[0]} ; argv[]=/usr/bin/{command} ; }}"
+    out = check_with_unit(host, start)
+    assert ("MISSING  app unit: killing the processes of app.service" in out) == is_risky, out
