@@ -230,7 +230,24 @@ static bool proof_is_missing(const struct subject *on, struct evidence *evidence
 	return *evidence->text[0] != '\0';
 }
 
+/* Detects early_status = yes for an agent that reports a suspended machine as off. That machine
+ * would resume with its roles. */
+static bool status_is_no_proof(const struct subject *on, struct evidence *evidence)
+{
+	static const char *const agents[] = {"fence_virsh", "fence_vmware_rest",
+	                                     "fence_vmware_vcloud"};
+	const struct config_fence *fence = &on->draft->config->fences[on->a->index];
+	evidence_add(evidence, 'x', fence_agent_name(fence));
+	for (size_t i = 0; i < sizeof agents / sizeof *agents; i++)
+		if (strcmp(fence_agent_name(fence), agents[i]) == 0)
+			return fence->early_status == EARLY_YES;
+	return false;
+}
+
 const struct rule fence_rules[] = {
+    {RULE_ERROR, status_is_no_proof, .a = IN_FENCE, .keys = {{SECTION_FENCE, "early_status"}},
+     .sentence = "{a}: {x} reports a suspended machine as off, which would resume with its roles; "
+                 "remove early_status"},
     {RULE_ERROR, fence_turn_is_missing, .a = IN_FENCE,
      .sentence = "there is no section [fence {x}] before {a}; agents are numbered without gaps"},
     {RULE_ERROR | RULE_COUNTS, fence_is_missing, .a = IN_ROLE,
