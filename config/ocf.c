@@ -171,15 +171,19 @@ bool ocf_is_on_drbd(const struct config *config, uint8_t role,
 }
 
 /* Detects a file system that two nodes could have mounted at once. Unmounting kills programs and
- * flushes the cache, which may take longer than `release`. */
+ * flushes the cache, which may take longer than `release`. The accept_overlap of [cluster] does not
+ * count, because it may be older than the disk. */
 static bool is_mounted_twice(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
-	if (!is_for_one(resource_of(on)) || config->watchdog == USE_REQUIRED)
+	if (!is_for_one(resource_of(on)) || config->watchdog == USE_REQUIRED ||
+	    config->setup.is_pair || resource_of(on)->accepts_overlap ||
+	    resource_of(on)->everywhere)
 		return false;
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
 		const struct config_role *role = &config->roles[r];
 		if (memchr(role->resources, on->a->index, role->resource_count) == NULL ||
+		    config->setup.roles[r].node_count < 2 || config->setup.roles[r].retired ||
 		    config->setup.roles[r].fences || ocf_is_on_drbd(config, r, resource_of(on)))
 			continue;
 		evidence_add(evidence, 'x', config->setup.roles[r].name);
@@ -189,11 +193,12 @@ static bool is_mounted_twice(const struct subject *on, struct evidence *evidence
 }
 
 const struct rule ocf_rules[] = {
-    {RULE_WARNING, is_mounted_twice, .a = IN_RESOURCE,
+    {RULE_ERROR, is_mounted_twice, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "agent"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a}: after a partition both nodes may have this file system mounted for a "
                  "moment, which destroys it; set fence = before-takeover in [role {x}], or "
-                 "watchdog = required"},
+                 "watchdog = required; if no two nodes can use the disk at once, set "
+                 "accept_overlap = yes here"},
     {RULE_ERROR, needs_promotion, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "agent"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a}: the agent {x} runs on several nodes and needs one of them promoted; "

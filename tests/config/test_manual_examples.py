@@ -19,6 +19,9 @@ import tempfile
 TOPICS = ("failoverd-placement.7.md", "failoverd-resources.7.md")
 #: An example with this comment must cause a warning.
 WARNS = "; failoverd check warns of this"
+#: An example with this comment is accepted only with fencing.
+NEEDS_FENCING = "; failoverd refuses this until you add fencing"
+FENCE_AGENTS = "[fence alpha]\nagent = fence_virt\n[fence beta]\nagent = fence_virt\n"
 #: `failoverd init` writes such a key.
 DIGEST_KEY = "[cluster]\ndigest_key = 00112233445566778899aabbccddeeff"
 
@@ -86,7 +89,13 @@ def problems(parser, directory):
     for page in [*sorted(directory.glob("*.5.md")), *(directory / name for name in TOPICS)]:
         found = examples(page)
         for line, example in found.items():
-            text = whole_file(complete, DIGEST_KEY, found[min(found)], example)
+            layers = [complete, DIGEST_KEY, found[min(found)], example]
+            if NEEDS_FENCING in example:
+                if not problem(parser, whole_file(*layers), False):
+                    yield f"{page.name}:{line}: accepted without fencing"
+                role = re.search(r"^\[role .*\]$", example, re.M)[0]
+                layers.append(f"{role}\nfence = before-takeover\n{FENCE_AGENTS}")
+            text = whole_file(*layers)
             if wrong := problem(parser, text, WARNS in example):
                 yield f"{page.name}:{line}: {wrong}"
 

@@ -264,7 +264,8 @@ def tutorial_resource(name):
 
 
 def test_the_disk_of_the_tutorial_moves_with_its_data(make, disk):
-    cluster = make(roles=[Role("web", resources={"data": tutorial_resource("data")})])
+    data = {**tutorial_resource("data"), "accept_overlap": "yes"}  # in place of fencing
+    cluster = make(roles=[Role("web", resources={"data": data})])
 
     def run(name, command):
         code, text = cluster.members[name].host.run(["sh", "-c", command])

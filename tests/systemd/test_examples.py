@@ -83,6 +83,11 @@ def disk(tmp_path_factory):
     subprocess.run(["losetup", "--detach", device], check=True)
 
 
+def unfenced(example):
+    """Accepts the risk of the example's shared disk, because containers cannot be fenced."""
+    return example.replace("= ext4\n", "= ext4\naccept_overlap = yes\n")
+
+
 def connect_disk(cluster, name, device):
     number = subprocess.run(
         ["stat", "-c", "%Hr %Lr", device], check=True, capture_output=True, text=True
@@ -124,7 +129,7 @@ def shared_examples(equipped, disk):
             + COOKBOOK.block("monitor-uri")
         )
         cluster.add(
-            "".join(EXAMPLES.block(f"[role {role}]") for role in (*ROLES, "orders"))
+            "".join(unfenced(EXAMPLES.block(f"[role {role}]")) for role in (*ROLES, "orders"))
             + FOLLOW.block("[role ssis]")
             + COOKBOOK.block("[role proxy]")
         )

@@ -8,7 +8,7 @@ import pytest
 
 from lab import boottime, paths
 from nodes import PATIENCE
-from test_examples import EXAMPLES, connect_disk, disk  # noqa: F401
+from test_examples import EXAMPLES, connect_disk, disk, unfenced  # noqa: F401
 
 ADDRESS = "10.0.0.104"
 #: Instead of 60 and 90 seconds, for which the rival would wait after each start of the server.
@@ -36,7 +36,7 @@ def files(equipped, disk):  # noqa: F811
             connect_disk(cluster, name, disk)
         cluster.everywhere("systemctl disable --now postgresql nginx redis-server haproxy")
         cluster.everywhere(EXAMPLES.block("ganesha.conf") + SHORTER)
-        cluster.add(EXAMPLES.block("[role files]"))
+        cluster.add(unfenced(EXAMPLES.block("[role files]")))
         cluster.wait_up("files", timeout=PATIENCE)
         cluster.bring("files", "alpha")
         cluster.shell("alpha", "install -m 666 /etc/hostname /srv/files/ledger")

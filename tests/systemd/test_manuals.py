@@ -119,7 +119,9 @@ def complete(cluster, sections):
         )
     for role in names("role"):
         for name in dict(whole["role", role])["resources"].split(", "):
-            if ("resource", name) not in whole:
+            if ("param.fstype", "ext4") in whole.get(("resource", name), []):
+                default(("resource", name), accept_overlap="yes")  # containers cannot be fenced
+            elif ("resource", name) not in whole:
                 default(("resource", name), type="process", command=f"/opt/stand-in/{name}")
             elif "type" not in dict(whole["resource", name]):
                 default(("resource", name), type="vip", address="10.0.0.100/24", interface="eth0")

@@ -8,7 +8,7 @@ from lab import paths
 from lab.clients import TCP_PORT, Session, move_and_take_over, serve
 from lab.manual import Manual
 from nodes import PATIENCE
-from test_examples import COOKBOOK, EXAMPLES, connect_disk, disk, start_name_server  # noqa: F401
+from test_examples import COOKBOOK, EXAMPLES, connect_disk, disk, start_name_server, unfenced  # noqa: F401
 from test_manuals import KEY
 
 #: Stands for a service of the reader.
@@ -154,9 +154,9 @@ def test_clients_of_a_farm_a_name_and_a_shared_disk_open_new_sessions(equipped, 
             EXAMPLES.block("[role farm]")
             + Manual("failoverd-resources.7").block("[role front]")
             + COOKBOOK.block("[role orders]")
-            + Manual("failoverd-resource-ocf.5")
-            .block("[role db]")
-            .replace("data, postgres", "data, postgres, db-ip")
+            + unfenced(Manual("failoverd-resource-ocf.5").block("[role db]")).replace(
+                "data, postgres", "data, postgres, db-ip"
+            )
             + DATABASE_RESOURCES
         )
         roles = ("farm", "front", "orders", "db")

@@ -53,6 +53,7 @@ def test_parameters_that_are_unknown_or_missing_are_named(host):
         "param.devise = /dev/null",
         "param.directory = /mnt",
         "param.fstype = ext4",
+        "accept_overlap = yes",
     )
     assert result.code == DONE
     assert (
