@@ -150,6 +150,15 @@ static bool is_address(const struct subject *on, struct evidence *evidence)
 	       strcmp(resource->agent, "ocf:heartbeat:IPaddr") == 0;
 }
 
+/* Without the parameter, the agent reports a running server as stopped, and does not stop it. */
+static bool lacks_pid_file(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *resource = resource_of(on);
+	evidence_add(evidence, 'x', resource->agent);
+	return strcmp(resource->agent, "ocf:heartbeat:tomcat") == 0 &&
+	       option_find(&resource->parameters, "catalina_pid", NULL) == NULL;
+}
+
 /* Returns true if the resource mounts a file system that only one host at a time may mount. */
 static bool is_for_one(const struct config_resource *resource)
 {
@@ -199,6 +208,10 @@ const struct rule ocf_rules[] = {
                  "moment, which destroys it; set fence = before-takeover in [role {x}], or "
                  "watchdog = required; if no two nodes can use the disk at once, set "
                  "accept_overlap = yes here"},
+    {RULE_ERROR, lacks_pid_file, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "agent"}, {SECTION_RESOURCE, "type"}},
+     .sentence = "{a}: the agent {x} may report a running server as stopped; set "
+                 "param.catalina_pid to the path of a PID file"},
     {RULE_ERROR, needs_promotion, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "agent"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a}: the agent {x} runs on several nodes and needs one of them promoted; "

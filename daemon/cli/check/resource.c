@@ -248,6 +248,34 @@ static void check_fstab(struct agent *agent)
 		(void)fclose(table);
 }
 
+/* Returns whether this mdadm.conf keeps udev from assembling arrays that it does not list. */
+static bool limits_assembly(const char *path)
+{
+	char line[LINE_BYTES * 4];
+	bool limits = false;
+	FILE *file = fopen(path, "re");
+	while (file != NULL && fgets(line, sizeof line, file) != NULL)
+		limits |= line[0] != '#' &&
+		          (strstr(line, "-all") != NULL || strstr(line, "<ignore>") != NULL);
+	if (file != NULL)
+		(void)fclose(file);
+	return limits;
+}
+
+/* The status does not repeat this warning, because mdadm may have other configuration files. */
+static void check_assembly(const struct agent *agent)
+{
+	const char *name = agent->resource->agent;
+	if ((strcmp(name, "ocf:heartbeat:mdraid") == 0 ||
+	     strcmp(name, "ocf:heartbeat:Raid1") == 0) &&
+	    !agent->check->is_periodic && !limits_assembly("/etc/mdadm/mdadm.conf") &&
+	    !limits_assembly("/etc/mdadm.conf"))
+		check_warning(
+		    agent->check, agent->row,
+		    "udev may assemble the array here while another node uses it: put AUTO -all "
+		    "into mdadm.conf, and list only this host's own arrays there");
+}
+
 /* Checks the systemd unit of the service that the agent runs. Packages enable their units, and the
  * agent would mistake a service that systemd started for its own. */
 static void check_agent_unit(const struct agent *agent)
@@ -286,6 +314,7 @@ static void check_ocf(struct check *check, const struct config_resource *resourc
 		    "drop-in ocf.conf, see failoverd-security(7)");
 	check_stop_time(check, resource);
 	check_fstab(&agent);
+	check_assembly(&agent);
 	check_agent_unit(&agent);
 	check_metadata(&agent);
 	show_times(&agent);

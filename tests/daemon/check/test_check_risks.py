@@ -3,10 +3,11 @@
 programs and files."""
 
 import os
+import subprocess
 
 import pytest
 
-from typed import USER, Host
+from typed import BINARY, PORT_LINE, USER, Host
 
 
 @pytest.fixture(name="host")
@@ -56,3 +57,22 @@ def test_kill_suffices_is_refused_for_a_container_outside_its_unit(host, command
     start = f"ExecStart={{ path=/usr/bin/{command.split()[0]} ; argv[]=/usr/bin/{command} ; }}"
     out = check_with_unit(host, start)
     assert ("MISSING  app unit: killing the processes of app.service" in out) == is_risky, out
+
+
+def check_with_file(host, hidden, path, text):
+    """Returns the output of `check` on a host whose directory `hidden` has only this file."""
+    script = 'mount -t tmpfs tmpfs "$1"; mkdir -p "${2%/*}"; echo "$3" >"$2"; shift 3; exec "$@"'
+    words = ["unshare", "--map-root-user", "--mount", "sh", "-ec", script, "sh", hidden, path, text]
+    done = subprocess.run(
+        [*words, BINARY, "check", *host.options()], capture_output=True, text=True, check=False
+    )
+    assert " missing, " in done.stdout, done.stderr
+    return done.stdout
+
+
+@pytest.mark.skipif(not os.path.exists("/usr/lib/ocf"), reason="resource-agents is not installed")
+@pytest.mark.parametrize("line, is_risky", [("# AUTO -all", True), ("AUTO +imsm -all", False)])
+def test_an_array_that_udev_may_assemble_is_warned_of(host, line, is_risky):
+    with_resource(host, "type = ocf", "agent = ocf:heartbeat:mdraid")
+    out = check_with_file(host, "/etc", "/etc/mdadm/mdadm.conf", line)
+    assert ("warning  app agent: udev may assemble the array" in out) == is_risky, out
