@@ -5,6 +5,7 @@
  */
 #include "daemon/cli/check/program.h"
 
+#include <ctype.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -575,6 +576,22 @@ static void check_header(struct check_subject *on, const struct file_info *file_
 		             "it has no #! line with an interpreter, so it cannot be run");
 }
 
+/* A script may handle its errors in another way, so the status does not repeat this warning. A
+ * script in UTF-16, which begins with the byte 0xff, is not searched. */
+static void check_powershell(struct check_subject *on, struct file_info *file_info)
+{
+	if (!ends_with(file_info->path, ".ps1") || on->check->is_periodic ||
+	    file_info->text[0] == '\0' || file_info->text[0] == '\xff')
+		return;
+	for (char *at = file_info->text; *at != '\0'; at++)
+		*at = (char)tolower((unsigned char)*at);
+	if (strstr(file_info->text, "erroraction") == NULL)
+		check_warning(on->check, check_name(on->resource, "script").text,
+		              "%s exits with 0 even after an error: begin it with "
+		              "$ErrorActionPreference = 'Stop'",
+		              file_info->path);
+}
+
 static void check_file(struct check_subject *on, const char *what, const char *path)
 {
 	struct file_info file_info;
@@ -597,6 +614,7 @@ static void check_file(struct check_subject *on, const char *what, const char *p
 	subject_place(on, what, path);
 	check_info(on, &file_info, true);
 	check_header(on, &file_info);
+	check_powershell(on, &file_info);
 }
 
 void check_command(struct check_subject *on, const char *what, const struct command *command)

@@ -76,3 +76,11 @@ def test_an_array_that_udev_may_assemble_is_warned_of(host, line, is_risky):
     with_resource(host, "type = ocf", "agent = ocf:heartbeat:mdraid")
     out = check_with_file(host, "/etc", "/etc/mdadm/mdadm.conf", line)
     assert ("warning  app agent: udev may assemble the array" in out) == is_risky, out
+
+
+@pytest.mark.parametrize("line, is_risky", [("", True), ("$errorActionPreference = 'Stop'", False)])
+def test_a_powershell_script_that_ignores_errors_is_warned_of(host, line, is_risky):
+    stop = program(host, "stop.ps1", f"#!/bin/sh\n{line}\n")
+    with_resource(host, "type = script", "start = /bin/true", f"stop = {stop}")
+    out = host.check().out
+    assert (f"warning  app script: {stop} exits with 0" in out) == is_risky, out
