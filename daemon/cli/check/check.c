@@ -34,6 +34,7 @@ static const struct {
     {"files", check_unfinished_role, ALWAYS},
     {"directories", check_directories, ALWAYS},
     {"state", check_state, ALWAYS},
+    {"state", check_virtual_machine, ALWAYS},
     {"port", check_port, ALWAYS},
     {"networks", check_paths, ALWAYS},
     {"witness", check_witness, ALWAYS},

@@ -16,6 +16,7 @@
 #include "daemon/io/file.h"
 #include "daemon/platform/fallback.h"
 #include "daemon/platform/files.h"
+#include "daemon/platform/firmware.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
@@ -342,6 +343,25 @@ void check_state(struct check *check)
 		check_ok(
 		    check, "voters",
 		    "the voter set does not match the configuration yet: see `failoverd quorum`");
+}
+
+/* Names the two risks of a virtual machine that no check inside the machine can rule out. */
+void check_virtual_machine(struct check *check)
+{
+	static const char *const signs[] = {"QEMU", "KVM",        "VMware",
+	                                    "Xen",  "VirtualBox", "Virtual Machine"};
+	char vendor[FIRMWARE_TEXT_BYTES], product[FIRMWARE_TEXT_BYTES];
+	bool is_virtual = false;
+
+	platform_firmware(FIRMWARE_VENDOR, vendor);
+	platform_firmware(FIRMWARE_PRODUCT, product);
+	for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+		is_virtual |= strstr(vendor, signs[i]) != NULL || strstr(product, signs[i]) != NULL;
+	if (is_virtual && check->config->setup.member_count > 1)
+		check_unknown(
+		    check, "virtual machine",
+		    "a restored snapshot may go unnoticed, so start with `run --join` after a "
+		    "restore; only fencing, not a watchdog, covers a pause longer than the lease");
 }
 
 /* Checks control group support. Skipped while this process stands in for the systemd unit, because

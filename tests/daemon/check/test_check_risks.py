@@ -84,3 +84,9 @@ def test_a_powershell_script_that_ignores_errors_is_warned_of(host, line, is_ris
     with_resource(host, "type = script", "start = /bin/true", f"stop = {stop}")
     out = host.check().out
     assert (f"warning  app script: {stop} exits with 0" in out) == is_risky, out
+
+
+@pytest.mark.parametrize("vendor, is_virtual", [("VMware, Inc.", True), ("Dell Inc.", False)])
+def test_the_risks_of_a_virtual_machine_are_named(host, vendor, is_virtual):
+    out = check_with_file(host, "/sys/class", "/sys/class/dmi/id/sys_vendor", vendor)
+    assert ("unknown  virtual machine: a restored snapshot" in out) == is_virtual, out
