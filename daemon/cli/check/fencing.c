@@ -504,12 +504,37 @@ static enum code check_sbd_disk(const struct config_fence *fence, bool is_own, c
 	                 fence_plug(fence), length, device);
 }
 
+/* Returns whether this configuration file of sbd disables its watchdog. Without that setting, sbd
+ * does not start unless it has a watchdog. */
+static bool disables_watchdog(const char *path)
+{
+	static const char key[] = "SBD_WATCHDOG_DEV=";
+	char line[OUTPUT_BYTES];
+	bool disables = false;
+	FILE *file = fopen(path, "re");
+
+	while (file != NULL && fgets(line, sizeof line, file) != NULL) {
+		line[strcspn(line, "#")] = '\0';
+		if (strncmp(line, key, strlen(key)) == 0)
+			disables = strstr(line, "/dev/null") != NULL;
+	}
+	if (file != NULL)
+		(void)fclose(file);
+	return disables;
+}
+
 static void check_sbd(struct check *check, const char *row, const struct config_fence *fence)
 {
 	const bool is_own = fence->member == check->config->setup.self;
 	const char *at = option_find(&fence->options, "devices", "");
 	struct error why;
 
+	if (is_own &&
+	    (disables_watchdog("/etc/default/sbd") || disables_watchdog("/etc/sysconfig/sbd")))
+		check_unsafe(
+		    check, row,
+		    "sbd has no watchdog, so this node would count as off while it hangs: set "
+		    "SBD_WATCHDOG_DEV to a watchdog device");
 	for (; *(at += strspn(at, ", ")) != '\0'; at += strcspn(at, ", "))
 		if (check_sbd_disk(fence, is_own, at, (int)strcspn(at, ", "), &why) != CODE_OK) {
 			check_missing(check, row, "%s", why.text);

@@ -90,3 +90,13 @@ def test_a_powershell_script_that_ignores_errors_is_warned_of(host, line, is_ris
 def test_the_risks_of_a_virtual_machine_are_named(host, vendor, is_virtual):
     out = check_with_file(host, "/sys/class", "/sys/class/dmi/id/sys_vendor", vendor)
     assert ("unknown  virtual machine: a restored snapshot" in out) == is_virtual, out
+
+
+@pytest.mark.parametrize("device, is_risky", [("/dev/null", True), ("/dev/watchdog", False)])
+def test_sbd_without_a_watchdog_is_reported(host, device, is_risky):
+    agent = program(host, "fence_sbd")
+    fences = "".join(f"[fence {node}]\nagent = {agent}\n" for node in ("alpha", "beta"))
+    role = "fence = before-takeover\nresources ="
+    host.write(host.good().replace("resources =", role) + "\n" + fences)
+    out = check_with_file(host, "/etc", "/etc/default/sbd", f"SBD_WATCHDOG_DEV={device}")
+    assert ("MISSING  fence alpha: sbd has no watchdog" in out) == is_risky, out
