@@ -62,8 +62,6 @@ const char *escalation_objection(const struct stuck_role *role)
 
 /* --- the reason for a reboot */
 
-enum { DISK_MS = 200 };
-
 static const char NAME[] = "last-escalation";
 static const char TOLD[] = ".told";
 
@@ -75,13 +73,14 @@ enum code reboot_reason_path(char path[FILE_PATH_BYTES], const char *state_dir, 
 /* The longest time that reboot_reason_and_reboot blocks. */
 static struct span reboot_reason_limit(void)
 {
-	return span_ms(DISK_MS + PLATFORM_REBOOT_MS);
+	return span_ms(ESCALATION_DISK_MS + PLATFORM_REBOOT_MS);
 }
 
 enum code reboot_reason_and_reboot(const char *path, const char *why, struct error *error)
 {
 	struct error unwritten;
-	enum code written = platform_write_before_reboot(path, why, span_ms(DISK_MS), &unwritten);
+	enum code written =
+	    platform_write_before_reboot(path, why, span_ms(ESCALATION_DISK_MS), &unwritten);
 	enum code code = platform_reboot_now(error);
 
 	if (code != CODE_OK && written != CODE_OK)

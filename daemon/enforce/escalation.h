@@ -58,6 +58,9 @@ struct stuck_role {
  * to all nodes or is in the configuration. */
 enum { STUCK_AGAIN_S = 3600 };
 
+/* How long a reboot waits for its reason to be written to the disk. */
+enum { ESCALATION_DISK_MS = 200 };
+
 /* Returns why a reboot would do more harm than good, worded to follow "not rebooting: ". Returns
  * NULL if there is no objection. */
 const char *escalation_objection(const struct stuck_role *role);

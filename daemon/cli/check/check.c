@@ -39,6 +39,7 @@ static const struct {
     {"networks", check_paths, ALWAYS},
     {"witness", check_witness, ALWAYS},
     {"lease", check_short_lease, ALWAYS},
+    {"lease", check_escalation, ALWAYS},
     {"resources", check_resources, ALWAYS},
     {"cloud", check_cloud, ALWAYS},
     {"names", check_names, ALWAYS},

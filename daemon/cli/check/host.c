@@ -13,6 +13,7 @@
 #include "config/resource_type.h"
 #include "config/text.h"
 #include "daemon/cli/check/checks.h"
+#include "daemon/enforce/escalation.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/fallback.h"
 #include "daemon/platform/files.h"
@@ -21,6 +22,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 #include "daemon/platform/run_as.h"
+#include "daemon/platform/watchdog.h"
 #include "daemon/state/store.h"
 
 /* What the resources of this host need. */
@@ -144,6 +146,23 @@ void check_rights(struct check *check)
 	    platform_check_right(check->guard, RIGHT_USERS, &error) == CODE_UNSUPPORTED)
 		check_warning(check, "users",
 		              "programs run as the daemon, and can read its key: %s", error.text);
+}
+
+/* Warns if the lease is so short that escalation_objection always prevents a reboot. */
+void check_escalation(struct check *check)
+{
+	const struct setup *setup = &check->config->setup;
+	const struct span limit = span_ms(ESCALATION_DISK_MS + PLATFORM_REBOOT_MS);
+
+	if (check->config->escalate != ESCALATE_REBOOT || setup->timing.lease.ns > limit.ns)
+		return;
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (!setup->roles[r].fences && setup_role_lists(&setup->roles[r], setup->self))
+			check_warning(
+			    check, "escalate",
+			    "a stuck resource of role %s causes no reboot, because a reboot may "
+			    "outlast the lease: set fence, or a lease well above %s",
+			    setup->roles[r].name, span_string(limit).text);
 }
 
 /* --- the sandbox of the unit: what the unit cannot see or do is missing, even for root */

@@ -100,3 +100,10 @@ def test_sbd_without_a_watchdog_is_reported(host, device, is_risky):
     host.write(host.good().replace("resources =", role) + "\n" + fences)
     out = check_with_file(host, "/etc", "/etc/default/sbd", f"SBD_WATCHDOG_DEV={device}")
     assert ("MISSING  fence alpha: sbd has no watchdog" in out) == is_risky, out
+
+
+@pytest.mark.parametrize("timing, is_idle", [("fast", True), ("lan", False)])
+def test_a_lease_that_is_too_short_for_a_reboot_is_warned_of(host, timing, is_idle):
+    host.write(host.good().replace(PORT_LINE, f"{PORT_LINE}\nescalate = reboot\ntiming = {timing}"))
+    out = host.check().out
+    assert ("warning  escalate: a stuck resource of role web" in out) == is_idle, out
