@@ -244,7 +244,23 @@ static bool status_is_no_proof(const struct subject *on, struct evidence *eviden
 	return false;
 }
 
+/* Detects a Hyper-V machine whose hosts are in separate sections. This is only a warning, because
+ * two names may lead to one host. */
+static bool hosts_are_separate(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_fence *a = &on->draft->config->fences[on->a->index];
+	const struct config_fence *b = &on->draft->config->fences[on->b->index];
+	(void)evidence;
+	return a->member == b->member && strcmp(fence_agent_name(a), "fence_hyperv") == 0 &&
+	       strcmp(fence_agent_name(b), "fence_hyperv") == 0 &&
+	       strcasecmp(option_find(&a->options, "host", ""),
+	                  option_find(&b->options, "host", "")) != 0;
+}
+
 const struct rule fence_rules[] = {
+    {RULE_WARNING, hosts_are_separate, .a = IN_FENCE, .b = IN_FENCE,
+     .sentence = "{a} and {b} name different hosts, so a forgotten copy of the machine would prove "
+                 "it off; list all hosts in one section, separated by commas"},
     {RULE_ERROR, status_is_no_proof, .a = IN_FENCE, .keys = {{SECTION_FENCE, "early_status"}},
      .sentence = "{a}: {x} reports a suspended machine as off, which would resume with its roles; "
                  "remove early_status"},
