@@ -56,6 +56,10 @@ enum code platform_check_group(const char *name, struct error *error);
  * then says which, and what to do. */
 enum code platform_check_clock(struct error *error);
 
+/* Returns CODE_INVALID, with a remedy, if a setting of this host lets users make hard links to
+ * files that they cannot write. */
+enum code platform_check_hard_links(struct error *error);
+
 /* The longest time that a run in the daemon's sandbox blocks. That sandbox is the one that the
  * service manager would give the daemon now. */
 

@@ -27,6 +27,7 @@ static const struct {
     {"self-fencing", check_layers, WITHOUT_DAEMON},
     {"user", check_user, ALWAYS},
     {"files", check_own_files, ALWAYS},
+    {"files", check_hard_links, ALWAYS},
     {"self-fencing", check_layers, WITH_DAEMON},
     {"processes", check_groups, ALWAYS},
     {"operators", check_operators, ALWAYS},

@@ -25,6 +25,7 @@ void check_unfinished_role(struct check *check);
 void check_digest_key(struct check *check);
 void check_directories(struct check *check);
 void check_state(struct check *check);
+void check_hard_links(struct check *check);
 void check_escalation(struct check *check);
 void check_virtual_machine(struct check *check);
 

@@ -444,6 +444,15 @@ void check_own_files(struct check *check)
 	}
 }
 
+/* Commands that root runs read the daemon's directories, and must not be misled by a link there. */
+void check_hard_links(struct check *check)
+{
+	struct error error;
+
+	if (platform_check_hard_links(&error) != CODE_OK)
+		check_warning(check, "files", "%s", error.text);
+}
+
 /* Warns about an interrupted `config add-role`. That command saves a service's settings in
  * FILE.undo-DIGEST and removes the file when it finishes. The daemon's periodic check skips this,
  * because it also runs during that command. */

@@ -176,3 +176,16 @@ enum code platform_check_clock(struct error *error)
 	    "shortens leases: add `maxslewrate %.0f` to its configuration",
 	    limit > 0 ? "its maxslewrate" : "8.3 %", bound);
 }
+
+enum code platform_check_hard_links(struct error *error)
+{
+	FILE *file = fopen("/proc/sys/fs/protected_hardlinks", "re");
+	if (file == NULL)
+		return CODE_OK;
+	const bool is_off = fgetc(file) == '0';
+	(void)fclose(file);
+	return is_off ? error_set(error, CODE_INVALID,
+	                          "the daemon's user may link to the files of root: set the sysctl "
+	                          "fs.protected_hardlinks to 1")
+	              : CODE_OK;
+}

@@ -144,3 +144,10 @@ const char *sandbox_file(const char *path)
 {
 	return path;
 }
+
+/* Windows has no such setting. */
+enum code platform_check_hard_links(struct error *error)
+{
+	(void)error;
+	return CODE_OK;
+}

@@ -107,3 +107,9 @@ def test_a_lease_that_is_too_short_for_a_reboot_is_warned_of(host, timing, is_id
     host.write(host.good().replace(PORT_LINE, f"{PORT_LINE}\nescalate = reboot\ntiming = {timing}"))
     out = host.check().out
     assert ("warning  escalate: a stuck resource of role web" in out) == is_idle, out
+
+
+@pytest.mark.parametrize("value", ["0", "1"])
+def test_unprotected_hard_links_are_warned_of(host, value):
+    out = check_with_file(host, "/proc/sys/fs", "/proc/sys/fs/protected_hardlinks", value)
+    assert ("fs.protected_hardlinks" in out) == (value == "0"), out
