@@ -31,6 +31,8 @@ struct service {
 	bool is_restarted; /* the service manager restarts the service when it fails */
 	bool leaves_children; /* the service manager does not stop the child processes */
 	bool escapes_kill;    /* the service starts a container outside its own processes */
+	/* the service needs its stop command, which the service manager skips after a crash */
+	bool skips_stop;
 	/* If its code is not CODE_OK, a query about the service has failed, and only the name is
 	 * certain. */
 	struct error doubt;

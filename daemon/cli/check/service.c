@@ -522,6 +522,13 @@ static void judge_unit(void *context, const struct service *service)
 	}
 	check_shutdown(unit);
 	check_parameters(unit);
+	if (service->skips_stop && unit->resource->kill_suffices != KILL_SUFFICES &&
+	    !unit->resource->everywhere && !unit->check->is_periodic)
+		check_warning(
+		    unit->check, check_name(unit->resource->name, "crash").text,
+		    "systemd skips the ExecStop= of %s after a crash, and the role then waits "
+		    "for an operator: repeat the command in ExecStopPost=, or see kill_suffices",
+		    name);
 	if (service->escapes_kill && unit->resource->kill_suffices == KILL_SUFFICES)
 		check_unsafe(unit->check, unit->row,
 		             "killing the processes of %s does not stop its container: remove "

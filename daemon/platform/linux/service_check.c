@@ -195,6 +195,7 @@ struct block {
 	struct service service;
 	char triggers[SERVICE_NAME_BYTES]; /* sockets and timers that may start the unit */
 	bool is_meant;
+	bool has_stop, has_stop_post, remains, forks, kills_mixed;
 };
 
 /* Returns the value of a KEY=VALUE line, or NULL if the line has another key. */
@@ -209,10 +210,24 @@ static void copy_word(char out[SERVICE_NAME_BYTES], const char *words)
 	(void)snprintf(out, SERVICE_NAME_BYTES, "%.*s", (int)strcspn(words, " "), words);
 }
 
+/* Collects the settings that decide whether a crash leaves the unit's stop command undone. */
+static void take_stop_line(const char *line, struct block *block)
+{
+	block->has_stop |= strncmp(line, "ExecStop={", strlen("ExecStop={")) == 0;
+	block->has_stop_post |= strncmp(line, "ExecStopPost={", strlen("ExecStopPost={")) == 0;
+	block->remains |= strcmp(line, "RemainAfterExit=yes") == 0;
+	block->forks |= strcmp(line, "Type=forking") == 0;
+	block->kills_mixed |= strcmp(line, "KillMode=mixed") == 0;
+	/* A classic daemon does not need its stop command; see systemd_unit.c. */
+	block->service.skips_stop = block->has_stop && !block->has_stop_post && !block->remains &&
+	                            !(block->forks && block->kills_mixed);
+}
+
 static void take_line(const char *line, struct block *block)
 {
 	struct service *service = &block->service;
 	const char *value;
+	take_stop_line(line, block);
 	if ((value = value_of(line, "Id")) != NULL)
 		copy_word(service->name, value);
 	else if ((value = value_of(line, "ExecStart")) != NULL) {
@@ -290,7 +305,7 @@ void services_of(const struct command *command,
 {
 	static const char keys[] =
 	    "Id,ExecStart,WantedBy,RequiredBy,TriggeredBy,ActiveState,LoadState,Restart,"
-	    "NeedDaemonReload,KillMode";
+	    "NeedDaemonReload,KillMode,ExecStop,ExecStopPost,RemainAfterExit,Type";
 	const char *words[WORDS_MAX + UNIT_NAMES_MAX] = {
 	    "systemctl", "show", "--all", "--no-pager", "--property", keys, "--"};
 	unsigned count = 7;

@@ -113,3 +113,19 @@ def test_a_lease_that_is_too_short_for_a_reboot_is_warned_of(host, timing, is_id
 def test_unprotected_hard_links_are_warned_of(host, value):
     out = check_with_file(host, "/proc/sys/fs", "/proc/sys/fs/protected_hardlinks", value)
     assert ("fs.protected_hardlinks" in out) == (value == "0"), out
+
+
+@pytest.mark.parametrize(
+    "properties, is_risky",
+    [
+        ([], True),
+        (["Type=forking"], True),
+        (["Type=forking", "KillMode=mixed"], False),
+        (["ExecStopPost={ path=/bin/end ; }"], False),
+        (["RemainAfterExit=yes"], False),
+    ],
+)
+def test_a_unit_whose_crash_blocks_its_role_is_warned_of(host, properties, is_risky):
+    with_resource(host, "type = service", "unit = app")
+    out = check_with_unit(host, "ExecStop={ path=/bin/end ; }", *properties)
+    assert ("warning  app crash: systemd skips the ExecStop=" in out) == is_risky, out
