@@ -65,6 +65,8 @@ void platform_file_avoid_copy_on_write(const char *path);
 /* Returns whether overwriting this file, or a new file in this directory, is known to need free
  * space despite platform_file_avoid_copy_on_write. */
 bool platform_file_copies_on_write(const char *path);
+/* Returns whether the path is on a disk although this system can keep such files in memory. */
+bool platform_file_is_on_disk(const char *path);
 /* These work like rename(2), link(2) and unlink(2), and return 0 or a libuv error. */
 int platform_file_rename(const char *from, const char *to);
 int platform_file_link(const char *from, const char *to);

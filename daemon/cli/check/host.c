@@ -336,6 +336,10 @@ void check_directories(struct check *check)
 	check_directory(check, "--state-dir", check->options->state_dir);
 	check_copy_on_write(check);
 	check_directory(check, "--run-dir", check->run_dir);
+	if (platform_file_is_on_disk(check->run_dir))
+		check_unknown(check, "--run-dir",
+		              "%s is not on a tmpfs, so a busy disk may delay heartbeats",
+		              check->run_dir);
 }
 
 void check_state(struct check *check)

@@ -292,6 +292,12 @@ bool platform_file_copies_on_write(const char *path)
 	return (flags & FS_NOCOW_FL) == 0;
 }
 
+bool platform_file_is_on_disk(const char *path)
+{
+	const uint32_t type = file_system_of(path);
+	return type != 0 && type != TMPFS_MAGIC && type != RAMFS_MAGIC;
+}
+
 int platform_file_rename(const char *from, const char *to)
 {
 	return give_name(from, to, false);

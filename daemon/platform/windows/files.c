@@ -173,6 +173,13 @@ bool platform_file_copies_on_write(const char *path)
 	return false;
 }
 
+/* Windows has no file system in memory. */
+bool platform_file_is_on_disk(const char *path)
+{
+	(void)path;
+	return false;
+}
+
 int platform_file_link(const char *from, const char *to)
 {
 	uv_fs_t request;

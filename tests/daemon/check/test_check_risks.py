@@ -129,3 +129,11 @@ def test_a_unit_whose_crash_blocks_its_role_is_warned_of(host, properties, is_ri
     with_resource(host, "type = service", "unit = app")
     out = check_with_unit(host, "ExecStop={ path=/bin/end ; }", *properties)
     assert ("warning  app crash: systemd skips the ExecStop=" in out) == is_risky, out
+
+
+def test_a_run_directory_on_a_disk_is_named(host):
+    run, row = host.path / "run", "is not on a tmpfs"
+    run.mkdir()
+    kind = subprocess.check_output(["stat", "--file-system", "--format=%T", run], text=True)
+    assert (row in host.check().out) == (kind.strip() != "tmpfs")
+    assert row not in check_with_file(host, run, run / "unused", "")
