@@ -193,6 +193,12 @@ static void check_link(struct check *check, const struct config_resource *resour
 		check_vlan(check, resource);
 		return;
 	}
+	/* A VRF is the only master that frames do not pass through. */
+	if (!link->is_part && link->master != 0 && !check->is_periodic)
+		check_warning(check, resource->name,
+		              "interface %s is in a VRF, which is not supported: the route to the "
+		              "address's network goes into the main table",
+		              resource->interface);
 	if (!link->is_part) {
 		check_place(check, resource, link->interface);
 		return;
