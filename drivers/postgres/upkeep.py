@@ -30,6 +30,20 @@ REPLAY_LAG = 128 << 20
 MANUAL = "failoverd-postgresql(7)"
 
 
+def weak_commit_level(server: "Server") -> "str | None":
+    """Returns a warning if the commits of a user or a database do not wait for a replica's disk.
+    The setting is not undone, because an administrator may have chosen it for expendable data."""
+    subject = server.sql.value("""
+        SELECT concat_ws(' in ', 'user ' || rolname, 'database ' || datname)
+        FROM pg_db_role_setting CROSS JOIN unnest(setconfig) setting
+            LEFT JOIN pg_roles ON pg_roles.oid = setrole
+            LEFT JOIN pg_database ON pg_database.oid = setdatabase
+        WHERE setting ~* '^synchronous_commit=(?!(on|true|yes|1|remote_apply)$)' ORDER BY 1""")
+    if subject is None:
+        return None
+    return f"a takeover can lose commits of {subject or 'all users'}: reset synchronous_commit"
+
+
 class Upkeep:
     def __init__(self, server: "Server") -> None:
         self.server = server
@@ -99,6 +113,7 @@ class Upkeep:
         if own["server"]["archives"] == "yes":
             self.hasten_checkpoint()
         warnings = [
+            weak_commit_level(server),
             logical.protect_subscriptions(server),
             logical.lost_slot(server),
             self.cost_of_a_move(),

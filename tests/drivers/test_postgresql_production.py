@@ -554,7 +554,11 @@ def test_the_commit_level_of_a_database_is_no_pending_restart(alpha, beta):
         "SET synchronous_commit = remote_apply",
         "ALTER DATABASE postgres SET synchronous_commit = local",
     )
-    assert not problem(alpha, beta) and "detail" not in alpha.status()
+    facts = alpha.status()
+    assert not problem(alpha, beta) and "ready" not in facts
+    assert facts["detail"] == (
+        "a takeover can lose commits of database postgres: reset synchronous_commit"
+    )
 
 
 @both_ends
@@ -603,3 +607,19 @@ def test_a_slot_that_has_exceeded_the_limit_is_reported(alpha):
     alpha.sql("SELECT pg_create_physical_replication_slot('barman', true)")
     churn(alpha)
     assert "the slot barman is lost" in alpha.status().get("detail", "")
+
+
+@only_debian
+def test_a_database_or_user_whose_commits_do_not_wait_is_reported(alpha):
+    alpha.sql("CREATE USER app", "ALTER DATABASE postgres SET synchronous_commit = remote_apply")
+    assert "detail" not in alpha.status()
+    for subject, named in (
+        ("DATABASE postgres", "database postgres"),
+        ("USER app", "user app"),
+        ("USER app IN DATABASE postgres", "user app in database postgres"),
+        ("USER ALL", "all users"),
+    ):
+        alpha.sql(f"ALTER {subject} SET synchronous_commit = 'OFF'")
+        facts = alpha.status()
+        assert f"commits of {named}:" in facts["detail"] and "ready" not in facts
+        alpha.sql(f"ALTER {subject} RESET synchronous_commit")
