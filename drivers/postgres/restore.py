@@ -42,16 +42,43 @@ def restore_command(server: "Server") -> str:
     return command
 
 
-def archive_has(server: "Server", name: str) -> bool:
+def from_archive(server: "Server", name: str) -> bytes:
+    """Returns the content of an archived file, which is empty if the archive lacks the file."""
     attempt = fetch.Fetch(server, name, "probe")
     until(attempt.has_ended)
-    return bool(attempt.finish())
+    return attempt.finish() or b""
+
+
+def rival_timelines(server: "Server") -> "tuple[int, int] | None":
+    """Returns a timeline with archived WAL that a recovery of this backup would skip, and the
+    latest timeline; or None. After a promotion the archive has no complete segment of the old
+    timeline at the fork. After a trial restore it has one, because the primary has continued."""
+    control = server.control_data()
+    first = latest = int(control["Latest checkpoint's TimeLineID"])
+    size = int(control["Bytes per WAL segment"])
+    ends: dict[int, int] = {}
+    while history := from_archive(server, f"{latest + 1:08X}.history"):
+        latest, ends = latest + 1, timelines.parse_history(history.decode(errors="replace"))
+    for timeline in range(first, latest):
+        if timeline not in ends:
+            return timeline, latest
+        high, low = divmod(ends[timeline], 1 << 32)
+        if from_archive(server, f"{timeline:08X}{high:08X}{low // size:08X}"):
+            return timeline, latest
+    return None
 
 
 def check_timeline(server: "Server") -> None:
-    """Refuses to follow a newer timeline in the archive, which may be from a trial restore."""
+    """Refuses to follow a newer timeline in the archive, which may be from a trial restore. A node
+    that has not seen the role's timeline has to judge by the archive alone."""
     system, _, last = driver.read(server.beside(layout.LAST_TIMELINE), "").strip().partition(" ")
-    if system == str(server.control()[0]) and archive_has(server, f"{int(last) + 1:08X}.history"):
+    if system != str(server.control()[0]):
+        if rivals := rival_timelines(server):
+            raise Failure(
+                f"timeline {rivals[1]} bypasses WAL of timeline {rivals[0]}, and either may be "
+                "from a trial restore: set recovery_target_timeline to a number"
+            )
+    elif from_archive(server, f"{int(last) + 1:08X}.history"):
         raise Failure(
             f"this node last saw timeline {last}, but the archive has a later one, perhaps of a "
             "trial restore: set recovery_target_timeline to a number"
@@ -64,7 +91,7 @@ def check_archive(server: "Server") -> None:
     note = server.beside(layout.UNARCHIVED)
     if not (name := driver.read(note)) or server.recovery_target() or server.has("pg_wal/" + name):
         return
-    if not archive_has(server, name):
+    if not from_archive(server, name):
         raise Failure(
             f"the archive lacks {name}: archive it from the old data, with the segments before it, "
             f"or give their commits up by removing {note}"

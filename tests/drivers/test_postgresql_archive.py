@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The driver for PostgreSQL with a WAL archive and backups. A restore is the judge."""
 
+import re
+
 import pytest
 from postgresql_hosts import DEBIAN, SHARED
 from test_postgresql import (  # noqa: F401 (fixtures and marks)
@@ -300,16 +302,31 @@ def test_a_copy_from_a_backup_has_the_present_settings_and_keeps_its_wal_disk(al
 
 
 @both_ends
-def test_a_restore_does_not_silently_follow_the_timeline_of_a_trial_restore(alpha):
+@pytest.mark.parametrize("is_new_node", [False, True])
+def test_a_restore_does_not_silently_follow_the_timeline_of_a_trial_restore(alpha, is_new_node):
     archive_all(alpha)
     restored_rows(alpha, "")
     alpha.insert(2)
     archive_all(alpha)
     alpha.run("stop")
-    alpha.as_postgres(f"rm -r {alpha.data}; cp -a {BACKUP} {alpha.data}")
+    lost = f"{alpha.data} {alpha.data}.failoverd" if is_new_node else alpha.data
+    alpha.as_postgres(f"rm -r {lost}; cp -a {BACKUP} {alpha.data}")
     assert alpha.attempt("create") != 0 and "trial restore" in alpha.output
-    timeline = alpha.output.partition("last saw timeline ")[2].partition(",")[0]
+    timeline = re.search(r"(?:last saw|WAL of) timeline (\d+)", alpha.output)[1]
     alpha.configure(f"recovery_target_timeline = {timeline}")
+    alpha.run("create")
+    bring_up(alpha)
+    assert alpha.rows() == "1 2"
+
+
+@only_debian
+def test_a_restore_on_a_new_node_follows_the_timeline_of_a_promotion(alpha):
+    alpha.crash()
+    bring_up(alpha)
+    alpha.insert(2)
+    archive_all(alpha)
+    alpha.run("stop")
+    alpha.as_postgres(f"rm -r {alpha.data} {alpha.data}.failoverd; cp -a {BACKUP} {alpha.data}")
     alpha.run("create")
     bring_up(alpha)
     assert alpha.rows() == "1 2"
