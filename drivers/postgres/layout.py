@@ -182,13 +182,44 @@ def debian_clusters() -> list[str]:
     return [file for file in files if os.access(file, os.R_OK)]
 
 
-def data_of(config: str) -> str:
+def configured_data(config: str) -> str:
     """Returns the data directory of a configuration file. The default is assumed only if no
     unreadable included file could have named another directory."""
     data = read_settings(config).get("data_directory") or read_settings(config, is_strict=True).get(
         "data_directory"
     )
     return os.path.realpath(data or os.path.dirname(config))
+
+
+def lock_names(data: str) -> list[str]:
+    """Returns the process ID and the data directory that postmaster.pid names."""
+    try:
+        return driver.read(data + "/postmaster.pid", "").split("\n")[:2]
+    except OSError:
+        return []
+
+
+def running_data(config: str) -> "str | None":
+    """Returns the data directory of a running server that the driver started with this file."""
+    for pid in filter(str.isdigit, os.listdir("/proc")):
+        try:
+            if driver.read(f"/proc/{pid}/comm") != "postgres\n":
+                continue  # reading the arguments of a hung process could block
+            words = driver.read(f"/proc/{pid}/cmdline", "").split("\0")
+            if words[1:2] == ["-D"] and f"--config_file={config}" in words:
+                is_there = os.path.samefile(f"/proc/{pid}/cwd", words[2])
+                if is_there and lock_names(words[2])[:1] == [pid]:
+                    return words[2]
+        except OSError:
+            pass  # the process has exited, or belongs to another user
+    return None
+
+
+def data_of(config: str) -> str:
+    """Returns the data directory in use. After a change of data_directory, that is the old
+    directory until its server has stopped, or the driver could not stop that server."""
+    data = configured_data(config)
+    return data if lock_names(data)[1:] == [data] else running_data(config) or data
 
 
 def discover() -> tuple[str, str]:

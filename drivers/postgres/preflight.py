@@ -85,9 +85,27 @@ def too_many_prepared(server: "Server") -> "str | None":
     return "more transactions are prepared than max_prepared_transactions" if is_exceeded else None
 
 
+def has_data_moved(server: "Server") -> bool:
+    """Returns whether the configuration names another data directory than the one in use."""
+    path = server.settings().get("data_directory", server.data)
+    return os.path.realpath(os.path.join(server.data, path)) != server.data
+
+
+def moved_primary(server: "Server") -> "str | None":
+    """Returns a problem if a primary would restart with other data. A replica may do that."""
+    is_moved = has_data_moved(server) and not server.sql.holds("pg_is_in_recovery()")
+    return "data_directory has changed: undo that, or stop the role" if is_moved else None
+
+
+def moved_replica(server: "Server") -> "str | None":
+    is_moved = has_data_moved(server)
+    return "data_directory has changed: undo that, or restart failoverd" if is_moved else None
+
+
 def obstacle(server: "Server") -> "str | None":
     """Returns the first problem that would prevent the next start, or None."""
     checks = (
+        moved_primary,
         bad_rule,
         bad_value,
         missing_library,

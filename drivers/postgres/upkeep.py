@@ -148,6 +148,7 @@ class Upkeep:
         own, primary = drift.describe(server), drift.of_primary(server)
         lag = int(str(facts["position"])) - int(str(facts["durable"]))
         problems = [
+            server.cache.get(preflight.moved_replica),
             server.cache.get(preflight.obstacle),
             *drift.differences(own, primary),
             server.cache.get(drift.missing_locale),

@@ -623,3 +623,18 @@ def test_a_database_or_user_whose_commits_do_not_wait_is_reported(alpha):
         facts = alpha.status()
         assert f"commits of {named}:" in facts["detail"] and "ready" not in facts
         alpha.sql(f"ALTER {subject} RESET synchronous_commit")
+
+
+@only_debian
+def test_a_server_is_still_controlled_after_its_data_directory_setting_has_changed(alpha, beta):
+    for each in alpha, beta:
+        each.as_postgres(f"""
+            cp -a {each.data} /var/lib/postgresql/new || true  # files may vanish meanwhile
+            echo "data_directory = '/var/lib/postgresql/new'" >>{each.config}/postgresql.conf""")
+    for each, state in (alpha, "primary"), (beta, "replica"):
+        facts = each.status()
+        assert (facts["state"], facts.get("ready")) == (state, "no")
+        assert "data_directory has changed" in facts["detail"]
+    assert alpha.attempt("reload") != 0 and beta.attempt("reload") == 0
+    alpha.run("demote", REASON="lease-over")
+    until(lambda: not alpha.processes(), "the end of the server")
