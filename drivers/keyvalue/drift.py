@@ -57,6 +57,7 @@ def describe(settings: "Settings", link: "Connection", info: "Info") -> "Descrip
     facts = {
         f"version:{product}": info[f"{product}_version"],
         "persistence": "yes" if settings.persists else "no",
+        "appendonly": "yes" if settings.appends else "no",
         **{f"setting:{name}": value for name, value in zip(values[::2], values[1::2])},
         **{f"module:{rest.split(',')[0]}": "" for rest in modules.split("module:name=")[1:]},
         **dict(describe_users(link)),
@@ -112,8 +113,10 @@ def differences(own: "Description", primary: "Description") -> "Iterator[str]":
             yield f"it lacks the {kind} {name}, which the primary has"
         elif kind == "setting" and not is_enough(name, value, theirs):
             yield f"{name} is '{value}', but '{theirs}' on the primary"
-        elif kind == "persistence" and (value, theirs) == ("no", "yes"):
-            yield "persistence is off, but it is on for the primary"
+        elif kind in ("persistence", "appendonly") and (value, theirs) == ("no", "yes"):
+            is_implied = kind == "appendonly" and own["persistence"] == "no"
+            if not is_implied:
+                yield f"{kind} is off, but it is on for the primary"
         elif kind == "version" and numbers(value) < numbers(theirs):
             yield f"it runs version {value}, but the primary runs {theirs}"
         elif kind == "user" and has_same_key and set(theirs.split(",")) - set(value.split(",")):

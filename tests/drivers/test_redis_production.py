@@ -95,6 +95,14 @@ def test_a_replica_is_not_ready_while_it_differs_from_its_primary(make, product)
         assert "ready" not in compare(beta, alpha)
 
 
+def test_a_replica_is_not_ready_if_only_its_primary_has_an_append_only_file(make):
+    alpha, beta = make("alpha", "save 3600 1\nappendonly yes"), make("beta", "save 3600 1")
+    alpha.seed()
+    beta.join(alpha)
+    until(lambda: "appendonly is off" in compare(beta, alpha).get("detail", ""), "the difference")
+    assert beta.status()["ready"] == "no"
+
+
 def test_a_missing_module_is_remembered_until_the_replica_is_promoted(make):
     alpha, beta = pair(make, "enable-module-command yes")
     module = alpha.top / "extra.so"
