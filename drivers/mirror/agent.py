@@ -15,6 +15,7 @@ import driver
 from driver import Failure
 
 from . import inventory, mark, programs, replica
+from .local import Received
 from .mark import CONTROL, MARK, NONE, PEERS, Mark
 from .watch import Watch
 
@@ -304,15 +305,16 @@ class Agent:
         self.watch.end()
         try:
             driver.remove(inventory.FILE)
+            received = await asyncio.to_thread(Received)
             while self.is_pulling:
-                await self.make_pass(source)
+                await self.make_pass(source, received)
         finally:
             self.watch.begin(self.mark)
 
-    async def make_pass(self, source: replica.Source) -> None:
+    async def make_pass(self, source: replica.Source, received: Received) -> None:
         position = await source.next_pass()
         self.check_place()
-        has_changed = await replica.fetch(source)
+        has_changed = await replica.fetch(source, received)
         self.position, self.trouble = position, None
         if has_changed or self.mark.term != source.term:  # an idle copy writes nothing
             await self.store(source.term, position, is_dirty=False)

@@ -7,6 +7,8 @@ import driver
 
 OWN = ".failoverd"
 MARK, CONTROL, PEERS, TEMPORARY = (f"{OWN}/{name}" for name in ("mark", "control", "peers", "tmp"))
+#: Holds the files that were written on a replica; see local.py.
+WRITTEN_HERE = f"{OWN}/aside/written-here"
 #: The names at the top of the directory that are not copied.
 IGNORED = (OWN, "lost+found")
 #: Stands in for the id while a copy is incomplete, and for the term if there is none.

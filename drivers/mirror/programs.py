@@ -5,6 +5,7 @@ import asyncio
 import contextlib
 import errno
 import os
+import re
 import shutil
 import signal
 import socket
@@ -256,10 +257,12 @@ def pass_options(replaced: str, suffix: str, is_thorough: bool) -> "Iterator[str
         yield "--checksum"
 
 
-async def changed_directories(output: asyncio.StreamReader) -> set[bytes]:
+async def changed_names(output: asyncio.StreamReader) -> set[str]:
+    """Returns the names in rsync's list of changes, in which unprintable bytes are escaped."""
     changed = set()
     async for line in output:
-        changed.add(os.path.dirname(line[12:].rstrip(b"\n").rstrip(b"/")) or b".")
+        name = re.sub(rb"\\#([0-3][0-7]{2})", lambda code: bytes([int(code[1], 8)]), line[12:-1])
+        changed.add(os.fsdecode(name).rstrip("/"))
     return changed
 
 
@@ -272,16 +275,16 @@ async def first_error(output: asyncio.StreamReader) -> str:
     return line.decode(errors="replace").strip()
 
 
-def sync_all(directories: set[bytes]) -> None:
-    for path in directories:
+def sync_directories(names: set[str]) -> None:
+    for path in {os.path.dirname(name) or "." for name in names}:
         with contextlib.suppress(FileNotFoundError, NotADirectoryError):
             driver.sync(path)
 
 
 async def fetch_files(
     source: "Source", replaced: str, suffix: str = "", is_thorough: bool = False
-) -> bool:
-    """Runs one rsync pass, and flushes it to disk. Returns whether it changed anything.
+) -> set[str]:
+    """Runs one rsync pass, and flushes it to disk. Returns the names of what it changed.
 
     Files that the pass replaces or deletes go to the directory `replaced`.
     """
@@ -300,9 +303,9 @@ async def fetch_files(
         ) as child:
             assert child.stdout and child.stderr
             changed, error, code = await asyncio.gather(
-                changed_directories(child.stdout), first_error(child.stderr), child.wait()
+                changed_names(child.stdout), first_error(child.stderr), child.wait()
             )
-    await asyncio.to_thread(sync_all, changed)  # rsync syncs files, but not their names
+    await asyncio.to_thread(sync_directories, changed)  # rsync syncs files, but not their names
     if code not in (0, VANISHED):
         raise Failure(f"cannot copy from {node}: {error or f'rsync exited with {code}'}")
-    return bool(changed)
+    return changed

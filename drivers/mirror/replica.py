@@ -23,6 +23,8 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Callable
 
+    from .local import Received
+
 ANSWER_S, MAX_DELETIONS = 10, 10
 REPLACED = f"{TEMPORARY}/replaced"
 
@@ -104,9 +106,16 @@ async def source_at(node: str, data_id: str) -> "AsyncIterator[Source]":
             return
 
 
-async def fetch(source: Source) -> bool:
+async def fetch(source: Source, received: "Received") -> bool:
     """Runs an ordinary pass. Returns whether it changed anything."""
-    has_changed = await programs.fetch_files(source, REPLACED)
+    try:
+        changed = await programs.fetch_files(source, REPLACED)
+    except Failure:
+        await asyncio.to_thread(received.save_others, REPLACED)
+        raise
+    if has_changed := bool(changed):
+        await asyncio.to_thread(received.save_others, REPLACED)
+        await asyncio.to_thread(received.add, changed)
     # If all files vanished at once, keep them aside: that is more likely an accident than intended.
     if has_changed and not has_files() and os.path.isdir(REPLACED) and os.listdir(REPLACED):
         os.renames(REPLACED, aside.name(OWN, is_foreign=False) + aside.DELETED)

@@ -10,7 +10,7 @@ import driver
 from driver import Failure
 
 from . import inventory, mark
-from .mark import CONTROL, NONE, OWN, Mark
+from .mark import CONTROL, NONE, OWN, WRITTEN_HERE, Mark
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -97,6 +97,12 @@ def mount_warning() -> "str | None":
     return None
 
 
+def writes_warning() -> "str | None":
+    if not os.path.isdir(WRITTEN_HERE):
+        return None
+    return f"files were written on a replica: recover and remove {WRITTEN_HERE}"
+
+
 def status() -> "Mapping[str, object]":
     try:
         enter()
@@ -105,7 +111,7 @@ def status() -> "Mapping[str, object]":
         return {"state": "broken", "detail": failure}
     try:
         if facts := ask("status", ANSWER_S):
-            return {"detail": mount_warning(), **facts, "resident": "yes"}
+            return {"detail": writes_warning() or mount_warning(), **facts, "resident": "yes"}
     except _socket.timeout:
         raise Failure("the agent of the directory does not answer") from None
     found = mark.read()

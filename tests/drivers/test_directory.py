@@ -419,6 +419,27 @@ def test_what_an_idle_copy_has_lost_is_not_deleted_for_good_on_the_others(make):
     assert alpha.aside() == [{"second": "2"}]
 
 
+def test_files_that_are_written_on_a_replica_are_kept_aside_and_reported(make):
+    alpha, beta = pair(make)
+    for turn in range(2):
+        alpha.put(**{"first": str(turn), "odd\n\\#012 name": str(turn), "second": str(turn)})
+        beta.catch_up(alpha)
+    (alpha.data / "second").unlink()
+    beta.catch_up(alpha)
+    assert beta.aside() == [] and "detail" not in beta.status()
+    for name in "first", "upload":
+        (new := beta.top / name).write_text("local")
+        give(new, beta.user)
+        new.rename(beta.data / name)
+    beta.catch_up(alpha)
+    assert beta.files() == alpha.files()
+    assert beta.aside() == [{"first": "local", "upload": "local"}]
+    facts = beta.status()
+    assert "aside/written-here" in facts["detail"] and "ready" not in facts
+    shutil.rmtree(beta.data / ".failoverd/aside/written-here")
+    assert "detail" not in beta.status()
+
+
 def test_a_primary_with_a_full_disk_is_not_ready(make):
     alpha = make("alpha")
     alpha.mount("size=1m,mode=777")
