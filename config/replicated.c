@@ -341,6 +341,36 @@ static bool loses_address_before_pause(const struct subject *on, struct evidence
 	return false;
 }
 
+static bool is_kernel_nfs_server(const struct config_resource *resource)
+{
+	const char *agent = strrchr(resource->agent, ':');
+	return strcmp(resource->unit, "nfs-server.service") == 0 ||
+	       strcmp(resource->unit, "nfs-kernel-server.service") == 0 ||
+	       (agent != NULL && is_listed("exportfs, nfsserver", agent + 1));
+}
+
+/* The kernel's NFS server cannot be killed when the lease expires, and may then acknowledge writes
+ * that DRBD has failed. Only an address that expires with the lease keeps those answers from the
+ * clients. */
+static bool exports_drbd_without_address(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct config_role *role = &config->roles[on->a->index];
+	const struct config_resource *server = NULL;
+	if (!is_first(on) || !replicated_is_drbd(config, on->a->index))
+		return false;
+	for (uint8_t i = 0; i < role->resource_count; i++) {
+		const struct config_resource *resource = &config->resources[role->resources[i]];
+		if (resource->type == RESOURCE_VIP)
+			return false;
+		if (is_kernel_nfs_server(resource))
+			server = resource;
+	}
+	if (server != NULL)
+		evidence_add(evidence, 'x', server->name);
+	return server != NULL;
+}
+
 const struct rule replicated_rules[] = {
     {RULE_ERROR, needs_more_than_it_keeps, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "min_copies"}, {SECTION_RESOURCE, "copies"}},
@@ -397,5 +427,9 @@ const struct rule replicated_rules[] = {
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "resources"}},
      .sentence = "{a} is down while '{x}' is on a node whose copy of {b} is not in sync; set the "
                  "key 'with' in '{x}' instead"},
+    {RULE_WARNING, exports_drbd_without_address, .a = IN_ROLE, .b = IN_RESOURCE,
+     .keys = {{SECTION_ROLE, "resources"}},
+     .sentence = "{a}: the NFS server '{x}' may acknowledge writes that {b} has lost when the "
+                 "lease expires; add a resource of type vip, and let clients use only that"},
     {.sentence = NULL},
 };
