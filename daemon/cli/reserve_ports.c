@@ -93,5 +93,5 @@ const struct subcommand command_reserve_ports = {
     .run = run_reserve_ports,
     .summary = "keep other users from the daemon's UDP ports",
     .details = "For failoverd-port.service. DIRECTORY holds the configuration files of a witness "
-               "that serves many clusters.",
+	       "that serves many clusters.",
 };

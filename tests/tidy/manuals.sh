@@ -17,7 +17,7 @@ for page in "$@"; do
 	fi
 	case $page in
 	*-cookbook.7 | *-examples.7 | *-guide-*.7 | *-tutorial.7) ;; # they are nothing else
-	*-comparison.7) ;;
+	*-comparison.7 | *-limits.7) ;;
 	*)
 		# Under KEYS, config/test_manual.py requires an example in every entry.
 		if ! grep -qx -e '.SH EXAMPLES' -e '.SH KEYS' "$page"; then

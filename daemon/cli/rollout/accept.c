@@ -231,5 +231,5 @@ const struct subcommand command_config_accept = {
     .run = run_config_accept,
     .summary = "let another member change this host's configuration, once",
     .details = "`failoverd config add-role` or `failoverd config push` on the other member prints "
-               "this command. Both commands end together, and this one succeeds if the other does.",
+	       "this command. Both commands end together, and this one succeeds if the other does.",
 };
