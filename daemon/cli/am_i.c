@@ -60,7 +60,8 @@ static enum exit_code watch_role(const struct options *options, const char *self
 		cJSON_Delete(where);
 	}
 	client_close(client);
-	/* Without a daemon the caller must stop working. */
+	/* Print "no" when the connection ends: without a daemon, the calling program must stop
+	 * working. */
 	(void)printf("no: the daemon does not answer\n");
 	return client_failed("am-i", &error);
 }

@@ -36,8 +36,8 @@ static const struct cli_option timing_option = {
 enum {
 	NAME_WIDTH = 16,
 	TEXT_BYTES = 1024,
-	/* The time limit for all three queries, so that the command takes less than three
-	 * seconds. */
+	/* The total time limit for the three queries of `check --all`, so that the command takes
+	 * less than three seconds. */
 	LIMIT_MS = 2800,
 	/* The time limit for the first query, which refreshes the hosts' checks. The other queries
 	 * share the remaining time. */

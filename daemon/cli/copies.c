@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sentences about copies come from the daemon, so that all screens agree.
+ * Shows and waits for the copies of replicated data. The sentences about copies come from the
+ * daemon, so that all screens agree.
  */
 #include "daemon/cli/copies.h"
 

@@ -58,13 +58,14 @@ enum exit_code copies_print_answer(const struct options *options, const cJSON *a
 enum exit_code copies_command(const struct options *options, const char *action, const char *role,
                               const char *node);
 
-/* Waits until the role is up and enough of its copies are in sync, and prints their progress. If
- * `node` is not NULL, also waits until that node's copy follows the primary. */
+/* Waits until the role is up and enough of its data copies are in sync, and prints their progress.
+ * If `node` is not NULL, also waits until that node's copy follows the primary. */
 enum exit_code copies_await(const struct options *options, const char *role, const char *node);
-/* Waits, as copies_await does, for each role that has a data copy on `node`. */
+/* For each role that has a data copy on `node`, waits until the role is up and that copy follows
+ * the primary. */
 bool copies_await_node(const struct options *options, const char *node);
 
 /* --- seed.c */
 
-/* `failoverd move --accept-data-loss` for a role that waits for a current copy. */
+/* Carries out `failoverd move --accept-data-loss` for a role that waits for a current data copy. */
 enum exit_code seed_again(const struct options *options, const cJSON *status);

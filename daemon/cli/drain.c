@@ -61,14 +61,15 @@ static enum exit_code look_up(const struct options *options, const char *node, b
 
 static enum exit_code refuse(void)
 {
-	(void)fflush(stdout); /* in a pipe, the plan with the reasons would come last */
+	(void)fflush(stdout); /* flush, so that a pipe gets the plan before the refusal */
 	(void)fputs("failoverd: drain: refused; nothing was changed. To move what can move, use "
 	            "`failoverd drain --keep-roles` and `failoverd move`\n",
 	            stderr);
 	return EXIT_REFUSED;
 }
 
-/* The node may have acquired a role between the plan and the pause. */
+/* Plans the drain again after the pause, since the node may have acquired a role meanwhile. Prints
+ * the plan if it has changed, and refuses if the drain is no longer possible. */
 static enum exit_code plan_again(struct procedure *procedure, const struct options *options)
 {
 	cJSON *announced = procedure->plan;
@@ -171,7 +172,7 @@ static void undo(const struct options *options, const cJSON *roles, int tried, c
 	const cJSON *role;
 	bool is_paused;
 
-	client_await_worker(options); /* a local reload may have caused the failure */
+	client_await_worker(options); /* wait: a local reload may have caused the failure */
 	if (look_up(options, node, &is_paused) == EXIT_DONE && !is_paused)
 		return;
 	(void)fputs("failoverd: drain: failed; undoing it\n", stderr);

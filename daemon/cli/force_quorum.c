@@ -19,7 +19,8 @@ enum { ASK_AGAIN_MS = 50 };
 
 static const char ACTION[] = "force-quorum";
 
-/* --others-are-off is believed even where it is not needed, because it replaces fencing. */
+/* Prints the new voters and what is guaranteed afterwards. --others-are-off (`are_off`) affects the
+ * guarantees even where the option is not needed, because it replaces fencing. */
 static void print_plan(const cJSON *plan, bool are_off)
 {
 	const char *risk = json_string(plan, "risk", NULL),

@@ -27,14 +27,14 @@ static const struct cli_option since_option = {
 enum {
 	/* The time limit for fetching a whole journal over a slow link. */
 	LIMIT_MS = 10000,
-	/* Entries of different members within this time report the same event. */
+	/* Equal entries of different members that are at most this far apart count as one event. */
 	ECHO_MS = 15 * 1000,
 	SHOWN_MAX = 64,
 };
 
 /* --- the summary: what was asked for, what failed and where roles went, each once */
 
-/* The last entries that were shown. */
+/* The most recent entries that the summary has printed, kept to detect repetitions. */
 struct summary {
 	size_t count; /* the number of entries shown so far */
 	struct journal_entry entries[SHOWN_MAX];
@@ -125,7 +125,8 @@ static bool is_notable(const struct summary *summary, const struct journal_entry
 		       strcmp(last->asked_on, entry->asked_on) != 0 ||
 		       entry->time_ms - last->time_ms > ECHO_MS;
 	}
-	/* After each attempt a node repeats why it cannot acquire the role. */
+	/* Show an `unowned` entry only if it is news: after each attempt, a node repeats why it
+	 * cannot acquire the role. */
 	if (entry_is(entry, "unowned")) {
 		last = find_shown(summary, entry, same, "", entry->member);
 		return last == NULL || strcmp(last->reason, entry->reason) != 0 ||
@@ -181,7 +182,8 @@ static void advance(struct history *history, struct cursor *cursor)
 		cursor->entry.time_ms =
 		    dates_find(&cursor->dates, &cursor->entry) - cursor->ahead_ms;
 		cursor->text = text;
-		/* A command is journaled with whatever name was typed. */
+		/* Entries of commands do not prove that the role exists: a command is journaled
+		 * with whatever name was typed. */
 		history->has_role |= history->role != NULL &&
 		                     strcmp(cursor->entry.role, history->role) == 0 &&
 		                     !entry_is(&cursor->entry, "command") &&

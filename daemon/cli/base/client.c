@@ -27,7 +27,8 @@ enum {
 	/* Added to the time limit, so that the daemon, which has the same limit, can report the
 	 * timeout itself. */
 	MARGIN_MS = 2000,
-	/* The time limit for the greeting, which a healthy daemon answers within milliseconds. */
+	/* The time limit for the reply to the first request on a connection (the greeting). A
+	 * healthy daemon answers within milliseconds. */
 	GREETING_MS = 2000,
 };
 
@@ -128,7 +129,8 @@ int64_t client_lock_holder(const char *run_dir)
 
 static enum code explain(const struct client *client, struct error *error)
 {
-	/* UV_EAGAIN: the daemon is not accepting, and its backlog is full. */
+	/* Report a timeout for UV_EAGAIN too: it means that the daemon accepts no connections and
+	 * its backlog is full. */
 	if (client->expired || client->failed == UV_EAGAIN)
 		return error_set(error, CODE_TIMEOUT,
 		                 "%s: the daemon has not answered for %" PRIu64
@@ -225,7 +227,8 @@ static enum code open_socket(struct client **client, const char *run_dir, const 
 	return code;
 }
 
-/* A user who may not give commands may still have access to the status socket. */
+/* Tries the command socket, and falls back to the status socket if access is denied: a user who may
+ * not give commands may still read the status. */
 enum code client_open(struct client **client, const char *run_dir, struct span limit,
                       struct error *error)
 {
@@ -287,7 +290,8 @@ enum code client_send(struct client *client, const struct control_request *reque
 	while (client->failed == 0 && !client->written && !client->expired)
 		(void)uv_run(&client->loop, UV_RUN_ONCE);
 	(void)platform_outlive_readers(outlives);
-	/* The daemon may refuse without reading the request. */
+	/* A failed write is no error if a reply has arrived: the daemon may refuse without reading
+	 * the request. */
 	return client->written || client->have > 0 ? CODE_OK : explain(client, error);
 }
 
@@ -441,8 +445,8 @@ enum exit_code client_status(const struct options *options, cJSON **status)
 	return result;
 }
 
-/* Tests the guard's process, not its lock: the guard drops the lock for a moment when a reload
- * replaces its program. */
+/* Returns whether the guard has exited. Tests the guard's process, not its lock, because the guard
+ * drops the lock for a moment when a reload replaces its program. */
 static bool has_guard_exited(const char *run_dir)
 {
 	char path[FILE_PATH_BYTES];

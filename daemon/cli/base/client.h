@@ -25,7 +25,7 @@ enum code client_open(struct client **client, const char *run_dir, struct span l
 /* Checks that the daemon admits this user to the command socket. Fails as client_open does. */
 enum code client_check_commands(const char *run_dir, struct error *error);
 
-/* Restarts the time limit. */
+/* Restarts the client's time limit, with the duration `limit`. */
 void client_extend(struct client *client, struct span limit);
 
 enum code client_send(struct client *client, const struct control_request *request,
@@ -44,7 +44,8 @@ cJSON *client_parse(const char *text);
 
 void client_close(struct client *client); /* accepts NULL */
 
-/* Opens, sends one request, receives one reply, which the caller frees, and closes. */
+/* Connects to the daemon, sends one request, receives one reply, and disconnects. The caller frees
+ * the reply. */
 enum code client_query(const char *run_dir, struct span limit,
                        const struct control_request *request, cJSON **answer, struct error *error);
 /* Sends one request to the daemon and receives one reply, which the caller frees. On failure,

@@ -7,7 +7,8 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 
-/* A placeholder for each member that is asked, until its answer comes. */
+/* Returns an array with a placeholder for each member that is asked; the member's answer is filled
+ * in later. */
 static cJSON *make_places(const cJSON *names)
 {
 	cJSON *places = cJSON_CreateArray();
@@ -106,7 +107,8 @@ enum code gather_refresh(const char *run_dir, const char *members, struct span l
 	const enum code code = gather_quietly(run_dir, &question, &found, error);
 
 	cJSON_Delete(found);
-	return code == CODE_INVALID ? CODE_OK : code; /* the daemon has refused */
+	/* CODE_INVALID: the daemon has refused the request */
+	return code == CODE_INVALID ? CODE_OK : code;
 }
 
 enum exit_code gather(const struct options *options, const struct gather_question *question,

@@ -16,7 +16,8 @@ struct gather_question {
 	struct span limit;
 };
 
-/* Works like gather(), but returns a failure in *error instead of printing it. */
+/* Fetches a document from the members in parallel, like gather(), but returns a failure in *error
+ * instead of printing it. */
 enum code gather_quietly(const char *run_dir, const struct gather_question *question, cJSON **found,
                          struct error *error);
 

@@ -13,7 +13,7 @@
 #include "daemon/base/buffer.h"
 
 enum {
-	INDENT = 2, /* mark and blank before a sentence */
+	INDENT = 2, /* the width of the mark and blank before a sentence */
 	/* A terminal that does not report its size is assumed to be the smallest in common use. */
 	COLUMNS_LEAST = 80,
 	ROWS_LEAST = 24,
@@ -38,7 +38,8 @@ static void ask_size(struct paint *paint)
 	(void)uv_loop_close(&loop);
 }
 
-/* Windows consoles have no TERM; libuv has probed them in ask_size. */
+/* Returns whether the terminal understands escape sequences. A Windows console has no TERM, so
+ * libuv is asked, which has probed the console in ask_size. */
 static bool has_escapes(void)
 {
 	const char *term = getenv("TERM");
@@ -76,8 +77,8 @@ void paint_text(const struct paint *paint, const char *format, ...)
 	va_end(words);
 }
 
-/* PAINT_CHOSEN is shown even with colours off: it is reverse video, and nothing else marks the
- * selection. */
+/* Returns whether the colour is printed. PAINT_CHOSEN is printed even with colours off: it is
+ * reverse video, and nothing else marks the selection. */
 static bool is_shown(const struct paint *paint, enum paint_colour colour)
 {
 	return colour == PAINT_CHOSEN ? paint->has_escapes : paint->colour && colour != PAINT_PLAIN;
@@ -100,7 +101,8 @@ static void end(const struct paint *paint, enum paint_colour colour)
 		paint_text(paint, "%s", "\033[0m");
 }
 
-/* Prints at most `width` columns; returns how many. */
+/* Prints `text`, cut to `width` columns if the output width is limited. Returns the number of
+ * columns used. */
 static int print_cut(const struct paint *paint, const char *text, int width)
 {
 	const int length = (int)strlen(text);

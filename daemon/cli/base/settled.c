@@ -11,7 +11,8 @@ static bool is_reachable(const cJSON *member)
 	return json_equals(member, "state", "self") || json_equals(member, "state", "up");
 }
 
-/* The voter set follows the configuration only while all reachable members have the same file. */
+/* Returns whether all reachable members have the same configuration file. Only then does the voter
+ * set follow the configuration. */
 static bool do_files_agree(const cJSON *members)
 {
 	const cJSON *member;

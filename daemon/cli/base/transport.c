@@ -22,7 +22,7 @@ enum {
 	LINE_BYTES = 2048,
 };
 
-/* Replaced by the name of the member in the words of the command. */
+/* The placeholder in a transport command that is replaced by the member's name. */
 static const char PLACE[] = "%m";
 
 /* Copies `word`, replacing each %m with the member's name. Returns false if the result is too
@@ -63,7 +63,8 @@ int transport_run(const struct transport *transport, const char *member, const c
 	struct error error;
 	int result = 0, count = 0;
 
-	/* The name may be a daemon's answer, and must be neither an option nor code for a shell. */
+	/* Validate the member's name: it may come from a daemon's answer, and must be neither an
+	 * option nor code for a shell. */
 	if (transport_names_member(transport) &&
 	    value_identifier(member, name, &error) != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: %s: member %s\n", transport->caller, error.text);

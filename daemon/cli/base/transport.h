@@ -45,6 +45,7 @@ void transport_print(FILE *out, const char *member, const char *text, char leave
 /* --- this program as a child, for steps that need a process of their own */
 
 /* Runs `failoverd WORDS` with the key and the directories of `options`, and with `config` as the
- * configuration. `words` is NULL-terminated. The result is as for transport_run. */
+ * configuration. `words` is NULL-terminated. Returns the exit code, 128 + N after signal N, or -1
+ * if the command could not start or timed out. */
 int transport_run_self(const struct options *options, const char *config, const char *const *words,
                        const struct transport_pipes *pipes, struct span limit);

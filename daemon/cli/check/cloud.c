@@ -16,7 +16,7 @@ static const struct cloud {
 	const char *name;
 	struct sign {
 		enum firmware_field field;
-		const char *text; /* a substring of the field; NULL ends the list */
+		const char *text; /* a substring of the firmware field; NULL ends the list */
 	} signs[SIGNS_MAX];
 	/* substrings of the names of programs that move an address */
 	const char *agents[AGENTS_MAX];
@@ -109,8 +109,9 @@ static void check_role(struct check *check, const struct cloud *cloud, uint8_t i
 		    cloud->name, cloud->remedy);
 }
 
-/* The daemon's periodic check skips this: its warning would stay forever if the remedy cannot be
- * detected from this host. */
+/* Warns about each role whose address would not move in this host's cloud. The daemon's periodic
+ * check skips this: the warning would stay forever if the remedy cannot be detected from this
+ * host. */
 void check_cloud(struct check *check)
 {
 	const struct setup *setup = &check->config->setup;

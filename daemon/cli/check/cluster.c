@@ -17,9 +17,11 @@
 /* --- the state disk: only the last write is judged, so that a warning ends with its cause */
 
 enum {
-	/* A healthy disk syncs much faster than this, even under load. */
+	/* A state disk whose sync takes longer than this gets a warning. A healthy disk is much
+	 * faster, even under load. */
 	SYNC_WARNS_MS = 1000,
-	/* Room for the two files of the journal, twice. */
+	/* A state disk with less free space than this gets a warning. It is twice the size of the
+	 * journal's two files. */
 	FREE_WARNS_MIB = 16,
 };
 
@@ -51,11 +53,14 @@ const char *check_disk_warning(const cJSON *member)
 
 enum {
 	SENTENCE_BYTES = 512,
-	/* With a larger clock offset, the times in two members' logs cannot be compared. */
+	/* A member whose clock is off by more than this gets a warning, since the times in its log
+	 * cannot be compared with those of other members. */
 	CLOCK_WARNS_US = 1000000,
-	/* Half of the clock rate error that leases allow for. */
+	/* A member whose clock rate is off by more than this gets a warning. It is half of the
+	 * error that leases allow for. */
 	RATE_WARNS_PPM = 5000,
-	/* A host check older than this was not triggered by this command. */
+	/* A member whose last host check is older than this gets a warning: this command has failed
+	 * to refresh that check. */
 	CHECK_WARNS_MS = 10000,
 };
 
@@ -68,7 +73,8 @@ struct judge {
 	cJSON *problems, *warnings;
 };
 
-/* A finding that applies to several members is listed once. */
+/* Adds a finding about the member to `list`. A finding that applies to several members is listed
+ * once, with all their names. */
 static void add(cJSON *list, const char *member, const char *text)
 {
 	cJSON *item;
@@ -185,7 +191,8 @@ static int count_heard(const struct judge *judge, const cJSON *document, int net
 	return all;
 }
 
-/* A member that hears none of several others is off that network, which is reported once. */
+/* Returns whether the document's member hears none of several other members on this network. That
+ * is reported once, not for each of the others. */
 static bool is_off(const struct judge *judge, const cJSON *document, int network)
 {
 	int heard;
@@ -272,7 +279,8 @@ static void judge_disk(const struct judge *judge, const char *name, const cJSON 
 		add(judge->warnings, name, warning);
 }
 
-/* Reports a witness problem as a problem, not a warning: it is as bad as a silent member. */
+/* Lists a member's trouble with the witness under problems, not warnings: it is as bad as a silent
+ * member. */
 static void judge_witness(const struct judge *judge, const char *name, const cJSON *document)
 {
 	const cJSON *item;
@@ -389,7 +397,8 @@ static void clock_text(const cJSON *found, const cJSON *member, char out[VIEW_CE
 		(void)snprintf(out, VIEW_CELL_BYTES, "%+d ms", (int)ahead / 1000);
 }
 
-/* "5/6": heartbeats arrive on 5 of the 6 paths from the others. */
+/* Formats how many heartbeat paths from the other members work: "5/6" means that heartbeats arrive
+ * on 5 of 6 paths. */
 static void hears_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
 {
 	const cJSON *other, *path;

@@ -21,8 +21,8 @@ enum { FILE_BYTES = 1 << 20 };
 static const char MAIN_FILE[] = "/etc/dnsmasq.conf", DIRECTORY[] = "/etc/dnsmasq.d";
 static const char KEYWORD[] = "constructor:";
 
-/* Returns whether the line names the interface as a constructor. The name may end with a
- * wildcard. */
+/* Returns whether a line of dnsmasq's configuration has "constructor:" with the name of this
+ * interface. The name may end with a wildcard. */
 static bool line_constructs(char *line, const char *interface)
 {
 	line[strcspn(line, "#")] = '\0';
@@ -63,7 +63,8 @@ void check_dnsmasq(struct check *check, struct network *network,
 	uv_dirent_t entry;
 	struct config_resource unnamed = *resource;
 
-	/* Without a name, the interface is the one with an address of the host in the network. */
+	/* Clear the interface name, so that the lookup below finds the interface on which the host
+	 * has its own address in the network, if any. */
 	unnamed.interface[0] = '\0';
 	if (resource->address.family != ADDRESS_IPV6 || resource->prefix == 128 ||
 	    address_is_link_local(&resource->address) ||

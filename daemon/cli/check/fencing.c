@@ -120,7 +120,8 @@ static void check_fallback(struct check *check)
 	cJSON_Delete(status);
 }
 
-/* A layer that the configuration requires must be available. */
+/* Reports each self-fencing layer. An unavailable layer is MISSING if the configuration requires
+ * it, and otherwise a warning. */
 void check_layers(struct check *check)
 {
 	const struct {
@@ -425,8 +426,9 @@ static const char *header_field(const struct reply *header, const char *name)
 	return at != NULL ? at + 1 + strspn(at + 1, " ") : "";
 }
 
-/* A node that cannot read the disk is reset only by its watchdog, which msgwait has to outlast. An
- * agent that is killed before msgwait has passed never confirms a fencing. */
+/* Checks the timeouts in an sbd disk's header. msgwait must outlast the watchdog timeout, since
+ * only its watchdog resets a node that cannot read the disk. The agent's timeout must outlast
+ * msgwait, or the agent is killed before it confirms a fencing. */
 static enum code check_sbd_times(const struct config_fence *fence, const struct reply *header,
                                  struct error *why)
 {
@@ -480,8 +482,9 @@ static bool is_slot_read(const struct reply *header, long slot)
 	return services_may_have_title("sbd: watcher: ", ending);
 }
 
-/* A disk that cannot be read is left to the daemon's test of the agent, because `check` may lack
- * the right to read it. */
+/* Checks one sbd disk: for this node, that sbd watches its slot; for another node, the timeouts. An
+ * unreadable disk passes, because `check` may lack the right to read it; the daemon's test of the
+ * agent covers that case. */
 static enum code check_sbd_disk(const struct config_fence *fence, bool is_own, const char *device,
                                 int length, struct error *why)
 {

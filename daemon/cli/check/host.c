@@ -57,7 +57,8 @@ static enum need need_of(const struct config *config, const struct needs *needs,
 			return NEED_NONE;
 		return config->gate == USE_REQUIRED ? NEED_REQUIRED : NEED_OPTIONAL;
 	case RIGHT_URGENCY:
-		/* A witness has nothing to release in time. */
+		/* A host without resources, such as a witness, has nothing to release in time and
+		 * needs no real-time priority. */
 		return needs->has_any ? NEED_OPTIONAL : NEED_NONE;
 	case RIGHT_USERS:
 		return needs->has_user ? NEED_REQUIRED : NEED_NONE;
@@ -94,7 +95,8 @@ static void check_right(struct check *check, enum right right, enum need need)
 		check_ok(check, rows[right].name, "%s", rows[right].fine);
 		return;
 	}
-	/* On Windows a console never has the right to switch users, even if the service will. */
+	/* Report the right as unknown if it cannot be tested. On Windows a console never has the
+	 * right to switch users, even if the service will. */
 	if (error.code == CODE_SYSTEM ||
 	    (right == RIGHT_USERS && error.code == CODE_UNSUPPORTED && check->guard == 0)) {
 		check_unknown(check, rows[right].name, "%s", error.text);
@@ -185,10 +187,12 @@ bool check_in_unit(struct check *check, int *result)
 
 	if (check->is_periodic || sandbox_is_here())
 		return false;
-	/* The sandbox is built from the unit files, so they must describe the running daemon. */
+	/* Do not use the sandbox unless the unit files, from which it is built, describe the
+	 * running daemon. */
 	if (check->guard != 0 && (!sandbox_has(check->guard) || sandbox_is_outdated()))
 		return false;
-	/* The unit passes its own key. */
+	/* Pass --key only for a key other than the default, which the systemd unit passes
+	 * itself. */
 	if (options->key != options->handed_key &&
 	    strcmp(options->key, platform_places()->key) != 0) {
 		words[count++] = "--key";
@@ -397,7 +401,7 @@ void check_groups(struct check *check)
 		check_warning(check, "processes", "%s", error.text);
 }
 
-/* A time daemon may slew the clock by which leases are measured. */
+/* Warns if a time daemon may slew the clock by which leases are measured too much. */
 void check_clock(struct check *check)
 {
 	struct error error;
@@ -408,7 +412,8 @@ void check_clock(struct check *check)
 		check_warning(check, "clock", "%s", error.text);
 }
 
-/* Root may do what the daemon may not, so the remaining checks run as the daemon's user. */
+/* Switches this process to the daemon's user for the remaining checks, because root may do what the
+ * daemon may not. */
 void check_user(struct check *check)
 {
 	struct error text;

@@ -100,8 +100,8 @@ enum { LIST_BYTES = 128 };
 
 /* --- virtual addresses */
 
-/* An address that is present without a daemon was left by a crash, or belongs to another
- * program. */
+/* Warns if the virtual address is on this host while no daemon runs: it was left by a crash, or
+ * belongs to another program. */
 static void check_orphan(struct check *check, struct network *network,
                          const struct config_resource *resource)
 {
@@ -118,7 +118,8 @@ static void check_orphan(struct check *check, struct network *network,
 /* Where a role's address lies relative to the interface's own IPv4 addresses. */
 enum place { PLACE_ALONE, PLACE_AMONG, PLACE_ELSEWHERE, PLACE_RESERVED };
 
-/* The first and last addresses of a network (network and broadcast) are reserved. */
+/* Classifies an IPv4 address relative to the network of the interface's address `own`. The network
+ * and broadcast addresses are reserved. */
 static enum place place_in(const struct address *address, const uv_interface_address_t *own)
 {
 	enum { ROOM = 3 };
@@ -185,7 +186,8 @@ static void check_vlan(struct check *check, const struct config_resource *resour
 	         (unsigned)resource->vlan);
 }
 
-/* A bridge or bond consumes what arrives at its ports, so an address on a port is unreachable. */
+/* Checks the interface of a virtual address. A port of a bridge or bond is refused: the bridge or
+ * bond consumes what arrives there, so the address would be unreachable. */
 static void check_link(struct check *check, const struct config_resource *resource,
                        const struct network_link *link)
 {
@@ -394,7 +396,8 @@ void check_role_route(struct check *check, const struct config_resource *resourc
 
 /* --- the heartbeat port */
 
-/* A loopback address works only if all members are on this host, as in a test. */
+/* Reports a loopback heartbeat address unless all members have one: it works only if all members
+ * are on this host, as in a test. */
 static void check_reach(struct check *check, const struct address *own, uint8_t path)
 {
 	const struct config *config = check->config;

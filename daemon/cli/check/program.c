@@ -78,7 +78,8 @@ static uint64_t device_of(const char *path)
 	return file_stat(path, &facts) == 0 ? facts.st_dev : 0;
 }
 
-/* A bind mount within one file system is not noticed. */
+/* Returns whether a file system is mounted at `place`. A bind mount within one file system is not
+ * noticed. */
 static bool is_mounted(const char *place)
 {
 	char parent[FILE_PATH_BYTES];
@@ -113,7 +114,8 @@ static bool check_is_unmounted(const struct check *check, const char *path, stru
 static const char HIDDEN[] =
     "hidden by the unit (ProtectHome=); allow it in a drop-in with ProtectHome=no";
 
-/* Returns true only the first time for each `what` and path. */
+/* Remembers a fact for this resource, so that it gets only one row. Returns true only the first
+ * time for each `what` and path. */
 static bool subject_is_new(struct check_subject *on, const char *what, const char *path)
 {
 	char fact[FILE_PATH_BYTES + ROW_BYTES];
@@ -211,7 +213,8 @@ void subject_place(struct check_subject *on, const char *what, const char *path)
 void subject_refuse(struct check_subject *on, const char *what, const char *path, enum use use,
                     const struct error *error)
 {
-	/* Without the sandbox root regains its capabilities, but only once its program runs. */
+	/* The command may have more rights than this check: without the sandbox, root regains its
+	 * capabilities, but only once its program runs. */
 	const bool may_gain = subject_is_root(on) && use != USE_EXECUTE && on->check->is_in_unit &&
 	                      !platform_root_is_limited(0);
 
@@ -472,7 +475,8 @@ static bool is_log(const char *path)
 	        (length > sizeof suffix && strcmp(path + length - sizeof suffix + 1, suffix) == 0));
 }
 
-/* A log that does not exist yet is created in its directory. */
+/* Checks that the command can write the log file or, if the file does not exist yet, create it in
+ * its directory. */
 static void check_log(struct check_subject *on, const char *path)
 {
 	char parent[FILE_PATH_BYTES];
@@ -533,7 +537,8 @@ static void check_words(struct check_subject *on, const struct command *command)
 	check_logs(on, command);
 }
 
-/* The kernel takes everything after #! up to a blank as the path, including a carriage return. */
+/* Checks the interpreter that a script's #! line names. The kernel takes everything up to a blank
+ * as the path, including a carriage return. */
 static void check_interpreter(struct check_subject *on, const char *path, char *header)
 {
 	char *program = header + 2 + strspn(header + 2, " \t");
@@ -598,7 +603,8 @@ static void check_file(struct check_subject *on, const char *what, const char *p
 	struct error error;
 
 	if (platform_may_use(on->user, path, USE_EXECUTE, &error) != CODE_OK) {
-		/* A quoted "/bin/app --port 80" is taken as the name of one program. */
+		/* Explain a likely mistake: a quoted "/bin/app --port 80" is taken as the name of
+		 * one program. */
 		if (error.code == CODE_NOT_FOUND && strpbrk(path, " \t") != NULL)
 			(void)error_set(&error, error.code,
 			                "no such file; quotes make one word, so put none around a "

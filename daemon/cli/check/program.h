@@ -15,7 +15,8 @@ struct check_subject {
 	const char *resource;
 	const char *user_key;    /* the configuration key that names the user; NULL means "user" */
 	const struct user *user; /* the user who runs the commands; NULL means the daemon's user */
-	char reported[REPORTED_BYTES]; /* the facts already reported, each terminated by NUL */
+	/* the facts that already have a row, each terminated by NUL */
+	char reported[REPORTED_BYTES];
 	size_t reported_length;
 	bool is_wanting;     /* something that the commands need is missing or unknown */
 	bool has_privileged; /* a command runs a program whose privilege the sandbox denies */

@@ -22,7 +22,8 @@ struct check_name check_name(const char *first, const char *second)
 	return name;
 }
 
-/* Prints the line that self_check.h describes. */
+/* Prints a row as one line of JSON for the daemon that runs this check; self_check.h describes the
+ * format. */
 static void print_for_daemon(const char *verdict, const struct config_resource *prevented,
                              const char *subject, const char *text)
 {
@@ -42,7 +43,8 @@ static void print_for_daemon(const char *verdict, const struct config_resource *
 	cJSON_Delete(row);
 }
 
-/* `prevented` is the resource that cannot start because of this row, or NULL. */
+/* Adds a row to the result, and prints it if the format is line by line. `prevented` is the
+ * resource that cannot start because of this row, or NULL. */
 __attribute__((format(__printf__, 5, 0))) static void
 add_row(struct check *check, const char *verdict, const struct config_resource *prevented,
         const char *subject, const char *format, va_list arguments)
@@ -52,10 +54,11 @@ add_row(struct check *check, const char *verdict, const struct config_resource *
 
 	(void)snprintf(name, sizeof name, "%s", subject);
 	(void)vsnprintf(text, sizeof text, format, arguments);
-	/* The daemon shows these rows to other members. */
+	/* Remove private values from the text, because the daemon shows these rows to other
+	 * members. */
 	if (check->is_periodic && check->config != NULL && strcmp(verdict, "ok") != 0)
 		redact_text(check->config, text);
-	/* File names and the output of programs may contain control characters. */
+	/* Replace control characters, which file names and the output of programs may contain. */
 	plain_make(name);
 	plain_make(text);
 	(void)cJSON_AddStringToObject(row, "check", check->name);

@@ -35,7 +35,7 @@ struct check {
 	struct error unit; /* if the code is CODE_SYSTEM, why the systemd unit cannot be started */
 
 	const char *name; /* the name of the current check */
-	/* the resource that a MISSING row would now keep from starting */
+	/* the resource being checked, which a MISSING row keeps from starting; may be NULL */
 	const struct config_resource *resource;
 	cJSON *rows; /* borrowed from the result */
 	unsigned missing, warnings;

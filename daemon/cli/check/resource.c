@@ -29,8 +29,8 @@
 
 /* --- scripts */
 
-/* `systemctl is-active` exits with 3 both for a stopped and a stopping unit; only its output tells
- * them apart. */
+/* Returns whether the status command is `systemctl is-active --quiet`. That command exits with 3
+ * both for a stopped and a stopping unit; only its output tells them apart. */
 static bool is_quiet_status(const struct command *status)
 {
 	return command_has_word(status, "is-active") &&
@@ -227,7 +227,8 @@ static void check_validation(struct agent *agent)
 	              status, *meaning(status) == '\0' ? "unknown" : meaning(status), lines.last);
 }
 
-/* Two hosts that both mount a shared disk at boot destroy its data. */
+/* Reports an /etc/fstab entry that mounts the Filesystem agent's directory at boot. Two hosts that
+ * both mount a shared disk destroy its data. */
 static void check_fstab(struct agent *agent)
 {
 	const char *directory = option_find(&agent->resource->parameters, "directory", "");
@@ -359,7 +360,8 @@ static void check_server(struct check *check, const struct config_resource *conf
 	} else if (code == CODE_INVALID) {
 		check_missing(check, row, "%s", error.text);
 	} else {
-		check_warning(check, row, "%s", error.text); /* the role runs without this server */
+		/* only a warning: the role runs without this server */
+		check_warning(check, row, "%s", error.text);
 	}
 }
 
@@ -395,11 +397,12 @@ static void check_dns(struct check *check, const struct config_resource *config)
 		return;
 	}
 	on.user = config->user[0] != '\0' ? &user : NULL;
-	/* cannot fail: already validated */
+	/* Parsing the server list cannot fail, since the configuration was validated. */
 	(void)dns_servers_read(config->server, &name.servers, NULL);
 	for (unsigned i = 0; i < name.servers.count; i++)
 		needs_programs |= dns_needs_programs(&name, &name.servers.at[i]);
-	/* Active Directory leaves no choice, so `status` does not repeat this warning. */
+	/* Warn that queries are not signed with a keytab. The periodic check skips this, so that
+	 * `status` does not repeat it: Active Directory leaves no choice. */
 	if (config->keytab[0] != '\0' && !check->is_periodic)
 		check_warning(check, check_name(config->name, "queries").text,
 		              "keytab signs only updates, so a forged answer to a query can hide a "
@@ -519,13 +522,15 @@ static void check_resource(struct check *check, const struct config_resource *re
 
 	(void)context;
 	assert(by_type[resource->type] != NULL || type_at(resource->type)->is_inert);
-	/* The daemon follows the interface of an address by itself, without delay. */
+	/* A MISSING row keeps the resource from starting, unless the resource is an address: the
+	 * daemon itself follows the state of an address's interface, without delay. */
 	check->resource = resource->type != RESOURCE_VIP ? resource : NULL;
 	if (by_type[resource->type] != NULL)
 		by_type[resource->type](check, resource);
 	check_overlap(check, resource);
 	check_secret_files(check, resource->name, &resource->secret_files);
-	/* Probes with a weight only rank the node. */
+	/* A MISSING row about probes with a weight does not keep the resource from starting, since
+	 * such probes only rank the node. */
 	check->resource = resource->probe_weight == 0 ? resource : NULL;
 	check_probes(check, resource);
 	check->resource = NULL;

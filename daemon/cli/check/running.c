@@ -111,8 +111,8 @@ static bool is_weaker_than_daemon(const struct check *check)
 	       platform_check_right(check->guard, RIGHT_USERS, NULL) == CODE_OK;
 }
 
-/* The daemon repeats the check itself, because this command may have used another configuration
- * file or a newer program. */
+/* Has the daemon repeat its own host check if its findings may be stale. The daemon cannot use this
+ * command's result, which may come from another configuration file or a newer program. */
 void check_update_daemon(const struct check *check)
 {
 	if (check->guard != 0 && !check->is_periodic && !check->has_asked_daemon &&
@@ -146,8 +146,9 @@ static bool is_same_file(const char *one, const char *other)
 	       first.st_dev == second.st_dev && first.st_ino == second.st_ino;
 }
 
-/* The daemon's findings apply only to its own configuration file. They are ignored when another
- * file is checked, since that file may be the repair. */
+/* Adds the findings of the daemon's own host check, if only the daemon can act as other users. The
+ * findings are ignored when a file other than the daemon's is checked, since that file may be the
+ * repair. */
 void check_as_daemon(struct check *check)
 {
 	const cJSON *finding;
@@ -281,7 +282,8 @@ static enum code check_libraries(void *context, const char *name, const struct r
 	return CODE_OK;
 }
 
-/* Reports nothing if the daemon does not answer; another row says that no daemon runs. */
+/* Adds the rows that come from the daemon's status. Reports nothing if the daemon does not answer;
+ * another row says that no daemon runs. */
 void check_status(struct check *check)
 {
 	cJSON *status = check_ask_status(check);
@@ -316,7 +318,8 @@ static enum code try_store(const struct config *config, uint8_t witness, bool ra
 	return CODE_OK;
 }
 
-/* Whether a daemon with this configuration would refuse the votes. */
+/* Returns whether a daemon with this configuration would refuse the votes stored on the witness. If
+ * so, sets `text`. */
 static bool is_refused(const struct check *check, uint8_t witness,
                        const struct store_message *newest, struct error *text)
 {
@@ -334,7 +337,8 @@ static bool is_refused(const struct check *check, uint8_t witness,
 	return refuses;
 }
 
-/* Only the daemon knows whether the votes were rolled back. */
+/* Returns whether the witness has lost its votes or has none yet, and sets `text` if so. Asks the
+ * daemon, which alone knows whether the votes were rolled back. */
 static bool has_lost_votes(const struct check *check, uint8_t witness, struct error *text)
 {
 	cJSON *status = check_ask_status(check);
@@ -424,7 +428,8 @@ void check_witness(struct check *check)
 	const struct config_member *member = &check->config->members[witness];
 	struct error error;
 
-	/* The store is used first, because that makes an automounter mount it. */
+	/* Check the store before its mount, because using the store makes an automounter mount
+	 * it. */
 	check_store(check, witness);
 	if (member->type == WITNESS_DIRECTORY &&
 	    platform_share_check_mount(member->store.path, &error) != CODE_OK)

@@ -158,7 +158,8 @@ static void check_dependencies(struct check *check, const struct config_resource
 	(void)snprintf(report.row, sizeof report.row, "%s dependency", resource->name);
 	managed_list(&managed, check->config, resource);
 	check_duplicates(&report, &managed);
-	/* A manager that does not answer is reported elsewhere. */
+	/* Skip the dependencies if the service manager does not answer; another check reports
+	 * that. */
 	if (service_manager_open(&manager, service->name, &error) != CODE_OK)
 		return;
 	const enum code code =
@@ -182,7 +183,7 @@ struct service_rows {
 	const struct config_resource *resource;
 	unsigned found;
 	bool has_named;
-	bool is_guess; /* the service may well be absent */
+	bool is_guess; /* the unit's name is only a guess, so the unit may well be absent */
 };
 
 /* Returns the reason why no resource of a role should run here, to follow "runs although". */
@@ -278,7 +279,8 @@ static enum code ask_permission(const struct config_resource *resource, struct e
 	                                                                    : CODE_UNSUPPORTED;
 }
 
-/* The service manager obeys root. Other users need a right, such as a polkit rule. */
+/* Checks that the resource's user may start and stop the service. Root always may; other users need
+ * a right, such as a polkit rule. */
 static void check_permission(struct check *check, const struct config_resource *resource)
 {
 	char what[NAME_BYTES + 16], remedy[SERVICE_REMEDY_BYTES];
@@ -636,7 +638,8 @@ void check_service(struct check *check, const struct config_resource *config)
 		check_warning(check, unit.row,
 		              "the service manager of this host does not answer: %s", remedy);
 	}
-	/* The daemon measures the stop time only for units that cannot be killed. */
+	/* Check the stop time only if it is known: the daemon measures it only for units that
+	 * cannot be killed. */
 	if (measured_stop_time(check, config).is_known)
 		check_stop_time(check, config);
 }

@@ -25,7 +25,8 @@
 #include "proto/state/margin.h"
 
 enum {
-	/* The last heartbeat sent is up to two periods older when the next answer arrives. */
+	/* How many heartbeat intervals count towards a lease's age at its renewal: the last
+	 * heartbeat sent is up to two intervals older when the next answer arrives. */
 	HEARTBEATS_OF_AGE = 2,
 	/* Safety factor for the slowest answer: a short measurement misses rare delays. */
 	SAFETY = 3,

@@ -29,8 +29,8 @@
 enum {
 	OUTPUT_BYTES = 4096,
 	QUOTED_BYTES = 100,
-	/* The time limit for one command. It can be short, since what the sandbox refuses fails at
-	 * once. */
+	/* The time limit for the trial run of one command. It can be short, since what the sandbox
+	 * refuses fails at once. */
 	ONE_MS = 2000,
 	DOMAIN_MS = 8000, /* the time limit for a domain login and several queries */
 	/* The time limit for all trial runs, well within the minute that a whole check may take. */
@@ -38,8 +38,9 @@ enum {
 };
 
 enum weight {
-	WEIGHT_CERTAIN,    /* the command would fail even with the resource up */
-	WEIGHT_PRIVILEGED, /* certain if the program needs a privilege, otherwise doubtful */
+	WEIGHT_CERTAIN, /* the command would fail even with the resource up */
+	/* a certain failure if the program needs a privilege, otherwise doubtful */
+	WEIGHT_PRIVILEGED,
 	WEIGHT_DOUBTFUL,
 };
 
@@ -173,8 +174,9 @@ static void subject_try(struct check_subject *on, const struct config_resource *
 		return;
 	(void)snprintf(row, sizeof row, "%s %s trial", resource->name, event);
 	const bool is_up = check_is_up(check, resource);
-	/* A second run might disturb the daemon's own, and a status command must not overlap a
-	 * start or a stop. A probe that keeps its resource from coming up is still tried. */
+	/* Skip the trial if the daemon runs the command now: a second run might disturb the
+	 * daemon's, and a status command must not overlap a start or a stop. A probe that keeps its
+	 * resource from coming up is still tried. */
 	const bool is_busy = strcmp(event, "status") == 0 ? !check_is_down(check, resource) : is_up;
 	if (is_busy && (check->is_periodic || check_is_file_in_use(check)))
 		check_ok(on->check, row, "the daemon runs it here");
@@ -191,7 +193,8 @@ void check_program(struct check *check, const struct config_resource *resource, 
 	struct user user;
 
 	check_commands(&on, resource, key, &user);
-	/* The daemon runs a script's status command on every node, unless strays are ignored. */
+	/* Try a script's status command, since the daemon runs it on every node unless strays are
+	 * ignored. */
 	if (resource->type == RESOURCE_SCRIPT && resource->stray != STRAY_IGNORE &&
 	    resource->status.word_count > 0)
 		subject_try(&on, resource, "status", &resource->status,
@@ -217,7 +220,8 @@ void check_by_helper(struct check *check, const char *row, const struct config_r
 		    check, row, "%s%.*s", result.end.problem, (int)strcspn(output, "\r\n"), output);
 }
 
-/* Another program on the port would draw the clients to a node that does not own the role. */
+/* Checks that the TCP port of a health_port resource is free. Another program on the port would
+ * draw the clients to a node that does not own the role. */
 void check_health_port(struct check *check, const struct config_resource *resource)
 {
 	const struct check_name row = check_name(resource->name, "port");
@@ -261,7 +265,8 @@ static void check_library(struct check *check, const struct config_resource *res
 		check_missing(check, row, "%s", error.text);
 }
 
-/* The worst case: one run has just succeeded, and the next ones time out back to back. */
+/* Reports how long the probes may take to detect a failure. In the worst case one run has just
+ * succeeded, and the next ones time out back to back. */
 static void report_detection_time(struct check *check, const struct config_resource *resource)
 {
 	const struct span limit = span_plus(
@@ -286,7 +291,8 @@ static void check_probe_user(struct check_subject *on, const struct config_resou
 		name = platform_common_account();
 	if (name[0] == '\0')
 		return;
-	/* The resource's own user has already been reported. */
+	/* Report the probe's user only if it differs from the resource's user, which already has a
+	 * row. */
 	if (strcmp(name, resource->user) != 0)
 		(void)subject_user(on, name, user);
 	else if (account_find(name, user, NULL) == CODE_OK)
@@ -295,7 +301,8 @@ static void check_probe_user(struct check_subject *on, const struct config_resou
 		on->is_wanting = true;
 }
 
-/* The working directory already has a row for the resource's user, but not for the probe's. */
+/* Checks that the probe's user can enter the working directory. The resource's own user was checked
+ * earlier. */
 static void check_directory(struct check_subject *on, const struct config_resource *resource)
 {
 	const char *path = resource->directory;

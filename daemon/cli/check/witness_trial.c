@@ -214,7 +214,8 @@ enum code trial_read(const struct config *config, uint8_t witness, unsigned time
 	return code;
 }
 
-/* Each helper tries to replace the same value with its own number. */
+/* Runs one race, in which each helper tries to replace the same stored value with its own number.
+ * Fails unless exactly one helper wins. */
 static enum code race(struct trial *trial)
 {
 	const struct value_mark before = trial->rivals[0].message.mark;
@@ -273,7 +274,8 @@ enum code trial_race(const struct config *config, uint8_t witness, unsigned time
 	if (trial->turns > 0 && trial->code == CODE_OK && clear(trial) != CODE_OK)
 		code = trial->code;
 	close_trial(trial);
-	/* A refusal ends a turn while the rival may still be busy, so a new helper cleans up. */
+	/* After a refusal, remove the test value with a new helper: a refusal ends a turn while the
+	 * other helper may still be busy. */
 	if (code == CODE_DENIED) {
 		struct store_message message = {.what = ACT_CLEAR};
 		struct error ignored;

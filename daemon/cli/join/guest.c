@@ -17,7 +17,7 @@ enum {
 	LONGEST = JOIN_SEALED_BYTES + CONFIG_FILE_BYTES,
 	BACKLOG = 16,
 	HANDSHAKE_MS = 10000,
-	WAIT_MS = (JOIN_MINUTES + 1) * 60 * 1000, /* the wait for the other guests */
+	WAIT_MS = (JOIN_MINUTES + 1) * 60 * 1000, /* the time limit while other guests join */
 };
 
 enum stage { GUEST_GREETS, GUEST_ASKS, GUEST_WAITS, GUEST_IS_OVER };
@@ -26,7 +26,7 @@ struct guest {
 	struct guest_settings settings;
 	struct link *link; /* owned */
 	uv_timer_t timer;
-	uv_tcp_t listener; /* in use only with is_reverse */
+	uv_tcp_t listener; /* the listening socket, used only with is_reverse */
 	unsigned open;     /* the number of open libuv handles */
 	enum stage stage;
 	uint8_t hello[JOIN_HELLO_BYTES];
@@ -124,7 +124,7 @@ static void take_step(struct guest *guest, const char *step, size_t length)
 		return;
 	const size_t size = strlen(result);
 	uint8_t *message = malloc(JOIN_SEALED_BYTES + size);
-	uv_update_time(guest->settings.loop); /* the step has blocked the loop */
+	uv_update_time(guest->settings.loop); /* refresh the loop's time: the step has blocked */
 	(void)uv_timer_start(&guest->timer, expired, WAIT_MS, 0);
 	if (message != NULL) {
 		memcpy(message + JOIN_HEAD_BYTES, result, size);
@@ -223,8 +223,9 @@ static enum code connect_to_inviter(struct guest *guest, struct error *error)
 	return code;
 }
 
-/* The newest connection replaces one that has not proved the token. The hello reveals neither the
- * token nor the key of this guest, so each connection may get the same one. */
+/* Accepts a connection and sends the hello. The new connection replaces one that has not proved the
+ * token. The hello reveals neither the token nor this guest's key, so each connection may get the
+ * same hello. */
 static void visited(uv_stream_t *listener, int status)
 {
 	struct guest *guest = listener->data;

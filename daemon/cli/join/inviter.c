@@ -139,7 +139,8 @@ static void send_file(struct inviter *inviter)
 		return;
 	}
 	inviter->is_complete = true;
-	/* A guest may still wait for a person to confirm its words. */
+	/* Extend the deadline for storing the file, but never shorten it: a guest may still be
+	 * waiting for a person to confirm the verification words. */
 	const struct instant stored = instant_plus(platform_now(), span_ms(STORE_MS));
 	if (instant_before(inviter->until, stored))
 		inviter->until = stored;

@@ -35,7 +35,7 @@ enum code link_accept(struct link **link, uv_stream_t *listener, size_t longest,
 
 /* The maximum size of a message that carries a step of a push, or the step's result. */
 enum { LINK_STEP_BYTES = 2 * 1024 * 1024 };
-/* Changes the limit for messages that arrive, once the peer is known. */
+/* Sets the maximum length of incoming messages. The owner calls this once the peer is known. */
 void link_allow(struct link *link, size_t longest);
 
 /* Sends a copy of the message, which is queued until the connection is up. A later link_close does
@@ -53,5 +53,5 @@ bool link_peer_address(const struct link *link, struct address *address);
  * Accepts NULL. */
 void link_close(struct link *link);
 
-/* Converts to a socket address. */
+/* Converts an IP address and a port to a socket address. */
 void link_address(const struct address *address, uint16_t port, struct sockaddr_storage *out);

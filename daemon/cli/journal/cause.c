@@ -10,7 +10,7 @@
 #include <string.h>
 
 enum {
-	/* The longest time from a command to its effect. */
+	/* A command is taken as the cause of an event only if it came at most this long before. */
 	COMMAND_MS = 30000,
 	/* The tolerance between members' times: clocks are compared to within half a round trip. */
 	COMPARED_MS = 20,
@@ -104,7 +104,7 @@ static void describe_move(struct cause *cause, const struct incident *incident,
                           const struct journal_entry *loss)
 {
 	struct incident whole = *incident;
-	whole.first = 0; /* a node can be paused while the role starts */
+	whole.first = 0; /* search all entries: a pause may precede the role's start */
 	const struct journal_entry *paused = own_last(&whole, loss, "paused");
 	if (!is_later(paused, own_last(&whole, loss, "resumed"))) {
 		describe_who(cause, incident, "it was moved", loss, "move", incident->role);
@@ -458,7 +458,8 @@ static const struct journal_entry *find_stop(const struct incident *incident)
 	return command;
 }
 
-/* Nothing was wrong with the owner, so only an operator can explain the release. */
+/* Explains a release by an owner with which nothing was wrong: looks for an operator's `move` or
+ * `stop` command. */
 static void describe_by_command(struct cause *cause, const struct incident *incident)
 {
 	const struct journal_entry *sign = &incident->entries[incident->sign];

@@ -66,8 +66,9 @@ static enum code take_journals(struct inquiry *inquiry, const cJSON *found, int6
 	return code;
 }
 
-/* This host's journal files reach further back than what members send each other, but lack entries
- * that could not be written. A user who may not read the files gets only what the daemon sends. */
+/* Merges this host's journal files with the journals that the daemon fetches. The files reach
+ * further back, but lack entries that could not be written. A user who may not read the files gets
+ * only what the daemon sends. */
 enum code inquiry_read(struct inquiry *inquiry, struct error *error)
 {
 	struct entries *entries = &inquiry->entries;

@@ -12,7 +12,7 @@
 #include "daemon/io/wait.h"
 #include "daemon/observe/journal/reader.h"
 
-/* Times are rounded to milliseconds. */
+/* The error that a comparison of two clocks allows for, since times are rounded to milliseconds. */
 enum { ROUNDING_US = 2000 };
 
 static enum code add(struct entries *entries, const struct journal_entry *entry,

@@ -37,5 +37,6 @@ bool merge_is_stale(const cJSON *members, int64_t ms);
 /* Sleeps until the members can have made new copies of their journals. Returns false at once after
  * so many waits that no copy can still be stale. *waits counts the calls and starts at 0. */
 bool merge_wait(unsigned *waits);
-/* Collects the dates of a member's "document". */
+/* Collects from a member's journal `document` the dates that are needed to correct the times of its
+ * entries. */
 void merge_find_dates(const cJSON *document, struct dates *dates);

@@ -11,7 +11,7 @@
 
 #include "daemon/observe/journal/entry.h"
 
-/* The cause of a lease's expiry lies at most this long before it. */
+/* The cause of a lease's expiry is searched for at most this long before the expiry. */
 enum { INCIDENT_NEAR_MS = 10000 };
 
 /* Bounds, in ms since 1970, on the time of an event that no member observed. */
@@ -35,8 +35,8 @@ struct incident {
 	const char *role;
 	const char *from; /* the previous owner; "" if none is known */
 	int64_t epoch;    /* the previous owner's epoch */
-	size_t first;     /* the first entry after the role was last up */
-	size_t sign;      /* the first entry that shows that the role is down */
+	size_t first;     /* the index of the first entry after the role was last up */
+	size_t sign;      /* the index of the first entry that shows the role down */
 	size_t end;       /* the index after the last entry of the outage */
 	/* The entry in which the previous owner recorded how it lost the role, or NULL. If that
 	 * host was frozen, the entry lies after `end`. */
@@ -79,7 +79,8 @@ const struct journal_entry *incident_next(const struct incident *incident, size_
  * shares. */
 bool incident_is_attempt(const struct incident *incident, size_t index);
 bool incident_has_journal(const struct incident *incident, const char *member);
-/* Whether older entries of the member are missing, up to and including that index. */
+/* Returns whether the member's journal lacks its older entries, so that it does not reach back to
+ * the entry at `index`. */
 bool incident_is_cut(const struct incident *incident, const char *member, size_t index);
 /* Returns the entry of the previous owner's daemon start, if that start follows the fault;
  * otherwise NULL. */
