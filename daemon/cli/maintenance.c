@@ -27,8 +27,8 @@ static const struct cli_option for_option = {.name = "--for",
                                              .check = option_check_limit};
 static const struct cli_option end_option = {.name = "--end", .help = "end the maintenance now"};
 
-/* The command polls, because members confirm with their next heartbeat and the daemon reports no
- * event for that. */
+/* The polling interval and the time limit while waiting for members to confirm a cluster
+ * maintenance. They confirm with their next heartbeat, and the daemon reports no event for that. */
 enum { ASK_AGAIN_MS = 50, PATIENCE_MS = 5000 };
 
 /* Returns whether a reachable member has not yet confirmed the new maintenance state. */

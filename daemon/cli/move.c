@@ -39,7 +39,7 @@ struct move {
 	bool is_quiet, is_step;
 	struct procedure procedure;
 	struct copy_request request;
-	uint64_t began; /* a uv_hrtime value, as are stopping_at, up_at and ends */
+	uint64_t began; /* when the move began; a uv_hrtime value, like the times below */
 	uint64_t stopping_at, up_at, ends;
 	bool waits;    /* the target cannot take the role yet */
 	bool is_there; /* the role was already on the target */
@@ -131,7 +131,8 @@ static enum verdict_of_move compare(struct move *move)
 	}
 	if (move->now.owner[0] == '\0')
 		return MOVE_GOES_ON;
-	/* An earlier owner may still appear as the owner, so only a new epoch means failure. */
+	/* The move has failed if another node owns the role under a new epoch. Under the old epoch,
+	 * the earlier owner may merely still be listed. */
 	if (is_newer && !on_target) {
 		command_complain(move->options, "move",
 		                 "%s did not start on %s; %s owns it now: see the log of %s",
@@ -546,7 +547,8 @@ static enum exit_code move_home(const struct options *options, const char *role,
 	enum exit_code result = client_status(options, &status);
 	const cJSON *nodes = json_get(json_named(json_get(status, "roles"), role), "nodes");
 
-	/* An unknown role has no nodes; the daemon refuses it. */
+	/* Move the role to the first node in its list. An unknown role has no nodes, and the daemon
+	 * refuses its move. */
 	if (result == EXIT_DONE)
 		result = move_to(options, role,
 		                 json_string(cJSON_GetArrayItem(nodes, 0), "member", NULL), report);

@@ -29,7 +29,7 @@ struct move_order {
 /* Moves the role, and waits until it is up, together with its followers and the roles that it
  * displaces to other nodes. Reports failures on stderr. */
 enum exit_code move_and_wait(const struct options *options, const struct move_order *order);
-/* Moves a role back to `node`, which may have just been resumed, and waits as move_and_wait does.
+/* Moves a role back to `node`, which may have just been resumed, and waits until the role is up.
  * Refuses if another role would be left without a node. With `is_placed`, the move counts as an
  * operator's choice. */
 enum exit_code move_back(const struct options *options, const char *role, const char *node,

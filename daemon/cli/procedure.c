@@ -15,8 +15,8 @@
 enum {
 	ASK_AGAIN_MS = 200,
 	POLL_EVERY_MS = 50,
-	/* The longest gap between the end of one role's start or stop and the beginning of the
-	 * next. */
+	/* A wait continues this long after a role was last seen starting or stopping, to bridge the
+	 * gap until the next role begins. */
 	GAP_MS = 1000,
 	REPORT_MS = 1000,
 };
@@ -73,7 +73,8 @@ enum exit_code procedure_plan_patiently(struct procedure *procedure, const struc
 	const struct instant end = wait_deadline(options->timeout);
 	const enum procedure_verdict bad =
 	    procedure->loses_last ? PROCEDURE_STOPS : PROCEDURE_UNCERTAIN;
-	/* A node reports a new voter a little later than the voter itself does. */
+	/* With loses_last, keep retrying for a moment after the members have started: a node
+	 * reports a new voter a little later than the voter itself does. */
 	const struct span lag = span_ms(procedure->loses_last ? REPORT_MS : 0);
 	struct instant settled_at = wait_deadline(lag);
 

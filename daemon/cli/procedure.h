@@ -78,6 +78,7 @@ void procedure_recover(const struct options *options, const char *role);
  * options->timeout. The default timeout does not expire while a role is starting or stopping. */
 enum exit_code procedure_await(const struct options *options, const char *role, const char *from,
                                const char *to);
-/* Waits until `node` has released the role, with the same timeout rules as procedure_await. */
+/* Waits until `node` has released the role. Fails with a message after options->timeout; the
+ * default timeout does not expire while a role is starting or stopping. */
 enum exit_code procedure_await_release(const struct options *options, const char *role,
                                        const char *node);

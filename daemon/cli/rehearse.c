@@ -48,7 +48,8 @@ struct attempt {
 struct port_watch {
 	struct sockaddr_storage address;
 	uv_thread_t thread;
-	uv_loop_t loop; /* belongs to the thread, as do all handles */
+	/* the watch thread's event loop; only that thread uses it and the handles */
+	uv_loop_t loop;
 	uv_timer_t timer;
 	uv_async_t end;
 	uv_mutex_t lock; /* protects the fields below */
@@ -106,7 +107,7 @@ static void begin_attempt(uv_timer_t *timer)
 	struct attempt *attempt = calloc(1, sizeof *attempt);
 
 	if (attempt == NULL)
-		return; /* counts as a failed connection */
+		return; /* without memory, the attempt counts as a failed connection */
 	attempt->watch = watch;
 	attempt->open = 2;
 	attempt->began = uv_hrtime();
@@ -301,7 +302,8 @@ static void note_displaced(struct rehearsal *rehearsal, const struct procedure *
 	}
 }
 
-/* Before anything moves, each step has to be possible, and may stop no other role permanently. */
+/* Plans every move of the rehearsal before anything moves. Refuses if a move is impossible or would
+ * stop another role permanently. */
 static enum exit_code plan(struct rehearsal *rehearsal)
 {
 	struct procedure procedure = {.role = rehearsal->role};
@@ -325,7 +327,8 @@ static enum exit_code plan(struct rehearsal *rehearsal)
 	return result;
 }
 
-/* A node that has just given the role up may need a moment to become a standby. */
+/* Waits until the role can move to `node`. A node that has just given the role up may need a moment
+ * to become a standby. */
 static enum exit_code await_node(const struct rehearsal *rehearsal, const char *node)
 {
 	struct procedure procedure = {
@@ -352,7 +355,8 @@ static enum exit_code go(struct rehearsal *rehearsal, const char *to)
 
 	if (result == EXIT_DONE)
 		result = move_and_wait(rehearsal->options, &order);
-	/* The role may be up on the target although a follower is not. */
+	/* Note that the role has reached the target even if the move failed: the failure may be a
+	 * follower's. */
 	if (outage.ns > 0)
 		rehearsal->at = to;
 	if (result != EXIT_DONE)
@@ -399,7 +403,7 @@ static enum exit_code tour(struct rehearsal *rehearsal)
 	rehearsal->at = rehearsal->home;
 	for (unsigned i = 0; i < rehearsal->count && result == EXIT_DONE; i++)
 		result = go(rehearsal, rehearsal->nodes[i]);
-	/* Return the role even after a failure. */
+	/* Move the role back to its original node, even after a failure. */
 	if (rehearsal->at != rehearsal->home && !rehearsal->is_disturbed) {
 		const enum exit_code back = go(rehearsal, rehearsal->home);
 		result = result == EXIT_DONE ? back : result;

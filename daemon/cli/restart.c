@@ -14,8 +14,8 @@ static const struct cli_option all_copies_option = {
 static const struct cli_option copy_option = {
     .name = "--copy", .value = "NODE", .help = "act only on the copy of the data on this node"};
 
-/* The default timeout is long, because the resources' own timeouts, or the loss of the owner, end a
- * restart. */
+/* --timeout of `restart`. The default is long, because the resources' own timeouts, or the loss of
+ * the owner, end a restart anyway. */
 static const struct cli_option timeout_option = {.name = "--timeout",
                                                  .value = "TIME",
                                                  .help = "give up after this time",

@@ -30,7 +30,8 @@ static const char *node_of(const cJSON *copy)
 	return json_string(copy, "member", "?");
 }
 
-/* A failure on one node does not keep the others from getting their new settings. */
+/* Reloads the data copy on `node`, or all copies if that is NULL. Continues after a failure, so
+ * that the other copies still get their new settings. */
 enum exit_code reload_copies(const struct options *options, const cJSON *role, const char *node)
 {
 	enum exit_code result = EXIT_DONE;
@@ -47,8 +48,8 @@ enum exit_code reload_copies(const struct options *options, const cJSON *role, c
 	return result;
 }
 
-/* Reloads the copy first, because a running server can report that it would not start again with
- * its current files. */
+/* Reloads a data copy before it is restarted, and fails if the reload does: a running server can
+ * report that it would not start again with its current files. */
 static enum exit_code check_settings(const struct options *options, const cJSON *role,
                                      const char *node)
 {
@@ -156,9 +157,10 @@ static enum exit_code restart_replicas(const struct options *options, const cJSO
 	return result;
 }
 
-/* Replicas go first: they need a newer version or a higher limit before the primary has it, and a
- * mistake then costs no outage. A lower limit needs the opposite order, which the second round
- * provides. See "Hot Standby" in the PostgreSQL manual. */
+/* Restarts the replicas, then the primary, and then again each replica that still has a pending
+ * setting. Replicas go first: they need a newer version or a higher limit before the primary has
+ * it, and a mistake then costs no outage. A lower limit needs the opposite order, hence the second
+ * round. See "Hot Standby" in the PostgreSQL manual. */
 enum exit_code restart_all_copies(const struct options *options, const cJSON *role)
 {
 	bool is_done[COPIES_MAX] = {0};

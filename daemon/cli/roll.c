@@ -56,7 +56,8 @@ enum {
 	FORMAT = 1,
 	/* The size limit of the progress file, which is more than sixteen member names need. */
 	FILE_BYTES = 4096,
-	/* Older progress is ignored: the same command days later is meant for all members again. */
+	/* A progress file older than this is ignored: the same command days later is meant for all
+	 * members again. */
 	FRESH_S = 24 * 3600,
 };
 
@@ -126,7 +127,8 @@ static const char *why_not(const struct roll_progress *progress, const cJSON *js
 		return "it is damaged, or from another version";
 	if (!json_equals(json, "plan", progress->plan))
 		return "it had a different command or different members";
-	/* A negative age is accepted: a host without a real-time clock boots in the past. */
+	/* Accept a progress file from the future too: a host without a real-time clock boots in the
+	 * past. */
 	return age_s < FRESH_S ? NULL : "it is more than 24 hours old";
 }
 
@@ -266,10 +268,11 @@ static enum code roll_progress_abandon(struct roll_progress *progress, struct er
 enum {
 	ROLL_PATIENCE_MS = 20000,
 	ANSWER_MS = 1400,
-	/* A document that is polled faster is rebuilt only every five seconds. */
+	/* The interval at which members are asked about other rolls. If a daemon is polled faster,
+	 * it rebuilds its answer only every five seconds. */
 	RIVAL_POLL_MS = 1100,
-	/* A roll that is just beginning gives up sooner than a roll that already works on
-	 * members. */
+	/* How long a roll that is just beginning waits for another roll to end. It gives up sooner
+	 * than a roll that already works on members. */
 	BEGINNER_PATIENCE_MS = ROLL_PATIENCE_MS / 2,
 };
 
@@ -277,12 +280,14 @@ enum monitor_finding { ALONE, UNKNOWN, RIVAL, RIVAL_BEFORE_US };
 
 struct search {
 	const char *absent, *without;
-	/* The creation time in each member's first document, or 0 if none has arrived. */
+	/* The creation time of the first facts document received from each member, or 0 if none has
+	 * arrived. */
 	double first_ms[MEMBERS_MAX];
 	char name[NAME_BYTES]; /* the member that the finding is about */
 };
 
-/* A witness of many clusters never answers: the operator has to leave it out. */
+/* Returns whether the member need not answer the search for other rolls: it is `absent` or listed
+ * in --without. A witness of many clusters never answers, so the operator has to list it. */
 static bool may_be_silent(const struct search *search, const char *name)
 {
 	return strcmp(name, search->absent) == 0 || turns_is_listed(search->without, name);
@@ -366,7 +371,7 @@ static bool roll_is_alone(const struct options *options, const char *absent, boo
 
 enum {
 	ASK_AGAIN_MS = 500,
-	/* All members have to stay healthy for this long. */
+	/* All members have to stay healthy for this long before the roll continues. */
 	SETTLED_MS = 5000,
 	FACTS_MS = 2000,
 	/* The time limit for a host check, which a daemon aborts after a minute. */
@@ -643,7 +648,8 @@ static bool prepare(struct roll *roll, const struct member_turn *turn, const str
 		return true;
 	if (step != ROLL_DRAIN || (turn->is_paused && !is_continued))
 		return false;
-	/* A drain that fails undoes its own pause, but not that of an interrupted roll. */
+	/* Resume the node if it is still paused. A failed drain undoes its own pause, but not the
+	 * pause of an interrupted roll. */
 	if (turn->is_node && (is_drained || turn->is_paused) &&
 	    command_resume.run(one) != EXIT_DONE)
 		return false;
@@ -684,7 +690,8 @@ static enum exit_code take_turn(struct roll *roll, const struct member_turn *tur
 	    !wait_until_well(roll->options, turn->name, turn->is_node) ||
 	    !wait_until_ready(roll->options, turn->name) ||
 	    !copies_await_node(roll->options, turn->name)) {
-		/* The command may have left the host half changed: no role may return to it. */
+		/* Leave the node paused and say so: the command may have left the host half
+		 * changed, so no role may return to it. */
 		if (turn->is_node && strcmp(roll->progress.turn, turn->name) == 0)
 			(void)fprintf(
 			    stderr,
@@ -738,7 +745,8 @@ static enum exit_code check_turns(const struct roll *roll, bool is_after_turn)
 		if (is_first && !is_continued && !are_others_there(roll, turn))
 			return EXIT_REFUSED;
 		is_first = false;
-		/* What the interrupted node can take is known only after its turn. */
+		/* Stop planning at the interrupted node: which roles it can take is known only
+		 * after its turn. */
 		if (is_continued)
 			break;
 		procedure_add_step(&procedure, turn->name);
@@ -757,7 +765,8 @@ static enum exit_code run_roll(const struct options *options)
 	struct roll roll = {.options = options};
 	struct error error;
 
-	/* A dry run needs no lock, but is refused if a real run would be. */
+	/* Take the lock. A dry run needs none, and tries only if the lock is held, so that it is
+	 * refused as a real run would be. */
 	if ((!options->dry_run || roll_lock_is_taken(options->state_dir)) &&
 	    roll_lock_take(options->state_dir, &error) != CODE_OK)
 		return fail(&error);

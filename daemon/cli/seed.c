@@ -111,8 +111,8 @@ static bool lacks_a_report(const cJSON *role)
 	        json_find(copies_of(role), "reason", "no-status") != NULL);
 }
 
-/* A script runs `seed` right after it has started or reloaded the daemons, so nodes get a moment
- * to report their copies. The caller frees *status. */
+/* Fetches the status, waiting a moment until all nodes have reported their copies: a script runs
+ * `seed` right after it has started or reloaded the daemons. The caller frees *status. */
 static enum exit_code await_reports(const struct options *options, const char *role, cJSON **status)
 {
 	const struct instant end = wait_deadline(span_ms(PATIENCE_MS));
@@ -167,7 +167,8 @@ static enum exit_code run_seed(const struct options *options)
 		print_seeded(role, name);
 	else if (result == EXIT_DONE)
 		result = check_target(options, status, node);
-	/* Nothing is announced that the daemon is about to refuse. */
+	/* Describe the seed and ask for confirmation, unless the daemon is going to refuse the seed
+	 * anyway. */
 	if (result == EXIT_DONE && !is_seeded && view_node(role, node) != NULL &&
 	    (accepts_loss || !may_be_seeded(role, node)) && !confirm_seed(role, node))
 		result = EXIT_REFUSED;

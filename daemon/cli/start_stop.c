@@ -33,7 +33,7 @@ static void print_followers(const struct options *options, const char *leader)
 	const cJSON *role;
 	struct error error;
 
-	/* A failure is left to the command itself to report. */
+	/* Fetch the status, and ignore a failure: the `stop` request that follows reports it. */
 	(void)client_query(options->run_dir, span_ms(STATUS_MS), &request, &status, &error);
 	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{

@@ -103,7 +103,7 @@ enum { RETRY_MS = 1000, POLL_MS = 100, ANSWER_MS = 2000 };
 
 static enum exit_code print_json(const cJSON *status, bool watch)
 {
-	/* One document per line, for programs that watch. */
+	/* With --watch, print each document on one line, for programs that read the stream. */
 	char *text = watch ? cJSON_PrintUnformatted(status) : cJSON_Print(status);
 
 	if (text == NULL || printf("%s\n", text) < 0) {

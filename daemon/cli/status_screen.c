@@ -22,7 +22,8 @@
 #define LEAVE "\033[?7h\033[?25h\033[?1049l"
 #define TOP   "\033[H"
 #define REST  "\033[J"
-/* Printed before a line, not after it: a full line leaves the cursor on its last character. */
+/* The escape sequence that erases a line. It is printed before the line's text, not after it: a
+ * full line leaves the cursor on its last character. */
 #define ERASE_LINE "\033[K"
 
 enum { KEY_BYTES = 64 };
@@ -114,7 +115,8 @@ static int count_lines(const char *text)
 	return lines;
 }
 
-/* The lines above the roles are fixed; the roles scroll to show the selected one. */
+/* Copies the overview to `out`. The lines above the roles stay fixed; the roles scroll to show the
+ * selected one. */
 static void copy_overview(struct buffer *out, const struct screen *screen, const char *text,
                           int roles, int rows)
 {

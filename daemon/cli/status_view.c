@@ -27,7 +27,8 @@ enum {
 	REST_BYTES = 256,
 	/* With more members than this, only those that are not up get a line. */
 	MEMBERS_SHOWN = 6,
-	/* Two title lines, a blank one and a heading for members and for roles, and the prompt. */
+	/* The rows that the overview always needs: two title lines, a blank line and a heading for
+	 * both members and roles, and the shell prompt. */
 	FIXED_ROWS = 7,
 	SENTENCE_ROWS_LEAST = 3,
 };
@@ -162,7 +163,8 @@ static void print_sentences(const cJSON *status, const struct paint *paint)
 			const char *text = cJSON_GetStringValue(item);
 
 			room -= paint_lines(paint, text);
-			/* The line that counts the others needs room, too. */
+			/* Stop when the screen is full, and keep one line for the count of the
+			 * sentences left out. */
 			if (room < (left > 1 ? 1 : 0)) {
 				paint_text(paint, "- and %d more: failoverd status --json\n", left);
 				return;

@@ -19,8 +19,8 @@
 enum {
 	POLL_EVERY_MS = 50,
 	STATUS_MS = 1000,
-	/* The longest gap between the end of one role's start or stop and the beginning of the
-	 * next. */
+	/* A wait continues this long after a role was last seen starting or stopping, to bridge the
+	 * gap until the next role begins. */
 	GAP_MS = 1000,
 };
 
@@ -33,7 +33,8 @@ enum exit_code submit_request(const struct options *options, const struct contro
 	if (!options->dry_run)
 		return client_request(options, request);
 	trial.is_dry_run = true;
-	/* client_status waits until a daemon that has just started has heard the other members. */
+	/* Fetch the status only for its side effect: client_status waits until a daemon that has
+	 * just started has heard the other members. */
 	enum exit_code result = client_status(options, &answer);
 
 	cJSON_Delete(answer);

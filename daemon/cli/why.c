@@ -26,8 +26,9 @@ static const struct cli_option since_option = {
 
 /* --- one role */
 
-/* Writes why the leader does not move for the role's sake, or "" if that does not apply. Only the
- * node that runs the family knows of its back-off, so that node's answer is preferred. */
+/* Writes why the role's leader, with all its followers (the family), does not move for this role's
+ * sake, or "" if that does not apply. Only the node that runs the family knows of its back-off, so
+ * that node's answer is preferred. */
 static void ask_why_family_stays(const struct inquiry *inquiry, const cJSON *stay,
                                  char out[WHY_SENTENCE_BYTES])
 {

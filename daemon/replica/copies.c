@@ -203,7 +203,8 @@ bool copies_leave(struct copies *copies)
 		driver_close(copy->next);
 		copy->next = NULL;
 		copy->is_outgoing = true;
-		/* `stop` need not wait for a driver that does not answer. */
+		/* Skip a pending `status` unless it follows a `stop`, so that the shutdown does not
+		 * wait for a driver that does not answer. */
 		copy->needs_status &= copy->unreported.verb == VERB_STOP || copy->verb == VERB_STOP;
 		is_any |= copy->driver != NULL && copy->is_recorded;
 		timer_set(copy->timer, (struct span){0});

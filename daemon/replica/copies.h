@@ -51,8 +51,8 @@ enum code copies_open(struct copies **copies, const struct copies_settings *sett
                       struct error *error);
 /* Frees the copies. Their database servers keep running. */
 void copies_close(struct copies *copies);
-/* Must be called after each step of the member. Any resulting work is done later, from the event
- * loop. */
+/* Lets each copy check for a new order; must be called after each step of the member. Any resulting
+ * work is done later, from the event loop. */
 void copies_update(struct copies *copies);
 /* Handles a request or a reply for a replication secret, and ignores other messages. */
 void copies_receive(struct copies *copies, const struct message *message);

@@ -23,13 +23,14 @@ enum {
 	RETRY_FIRST_MS = 25,
 	REBUILD_RETRY_FIRST_MS = 1000,
 	RETRY_LIMIT_MS = 30000,
-	/* Rebuilds that keep failing load the primary for about 1/N of the time. */
+	/* The pause after a failed rebuild grows to at most N times its duration, so that rebuilds
+	 * that keep failing load the primary for about 1/N of the time. */
 	REBUILD_FRACTION = 50,
 	REBUILD_RETRY_LIMIT_MS = 3600000,
-	/* A verb whose effect lasts this long has worked. */
+	/* A driver verb whose effect lasts this long counts as having worked. */
 	LASTING_MS = 10000,
-	/* `demote` gets at least this long, however short the release is: a killed server may lose
-	 * data. */
+	/* After the lease has ended, `demote` gets at least this long before the server is killed,
+	 * however short the release is: a killed server may lose data. */
 	HURRY_LEAST_MS = 1000,
 	COMMAND_TROUBLE_MS = 5000,
 	SENTENCE_BYTES = DETAIL_BYTES + 3 * NAME_BYTES + 64,
@@ -141,8 +142,8 @@ static enum copy_verb choose(const struct copy *copy, const struct copy_order *o
 		return copy->goal == GOAL_PRIMARY ? VERB_STATUS : VERB_STOP;
 	if (copy->goal == GOAL_PROMOTE)
 		return order->may_promote ? VERB_PROMOTE : order->verb;
-	/* A primary that has exited is restarted by the reconciler or, during maintenance, by the
-	 * operator. */
+	/* Run `status` instead of `start` if this copy is the role's primary or is in maintenance:
+	 * the reconciler or the operator then restarts a server that has exited. */
 	if (order->verb == VERB_START &&
 	    (copy->goal == GOAL_PRIMARY || hooks->is_maintained(hooks->context, copy->role)))
 		return VERB_STATUS;
@@ -453,7 +454,8 @@ static void tell_client(struct copy *copy, enum copy_verb verb)
 	if (copy->goal == GOAL_NONE || (copy->goal == GOAL_DEMOTE && !copy->has_demoted))
 		return;
 	describe(copy, why);
-	/* The data id is 0 until a new worker has received the replica set. */
+	/* Report a primary as broken if its data id differs from the role's. The role's id is 0,
+	 * and is not compared, until a new worker has received the replica set. */
 	const uint32_t data = read_order(copy).data;
 	if (copy->goal == GOAL_PRIMARY && copy->status.state == COPY_PRIMARY && data != 0 &&
 	    copy->status.data != data) {

@@ -57,7 +57,7 @@ struct copy {
 	} unreported;
 	unsigned misses; /* the number of consecutive `status` runs that were inconclusive */
 	struct copy_status status;
-	bool is_recovering;    /* from the driver_result that carried `status` */
+	bool is_recovering;    /* the last status had recovering=yes */
 	bool fails_to_archive; /* the last status had archiving-fails=yes */
 	struct attempt attempts[COPY_VERBS];
 	struct copy_order seen;    /* the member's order at the last call of copy_turn */
@@ -76,9 +76,10 @@ struct copy {
 void copy_turn(void *copy);
 void copy_ended(void *copy, const struct driver_result *result);
 void copy_progressed(void *copy);
-/* Does the work of copies_update for one copy. */
+/* Checks one copy for a new order from the member; any resulting work is done later, from the event
+ * loop. */
 void copy_check(struct copy *copy);
-/* Does the work of copies_receive for one copy. */
+/* Handles a request or a reply for this copy's replication secret. */
 void copy_receive(struct copy *copy, const struct message *message);
 /* Returns whether the order is to connect to a primary although no primary has confirmed the
  * replication secret yet. The copy does not wait for later primaries to confirm: they nearly always

@@ -60,11 +60,12 @@ struct driver {
 	struct slot *slot;
 	struct status_reader reader;
 	struct output_lines lines;    /* splits the resident driver's answer into lines */
-	char kept[OUTPUT_LINE_BYTES]; /* like driver_result.kept, but not redacted */
+	char kept[OUTPUT_LINE_BYTES]; /* the verb's last line about data set aside, not redacted */
 	struct driver_result result;
 };
 
-/* The entries after the first are in the order of the slots. */
+/* The run records of a driver: the copy itself, then one for each process slot, in the order of the
+ * slots. */
 const struct resource_part driver_parts[] = {
     {DRIVER_RECORD, .needs_no_lease = true},
     {DRIVER_SERVER, .needs_no_lease = true, .has_output = true, .end = clean_child},
@@ -177,7 +178,7 @@ static void take_result(struct driver *driver, struct task_end end, const char *
 		problem = error.text;
 	else if (result->reason[0] != '\0' || problem == NULL)
 		return;
-	/* With secret_files, what the driver has printed is not quoted. */
+	/* If the driver's output was withheld because of secret_files, point to the log instead. */
 	const bool is_hidden = end.exited && end.last_line[0] != '\0' && result->reason[0] == '\0';
 	result->reason[0] = '\0';
 	text_append(result->reason, DETAIL_BYTES, "%s%s", problem,
@@ -238,7 +239,8 @@ static bool has_secret(const struct driver *driver, const char *line)
 	return secret[0] != '\0' && strstr(line, secret) != NULL;
 }
 
-/* The work of these verbs grows with the amount of data, so no fixed timeout suits them. */
+/* Returns whether the verb may extend its timeout by reporting progress. The work of these verbs
+ * grows with the amount of data, so no fixed timeout suits them. */
 static bool may_report_progress(enum copy_verb verb)
 {
 	return verb == VERB_CREATE || verb == VERB_PROMOTE || verb == VERB_CHECKPOINT;
@@ -288,7 +290,8 @@ static void add_variables(void *context, struct task_environment *environment)
 		task_environment_add(environment, "FAILOVERD_RESIDENT=yes");
 }
 
-/* The driver keeps a copy, so that a verb's output is redacted with the secret that it got. */
+/* Copies the current replication secret for the next verb, so that the verb's output is redacted
+ * with the secret that it got. */
 static void read_secret(struct driver *driver)
 {
 	memcpy(driver->config.peers.secret, driver->options.secret, DRIVER_SECRET_BYTES);
@@ -398,7 +401,8 @@ static void on_resident_answered(void *context, bool has_failed)
 	finish(driver);
 }
 
-/* Every verb is idempotent, so one that got no answer is simply run again. */
+/* Called when the resident driver is done or gone without an answer. Runs a delegated verb again,
+ * which is safe because every verb is idempotent. */
 static void on_resident_released(void *context)
 {
 	struct driver *driver = context;

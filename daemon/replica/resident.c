@@ -14,9 +14,11 @@
 #include "proto/base/backoff.h"
 
 enum {
-	/* A process that hangs between two verbs delays the next verb by at most this long. */
+	/* The time for a resident driver to acknowledge a request. A process that hangs between two
+	 * verbs delays the next verb by at most this long. */
 	ACKNOWLEDGE_MS = 500,
-	/* Waiting longer for an unwanted status would cost more than a new process does. */
+	/* The time for a resident driver to finish an abandoned request before it is killed.
+	 * Waiting longer would cost more than a new process does. */
 	ABANDON_MS = 20,
 	START_MS = 30000,
 	RESTART_FIRST_MS = 1000,
@@ -107,7 +109,8 @@ static void on_exit_line(struct resident *resident, bool has_failed)
 		resident->events.released(resident->events.context);
 }
 
-/* Lines outside an answer are dropped, because nothing has removed the secret from them. */
+/* Handles one output line of the resident driver. Lines outside an answer are dropped, because
+ * nothing has removed the secret from them. */
 static bool on_line(void *context, const char *line)
 {
 	struct resident *resident = context;

@@ -195,7 +195,7 @@ static void read_replica(struct status_reader *reader, const char *name, const c
 	status->connected |= member_bit(node);
 }
 
-/* Values are not quoted in errors: they may be private. */
+/* Parses one key=value line of a status. Errors do not quote the value, which may be private. */
 static void read_line(struct status_reader *reader, bool is_whole)
 {
 	char *name = reader->line, *value = strchr(name, '=');

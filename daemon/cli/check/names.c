@@ -97,8 +97,7 @@ static void check_record(struct check *check, const char *row, const struct conf
 
 /* --- the SPN */
 
-/* Finds the account that a service resource runs as; a domain account is given as "DOMAIN
- * ame". */
+/* Finds the account that a service resource runs as. A domain account is given as DOMAIN\NAME. */
 static bool find_account(const struct config_resource *resource, char account[KERBEROS_NAME_BYTES])
 {
 	char given[KERBEROS_NAME_BYTES];

@@ -224,7 +224,8 @@ const struct journal_entry *incident_pause(const struct incident *incident)
 	    incident, end, (struct wanted_entry){"process-paused", incident->from, NULL});
 	const struct journal_entry *stood = incident_last(
 	    incident, end, (struct wanted_entry){"clock-stood", incident->from, NULL});
-	/* A pause before the last renewal did no harm, nor did a short one. */
+	/* Count a pause only if it ended in the second half of the time without votes: a pause
+	 * before the last renewal did no harm, nor did a short one. */
 	if (paused != NULL &&
 	    loss->time_ms - paused->time_ms <= journal_number(loss, "silent_ms") / 2)
 		return paused;
@@ -243,9 +244,10 @@ bool incident_votes_were_late(const struct incident *incident)
 enum {
 	/* A program that exits by itself within this time has failed to start. */
 	STARTED_MS = 1000,
-	/* The longest gap between two entries that one event causes. */
+	/* Two journal entries that are at most this far apart may stem from the same event. */
 	SAME_MS = 50,
-	/* The remaining error between two clocks after correction. */
+	/* The most by which two members' journal times may still differ after their clock offset is
+	 * corrected. */
 	SKEW_MS = 1000,
 	/* The longest time from the return of a node that has lost its roles until they have a new
 	 * owner. */
@@ -347,8 +349,8 @@ static void begin_unrecorded(struct incident *incident)
 	                  (struct wanted_entry){"member-leaving", NULL, incident->from});
 	const struct journal_entry *seeking =
 	    incident_last(incident, incident->sign, (struct wanted_entry){"seeking", NULL, NULL});
-	/* An owner that is heard again without a restart has released the role for another
-	 * reason. */
+	/* Ignore the silence if the owner was heard again without a restart: it has then released
+	 * the role for another reason. */
 	if (silence != NULL && entry_is(silence, "member-restarted") && restart == NULL)
 		silence = NULL;
 	const struct journal_entry *stopping =
@@ -371,7 +373,8 @@ static void begin_unrecorded(struct incident *incident)
 static void begin_without_lease(struct incident *incident)
 {
 	const struct journal_entry *loss = incident->loss;
-	/* A host that resumes is heard again, and finds old votes, before it records the loss. */
+	/* If the owner was frozen, search for its silence a little earlier: a host that resumes is
+	 * heard again, and finds old votes, before it records the loss. */
 	const bool was_paused = incident_pause(incident) != NULL;
 	const struct journal_entry *silence =
 	    find_silence(incident, loss->time_ms - (was_paused ? SAME_MS : 0),
@@ -435,8 +438,8 @@ static void find_beginning(struct incident *incident)
 		begin_without_lease(incident);
 	else
 		begin_with_stop(incident);
-	/* The owner's journal is cut and does not show the role up, so this ownership may have been
-	 * one of many failed attempts. */
+	/* Mark the start of the outage as unknown if the owner's journal is truncated and does not
+	 * show the role up: this ownership may have been one of many failed attempts. */
 	if (incident->loss != NULL && entry_is(incident->loss, "released") &&
 	    incident_is_cut(incident, incident->from, incident->first))
 		incident->onset = ONSET_UNKNOWN;
@@ -667,8 +670,8 @@ void outage_each(const struct journal_entry *entries, size_t count, const char *
 		pass.now.end = i + 1;
 		pass.now.is_over = true;
 		take(context, &pass.now);
-		/* The entry that shows a new owner may also show that this owner has lost the
-		 * role. */
+		/* The next outage may begin at once: the entry that shows a new owner may also show
+		 * that this owner has lost the role. */
 		pass.is_down = entry_is_any(&entries[i], losses);
 		pass.now = (struct incident){.entries = entries,
 		                             .count = count,

@@ -15,23 +15,25 @@
 
 /* --- the steps */
 
-/* The cause of an outage lies at most this long before it. */
+/* Entries that may explain an outage are shown if they precede it by at most this long. */
 enum { LEAD_MS = 30 * 1000 };
 
 enum about {
-	ABOUT_ROLE,   /* shown if it is about the role */
-	ABOUT_DETAIL, /* shown if it is about the role and not a step of a failed attempt */
-	/* shown if it is about the role and the named member's own journal lacks it */
+	ABOUT_ROLE, /* show the entry if it is about the role */
+	/* show the entry if it is about the role and not a step of a failed attempt */
+	ABOUT_DETAIL,
+	/* show the entry if it is about the role and the named member's own journal lacks it */
 	ABOUT_UNSEEN,
-	ABOUT_PEER, /* shown if its peer had the role; only once, however many members report it */
-	ABOUT_WRITER, /* shown if its writer had the role */
+	/* show the entry if its peer had the role; only once, however many members report it */
+	ABOUT_PEER,
+	ABOUT_WRITER, /* show the entry if the member that wrote it had the role */
 };
 
 /* The events that `why` shows. `history --all --verbose` shows all others. */
 static const struct rule {
 	const char *event;
 	enum about about;
-	bool may_lead; /* shown even if it precedes the outage */
+	bool may_lead; /* the event is shown even if it precedes the outage */
 } rules[] = {
     {"resource-failed", ABOUT_ROLE, true},
     {"probe-failed", ABOUT_ROLE, true},
@@ -122,7 +124,8 @@ static bool is_repeated(const struct steps *steps, const struct journal_entry *e
 
 static bool is_detail_shown(const struct incident *incident, const struct journal_entry *entry)
 {
-	/* `resource-failed` has the same text, except during a maintenance. */
+	/* Show an interruption by a failure only if no `resource-failed` entry precedes it, as
+	 * during a maintenance. That entry has the same text. */
 	if (entry_is(entry, "interrupted") && strcmp(entry->reason, "failed") == 0)
 		return entry == incident->loss &&
 		       incident_last(
@@ -134,7 +137,8 @@ static bool is_detail_shown(const struct incident *incident, const struct journa
 	       (incident->next != NULL && entry->epoch >= incident->next->epoch);
 }
 
-/* A host that was frozen or reset records how it lost the role after the outage. */
+/* Returns whether an entry written after the outage still belongs to it: a previous owner that was
+ * frozen or reset records only later how it lost the role. */
 static bool is_epilogue(const struct incident *incident, const struct journal_entry *entry)
 {
 	if (strcmp(entry->member, incident->from) != 0 || incident->next == NULL)
@@ -204,7 +208,8 @@ static void find_steps(const struct incident *incident, const struct journal_ent
 /* --- the sentences */
 
 enum {
-	/* A smaller uncertainty in the length of an outage is not mentioned. */
+	/* An uncertainty in the length of an outage is mentioned only if it is at least this
+	 * large. */
 	DOUBT_MS = 10,
 	/* The most pairs of a resource and a node that the summary of the attempts names. */
 	PLACES_MAX = 8,
@@ -318,7 +323,8 @@ static void write_outage(const struct incident *incident, const struct why_query
 	    is_over ? incident->ended : (struct window){query->now_ms, query->now_ms};
 	const int64_t doubt_ms =
 	    (began.latest_ms - began.earliest_ms + ended.latest_ms - ended.earliest_ms + 1) / 2;
-	/* A member that was away learns of the next owner long after its election. */
+	/* Write no length unless the journals show the role up again or it is certainly still down:
+	 * a member that was away learns of the next owner long after the election. */
 	if (is_over ? !incident->is_up
 	            : !is_surely_down(incident, query) || is_up_elsewhere(incident, query))
 		return;

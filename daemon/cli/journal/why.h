@@ -24,7 +24,8 @@ enum { WHY_SENTENCE_BYTES = 704 };
 struct why_query {
 	const char *role;
 	const char *self; /* the member that was asked */
-	/* ms since 1970; the outage in question is the last that began by `at_ms` */
+	/* the time asked about and the current time, in ms since 1970; the outage to explain is the
+	 * last that began by `at_ms` */
 	int64_t at_ms, now_ms;
 	bool is_running;   /* the daemon of `self` has answered, so its journal is up to date */
 	bool is_majority;  /* most members have sent their journals, so no owner is overlooked */
@@ -35,14 +36,14 @@ struct why_query {
 /* The explanation of an outage. A sentence that does not apply is "". */
 struct why {
 	char cause[WHY_SENTENCE_BYTES];
-	int64_t time_ms; /* when the outage began, since 1970 */
+	int64_t time_ms; /* when the outage began, in ms since 1970 */
 	struct steps steps;
 	char outage[WHY_SENTENCE_BYTES];     /* how long the role was down */
 	char attempts[WHY_SENTENCE_BYTES];   /* which starts failed */
 	char more[WHY_SENTENCE_BYTES];       /* whose journal is missing or too short */
 	bool is_whole;                       /* the journals show the role up again */
 	const char *role, *from, *to, *user; /* borrowed; "" if there is none or it is unknown */
-	int64_t ended_ms; /* when the outage ended, since 1970; 0 while the role is still down */
+	int64_t ended_ms; /* when the outage ended, in ms since 1970; 0 while the role is down */
 	bool is_planned;
 	bool is_doubtful; /* the owner is only unreachable, so there may have been no outage */
 };

@@ -136,7 +136,9 @@ static char *write_question(struct addition *addition, const char *member)
 	json_text(question, "address", address_string(&role->address).text, true);
 	json_text(question, "dns_name", role->dns_name, true);
 	json_bool(question, "registers", role->dns_server[0] != '\0');
-	/* After an interruption, an operator may have started the service on another host. */
+	/* Tell the member whether the survey found the service running there, provided that it ran
+	 * anywhere. After an interruption, an operator may have started the service on another
+	 * host. */
 	if (has_run(addition, NULL))
 		json_bool(question, "ran", has_run(addition, member));
 	char *text = cJSON_PrintUnformatted(question);
@@ -235,7 +237,8 @@ static bool find_members(struct addition *addition, const cJSON *status)
 	return is_ready;
 }
 
-/* The service is stopped before the role exists, so the cluster has to be able to start it. */
+/* Checks that the cluster could start the new role: quorum, no maintenance, and a node that is not
+ * drained. The service is stopped before the role exists, so this must be known first. */
 static bool can_start_role(struct addition *addition, const cJSON *status)
 {
 	if (!json_is(json_get(status, "quorum"), "seen"))
@@ -276,7 +279,8 @@ static bool take_node(struct addition *addition, struct role_node *node, const c
 	return true;
 }
 
-/* Asks every member, so that one run reports every problem. */
+/* Surveys every member for the new role. Continues after a problem, so that one run reports them
+ * all. */
 static bool survey_all(struct addition *addition)
 {
 	bool is_fit = true;
@@ -464,7 +468,8 @@ static bool carry_out(struct addition *addition)
 		move_to_first_node(addition);
 		return addition->is_changed = true;
 	}
-	/* The undo starts the service where it ran before, so no node may still run the role. */
+	/* Before undoing the change, have each node confirm that it no longer runs the role,
+	 * because the undo starts the service where it ran before. */
 	if (addition->may_have_switched &&
 	    !tell_nodes(addition, "disown", "it may still run the role", true)) {
 		addition->is_changed = true;

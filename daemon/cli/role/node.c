@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The saved settings are beside the configuration, where only an administrator can write. They
- * never leave the host.
+ * Each member's steps of `config add-role`. A service's saved settings are kept beside the
+ * configuration, where only an administrator can write, and never leave the host.
  */
 #include "daemon/cli/role/node.h"
 

@@ -38,7 +38,8 @@ enum code new_role_read_unit(const char *text, char unit[CONFIG_UNIT_BYTES], str
 
 	(void)snprintf(plain, sizeof plain, "%s", text);
 	plain_make(plain);
-	/* The file has no quotes: it drops blanks at the ends, and a semicolon begins a comment. */
+	/* Refuse a name that the configuration file cannot hold. The file has no quotes: it drops
+	 * blanks at the ends, and a semicolon begins a comment. */
 	if (strncmp(plain, text, sizeof plain - 1) != 0 || strchr(text, ';') != NULL ||
 	    (length > 0 && (text[0] == ' ' || text[length - 1] == ' ')))
 		return error_set(error, CODE_INVALID,
@@ -110,7 +111,8 @@ enum code new_role_choose_nodes(struct new_role *role, const struct setup *setup
 	enum code code = CODE_OK;
 
 	if (list == NULL) {
-		/* add_node passes over witnesses, and over this host the second time. */
+		/* Add this host first, then all members. add_node's errors are ignored: it refuses
+		 * witnesses, and this host the second time. */
 		(void)add_node(role, setup, setup->members[setup->self].name, NULL);
 		for (uint8_t i = 0; i < setup->member_count; i++)
 			(void)add_node(role, setup, setup->members[i].name, NULL);

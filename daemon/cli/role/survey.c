@@ -187,7 +187,7 @@ static void inspect_address(struct survey *survey, const struct address *address
 	}
 	json_text(survey->answer, "interface", network.interface, true);
 	json_number(survey->answer, "prefix", network.prefix);
-	if (address_is_link_local(address)) /* any other address is reached by the routes */
+	if (address_is_link_local(address)) /* routes give the interface for other addresses */
 		memcpy(targets.items[0].interface, network.interface, sizeof network.interface);
 	const enum code code =
 	    is_here ? CODE_OK : platform_ping(&targets, span_ms(PING_MS), &error);

@@ -72,7 +72,7 @@ enum code applied_find(const struct options *options, const struct versions *ver
 		                 "%s is not the configuration in use, and this host has no copy of "
 		                 "that: apply or undo the edit",
 		                 versions->file);
-	/* Earlier versions made the copy unreadable to the daemon's user. */
+	/* Make the applied copy readable for the daemon's user; earlier versions did not. */
 	(void)platform_secret_share(*path, error);
 	if (platform_lesser_writer(options->run_dir, &user, error) == CODE_OK &&
 	    platform_may_use(&user, *path, USE_READ, error) != CODE_OK)
@@ -87,8 +87,8 @@ static enum exit_code run_config_keep(const struct options *options)
 	const uint64_t in_use = applied_digest(options->state_dir);
 	struct error error;
 
-	/* The daemon may have started from the applied copy instead of the file; then the copy
-	 * stays. */
+	/* Leave the applied copy unchanged if the daemon does not use the file: it may have started
+	 * from that copy. */
 	if (in_use != 0 && in_use != version_read_meaning(options->config))
 		return EXIT_DONE;
 	if (versions_keep(options->config, &error) != CODE_OK)

@@ -48,7 +48,7 @@ static bool has_line(const cJSON *head, const char *text)
 	return false;
 }
 
-/* The lines that one section has and the other lacks. */
+/* Appends to `to` each line that `section` has and `other` lacks, prefixed with `sign`. */
 static void add_lines(cJSON *to, char sign, const cJSON *section, const cJSON *other)
 {
 	if (section == NULL)

@@ -47,7 +47,8 @@ static struct config *load_file(const char *path, bool is_of_daemon)
 	return config;
 }
 
-/* The daemon's own copy lacks the fence agents, so the applied copy is better if it is current. */
+/* Loads the configuration in use. Prefers the applied copy if it is current, because the daemon's
+ * own copy, running.ini, lacks the fence agents. */
 struct config *config_in_use(const struct options *options, bool runs)
 {
 	struct versions versions;
@@ -112,7 +113,8 @@ static void observe_role(const struct edit *edit, const cJSON *seen, struct edit
 	role->holder = id_in(json_get(seen, "vote"), "holder");
 	role->is_promised = json_double(json_get(seen, "vote"), "promised_ms") > 0;
 	role->is_stopped = json_equals(seen, "wanted", "stopped");
-	/* For its owner, a role is also up while one of its resources is stopped by hand. */
+	/* Count the role as up if its owner says so, which it does even while one of the role's
+	 * resources is stopped by hand. */
 	role->is_up = !role->is_stopped &&
 	              (json_equals(seen, "phase", "up") || json_equals(owner, "phase", "up"));
 	role->is_seeded = json_is(json_get(seen, "replication"), "seeded");

@@ -28,8 +28,8 @@ enum exit_code host_open_for_daemon(struct host **host, const struct options *op
 /* Loads options->config for the member `self`. The caller frees the result, which is NULL if the
  * file is not usable. */
 struct config *config_for_daemon(const struct options *options, uint8_t self);
-/* Adapts a result of config_of_text to the member `self`, as the daemon would load it. Returns the
- * configuration, or frees it and returns NULL. Accepts NULL. */
+/* Adapts a loaded configuration to the member `self`, as the daemon would load it. Returns the
+ * configuration, or frees it and returns NULL on failure. Accepts NULL. */
 struct config *config_as_member(struct config *config, const struct options *options, uint8_t self);
 
 /* Judges the edit from config_in_use to `after`. `status` comes from this host's daemon, and is

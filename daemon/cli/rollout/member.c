@@ -70,15 +70,16 @@ static enum exit_code fail(const struct error *error)
 	return EXIT_REFUSED;
 }
 
-/* Waits for the lock for only half of --timeout: the pushing host aborts a step after --timeout,
- * and must learn before then who holds the lock. */
+/* Locks the configuration files. Waits for only half of --timeout: the pushing host aborts a step
+ * after --timeout, and must learn before then who holds the lock. */
 static enum code lock_files(const struct options *options, struct versions *versions,
                             struct error *error)
 {
 	return versions_open(versions, options->config, span_divided(options->timeout, 2), error);
 }
 
-/* Locks the files. The step must finish even if the reader of its output goes away. */
+/* Begins a step: allocates *version, locks the configuration files, and makes sure that the step
+ * finishes even if the reader of its output goes away. */
 static enum code begin(const struct options *options, struct versions *versions,
                        struct version **version, struct error *error)
 {
@@ -336,7 +337,8 @@ static enum code find_staged(const struct versions *versions, const char *digest
 	                 versions->staged);
 }
 
-/* Switches the files once the daemon may follow, and switches back if the daemon still refuses. */
+/* Installs the new configuration file and reloads the daemon, unless another member has to switch
+ * first. Restores the old file if the daemon refuses the new one. */
 static enum exit_code take_over(const struct options *options, const struct versions *versions,
                                 bool is_in_use, const char **answer)
 {
@@ -349,7 +351,8 @@ static enum exit_code take_over(const struct options *options, const struct vers
 
 	if (result == EXIT_DONE)
 		code = reload_plan_make(&plan, options, &host->config, EDIT_TOO_EARLY, &error);
-	/* The next start needs the old copy to keep a renamed role stopped. */
+	/* If no daemon runs, leave the applied copy of the old configuration in place when the next
+	 * start needs it to keep a renamed role stopped. */
 	const bool needs_old_copy = code == CODE_NOT_FOUND &&
 	                            judge_edit(options, &host->config, NULL, 0, NULL).stopped != 0;
 	host_close(host);
@@ -365,8 +368,8 @@ static enum exit_code take_over(const struct options *options, const struct vers
 	else if (result == EXIT_DONE) {
 		if (code == CODE_OK && (!plan.is_current || reload_was_refused(options)))
 			result = reload_run(options, EDIT_UNSAFE | EDIT_TOO_EARLY);
-		/* EXIT_NOT_RUNNING means that the daemon has accepted the file but does not answer
-		 * yet. */
+		/* Keep the new file after EXIT_NOT_RUNNING too, which means that the daemon has
+		 * accepted the file but does not answer yet. */
 		const bool is_kept = result == EXIT_DONE || result == EXIT_NOT_RUNNING;
 		if (is_kept && !needs_old_copy)
 			applied_keep(versions->file);

@@ -87,7 +87,9 @@ static void preview(struct plan *plan, const char *run_dir)
 			stopped |= UINT64_C(1) << setup_role_of(&plan->after->setup, id);
 		if (!is_here(plan, role))
 			continue;
-		/* A role that leaves may share resources with a role that stays. */
+		/* If the new file no longer has this role on this node, add the role to the
+		 * previewed configuration as one to be stopped: it may share resources with a role
+		 * that stays. */
 		retire_preview(config, run_dir, id);
 		const uint8_t index = setup_role_of(&config->setup, id);
 
@@ -307,7 +309,7 @@ static void add_setting(struct plan *plan, const cJSON *head, const char *line)
 	const bool is_new = line[0] == '+';
 
 	if (is_new && other != NULL)
-		return; /* was printed with the old value */
+		return; /* the change was printed with the line of the old value */
 	if (plan->is_rekeyed && other != NULL && !is_digest_key(line) &&
 	    look_alike(value_of(line), value_of(other)))
 		return;
@@ -346,7 +348,8 @@ static void add_settings(struct plan *plan, const cJSON *before)
 		const bool is_new = !has_section(before, text), is_gone = !has_section(after, text);
 		head = line;
 		is_whole = is_new || is_gone;
-		/* Roles have been printed already. */
+		/* Report an added or removed section, unless it is a role: roles have been reported
+		 * already. */
 		if (is_whole && strncmp(text, "[role ", strlen("[role ")) != 0) {
 			buffer_add(plan->lines, "%s %s\n", text, is_new ? "added" : "removed");
 			plan->is_any = true;
@@ -392,7 +395,8 @@ static enum exit_code ask_self(const struct options *options, const char *docume
 	const enum code code = gather_quietly(options->run_dir, &question, found, &error);
 
 	*answer = json_get(json_named(json_get(*found, "members"), self), "document");
-	/* During an upgrade the daemon may not know the request; it is replaced anyway. */
+	/* Report a failed query only in a dry run. During an upgrade the daemon may not know the
+	 * request, and is replaced anyway. */
 	if (code != CODE_OK && options->dry_run)
 		return client_failed("reload", &error);
 	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;

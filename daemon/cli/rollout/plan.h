@@ -23,9 +23,10 @@ struct reload_plan {
 };
 
 /* Plans the reload from the running daemon to `after`, whose setup.self is set if the key did not
- * determine it. `objections` is as for edit_judge. Returns CODE_NOT_FOUND, with only the verdict
- * set, if no daemon runs; other errors are CODE_TIMEOUT and CODE_DENIED. Blocks for at most
- * options->timeout. Call reload_plan_clear afterwards, even on failure. */
+ * determine it. `objections` has the EDIT_ bits of the objections to test for. Returns
+ * CODE_NOT_FOUND, with only the verdict set, if no daemon runs; other errors are CODE_TIMEOUT and
+ * CODE_DENIED. Blocks for at most options->timeout. Call reload_plan_clear afterwards, even on
+ * failure. */
 enum code reload_plan_make(struct reload_plan *plan, const struct options *options,
                            struct config *after, unsigned objections, struct error *error);
 void reload_plan_clear(struct reload_plan *plan);

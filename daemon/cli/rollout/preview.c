@@ -8,7 +8,7 @@
 #include "daemon/resource/engine/cleanup.h"
 #include "daemon/resource/engine/history.h"
 
-/* The preview covers the longest delay of a restart in place. */
+/* How far ahead the preview simulates. This covers the longest delay of a restart in place. */
 enum { HORIZON_MS = 10000 };
 
 struct preview {

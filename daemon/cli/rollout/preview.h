@@ -14,7 +14,8 @@ enum preview_change {
 };
 
 struct preview_listener {
-	/* `role` is ROLES_MAX for the node's own view of the resources that run everywhere. */
+	/* Called for each resource with what the reload does to it. `role` is ROLES_MAX for the
+	 * node's own view of the resources that run everywhere. */
 	void (*each)(void *context, uint8_t role, const char *resource, enum preview_change what);
 	void *context;
 };

@@ -71,7 +71,8 @@ static bool has_member(const struct setup *setup, const char *name)
 	return false;
 }
 
-/* Members that the file does not have any more keep what they have. */
+/* Prints a notice for each member that the new file no longer lists. Such a member is skipped, and
+ * keeps its old file. */
 static void print_dropped(const struct setup *setup, const cJSON *status)
 {
 	const cJSON *member;
@@ -134,11 +135,13 @@ static void print_command(const struct push *push, const char *action, const cha
 	const char *from = option_text(push->context.options, &from_option);
 	const bool is_forward = strcmp(action, "push") == 0 && !push->context.is_back;
 
-	/* This host's file is still the previous version, so a push is what goes back. */
+	/* If this host has not switched to the --from file, advise `push` to go back: this host's
+	 * file is still the previous version. */
 	if (from != NULL &&
 	    version_read_meaning(from) != version_read_meaning(push->context.options->config))
 		action = "push";
-	/* Without a command, a rollback concerns only this host. */
+	/* Without a transport command, a rollback concerns only this host, so advise a rollback
+	 * followed by a push. */
 	if (transport->count == 0 && strcmp(action, "rollback") == 0) {
 		(void)fputs("    failoverd config rollback\n", out);
 		action = "push";
@@ -176,7 +179,8 @@ static void print_states(const struct push *push)
 	};
 
 	const char *without = push->context.options->without;
-	/* A rollback exchanges the two files of this host when its turn comes. */
+	/* Choose the subcommands that continue and that go back. After a partial rollback they
+	 * depend on whether this host has had its turn, which exchanges its two files. */
 	const char *on = push->action, *back = "rollback";
 
 	if (strcmp(push->action, "rollback") == 0 && !has_switched_here(push))
@@ -210,7 +214,8 @@ static void discard_all(struct push *push)
 		target_discard(&push->context, &push->targets[i]);
 }
 
-/* Asks every member, so that one run reports every refusal. */
+/* Has every member check and stage the file. Continues after a refusal, so that one run reports
+ * them all. */
 static enum exit_code stage_all(struct push *push)
 {
 	bool is_accepted = true;
@@ -292,7 +297,8 @@ static bool stage_again(struct push *push)
 	for (unsigned i = 0; i < push->count; i++) {
 		struct target *target = &push->targets[i];
 
-		/* A member that has not switched to an edit may have another edit by now. */
+		/* Do not roll back a member that never switched to the edit: it may have another
+		 * edit by now. */
 		if (push->edit != NULL && target->state == TARGET_UNCHANGED)
 			target->state = TARGET_LEFT_OUT;
 		if (target->state == TARGET_LEFT_OUT)
@@ -331,7 +337,8 @@ static void go_back(struct push *push, const struct version *before,
 		(void)fputs("failoverd: config: not all members have gone back: `failoverd check "
 		            "--all` shows which differ.",
 		            stderr);
-		/* The command that has made the edit gives its own advice. */
+		/* Print advice only for a plain push: a command that has made the edit gives its
+		 * own. */
 		(void)fputs(push->edit != NULL ? "\n" : " When the cause is fixed:\n\n", stderr);
 		if (push->edit == NULL)
 			print_command(push, has_switched_here(push) ? "push" : "rollback",

@@ -36,8 +36,8 @@ bool reach_is_possible(const struct transport *transport);
 enum exit_code reach_open(struct reach *reach, const struct options *options,
                           const struct config *config);
 
-/* Runs `words`, which begin with "failoverd" and end with NULL, on the member. Blocks and returns
- * as transport_run does. */
+/* Runs `words`, which begin with "failoverd" and end with NULL, on the member, and waits. Returns
+ * the exit code, 128 + N after signal N, or -1 if the command could not start or timed out. */
 int reach_run(struct reach *reach, const char *member, const char *const *words,
               const struct transport_pipes *pipes, struct span limit);
 

@@ -99,7 +99,7 @@ static enum exit_code replace(const struct options *options, struct accepted acc
 {
 	struct error error;
 	cJSON *answer = NULL;
-	const int64_t guard = client_lock_holder(options->run_dir); /* unchanged by a reload */
+	const int64_t guard = client_lock_holder(options->run_dir); /* survives the reload */
 	const double before = ask_worker(options, &error).pid;
 
 	if (before == 0)
@@ -170,7 +170,8 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 
 	if (!has_answered && options->dry_run)
 		result = client_failed("reload", &error);
-	/* If a role has to stop under the configuration in use, the reload is not the cause. */
+	/* Ignore an outage objection if the configuration is already in use: the reload is then not
+	 * what stops the role. */
 	const bool objects = has_answered && plan.verdict.objection != EDIT_ACCEPTED &&
 	                     !(plan.is_current && plan.verdict.objection == EDIT_OUTAGE);
 
@@ -210,7 +211,8 @@ static enum exit_code open_and_replace(const struct options *options, unsigned o
 	     applied_find(options, &versions, &source.config, &error) != CODE_OK))
 		return error.code == CODE_INVALID ? command_fail(options, "%s", error.text)
 		                                  : client_failed("reload", &error);
-	/* This program is the future daemon, so it must be able to read the file. */
+	/* Load the configuration here first: this program becomes the next daemon, so it must be
+	 * able to read the file. */
 	enum exit_code result = host_open_for_daemon(&host, &source);
 
 	if (result == EXIT_DONE)
@@ -243,7 +245,8 @@ const struct subcommand command_reload = {
 	       "exit code 0 means that it would be accepted. SIGHUP to the daemon reloads, too.",
 };
 
-/* A signal returns no exit code, so this command reports a refused reload to the daemon. */
+/* Reloads after a SIGHUP, and reports a refusal to the daemon, since the sender of a signal sees no
+ * exit code. */
 static enum exit_code run_reload_for_signal(const struct options *options)
 {
 	const enum exit_code result = run_reload(options);

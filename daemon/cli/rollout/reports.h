@@ -9,7 +9,8 @@
 
 #include "proto/base/clock.h"
 
-/* A first status or probe that is due later than this is not waited for. */
+/* After a configuration change, a resource's first status check or probe is waited for at most this
+ * long. */
 enum { MONITOR_MS = 65000 };
 
 const cJSON *report_role(const cJSON *status, const char *name);

@@ -111,8 +111,8 @@ bool reload_schedule_stops(const struct reload_schedule *made, uint8_t r)
 
 	if (owner == NULL || (s->wanted & role_bit(r)) == 0)
 		return false;
-	/* A follower stops while its leader is away, even if the leader then comes to the same
-	 * node. */
+	/* The role stops if it gets no node, another node, or has a constraint: a follower stops
+	 * while its leader is away, even if the leader then comes to the same node. */
 	return s->nodes[r] == NO_MEMBER || s->constraints[r].kind != CONSTRAINT_NONE ||
 	       strcmp(s->setup->members[s->nodes[r]].name, owner) != 0;
 }
@@ -151,7 +151,8 @@ void reload_schedule_explain(const struct reload_schedule *made, uint8_t r, stru
 		buffer_add(out,
 		           "it has replicated data, and is down until `failoverd seed %s NODE`",
 		           setup->roles[r].name);
-		/* The voters keep the in-sync set of a role that has left the file. */
+		/* A role that is new in the file may need no seed: the voters keep the in-sync set
+		 * of an earlier role with the same name. */
 		if (!json_is(role_seen(made, r), "configured"))
 			buffer_add(out, ", unless it was seeded under this name before");
 		return;

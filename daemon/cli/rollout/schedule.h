@@ -16,7 +16,8 @@ struct reload_schedule {
 	const cJSON *status; /* borrowed */
 };
 
-/* `after` and `status` are borrowed by the result. Does not block, and cannot fail. */
+/* Computes on which node each role will run under the setup `after`. The result borrows `after` and
+ * `status`. Does not block, and cannot fail. */
 void reload_schedule_make(struct reload_schedule *out, const struct setup *after,
                           const cJSON *status);
 

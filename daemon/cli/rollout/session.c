@@ -83,7 +83,8 @@ static bool has_key(const struct peer *peer, const struct public_key *key)
 	return false;
 }
 
-/* Only the token is proof. Name and key reveal a command that was typed on the wrong host. */
+/* Checks that each guest has the name and key of an expected member, and connects only once. This
+ * only detects a command typed on the wrong host; the token is what authenticates a guest. */
 static enum code fits(void *context, const struct inviter_guests *guests, struct error *error)
 {
 	for (size_t i = 0; i < guests->count; i++) {
@@ -268,7 +269,7 @@ static bool exchange(struct push_session *session, struct peer *peer, cJSON *ste
 	session->asked = NULL;
 	if (session->result != NULL)
 		return true;
-	/* A late result would be taken for that of the next step. */
+	/* Disconnect the member, or its late result would be taken for that of the next step. */
 	inviter_dismiss(session->inviter, peer->name);
 	peer->is_connected = false;
 	(void)fprintf(stderr, "%s: %s\n", peer->name,
@@ -296,7 +297,8 @@ static bool await_peers(struct push_session *session, const struct options *opti
 		                   "try again, and keep the new tokens secret");
 		return false;
 	}
-	/* A member answers only when a person has confirmed the words there, too. */
+	/* Send each member an empty step and wait: a member answers only when a person has
+	 * confirmed the verification words there, too. */
 	for (uint8_t i = 0; i < session->count; i++)
 		if (!exchange(session, &session->peers[i], cJSON_CreateObject(), PERSON_MS))
 			return false;
@@ -324,7 +326,7 @@ static bool listen_and_wait(struct push_session *session, const struct options *
 		                       : "");
 		return false;
 	}
-	(void)platform_outlive_readers(true); /* members may hang up */
+	(void)platform_outlive_readers(true); /* survive a member's hang-up */
 	call_peers(session, is_by_hand);
 	return await_peers(session, options);
 }

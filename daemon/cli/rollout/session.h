@@ -29,8 +29,8 @@ struct push_session;
 bool push_session_open(struct push_session **session, const struct options *options,
                        const struct config *config, const cJSON *status, bool is_by_hand);
 
-/* Makes the member run `failoverd WORDS`; `words` is NULL-terminated. Blocks and returns as
- * transport_run does. */
+/* Makes the member run `failoverd WORDS`, and waits; `words` is NULL-terminated. Returns the exit
+ * code, 128 + N after signal N, or -1 if the step could not start or timed out. */
 int push_session_run(struct push_session *session, const char *member, const char *const *words,
                      const struct transport_pipes *pipes, struct span limit);
 

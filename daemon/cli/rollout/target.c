@@ -127,7 +127,8 @@ bool target_stage(const struct target_context *context, struct target *target)
 		target->state = TARGET_STAGED;
 		if (!context->is_quiet) {
 			(void)printf("%s: accepts it\n", target->name);
-			/* The settings are the same on all members, so print them once. */
+			/* Print the member's changes. Lines about settings, which start with "[",
+			 * are the same on all members, and are printed only for this host. */
 			transport_print(stdout, target->name, rest == NULL ? "" : rest + 1,
 			                target->is_self && context->new_service == NULL ? '\0'
 			                                                                : '[');
@@ -146,7 +147,8 @@ void target_discard(const struct target_context *context, struct target *target)
 
 	if (target->state != TARGET_STAGED)
 		return;
-	/* What cannot be removed now is replaced by the next file that is sent there. */
+	/* Ask the member to remove its staged file, and ignore a failure: the next file that is
+	 * sent there replaces it. */
 	ask(context, target, "discard", context->replaces != NULL ? context->version->digest : NULL,
 	    1, &talk);
 	target->state = TARGET_UNCHANGED;
@@ -203,8 +205,8 @@ static enum target_answer read_answer(const struct target_context *context, stru
 		plain_make(target->why);
 		return TARGET_WAITS;
 	} else {
-		/* A refusal is explicit; otherwise the connection broke, and the switch may still
-		 * be running. */
+		/* The member still has only staged the file if it refused explicitly. Otherwise its
+		 * state is unknown: the connection broke, and the switch may still be running. */
 		target->state = talk->code == EXIT_REFUSED || talk->code == EXIT_CONFIG
 		                    ? TARGET_STAGED
 		                    : TARGET_UNKNOWN;
@@ -218,8 +220,9 @@ enum target_answer target_switch(const struct target_context *context, struct ta
 {
 	struct talk talk;
 
-	/* The member queries its daemon and waits for the new daemon, up to --timeout for each.
-	 * Interrupting the member would leave its state unknown. */
+	/* Allow the switch three times --timeout. The member queries its daemon and waits for the
+	 * new daemon, up to --timeout for each, and interrupting it would leave its state
+	 * unknown. */
 	ask(context, target, "switch", context->version->digest, 3, &talk);
 	enum target_answer answer = read_answer(context, target, &talk);
 	if (answer == TARGET_DONE && target->state == TARGET_SWITCHED && target->is_known &&

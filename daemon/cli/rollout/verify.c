@@ -26,18 +26,21 @@
 #include "proto/wire/heartbeat.h"
 
 enum {
-	/* A daemon that is polled faster than this serves a cached document; see remote.c. */
+	/* The interval at which the members' status is polled. A daemon that is polled faster
+	 * serves a cached document; see remote.c. */
 	POLL_MS = 600,
 	ANSWER_MS = 5000,
-	/* The time a role must stay up: a process with a wrong argument exits after a moment. */
+	/* How long a changed role must stay up to count as working: a process with a wrong argument
+	 * exits after a moment. */
 	SETTLE_MS = 5000,
-	/* Clears per node in a rollback: a start that the reload interrupts may fail once more. */
+	/* How often a rollback clears a role's failures on one node: a start that the reload
+	 * interrupts may fail once more. */
 	CLEARS_MAX = 2,
 };
 
 struct node {
 	char name[NAME_BYTES];
-	double failures; /* the known failure count; any more are new */
+	double failures; /* the role's known failure count on this node; any more are new */
 	unsigned clears;
 	double incarnation; /* the daemon's incarnation before the change */
 	bool keeps_copy;    /* the new version lists the node for the role */
@@ -56,7 +59,7 @@ struct watched {
 	bool restarts_copies; /* the new version restarts the role's data copies */
 	/* the role changes, and has critical resources on all nodes */
 	bool changes_instances;
-	/* the longest takeover, and the longest stop to start */
+	/* the role's longest takeover, and its longest takeover, stop and start together */
 	struct span takeover, limit;
 	unsigned node_count;
 	struct node nodes[MEMBERS_MAX];
@@ -214,7 +217,8 @@ static bool has_restarted(const struct verification *verification, struct watche
 
 	if (!json_equals(status, "self", owner) || status == NULL)
 		return false;
-	/* A new daemon counts restarts from 0. */
+	/* Reset the restart count when the owner or its daemon has changed, since a new daemon
+	 * counts from 0. */
 	if (strcmp(owner, role->owner) != 0 ||
 	    json_double(status, "incarnation") != role->incarnation) {
 		role->incarnation = json_double(status, "incarnation");
@@ -236,7 +240,8 @@ static bool has_restarted(const struct verification *verification, struct watche
 	return true;
 }
 
-/* Like report_instance, but searches every standby on which the new file may be the cause. */
+/* Returns a critical resource of the role that runs everywhere and is in `state` on a standby, or
+ * NULL. Searches only the standbys on which the new file may be the cause. */
 static const cJSON *find_on_standby(const struct verification *verification, struct watched *role,
                                     const char *state)
 {
@@ -259,7 +264,8 @@ static const cJSON *find_on_standby(const struct verification *verification, str
 	return NULL;
 }
 
-/* Detects restarts in place, too quick to see as a state, by a counter that starts at 0. */
+/* Returns whether a standby's new daemon has restarted one of the role's resources in place, and
+ * reports that. Such a restart is too quick to show as a state, so the restart counter is read. */
 static bool has_restarted_on_standby(const struct verification *verification, struct watched *role)
 {
 	if (!role->changes_instances || verification->is_restoring)
@@ -314,7 +320,8 @@ static bool is_wanted(const struct verification *verification, const struct watc
 	                    "stopped");
 }
 
-/* Resources that a maintenance leaves down are awaited only if the new file may be the cause. */
+/* Returns whether a critical resource of the role has yet to come up. A resource that a maintenance
+ * leaves down counts only if the new file may be the cause. */
 static bool awaits_resource(const struct watched *role, const cJSON *seen)
 {
 	const cJSON *resource;
@@ -333,7 +340,8 @@ static enum outcome judge(const struct verification *verification, struct watche
                           struct instant now)
 {
 	if (role->is_expected && !verification->is_restoring && !is_wanted(verification, role)) {
-		/* The role is stopped only because an earlier role with the same name was. */
+		/* Start the new role: it is marked as stopped only because an earlier role with the
+		 * same name was. */
 		(void)client_command(verification->options, "start", role->name, NULL);
 		return OUTCOME_PENDING;
 	}
@@ -361,7 +369,8 @@ static enum outcome judge(const struct verification *verification, struct watche
 	                                                                : OUTCOME_PENDING;
 }
 
-/* Takes the longest limits of any member and version: agents and units have their own timeouts. */
+/* Raises each role's time limits to the longest that any member reports under either version, since
+ * agents and units have their own timeouts. */
 static void read_limits(struct verification *verification)
 {
 	cJSON *found = ask_all(verification, "facts");
@@ -430,7 +439,8 @@ static void print_rest(const struct verification *verification)
 	}
 }
 
-/* Rereads the limits: a unit's timeouts are known only once it starts, and it may extend them. */
+/* Returns whether the wait for the roles has timed out. Rereads the limits first: a unit's timeouts
+ * are known only once it starts, and it may extend them. */
 static bool is_overdue(struct verification *verification, struct instant began)
 {
 	if (!instant_reached(platform_now(), instant_plus(began, total_limit(verification))))
@@ -460,7 +470,8 @@ static const cJSON *find_disconnected(const struct verification *verification,
 	return NULL;
 }
 
-/* Replicas can be expected to reach their primary only when all members use the same file. */
+/* Waits until the replicas that were connected before reach their primary again. That can be
+ * expected only once all members use the same file. */
 static bool wait_for_replicas(struct verification *verification)
 {
 	const struct instant end = wait_deadline(verification->options->timeout);
@@ -552,7 +563,8 @@ void verification_note_ahead(struct verification *verification, const char *memb
 	}
 }
 
-/* The replica need not follow the primary yet, which may still have another port or password. */
+/* Judges whether the member's data copy runs again after its switch. The replica need not follow
+ * the primary yet, which may still have another port or password. */
 static enum outcome judge_replica(const struct verification *verification,
                                   const struct watched *role, const char *member, bool is_late)
 {
@@ -571,7 +583,8 @@ static enum outcome judge_replica(const struct verification *verification,
 	return OUTCOME_FAILED;
 }
 
-/* A resource that runs everywhere and takes too long to start is left to verification_wait. */
+/* Judges the role's resources that run everywhere, after one member has switched. A resource that
+ * takes too long to start passes here, and is left to verification_wait. */
 static enum outcome judge_instances(const struct verification *verification, struct watched *role,
                                     const char *member, bool is_late)
 {
@@ -674,7 +687,8 @@ static void excuse(struct watched *role, const cJSON *status, const struct loade
 	}
 }
 
-/* `is` indexes the role in the new version. A node that leaves the role only stops its copy. */
+/* Notes whether the new version restarts the role's data copies, and which nodes keep theirs. `is`
+ * is the role's index in the new version. A node that leaves the role only stops its copy. */
 static void find_restarts(struct watched *role, const struct loaded *loaded, uint8_t is)
 {
 	const struct setup *setup = &loaded->after.setup;
@@ -693,7 +707,8 @@ static void find_restarts(struct watched *role, const struct loaded *loaded, uin
 	}
 }
 
-/* A role that gets a resource which was up has to be up afterwards, whatever its name. */
+/* Starts watching a role that receives a resource which was up. That role has to be up afterwards,
+ * whatever its name. */
 static struct watched *watch_successor(struct verification *verification, const char *name)
 {
 	struct watched *role = verification->roles, *end = role + verification->count;

@@ -61,7 +61,8 @@ static bool is_peer(const cJSON *member)
 	return !is_in_state(member, "self") && !view_is_passive(member);
 }
 
-/* A member without state gives no vote before it has heard enough of the others. */
+/* Returns whether this member has a quorum and may vote. A member without state gives no vote
+ * before it has heard enough of the others. */
 static bool has_quorum(const cJSON *status)
 {
 	return json_is(json_get(status, "quorum"), "seen") && !json_is(status, "relearning");

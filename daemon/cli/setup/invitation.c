@@ -140,7 +140,8 @@ static enum code fits(void *context, const struct inviter_guests *guests, struct
 	return code;
 }
 
-/* The guest has chosen its kind and its addresses, so the operator sees them before confirming. */
+/* Prints a guest that has joined, with its kind and addresses. The guest has chosen these, so the
+ * operator must see them before confirming. */
 static void joined(void *context, const struct join_guest *guest, const struct address *from,
                    const char *words)
 {
@@ -181,7 +182,8 @@ static enum code write_file(const struct invitation *invitation,
 	return code;
 }
 
-/* The prompt blocks the loop, so the guests cannot change while the operator confirms them. */
+/* Asks the operator to confirm the guests, then writes the configuration and returns its text, or
+ * NULL. The prompt blocks the loop, so the guests cannot change meanwhile. */
 static const char *complete(void *context, const struct inviter_guests *guests, size_t *length)
 {
 	struct waiting *waiting = context;
@@ -261,7 +263,7 @@ static enum exit_code wait_for_guests(struct waiting *waiting)
 		(void)uv_run(&waiting->loop, UV_RUN_DEFAULT);
 		return EXIT_REFUSED;
 	}
-	(void)platform_outlive_readers(true); /* guests may hang up */
+	(void)platform_outlive_readers(true); /* survive a guest's hang-up */
 	print_commands(invitation, waiting->inviter);
 	(void)uv_run(&waiting->loop, UV_RUN_DEFAULT);
 	if (waiting->end == INVITER_EXPIRED)
@@ -303,7 +305,8 @@ enum exit_code invitation_run(const struct invitation *invitation)
 	struct error error;
 	const struct inviter_guests none = {0};
 	enum exit_code result = EXIT_REFUSED;
-	/* Report mistakes on this host before the user turns to the others. */
+	/* Validate the configuration without guests first, so that mistakes on this host are
+	 * reported before the user turns to the other hosts. */
 	if (fits(&waiting, &none, &error) != CODE_OK)
 		(void)fprintf(stderr, "failoverd: %s: %s\n", invitation->command, error.text);
 	else if (invitation->count == 0)

@@ -155,7 +155,9 @@ static void print_next(const struct rotation *rotation, const char *what)
 		             config_push_example());
 }
 
-/* A push may leave members out, so the daemons are asked in any case. */
+/* Pushes the configuration if a transport command was given, and checks that every daemon lists
+ * `key` (if `is_wanted`) or no longer does. The check follows a push too, since a push may leave
+ * members out. */
 static enum exit_code ensure_known(const struct rotation *rotation, const char *key, bool is_wanted)
 {
 	const struct options *options = rotation->options;
@@ -194,8 +196,8 @@ static enum code put(const char *from, const char *to, const char *kept, struct 
 	return code == CODE_OK ? file_rename(from, to, error) : code;
 }
 
-/* This daemon must sign with the new key before any member forgets the old one, so always reload
- * first. */
+/* Finishes step 2: reloads this daemon, and then removes the old key from the configuration. The
+ * daemon must sign with the new key before any member forgets the old one. */
 static enum exit_code settle(const struct rotation *rotation, const char *old)
 {
 	struct error error;

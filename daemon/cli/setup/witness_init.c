@@ -248,7 +248,8 @@ static enum exit_code prepare(const struct options *options, struct plan *plan)
 	if (result != EXIT_DONE || leave_to_service(&member->store, &result))
 		return result;
 	memcpy(configured, member->store.id, sizeof configured);
-	/* The store is used first, because that makes an automounter mount it. */
+	/* Access the store before checking its mount, because the access makes an automounter mount
+	 * it. */
 	const enum code code = trial_identify(config, 0, &is_new, &error);
 	result = check_mount(member);
 	if (code != CODE_OK)

@@ -96,15 +96,18 @@ static void do_recheck(struct runner *runner, const struct reconcile_action *act
 	struct resource *resource = runner->resources[action->instance];
 	const enum instance_state state = instance_at(runner, action->instance)->now.state;
 	if (state != INSTANCE_UP && state != INSTANCE_STARTING)
-		return; /* The same step has already begun to stop the resource. */
+		return; /* An earlier action of this step has already begun to stop the resource. */
 	if (resource->ops->recheck == NULL) {
 		runner_listener.report(resource, REPORT_FAILED);
 		return;
 	}
 	if (state == INSTANCE_UP && resource_failed_at(resource).ns == 0)
-		resource->detail[0] = '\0'; /* The resource has recovered. */
+		/* Clear the failure text: the resource has recovered. */
+		resource->detail[0] = '\0';
 	else if (state == INSTANCE_UP)
-		report_found(resource, FOUND_DEAD); /* No dependent starts before the answer. */
+		/* Report the failure now, so that no dependent starts before the recheck
+		 * answers. */
+		report_found(resource, FOUND_DEAD);
 	resource->ops->recheck(resource);
 }
 
@@ -190,7 +193,8 @@ static void do_refuse(struct runner *runner, const struct reconcile_action *acti
 
 /* --- maintenance */
 
-/* The member treats the maintenance of a failed resource as maintenance of the whole role. */
+/* Handles a change of a resource's health. If the resource is in maintenance, notifies the member,
+ * which treats the maintenance of a failed resource as maintenance of the whole role. */
 static void do_health_changed(struct runner *runner, const struct reconcile_action *action)
 {
 	const struct instance *instance = instance_at(runner, action->instance);
@@ -303,8 +307,9 @@ void runner_step(struct runner *runner, struct reconcile_input input)
 		reconcile_step(&table->instances, &(struct reconcile_input){.kind = INPUT_TIME},
 		               platform_now(), &table->actions);
 		execute_all(runner);
-		/* An address is up at once, which starts the next one. Pause now and then, or
-		 * dozens of them would block the loop until the lease expires. */
+		/* Pause the reconciler after a heartbeat interval of work. Each address is up at
+		 * once and starts the next, so dozens of them would block the loop until the lease
+		 * expires. */
 		if (runner->is_step_due && instant_reached(platform_now(), until))
 			table_record(table,
 			             (struct reconcile_input){
