@@ -130,8 +130,9 @@ void repairs_text(const struct repairs *repairs, struct instant now, char text[R
 
 /* --- address conflicts */
 
-/* A former owner may answer for a moment after a takeover, so a conflict must last PERSISTS_MS. A
- * host that announces the address once a minute stays within SERIES_GAP_MS. */
+/* An address conflict is persistent after PERSISTS_MS, since a former owner may answer for a moment
+ * after a takeover. Claims at most SERIES_GAP_MS apart form one series, which covers a host that
+ * announces the address once a minute. */
 enum { PERSISTS_MS = 5000, SERIES_GAP_MS = 90 * 1000 };
 
 static void extend_series(struct address_conflict *conflict, struct instant now)

@@ -34,7 +34,8 @@ enum code clean_child(const struct cleaning *cleaning, const struct run_record *
 	return CODE_OK;
 }
 
-/* A process that hangs on a dead disk must neither delay nor stop the daemon. */
+/* Kills an orphaned monitoring command without a report. A starting daemon waits only briefly and
+ * ignores a failure: a process that hangs on a dead disk must neither delay nor stop it. */
 enum code clean_quietly(const struct cleaning *cleaning, const struct run_record *record,
                         struct error *error)
 {
@@ -65,8 +66,8 @@ static enum code clean_after_stop(const struct cleaning *cleaning, const struct 
 	return CODE_OK;
 }
 
-/* A running hook is never adopted, because its exit status would be lost. It is run again
- * instead. */
+/* The parts of a role's hook that have run records. A running hook is never adopted, because its
+ * exit status would be lost; it is run again instead. */
 const struct resource_part hook_parts[] = {
     {"before-start", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true,
      .end = clean_child},

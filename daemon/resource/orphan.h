@@ -37,7 +37,7 @@ struct cleaning {
 	bool is_everywhere; /* the current pass handles resources that run everywhere */
 	bool is_last;       /* the current pass handles the parts that need no lease */
 	unsigned kinds[2];  /* one bit for each kind of record seen; indexed by is_everywhere */
-	/* why the last run record that had to stay could not go; CODE_OK if none had to */
+	/* the last problem that kept a run record from being removed; CODE_OK if none */
 	struct error doubt;
 	struct run_records *scripts; /* the scripts that the current pass has found; borrowed */
 	size_t adopted_address_count;
@@ -57,7 +57,7 @@ void clean_report(const struct cleaning *cleaning, const char *resource, const c
  * descendants. */
 enum code clean_child(const struct cleaning *cleaning, const struct run_record *record,
                       struct error *error);
-/* Like clean_child, but without a report. Meant for monitoring commands, one of which is nearly
- * always running. */
+/* Kills the recorded process and its descendants without reporting it. Meant for monitoring
+ * commands, one of which is nearly always running. */
 enum code clean_quietly(const struct cleaning *cleaning, const struct run_record *record,
                         struct error *error);

@@ -69,7 +69,7 @@ void resource_set_unmonitored(struct resource *resource, enum resource_monitor m
 		log_write(resource->context->log, LEVEL_WARNING, "resource %s is not monitored: %s",
 		          resource->config->name, why);
 	(void)snprintf(known, DETAIL_BYTES, "%s", why);
-	plain_make(known); /* The text may have been cut within a character. */
+	plain_make(known); /* Clean up a UTF-8 character that the truncation may have split. */
 }
 
 struct action_times resource_times(const struct resource *resource)

@@ -271,7 +271,7 @@ enum code run_records_scan(const char *run_dir,
 		code = read_record(run_dir, entry.name, &record, error);
 		if (code == CODE_OK)
 			code = each(context, entry.name, &record, error);
-		/* the daemon has removed the record since the listing */
+		/* Skip a record that the daemon has removed since the directory was listed. */
 		else if (code == CODE_NOT_FOUND)
 			code = CODE_OK;
 		else if (damaged != NULL && (code == CODE_DAMAGED || code == CODE_TOO_LARGE))
@@ -354,7 +354,8 @@ static bool belongs_to_leader(const struct config *config, uint8_t role, uint8_t
 	return false;
 }
 
-/* A retired role has copies of its resources, with their earlier definition. */
+/* Returns whether `a` and `b` are the same resource. They are compared by name and program, because
+ * a retired role has copies of its resources, with their earlier definition. */
 bool place_is_same(const struct config_resource *a, const struct config_resource *b)
 {
 	return a == b || (!a->was_alone && !b->was_alone && a->type == b->type &&

@@ -67,12 +67,13 @@ struct run_record {
 	uint64_t awaits_probe; /* the probes have not succeeded since the resource was started */
 	struct run_record_place place;
 	uint64_t is_timeout_advised; /* stop_timeout was advised, not configured */
-	/* for a service: `since` and `until` of struct manual_stop */
+	/* for a service stopped by hand: when it was stopped, and by when it must be back */
 	struct instant stopped_at, grace_end;
 	char stopped_by[NAME_BYTES];
 	/* this node's name, for a script's commands if no configuration can be read */
 	char node[NAME_BYTES];
-	/* The times of a current failure, as in struct resource. */
+	/* When the resource failed, or 0. `failed_at` is reset once it runs again, and
+	 * `unproven_at` once its probes succeed again. */
 	struct instant failed_at, unproven_at;
 	char failure[FAILURE_BYTES];
 	/* the paths of a script's secret files, never their contents */

@@ -18,7 +18,8 @@
 
 struct stale_flows;
 
-/* `site` is borrowed. Returns NULL if out of memory. */
+/* Creates the deleter of stale conntrack entries. `context` is borrowed. Returns NULL if out of
+ * memory. */
 struct stale_flows *stale_flows_open(const struct resource_context *context);
 /* Schedules the deletion of stale entries for `roles` (one bit for each), in which a server may
  * have started or stopped. The addresses of the roles that they run `with` are included. Another

@@ -119,7 +119,7 @@ enum ending { ENDING_NOT, ENDING_ASKED, ENDING_KILLED };
 struct task {
 	const struct resource *resource;
 	const char *what;
-	/* as in struct task_options, like is_quiet and throttle */
+	/* the name of the task's run record, such as "start" */
 	const char *(*meaning)(int status);
 	bool is_quiet;
 	struct log_throttle *throttle;
@@ -262,7 +262,7 @@ static void describe_status(struct task *task, int status)
 static void describe_end(struct task *task, struct child_end end)
 {
 	if (task->problem[0] != '\0')
-		return; /* the command was never started */
+		return; /* keep the reason why the command was never started */
 	bool was_killed = !end.known || end.was_killed;
 	if (was_killed && tracking_guard_killed(task->resource))
 		snprintf(task->problem, sizeof task->problem,
@@ -381,16 +381,16 @@ enum code task_start(struct task **task, const struct task_options *options,
 	return CODE_OK;
 }
 
-/* The empty line releases the command, as platform_child_go does for other tasks, so the run record
- * is written first. */
+/* Writes a waiting task's run record, and then sends the empty line that lets the command proceed.
+ * Returns false if the task has ended or is being killed. */
 bool task_begin(struct task *task, const struct task_events *events)
 {
 	assert(task->is_waiting);
 	if (task->has_ended || task->ending != ENDING_NOT || platform_child_is_gone(task->child))
 		return false;
 	if (record_child(task) && !platform_child_write(task->child, "\n", 1)) {
-		/* The command did not get the line and does nothing, so another task may take its
-		 * record's name. */
+		/* The command did not get the line and does nothing, so remove its run record,
+		 * whose name another task may take, and kill it. */
 		tracking_remove(task->resource, task->what);
 		task_kill(task);
 		return false;

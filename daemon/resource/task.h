@@ -82,7 +82,7 @@ struct task_options {
 	const struct resource *resource; /* borrowed until task_close */
 	/* the run record's name, such as "start"; only one task per name at a time */
 	const char *what;
-	const char *event; /* as for task_call_fill */
+	const char *event; /* the value of FAILOVERD_EVENT, such as "start" or "probe" */
 	const struct command *command;
 	const struct user *user; /* NULL to run as the daemon's user */
 	struct child_limits limits;
@@ -130,7 +130,7 @@ enum code task_adopt(struct task **task, const struct task_options *options,
 /* Sends text to the standard input of a task with `listens`, as platform_child_write does. */
 bool task_write(struct task *task, const char *text);
 int64_t task_pid(const struct task *task);
-const char *task_group(const struct task *task); /* the task's `group`, as in struct child_id */
+const char *task_group(const struct task *task); /* the group that holds the task's processes */
 bool task_has_ended(const struct task *task);
 /* Returns whether `pid` is the task's process or one of its descendants. */
 bool task_has(const struct task *task, int64_t pid);
@@ -156,7 +156,7 @@ bool task_signal(struct task *task, const char *signal);
 bool task_kill_foreground(struct task *task);
 /* Asks the task to exit, and waits in the background for as long as that takes. */
 void task_ask(struct task *task);
-/* Like task_ask, but only waits, for a task that has already been asked to exit. */
+/* Waits in the background for a task that has already been asked to exit, without asking again. */
 void task_await(struct task *task);
 void task_kill(struct task *task);
 /* Frees the task. Its processes keep running, and its run record stays. Accepts NULL. */

@@ -61,8 +61,8 @@ void tracking_init_record(const struct resource *resource, enum run_record_kind 
 	run_record->boot = resource->context->boot;
 	run_record->digest = resource->recorded != NULL ? resource->recorded->digest
 	                                                : digest_program(resource->config);
-	/* Skip these fields in the record of a script's command: only the resource's own record
-	 * needs them. */
+	/* Fill in the changing fields only in the resource's own run record; the record of a
+	 * script's command does not need them. */
 	if (kind != RECORD_CHILD || resource->ops->parts->kind == LEDGER_CHILD)
 		describe(resource, run_record);
 }
@@ -166,7 +166,8 @@ enum code tracking_output_path(const struct resource *resource, const char *what
 	return code == CODE_OK ? CODE_OK : error_wrap(error, "cannot record what runs");
 }
 
-/* The ledger entry goes first and the record last: nothing is in the ledger without a record. */
+/* Removes a part's ledger entry first and its run record last, so that nothing is in the ledger
+ * without a record. */
 void tracking_remove_part(const struct resource_context *context, const struct resource_part *part,
                           const char *resource)
 {
@@ -234,7 +235,8 @@ bool tracking_find_any(const struct resource *resource, struct run_record *run_r
 	return part->what != NULL;
 }
 
-/* The ledger is updated first, because the guard kills whatever runs for a role without a lease. */
+/* Moves the resource's ledger entries and run records to its new role and epoch. The ledger is
+ * updated first, because the guard kills whatever runs for a role without a lease. */
 void tracking_hand_over(const struct resource *resource)
 {
 	struct error error;

@@ -19,7 +19,8 @@ void tracking_add_commands(const struct resource *resource, struct run_record *r
  * must not be started, because it could not be found again. */
 enum code tracking_add(const struct resource *resource, const char *what,
                        const struct run_record *run_record, struct error *error);
-/* Like tracking_add, for a run record that run_record_draft has already drafted. */
+/* Commits a run record that run_record_draft has already drafted, and adds the part's ledger entry.
+ * On failure neither exists. */
 enum code tracking_commit(const struct resource *resource, const char *what,
                           const struct run_record *run_record, struct error *error);
 enum run_mark {
@@ -32,7 +33,8 @@ enum run_mark {
 void tracking_update(const struct resource *resource, enum run_mark mark);
 /* Removes a part's run record, ledger entry and output pipe. */
 void tracking_remove(const struct resource *resource, const char *what);
-/* Like tracking_remove, but also works for resources that are no longer configured. */
+/* Removes a part's run record, ledger entry and output pipe, even for a resource that is no longer
+ * configured. */
 void tracking_remove_part(const struct resource_context *context, const struct resource_part *part,
                           const char *resource);
 
@@ -58,6 +60,7 @@ void tracking_observe(struct resource *resource, bool runs);
 /* Restores a recorded failure. For the `adopt` of a kind that will either report the failure again
  * or see the resource running. */
 void tracking_restore_failure(struct resource *resource, const struct run_record *record);
-/* The `matches` function of struct resource_part for kinds that run programs. */
+/* Returns whether the run record describes the same program as `config`. Kinds that run programs
+ * use this as `matches` in struct resource_part. */
 bool tracking_same_program(const struct resource_context *context,
                            const struct config_resource *config, const struct run_record *record);

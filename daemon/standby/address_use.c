@@ -147,9 +147,9 @@ static void conclude(const struct address_use *use, struct sought *sought)
 		report(use, sought);
 }
 
-/* An answer counts only if the role was down a tick before the probe and is still down a tick after
- * it. So the answer is not from an owner that was just leaving, or whose heartbeat was still on its
- * way. */
+/* Evaluates the last probe of an address, and sends the next when it is due. An answer counts only
+ * if the role was down a tick before the probe and is still down a tick after it. So the answer is
+ * not from an owner that was just leaving, or whose heartbeat was still on its way. */
 static void update(struct address_use *use, struct sought *sought)
 {
 	struct use_finding *finding = &sought->finding;
@@ -196,8 +196,8 @@ bool address_use_find(const struct address_use *use, uint8_t resource,
 
 /* --- opening */
 
-/* The address is probed on the configured interface even with `mac = virtual`, because its own
- * subinterface exists only on the owner. */
+/* Returns the entry with which an address is probed. The configured interface is used even with
+ * `mac = virtual`, because the address's own subinterface exists only on the owner. */
 static struct sought seek(const struct config *config, uint8_t role, uint8_t resource)
 {
 	const struct config_resource *of = &config->resources[resource];

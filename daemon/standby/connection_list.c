@@ -94,8 +94,9 @@ bool connection_section_next(const uint8_t *document, size_t length, size_t *at,
 	return true;
 }
 
-/* The pseudo-headers of IPv4 and IPv6 have the same sum apart from their addresses (RFC 9293, 3.1;
- * RFC 8200, 8.1), and the unused bytes of an IPv4 address are zero. */
+/* Builds a tickle ACK. One checksum computation serves IPv4 and IPv6: their pseudo-headers have the
+ * same sum apart from the addresses (RFC 9293, 3.1; RFC 8200, 8.1), and the unused bytes of an IPv4
+ * address are zero. */
 void connection_tickle(const struct connection *connection, uint8_t segment[SEGMENT_BYTES])
 {
 	memset(segment, 0, SEGMENT_BYTES);

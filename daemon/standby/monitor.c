@@ -23,8 +23,8 @@ enum {
 	/* The least interval between checks on a standby; a shorter status_interval applies only to
 	 * the owner. */
 	STATUS_EVERY_MIN_MS = 1000,
-	/* The process that follows a unit prints a line every few seconds, so this long a silence
-	 * means that it hangs. */
+	/* The time after which a silent monitor of a unit counts as hung; it normally prints a line
+	 * every few seconds. */
 	UNIT_SILENT_MS = 60 * 1000,
 	UNIT_AGAIN_MS = 10 * 1000,
 };
@@ -186,8 +186,8 @@ void monitor_close(struct monitor *monitor)
 
 enum {
 	PRESENT_EVERY_MS = 10 * 1000,
-	/* A missing prerequisite is checked more often, because an operator may be waiting for a
-	 * fix to show. */
+	/* The interval between checks of a missing prerequisite. It is short, because an operator
+	 * may be waiting for a fix to show. */
 	MISSING_EVERY_MS = 2 * 1000,
 	TIME_LIMIT_MS = 10 * 1000,
 	/* The least interval between `standby` commands; a shorter status_interval applies only to

@@ -88,8 +88,9 @@ static bool is_awaited(const struct subject *subject)
 
 /* --- strays */
 
-/* systemd forgets a failed stop when the unit is reset, so the hand-over record keeps it. The key
- * is made from the stop command, so that the resource may be renamed. */
+/* Makes the key under which the hand-over record keeps a stray's failed stop, which systemd forgets
+ * when the unit is reset. The key is made from the stop command, so that the resource may be
+ * renamed. */
 static void make_key(const struct subject *subject, char key[HANDOVER_KEY_BYTES])
 {
 	(void)snprintf(key, HANDOVER_KEY_BYTES, "%016" PRIx64,
@@ -170,7 +171,8 @@ static const char *describe_stray(const struct subject *subject, const struct st
 	           : "still runs after its stop (if status is wrong: stray = ignore)";
 }
 
-/* A stray that has come and gone since the last turn is reported, too. */
+/* Passes the resource's stray state to the list of strays. A stray that has come and gone since the
+ * last turn is reported, too. */
 static void report(struct subject *subject)
 {
 	static const char *const outcomes[] = {[OUTCOME_ENDED] = "",
@@ -265,8 +267,8 @@ static void judge(struct standby *standby)
 		                  find_lack(standby, r, false));
 		if ((settings->strays->claims >> r & 1) != 0)
 			continue;
-		/* This order of calls keeps the node from being fit for a moment between the two
-		 * reasons. */
+		/* Set FIT_CHECKING before updating FIT_STANDBY, and clear it afterwards, so that
+		 * the node is never fit for a moment between the two reasons. */
 		if ((unanswered >> r & 1) != 0)
 			settings->fitness(settings->context, r, FIT_CHECKING,
 			                  "its standby command has not answered yet");
@@ -396,8 +398,8 @@ static void on_turn(void *context)
 		struct subject *subject = &standby->subjects[i];
 
 		report(subject);
-		/* The unit's monitor has nothing new: the reconciler has already received its last
-		 * answer. */
+		/* Tell the reconciler that no new answer will come: it has already received the
+		 * last answer of the unit's monitor, which still holds. */
 		if (is_awaited(subject) && monitor_is_current(subject->monitor))
 			runner_observe(standby->settings.runner, subject->index, FINDING_UNKNOWN);
 		is_idle = is_idle && subject->is_claimed &&

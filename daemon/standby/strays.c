@@ -142,7 +142,8 @@ static void search_for(struct strays *strays, uint8_t resource)
 	struct network_place place;
 	char detail[STRAY_TEXT_BYTES];
 	if (strays_is_claimed(strays, resource) || hooks->has_orphan(hooks->context, resource)) {
-		/* The address belongs here, or will be removed before the claim ends. */
+		/* The address is no stray: it belongs here, or will be removed before the claim
+		 * ends. */
 		memset(&stray->place, 0, sizeof stray->place);
 		stray->state = RESOURCE_DOWN;
 		stray->is_unrecorded = stray->is_recorded_running = false;
@@ -227,8 +228,9 @@ void strays_set_stopped(struct strays *strays, uint8_t role, slot_set slots)
 	recheck_soon(strays);
 }
 
-/* Changes of claimed addresses are ignored: an owner gets an event for each renewal of its
- * addresses, and checks anyway when its claim ends. */
+/* Schedules a check for strays when an unclaimed address changes or events were missed. Changes of
+ * claimed addresses are ignored: an owner gets an event for each renewal of its addresses, and
+ * checks anyway when its claim ends. */
 void strays_hear(struct strays *strays, const struct network_change *change)
 {
 	const struct config *config = config_of(strays);

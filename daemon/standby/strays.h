@@ -81,7 +81,7 @@ struct strays {
 	struct strays_settings settings;
 	struct network *network; /* owned */
 	uv_timer_t recheck;
-	bool is_open;    /* the timer `look` is initialized */
+	bool is_open;    /* the timer `recheck` is initialized */
 	bool is_any;     /* whether there is a stray, as last passed to `changed` */
 	uint64_t claims; /* the roles that this host holds or is releasing */
 	/* for each claimed role, the slots that its release has stopped */
@@ -106,9 +106,9 @@ void strays_hear(struct strays *strays, const struct network_change *change);
 /* Returns whether this host claims a role that lists the resource, or an indistinguishable
  * resource, and has not yet stopped that resource for a release. */
 bool strays_is_claimed(const struct strays *strays, uint8_t resource);
-/* Records whether the resource now runs here without a claim. `detail` is as in struct stray, and
- * is truncated to fit. This calls the callbacks, so it must not be called from inside a step of the
- * member. */
+/* Records whether the resource now runs here without a claim. `detail` says what is being done
+ * about the stray or how it ended, and is truncated to fit. This calls the callbacks, so it must
+ * not be called from inside a step of the member. */
 void strays_set(struct strays *strays, uint8_t resource, bool runs, const char *detail);
 /* Returns the resource's stray state, or NULL if it is not a stray and has not been one
  * recently. */

@@ -172,7 +172,8 @@ static void take_listing(struct tickler *tickler, struct socket_listing *listing
 	tickler->was_cut = is_cut || (tickler->was_cut && listing->total > CONNECTIONS_MAX / 2);
 	if (has_failed || listing->starts != tickler->starts)
 		return;
-	/* A role that was lost meanwhile keeps its last list, in case it returns here. */
+	/* Take the new lists only for roles that are still here. A role that was lost meanwhile
+	 * keeps its last list, in case it returns. */
 	tickler->listed = listing->roles & roles_here(tickler);
 	for (size_t i = 0; i < tickler->count; i++)
 		if ((tickler->listed >> tickler->addresses[i].role & 1) != 0)
@@ -288,7 +289,8 @@ static void save(const struct tickler *tickler)
 	const uint64_t here = roles_here(tickler);
 	for (size_t i = 0; i < tickler->count; i++) {
 		const struct tickled *at = &tickler->addresses[i];
-		/* The next worker restarts unfinished rounds when it has adopted the role. */
+		/* For a role that is here, save the connections still being tickled: the next
+		 * worker restarts unfinished rounds when it has adopted the role. */
 		const struct connection_section section =
 		    section_of(&at->config->address,
 		               (here >> at->role & 1) != 0 ? &at->targets : &at->entries);
@@ -399,8 +401,8 @@ static void next_round(void *context)
 		buffer_clear(&tickled->targets);
 }
 
-/* Tickling waits for the whole role, not just the address, so that clients find the service when
- * they reconnect. */
+/* Begins to tickle the previous owner's connections. This waits for the whole role, not just the
+ * address, so that clients find the service when they reconnect. */
 void tickler_started(struct tickler *tickler, uint8_t role)
 {
 	if (tickler == NULL || (tickler->roles >> role & 1) == 0)

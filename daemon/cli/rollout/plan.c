@@ -87,9 +87,9 @@ static void preview(struct plan *plan, const char *run_dir)
 			stopped |= UINT64_C(1) << setup_role_of(&plan->after->setup, id);
 		if (!is_here(plan, role))
 			continue;
-		/* If the new file no longer has this role on this node, add the role to the
-		 * previewed configuration as one to be stopped: it may share resources with a role
-		 * that stays. */
+		/* If the new file no longer lists this role here, add its old definition to
+		 * `config` as a retired role, since it may share resources with a role that
+		 * stays. */
 		retire_preview(config, run_dir, id);
 		const uint8_t index = setup_role_of(&config->setup, id);
 

@@ -164,8 +164,9 @@ static enum code unknown_record(const struct cleanup_options *asked,
 
 enum { LINE_BYTES = 256 };
 
-/* A different boot id does not prove a different boot: in a container, the daemon's sandbox shows
- * the host's boot id, while a shell shows the container's (seen with systemd 252). */
+/* Returns whether the run record was written since this host booted. A different boot id does not
+ * prove a different boot: in a container, the daemon's sandbox shows the host's boot id, while a
+ * shell shows the container's (seen with systemd 252). */
 static bool is_of_this_boot(const struct cleaning *cleaning, const struct run_record *record)
 {
 	const struct platform_places *places = platform_places();
@@ -188,7 +189,8 @@ uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct run_re
 	return adopted[r] != 0 && setup_role_lists(&setup->roles[r], setup->self) ? r : NOT_ADOPTED;
 }
 
-/* The type is needed to interpret the results of a script's commands. */
+/* Returns whether this version knows the script type in the run record. The type is needed to
+ * interpret the results of the script's commands. */
 static bool is_of_known_type(const struct run_record *record)
 {
 	enum resource_type type;
@@ -508,13 +510,14 @@ static enum code clean_copies(struct cleaning *cleaning, enum code code, struct 
 enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 {
 	struct cleaning cleaning;
-	/* A script's processes are killed before its stop command runs: as in a release, `stop`
-	 * must run alone. */
+	/* The order in which the kinds of run records are cleaned up. A script's processes are
+	 * killed before its stop command runs, because `stop` must run alone. */
 	static const enum run_record_kind order[RECORD_KINDS] = {RECORD_ADDRESS, RECORD_CHILD,
 	                                                         RECORD_SCRIPT, RECORD_UNKNOWN};
 	enum code code = clean_begin(&cleaning, asked, error);
 	run_file_discard_all(asked->run_dir);
-	/* A damaged record is reported below, when the addresses are gone. */
+	/* Note the addresses that will be adopted. Errors are ignored here: a damaged record is
+	 * reported below, when the other addresses are gone. */
 	(void)run_records_read(asked->run_dir, note_address, &cleaning, &(struct error){0});
 	if (code == CODE_OK)
 		code = sweep(&cleaning, error);
@@ -524,8 +527,7 @@ enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 	for (size_t i = 0; code == CODE_OK && i < passes; i++) {
 		cleaning.kind = order[i % RECORD_KINDS];
 		cleaning.is_everywhere = i >= RECORD_KINDS;
-		/* The first pass has noted which kinds of record exist, so the other passes may be
-		 * skipped. */
+		/* Skip a pass if the first pass saw no run record of its kind. */
 		if (i == 0 || (cleaning.kinds[cleaning.is_everywhere] & 1U << cleaning.kind) != 0)
 			code = run_pass(&cleaning, error);
 	}

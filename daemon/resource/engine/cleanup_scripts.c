@@ -118,7 +118,8 @@ static void execute(struct run *run, const struct reconcile_action *action)
 	if (orphan->progress != NOT_BEGUN)
 		return;
 	orphan->progress = UNDER_WAY;
-	struct error error; /* The stop may fail at once, which sets orphan->error. */
+	/* Use a local error for begin(): the stop may fail at once, which sets orphan->error. */
+	struct error error;
 	if (begin(run, orphan, &error) == CODE_OK)
 		return;
 	orphan->error = error;

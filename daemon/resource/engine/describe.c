@@ -38,7 +38,8 @@ static bool is_live_orphan(const struct instance *instance)
 
 /* --- one resource */
 
-/* A restart in place shows as "starting" from its beginning to its end. */
+/* Returns the state that the status shows for an instance. A restart in place shows as "starting"
+ * from its beginning to its end. */
 static enum resource_state state_of(const struct runner *runner, uint16_t index)
 {
 	const struct instance *instance = instance_at(runner, index);
@@ -160,7 +161,7 @@ static void view_detail(const struct runner *runner, uint16_t index, struct reso
 	if (instance_is_left_alone(runner, index))
 		view_left_alone(resource, view);
 	else if (view->state == RESOURCE_UP && instance->now.failure == FAILURE_IGNORED)
-		view->detail[0] = '\0'; /* The resource has recovered. */
+		view->detail[0] = '\0'; /* Hide the ignored failure: the resource has recovered. */
 	if (view->detail[0] == '\0')
 		memcpy(view->detail, resource->penalty_why, sizeof view->detail);
 	if (view->state == RESOURCE_UP && view->detail[0] == '\0')
@@ -185,7 +186,8 @@ static void view_instance(const struct runner *runner, uint16_t index, struct re
 	                               .conflict = resource->conflict,
 	                               .stop_time = resource->stop_time,
 	                               .repairs = resource->repairs};
-	/* A start may be refused or repeated many times within one outage. */
+	/* Date "starting" from the beginning of the role's outage, since a start may be refused or
+	 * repeated many times within one outage. */
 	if (view->state == RESOURCE_STARTING &&
 	    roles_have(instance->critical_for, instance->role) &&
 	    (role->service == SERVICE_INTERRUPTED || role->service == SERVICE_ADOPTED))
@@ -202,7 +204,8 @@ static void view_instance(const struct runner *runner, uint16_t index, struct re
 	view_action(runner, index, view);
 }
 
-/* While an orphan of the same name may run, the view shows that orphan. */
+/* Describes a configured resource for the status. While an orphan of the same name may run, the
+ * view shows that orphan. */
 void runner_view(const struct runner *runner, uint8_t resource, struct resource_view *view)
 {
 	const uint16_t index = runner->table.instance_of[resource];

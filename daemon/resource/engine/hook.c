@@ -46,7 +46,7 @@ struct pending_hooks {
 	struct entry entries[]; /* one for each role */
 };
 
-/* Pending hooks in the state directory. */
+/* --- pending hooks in the state directory */
 
 static void file_written(void *context, bool has_failed)
 {
@@ -103,7 +103,7 @@ static enum code read_file(struct pending_hooks *pending_hooks, struct error *er
 	return CODE_OK;
 }
 
-/* Pending hooks in the hand-over record. */
+/* --- pending hooks in the hand-over record */
 
 static const struct keyvalue_field pending_fields[] = {
     {"epoch", KEYVALUE_NUMBER, offsetof(struct pending_hook, epoch), 8},
@@ -119,7 +119,8 @@ static struct pending_hook pending_hook_find(struct pending_hooks *pending_hooks
 	if (!handover_load(pending_hooks->handover, HANDOVER_HOOKS,
 	                   pending_hooks->entries[role].name, &pending_format, &pending))
 		return (struct pending_hook){.epoch = pending_hooks->entries[role].epoch};
-	/* the previous worker may have exited before writing the file */
+	/* Store the pending hook on disk again: the previous worker may have exited before writing
+	 * the file. */
 	store(pending_hooks, role, pending.epoch);
 	return pending;
 }
@@ -197,14 +198,14 @@ void pending_hooks_close(struct pending_hooks *pending_hooks)
 	free(pending_hooks);
 }
 
-/* The retry delay while the lease is not valid. A renewal or a release arrives within a round
- * trip. */
+/* The delay before `before-start` is tried again while the lease is not valid. A renewal or a
+ * release arrives within a round trip. */
 static const struct span REFUSED_DELAY = {20 * 1000000LL};
 /* How long a start waits for its pending hook to reach the disk. The wait is limited because the
  * role matters more than its hook. */
 static const struct span DISK_LIMIT = {1000 * 1000000LL};
-/* Back-off for a failed `after-stop`. The node is not ready meanwhile, so the limit is short enough
- * for an operator who fixes the cause and waits. */
+/* The first and the longest delay before a failed `after-stop` is retried. The node is not ready
+ * meanwhile, so the limit is short enough for an operator who fixes the cause and waits. */
 static const struct span REST_FIRST = {1000 * 1000000LL}, REST_LIMIT = {30000 * 1000000LL};
 
 enum hook_event { BEFORE_START, AFTER_STOP }; /* indexes hook_parts */
@@ -420,8 +421,8 @@ static void begin(struct hook *hook)
 		          "%s: the disk is slow: starting although a power cut may lose after-stop",
 		          hook->resource.role);
 	}
-	/* After a crash, an older hand-over entry would override the disk and cancel
-	 * `after-stop`. */
+	/* Write the hand-over record before the hook runs. After a crash, an older entry there
+	 * would override the disk and cancel `after-stop`. */
 	handover_flush(hook->options.context->handover);
 	run(hook, BEFORE_START);
 }

@@ -261,7 +261,8 @@ static void explain_timeout(struct runner *runner, const struct reconcile_action
 	text_append(resource->detail, DETAIL_BYTES, "did not start within %s%s%s%s",
 	            span_string_rounded(resource_times(resource).start).text, problem,
 	            resource->says[0] != '\0' ? ": " : "", resource->says);
-	plain_make(resource->detail); /* The text may have been cut within a character. */
+	/* Clean up a UTF-8 character that the truncation may have split. */
+	plain_make(resource->detail);
 }
 
 /* Appends what a failure means for the role, and returns the log level. Background resources are

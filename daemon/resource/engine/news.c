@@ -16,7 +16,8 @@ void news_add(struct runner *runner, uint64_t roles, enum news news)
 {
 	for (uint8_t r = 0; r < runner->table.instances.role_count; r++)
 		runner->roles[r].news |= (unsigned)roles_have(roles, r) << news;
-	/* An idle handle runs before the loop sleeps again, so this adds no measurable delay. */
+	/* Have the event loop deliver the callbacks. An idle handle runs before the loop sleeps
+	 * again, so this adds no measurable delay. */
 	if (roles != 0)
 		uv_idle_start(&runner->idle, news_deliver);
 }
@@ -68,7 +69,7 @@ static void describe_lack(const struct runner *runner, uint16_t index, char why[
 	text_append(why, DETAIL_BYTES, "resource %s %s%s", resource->config->name,
 	            has_failed ? "has failed: " : "is not up",
 	            has_failed ? resource->last_failure : "");
-	plain_make(why); /* The text may have been cut within a character. */
+	plain_make(why); /* Clean up a UTF-8 character that the truncation may have split. */
 }
 
 void news_update(struct runner *runner, uint8_t r)
@@ -143,7 +144,7 @@ static void report_penalty(const struct runner *runner, uint8_t r)
 		if (wait.ns > waits.longest.ns)
 			waits.longest = wait;
 	}
-	plain_make(why); /* The text may have been cut within a character. */
+	plain_make(why); /* Clean up a UTF-8 character that the truncation may have split. */
 	runner->hooks.penalty(runner->hooks.context, r, sum, sum == PENALTY_UNKNOWN ? "" : why,
 	                      waits);
 }
@@ -193,7 +194,7 @@ static void news_deliver(uv_idle_t *idle)
 {
 	struct runner *runner = idle->data;
 	uint8_t last = 0;
-	uv_idle_stop(idle); /* A callback may start the idle handle again. */
+	uv_idle_stop(idle); /* Stop first: a callback may start the idle handle again. */
 	for (uint8_t r = 0; r < runner->table.instances.role_count; r++)
 		last = runner->roles[r].news != 0 ? r : last;
 	for (uint8_t r = 0; r < runner->table.instances.role_count; r++) {

@@ -15,13 +15,14 @@
 #include "proto/member.h"
 
 enum {
-	/* A shorter delay is due to the timer's resolution, and is no pause however fast the
-	 * heartbeats are. */
+	/* The shortest delay that counts as a pause of this process, however fast the heartbeats
+	 * are. Shorter delays are due to the timer's resolution. */
 	PAUSE_LEAST_MS = 10,
 	/* The least interval between log lines about pauses, unless a pause is twice as long as the
 	 * last one logged. */
 	LOG_EVERY_MS = 10000,
-	/* A flapping member must not cause a flood of announcements. */
+	/* The least interval between repeated announcements of a role's addresses, so that a
+	 * flapping member causes no flood. */
 	ANNOUNCED_EVERY_MS = 5000,
 };
 

@@ -34,7 +34,8 @@ void runner_explain(struct runner *runner, uint8_t role, const char *reason,
 	runner->roles[role].reason = (struct resource_reason){reason, previous_owner};
 }
 
-/* Only one resource of the role is prepared, because creating a process blocks the event loop. */
+/* Prepares the likely start of a role. Only one of its resources is prepared, because creating a
+ * process blocks the event loop. */
 void runner_expect(struct runner *runner, uint8_t role, struct span limit)
 {
 	const struct instant now = platform_now();
@@ -136,7 +137,9 @@ void runner_watch(struct runner *runner, uint8_t resource, bool is_on, uint64_t 
 	const struct stray_watch *stray = &instance_at(runner, resource)->stray;
 	if (stray->state != STRAY_NONE || stray->confirm_by.ns != INSTANT_PAST.ns)
 		runner_step_soon(runner, input);
-	else /* The input has no consequences now, and a takeover should not wait for a step. */
+	/* Only record the input: it has no consequences now, and a takeover should not wait for a
+	 * step. */
+	else
 		table_record(&runner->table, input);
 }
 
@@ -160,7 +163,9 @@ void runner_clear(struct runner *runner, uint8_t role)
 	for (uint16_t i = 0; i < runner->table.instances.count; i++) {
 		const struct instance *instance = instance_at(runner, i);
 		struct resource *resource = runner->resources[i];
-		/* A run record does not say which roles listed an orphan that ran everywhere. */
+		/* Decide whether the instance belongs to the role. An orphan that ran everywhere
+		 * belongs to every role, since its run record does not say which roles listed
+		 * it. */
 		const bool is_own = instance->fate == FATE_KEPT
 		                        ? roles_have(instance->roles, role)
 		                        : instance->role == role || instance->is.is_everywhere;
@@ -281,7 +286,8 @@ static enum code open_resource(struct runner *runner, struct resource *resource,
 	return code;
 }
 
-/* A resource that can only be a stray here needs neither its probes nor its agent's advice. */
+/* Opens a configured resource that a role lists. A resource that can only be a stray here is opened
+ * without its probes and its agent's advice. */
 static enum code open_configured(struct runner *runner, uint8_t index, struct error *error)
 {
 	const uint64_t roles = instance_at(runner, index)->roles;
@@ -412,7 +418,8 @@ enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct err
 	for (uint8_t r = 0; code == CODE_OK && r < config->setup.role_count; r++) {
 		if (!role_is_active(runner, r))
 			continue;
-		/* Missing resources are restarted, and the previous owner is no longer known. */
+		/* Set "restart" as the reason for starting the adopted role's missing resources.
+		 * The previous owner is no longer known. */
 		runner->roles[r].reason = (struct resource_reason){"restart", ""};
 		runner->roles[r].service = SERVICE_ADOPTED;
 		runner->roles[r].interrupted_at = platform_now();
@@ -423,8 +430,8 @@ enum code runner_adopt(struct runner *runner, const uint64_t *epochs, struct err
 		if (records.adopted[k].fate != FATE_KEPT)
 			code = adopt_orphan(runner, &records.all[k], &records.adopted[k],
 			                    config->resource_count + k, error);
-	/* A resource that was removed from the configuration must not get its old history back if
-	 * it is added again. */
+	/* Clear the saved histories, so that a resource that was removed from the configuration
+	 * does not get its old history back if it is added again. */
 	if (code == CODE_OK)
 		handover_clear(runner->context.handover, HANDOVER_RESOURCES);
 	for (uint8_t i = 0; code == CODE_OK && i < config->resource_count; i++)

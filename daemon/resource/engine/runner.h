@@ -102,9 +102,9 @@ void runner_start(struct runner *runner, uint8_t role, uint64_t epoch);
 /* Passes on the state of the roles, which the resources that run everywhere depend on. Must be
  * called before runner_adopt, and after each change. */
 void runner_demand(struct runner *runner, struct role_demand demand);
-/* Permanently stops the resources that run everywhere; `forced` and `limit` are as for
- * runner_release. May be called repeatedly. Returns how long those resources may take to stop, or 0
- * if they are down. */
+/* Permanently stops the resources that run everywhere. With `forced`, processes are killed at once,
+ * and stop commands get most of `limit`. May be called repeatedly. Returns how long those resources
+ * may take to stop, or 0 if they are down. */
 struct span runner_leave(struct runner *runner, bool forced, struct span limit);
 /* Returns whether the resource still runs here under an earlier configuration, under any name. */
 bool runner_has_orphan(const struct runner *runner, uint8_t resource);

@@ -251,8 +251,8 @@ enum code record_define(const struct record_entry *entry, const struct resource_
 {
 	memcpy(config->name, entry->record.resource, sizeof config->name);
 	config->stop_timeout = entry->record.stop_timeout;
-	/* These two values are not used, but if they were unset, an OCF agent would be asked for
-	 * its advised times. */
+	/* Set the start timeout and the status interval to dummy values. They are not used, but if
+	 * they were unset, an OCF agent would be asked for its advised times. */
 	config->start_timeout = config->status_interval = times_of(config, NULL).stop;
 	return entry->part->define(context, &entry->record, config, error);
 }

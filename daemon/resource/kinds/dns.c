@@ -161,8 +161,8 @@ struct reply {
 static enum code run_nsupdate(const struct dns_name *name, const char *text, struct reply *reply,
                               struct error *error)
 {
-	/* No retries, because a retry could arrive when the role has another owner. -t is the
-	 * timeout for TCP. */
+	/* nsupdate's command line. It allows no retries, because a retry could arrive when the role
+	 * has another owner. -t is the timeout for TCP. */
 	const char *words[] = {"nsupdate", "-u", "1", "-r", "0", "-t", "5", NULL, NULL, NULL};
 	*reply = (struct reply){0};
 	enum code code = find_key("tsig_key", name->tsig_key, error);
@@ -257,8 +257,9 @@ static enum record_state visit(const struct dns_name *name, const struct dns_ser
 	return CORRECTED;
 }
 
-/* Tries the servers in order, and prints the result from each, unless `watch` has found the name
- * correct. */
+/* Checks the DNS name at each server in turn, updating it as `updating` says, until one server has
+ * the right records. Returns whether any server has them. Prints the servers' results on one line,
+ * but nothing if `updating` is IF_WRONG and a server needed no update. */
 static bool visit_all(const struct dns_name *name, enum updating updating)
 {
 	char line[DNS_SERVERS_MAX * ERROR_TEXT_BYTES] = "";
@@ -268,7 +269,7 @@ static bool visit_all(const struct dns_name *name, enum updating updating)
 		const enum record_state state = visit(name, &name->servers.at[i], updating, &said);
 		if (state == RIGHT && updating == IF_WRONG)
 			return true;
-		/* a missing key gives the same error for every server */
+		/* Skip a repeated message: a missing key gives the same error for every server. */
 		if (strstr(line, said.text) == NULL)
 			text_append_item(line, sizeof line, "; ", said.text);
 		is_right |= state != WRONG;
@@ -278,7 +279,7 @@ static bool visit_all(const struct dns_name *name, enum updating updating)
 	return print_result(is_right, line);
 }
 
-/* Updates even a correct name, as its TTL may differ. */
+/* Points the DNS name at its target. Even a correct name is updated, as its TTL may differ. */
 bool dns_start(const struct dns_name *name)
 {
 	return visit_all(name, ALWAYS);
@@ -305,8 +306,8 @@ static bool is_computer(const char *account)
 	return *account != '\0' && account[strlen(account) - 1] == '$';
 }
 
-/* The trial update deletes an address that no name has, so it is harmless while another node owns
- * the role. */
+/* Sends a trial update to the first server, and returns whether it is accepted. The update deletes
+ * an address that no name has, so it is harmless while another node owns the role. */
 bool dns_try(const struct dns_name *name)
 {
 	const struct dns_server *first = &name->servers.at[0];
@@ -367,7 +368,8 @@ bool dns_try_spn(const char *spn, const char *keytab)
  * name points to the old owner until the new owner's `watch` notices.
  */
 
-/* A DNS name never counts as running on this host, whatever it resolves to. */
+/* Always reports "not running": a DNS name never counts as running on this host, whatever it
+ * resolves to. */
 static enum script_verdict verdict(bool exited, int number, const char *last_line)
 {
 	(void)exited;

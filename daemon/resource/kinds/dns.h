@@ -14,7 +14,8 @@
 #include "proto/base/error.h"
 
 struct dns_name {
-	const char *record, *target; /* these two and `servers` are as in struct config_resource */
+	/* the DNS name, and the addresses or host name that it should point to */
+	const char *record, *target;
 	struct dns_servers servers;
 	struct span ttl;
 	const char *tsig_key, *keytab; /* file paths; NULL if not configured */

@@ -167,7 +167,8 @@ void dns_records_text(const struct dns_records *records, char out[DNS_TEXT_BYTES
 		text_append_item(out, DNS_TEXT_BYTES, ", ", records->records[i]);
 }
 
-/* An update (RFC 2136) deletes the name's address and alias records, and adds the wanted ones. */
+/* Asserts that the buffer holds the longest update (RFC 2136), which deletes the name's address and
+ * alias records, and adds the wanted ones. */
 
 static_assert((3 + DNS_TARGETS_MAX) * (CONFIG_HOST_BYTES + 32) + 2 * CONFIG_HOST_BYTES <
                   DNS_UPDATE_BYTES,
@@ -205,7 +206,8 @@ static const char *last_line(const char *text, size_t *length)
 
 void dns_update_explain(const char *output, char why[DNS_WHY_BYTES])
 {
-	/* The text up to these prefixes says little, and is skipped. */
+	/* Prefixes in nsupdate's error line. The text up to and including such a prefix says
+	 * little, and is skipped. */
 	static const char *const heads[] = {"update failed: ", "tkey query failed: ",
 	                                    "GSSAPI error: Major = ", "more information, Minor = "};
 	static const struct {

@@ -29,7 +29,8 @@ struct dns_answer {
 /* Parses `text`, the NUL-terminated output of dig with +noall +comments +answer +additional.
  * Records of other names and of other types are skipped. */
 void dns_answer_read(const char *text, const char *name, struct dns_answer *answer);
-/* Fills in the records that the name should have. `target` is as in struct config_resource. */
+/* Fills in the records that the name should have. `target` is the configured list of addresses, or
+ * a host name for an alias. */
 void dns_records_wanted(const char *target, struct dns_records *records);
 bool dns_records_equal(const struct dns_records *one, const struct dns_records *other);
 /* Formats the records as "A 10.0.0.100, AAAA 2001:db8::100", or "nothing". Records that do not fit

@@ -56,7 +56,8 @@ static void conclude(struct follow *follow, bool is_here, bool is_answer, const 
 	answer_start(follow);
 }
 
-/* A node may have a command of its own in place of the service or the addresses of the others. */
+/* Returns whether this node follows a command's exit status. A node may have a command of its own
+ * where the others follow a service or addresses. */
 static bool follows_command(const struct follow *follow)
 {
 	return follow->resource->config->start.word_count > 0;
@@ -106,10 +107,11 @@ static void catch_up_hear(struct resource *resource, const struct network_change
 		search_address(follow);
 }
 
-/* Following a command's exit status. */
+/* --- following a command's exit status */
 
-/* A command that cannot run proves nothing, so the owner keeps the role. Another node has not shown
- * that the followed system is there, and cannot take the role. */
+/* Handles a run of the command that could not be started. That proves nothing, so an owner keeps
+ * the role. Any other node has not shown that the followed system is there, and cannot take the
+ * role. */
 static void take_missed_run(struct follow *follow, const char *why)
 {
 	const bool was_here = follow->is_known ? follow->is_here : follow->is_adopted;

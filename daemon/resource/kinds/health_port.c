@@ -86,7 +86,8 @@ static void on_connection(uv_stream_t *listener, int status)
 	if (status != 0)
 		return;
 	struct client *client = calloc(1, sizeof *client);
-	/* libuv accepts no more connections until this one is accepted, so only a restart helps. */
+	/* Without memory for the client, stop the server: libuv accepts no more connections until
+	 * this one is accepted, so only a restart helps. */
 	if (client == NULL || uv_tcp_init(listener->loop, &client->socket) != 0) {
 		free(client);
 		uv_stop(listener->loop);
@@ -99,8 +100,9 @@ static void on_connection(uv_stream_t *listener, int status)
 		drop(client);
 }
 
-/* A trial does not listen, or a load balancer might take this host for the owner. libuv reports a
- * port that is in use only in the call after the bind. */
+/* Binds the socket and listens. A trial only tests that the port is free, or a load balancer might
+ * take this host for the owner. libuv reports a port that is in use only in the call after the
+ * bind. */
 static int open_port(uv_loop_t *loop, uv_tcp_t *socket, const struct sockaddr *at, bool is_trial)
 {
 	struct sockaddr_storage name;
@@ -122,7 +124,7 @@ static int open_ports(uv_loop_t *loop, struct server *server, uint16_t port, boo
 	int failed = open_port(loop, &server->ipv4, (const struct sockaddr *)&any4, is_trial);
 	if (failed == 0)
 		failed = open_port(loop, &server->ipv6, (const struct sockaddr *)&any6, is_trial);
-	return failed == UV_EAFNOSUPPORT ? 0 : failed; /* a host without IPv6 */
+	return failed == UV_EAFNOSUPPORT ? 0 : failed; /* a host without IPv6 is no error */
 }
 
 enum code health_port_serve(uint16_t port, bool is_trial, struct error *error)

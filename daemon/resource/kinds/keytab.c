@@ -50,7 +50,8 @@ static size_t find_account(const uint8_t *bytes, size_t length, char account[KER
 	return 0;
 }
 
-/* The keytab is read at each use, because a domain member changes its keys from time to time. */
+/* Makes this process log in with the keytab's first account principal. The keytab is read at each
+ * use, because a domain member changes its keys from time to time. */
 enum code keytab_use(const char *path, char account[KERBEROS_NAME_BYTES], struct error *error)
 {
 	uint8_t bytes[KEYTAB_BYTES];

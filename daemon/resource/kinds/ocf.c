@@ -202,7 +202,8 @@ static const char *meaning(int status)
 	return status > 0 && status < (int)(sizeof words / sizeof *words) ? words[status] : "";
 }
 
-/* Some agents report that a database is a primary, although failoverd never promotes one. */
+/* Returns whether the exit status of `monitor` means "running". That includes "promoted": some
+ * agents report that a database is a primary, although failoverd never promotes one. */
 static bool is_running(int status)
 {
 	return status == OCF_SUCCESS || status == OCF_RUNNING_PROMOTED || status == OCF_DEGRADED ||
@@ -300,7 +301,8 @@ static void on_advice(struct resource *resource, const char *problem)
 		fail_unstarted(script, problem);
 	else if (script->phase == SCRIPT_PREPARING)
 		script_start(resource);
-	/* adopted: update the run record, where `cleanup` finds the times */
+	/* An adopted resource is running: update its run record, where `cleanup` finds the
+	 * times. */
 	else if (script->phase == SCRIPT_RUNNING)
 		(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
 }
@@ -319,8 +321,8 @@ static void ocf_start(struct resource *resource)
 static enum code ocf_open(struct resource *resource, struct error *error)
 {
 	enum code code = script_open(resource, error);
-	/* A resource that is unfit here has a user that does not exist, so its agent cannot be
-	 * asked. */
+	/* Ask the agent for its times only if some are not configured and the resource is fit here.
+	 * An unfit resource's user does not exist, so its agent cannot be asked. */
 	if (code != CODE_OK || times_are_set(resource->config) || !resource->is_fit)
 		return code;
 	struct script *script = resource->kind;

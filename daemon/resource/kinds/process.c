@@ -145,8 +145,8 @@ static void put_behind_gate(struct process *process)
 	resource_has_processes(process->resource, &processes);
 }
 
-/* The gate is set up only now: while the process joins its control group, the kernel would block
- * the event loop. */
+/* Called when the program runs. Only now is it put behind the packet gate: while the process joins
+ * its control group, the kernel would block the event loop. */
 static void on_began(void *context)
 {
 	struct process *process = context;
@@ -155,7 +155,8 @@ static void on_began(void *context)
 		become_ready(process);
 }
 
-/* A health port reports readiness on its output, since Windows has no NOTIFY_SOCKET. */
+/* Marks a health port as ready when it prints its ready line, and returns true for that line. It
+ * reports readiness on its output, since Windows has no NOTIFY_SOCKET. */
 static bool take_ready_line(void *context, const char *line)
 {
 	struct process *process = context;
@@ -229,7 +230,7 @@ static void on_ended(void *context, const char *problem)
 		timer_stop(process->delay);
 	if (process->is_leaving)
 		return;
-	/* an earlier worker has recorded how the process ended */
+	/* Keep the failure text if an earlier worker has recorded how the process ended. */
 	if (process->resource->failed_at.ns != 0)
 		resource_report(process->resource, REPORT_FAILED);
 	else
@@ -355,8 +356,8 @@ static enum found resume(struct process *process, const struct run_record *recor
 	return FOUND_STARTING;
 }
 
-/* A process that died unobserved is adopted like a live one; its exit is then reported at once, as
- * an ordinary failure. */
+/* Adopts the process in the run record. A process that died unobserved is adopted like a live one;
+ * its exit is then reported at once, as an ordinary failure. */
 static enum code process_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct process *process = resource->kind;
@@ -489,7 +490,8 @@ const struct resource_ops process_ops = {
     .parts = parts,
 };
 
-/* A health port is a process of our own program, and has nothing to reload. */
+/* The kind `health_port`: a process that runs failoverd itself. It has the operations of the kind
+ * `process`, except for reload. */
 const struct resource_ops health_port_ops = {
     .open = process_open,
     .close = process_close,

@@ -120,9 +120,9 @@ static void hear_of_demotion(struct resource *resource, enum copy_verb verb, enu
 	resource->listener->stop_failed(resource);
 }
 
-/* PostgreSQL restarts all its processes when one is killed. The resource stays up meanwhile, for at
- * most start_timeout. The member allows the new promotion by the same rules as any other. Returns
- * whether the recovery is still awaited. */
+/* Returns whether the primary is recovering from a crash and is still waited for. PostgreSQL
+ * restarts all its processes when one is killed; the resource stays up meanwhile, for at most
+ * start_timeout. The member allows the new promotion by the same rules as any other. */
 static bool awaits_recovery(struct resource *resource, enum copy_verb verb)
 {
 	struct primary *primary = resource->kind;

@@ -21,8 +21,11 @@
 
 enum {
 	GRACE_MS = 2000,
-	RETRY_MS = 20,       /* the retry interval within the grace period, and for a removal */
-	RETRY_LATE_MS = 500, /* the retry interval after the grace period */
+	/* The delay before adding a route is retried during the first GRACE_MS that it is missing,
+	 * and before a failed removal is retried. */
+	RETRY_MS = 20,
+	/* The delay before adding a route is retried once it has been missing for GRACE_MS. */
+	RETRY_LATE_MS = 500,
 	/* the least time between two repairs, in case a program keeps removing the route */
 	PAUSE_MS = 10,
 	LOG_AGAIN_MS = 10000,
@@ -292,7 +295,8 @@ static enum code put(struct route *route, bool *is_new, struct error *error)
 	route->is_spoilt = false;
 	const enum code code = routes_add(network, &route->entry, is_new, error);
 	route->may_exist |= code == CODE_OK;
-	/* The guard may have removed the entry, which the ledger then lists as released. */
+	/* After restoring the route, write its run record again: the guard may have removed the
+	 * route, which the ledger then lists as released. */
 	if (*is_new && route->state != ROUTE_ADDING)
 		(void)write_record(route, NULL);
 	return code == CODE_OK ? check_carrier(route, error) : code;

@@ -100,7 +100,7 @@ static void finish_start(struct script *script)
 {
 	script->never_started = script->not_installed = false;
 	script->resource->failed_at = (struct instant){0};
-	/* Without this record a later worker would not know how the start ended. */
+	/* Record that the script is up, or a later worker would not know how the start ended. */
 	(void)script_task_record(script->resource, SCRIPT_IS_UP, NULL);
 	enter_running(script);
 	resource_report(script->resource, REPORT_UP);
@@ -152,7 +152,8 @@ static void observe(struct script *script)
 	script->is_observed = true;
 }
 
-/* A `status` that cannot run proves nothing about the resource, so it is tried again later. */
+/* Handles a `status` command that could not be run. That proves nothing about the resource, so it
+ * is reported as unmonitored, and `status` is tried again later. */
 static void skip_status(struct script *script, const char *problem)
 {
 	char why[DETAIL_BYTES] = "";
@@ -261,7 +262,8 @@ static void count_late(struct script *script)
 	resource->listener->probe_failed(resource, fall);
 	resource->detail[0] = '\0';
 	watch_on(script);
-	/* The `status` counts as late again if it cannot be killed, as on a hung disk. */
+	/* Restart the timeout, so that a `status` that cannot be killed, as on a hung disk, counts
+	 * as late again. */
 	timer_set(script->limit, status_limit(script));
 }
 
@@ -376,7 +378,8 @@ static enum found find_state(const struct resource *resource, const struct run_r
 	return record->is_up ? FOUND_UP : FOUND_STARTING;
 }
 
-/* Processes left by `start` are killed after `stop`, as usual. */
+/* Adopts a script from its run record, with any `start` or `stop` command that still runs.
+ * Processes left by `start` are killed after `stop`, as usual. */
 enum code script_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct script *script = resource->kind;
@@ -417,7 +420,8 @@ enum code script_adopt(struct resource *resource, enum found *found, struct erro
 	if (resource->config->status.word_count > 0)
 		tracking_restore_failure(resource, &record);
 	enter_running(script);
-	/* The previous worker's last `status` may have been a whole interval ago. */
+	/* Move the last sign of life back by one interval: the previous worker's last `status` may
+	 * be that old. */
 	script->seen_up_at = instant_minus(script->seen_up_at, resource_times(resource).interval);
 	/* Rewrite the run record, because the stop command may have changed. */
 	return script_task_record(resource, SCRIPT_IS_UP, error);
@@ -439,7 +443,8 @@ static void check_after_start(struct script *script)
 		resource_report(script->resource, REPORT_FAILED);
 		return;
 	}
-	/* As for an adopted start, `status` decides: a new worker has not run the start itself. */
+	/* Let `status` decide whether the resource is up, in the same way as for a start that was
+	 * adopted from an earlier worker. */
 	script->phase = SCRIPT_STARTING;
 	script->is_start_adopted = true;
 	ask_after_start(script);
@@ -452,7 +457,8 @@ void script_recheck(struct resource *resource)
 		check_after_start(script);
 		return;
 	}
-	/* The exit of the killed observer must not be taken for a status. */
+	/* Kill the command that observes the failed resource, and have its exit ignored so that it
+	 * is not taken for a status. */
 	if (script->is_observed) {
 		script->is_status_late = true;
 		script_task_kill(&script->commands[COMMAND_STATUS]);
@@ -505,7 +511,8 @@ void script_kill(struct resource *resource, struct span limit)
 			script_stop_begin(script);
 		break;
 	case SCRIPT_STOPPING:
-		/* `stop` has timed out, unless it is a repetition with its own timeout. */
+		/* With a limit of 0, the kill means that `stop` has timed out. A final or adopted
+		 * `stop` has its own timeout, and is left alone. */
 		if (limit.ns == 0 && !resource->is_stop_final && !script->is_stop_adopted)
 			script_stop_timed_out(script);
 		break;
@@ -526,7 +533,8 @@ enum code script_clean_up(struct resource *resource, struct error *error)
 	script->is_left_over = true;
 	resource->stop_mode = STOP_CLEANUP;
 	resource->mark = service_mark_of(&resource->recorded->child);
-	/* If the unit's stop has failed before, a second stop would only appear to succeed. */
+	/* Restore from the run record whether the unit's stop has failed for good: a second stop
+	 * would only appear to succeed. */
 	resource->is_stop_final =
 	    resource->recorded->is_stop_final && dialect_of(script)->final_stop != NULL;
 	script_kill(resource, KILL_RETRY);
@@ -575,9 +583,10 @@ enum code script_open(struct resource *resource, struct error *error)
 	return CODE_OK;
 }
 
-/* A running `status` is not adopted but run again. `stop` is not in the ledger: the guard would
- * kill it just when nothing else can undo what the script set up. Nor is `probe`, the `status`
- * after a stop, which is the only proof that the stop has worked. */
+/* The parts of a script that have run records. A running `status` is not adopted but run again.
+ * `stop` is not in the ledger: the guard would kill it just when nothing else can undo what the
+ * script set up. Nor is `probe`, the `status` after a stop, which is the only proof that the stop
+ * has worked. */
 const struct resource_part script_parts[] = {
     {"script", .is_in_ledger = true, .kind = LEDGER_SCRIPT, .is_adopted = true,
      .matches = tracking_same_program, .define = script_define},

@@ -97,7 +97,8 @@ void script_stop_begin(struct script *script);
 void script_stop_retry(struct script *script);
 /* Advances the stop; called when the processes of one of the script's commands are gone. */
 void script_stop_proceed(struct script *script);
-/* Handles the end of the `stop` command. `problem` is as in struct task_events. */
+/* Handles the end of the `stop` command. `problem` is NULL for success, and otherwise describes the
+ * failure. */
 void script_stop_ended(struct script *script, const char *problem);
 /* Kills a `stop` command that has timed out. */
 void script_stop_timed_out(struct script *script);
@@ -105,8 +106,8 @@ void script_stop_timed_out(struct script *script);
 void script_stop_retime(struct script *script);
 /* Writes to `out` why the last stop attempt has not proved that the script is down. */
 void script_describe_stop(const struct resource *resource, char *out, size_t size);
-/* Applies an operator's `clear` to a script whose stop has failed; see `clear` in struct
- * resource_ops. */
+/* Applies an operator's `clear` to a script whose stop has failed: the script counts as down unless
+ * it is seen running. */
 void script_stop_clear(struct script *script);
 
 /* --- script.c and script_record.c */
@@ -137,8 +138,9 @@ extern const struct resource_part script_parts[];
 #define SCRIPT_OPS                                                                                 \
 	.open = script_open, .close = script_close, .start = script_start, SCRIPT_OPS_ONCE_STARTED
 
-/* Defines a script from its run record; see `define` in struct resource_part. Commands that
- * site->config does not confirm get no more rights than the user who can write the record. */
+/* Fills in as much of *config from a script's run record as is needed to stop the script. Commands
+ * that context->config does not confirm get no more rights than the user who can write the
+ * record. */
 enum code script_define(const struct resource_context *context, const struct run_record *run_record,
                         struct config_resource *config, struct error *error);
 /* Checks the service unit that a run record names. Returns CODE_DENIED if the name may be forged,

@@ -144,7 +144,8 @@ enum code script_task_run(struct script_task *task, struct error *error)
 {
 	const struct task_options options = options_of(task);
 	const struct task_events events = events_of(task);
-	/* The user that the resource was started as may have been removed since. */
+	/* Refuse to run an orphan's command if the user that the resource was started as has been
+	 * removed since. */
 	if (task->resource->recorded != NULL && !task->resource->is_fit)
 		return error_set(error, CODE_NOT_FOUND, "cannot run: %s",
 		                 task->resource->unfit_why);
@@ -262,8 +263,9 @@ bool script_task_has_processes(const struct config_resource *config)
 	return has_killable_unit(config) && !service_is_empty(config->unit);
 }
 
-/* The service manager gets a moment to begin a stop command that the unit needs, but no longer,
- * because the manager may hang. */
+/* Kills a service's processes, and returns true if there were any. If the unit needs its stop
+ * command, the kill is delayed a moment for the service manager to begin that command, but no
+ * longer, because the manager may hang. */
 bool script_kill_unit(struct resource *resource)
 {
 	enum { SPARE_MS = 2000 };
@@ -277,8 +279,9 @@ bool script_kill_unit(struct resource *resource)
 	       !service_try_kill(resource->config->unit, resource->mark, NULL);
 }
 
-/* A failed reload is not a failure of the resource: `status` decides that. Processes that it leaves
- * behind are not killed, as they may be the new instance of the service. */
+/* Logs a failed reload and answers the request. That is not a failure of the resource, which only
+ * `status` decides. Processes that the reload leaves behind are not killed, as they may be the new
+ * instance of the service. */
 
 #define PREFIX "reload "
 

@@ -44,11 +44,11 @@ struct script_task {
 	/* A command to run instead of the configured command, or NULL. Borrowed during
 	 * script_task_run. */
 	const struct command *instead;
-	/* Called from the event loop when the command has ended. `problem` is as in struct
-	 * task_events. */
+	/* Called from the event loop when the command has ended. `problem` is NULL for success, and
+	 * otherwise describes the failure. */
 	void (*ended)(void *context, enum script_action which, const char *problem);
 	void (*gone)(void *context);
-	void (*heard)(void *context); /* as in struct task_events */
+	void (*heard)(void *context); /* called whenever the command writes output; may be NULL */
 	void *context;
 };
 
@@ -60,7 +60,8 @@ struct dialect {
 	bool is_plain;
 	/* `watch` may run forever; its timeout counts from its last output. */
 	bool watch_goes_on;
-	/* For each command, a function that describes an exit status; see struct task_options. */
+	/* For each command, a function that describes an exit status, or returns NULL for
+	 * success. */
 	const char *(*meanings[COMMANDS])(int status);
 	/* The exit status by which `start` reports that its software is not installed, or 0 if
 	 * there is none. If `status` reports the same, the resource is down. */
@@ -68,7 +69,8 @@ struct dialect {
 	/* The exit status by which `reload` reports that it is not implemented, or 0 if there is
 	 * none. */
 	int not_implemented;
-	/* Returns what the result of `status` proves; the arguments are those of script_verdict. */
+	/* Returns what the exit status `number` and the last output line of `status` prove.
+	 * `exited` is false if the command was killed or never started. */
 	enum script_verdict (*verdict)(bool exited, int number, const char *last_line);
 	/* Whether a `stop` that exits with 0 is trusted only when `status` agrees. Such a type
 	 * always has a `status` command. */
@@ -88,7 +90,8 @@ struct dialect {
 	/* Builds the command that replaces the watch from a failure until the next stop or recheck,
 	 * to see whether the resource returns or a manual stop fails. If NULL, `status` is used. */
 	void (*observer)(const struct resource *resource, struct command *command);
-	/* Examines each output line of a command; see `take` in struct task_events. May be NULL. */
+	/* Examines each output line of a command. If it returns true, the line is neither logged
+	 * nor used as the reason for a failure. May be NULL. */
 	bool (*take)(struct resource *resource, enum script_action which, const char *line);
 };
 
@@ -103,8 +106,8 @@ enum code script_task_adopt(struct script_task *task, struct error *error);
 bool script_task_kill(struct script_task *task);
 void script_task_close(struct script_task *task);
 
-/* Like task_call_fill, but for a command that is run without a task: the `status` of a resource
- * that should be down, or a command that replaces it. */
+/* Prepares the call of a command that is run without a task: the `status` of a resource that should
+ * be down, or a command that replaces it. */
 void script_probe_call(struct task_call *call, struct resource *resource,
                        const struct command *command, const struct user *user);
 

@@ -82,13 +82,14 @@ enum code script_define(const struct resource_context *context, const struct run
 	struct error why;
 	if (read_record(context, record, config, &why) != CODE_OK)
 		log_write(context->log, LEVEL_WARNING, "%s", why.text);
-	/* A unit reports its own timeout while it stops, and may extend that timeout. */
+	/* Drop a service's recorded stop timeout unless it was configured: a unit reports its own
+	 * timeout while it stops, and may extend it. */
 	if (record->is_timeout_advised && config->type == RESOURCE_SERVICE)
 		config->stop_timeout = (struct span){0};
 	const enum code code = find_writer(context, config, &writer, error);
 	if (code != CODE_OK)
 		return code == CODE_NOT_FOUND ? CODE_OK : code;
-	/* An empty name would mean this process's user. */
+	/* Refuse a user name that is too long, or empty, which would mean this process's user. */
 	if (writer.name[0] == '\0' || strlen(writer.name) >= sizeof config->user)
 		return error_set(error, CODE_DENIED, "the owner of %s has no usable name",
 		                 context->run_dir);

@@ -28,10 +28,11 @@ static const struct span REST_LIMIT = {30 * 1000000000LL};
 /* How long processes may outlive a successful `stop`: some agents only signal their program, which
  * then needs a moment to undo what it has set up. */
 static const struct span GRACE = {5 * 1000000000LL};
-/* The work of a killed stop may continue, and a `status` in between may miss it. "Not running" is
- * believed only after this many attempts. */
+/* After a `stop` was killed, `status` must report "not running" in this many stop attempts in a
+ * row. The work of the killed stop may continue, and one `status` may miss it. */
 enum { NOT_UP_NEEDED_AFTER_KILL = 2 };
-/* A process that survives this many kills is stuck in the kernel. */
+/* The most attempts to kill a service's processes. A process that survives this many is stuck in
+ * the kernel. */
 enum { KILL_ATTEMPTS_MAX = 250 };
 
 static bool has_processes(const struct script *script)
@@ -80,8 +81,8 @@ static void enter_stop(struct script *script)
 {
 	const struct config_resource *config = script->resource->config;
 	struct error error;
-	/* A half-stopped resource does not count as up. If this write fails, the record still shows
-	 * it up, and the next `status` finds out. */
+	/* Record that the script is stopping, and so no longer up. If this write fails, the record
+	 * still shows it up, and the next `status` finds out. */
 	(void)script_task_record(script->resource, SCRIPT_ENDS, NULL);
 	script->phase = SCRIPT_STOPPING;
 	script->stop_failed = script->stop_was_killed = script->is_sparing = false;
@@ -258,7 +259,8 @@ static void leave_verifying(struct script *script)
 {
 	struct resource *resource = script->resource;
 	bool is_not_up = script->verdict == STATUS_NOT_RUNNING;
-	/* The answer of `status` counts only once no process is left. */
+	/* While the processes of `start` are spared, go back to cleaning up: the answer of `status`
+	 * counts only once no process is left. */
 	if (script->is_sparing) {
 		script->is_sparing = !is_not_up && may_spare(script);
 		enter_cleaning(script);
@@ -350,7 +352,8 @@ static void note_stop_failure(struct script *script, const char *problem)
 void script_stop_ended(struct script *script, const char *problem)
 {
 	if (script->phase != SCRIPT_STOPPING) {
-		/* The exit status of an earlier worker's command is lost. */
+		/* Ignore the result of a `stop` that an earlier worker began, since its exit status
+		 * is lost, and kill what it left. */
 		script_task_kill(&script->commands[COMMAND_STOP]);
 		return;
 	}
@@ -388,15 +391,16 @@ void script_stop_timed_out(struct script *script)
 void script_stop_begin(struct script *script)
 {
 	script_reload_cancel(&script->reload);
-	/* An interrupted start may continue elsewhere, as a systemd job does; and processes that
-	 * have already exited were not the resource. */
+	/* Note whether the start has left processes, whose exit would show that the resource is
+	 * down. An interrupted start does not count, since it may continue elsewhere, as a systemd
+	 * job does; nor do processes that have already exited. */
 	if (has_processes(script))
 		script->left_processes = true;
 	script->phase = SCRIPT_ENDING;
 	timer_stop(script->next);
 	timer_stop(script->limit);
-	/* The command that replaces a final stop only waits for an operator, so it is killed at
-	 * once. */
+	/* Limit a `stop` command that is already running. It is killed at once in a forced release,
+	 * or if it replaces a final stop and so only waits for an operator. */
 	if (script->commands[COMMAND_STOP].task != NULL)
 		timer_set(script->limit, script->is_forced || script->resource->is_stop_final
 		                             ? (struct span){0}

@@ -117,7 +117,8 @@ enum service_judgement service_judge_up(const struct service_view *view)
 enum service_judgement service_judge_stop(const struct service_view *view)
 {
 	const enum service_judgement judgement = verdicts_of(view)->stop;
-	/* The service manager may leave processes running after the stop. */
+	/* Keep waiting while the service has processes: the service manager may leave some running
+	 * after the stop. */
 	return judgement == JUDGED_FINE && view->has_processes ? JUDGED_WAIT : judgement;
 }
 
@@ -132,7 +133,8 @@ struct span service_stop_limit(const struct service_view *view, enum config_kill
 	return view->stop_timeout.ns > 0 ? view->stop_timeout : SERVICE_TIMEOUT_MAX;
 }
 
-/* Returns the stop limit; the daemon may remember a stop command that the manager forgot. */
+/* Returns the stop timeout of a service that only its stop command can end, or 0 if killing is
+ * enough. The daemon may remember a stop command that the manager has forgotten. */
 static struct span stop_limit(const struct service_view *view)
 {
 	const char *text = getenv(SERVICE_KILL_VARIABLE);
@@ -236,7 +238,8 @@ static void report(const struct service_view *view, struct span start, struct sp
                    struct instant up_at)
 {
 	char line[SERVICE_REPORT_BYTES];
-	/* A stop without a timeout is awaited only while the manager's job lasts. */
+	/* Note whether the unit has no stop timeout. Such a stop is awaited only while the
+	 * manager's job lasts. */
 	const bool is_stop_endless = view->stop_timeout.ns == SERVICE_TIMEOUT_MAX.ns;
 	struct service_report made = {
 	    .start = at_least(view->start_timeout, start),
@@ -353,7 +356,9 @@ enum service_result service_start(const char *name, const char *const *parameter
 	return start(NULL, name, parameters);
 }
 
-/* Keeps the early connection only if it works: a fault may be fixed before the start. */
+/* Connects to the service manager early, waits for an empty line on standard input, and starts the
+ * service. The early connection is kept only if it works, since a fault may be fixed before the
+ * start. */
 enum service_result service_await(const char *name, const char *const *parameters)
 {
 	struct service_manager *manager = NULL;
@@ -392,16 +397,19 @@ static enum service_result stop(struct service_manager *manager, struct service_
 {
 	struct progress progress = {.view = view, .began = platform_now()};
 	while (result == SERVICE_IS_FINE && must_wait(view)) {
-		/* The start timeout also applies to a reload. */
+		/* While a reload is within the start timeout, which also applies to reloads, report
+		 * progress so that the daemon keeps waiting. */
 		if (view->is_reloading &&
 		    instant_since(platform_now(), progress.began).ns < view->start_timeout.ns)
 			report_progress(&progress, INSTANT_NEVER);
 		result = recheck(manager, view, POLL_AWAY);
 	}
-	/* Leave the unit active, so that it can be stopped properly once its unit file is back. */
+	/* If the unit has lost its stop command, leave it active, so that it can be stopped
+	 * properly once its unit file is back. */
 	if (result == SERVICE_IS_FINE && lacks_stop_command(view))
 		return end(manager, print_result(SERVICE_MAY_RUN, doubt_of(view)));
-	/* A unit that the manager does not know cannot be stopped. */
+	/* Return after a failed query, or if the manager does not know the unit and no process is
+	 * left: there is nothing to stop. */
 	if (result != SERVICE_IS_FINE || (view->state == SERVICE_ABSENT && !view->has_processes))
 		return end(manager, result == SERVICE_IS_DOWN ? SERVICE_IS_FINE : result);
 	report_progress(&progress, platform_now());
@@ -410,7 +418,7 @@ static enum service_result stop(struct service_manager *manager, struct service_
 	result = carry_out(manager, ORDER_STOP, service_judge_stop, view);
 	if (result == SERVICE_IS_FINE && may_still_run(view))
 		result = print_result(SERVICE_MAY_RUN, doubt_of(view));
-	/* After a daemon-reload, the stop command of a failed unit would look skipped. */
+	/* Reset the failed unit, or its stop command would look skipped after a daemon-reload. */
 	if (result == SERVICE_IS_FINE && view->state == SERVICE_FAILED && stop_limit(view).ns > 0)
 		(void)service_order(manager, ORDER_RESET, NULL);
 	return end(manager, result);
@@ -432,8 +440,9 @@ static bool can_run_stop_command(const struct service_view *view)
 	       view->state == SERVICE_FROZEN || view->is_ordered;
 }
 
-/* Only a unit that was up again runs its stop command. It is not enough that the unit is no longer
- * failed, which may just be due to a `systemctl reset-failed` for all units. */
+/* Waits for an operator to start the unit again, and then stops it. Only a unit that was up again
+ * runs its stop command. It is not enough that the unit is no longer failed, which may just be due
+ * to a `systemctl reset-failed` for all units. */
 enum service_result service_confirm(const char *name)
 {
 	struct service_manager *manager = NULL;
@@ -591,7 +600,8 @@ static bool note_absence(struct absence *absence, const char *name, const struct
 	return instant_reached(now, absence->until);
 }
 
-/* Prints the warning of a view when it appears, and when it ends. */
+/* Prints when the service loses its protection against the death of guard and worker
+ * (view->warning), and when it regains that protection. */
 static void report_warning(const struct service_view *view, bool *was_warned)
 {
 	const bool is_warned = view->warning[0] != '\0';
@@ -623,7 +633,8 @@ enum service_result service_watch(const char *name, struct span grace)
 	const enum service_result begun = begin(&manager, name, &view);
 	if (begun != SERVICE_IS_FINE)
 		return watch_alone(name, end(manager, begun));
-	/* This is done here because it would delay the start. A failure is reported by `check`. */
+	/* Tie the service to the daemon now rather than in the start, which it would delay. A
+	 * failure is reported by `check`. */
 	(void)service_outlast_daemon(manager, false, &error);
 	for (bool was_up = false, was_doubtful = false, was_warned = false;;) {
 		report_warning(&view, &was_warned);
@@ -647,7 +658,8 @@ enum service_result service_watch(const char *name, struct span grace)
 		    (judgement == JUDGED_WAIT && note_absence(&absence, name, &view, now)))
 			return end(manager, print_result(SERVICE_IS_NOT, view.text));
 		service_wait(manager, judgement == JUDGED_FINE ? WATCH_FOR : POLL_AWAY);
-		/* The manager drops the connection when it restarts for an upgrade. */
+		/* If the query fails, watch only the service's processes: the manager drops the
+		 * connection when it restarts for an upgrade. */
 		if (service_query(manager, &view, &error) != CODE_OK)
 			return watch_alone(
 			    name, end(manager, print_result(SERVICE_IS_UNKNOWN, error.text)));
@@ -661,7 +673,8 @@ enum service_result service_watch(const char *name, struct span grace)
 enum {
 	PRESENT_FOR_MS = SERVICE_SIGHT_EVERY_MS,
 	ABSENT_FOR_MS = 2 * 1000,
-	/* The back-off for reconnecting; a connection also ends when the manager is upgraded. */
+	/* The first delay before a monitor reconnects to the service manager; a connection also
+	 * ends when the manager is upgraded. */
 	RECONNECT_FIRST_MS = 100,
 	RECONNECT_LAST_MS = 5000,
 	/* The pause after each line, to stay below the rate at which the daemon reads lines. */
@@ -699,7 +712,8 @@ static enum service_sight sight_of(const struct service_view *view)
 	const enum service_sight sight = sights[view->state];
 	if (sight != SIGHT_DOWN)
 		return sight;
-	/* The first process of a start can be seen before the manager has announced the start. */
+	/* Count a service that is down but has processes as starting: its first process can be seen
+	 * before the manager has announced the start. */
 	if (view->state == SERVICE_DOWN && view->has_processes)
 		return SIGHT_STARTING;
 	return view->has_processes ? SIGHT_UP : may_still_run(view) ? SIGHT_DOUBTFUL : SIGHT_DOWN;

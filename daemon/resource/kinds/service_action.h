@@ -90,8 +90,8 @@ enum { SERVICE_CONFIRM_S = 30 };
 /* Starts the service, and returns when it is up or its start has failed. `parameters` ends with
  * NULL. */
 enum service_result service_start(const char *name, const char *const *parameters);
-/* Waits for an empty line on standard input, and then acts like service_start. After any other
- * input, or at the end of the input, the service is not started. */
+/* Waits for an empty line on standard input, and then starts the service and waits until it is up.
+ * After any other input, or at the end of the input, the service is not started. */
 enum service_result service_await(const char *name, const char *const *parameters);
 /* Stops the service, and returns when none of its processes is left, including those that its
  * manager leaves alone. */
@@ -101,7 +101,8 @@ enum service_result service_reload(const char *name);
 /* Used after SERVICE_MAY_RUN: waits for an operator to start the service by hand, and stops it.
  * Returns SERVICE_MAY_RUN again unless that stop succeeds. */
 enum service_result service_confirm(const char *name);
-/* Makes the service manager forget a failed stop, and then acts like service_stop. */
+/* Makes the service manager forget a failed stop, and then stops the service and waits until its
+ * processes are gone. */
 enum service_result service_clear(const char *name);
 enum service_result service_status(const char *name);
 /* Checks whether this host has the service. Returns SERVICE_IS_DOWN if the service is missing or
@@ -135,11 +136,12 @@ enum { SERVICE_SIGHT_EVERY_MS = 10 * 1000 };
 /* Monitors a service on a standby. Prints "WORD: TEXT" for each change, and at least every
  * SERVICE_SIGHT_EVERY_MS. Returns only when standard output is closed. */
 enum service_result service_standby(const char *name);
-/* Like service_standby, but on the owner after a failure. A service that is started by hand there
- * is tied to the daemon as if the daemon had started it. */
+/* Monitors a service on the owner after a failure, and prints "WORD: TEXT" for each change. A
+ * service that is started by hand there is tied to the daemon as if the daemon had started it. */
 enum service_result service_observe(const char *name);
-/* Like service_standby, but for a service that another system runs. Reports SIGHT_UP only while the
- * service is running, and SIGHT_DOWN also while it is starting, paused or stopping. */
+/* Monitors a service that another system runs, and prints "WORD: TEXT" for each change. Reports
+ * SIGHT_UP only while the service is running, and SIGHT_DOWN also while it is starting, paused or
+ * stopping. */
 enum service_result service_follow(const char *name);
 /* Parses a "WORD: TEXT" line from a service monitor. Returns SIGHT_UNKNOWN for any other line. */
 enum service_sight service_sight_read(const char *line);

@@ -328,7 +328,8 @@ static enum dependency_kind kind_of(const struct dependencies *all, uint16_t pla
 	const struct unit *unit = &all->units[place];
 	if (unit->managed != NULL)
 		return is_foreign(unit) ? DEPENDENCY_FOREIGN : DEPENDENCY_LOCAL;
-	/* Even if the mount stops with the unit, nothing waits for that or sees it fail. */
+	/* Report a mount even if it stops with the unit: nothing waits for the unmount or sees it
+	 * fail. */
 	if (unit->traits.is_mount && !all->managed->is_everywhere)
 		return DEPENDENCY_MOUNT;
 	if (unit->stops || unit->traits.ends_by_itself)

@@ -200,7 +200,8 @@ static enum code remove_address(const struct cleaning *cleaning, const char *res
 		return network_clear(cleaning->context.network, address, error);
 	if (code != CODE_OK || !is_here)
 		return code;
-	/* The address may have expired, and left only its MAC address. */
+	/* If no interface has the address, name the configured interface: the address may have
+	 * expired, and left only its MAC address. */
 	if (network_find(cleaning->context.network, &address->address, &place, NULL) != CODE_OK)
 		memcpy(place.interface, address->interface, sizeof place.interface);
 	address_format(&address->address, text);
@@ -243,9 +244,9 @@ static enum code find_address(struct vip *vip, bool *is_present, bool *is_here, 
 	return *is_present ? CODE_OK : network_present(network, &vip->address, is_here, error);
 }
 
-/* A recorded address that is absent was removed by the guard, or never added. A start brings it
- * back. Without a lease neither a start nor a stop follows, so what is left of the address is
- * cleared here. */
+/* Adopts the address in the run record, if it is still on this host. An absent address was removed
+ * by the guard, or never added, and a start brings it back. Without a lease neither a start nor a
+ * stop follows, so its connections and subinterface are cleared here. */
 static enum code vip_adopt(struct resource *resource, enum found *found, struct error *error)
 {
 	struct vip *vip = resource->kind;
@@ -264,8 +265,8 @@ static enum code vip_adopt(struct resource *resource, enum found *found, struct 
 		vip->has_connections = true;
 		clear_up(vip);
 	}
-	/* The address still has the lifetime that the previous worker gave it, which must be
-	 * extended from now on. */
+	/* Take over renewing the address's lifetime, which is still the one that the previous
+	 * worker gave it. */
 	if (code == CODE_OK && is_here)
 		code = address_lifetime_adopt(context->lifetime, context->network,
 		                              resource_role(resource), &vip->address, error);
@@ -274,8 +275,8 @@ static enum code vip_adopt(struct resource *resource, enum found *found, struct 
 	vip->is_present = is_present;
 	vip->has_connections = true;
 	vip->state = VIP_PRESENT;
-	/* The name may refer to another interface by now, or the host's own address may have
-	 * changed. */
+	/* Schedule a recheck if the address needs one: its interface name may refer to another
+	 * interface by now, or the host's own address may have changed. */
 	if (!vip->is_present || network_needs_care(context->network, &vip->address))
 		timer_set(vip->retry, span_ms(VIP_RETRY_MS));
 	log_write(context->log, LEVEL_INFO, "resource %s: %s on interface %s continues",
@@ -434,7 +435,8 @@ static void leave_in_turn(struct vip *vip)
 	} else if (instant_before(platform_now(), *next_at)) {
 		timer_set(vip->retry, span_ms(VIP_TURN_MS));
 	} else {
-		/* the report from leave() may begin to stop the next address */
+		/* Block other removals first: the report from leave() may begin to stop the next
+		 * address. */
 		*next_at = INSTANT_NEVER;
 		leave(vip);
 		*next_at = instant_plus(platform_now(), span_ms(VIP_TURN_MS));
@@ -612,7 +614,7 @@ static void on_link_event(struct vip *vip, const struct network_change *change)
 	const unsigned index = vip_link_index(vip);
 	if (is_of_own_link(vip, &change->link) && is_on_link(vip))
 		check_removal(vip, "");
-	/* The name now refers to another interface, or to none. */
+	/* Query the kernel if the interface name now refers to another interface, or to none. */
 	if (index != vip->address.index)
 		link_changed(vip, vip_query_link(vip));
 	/* Use the state in the event, so that a brief loss of carrier is noticed. */
@@ -648,8 +650,9 @@ static void on_address_event(struct vip *vip, const struct network_change *chang
 	if (!is_same(&change->address, &vip->address.address)) {
 		if (change->is_own && vip->resource->config->interface[0] == '\0')
 			link_changed(vip, vip_follow_network(vip));
-		/* The host may have its own interface for the VLAN. Another address in the same
-		 * network, on any interface, takes the prefix over from the virtual address. */
+		/* Handle a change of the host's own address if it can affect the virtual address:
+		 * on the same interface, on any interface with a VLAN (the host may have its own
+		 * interface for it), or in the same network, where it takes the prefix over. */
 		if ((is_its_link || vip->address.vlan != 0 ||
 		     address_is_in_network(vip->resource->config, &change->address)) &&
 		    change->is_own && change->address.family == vip->address.address.family)
@@ -657,8 +660,9 @@ static void on_address_event(struct vip *vip, const struct network_change *chang
 	} else if (!is_its_link && !network_has_subinterface(&vip->address)) {
 		return;
 	} else if (change->news == NEWS_ADDRESS_GONE && is_on_link(vip)) {
-		/* A late event for our own removal is recognised by checking. Without a link, the
-		 * address returns with the carrier. */
+		/* Check whether the address is really gone, since the event may be a late one for
+		 * our own removal. Without a link this is skipped: the address returns with the
+		 * carrier. */
 		check_removal(vip, change->by);
 		vip_report_fitness(vip);
 	}

@@ -74,8 +74,9 @@ enum vip_state {
 };
 
 enum {
-	VIP_RETRY_MS = 20, /* the delay before a failed operation is retried */
-	VIP_TURN_MS = 2,   /* enough for a timer to wait for the next iteration of the event loop */
+	/* the delay before a failed step, such as removing the address, is retried */
+	VIP_RETRY_MS = 20,
+	VIP_TURN_MS = 2, /* enough for a timer to wait for the next iteration of the event loop */
 	VIP_RESET_MS = 1000, /* the longest that a stop waits for connections to be reset */
 };
 
@@ -167,8 +168,8 @@ unsigned vip_link_index(const struct vip *vip);
  * address's network now. */
 unsigned vip_follow_network(struct vip *vip);
 void vip_recall_link(struct vip *vip, unsigned index);
-/* Like vip_query_link, but queries the kernel only if the known state is in doubt, so as not to
- * delay a takeover. */
+/* Updates the interface state from the kernel, but only if the known state is in doubt, so as not
+ * to delay a takeover. */
 void vip_confirm_link(struct vip *vip);
 /* Returns whether the interface has an address of its own. Returns true if the lookup fails,
  * because waiting for that address is only a courtesy. */

@@ -22,8 +22,8 @@ static bool is_here(const void *context)
 	return ((const struct vip *)context)->state == VIP_PRESENT;
 }
 
-/* The socket stays open, so that the next start need not open it. While the address is absent, the
- * socket's input is discarded. */
+/* Opens the socket for conflict detection, unless it is open. The socket stays open, so that the
+ * next start need not open it; while the address is absent, its input is discarded. */
 void vip_watch_conflicts(struct vip *vip)
 {
 	const struct resource_context *context = vip->resource->context;
@@ -67,8 +67,8 @@ void vip_send_announcement(void *data)
 	struct vip *vip = data;
 	struct error error;
 	const struct resource_context *context = vip->resource->context;
-	/* After a pause of this process the lease may have expired without having been noticed
-	 * yet. */
+	/* Postpone the announcement unless the lease is valid: after a pause of this process it may
+	 * have expired unnoticed. */
 	if (!resource_may_act(vip->resource)) {
 		timer_set(vip->announcer, span_ms(VIP_RETRY_MS));
 		return;
@@ -102,7 +102,8 @@ void vip_begin_burst(struct vip *vip)
 	vip_send_announcement(vip);
 }
 
-/* An address that is removed a hundred times a second must not flood the link. */
+/* Begins a burst of announcements, after a short delay if the address was just announced. An
+ * address that is removed a hundred times a second must not flood the link. */
 void vip_announce_soon(struct vip *vip)
 {
 	struct instant due = instant_plus(vip->announced_at, BURST[0]), now = platform_now();

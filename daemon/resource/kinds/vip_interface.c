@@ -220,7 +220,8 @@ void vip_recall_link(struct vip *vip, unsigned index)
 	vip_report_fitness(vip);
 }
 
-/* Events keep the state current, unless the name has moved to another interface. */
+/* Queries the kernel for the interface's state if the interface is not up, or its name has moved to
+ * another interface. Otherwise events keep the state current. */
 void vip_confirm_link(struct vip *vip)
 {
 	if (vip->interface_state.link.state != LINK_UP || vip_link_index(vip) != vip->address.index)

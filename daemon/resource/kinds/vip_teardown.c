@@ -38,7 +38,8 @@ static void run(uv_work_t *work)
 	if (teardown->resets)
 		(void)connections_reset(&teardown->address.address, !teardown->is_removed,
 		                        &teardown->count, &teardown->error);
-	/* If this fails, the subinterface stays down and the next worker removes it. */
+	/* Delete the address's subinterface. If that fails, the subinterface stays down and the
+	 * next worker removes it. */
 	if (teardown->is_removed && network_has_subinterface(&teardown->address) &&
 	    network_open_unsubscribed(&network, NULL) == CODE_OK)
 		(void)network_clear(network, &teardown->address, NULL);

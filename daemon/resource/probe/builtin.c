@@ -52,7 +52,8 @@ static int connect_to(const struct sockaddr *address)
 }
 
 /* A host name can have several addresses, and the server may listen on only one of them. */
-/* Tries to connect to each address of the host. Returns the same codes as probe_ask. */
+/* Tries to connect to each address of the host. Returns CODE_OK once one accepts, and
+ * CODE_UNSUPPORTED if this host lacks the resources to try. */
 static enum code probe_ask_tcp(const struct probe_question *question, struct error *error)
 {
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
@@ -105,8 +106,8 @@ static enum code probe_ask_key(const struct probe_question *question, struct err
 	const enum code code = certificate_check_key(
 	    question->certificate != NULL ? question->certificate : question->path, question->path,
 	    error);
-	/* A file that is missing, unreadable or wrong has another error code, and fails the
-	 * probe. */
+	/* Report CODE_SYSTEM as "cannot run". A file that is missing, unreadable or wrong has
+	 * another error code, and fails the probe. */
 	return code == CODE_SYSTEM ? (error->code = CODE_UNSUPPORTED) : code;
 }
 

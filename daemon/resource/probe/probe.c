@@ -259,8 +259,9 @@ static void take_success(struct entry *entry)
 	confirm(probing);
 }
 
-/* A probe that cannot run says nothing against the resource, so it does not hold back the lease of
- * the role. Nor does it hold up a start for long: the same obstacle may exist on every node. */
+/* Handles a probe that could not be run. That says nothing against the resource, so it does not
+ * hold back the lease of the role. Nor does it hold up a start for long: the same obstacle may
+ * exist on every node. */
 static void take_missed_run(struct entry *entry)
 {
 	struct probing *probing = entry->probing;
@@ -346,7 +347,8 @@ static void on_report(struct resource *resource, enum kind_report report)
 		begin_all(resource->probing, false);
 }
 
-/* A resource that runs again after an ignored failure must pass its probes too. */
+/* Passes an observation on to the listener. If the resource runs again after an ignored failure,
+ * first restarts its probes, which it must pass too. */
 static void on_observation(struct resource *resource)
 {
 	struct probing *probing = resource->probing;

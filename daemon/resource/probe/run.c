@@ -48,7 +48,7 @@ struct probe_run {
 	struct instant began;
 	struct span pause; /* the time from the start of one run to the start of the next */
 	struct log_throttle throttle;
-	char obstacle[DETAIL_BYTES]; /* see probe_run_obstacle */
+	char obstacle[DETAIL_BYTES]; /* why the last run could not be executed, or "" */
 	bool is_on;
 	bool has_answered; /* the run has a result, and its remaining processes are being killed */
 	bool is_due;       /* the next run starts as soon as the last run's processes are gone */
@@ -64,7 +64,8 @@ static struct span limit_of(const struct probe_run *run)
 	return probe_time_limit(run->options.resource->config);
 }
 
-/* Call this last: the callback may stop or start all probes. */
+/* Reports the result of a run to the owner. Call this last: the callback may stop or start all
+ * probes. */
 static void answer(struct probe_run *run, enum probe_result result, const char *reason)
 {
 	run->obstacle[0] = '\0';
@@ -104,7 +105,7 @@ static void on_ended(void *context, const char *problem)
 	const bool is_plain =
 	    run->options.probe->kind != PROBE_EXEC && end.exited && end.last_line[0] != '\0';
 	(void)snprintf(reason, sizeof reason, "%s", is_plain ? end.last_line : problem);
-	/* Output that was redacted from the reason goes only to this host's log. */
+	/* If output was redacted from the failure's reason, write it to this host's log only. */
 	if (problem != NULL && !is_plain && strstr(problem, end.last_line) == NULL &&
 	    log_throttle_is_due(&run->throttle, problem))
 		log_output(resource->context->log, resource->config->name, LEVEL_INFO,
@@ -249,8 +250,9 @@ bool probe_has_spare_account(enum probe_kind kind)
 	return asks_network(kind) && platform_spare_account()[0] != '\0';
 }
 
-/* Network probes need no privileges, and read untrusted input. A private key must be usable by the
- * resource itself. */
+/* Returns the account that runs a probe. Network probes get the unprivileged common account, since
+ * they read untrusted input. A key probe runs as the resource's user, who must be able to use the
+ * private key. */
 const char *probe_user(const struct config_resource *resource, enum probe_kind kind,
                        bool has_common)
 {

@@ -14,8 +14,8 @@ enum {
 	DAY_S = 24 * 3600,
 };
 
-/* The certificate is not verified, because the server is usually local, under a name that no
- * certificate has. The daemon enforces the time limit. */
+/* The HTTP settings of probes. The certificate is not verified, because the server is usually
+ * local, under a name that no certificate has. The daemon enforces the time limit. */
 static const struct http_settings settings = {.accepts_any_server = true};
 
 enum code probe_ask_is_possible(struct error *error)
