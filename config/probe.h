@@ -50,8 +50,8 @@ struct probe_question {
 /* Looks up the probe kind named `word`. Returns CODE_NOT_FOUND for an unknown kind. */
 enum code probe_find(const char *word, enum probe_kind *kind, struct error *error);
 
-/* Parses "http http://127.0.0.1:8080/health status 200" into `kind` and `words`. `doubt` is as for
- * value_command_doubted. */
+/* Parses "http http://127.0.0.1:8080/health status 200" into `kind` and `words`. If doubt->code is
+ * not CODE_OK afterwards, doubt->text warns of a likely mistake. */
 enum code probe_parse(const char *text, struct config_probe *probe, struct error *doubt,
                       struct error *error);
 /* Interprets the words of a probe into *question, which stays empty for `exec`. Returns

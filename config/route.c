@@ -175,7 +175,8 @@ static bool next_word(struct reader *reader)
 	return length > 0;
 }
 
-/* As in ip-route(8), all words after the first `nexthop` describe next hops. */
+/* Looks up a keyword of a route or rule. As in ip-route(8), all words after the first `nexthop`
+ * describe next hops. */
 static const struct keyword *find_keyword(const char *word, const struct route_entry *entry)
 {
 	const unsigned of = entry->hop_count > 0 ? OF_HOP : entry->is_rule ? OF_RULE : OF_ROUTE;

@@ -56,8 +56,7 @@ enum {
 	FORMAT = 1,
 	/* The size limit of the progress file, which is more than sixteen member names need. */
 	FILE_BYTES = 4096,
-	/* A progress file older than this is ignored: the same command days later is meant for all
-	 * members again. */
+	/* An older progress file is ignored: days later, the command is meant for all members. */
 	FRESH_S = 24 * 3600,
 };
 
@@ -92,8 +91,7 @@ static void name_boot(char out[ROLL_DIGEST_BYTES])
 		(void)sodium_bin2hex(out, ROLL_DIGEST_BYTES, boot.bytes, sizeof boot.bytes);
 }
 
-/* Loads the progress from JSON. Returns false if the file is damaged or has another format
- * version. */
+/* Loads the progress from JSON. Returns false if it is damaged or of another format version. */
 static bool take(struct roll_progress *progress, const cJSON *json)
 {
 	const char *word = json_string(json, "step", "");
@@ -127,8 +125,7 @@ static const char *why_not(const struct roll_progress *progress, const cJSON *js
 		return "it is damaged, or from another version";
 	if (!json_equals(json, "plan", progress->plan))
 		return "it had a different command or different members";
-	/* Accept a progress file from the future too: a host without a real-time clock boots in the
-	 * past. */
+	/* Accept a file from the future too: a host without a real-time clock boots in the past. */
 	return age_s < FRESH_S ? NULL : "it is more than 24 hours old";
 }
 
@@ -214,8 +211,7 @@ static enum code write_progress(const struct roll_progress *progress, struct err
 	return code;
 }
 
-/* Records that a step begins. Like the other functions that record progress, it returns once the
- * file is on disk. */
+/* Records in the progress file that a step begins, and returns once the file is on disk. */
 static enum code roll_progress_begin(struct roll_progress *progress, const char *member,
                                      enum roll_step step, struct error *error)
 {
@@ -280,8 +276,7 @@ enum monitor_finding { ALONE, UNKNOWN, RIVAL, RIVAL_BEFORE_US };
 
 struct search {
 	const char *absent, *without;
-	/* The creation time of the first facts document received from each member, or 0 if none has
-	 * arrived. */
+	/* When each member's first answer was created, or 0 if none has arrived. */
 	double first_ms[MEMBERS_MAX];
 	char name[NAME_BYTES]; /* the member that the finding is about */
 };
@@ -425,8 +420,7 @@ static enum exit_code read_progress(struct roll *roll, const cJSON *status)
 			(void)snprintf(names[count++], NAME_BYTES, "%s",
 			               json_string(member, "name", "?"));
 	}
-	/* A dry run continues without the progress file: not every user can read it, but all may
-	 * see the order. */
+	/* A dry run continues if it cannot read the progress file: all users may see the order. */
 	if (roll_progress_read(&roll->progress, roll->options, names, count, &error) == CODE_OK ||
 	    roll->options->dry_run)
 		return EXIT_DONE;
@@ -504,8 +498,7 @@ static bool wait_until_well(const struct options *options, const char *member, b
 	return false;
 }
 
-/* Makes the member check its host, and writes the first reason why it could not run one of its
- * roles, or "". */
+/* Makes the member check its host. Writes the first reason why it cannot run a role, or "". */
 static void find_lack(const struct options *options, const char *member, char out[LACK_BYTES])
 {
 	const struct gather_question question = {"roll", "facts", member, span_ms(FACTS_MS)};
@@ -570,8 +563,7 @@ static bool record(struct roll *roll, const struct member_turn *turn, enum roll_
 	return false;
 }
 
-/* Drains the member. A member whose turn was interrupted may be down, and then has no role to give
- * away. */
+/* Drains the member, unless it is down after an interrupted turn and so has no role to move. */
 static bool drain(const struct member_turn *turn, const struct options *one)
 {
 	return !turn->is_node || !turn->is_up || command_drain.run(one) == EXIT_DONE;
@@ -630,8 +622,7 @@ static bool may_go_down(const struct roll *roll, const struct member_turn *turn)
 	return may;
 }
 
-/* Does everything in a member's turn that precedes the command. On failure, the node is left as it
- * was found. */
+/* Does the part of a member's turn before the command. A failure leaves the node as it was. */
 static bool prepare(struct roll *roll, const struct member_turn *turn, const struct options *one)
 {
 	const bool is_continued = strcmp(roll->progress.turn, turn->name) == 0;
@@ -745,8 +736,7 @@ static enum exit_code check_turns(const struct roll *roll, bool is_after_turn)
 		if (is_first && !is_continued && !are_others_there(roll, turn))
 			return EXIT_REFUSED;
 		is_first = false;
-		/* Stop planning at the interrupted node: which roles it can take is known only
-		 * after its turn. */
+		/* Stop planning here: what an interrupted node can take is known after its turn. */
 		if (is_continued)
 			break;
 		procedure_add_step(&procedure, turn->name);

@@ -98,7 +98,7 @@ void gatekeeper_close(struct gatekeeper *keeper);
 
 struct gated_roles {
 	bool is_known;
-	uint64_t silenced; /* the roles that the gate silences, a bit mask as in EVENT_GATES */
+	uint64_t silenced; /* the roles that the gate silences, one bit for each */
 };
 
 /* Updates the set of gated roles. Returns true if the set has changed: the change is logged, and

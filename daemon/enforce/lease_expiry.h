@@ -24,9 +24,9 @@ struct enforce_filter {
 	/* Points to the time until which enforcement logs no further failure; initially zero. */
 	struct instant *quiet_until;
 };
-/* Like guard_enforce, but only for the entries that `filter` allows (all, if it is NULL). Logs what
- * was brought down and, with a filter, why an address cannot be removed or a process cannot be
- * killed. */
+/* Releases the ledger entries that are due at `now` and that `filter` allows (all, if it is NULL),
+ * and returns when to check again. Logs what was brought down and, with a filter, why an address
+ * cannot be removed or a process cannot be killed. */
 struct instant guard_enforce_some(struct shared_memory *memory, struct network *network,
                                   struct instant now, bool everything,
                                   const struct enforce_filter *filter, struct log *log);

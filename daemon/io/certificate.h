@@ -17,8 +17,9 @@ enum {
 };
 
 struct certificate {
-	uint8_t digest[CERTIFICATE_DIGEST_BYTES]; /* the same on every system */
-	int64_t ends_ms;                          /* the expiry time, in milliseconds since 1970 */
+	/* the certificate's digest, equal on every system */
+	uint8_t digest[CERTIFICATE_DIGEST_BYTES];
+	int64_t ends_ms; /* the expiry time, in milliseconds since 1970 */
 };
 
 /* Reads the digest and expiry of a certificate. `compare` has a bit for each enum match_part that

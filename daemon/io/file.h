@@ -32,7 +32,8 @@ int file_open_named(const char *path);
 enum code file_read(const char *path, uint8_t *bytes, size_t size, size_t *length,
                     struct error *error);
 
-/* Like file_read, for a file in the run or state directory; see file_open_to_read. */
+/* Reads at most `size` bytes of a regular file in the run or state directory, following no link of
+ * another user. Fails with the codes of file_read. */
 enum code file_read_own(const char *path, uint8_t *bytes, size_t size, size_t *length,
                         struct error *error);
 
@@ -48,8 +49,8 @@ enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t l
 /* Replaces path by way of path.new. A whole file of that name exists at every moment, and on return
  * the new one survives a power cut. The previous one is kept as path.old. */
 enum code file_replace(const char *path, const uint8_t *bytes, size_t length, struct error *error);
-/* Like file_replace, but reuses the blocks of path.old, so that it usually works on a full disk.
- * After a failure, path.old may be damaged or have the new content. */
+/* Replaces a file atomically and durably, reusing the blocks of path.old, so that it usually works
+ * on a full disk. After a failure, path.old may be damaged or have the new content. */
 enum code file_replace_reusing(const char *path, const uint8_t *bytes, size_t length,
                                struct error *error);
 
@@ -58,7 +59,8 @@ enum code file_replace_reusing(const char *path, const uint8_t *bytes, size_t le
 enum code file_overwrite(const char *path, size_t offset, const uint8_t *bytes, size_t length,
                          struct error *error);
 
-/* Like file_open_or_make, but opens the file for appending. */
+/* Opens a file for appending. A missing file is created with this mode and the owner of its
+ * directory. Returns the open file's number, or a libuv error. */
 int file_open_to_append(const char *path, int mode);
 
 /* Returns the free bytes on the disk of this directory, or UINT64_MAX if unknown. */

@@ -31,10 +31,10 @@ void log_close(struct log *log);
  * limit ends in "...". Accepts NULL for the log. */
 void log_write(struct log *log, enum log_level level, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
-/* Like log_write, for an event that has its own event ID. */
+/* Queues a log line for an event that has its own event ID. */
 void log_event(struct log *log, enum event_id id, enum log_level level, const char *format, ...)
     __attribute__((format(__printf__, 4, 5)));
-/* Like log_write, for the output of a resource, which gets its own identifier in the system
+/* Queues a log line with the output of a resource, which gets its own identifier in the system
  * journal. */
 void log_output(struct log *log, const char *resource, enum log_level level, const char *format,
                 ...) __attribute__((format(__printf__, 4, 5)));

@@ -12,8 +12,8 @@
 /* Replaces a file as a whole. Does not wait for a disk: run directories do not outlive the boot. */
 enum code run_file_replace(const char *run_dir, const char *name, const char *bytes, size_t length,
                            struct error *error);
-/* Like run_file_replace, for a file that a start needs. Waits while a reader holds the file open:
- * see platform_file_wait. */
+/* Replaces a file that a start needs, in the run directory. Waits while a reader holds the file
+ * open: see platform_file_wait. */
 enum code run_file_replace_patiently(const char *run_dir, const char *name, const char *bytes,
                                      size_t length, struct error *error);
 

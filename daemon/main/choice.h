@@ -17,7 +17,8 @@ struct choice {
 	struct error refusal; /* why the file cannot be applied; CODE_OK: there is no objection */
 };
 
-/* Like host_open, but loads the chosen configuration. If `is_start`, the caller passes
- * choice->accepted on to the worker. Changes no file. Blocks on the disk. */
+/* Reads the key and the chosen configuration into *host, and prints failures to stderr. If
+ * `is_start`, the caller passes choice->accepted on to the worker. Changes no file. Blocks on the
+ * disk. */
 enum exit_code choice_open(struct host **host, const struct options *options, bool is_start,
                            struct choice *choice);

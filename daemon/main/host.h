@@ -21,9 +21,9 @@ struct host {
  * stderr. After EXIT_DONE all of *host is set. After EXIT_CONFIG it is not, and `config` must not
  * be used. Call host_close in either case. */
 enum exit_code host_open(struct host **host, const struct options *options);
-/* Like host_open, but reads only the key. */
+/* Reads only this host's key into *host, and prints failures to stderr. */
 enum exit_code host_open_key(struct host **host, const struct options *options);
-/* Like host_open, but reads only the configuration, and works on any machine. The file's
- * permissions are not checked, so nothing that it names may be run. */
+/* Reads only the configuration into *host, and works on any machine. The file's permissions are not
+ * checked, so nothing that it names may be run. */
 enum exit_code host_open_config(struct host **host, const struct options *options);
 void host_close(struct host *host); /* wipes the secret; accepts NULL */

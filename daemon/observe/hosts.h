@@ -57,8 +57,8 @@ void hosts_open(struct hosts *hosts, const struct hosts_settings *settings);
 void hosts_turn(struct hosts *hosts, struct instant now);
 /* Adds the clock and version of this host to a page that has room. */
 void hosts_fill_page(const struct hosts *hosts, struct heartbeat *page);
-/* Like hosts_fill_page, for a caller that compares no hosts. `own` has the version of this
- * program. */
+/* Adds this host's clock and version to a page, for a caller that compares no hosts. `own` has the
+ * version of this program. */
 void host_fill_page(const struct host_report *own, struct heartbeat *page);
 /* Takes the clock and version from an admitted page sent by `member`. */
 void hosts_receive(struct hosts *hosts, const struct heartbeat *page, uint8_t member,

@@ -152,8 +152,8 @@ void remote_receive(struct remote *remote, const struct message *message);
  * *error says why the member cannot be asked. */
 enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
                      enum query_subject document, struct span limit, struct error *error);
-/* Like remote_ask, for a document that the asker has in the edition `known`, or 0. If that edition
- * is still the newest, the fetch fails after one piece. */
+/* Fetches a document from a member, unless the asker's edition `known` (0 for none) is still the
+ * newest; then the fetch fails after one piece. The result is delivered as by remote_ask. */
 enum code remote_poll(struct remote *remote, void *asker, uint8_t member,
                       enum query_subject document, uint64_t known, struct span limit,
                       struct error *error);

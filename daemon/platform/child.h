@@ -91,8 +91,8 @@ struct child_options {
 	/* The environment as "NAME=value" strings, NULL-terminated. Variables that the system
 	 * requires are added; a name without a value takes the system's value. */
 	const char *const *environment;
-	/* Further variables whose values are read from files, as for child_environment_make; may be
-	 * NULL. */
+	/* Further variables, each given as "NAME=/path", whose values are read from those files;
+	 * may be NULL. */
 	const struct command *secret_files;
 	const char *directory;   /* the working directory; empty means / */
 	const struct user *user; /* the user to run as; NULL means the daemon's user */

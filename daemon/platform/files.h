@@ -42,7 +42,8 @@ extern const bool PLATFORM_WATCH_HOLDS_DIRECTORY;
  * the user of this process, and any other mode lets others read. Returns the open file's number, or
  * a libuv error. */
 int platform_file_make(const char *path, int mode);
-/* Creates a directory, with `mode` as for platform_file_make. Returns 0 or a libuv error. */
+/* Creates a directory with the Unix permissions `mode`; platform_file_make describes their meaning
+ * on a system without modes. Returns 0 or a libuv error. */
 int platform_directory_make(const char *path, int mode);
 
 /* Opens an existing file, or with UV_FS_O_DIRECTORY a directory, and never waits for a writer.
@@ -114,7 +115,8 @@ enum code platform_secret_read(const char *path, char *secret, size_t size, size
  * password. */
 enum secret_kind { SECRET_KEY, SECRET_PASSWORD };
 
-/* Like platform_secret_read, but reads the first `size` bytes and does not check their content. */
+/* Reads the first `size` bytes of a secret file, with the permission checks of
+ * platform_secret_read, but without checking their content. */
 enum code platform_secret_bytes(const char *path, enum secret_kind kind, char *secret, size_t size,
                                 size_t *length, struct error *error);
 
@@ -139,8 +141,8 @@ bool platform_secret_handed(const char *name, char *path, size_t size);
  */
 enum code platform_shared_open(const char *path, size_t size, void **memory, bool *is_cut,
                                struct error *error);
-/* Like platform_shared_open, but creates nothing. Returns CODE_NOT_FOUND if there is no file of
- * exactly that size. */
+/* Maps an existing shared memory file, and creates nothing. Returns CODE_NOT_FOUND if there is no
+ * file of exactly that size. */
 enum code platform_shared_find(const char *path, size_t size, void **memory, struct error *error);
 /* The next open of this name gets new memory; existing mappings stay valid. */
 enum code platform_shared_forget(const char *path, struct error *error);

@@ -34,8 +34,8 @@ struct network; /* a connection to this host's network configuration */
 /* Opens the connection. Needs no privilege: operations that do need one fail later with
  * CODE_DENIED. */
 enum code network_open(struct network **network, struct error *error);
-/* Like network_open, but without notifications: network_listen and network_news_read cannot be used
- * with the connection. */
+/* Opens a connection to the host's network stack without notifications: network_listen and
+ * network_news_read cannot be used with it. */
 enum code network_open_unsubscribed(struct network **network, struct error *error);
 void network_close(struct network *network); /* accepts NULL */
 

@@ -175,7 +175,7 @@ enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
  * Kills every process of the service that can be found, without the manager; the guard does this
  * when a lease expires. Blocks for about ten milliseconds at most, and needs no memory for what it
  * finds at once. Returns true if no process is left. The manager may restart the service until it
- * is asked to stop it, so repeat the call until then. `name` is as in service_view. Stop commands,
+ * is asked to stop it, so repeat the call until then. `name` must not be an alias. Stop commands,
  * as identified by `mark`, are spared but count as processes: they may be the only way to end the
  * service's work. `error`, which may be NULL, is set only if the system refused a call.
  */

@@ -289,7 +289,8 @@ struct resource_ops {
 /* Passes a report to the listener; called by a kind, from its operations or from the event loop. A
  * report answers the most recent action, and a late report is ignored. */
 void resource_report(struct resource *resource, enum kind_report report);
-/* Like resource_report, but also sets `detail` to a phrase such as "exited with status 1". */
+/* Sets the resource's `detail` to a phrase such as "exited with status 1", and passes the report to
+ * the listener. */
 void resource_report_problem(struct resource *resource, enum kind_report report, const char *format,
                              ...) __attribute__((format(__printf__, 3, 4)));
 /* Records whether a resource whose failure had no consequences is running now. Reports nothing. */

@@ -112,8 +112,8 @@ enum code run_records_read(const char *run_dir,
                            enum code (*each)(void *context, const char *name,
                                              const struct run_record *record, struct error *error),
                            void *context, struct error *error);
-/* Like run_records_read, but passes an invalid file to `damaged`, with the reason in *error and the
- * name of its resource, which may itself be invalid. */
+/* Calls `each` for every valid run record, and `damaged` for every invalid file, with the reason in
+ * *error and the name of its resource, which may itself be invalid. */
 enum code run_records_scan(const char *run_dir,
                            enum code (*each)(void *context, const char *name,
                                              const struct run_record *record, struct error *error),

@@ -100,8 +100,8 @@ struct state_source {
 	const char *head; /* prefix of each log line; may be "" */
 };
 
-/* Like store_load, but also logs the outcome and sets a damaged file aside. Blocks. If *remembered
- * is true, *durable is set; otherwise the member starts as new. */
+/* Loads this member's stored state, logs the outcome, and sets a damaged file aside. Blocks. If
+ * *remembered is true, *durable is set; otherwise the member starts as new. */
 enum code state_load(const struct state_source *source, struct durable *durable, bool *remembered,
                      struct error *error);
 

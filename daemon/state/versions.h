@@ -44,7 +44,8 @@ void version_seal(struct version *version);
 /* Returns the digest by which daemons compare the meaning of configurations, or 0 if the version is
  * unusable. */
 uint64_t version_meaning(const struct version *version);
-/* Like version_meaning, but returns the local_digest, which always covers private values. */
+/* Returns the local_digest of the version's configuration, which always covers private values, or 0
+ * if the version is unusable. */
 uint64_t version_local_meaning(const struct version *version);
 /* Reads a version from a file. Returns CODE_NOT_FOUND if the file does not exist. */
 enum code version_read(const char *path, struct version *version, struct error *error);
@@ -86,15 +87,16 @@ enum code versions_settle(const struct versions *versions, bool is_kept, struct 
 /* Checks that this host has no configuration file yet. Returns CODE_EXISTS if it has one. */
 enum code config_file_is_missing(const char *path, struct error *error);
 
-/* Checks whether the daemon could use this configuration text; `self` is as for config_load. The
- * error is the first finding. */
+/* Checks whether the daemon could use this configuration text. `self` is this host's public key, or
+ * NULL to select no member. The error is the first finding. */
 enum code config_file_try(const char *text, size_t length, const struct public_key *self,
                           struct error *error);
 
 /* Creates the configuration file. Returns CODE_EXISTS, and writes nothing, if the file exists. */
 enum code config_file_create(const char *path, const uint8_t *bytes, size_t length,
                              struct error *error);
-/* Like config_file_create, but gives the file the permissions of a secret key. */
+/* Creates the configuration file with the permissions of a secret key. Returns CODE_EXISTS, and
+ * writes nothing, if the file exists. */
 enum code config_file_create_private(const char *path, const uint8_t *bytes, size_t length,
                                      struct error *error);
 /* Replaces the configuration file. The previous file is kept with the suffix .old, and the new one

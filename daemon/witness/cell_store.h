@@ -29,7 +29,7 @@ enum {
 
 struct http_answer {
 	unsigned status;
-	char tag[HTTP_TAG_BYTES]; /* as in http_response */
+	char tag[HTTP_TAG_BYTES]; /* the ETag with its quotes; empty if missing or too long */
 	size_t length;
 	char body[HTTP_BODY_BYTES]; /* zero-terminated */
 };
@@ -51,7 +51,7 @@ struct cell_store {
 enum code cell_store_open(struct cell_store *base, const struct store_place *place,
                           const struct cell_server *kind, struct error *error);
 
-/* Like http_ask, but stores the whole answer in base->answer. Returns CODE_TOO_LARGE if the answer
- * does not fit. */
+/* Sends an HTTP request, and stores the whole answer in base->answer. Returns CODE_TOO_LARGE if the
+ * answer does not fit. */
 enum code cell_store_ask(struct cell_store *base, const struct http_request *request,
                          struct error *error);

@@ -9,8 +9,8 @@
 /* Parses the answer to a range request for one key into *cell, which has no tag if the key does not
  * exist. Returns CODE_DAMAGED if the answer is malformed or too long for a cell. */
 enum code etcd_read_range(const char *json, struct cell *cell, struct error *error);
-/* Like etcd_read_range, for the answer to a transaction that writes `put` or else reads the current
- * cell. */
+/* Parses into *cell the answer to a transaction that writes `put` or else reads the current cell.
+ * Returns CODE_DAMAGED if the answer is malformed. */
 enum code etcd_read_put(const char *json, const struct cell *put, struct cell *cell,
                         struct error *error);
 

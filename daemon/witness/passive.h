@@ -26,8 +26,8 @@ struct verified;
  * those votes stay valid after their key has left the configuration. `loop` and `log` are needed
  * only for writing. Returns NULL if memory runs out. */
 struct verified *verified_open(const char *state_dir, uv_loop_t *loop, struct log *log);
-/* Like witness_unseal, but also accepts the votes that were verified before. Sets *needs_seal if
- * they are valid only for that reason. */
+/* Verifies and decodes the witness's signed votes, and also accepts votes that were verified
+ * before. Sets *needs_seal if they are valid only for that reason. */
 enum code verified_unseal(struct verified *verified, const struct config *config, uint8_t witness,
                           const struct store_message *value, struct witness_votes *votes,
                           bool *needs_seal, struct error *error);

@@ -29,7 +29,7 @@ struct support {
 	/* the digest of the generation that counts beside this member's, or 0 */
 	uint64_t neighbour;
 	struct tally until;
-	/* like `until`, but only the votes that cover the whole release time */
+	/* the tally of only those votes that cover the whole release time */
 	struct tally ungated;
 	struct tally asked;
 	struct span release;

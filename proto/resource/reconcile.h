@@ -79,7 +79,8 @@ enum input_kind {
 	/* The reports from the monitor of `instance`. The monitor runs unless this node claims one
 	 * of the instance's roles. */
 
-	/* `is_so` says whether the monitor runs; `roles` is as in struct stray_watch. */
+	/* `is_so` says whether the monitor runs; `roles` are those that do not start before a stop
+	 * of the stray was attempted. */
 	INPUT_WATCH,
 	INPUT_FINDING, /* Reports the monitor's `finding`. */
 };

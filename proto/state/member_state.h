@@ -42,7 +42,8 @@ struct membership_peer {
 
 struct membership {
 	struct succession stored; /* the generation on disk, which the pages and rules use */
-	/* The same as `stored`, or the generation that is being written to replace it. */
+	/* The generation that is being written to replace `stored`; equal to `stored` if there is
+	 * none. */
 	struct succession next;
 	struct voters next_voters;
 	uint64_t next_write_seq; /* the snapshot that writes `next`; 0: no write is pending */
@@ -222,8 +223,10 @@ struct role {
 	struct claim claim;
 	enum role_phase phase;
 	bool resources_fit;
-	bool follows, yields, is_checking; /* as in EVENT_FITNESS */
-	uint16_t penalty;                  /* this node's probe penalty; see EVENT_PENALTY */
+	/* The node is unfit only because of UNFIT_FOLLOW, UNFIT_YIELDS or UNFIT_CHECKING,
+	 * respectively. */
+	bool follows, yields, is_checking;
+	uint16_t penalty; /* this node's probe penalty; see EVENT_PENALTY */
 	struct ranking ranking;
 	struct influence influence;
 	struct read_only read_only;

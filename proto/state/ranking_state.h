@@ -19,7 +19,9 @@ enum { PENALTY_RISES_MAX = 3 };
 
 /* An owner's state for comparing its penalty with those of other nodes; see penalty.c. */
 struct ranking {
-	struct penalty_waits waits; /* as in EVENT_PENALTY, but never 0 while there is a penalty */
+	/* The least and the greatest penalty_wait of the resources whose probes fail here; never 0
+	 * while there is a penalty. */
+	struct penalty_waits waits;
 	struct penalty_rise rises[PENALTY_RISES_MAX];
 	/* the nodes that have had a lower penalty than this owner since better_since */
 	uint16_t better;

@@ -41,7 +41,7 @@ enum {
 	/* The overhead of a sealed message. */
 	JOIN_HEAD_BYTES = AUTH_NONCE_BYTES + 1,
 	JOIN_SEALED_BYTES = JOIN_HEAD_BYTES + AUTH_TAG_BYTES,
-	JOIN_ADDRESS_BYTES = 17, /* one byte for the family, 16 as in struct address */
+	JOIN_ADDRESS_BYTES = 17, /* one byte for the family, and 16 for the address */
 	JOIN_GUEST_BYTES = NAME_BYTES + 2 + PATHS_MAX * JOIN_ADDRESS_BYTES + SEAL_PUBLIC_BYTES,
 	JOIN_GUEST_BYTES_MAX =
 	    JOIN_GUEST_BYTES + PATHS_MAX * JOIN_ADDRESS_BYTES, /* with `listen` addresses */
@@ -92,7 +92,7 @@ enum join_kind {
 	JOIN_REFUSED = 3,  /* carries a sentence that says why the guest is refused */
 	JOIN_FILE = 4,     /* carries the configuration */
 	JOIN_STORED = 5,   /* the guest has written the configuration */
-	JOIN_PRIVATE_FILE = 6, /* like JOIN_FILE, but other users must not read the file */
+	JOIN_PRIVATE_FILE = 6, /* carries a configuration that other users must not read */
 	JOIN_STEP = 7,         /* a step of a push, sent to a guest that is already a member */
 	JOIN_RESULT = 8,       /* the guest's result of a JOIN_STEP */
 };

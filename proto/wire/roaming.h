@@ -51,8 +51,8 @@ enum {
 
 /* An IP address and a UDP port. */
 struct udp_endpoint {
-	uint8_t family;    /* as in struct address; 0: there is no endpoint */
-	uint8_t bytes[16]; /* as in struct address */
+	uint8_t family;    /* an enum address_family; 0 if there is no endpoint */
+	uint8_t bytes[16]; /* the IP address in network order; IPv4 uses the first 4 bytes */
 	uint16_t port;
 };
 

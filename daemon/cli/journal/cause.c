@@ -84,7 +84,8 @@ static const struct journal_entry *command_before(const struct incident *inciden
 }
 
 /* Appends who gave the command, as in "moved by root, on w1". `asked` is the entry that the command
- * caused; `action` and `about` select the command, as in command_before. */
+ * caused; `action` is the command's name, and `about` the role or node that it names, or NULL for
+ * any. */
 static void describe_who(struct cause *cause, const struct incident *incident, const char *did,
                          const struct journal_entry *asked, const char *action, const char *about)
 {

@@ -26,15 +26,12 @@
 #include "proto/wire/heartbeat.h"
 
 enum {
-	/* The interval at which the members' status is polled. A daemon that is polled faster
-	 * serves a cached document; see remote.c. */
+	/* The interval between status polls; faster polls get a cached document (remote.c). */
 	POLL_MS = 600,
 	ANSWER_MS = 5000,
-	/* How long a changed role must stay up to count as working: a process with a wrong argument
-	 * exits after a moment. */
+	/* How long a changed role must stay up: a process with a wrong argument exits soon. */
 	SETTLE_MS = 5000,
-	/* How often a rollback clears a role's failures on one node: a start that the reload
-	 * interrupts may fail once more. */
+	/* The most `clear` commands per node in a rollback: an interrupted start may fail again. */
 	CLEARS_MAX = 2,
 };
 
@@ -59,7 +56,7 @@ struct watched {
 	bool restarts_copies; /* the new version restarts the role's data copies */
 	/* the role changes, and has critical resources on all nodes */
 	bool changes_instances;
-	/* the role's longest takeover, and its longest takeover, stop and start together */
+	/* the role's longest takeover; its overall time limit */
 	struct span takeover, limit;
 	unsigned node_count;
 	struct node nodes[MEMBERS_MAX];
@@ -217,8 +214,7 @@ static bool has_restarted(const struct verification *verification, struct watche
 
 	if (!json_equals(status, "self", owner) || status == NULL)
 		return false;
-	/* Reset the restart count when the owner or its daemon has changed, since a new daemon
-	 * counts from 0. */
+	/* Reset the restart count for a new owner or daemon, which counts from 0. */
 	if (strcmp(owner, role->owner) != 0 ||
 	    json_double(status, "incarnation") != role->incarnation) {
 		role->incarnation = json_double(status, "incarnation");
@@ -240,8 +236,7 @@ static bool has_restarted(const struct verification *verification, struct watche
 	return true;
 }
 
-/* Returns a critical resource of the role that runs everywhere and is in `state` on a standby, or
- * NULL. Searches only the standbys on which the new file may be the cause. */
+/* Finds a resource of the role in `state` on a standby where the new file may be the cause. */
 static const cJSON *find_on_standby(const struct verification *verification, struct watched *role,
                                     const char *state)
 {
@@ -264,8 +259,7 @@ static const cJSON *find_on_standby(const struct verification *verification, str
 	return NULL;
 }
 
-/* Returns whether a standby's new daemon has restarted one of the role's resources in place, and
- * reports that. Such a restart is too quick to show as a state, so the restart counter is read. */
+/* Detects by its counter, and reports, a restart in place on a standby, which no state shows. */
 static bool has_restarted_on_standby(const struct verification *verification, struct watched *role)
 {
 	if (!role->changes_instances || verification->is_restoring)
@@ -320,8 +314,7 @@ static bool is_wanted(const struct verification *verification, const struct watc
 	                    "stopped");
 }
 
-/* Returns whether a critical resource of the role has yet to come up. A resource that a maintenance
- * leaves down counts only if the new file may be the cause. */
+/* Whether a critical resource is not up, unless a maintenance left it down before the change. */
 static bool awaits_resource(const struct watched *role, const cJSON *seen)
 {
 	const cJSON *resource;
@@ -340,8 +333,7 @@ static enum outcome judge(const struct verification *verification, struct watche
                           struct instant now)
 {
 	if (role->is_expected && !verification->is_restoring && !is_wanted(verification, role)) {
-		/* Start the new role: it is marked as stopped only because an earlier role with the
-		 * same name was. */
+		/* Start the new role: an earlier role of the same name has left it stopped. */
 		(void)client_command(verification->options, "start", role->name, NULL);
 		return OUTCOME_PENDING;
 	}
@@ -369,8 +361,7 @@ static enum outcome judge(const struct verification *verification, struct watche
 	                                                                : OUTCOME_PENDING;
 }
 
-/* Raises each role's time limits to the longest that any member reports under either version, since
- * agents and units have their own timeouts. */
+/* Raises each role's time limits to the longest of any member: agents and units have their own. */
 static void read_limits(struct verification *verification)
 {
 	cJSON *found = ask_all(verification, "facts");
@@ -439,8 +430,7 @@ static void print_rest(const struct verification *verification)
 	}
 }
 
-/* Returns whether the wait for the roles has timed out. Rereads the limits first: a unit's timeouts
- * are known only once it starts, and it may extend them. */
+/* Whether the wait has timed out. Rereads the limits first: a starting unit may extend them. */
 static bool is_overdue(struct verification *verification, struct instant began)
 {
 	if (!instant_reached(platform_now(), instant_plus(began, total_limit(verification))))
@@ -470,8 +460,7 @@ static const cJSON *find_disconnected(const struct verification *verification,
 	return NULL;
 }
 
-/* Waits until the replicas that were connected before reach their primary again. That can be
- * expected only once all members use the same file. */
+/* Waits until the replicas reach their primary again, now that all members use the same file. */
 static bool wait_for_replicas(struct verification *verification)
 {
 	const struct instant end = wait_deadline(verification->options->timeout);
@@ -563,8 +552,7 @@ void verification_note_ahead(struct verification *verification, const char *memb
 	}
 }
 
-/* Judges whether the member's data copy runs again after its switch. The replica need not follow
- * the primary yet, which may still have another port or password. */
+/* Judges whether the member's replica runs again. It need not follow its primary yet. */
 static enum outcome judge_replica(const struct verification *verification,
                                   const struct watched *role, const char *member, bool is_late)
 {
@@ -583,8 +571,7 @@ static enum outcome judge_replica(const struct verification *verification,
 	return OUTCOME_FAILED;
 }
 
-/* Judges the role's resources that run everywhere, after one member has switched. A resource that
- * takes too long to start passes here, and is left to verification_wait. */
+/* Judges the member's resources that run everywhere; a slow start is left to verification_wait. */
 static enum outcome judge_instances(const struct verification *verification, struct watched *role,
                                     const char *member, bool is_late)
 {
@@ -687,8 +674,7 @@ static void excuse(struct watched *role, const cJSON *status, const struct loade
 	}
 }
 
-/* Notes whether the new version restarts the role's data copies, and which nodes keep theirs. `is`
- * is the role's index in the new version. A node that leaves the role only stops its copy. */
+/* Notes whether the new version, in which the role has the index `is`, restarts its data copies. */
 static void find_restarts(struct watched *role, const struct loaded *loaded, uint8_t is)
 {
 	const struct setup *setup = &loaded->after.setup;
@@ -707,8 +693,7 @@ static void find_restarts(struct watched *role, const struct loaded *loaded, uin
 	}
 }
 
-/* Starts watching a role that receives a resource which was up. That role has to be up afterwards,
- * whatever its name. */
+/* Watches a role that receives a running resource, and so has to be up after the change. */
 static struct watched *watch_successor(struct verification *verification, const char *name)
 {
 	struct watched *role = verification->roles, *end = role + verification->count;

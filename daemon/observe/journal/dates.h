@@ -34,7 +34,7 @@ void dates_stamp(struct journal_entry *entry, int64_t boot);
 /* Call this for each entry of a journal, oldest first. If an entry was stamped just now, pass it
  * last. */
 void dates_add(struct dates *dates, const struct journal_entry *entry);
-/* Like dates_add, for an entry that would be written on this host now. */
+/* Adds the current time to `dates`, as if this host had just written a journal entry. */
 void dates_add_now(struct dates *dates);
 /* Returns the corrected time at which the entry was written, in milliseconds since 1970. */
 int64_t dates_find(const struct dates *dates, const struct journal_entry *entry);

@@ -91,7 +91,7 @@ static int write_line(int file, const char *line, size_t length)
 	return on_written < 0 ? on_written : (size_t)on_written == length ? 0 : UV_ENOSPC;
 }
 
-/* Like journal_encode, but first looks up the user's name, which may block. */
+/* Encodes a journal entry as a line, after looking up the user's name, which may block. */
 static size_t encode_named(struct journal_entry *entry, char line[JOURNAL_LINE_BYTES])
 {
 	if (entry->user[0] != '\0')

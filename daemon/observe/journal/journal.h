@@ -52,7 +52,7 @@ void journal_set_incarnation(struct journal *journal, uint32_t incarnation);
  * entry->user is in the form of platform_access_user; the name is looked up before the line is
  * written. Does not block. Accepts NULL. */
 void journal_write(struct journal *journal, const struct journal_entry *entry);
-/* Like journal_write, for the final entry. Later entries are dropped. */
+/* Queues the final journal entry. Later entries are dropped. */
 void journal_write_last(struct journal *journal, const struct journal_entry *entry);
 /* While true, entries are queued without waking the thread, because something else is urgent; at
  * most until the queue is half full. Accepts NULL. */

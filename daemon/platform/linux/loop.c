@@ -76,7 +76,7 @@ void watch_close(struct watch *watch)
 		end(watch, -1);
 }
 
-/* Like watch_close, but also closes the descriptor, later in the loop. */
+/* Stops watching a descriptor, and closes it later in the loop. Accepts NULL. */
 static void watch_close_all(struct watch *watch)
 {
 	uv_os_fd_t fd = -1;

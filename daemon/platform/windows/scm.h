@@ -68,7 +68,7 @@ size_t dependants_of(const struct dependants_row *rows, size_t count, const wcha
                      size_t order[]);
 
 /* Calls `visit` for each service on this host that depends on `name`, in the order of
- * dependants_of, until a visit fails. `state` selects services as for scm_list. */
+ * dependants_of, until a visit fails. `state` is SERVICE_ACTIVE or SERVICE_STATE_ALL. */
 enum code dependants_each(SC_HANDLE manager, const wchar_t *name, DWORD state,
                           enum code (*visit)(SC_HANDLE manager, const wchar_t *name, void *context,
                                              struct error *error),

@@ -34,7 +34,8 @@ static DWORD impersonate(wchar_t *login, const wchar_t *password)
 	DWORD reason = lsa_log_on_outbound(name != NULL ? name : login, domain, password, &token);
 	if (reason != ERROR_SUCCESS)
 		return reason;
-	/* The local identity stays the same, so this impersonation needs no privilege. */
+	/* Impersonate the new logon. That needs no privilege, because the local identity does not
+	 * change. */
 	reason = ImpersonateLoggedOnUser(token) ? ERROR_SUCCESS : GetLastError();
 	CloseHandle(token);
 	return reason;

@@ -62,7 +62,7 @@ bool account_of_process(uint32_t pid, char *sid, size_t size);
  * `rights`, or NULL if it grants none. The result points into the entry. */
 void *account_allowed(const void *entry, uint32_t rights);
 
-/* Builds the security descriptor for a new file or directory at `path`, with `mode` as in files.h.
- * The caller frees *rights with LocalFree; NULL means that the directory's rights are inherited.
- * Returns false if the rights cannot be determined. */
+/* Builds the security descriptor for a new file or directory at `path`, from the Unix permissions
+ * `mode`. The caller frees *rights with LocalFree; NULL means that the directory's rights are
+ * inherited. Returns false if the rights cannot be determined. */
 bool rights_for(const wchar_t *path, int mode, bool is_directory, PSECURITY_DESCRIPTOR *rights);

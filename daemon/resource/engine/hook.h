@@ -26,8 +26,8 @@ struct pending_hook {
 struct pending_hooks;
 
 /* Loads the pending hooks that an earlier worker left; blocks while reading. The result is NULL if
- * no role has a hook. Borrows `site` until pending_hooks_close, and site->log until the event loop
- * ends. */
+ * no role has a hook. Borrows `context` until pending_hooks_close, and context->log until the
+ * event loop ends. */
 enum code pending_hooks_open(struct pending_hooks **pending_hooks,
                              const struct resource_context *context, const char *state_dir,
                              struct error *error);

@@ -14,7 +14,7 @@
 #include "proto/base/error.h"
 
 struct dns_name {
-	/* the DNS name, and the addresses or host name that it should point to */
+	/* The DNS name, and the host name or addresses that it should point to. */
 	const char *record, *target;
 	struct dns_servers servers;
 	struct span ttl;

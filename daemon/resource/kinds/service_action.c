@@ -117,8 +117,7 @@ enum service_judgement service_judge_up(const struct service_view *view)
 enum service_judgement service_judge_stop(const struct service_view *view)
 {
 	const enum service_judgement judgement = verdicts_of(view)->stop;
-	/* Keep waiting while the service has processes: the service manager may leave some running
-	 * after the stop. */
+	/* Wait while the service has processes: the manager may leave some after the stop. */
 	return judgement == JUDGED_FINE && view->has_processes ? JUDGED_WAIT : judgement;
 }
 
@@ -204,8 +203,7 @@ static bool is_of_another(const char *name, const struct service_view *view)
 	return real != NULL && real != managed_find(&managed, name) && !has_right_name(name, view);
 }
 
-/* Connects to the service manager if necessary, and fills in `view`. Returns SERVICE_IS_FINE on
- * success. */
+/* Connects to the service manager if needed, and fills in `view`. SERVICE_IS_FINE is success. */
 static enum service_result begin(struct service_manager **manager, const char *name,
                                  struct service_view *view)
 {
@@ -238,8 +236,7 @@ static void report(const struct service_view *view, struct span start, struct sp
                    struct instant up_at)
 {
 	char line[SERVICE_REPORT_BYTES];
-	/* Note whether the unit has no stop timeout. Such a stop is awaited only while the
-	 * manager's job lasts. */
+	/* Whether the unit has no stop timeout; its stop is then awaited while the job lasts. */
 	const bool is_stop_endless = view->stop_timeout.ns == SERVICE_TIMEOUT_MAX.ns;
 	struct service_report made = {
 	    .start = at_least(view->start_timeout, start),
@@ -356,9 +353,8 @@ enum service_result service_start(const char *name, const char *const *parameter
 	return start(NULL, name, parameters);
 }
 
-/* Connects to the service manager early, waits for an empty line on standard input, and starts the
- * service. The early connection is kept only if it works, since a fault may be fixed before the
- * start. */
+/* Starts the service after an empty line on standard input. The early connection to the manager is
+ * kept only if it works, since a fault may be fixed before the start. */
 enum service_result service_await(const char *name, const char *const *parameters)
 {
 	struct service_manager *manager = NULL;
@@ -397,19 +393,16 @@ static enum service_result stop(struct service_manager *manager, struct service_
 {
 	struct progress progress = {.view = view, .began = platform_now()};
 	while (result == SERVICE_IS_FINE && must_wait(view)) {
-		/* While a reload is within the start timeout, which also applies to reloads, report
-		 * progress so that the daemon keeps waiting. */
+		/* Report progress while a reload is within the start timeout, its time limit. */
 		if (view->is_reloading &&
 		    instant_since(platform_now(), progress.began).ns < view->start_timeout.ns)
 			report_progress(&progress, INSTANT_NEVER);
 		result = recheck(manager, view, POLL_AWAY);
 	}
-	/* If the unit has lost its stop command, leave it active, so that it can be stopped
-	 * properly once its unit file is back. */
+	/* Leave a unit without its stop command active, to be stopped once its file is back. */
 	if (result == SERVICE_IS_FINE && lacks_stop_command(view))
 		return end(manager, print_result(SERVICE_MAY_RUN, doubt_of(view)));
-	/* Return after a failed query, or if the manager does not know the unit and no process is
-	 * left: there is nothing to stop. */
+	/* There is nothing to stop if the query failed, or if the unit is unknown and empty. */
 	if (result != SERVICE_IS_FINE || (view->state == SERVICE_ABSENT && !view->has_processes))
 		return end(manager, result == SERVICE_IS_DOWN ? SERVICE_IS_FINE : result);
 	report_progress(&progress, platform_now());
@@ -600,8 +593,7 @@ static bool note_absence(struct absence *absence, const char *name, const struct
 	return instant_reached(now, absence->until);
 }
 
-/* Prints when the service loses its protection against the death of guard and worker
- * (view->warning), and when it regains that protection. */
+/* Prints when the service would begin, or cease, to outlive the death of guard and worker. */
 static void report_warning(const struct service_view *view, bool *was_warned)
 {
 	const bool is_warned = view->warning[0] != '\0';
@@ -633,8 +625,8 @@ enum service_result service_watch(const char *name, struct span grace)
 	const enum service_result begun = begin(&manager, name, &view);
 	if (begun != SERVICE_IS_FINE)
 		return watch_alone(name, end(manager, begun));
-	/* Tie the service to the daemon now rather than in the start, which it would delay. A
-	 * failure is reported by `check`. */
+	/* Make a host shutdown leave the service running until the daemon stops it. This is done
+	 * here because it would delay the start. A failure is reported by `check`. */
 	(void)service_outlast_daemon(manager, false, &error);
 	for (bool was_up = false, was_doubtful = false, was_warned = false;;) {
 		report_warning(&view, &was_warned);
@@ -658,8 +650,7 @@ enum service_result service_watch(const char *name, struct span grace)
 		    (judgement == JUDGED_WAIT && note_absence(&absence, name, &view, now)))
 			return end(manager, print_result(SERVICE_IS_NOT, view.text));
 		service_wait(manager, judgement == JUDGED_FINE ? WATCH_FOR : POLL_AWAY);
-		/* If the query fails, watch only the service's processes: the manager drops the
-		 * connection when it restarts for an upgrade. */
+		/* If the manager drops the connection, as in its upgrade, watch the processes. */
 		if (service_query(manager, &view, &error) != CODE_OK)
 			return watch_alone(
 			    name, end(manager, print_result(SERVICE_IS_UNKNOWN, error.text)));
@@ -673,8 +664,7 @@ enum service_result service_watch(const char *name, struct span grace)
 enum {
 	PRESENT_FOR_MS = SERVICE_SIGHT_EVERY_MS,
 	ABSENT_FOR_MS = 2 * 1000,
-	/* The first delay before a monitor reconnects to the service manager; a connection also
-	 * ends when the manager is upgraded. */
+	/* The first delay before reconnecting to the service manager, as after its upgrade. */
 	RECONNECT_FIRST_MS = 100,
 	RECONNECT_LAST_MS = 5000,
 	/* The pause after each line, to stay below the rate at which the daemon reads lines. */
@@ -712,8 +702,7 @@ static enum service_sight sight_of(const struct service_view *view)
 	const enum service_sight sight = sights[view->state];
 	if (sight != SIGHT_DOWN)
 		return sight;
-	/* Count a service that is down but has processes as starting: its first process can be seen
-	 * before the manager has announced the start. */
+	/* A down service with processes is starting: the manager announces the start later. */
 	if (view->state == SERVICE_DOWN && view->has_processes)
 		return SIGHT_STARTING;
 	return view->has_processes ? SIGHT_UP : may_still_run(view) ? SIGHT_DOUBTFUL : SIGHT_DOWN;
@@ -749,8 +738,7 @@ static enum code watch_connection(struct service_manager *manager, const char *n
 	enum service_sight said = SIGHT_UNKNOWN;
 	struct service_view view;
 	while (service_query(manager, &view, error) == CODE_OK) {
-		/* An alias is refused: under its real name, the unit may be another resource whose
-		 * role is here. */
+		/* Refuse an alias: the real unit may be another resource whose role is here. */
 		if (watcher != WATCHER_FOLLOWER && strcmp(name, view.name) != 0)
 			return error_set(error, CODE_INVALID, "%s is an alias of %s", name,
 			                 view.name);
